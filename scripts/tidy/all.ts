@@ -7,6 +7,7 @@ import { checkSizes } from "./sizes.ts";
 import { checkSpecRules } from "./spec-rules.ts";
 import type { Finding, Rule, Tree } from "./tree.ts";
 import { checkWords } from "./words.ts";
+import { checkWriters } from "./writers.ts";
 
 const RULES: readonly Rule[] = [
   checkImports,
@@ -14,6 +15,7 @@ const RULES: readonly Rule[] = [
   checkDomains,
   checkManifests,
   checkPurity,
+  checkWriters,
   checkWords,
   checkSizes,
   checkSpecRules,

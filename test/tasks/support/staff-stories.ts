@@ -27,7 +27,7 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
   async "servers, the warehouse and quality go from a part to a recall without an approval"(story) {
     const seller = await appoint(story, "seller", "max", "integration");
     const buyer = await appoint(story, "buyer", "mia", "integration --limit 50");
-    const packer = await appoint(story, "packer", "max", "warehouse");
+    const packer = await appoint(story, "packer", "max", "warehouse --allow write-off=5");
     const dock = await appoint(story, "dock", "mia", "warehouse");
     const quality = await appoint(story, "quality", "max", "quality");
     // The command line would otherwise open files with the companies' keys.
@@ -62,6 +62,11 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
     await buyer("pay transfer max 30");
     await seller("shipment despatch DN2 --to mia --part PIN=40");
     await buyer("shipment receive DN2");
+
+    await packer("production lot write-off W1 3");
+    expect(await story.failure("production lot write-off W1 3 --as packer --for max")).toContain(
+      "APPROVAL_PENDING",
+    );
 
     await quality("service recall create --lot B1 --reason Brittle");
     await seller("service recall create --lot W1 --reason Rust");

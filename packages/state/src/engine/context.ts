@@ -39,6 +39,7 @@ import { encodePooled } from "../store/pooled-encoding.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
+import { deriveEffects, type GoodsReport } from "./goods-effects.ts";
 import { chargeAcceptedWork } from "./limits/queued-work.ts";
 import { meteredChain, WorkMeter } from "./limits/work-meter.ts";
 import {
@@ -97,6 +98,10 @@ export class RunContext implements Context {
   actor: Actor | undefined;
   /** Empty unless a staff member acts. */
   readonly staffEffects: StaffEffect[] = [];
+  /** Whether the transaction has a cost cap. */
+  hasCap = false;
+  /** Those of the current operation. */
+  private readonly goodsReports: GoodsReport[] = [];
   private readonly overlay: Overlay;
   private readonly registry: Registry;
   private readonly parameters: ParameterCache;
@@ -154,6 +159,13 @@ export class RunContext implements Context {
     this.declaredEvents = declaredEvents;
     this.idCount = 0;
     this.queuedBytes = 0;
+    this.goodsReports.length = 0;
+  }
+
+  /** I-32: a permit applies only to its own operation, so each one's effects are derived separately. */
+  endOperation(): void {
+    if (this.goodsReports.length === 0) return;
+    for (const it of deriveEffects(this, this.goodsReports)) this.staffEffects.push({ ...it, kind: "goods" });
   }
 
   get timersSet(): number {
@@ -225,6 +237,12 @@ export class RunContext implements Context {
 
   get delegate(): Id<"acct"> | undefined {
     return this.actor?.approval?.requester ?? this.actor?.delegate;
+  }
+
+  get isLimited(): boolean {
+    const { actor } = this;
+    if (actor?.staffRoles === undefined) return false;
+    return this.hasCap || (actor.approval === undefined && !actor.staffRoles.includes("integration"));
   }
 
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {
@@ -394,6 +412,10 @@ export class RunContext implements Context {
     this.staffEffects.push(roles.includes("integration") ? { kind: "onlyUnderCap", effect } : effect);
   }
 
+  reportGoods(report: GoodsReport): void {
+    if (this.isLimited) this.goodsReports.push(report);
+  }
+
   continueApproved(approval: ApprovalRequest, staffRoles: readonly StaffRole[]): void {
     this.actor = { ...must(this.actor, "the approver"), via: "delegation", staffRoles, approval };
   }
@@ -401,7 +423,7 @@ export class RunContext implements Context {
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined {
     const { overlay, idCount, isDryRun, queuedBytes } = this;
     const [mark, events, timers] = [overlay.mark(), this.events.length, this.timerChanges.length];
-    const staffEffects = this.staffEffects.length;
+    const [staffEffects, goodsReports] = [this.staffEffects.length, this.goodsReports.length];
     this.isDryRun ||= mode === "dryRun";
     let isApplied = false;
     try {
@@ -416,6 +438,7 @@ export class RunContext implements Context {
         this.events.length = events;
         this.timerChanges.length = timers;
         this.staffEffects.length = staffEffects;
+        this.goodsReports.length = goodsReports;
         this.idCount = idCount;
         this.queuedBytes = queuedBytes;
       }

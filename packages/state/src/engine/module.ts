@@ -34,6 +34,7 @@ import type { Keyspace, Visibility } from "../store/keyspace.ts";
 import type { Rights } from "../store/rights.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { CertificateVerifier } from "./certificates.ts";
+import type { GoodsReport } from "./goods-effects.ts";
 import type { Refusal } from "./refusal.ts";
 import { type Named, schemaOf } from "./registry.ts";
 
@@ -125,6 +126,8 @@ export interface Context {
   readonly machine: Id<"mach"> | undefined;
   /** The participant that acts for `acting`, if `via` is "delegation". After an approval, it is the requester. */
   readonly delegate: Id<"acct"> | undefined;
+  /** I-32: whether staff act without an approval. An integration is limited only under a cost cap. */
+  readonly isLimited: boolean;
 
   /** Values are immutable. To change one, `put` a copy. */
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined;
@@ -164,10 +167,12 @@ export interface Context {
   /** I-21: a staff member needs an approval for this transaction, because no limit can measure what it gives away. */
   requireApproval(): void;
   /**
-   * I-21: counts trade or a write-off that moves no money on the ledger. Without `cost`, no limit can measure it. For
+   * I-21: counts trade that moves no money on the ledger. Without `cost`, no limit can measure it. For
    * an integration, it counts only against a cap.
    */
   countTrade(cost?: Outflow): void;
+  /** I-32: reports a write or an effect of this operation, or permits an effect. Ignored unless `isLimited`. */
+  reportGoods(report: GoodsReport): void;
   /** I-21: sets the most that this transaction may cost. Refuses a sender that is not staff. */
   capCost(cost: Outflow | undefined): void;
   /** I-22: the rest of the transaction runs as this request, with the requester's role. */
@@ -235,7 +240,7 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   /** The keys that may sign the operation. Defaults to DEFAULT_VIA. */
   readonly by?: Versioned<readonly Via[]>;
   readonly rights: Versioned<Rights>;
-  /** I-21: it gives away, destroys or promises goods, so it never runs under a cost cap. */
+  /** I-21: it promises goods or gives away a right to them, so it never runs under a cost cap. */
   readonly isDisposal?: Versioned<boolean>;
   /** I-23: it costs nothing, and many requests or sign-ins must not push payments out of the staff log. */
   readonly isUnlogged?: Versioned<boolean>;

@@ -325,6 +325,7 @@ interface Failure {
 /** Checks and runs a transaction's operations. After a refusal, the caller must roll back their writes. */
 export function runAll(deps: OperationDependencies, ops: readonly Named[]): Failure | undefined {
   const { context, registry } = deps;
+  context.hasCap = ops.some((it) => it.kind === "pay.cap");
   for (const [opIndex, op] of ops.entries()) {
     const refusal = runOperation(deps, op, opIndex, must(context.actor, "the actor of a transaction"));
     if (refusal !== undefined) return { refusal, opIndex: refusal.code === "QUOTA" ? undefined : opIndex };
@@ -350,7 +351,9 @@ function runOperation(
   // L-50: the permission check calls the operation's `objects`, which can fault too.
   const refusal = context.runHandler(operation, () => {
     denial = checkOperation(deps, operation, op, actor);
-    if (denial === undefined) operation.run(context, op);
+    if (denial !== undefined) return;
+    operation.run(context, op);
+    context.endOperation();
     if (context.queuedBytes > 0) denial = admitQueuedWork(context, operation, context.queuedBytes);
   });
   return denial ?? refusal;

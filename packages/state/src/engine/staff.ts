@@ -5,12 +5,14 @@
 import {
   Amount,
   addNanos,
+  DAY,
   encode,
   equalBytes,
   type Id,
   list,
   must,
   Nanos,
+  Quantity,
   type Schema,
   valueAt,
 } from "@touchmark/core";
@@ -26,7 +28,9 @@ import {
   staffLog,
 } from "../records/staff.ts";
 import { staffAccess } from "../store/rights.ts";
+import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
+import type { GoodsEffect } from "./goods-effects.ts";
 import type { Context, Operation } from "./module.ts";
 import { check, refuse } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
@@ -40,6 +44,7 @@ export const STAFF_CHECK: Pick<Operation, "name" | "codes"> = {
 /** What a staff member's operations have done so far. */
 export type StaffEffect =
   | ({ readonly kind: "outflow" } & Outflow)
+  | ({ readonly kind: "goods" } & GoodsEffect)
   | { readonly kind: "unmeasured" }
   | { readonly kind: "onlyUnderCap"; readonly effect: StaffEffect }
   | { readonly kind: "cap"; readonly cost: Outflow | undefined }
@@ -63,21 +68,28 @@ export function finishStaffTransaction(
   const cost = totalOutflow(effects);
   const roles = must(staffRoles, "the roles of a staff member");
   const operations = ops.map((it) => registry.operation(it.kind));
-  const needsApproval = operations.some(
-    (it) => staffAccess(roles, valueAt(it.rights, ctx.version)) === "withApproval",
-  );
+  const effect = findUngranted(
+    ctx,
+    roles,
+    effects.filter((it) => it.kind === "goods"),
+  )?.effect;
+  const cause = effect && { effect };
+  const needsApproval =
+    effect !== undefined ||
+    operations.some((it) => staffAccess(roles, valueAt(it.rights, ctx.version)) === "withApproval");
   for (const cap of effects.filter((it) => it.kind === "cap")) {
     const all = effects.map((it) => (it.kind === "onlyUnderCap" ? it.effect : it));
     check(
       !needsApproval && isMeasured(all) && !operations.some((it) => valueAt(it.isDisposal, ctx.version)),
       "COST_UNKNOWN",
+      { ...cause },
     );
     const total = totalOutflow(all);
     check(isWithin(total, cap.cost), "COST_ABOVE_CAP", { ...total });
   }
   if (approval === undefined) {
     if (needsApproval || !isMeasured(effects) || !chargeLimit(ctx, delegate, cost))
-      refuse("APPROVAL_NEEDED", { ...cost });
+      refuse("APPROVAL_NEEDED", { ...cost, ...cause });
   } else {
     requireAsRequested(registry, approval, ops.slice(1), cost);
     if (!chargeLimit(ctx, delegate, cost)) refuse("APPROVER_LIMIT", { ...cost });
@@ -97,6 +109,49 @@ export function finishStaffTransaction(
   if (last === undefined) return;
   const entry = { ...who, operation: last.number, cost, txid: ctx.cause };
   ctx.put(staffLog, ctx.acting, [...(ctx.get(staffLog, ctx.acting) ?? []), entry].slice(-STAFF_LOG_MAX));
+}
+
+/** I-34: charges the effects to the member's grants, and returns the first that they do not cover. */
+function findUngranted(
+  ctx: Context,
+  roles: readonly StaffRole[],
+  all: readonly GoodsEffect[],
+): GoodsEffect | undefined {
+  // Warnings are the work of the role `quality`, and must not wait for an approver.
+  const effects = all.filter((it) => it.effect !== "warning" || !roles.includes("quality"));
+  if (effects.length === 0) return undefined;
+  const member = must(ctx.delegate, "the staff member");
+  const { appointedBy } = staffRecord(ctx, ctx.acting, member);
+  // I-31: an administrator's grants bound all its appointees together.
+  return (
+    chargeGrants(ctx, member, effects) ??
+    (appointedBy && chargeGrants(ctx, appointedBy.administrator, effects))
+  );
+}
+
+function chargeGrants(
+  ctx: Context,
+  member: Id<"acct">,
+  effects: readonly GoodsEffect[],
+): GoodsEffect | undefined {
+  const { grants = [], grantsUsed } = staffRecord(ctx, ctx.acting, member);
+  const counted = effects.filter(({ effect }) => !grants.some((it) => it.effect === effect && !it.daily));
+  if (counted.length === 0) return undefined;
+  const day = Nanos.of(ctx.now - (ctx.now % DAY));
+  const earlier = grantsUsed?.day === day ? grantsUsed.totals : [];
+  const accounts = grants.flatMap(({ effect, daily }) => {
+    const used = earlier.find((it) => it.effect === effect && it.unit === daily?.unit)?.quantity;
+    return daily ? [{ effect, unit: daily.unit, max: daily.quantity, quantity: used ?? Quantity.of(0) }] : [];
+  });
+  for (const it of counted) {
+    const account = accounts.find(({ effect, unit }) => effect === it.effect && unit === it.size?.unit);
+    if (account === undefined || it.size === undefined || it.size.quantity > account.max - account.quantity)
+      return it;
+    account.quantity = Quantity.of(account.quantity + it.size.quantity);
+  }
+  const totals = accounts.map(({ effect, quantity, unit }) => ({ effect, quantity, unit }));
+  updateStaff(ctx, ctx.acting, member, { grantsUsed: { day, totals } });
+  return undefined;
 }
 
 function isMeasured(effects: readonly StaffEffect[]): boolean {

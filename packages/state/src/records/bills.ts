@@ -9,6 +9,7 @@ import {
   idSchema,
   integer,
   list,
+  Nanos,
   optional,
   Quantity,
   type Schema,
@@ -19,10 +20,11 @@ import {
   where,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { isAmong } from "../store/visibility.ts";
+import { isAmong, keyParties } from "../store/visibility.ts";
 import { className, unitName } from "./certification.ts";
 import { isListedId, isMaker, isVersionParty, type Material, ownerOfVersion, versionId } from "./designs.ts";
 import { countSchema } from "./fields.ts";
+import { acct } from "./identity.ts";
 import type { Manifest } from "./manifest.ts";
 import { orderId, orderReaders } from "./orders.ts";
 import { MADE_CHILDREN_MAX } from "./units.ts";
@@ -99,8 +101,10 @@ const bill = tuple({
    * or if one of them requires parts itself.
    */
   watched: optional(list(tuple({ version: versionId, priceSeq: countSchema }), 0, WATCHED_PARTS_MAX)),
-  /** CO-20: staff wrote it on their own, so it does not limit what they consume. */
+  /** I-33: staff wrote it on their own, so it does not limit what they consume. */
   isUnapproved: trailing(boolean),
+  /** When a part's bill was last set. A design's bill never changes. */
+  setAt: trailing(Nanos.schema),
 });
 export type Bill = ValueOf<typeof bill>;
 
@@ -124,6 +128,19 @@ export const fixedBills = keyspace(
   "blinded",
 );
 
+/**
+ * I-33: the time as of which a company has approved another owner's bill. With `source`, it has approved the mapping
+ * of that version to the part.
+ */
+export const billApprovals = keyspace(
+  "billApprovals",
+  3830,
+  tuple({ company: acct, version: versionId, source: optional(versionId) }),
+  Nanos.schema,
+  keyParties("The company", (key) => [key.company]),
+  "blinded",
+);
+
 /** An RFQ gets its `order` when it is awarded. An order that was placed directly has no `rfq`. */
 export const subOrder = tuple({
   version: versionId,
@@ -137,7 +154,7 @@ export const subOrders = keyspace("subOrders", 341, orderId, list(subOrder, 1, S
 
 export const billsManifest = {
   name: "bills",
-  keyspaces: [bills, fixedBills, subOrders],
+  keyspaces: [bills, fixedBills, billApprovals, subOrders],
   commands: {},
   refusals: {
     BILL_TOO_LARGE: [
@@ -171,5 +188,8 @@ export const billsManifest = {
       "Complete the part before you install it.",
     ],
   },
-  staffAreas: { orders: { reads: ["subOrders"] }, goods: { reads: ["bills", "fixedBills"] } },
+  staffAreas: {
+    orders: { reads: ["subOrders"] },
+    goods: { reads: ["bills", "fixedBills", "billApprovals"] },
+  },
 } as const satisfies Manifest;

@@ -20,7 +20,7 @@ import {
 } from "@touchmark/core";
 import { keyspace, type Member, type Parties } from "../store/keyspace.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
-import { choice, encryptionKeySchema, measureSchema } from "./fields.ts";
+import { choice, encryptionKeySchema, measureSchema, UNIT_NAME_BYTES_MAX } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
@@ -36,7 +36,7 @@ export const standardCode = text(1, 32);
 export const standardVersion = integer(1, Number.MAX_SAFE_INTEGER);
 /** A material class such as `PA12`, and its unit of measure such as `mg`. */
 export const className = text(1, 32);
-export const unitName = text(1, 16);
+export const unitName = text(1, UNIT_NAME_BYTES_MAX);
 
 const standard = tuple({
   body: acct,

@@ -110,3 +110,6 @@ export function withCharge(
   const level = levelAt(usage, rate, now) + charge;
   return { level: level < Duration.max ? Duration.of(level) : Duration.max, at: now, rate };
 }
+
+/** The longest name of a unit of measure. */
+export const UNIT_NAME_BYTES_MAX = 16;

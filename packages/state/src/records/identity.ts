@@ -13,6 +13,7 @@ import {
   list,
   Nanos,
   optional,
+  Quantity,
   type TupleOf,
   text,
   trailing,
@@ -30,7 +31,14 @@ import {
 } from "../store/keyspace.ts";
 import { STAFF_ROLES } from "../store/staff-roles.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
-import { choice, countSchema, currencyCode, encryptionKeySchema, rateUsage } from "./fields.ts";
+import {
+  choice,
+  countSchema,
+  currencyCode,
+  encryptionKeySchema,
+  rateUsage,
+  UNIT_NAME_BYTES_MAX,
+} from "./fields.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
 export const acct = idSchema("acct");
@@ -421,10 +429,30 @@ export const staffFields = {
   /** I-31: present exactly if the member is an administrator. */
   administers: optional(tuple(administratorBounds)),
 } as const;
-export type StaffTerms = TupleOf<typeof staffFields>;
+export type StaffTerms = TupleOf<typeof staffFields & typeof grantsField>;
 
 /** I-22: a digest of the member's id in the company's directory. All accounts of one person have the same. */
 export const personField = { person: trailing(digestSchema) } as const;
+
+/** I-32: what an operation can do to a company's goods. Positions are part of the wire format. */
+export const GOODS_EFFECTS = [
+  "transfer",
+  "outsideDelivery",
+  "writeOff",
+  "consumption",
+  "downgrade",
+  "warning",
+] as const;
+export type GoodsEffectName = (typeof GOODS_EFFECTS)[number];
+
+export const GRANTS_MAX = 16;
+const goodsEffect = choice(GOODS_EFFECTS);
+const goodsQuantity = { quantity: Quantity.schema, unit: text(1, UNIT_NAME_BYTES_MAX) } as const;
+/** Without `daily`, the grant has no limit. */
+const grant = tuple({ effect: goodsEffect, daily: optional(tuple(goodsQuantity)) });
+export type StaffGrant = ValueOf<typeof grant>;
+/** I-34: the effects that a staff member may cause without an approval. */
+export const grantsField = { grants: trailing(list(grant, 0, GRANTS_MAX)) } as const;
 
 /** Identifies one uninterrupted time as an administrator, so that earlier appointees do not return. */
 const term = idSchema("dlgt");
@@ -437,6 +465,14 @@ const staffSchema = tuple({
   /** Absent if the company's key made the appointment. */
   appointedBy: optional(tuple({ administrator: acct, term })),
   ...personField,
+  ...grantsField,
+  /** The use of its daily grants on the day that starts at `day`. */
+  grantsUsed: trailing(
+    tuple({
+      day: Nanos.schema,
+      totals: list(tuple({ effect: goodsEffect, ...goodsQuantity }), 0, GRANTS_MAX),
+    }),
+  ),
 });
 export type Staff = ValueOf<typeof staffSchema>;
 

@@ -26,6 +26,7 @@ import { delegationsWith } from "./delegations.ts";
 import { type LedgerLimits, readLedgerLimits } from "./ledger-limits.ts";
 import { describeScope } from "./scopes.ts";
 import { limitText } from "./staff.ts";
+import { grantText } from "./staff-grants.ts";
 
 const STAFF_DEFAULT = 100;
 const STAFF_MAX = 100_000;
@@ -180,6 +181,11 @@ export const showStaff = read({
           status: row.status(ACCESS_STATUSES, (it) => (it.accepted ? "ACTIVE" : "INVITED")),
           until: row.time("Expires", (it) => it.until),
           account: row.text("Account", (it) => idToText("acct", it.member)).only("text", "csv"),
+          allowed: row.list(
+            (it) => it.staff.grants ?? [],
+            (grant) => grant.text("Allowed", grantText),
+            ", ",
+          ),
           currency: row.currency((it) => it.staff.limit?.currency),
         };
       },

@@ -37,6 +37,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
 import { requireUnusedKey } from "./checks.ts";
 import { newKeyField } from "./participant-keys.ts";
+import { allowField, grantText } from "./staff-grants.ts";
 
 export const STAFF_ROLE_TEXTS: Readonly<Record<StaffRole, string>> = {
   buyer: "Orders products, asks for quotes and confirms deliveries",
@@ -89,6 +90,7 @@ export const STAFF_FIELDS = {
   currency: field.currency(),
   period: periodField.default(durationToText(DEFAULT_PERIOD)),
   validFor: validForField.default("365d"),
+  allow: allowField,
   mayGrant: field
     .choice("May grant", "The roles that an administrator may give to others", APPOINTABLE_ROLES)
     .list()
@@ -150,13 +152,16 @@ export async function limitText(
 }
 
 export async function describeStaff(client: TaskClient, terms: StaffTerms): Promise<readonly SummaryLine[]> {
-  const { roles, period, administers } = terms;
+  const { roles, period, administers, grants = [] } = terms;
   const lines = [
     ...roles.map((it) => ({ label: `Role: ${it}`, value: STAFF_ROLE_TEXTS[it] })),
     {
       label: roles.includes("approver") ? "May approve" : "May spend alone",
       value: await limitText(client, terms),
     },
+    ...(grants.length > 0
+      ? [{ label: "Allowed without approval", value: grants.map(grantText).join(", ") }]
+      : []),
   ];
   if (administers === undefined) return lines;
   return [
@@ -199,6 +204,7 @@ export async function confirmStaffTerms(
     limit: await money(input.limit, before?.limit),
     period,
     administers,
+    grants: input.allow?.flat() ?? before?.grants,
     until: client.after(input.validFor),
   };
   const lines = [...(await describeStaff(client, terms)), { label: "Ends", value: timeToText(terms.until) }];

@@ -251,7 +251,7 @@ async function planBills(
       lines,
       mergeLines(known.map((line) => ({ line }))).map((it) => it.line),
     );
-    // CO-20: setting a bill again approves it.
+    // I-33: setting a bill again approves it.
     if (difference === undefined)
       return options.replace && isUnapproved ? billChange(first, group, version, known) : undefined;
     const changed = merged[difference.at]?.row ?? first;

@@ -19,6 +19,7 @@ const BY_ARGUMENT: Samples = {
   "amount|percent": "5%",
   duration: "7d",
   "duration|date": "7d",
+  "effect[=quantity]": "write-off=5kg",
   file: MODEL,
   "meter=value": "hours=120",
   "name=value": "mass=20g",

@@ -74,9 +74,10 @@ export function storeBill(ctx: Context, id: Id<"vers">, lines: BillLines): void 
   const installed = lines.filter((it) => it.isInstalled).reduce((sum, it) => sum + it.max, 0);
   check(installed <= BILL_PARTS_MAX, "BILL_TOO_LARGE", { max: BILL_PARTS_MAX });
   if (lines.length > 0) for (const it of [id, ...lines.flatMap(versionsOfLine)]) fixUnit(ctx, it);
-  if (lines.length > 0) ctx.put(bills, id, { lines, watched: watchedParts(ctx, lines) });
-  else if (ctx.get(bills, id) !== undefined) ctx.remove(bills, id);
   const version = ctx.require(designVersions, id);
+  const origin = { isUnapproved: ctx.isLimited || undefined, setAt: version.part && ctx.now };
+  if (lines.length > 0) ctx.put(bills, id, { lines, watched: watchedParts(ctx, lines), ...origin });
+  else if (ctx.get(bills, id) !== undefined) ctx.remove(bills, id);
   ctx.put(designVersions, id, {
     ...version,
     materials: isListed(version) ? materialsOf(lines).slice(0, VERSION_MATERIALS_MAX) : [],

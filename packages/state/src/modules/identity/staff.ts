@@ -1,5 +1,6 @@
 /** A company invites participants to its staff (I-19), or creates managed accounts for people and servers (I-30). */
 import { Amount, Duration, HOUR, type Id, Nanos } from "@touchmark/core";
+import { requireDistinct } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { staffRecord } from "../../engine/staff.ts";
@@ -8,6 +9,7 @@ import {
   currentDelegation,
   type Delegation,
   delegations,
+  grantsField,
   participants,
   personField,
   publicKey,
@@ -41,13 +43,14 @@ import { proofSchema } from "./key-registry.ts";
 const STAFF_PERIOD_MIN = Duration.of(HOUR);
 
 const termsFields = { ...staffFields, until: Nanos.schema } as const;
-type Terms = StaffTerms & Pick<Delegation, "until"> & Pick<Staff, "person">;
+type Terms = StaffTerms & Pick<Delegation, "until"> & Pick<Staff, "person" | "grants">;
 
 const appointed = event("delegation.appointed", 3300, delegationOffered.fields, named("from", "to"));
 const updated = event("delegation.updated", 3301, delegationOffered.fields, named("from", "to"));
 
 function requireValidTerms(ctx: Context, to: Id<"acct">, terms: Terms, by: Appointer): void {
-  const { roles, period, administers, until } = terms;
+  const { roles, period, administers, until, grants = [] } = terms;
+  requireDistinct(grants.map((it) => `${it.effect} ${it.daily?.unit ?? ""}`));
   requireWithinStaffTerm(ctx, until);
   check(STAFF_PERIOD_MIN <= period && period <= STAFF_TERM_MAX, "DEADLINE_OUT_OF_BOUNDS", {
     reason: "the period must be between 1 hour and 730 days",
@@ -72,7 +75,7 @@ function requireValidTerms(ctx: Context, to: Id<"acct">, terms: Terms, by: Appoi
 
 /** New terms reset nothing that was spent. */
 function withTerms(ctx: Context, old: Omit<Staff, "roles" | "limit">, terms: Terms): Staff {
-  const { roles, limit, period, administers: bounds, person = old.person } = terms;
+  const { roles, limit, period, administers: bounds, person = old.person, grants = old.grants } = terms;
   const carry = (spent: Staff["spent"]) => (period === old.period ? spent : merged(spent, ctx.now));
   const administers = bounds && {
     ...bounds,
@@ -80,7 +83,7 @@ function withTerms(ctx: Context, old: Omit<Staff, "roles" | "limit">, terms: Ter
     people: old.administers?.people ?? 0,
     spent: carry(old.administers?.spent ?? []),
   };
-  return { ...old, roles, limit, period, administers, person, spent: carry(old.spent) };
+  return { ...old, roles, limit, period, administers, person, grants, spent: carry(old.spent) };
 }
 
 /** The steps of an earlier period become one entry, so that the list stays within its bound. */
@@ -103,11 +106,11 @@ function newAppointment(ctx: Context, to: Id<"acct">, terms: Terms, appointedBy:
 export const invite = operation({
   name: "delegation.invite",
   number: 2800,
-  fields: { to: acct, ...termsFields, ...personField },
+  fields: { to: acct, ...termsFields, ...personField, ...grantsField },
   who: "The company, with its own key",
   rights: { staff: [], session: "never", essential: false },
   description:
-    "Offer a participant a delegation as a staff member. Its roles decide what it can send and read. It can spend `limit` in any `period`, and needs an approval above that. The period must be at least an hour. Neither it nor the delegation can last more than 730 days. `administers` sets an administrator's bounds. `person` is a digest of the member's sign-on id.",
+    "Offer a participant a delegation as a staff member. Its roles decide what it can send and read. It can spend `limit` in any `period`, and needs an approval above that. The period must be at least an hour. Neither it nor the delegation can last more than 730 days. `administers` sets an administrator's bounds. `person` is a digest of the member's sign-on id. `grants` lists the effects on goods that need no approval.",
   codes: ["SAME_PARTY"],
   events: [delegationOffered, delegationRevoked],
   by: ["key"],
@@ -120,7 +123,14 @@ export const invite = operation({
 export const appoint = operation({
   name: "delegation.appoint",
   number: 3300,
-  fields: { ...termsFields, key: publicKey, proof: proofSchema, keyUntil: Nanos.schema, ...personField },
+  fields: {
+    ...termsFields,
+    key: publicKey,
+    proof: proofSchema,
+    keyUntil: Nanos.schema,
+    ...personField,
+    ...grantsField,
+  },
   who: "A verified company with its own key, or an administrator within its bounds",
   rights: { staff: ["administrator"], session: "scoped", essential: false },
   description:
@@ -145,11 +155,11 @@ export const appoint = operation({
 export const update = operation({
   name: "delegation.update",
   number: 3301,
-  fields: { to: acct, ...termsFields, ...personField },
+  fields: { to: acct, ...termsFields, ...personField, ...grantsField },
   who: "The company with its own key, or the administrator that appointed the member",
   rights: { staff: ["administrator"], session: "scoped", essential: false },
   description:
-    "Replace a staff member's terms. What it has spent still counts. Without `person`, the earlier value stays. An appointee stays within its administrator's bounds. A member that stops being an administrator loses its appointees.",
+    "Replace a staff member's terms. What it has spent still counts. Without `person` or `grants`, the earlier value stays. An appointee stays within its administrator's bounds. A member that stops being an administrator loses its appointees.",
   codes: ["ADMINISTRATOR_LIMIT"],
   events: [updated],
   run(ctx, { to, ...terms }) {

@@ -130,23 +130,3 @@ export function inheritPresentMarks(
 export function isExpired(ctx: Context, { bestBefore }: Lot): boolean {
   return bestBefore !== undefined && bestBefore <= ctx.now;
 }
-
-/** Whether the product has, or may yet get, marks that its source lacks. */
-export function hasMoreMarks(ctx: Context, product: Id<"lot">, source: Id<"lot">): boolean {
-  const { open, isPending } = countsOf(ctx, { kind: "lot", id: product });
-  return isPending || open > countsOf(ctx, { kind: "lot", id: source }).open;
-}
-
-/** CO-13: whether the merge has made a source's goods worse. No correction separates them again. */
-export function isDevaluedBy(ctx: Context, source: Id<"lot">, merged: Id<"lot">): boolean {
-  const [before, after] = [ctx.require(lots, source), ctx.require(lots, merged)];
-  const resolvedOn = (id: Id<"lot">) => countsOf(ctx, { kind: "lot", id }).resolved ?? 0;
-  return (
-    after.certificates.length < before.certificates.length ||
-    // The merged lot has the earliest date. Repeated merges would defeat any tolerance.
-    (after.bestBefore !== before.bestBefore && !isExpired(ctx, before)) ||
-    (after.recycledBps ?? 0) < (before.recycledBps ?? 0) ||
-    resolvedOn(merged) < resolvedOn(source) ||
-    hasMoreMarks(ctx, merged, source)
-  );
-}

@@ -39,6 +39,7 @@ import { currencyCode } from "../../records/fields.ts";
 import { acct, hasRole, PART_OWNER_ROLES } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
+import { approveMapping } from "../bills/approved-bills.ts";
 import { BILL_CODES, storeBill } from "../designs/bills.ts";
 import { fixUnit } from "../designs/part-units.ts";
 import { BLANK_VERSION } from "../designs/versions.ts";
@@ -181,6 +182,7 @@ function addSource(ctx: Context, version: Id<"vers">, source: PartSource): void 
     const key = { owner, version: source.version };
     check(ctx.get(partMappings, key) === undefined, "ALREADY_MAPPED");
     ctx.put(partMappings, key, version);
+    approveMapping(ctx, version, source.version);
     fixUnit(ctx, source.version);
   }
   fixUnit(ctx, version);
@@ -227,15 +229,13 @@ export const setBill = operation({
     requireOwnedPart(ctx, version);
     const before = ctx.get(bills, version);
     if (before?.isUnapproved && equalBytes(encode(billLines, before.lines), encode(billLines, lines)))
-      ctx.put(bills, version, { ...before, isUnapproved: undefined });
+      ctx.put(bills, version, { ...before, isUnapproved: undefined, setAt: ctx.now });
     else {
       check(ctx.get(fixedBills, version) === undefined, "BILL_FIXED");
       storeBill(ctx, version, lines);
     }
-    // CO-20: only the bill limits the material that leaves in each piece.
+    // I-33: only the bill limits the material that leaves in each piece.
     if (before !== undefined) ctx.countTrade();
-    else if (lines.length > 0 && ctx.delegate !== undefined)
-      ctx.put(bills, version, { ...ctx.require(bills, version), isUnapproved: true });
     ctx.emit(billSet, { version, owner: ctx.acting });
   },
 });

@@ -134,8 +134,6 @@ export const sendDelivery = operation({
       });
       return item;
     });
-    // I-21: like a shipment without an order, it has no value that a limit could measure.
-    ctx.countTrade();
     ctx.put(deliveryCounts, { company }, index + 1);
     ctx.put(deliveryIndexes, { company, reference }, index);
     putDelivery(ctx, index, {
@@ -176,6 +174,8 @@ export function reduceDelivery(
   openObject(ctx, company);
   const into = splitOff(ctx, id, { quantity });
   putLot(ctx, id, lot);
+  // I-33: the warning is only on goods that the company no longer had.
+  ctx.reportGoods({ kind: "permit", effect: "warning" });
   openQualityNotice(ctx, "return", "owner", [{ kind: "lot", id: into }]);
 
   const { note, ...delivery } = ctx.require(outsideDeliveries, { company, index });
@@ -212,8 +212,6 @@ export const takeBackDelivery = operation({
   objects: ({ items }) => items.map((it) => it.lot),
   run(ctx, { items, reason }) {
     for (const goods of items) reduceDelivery(ctx, goods, "returned", reason);
-    // It needs the same approval as the delivery, because it removes a customer from the lists of recalls.
-    ctx.countTrade();
   },
 });
 

@@ -26,6 +26,8 @@ export function markPendingReadings(ctx: Context, shipment: Shipment): Id<"rcll"
   const { logger, breach, items } = shipment;
   if (logger === undefined || breach !== undefined || ctx.now > takeBackTime(shipment)) return undefined;
   const goods = items.map((it) => it.goods);
+  // I-33: this warning ends by itself.
+  ctx.reportGoods({ kind: "permit", effect: "warning" });
   const notice = openQualityNotice(ctx, "readings", "owner", goods);
   ctx.setTimer(readingsEnd, addNanos(ctx.now, LATE_READING_PERIOD), { notice });
   return notice;

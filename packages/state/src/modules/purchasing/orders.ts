@@ -7,6 +7,7 @@ import { choice, countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
+import { approveBill } from "../bills/approved-bills.ts";
 import { fixUnit } from "../designs/part-units.ts";
 import { changeUsage, closeObject, openObject, requireVerified } from "../identity/guards.ts";
 import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
@@ -226,6 +227,7 @@ export const confirm = operation({
     const order = requirePurchase(ctx, id, "PLACED");
     requireActing(ctx, order.supplier);
     ctx.put(purchaseOrders, id, { ...order, status: "CONFIRMED" });
+    for (const { version } of order.lines) approveBill(ctx, version, order.placedAt);
     ctx.emit(confirmed, eventOf(id, order));
   },
 });

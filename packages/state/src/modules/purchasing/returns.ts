@@ -18,6 +18,7 @@ import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
+import { units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
@@ -162,6 +163,8 @@ function lacksFullCredit(
   return items.some(({ item }) => {
     const { price, credited } = must(charge.lines[item], "the item's charge");
     const moved = earlier?.[item];
+    const goods = ctx.require(shipments, shipment).items[item]?.goods;
+    if (goods?.kind === "unit" && ctx.require(units, goods.id).children.length > 0) return true;
     // A hidden or missing price could be zero.
     if (price === undefined || price.amount === 0) return true;
     return credited > (moved === undefined ? 0 : moved.return + moved.lower);
@@ -171,11 +174,9 @@ function lacksFullCredit(
 /** RT-8: staff may exchange goods for their cost, but not give them away. A replacement is a new commitment. */
 function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: readonly ItemQuantity[]): void {
   const charge = ctx.get(receiptCharges, shipment);
-  if (charge === undefined) {
-    ctx.countTrade();
-    return;
-  }
-  if (ctx.delegate !== undefined && lacksFullCredit(ctx, shipment, charge, items)) ctx.countTrade();
+  if (charge === undefined) return;
+  if (ctx.isLimited && !lacksFullCredit(ctx, shipment, charge, items))
+    ctx.reportGoods({ kind: "permit", effect: "transfer" });
   if (!reopens) return;
   const order = ctx.require(purchaseOrders, charge.purchase);
   check(order.status !== "CLOSED", "WRONG_STATUS", { reason: "a closed order cannot reopen" });

@@ -25,6 +25,7 @@ import { lotId, lots, portionFields } from "../../records/materials.ts";
 import { deliveredLots } from "../../records/partners.ts";
 import { unitId } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
+import { permitOrdered } from "../bills/approved-bills.ts";
 import { requireOwnFile } from "../files/permissions.ts";
 import {
   closeObject,
@@ -199,7 +200,6 @@ function bookDespatch(ctx: Context, { order: id, receiver, items, adjusts }: Shi
       "LINE_MISMATCH",
       { reason: "the shipment names no order" },
     );
-    if (adjusts === undefined || adjusts.purpose === "raise") ctx.countTrade();
     return;
   }
   // RT-4: the goods of a raised receipt arrived before the order ended.
@@ -212,6 +212,11 @@ function bookDespatch(ctx: Context, { order: id, receiver, items, adjusts }: Shi
     order = withDelivery(order, line, { inTransit: quantity, received: 0 });
   }
   ctx.put(purchaseOrders, id, order);
+  permitOrdered(
+    ctx,
+    items.map((it) => it.goods),
+    order.placedAt,
+  );
 }
 
 function checkLogger(ctx: Context, { key, limits }: NonNullable<Shipment["logger"]>): void {
@@ -300,8 +305,8 @@ export function sendShipment(
   if (packingList !== undefined) requireOwnFile(ctx, packingList);
   if (logger !== undefined) {
     checkLogger(ctx, logger);
-    // CO-12: staff who choose the key can mark the goods for ever, and any party can submit the reading.
-    ctx.countTrade();
+    // I-32: the holder of the key can mark the goods later.
+    ctx.reportGoods({ kind: "effect", effect: "warning" });
   }
   const id = ctx.newId("ship");
   const locked = items.map((it) => lockGoods(ctx, it, adjusts));
@@ -389,6 +394,8 @@ export const reportBreach = operation({
     const isOutside = limits.some((it) => it.measure === measure && (value < it.min || value > it.max));
     check(isOutside && at >= shipment.despatchedAt && at <= (endedAt ?? at), "NOT_A_BREACH");
     requireWithin(ctx, at, "skew");
+    // I-33: the warning is the logger's statement.
+    ctx.reportGoods({ kind: "permit", effect: "warning" });
     const breach = { measure, value, at };
     ctx.put(shipments, id, { ...shipment, breach, status: endedAt === undefined ? "QUARANTINED" : status });
     ctx.emit(breached, { ...eventOf(id, shipment), ...breach });

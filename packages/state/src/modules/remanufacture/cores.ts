@@ -137,7 +137,6 @@ export const returnCore = operation({
   fields: { deposit: coreDepositId, unit: unitId },
   who: "The buyer that paid the deposit",
   rights: { staff: ["integration"], session: "scoped", essential: true },
-  isDisposal: true,
   description:
     "Return a LIVE unit of the same design, which you own and hold, before the deposit's deadline. The seller becomes its owner at once and is offered custody. The deposit is refunded after the `coreReviewTerm` parameter unless the seller disputes the core.",
   codes: [...IN_HAND_CODES, "CORE_MISMATCH"],

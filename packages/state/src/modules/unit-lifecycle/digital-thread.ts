@@ -1,6 +1,6 @@
 /**
  * All writes to a unit go through this file. That guarantees that its digital thread (U-1) covers every event
- * that names the unit, from any module, in receipt order.
+ * that names the unit, from any module, in receipt order, and that the engine can derive the effects (I-32).
  */
 import { encode, type Fields, type Id, type TupleOf } from "@touchmark/core";
 import { extendThread } from "../../engine/digital-thread.ts";
@@ -69,6 +69,7 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
     after.partProblems = PART_PROBLEMS.filter((it) =>
       after.children.some(({ problems }) => problems.includes(it)),
     );
+  ctx.reportGoods({ kind: "unit", id, before });
   ctx.put(units, id, after);
   updateDependents(ctx, before, after);
   const hasOtherParts = after.children.length !== before.children.length;
@@ -95,6 +96,7 @@ export function changeParts(
 }
 
 export function addUnit(ctx: Context, id: Id<"unit">, unit: Unit): void {
+  ctx.reportGoods({ kind: "unit", id, before: undefined });
   ctx.put(units, id, unit);
   for (const party of partiesOf(unit)) addDependent(ctx, party);
 }

@@ -40,6 +40,7 @@ import {
   unitId,
   units,
 } from "../../records/units.ts";
+import { permitInstallation } from "../bills/approved-bills.ts";
 import { requireFitForEscrow } from "../bills/strict-output.ts";
 import { requireAppointed } from "../certification/assessors.ts";
 import { feePaid } from "../designs/kits/module.ts";
@@ -139,13 +140,7 @@ const offer = operation({
     ...coreChargeField,
   },
   who: "The owner for ownership, the custodian for custody",
-  rights: {
-    staff: ["integration"],
-    withApproval: ["production", "warehouse"],
-    session: "scoped",
-    essential: false,
-  },
-  isDisposal: true,
+  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
     "Offer ownership, custody or both of a unit that is not installed in another. The offer expires at `until`. To transfer ownership or charge a price, the unit must be LIVE and not flagged or pledged. A sale can require a core deposit with `coreCharge`.",
   codes: ["SAME_PARTY", "AMOUNT_ZERO", ...SELLABLE_CODES],
@@ -353,6 +348,7 @@ export function installUnit(
   emitUnitEvent(ctx, installed, { unit: id, into, slot, owner });
   emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot, owner });
   markAssembly(ctx, into, id);
+  permitInstallation(ctx, id, into);
 }
 
 export const remove = operation({
@@ -493,12 +489,10 @@ const scrap = operation({
   fields: { unit: unitId, how: disposal },
   who: "The unit's owner",
   rights: {
-    staff: ["integration"],
-    withApproval: ["production", "warehouse", "quality"],
+    staff: ["production", "warehouse", "quality", "integration"],
     session: "scoped",
     essential: true,
   },
-  isDisposal: true,
   description:
     "Scrap a unit that is not pledged or in delivery. Unpaid royalties are cancelled, its parts become separate units and its seals are retired. If its order is still open, the maker must make a replacement.",
   codes: ["UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"],
@@ -522,7 +516,6 @@ export const retire = operation({
   fields: { unit: unitId, how: disposal },
   who: "The unit's owner",
   rights: { staff: ["integration"], session: "scoped", essential: false },
-  isDisposal: true,
   description:
     "Retire a LIVE unit at the end of its life. It must not be flagged or pledged. Its parts become separate units and its seals are retired.",
   codes: SELLABLE_CODES,

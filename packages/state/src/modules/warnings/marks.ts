@@ -104,8 +104,18 @@ export function reopenMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubj
   return true;
 }
 
+/** I-32: a version's marks apply to its units even without a copy (RC-4), so copying one has no effect. */
+function reportMark(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSubject): void {
+  if (
+    kind === "lot" ||
+    (kind === "unit" && !isMarked(ctx, recall, { kind: "version", id: ctx.require(units, id).version }))
+  )
+    ctx.reportGoods({ kind: "mark", id });
+}
+
 function addMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, isInPart: boolean): boolean {
   if (markOf(ctx, recall, subject)?.isInPart === isInPart) return false;
+  if (ctx.isLimited && !isInPart) reportMark(ctx, recall, subject);
   const existing = ctx.get(recallMarkIndexes, { recall, subject });
   const index = existing ?? changeCounts(ctx, recall, subject, 1);
   putMark(ctx, subject, index, { recall, isInPart });

@@ -116,6 +116,8 @@ function addNotice(
   notice: Omit<Recall, "openedAt" | "isSpreading" | "status">,
 ): Id<"rcll"> {
   const recall = ctx.newId("rcll");
+  // I-32: a timer adds most of its marks.
+  ctx.reportGoods({ kind: "effect", effect: "warning" });
   const { issued } = queueOf(ctx, originator);
   changeQueue(ctx, originator, { issued: issued + 1 });
   ctx.put(issuedRecalls, { issuer: originator, index: issued }, recall);

@@ -137,7 +137,7 @@ test.each([false, true])(
 test("CO-10 attack: invented scrap returns, but not the bill's minimum or what a machine signed", () => {
   const job = it.running(it.stock(), { lot: wrong, reserve: 100 });
   it.produce(job, 1);
-  expect(hire().code("Max", it.produceOp(job, 1, 18))).toBe("ok");
+  it.mustSend("Mia", it.produceOp(job, 1, 18));
   it.mustSend("Mia", { kind: "job.close", job });
   expect([96, 95, 90].map((count) => amendUnits(job, { returned: of(wrong, count) }))).toEqual([
     "QUANTITY_EXCEEDED",
@@ -146,7 +146,7 @@ test("CO-10 attack: invented scrap returns, but not the bill's minimum or what a
   ]);
 });
 
-test("CO-12 attack: staff can use certified material, but not scrap it all", () => {
+test("I-33 attack: staff can use certified material, but not scrap it all", () => {
   const [job, mia] = [it.running(it.stock(), { lot: it.certifiedLot().lot, reserve: 100 }), hire()];
   expect([19, 1].map((scrap) => mia.code("Max", it.produceOp(job, 1, scrap)))).toEqual([
     "APPROVAL_NEEDED",
@@ -154,11 +154,11 @@ test("CO-12 attack: staff can use certified material, but not scrap it all", () 
   ]);
 });
 
-test("CO-12 attack: without a bill, declared material returns or needs an approval", () => {
+test("I-33 attack: without a bill, declared material needs an approval, and can return", () => {
   const mia = hire();
   it.plantVersion({ materials: [] });
-  expect(mia.code("Max", it.declareFromOp(it.certifiedLot().lot, 100))).toBe("APPROVAL_NEEDED");
-  const job = idIn(mia.send("Max", [it.declareFromOp(wrong, 100)]), "job.declared", "job", "job");
+  expect(mia.code("Max", it.declareFromOp(wrong, 100))).toBe("APPROVAL_NEEDED");
+  const job = idIn(mia.send("Mia", [it.declareFromOp(wrong, 100)]), "job.declared", "job", "job");
   expect(amendUnits(job, { returned: of(wrong, 100) })).toBe("ok");
 });
 
@@ -184,15 +184,6 @@ test("CO-12 L-95 attack: an amendment does not show that the buyer of an input h
   expect(mia.code("Max", it.amendOp(batch, of(right), of(wrong)))).toBe("ok");
 });
 
-test("CO-12 attack: staff cannot mark good stock by declaring a batch of it and a recalled lot", () => {
-  const [version, mia] = [it.part(), hire()];
-  it.recall("Sue", subject(wrong));
-  const codes = [[...of(wrong, 1), ...of(right, 100)], of(wrong, 1)].map((consumed) =>
-    mia.code("Max", it.declareBatchOp({ version, consumed, acknowledged: 1 })),
-  );
-  expect(codes).toEqual(["APPROVAL_NEEDED", "ok"]);
-});
-
 test("CO-11 attack: a recall and its withdrawal finish when a job has consumed its own batch", () => {
   const job = it.running({ ...it.stock(), version: it.part() }, { lot: wrong, reserve: 100, quantity: 4 });
   const [first, second] = [it.make(it.produceBatchOp(job)), it.make(it.produceBatchOp(job))];
@@ -206,16 +197,14 @@ test("CO-11 attack: a recall and its withdrawal finish when a job has consumed i
   expect(it.isMarked(recall, subject(second))).toBe(false);
 });
 
-test("CO-13 attack: staff cannot merge away a certificate, or merge in a recall", () => {
-  const [certified, recalled, mia] = [it.giveLot("Mia", 5), it.giveLot("Mia", 5), hire()];
+test("I-32 attack: staff cannot merge away a certificate, or merge in a recall", () => {
+  const [certified, recalled, mia] = [it.split(wrong, 5), it.split(wrong, 5), hire()];
   it.programme();
   it.certify("Cert", subject(certified));
   it.recall("Sue", subject(recalled));
-  expect([certified, recalled, right].map((lot) => mia.code("Max", it.mergeOp(wrong, lot)))).toEqual([
-    "APPROVAL_NEEDED",
-    "APPROVAL_NEEDED",
-    "ok",
-  ]);
+  expect(
+    [certified, recalled, it.split(wrong, 5)].map((lot) => mia.code("Max", it.mergeOp(wrong, lot))),
+  ).toEqual(["APPROVAL_NEEDED", "APPROVAL_NEEDED", "ok"]);
 });
 
 test("CO-2 attack: inputs that return through a marked lot's sibling get its mark", () => {
@@ -230,36 +219,18 @@ test("CO-12 attack: no staff role or session can give a machine a key", () => {
     expect(rights).toMatchObject({ staff: [], session: "never" });
 });
 
-test("CO-12 attack: staff cannot put all the certified material into one piece of a batch", () => {
-  const [{ lot }, mia] = [it.certifiedLot(), hire()];
-  const declare = (changes = {}) => mia.code("Max", it.declareBatchOp(changes, lot));
-  expect(declare({ quantity: 1, scrap: 19, consumed: of(lot, 100) })).toBe("APPROVAL_NEEDED");
-  expect(declare({ version: it.part() })).toBe("APPROVAL_NEEDED");
-  expect(declare({ quantity: 1, scrap: 1 })).toBe("ok");
-});
-
-test("CO-20 attack: a bill that staff wrote lets them consume no certified material until it is approved", () => {
+test("I-33 attack: a bill that staff wrote lets them consume no material until it is approved", () => {
   const [version, { lot }, mia] = [it.part(), it.certifiedLot(), hire()];
   const bill = billOp(version, 9_999);
   const declare = (id: Id<"lot">) => it.declareBatchOp({ version, quantity: 1, consumed: of(id, 100) });
   const codes = [bill, declare(wrong), declare(lot), bill].map((op) => mia.code("Max", op));
-  expect(codes).toEqual(["ok", "ok", "APPROVAL_NEEDED", "APPROVAL_NEEDED"]);
+  expect(codes).toEqual(["ok", "APPROVAL_NEEDED", "APPROVAL_NEEDED", "APPROVAL_NEEDED"]);
+  it.mustSend("Mia", declare(wrong));
   expect([billOp(version), bill].map((op) => it.trySend("Mia", op))).toEqual(["BILL_FIXED", "ok"]);
   expect(mia.code("Max", declare(lot))).toBe("ok");
 });
 
-test("CO-20 attack: staff cannot make units under their own bill, because a batch would make the inputs final", () => {
-  const [version, mia] = [it.part(), hire()];
-  expect(mia.code("Max", billOp(version))).toBe("ok");
-  const job = it.running({ ...it.stock(), version }, { lot: wrong, reserve: 100, quantity: 4 });
-  it.mustSend("Mia", it.produceOp(job, 1));
-  const codes = [it.produceOp(job, 1), it.produceBatchOp(job)].map((op) => mia.code("Max", op));
-  it.mustSend("Mia", { kind: "job.close", job });
-  expect(amendUnits(job, { returned: of(wrong, 5) })).toBe("MASS_OUT_OF_BOUNDS");
-  expect(codes).toEqual(["APPROVAL_NEEDED", "ok"]);
-});
-
-test("CO-20 staff write first bills from the top level down, but need an approval to change one", () => {
+test("I-33 staff write first bills from the top level down, but need an approval to change one", () => {
   const [top, child, mia] = [it.part(), it.part(), hire()];
   const ops = [{ ...billOp(top), lines: [partLine(child, 1)] }, billOp(child), billOp(child, 9_999)];
   expect(ops.map((op) => mia.code("Max", op))).toEqual(["ok", "ok", "APPROVAL_NEEDED"]);
@@ -295,7 +266,7 @@ test("CO-9 attack: a split makes neither a later purchase nor a batch's returned
   expect(codes).toEqual(["WRONG_STATUS", "WRONG_STATUS", "ok"]);
 });
 
-test("CO-12 attack: production staff cannot mark inputs by failing their batch", () => {
+test("I-33 attack: production staff cannot mark inputs by failing their batch", () => {
   const mia = hire().hire("Cy", "quality");
   const batch = it.make(it.declareBatchOp({ version: it.part() }, right));
   expect(mia.code("Max", it.sampleOp(batch))).toBe("ok");
@@ -303,11 +274,11 @@ test("CO-12 attack: production staff cannot mark inputs by failing their batch",
   expect(mia.code("Cy", it.sampleOp(batch, 2))).toBe("ok");
 });
 
-test("CO-13 attack: staff cannot merge away shelf life or recycled content", () => {
-  const [plain, mia] = [it.lot(wrong), hire()];
+test("I-32 attack: staff cannot merge away shelf life or recycled content", () => {
+  const [part, plain, mia] = [it.split(wrong, 5), it.lot(wrong), hire()];
   for (const changes of [{ bestBefore: it.after(DAY) }, { recycledBps: 5_000 }]) {
     it.ledger.plant(lots, wrong, { ...plain, ...changes });
-    expect(mia.code("Max", it.mergeOp(wrong, right))).toBe("APPROVAL_NEEDED");
+    expect(mia.code("Max", it.mergeOp(wrong, part))).toBe("APPROVAL_NEEDED");
   }
   it.ledger.plant(lots, wrong, plain);
 });

@@ -128,17 +128,17 @@ test("DV-4 a contractor's correction needs the approval too", () => {
   expect(reasonOf(batch)).toBe("Mistake");
 });
 
-test("DV-5 attack: staff need an approval for a deviation that cannot be undone", () => {
+test("DV-5 attack: staff need an approval for a deviation", () => {
   const shared = partOf("Max");
   it.mustSend("Max", it.approveDeviationOp(shared));
-  const irreversible = [
+  const ops = [
+    deviate(),
     deviate({ version: shared }),
     deviate({ consumed: [{ lot: it.certifiedLot().lot, quantity: 100 }] }),
     { ...it.produceOp(running(), 1), deviation: "Spill" },
   ];
   const company = new Company(it.ledger, "Mia").hire("Max", "production", 1_000);
-  for (const op of irreversible) expect(company.code("Max", op)).toBe("APPROVAL_NEEDED");
-  expect(company.code("Max", deviate())).toBe("ok");
+  for (const op of ops) expect(company.code("Max", op)).toBe("APPROVAL_NEEDED");
 });
 
 test("DV-4 attack: an amendment cannot hide other material in a batch by naming only its job", () => {

@@ -1,7 +1,6 @@
 import type { Id } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
-import { PieceTree } from "../../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { toPositions } from "../../../src/modules/lot-lifecycle/positions.ts";
 import { JOB_LOTS_MAX } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";
@@ -92,23 +91,6 @@ test("CO-4 attack: certified material cannot return while it is in a product", (
   expect(tryReverse(batch, 0, back(1, lot))).toBe("QUANTITY_EXCEEDED");
   expect(tryReverse(batch, 1, back(6, lot))).toBe("QUANTITY_EXCEEDED");
   expect(it.lot(restore(batch, 1, back(5, lot))).programme).toEqual(it.lot(lot).programme);
-});
-
-test.each([
-  ["certified", "APPROVAL_NEEDED"],
-  ["plain", "ok"],
-])("CO-7 attack: staff who turn %s material into a unit get %s", (material, code) => {
-  const tree = new PieceTree(it.ledger.chain.hasher, REASON, ["S-1", "S-2"]);
-  const input = material === "certified" ? it.certifiedLot().lot : stock;
-  const lot = it.make(consumeOp(input, { pieces: { ...PIECES, root: tree.root } }));
-  const convert = {
-    kind: "piece.convert",
-    lot,
-    position: 0,
-    serial: "S-1",
-    siblings: tree.slice(0, 0).siblings,
-  };
-  expect(new Company(it.ledger, "Mia").hire("Max", "production").code("Max", convert)).toBe(code);
 });
 
 test("CO-3 royalties and licence quota do not return", () => {

@@ -291,7 +291,7 @@ test("RT-8 attack: staff cannot return goods that are free, or whose credit is u
   }
 });
 
-test("CO-12 attack: staff cannot choose the logger whose reading marks the goods", () => {
+test("I-32 attack: staff cannot choose the logger whose reading marks the goods", () => {
   const it = new ReturnFixture();
   const order = it.confirmed();
   const mia = new Company(it.ledger, "Mia").hire("Ben", "warehouse");

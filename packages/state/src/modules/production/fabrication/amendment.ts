@@ -329,6 +329,9 @@ export const amendJob = operation({
     const losesCertificate = taken.some(({ lot, certificates: kept = [] }) =>
       ctx.require(lots, lot).certificates.some((it) => !includesId(kept, it)),
     );
-    if (!isExchange || hasImpaired || losesCertificate) ctx.countTrade();
+    // CO-12: a link can harm all the job's products, whatever the quantity.
+    if (!isExchange || hasImpaired || losesCertificate)
+      ctx.reportGoods({ kind: "effect", effect: "downgrade" });
+    else ctx.reportGoods({ kind: "permit", effect: "consumption" });
   },
 });

@@ -69,7 +69,7 @@ import {
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
 import { linkGoods, linkInput, linkJob } from "../../warnings/links.ts";
-import { countUnlimitedInputs, readReturnable, recordBatchInputs } from "./job-inputs.ts";
+import { readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {
   OUTPUT_CODES,
@@ -235,8 +235,7 @@ export function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: Product
   recordProduction(ctx, id, job, fields);
   const origin = job.machine === undefined ? "declared" : "machine";
   const batch = addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
-  recordBatchInputs(ctx, id, batch, inputs);
-  countUnlimitedInputs(ctx, version, inputs, fields);
+  recordBatchInputs(ctx, id, batch, inputs, fields);
   recordStatedDeviation(ctx, id, fields, batch);
 }
 

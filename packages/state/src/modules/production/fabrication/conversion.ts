@@ -24,7 +24,6 @@ import { startWarrantyOnConversion } from "../../unit-lifecycle/warranties.ts";
 import { markAdded } from "../../warnings/events.ts";
 import { linkGoods } from "../../warnings/links.ts";
 import { createUnit } from "./new-units.ts";
-import { isNeededForReturn } from "./reversal.ts";
 
 const converted = event(
   "piece.converted",
@@ -45,7 +44,7 @@ export const convertPiece = operation({
     essential: true,
   },
   description:
-    "Turn a piece of an OPEN lot into a unit. No job may have reserved any of the lot. `siblings` proves the serial number against the batch's root. The maker's staff can need an approval if the batch consumed certified or licensed goods.",
+    "Turn a piece of an OPEN lot into a unit. No job may have reserved any of the lot. `siblings` proves the serial number against the batch's root.",
   codes: [...PIECE_CODES, "LOT_RESERVED"],
   events: [converted, unitMade, markAdded, warrantyStarted],
   objects: (fields) => [fields.lot],
@@ -57,7 +56,7 @@ export const convertPiece = operation({
     });
     // A reservation names no positions, so it could be for this piece.
     check(lot.reserved === 0, "LOT_RESERVED");
-    if (ctx.delegate !== undefined && isNeededForReturn(ctx, lot)) ctx.countTrade();
+    ctx.reportGoods({ kind: "permit", effect: "consumption", id, quantity: 1 });
     const positions = [{ first: position, last: position }];
     removeFromLot(ctx, id, lot, { quantity: Quantity.of(1), positions }, "consumed");
     movePieces(ctx, batch, positions, id, "UNIT");

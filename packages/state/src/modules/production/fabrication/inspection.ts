@@ -11,7 +11,6 @@ import {
   trailing,
   tuple,
   type ValueOf,
-  valueAt,
   variant,
 } from "@touchmark/core";
 import { isSameId, requireActing } from "../../../engine/checks.ts";
@@ -23,9 +22,7 @@ import { choice, countSchema, measureSchema } from "../../../records/fields.ts";
 import { acct, machines } from "../../../records/identity.ts";
 import { batches, lotId, lots } from "../../../records/materials.ts";
 import { orders } from "../../../records/orders.ts";
-import { staffOf } from "../../../records/staff.ts";
 import { defectText, type Unit, unitId, units } from "../../../records/units.ts";
-import { staffAccess } from "../../../store/rights.ts";
 import { named } from "../../../store/visibility.ts";
 import { requireAppointed } from "../../certification/assessors.ts";
 import { requireAccredited, requireIndependent } from "../../identity/guards.ts";
@@ -39,8 +36,6 @@ import { inspected } from "../../unit-lifecycle/events.ts";
 import { requireNotInTransit } from "../../unit-lifecycle/transitions.ts";
 import { markAdded } from "../../warnings/events.ts";
 import { countOpening, openQualityNotice } from "../../warnings/notices.ts";
-import { inspectLot } from "./lot-quality.ts";
-import { consumedBy } from "./reversal.ts";
 
 // J-5: the inspector submits measurements and the ledger computes the verdict from the design's tolerances. A
 // reported defect fails the unit regardless. A failed unit stays FAIL until it is reworked or its deviation is
@@ -223,7 +218,6 @@ export const inspectBatch = operation({
     // A laboratory has its own sample, and must not learn whether the maker has stock.
     if (role === "party" && verdict === "PASS")
       check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });
-    else if (role === "party") requireRightToFailInputs(ctx, id);
     if (role === "lab" && verdict === "FAIL") countOpening(ctx, ctx.acting);
     const finding = role === "lab" ? { standard } : {};
     const failure =
@@ -253,17 +247,6 @@ export const inspectBatch = operation({
     else if (role === "lab") ctx.emit(lotQuarantined, { lot: id, owner: maker, reason: undefined });
   },
 });
-
-/** CO-12: the inputs would return with the batch's mark (CO-2), as if each had failed an inspection. */
-function requireRightToFailInputs(ctx: Context, batch: Id<"lot">): void {
-  const staff = ctx.delegate && staffOf(ctx, ctx.acting, ctx.delegate, ctx.now);
-  if (
-    staff === undefined ||
-    staffAccess(staff.roles, valueAt(inspectLot.rights, ctx.version)) !== "withApproval"
-  )
-    return;
-  if (consumedBy(ctx, batch).length > 0) ctx.requireApproval();
-}
 
 /** BA-6: a batch's id is on every label, but only its maker can split a lot off its first lot. */
 function requireSampleLot(ctx: Context, batch: Id<"lot">, id: Id<"lot"> | undefined): void {

@@ -2,16 +2,17 @@
 import { bytesToKey, type Id, Quantity } from "@touchmark/core";
 import type { Context } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
-import { bills } from "../../../records/bills.ts";
 import { jobCorrections, jobInputs, jobs, type LotQuantities } from "../../../records/fabrication.ts";
 import { batchInputs, type Lot, type LotQuantity, lots } from "../../../records/materials.ts";
-import { hasMoreMarks, type RemovedGoods } from "../../lot-lifecycle/corrections.ts";
+import type { RecallSubject } from "../../../records/recalls.ts";
+import { permitInputs } from "../../bills/approved-bills.ts";
+import { type RemovedGoods } from "../../lot-lifecycle/corrections.ts";
 import { requireFewRanges, takePositions } from "../../lot-lifecycle/pieces.ts";
 import { subtractPositions, unitePositions } from "../../lot-lifecycle/positions.ts";
 import { addQuantities, ZERO } from "../../lot-lifecycle/stock.ts";
-import { hasBatch, strictReason } from "./deviations.ts";
-import { lotLines } from "./mass-balance.ts";
-import { isClaimedInput, isOwnPart } from "./reversal.ts";
+import { countsOf } from "../../warnings/marks.ts";
+import { hasBatch } from "./deviations.ts";
+import { suppliesOf } from "./mass-balance.ts";
 
 /** One batch of a job, or else all its units and their scrap. */
 export interface JobOutput {
@@ -81,57 +82,62 @@ export function readReturnable(ctx: Context, consumed: LotQuantities): Returnabl
   return ids.map((lot) => ({ lot, before: ctx.require(lots, lot) }));
 }
 
-/** CO-20: claimed inputs, and those of output that cannot deviate, do not return once the output has left. */
-function countUnapprovedBill(ctx: Context, output: JobOutput, inputs: Returnable): void {
-  if (ctx.delegate === undefined || inputs.length === 0) return;
-  const { version } = ctx.require(jobs, output.job);
-  if (!isOwnPart(ctx, version) || ctx.get(bills, version)?.isUnapproved !== true) return;
-  const isStrict = strictReason(ctx, { ...output, quantity: 0 }) !== undefined;
-  // DV-4: units can no longer deviate once their job has made a batch, or too many units.
-  const mayBecomeStrict = output.batch === undefined;
-  if (isStrict || inputs.some((it) => isClaimedInput(ctx, it.lot)) || mayBecomeStrict) ctx.countTrade();
+function openMarksOf(ctx: Context, subject: RecallSubject): number {
+  const { open, resolved = 0, isPending } = countsOf(ctx, subject);
+  return isPending ? Number.POSITIVE_INFINITY : open - resolved;
 }
 
-function recordInputs(ctx: Context, output: JobOutput, inputs: Returnable): void {
-  countUnapprovedBill(ctx, output, inputs);
-  for (const { lot, before } of inputs) {
+/** I-33: no bill permits putting good material into a product that has a warning. */
+function unspoiled(ctx: Context, { job, batch }: JobOutput, consumed: LotQuantities): LotQuantities {
+  const { version } = ctx.require(jobs, job);
+  const counts = consumed.map((it) => openMarksOf(ctx, { kind: "lot", id: it.lot }));
+  const product: readonly RecallSubject[] = batch
+    ? [{ kind: "lot", id: batch }]
+    : [
+        { kind: "job", id: job },
+        { kind: "version", id: version },
+      ];
+  const worst = Math.max(...counts, ...product.map((it) => openMarksOf(ctx, it)));
+  return consumed.filter((_, at) => counts[at] === worst);
+}
+
+/** `useful` is the quantity of output and scrap for which staff may consume the inputs (I-33). */
+function recordInputs(ctx: Context, output: JobOutput, inputs: Returnable, useful: number): void {
+  if (inputs.length === 0) return;
+  const consumed = inputs.map(({ lot, before }) => {
     const { left, positions: rest = [] } = ctx.require(lots, lot);
     const positions = before.positions && subtractPositions(before.positions, rest);
-    addInput(ctx, output, { lot, quantity: Quantity.of(before.left - left), positions });
-  }
+    return { lot, quantity: Quantity.of(before.left - left), positions };
+  });
+  for (const it of consumed) addInput(ctx, output, it);
+  const { version } = ctx.require(jobs, output.job);
+  const eligible = ctx.isLimited ? unspoiled(ctx, output, consumed) : consumed;
+  permitInputs(ctx, version, suppliesOf(ctx, version, eligible), useful);
 }
 
-/** CO-12: staff can write the bill of the company's own part, so that bill limits nothing. */
-function hasNoInputLimit(ctx: Context, job: Id<"job">): boolean {
-  const { version, made, scrapped } = ctx.require(jobs, job);
-  return scrapped > made || isOwnPart(ctx, version) || lotLines(ctx, version).length === 0;
-}
-
-export function recordBatchInputs(ctx: Context, job: Id<"job">, batch: Id<"lot">, inputs: Returnable): void {
-  recordInputs(ctx, { job, batch }, inputs);
-  if (!hasBatch(ctx, job)) ctx.put(jobCorrections, job, { ...correctionOf(ctx, job), hasLaterBatch: true });
-  // CO-12: the inputs would return with the batch's marks (CO-2), so a reversal could not undo this.
-  if (ctx.delegate === undefined || !inputs.some((it) => hasMoreMarks(ctx, batch, it.lot))) return;
-  if (hasNoInputLimit(ctx, job)) ctx.countTrade();
-}
-
-/** CO-12: a claimed input cannot return once the batch is despatched, so a bill must limit it. */
-export function countUnlimitedInputs(
+export function recordBatchInputs(
   ctx: Context,
-  version: Id<"vers">,
+  job: Id<"job">,
+  batch: Id<"lot">,
   inputs: Returnable,
   { quantity, scrap }: { readonly quantity: number; readonly scrap: number },
 ): void {
-  if (ctx.delegate === undefined || !inputs.some((it) => isClaimedInput(ctx, it.lot))) return;
-  // The job's totals would include batches that staff can reverse afterwards.
-  if (scrap > quantity || lotLines(ctx, version).length === 0) ctx.countTrade();
+  recordInputs(ctx, { job, batch }, inputs, quantity + Math.min(quantity, scrap));
+  if (!hasBatch(ctx, job)) ctx.put(jobCorrections, job, { ...correctionOf(ctx, job), hasLaterBatch: true });
 }
 
-export function recordUnitInputs(ctx: Context, job: Id<"job">, inputs: Returnable, units: number): void {
+export function recordUnitInputs(
+  ctx: Context,
+  job: Id<"job">,
+  inputs: Returnable,
+  units: number,
+  scrap: number,
+): void {
   if (inputs.length === 0) return;
-  recordInputs(ctx, { job }, inputs);
   const correction = correctionOf(ctx, job);
-  ctx.put(jobCorrections, job, { ...correction, units: correction.units + units });
-  if (ctx.delegate === undefined || !inputs.some((it) => isClaimedInput(ctx, it.lot))) return;
-  if (hasNoInputLimit(ctx, job)) ctx.countTrade();
+  const total = correction.units + units;
+  ctx.put(jobCorrections, job, { ...correction, units: total });
+  const { type, scrapped } = ctx.require(jobs, job);
+  // J-6: a test job ends by scrapping its units.
+  recordInputs(ctx, { job }, inputs, type === "test" ? 0 : units + (scrapped <= total ? scrap : 0));
 }

@@ -10,16 +10,16 @@ import { lots } from "../../../records/materials.ts";
 import { acceptedBy, findImbalance, type Supply, suppliedBy } from "../../bills/matching.ts";
 import { linesFor } from "../../bills/revisions.ts";
 
-export function lotLines(ctx: Context, version: Id<"vers">): BillLines {
+function lotLines(ctx: Context, version: Id<"vers">): BillLines {
   return ctx.get(bills, version)?.lines.filter((it) => !it.isInstalled) ?? [];
 }
 
-function suppliesOf(ctx: Context, version: Id<"vers">, quantities: LotQuantities): readonly Supply[] {
+export function suppliesOf(ctx: Context, version: Id<"vers">, quantities: LotQuantities) {
   const billOwner = ownerOfVersion(ctx, version);
   return quantities.map(({ lot, quantity }) => {
     const record = ctx.require(lots, lot);
     const mapped = billOwner && record.version && mappedPart(ctx, billOwner, record.version);
-    return { class: record.class, unit: record.unit, version: record.version, mapped, quantity };
+    return { lot, class: record.class, unit: record.unit, version: record.version, mapped, quantity };
   });
 }
 

@@ -10,6 +10,7 @@ import {
   ownerOfVersion,
   PART_MAKERS_MAX,
   partOutputs,
+  unitOfVersion,
   versionId,
 } from "../../../records/designs.ts";
 import { type Job, jobs, type LotQuantities } from "../../../records/fabrication.ts";
@@ -36,7 +37,6 @@ import { requireUsableLot } from "../../warnings/usable-lots.ts";
 import { deviated, recordDeviation } from "./deviations.ts";
 import { checkMass } from "./mass-balance.ts";
 import { hasConsentForOrder } from "./plans.ts";
-import { isClaimedInput, isOwnPart } from "./reversal.ts";
 
 const partMade = event(
   "part.made",
@@ -104,15 +104,12 @@ function reserveExcess(ctx: Context, job: Job, consumed: LotQuantities): Job {
 
 /** Call this once the batch, if any, exists. */
 export function recordStatedDeviation(ctx: Context, job: Id<"job">, output: Output, batch?: Id<"lot">): void {
-  const { quantity, scrap, consumed, deviation: reason } = output;
+  const { quantity, scrap, deviation: reason } = output;
   if (reason === undefined) return;
   recordDeviation(ctx, { job, batch, quantity: quantity + scrap, reason });
-  // DV-5: no correction undoes units, returns an owner's approval, or returns an excess of a claimed input.
-  const isReversible =
-    batch !== undefined &&
-    isOwnPart(ctx, ctx.require(jobs, job).version) &&
-    !consumed.some((it) => isClaimedInput(ctx, it.lot));
-  if (!isReversible) ctx.countTrade();
+  // DV-5: the output shows the deviation for ever, and can no longer be certified.
+  const unit = unitOfVersion(ctx.require(designVersions, ctx.require(jobs, job).version));
+  ctx.reportGoods({ kind: "effect", effect: "downgrade", size: { quantity: quantity + scrap, unit } });
 }
 
 /** PT-3: a licence states its quantity. A consent does not, so it must still be in force. */

@@ -67,7 +67,7 @@ function makeUnits(
   const output = { ...usage, quantity: units.length };
   recordProduction(ctx, id, job, output);
   recordStatedDeviation(ctx, id, output);
-  recordUnitInputs(ctx, id, inputs, units.length);
+  recordUnitInputs(ctx, id, inputs, units.length, scrap);
   const hasDeviation = (version.part !== undefined && hasDeviatingUnits(ctx, id)) || undefined;
   const ids = units.map((unit) => createUnit(ctx, id, job, { ...unit, hasDeviation }));
   // J-7: a declaration need not name all its materials, so it states no shares.

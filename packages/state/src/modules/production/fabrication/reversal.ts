@@ -1,9 +1,9 @@
 /** CO-3 to CO-6: reverses a batch that no machine signed, and returns its inputs. */
 import { boolean, bytesToKey, type Id, Quantity } from "@touchmark/core";
-import { isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
+import { requireActing, requireDistinct } from "../../../engine/checks.ts";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
-import { designVersions, ownerOfVersion } from "../../../records/designs.ts";
+import { designVersions } from "../../../records/designs.ts";
 import { type Job, jobs, type LotQuantities, lotQuantities } from "../../../records/fabrication.ts";
 import { acct } from "../../../records/identity.ts";
 import {
@@ -39,8 +39,8 @@ import {
 } from "../../lot-lifecycle/stock.ts";
 import { markAdded } from "../../warnings/events.ts";
 import { voidLabels } from "../../warnings/piece-labels.ts";
-import { checkBillOrDeviate, deviated, isCertifiedBatch } from "./deviations.ts";
-import { lotLines, requireNoShortage } from "./mass-balance.ts";
+import { checkBillOrDeviate, deviated } from "./deviations.ts";
+import { requireNoShortage } from "./mass-balance.ts";
 
 /** `isWhole`: this one reversal removed the whole batch. */
 const batchReversed = event(
@@ -77,7 +77,7 @@ function jobOf(ctx: Context, batch: Id<"lot">): Job | undefined {
   return job && ctx.require(jobs, job);
 }
 
-export function consumedBy(ctx: Context, batch: Id<"lot">): LotQuantities {
+function consumedBy(ctx: Context, batch: Id<"lot">): LotQuantities {
   return (jobOf(ctx, batch)?.lots ?? []).flatMap(({ lot }) => {
     const input = ctx.get(batchInputs, { batch, lot });
     return input === undefined ? [] : [{ lot, ...input }];
@@ -98,26 +98,6 @@ function isCertifiedOrLicensed(ctx: Context, id: Id<"lot">): boolean {
 /** CO-4, CO-10: passports claim these properties, so the goods cannot return while their product keeps them. */
 export function isClaimedInput(ctx: Context, lot: Id<"lot">): boolean {
   return isCertifiedOrLicensed(ctx, lot) || ctx.require(lots, lot).recycledBps !== undefined;
-}
-
-/**
- * CO-7: whether the maker loses the right to return an input if these goods become units, although no designer or
- * customer has limited what the batch could consume.
- */
-export function isNeededForReturn(ctx: Context, { batch, transferred }: Lot): boolean {
-  if (batch === undefined || transferred) return false;
-  const { maker, version } = ctx.require(batches, batch);
-  if (!isSameId(maker, ctx.acting)) return false;
-  if (!isOwnPart(ctx, version) && lotLines(ctx, version).length > 0) return false;
-  const isStrict = isOwnPart(ctx, version) && isCertifiedBatch(ctx, batch);
-  return consumedBy(ctx, batch).some((it) => isStrict || isClaimedInput(ctx, it.lot));
-}
-
-export function isOwnPart(ctx: Context, version: Id<"vers">): boolean {
-  return (
-    ctx.require(designVersions, version).part !== undefined &&
-    isSameId(ownerOfVersion(ctx, version), ctx.acting)
-  );
 }
 
 type Share = (consumed: Quantity) => Quantity;
@@ -196,8 +176,10 @@ export const reverseBatch = operation({
     const shareOf: Share = (consumed) => shareOfInput(consumed, quantity, before.remaining);
     const isUndone =
       quantity > 0 && returned.length > 0 && returnsEachShare(consumedBy(ctx, batch), returned, shareOf);
-    // CO-5: this has the effect of the rights of `lot.lose`.
-    if (!isUndone || hasSunkCost(lot, jobOf(ctx, batch))) ctx.countTrade();
+    // CO-5: the company loses nothing.
+    if (isUndone) ctx.reportGoods({ kind: "permit", effect: "consumption" });
+    if (isUndone && !hasSunkCost(lot, jobOf(ctx, batch)))
+      ctx.reportGoods({ kind: "permit", effect: "writeOff" });
     for (const it of returned) inheritPresentMarks(ctx, wholeLot ?? id, returnInput(ctx, batch, it, shareOf));
 
     // A return in proportion leaves the balance as it was.

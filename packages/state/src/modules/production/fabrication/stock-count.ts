@@ -68,8 +68,7 @@ const lotFound = event("lot.found", 3502, { ...stockFields, into: lotId }, named
 
 /** The same as those of `lot.lose`. */
 const rights = {
-  staff: ["integration"],
-  withApproval: ["production", "warehouse", "quality"],
+  staff: ["production", "warehouse", "quality", "integration"],
   session: "scoped",
   essential: false,
 } as const;
@@ -87,7 +86,6 @@ export const restoreLot = operation({
   fields: { lot: lotId, reason: correctionFields.reason, ...portionFields },
   who: "The owner",
   rights,
-  isDisposal: true,
   description:
     "Reverse your own write-offs of a lot, up to what has not returned yet. The same pieces return as a new lot, with the lot's marks, and their labels are valid again.",
   codes: [...STOCK_CODES, ...PIECE_CODES],
@@ -151,7 +149,6 @@ export const countLot = operation({
   },
   who: "The owner",
   rights,
-  isDisposal: true,
   description:
     "Record that a lot has `quantity` on the shelf. `recorded` must be what it has left on the ledger. Less is a write-off. For more, `surpluses` must be the count in `stockSurpluses`, if any. More first reverses your write-offs. The rest is a new lot of found stock, with the lot's marks but no certificate, pass, programme or serial numbers. Found stock of a part or design is an import with the batch number `number`.",
   codes: IMPORT_CODES.filter((it) => it !== "QUANTITY_ZERO"),
@@ -179,6 +176,7 @@ export const countLot = operation({
     if (restored > 0) recordSurplus(ctx, id, reverseWriteOff(ctx, id, { quantity: restored }));
     const found = Quantity.of(quantity - recorded - restored);
     if (found === 0) return;
+    ctx.reportGoods({ kind: "effect", effect: "writeOff", size: { quantity: found, unit: lot.unit } });
     const into = addFoundLot(ctx, lot, found, terms);
     inheritDeviation(ctx, id, into);
     ctx.put(foundStock, into, { finder: lot.owner, counted: id });

@@ -48,7 +48,6 @@ import {
 } from "../../certification/programmes.ts";
 import { closeObject, requireRole } from "../../identity/guards.ts";
 import { endBlock } from "../../lot-lifecycle/blocks.ts";
-import { isDevaluedBy } from "../../lot-lifecycle/corrections.ts";
 import { putLot } from "../../lot-lifecycle/lot-writer.ts";
 import { movePieces, requireFewRanges } from "../../lot-lifecycle/pieces.ts";
 import { unitePositions } from "../../lot-lifecycle/positions.ts";
@@ -155,12 +154,10 @@ const lose = operation({
   fields: { lot: lotId, ...portionFields, reason: stockReason },
   who: "The owner",
   rights: {
-    staff: ["integration"],
-    withApproval: ["production", "warehouse", "quality"],
+    staff: ["production", "warehouse", "quality", "integration"],
     session: "scoped",
     essential: false,
   },
-  isDisposal: true,
   description:
     "Write off some of the unreserved quantity of a lot whose status is OPEN, BLOCKED or QUARANTINED. The programme's capacity is not restored. The labels of the pieces show the write-off only if `positions` names them.",
   codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
@@ -178,7 +175,6 @@ export const withdraw = operation({
   fields: { lot: lotId },
   who: "The participant that registered the lot",
   rights: { staff: ["integration"], session: "scoped", essential: false },
-  isDisposal: true,
   description:
     "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no recall or failed certificate. A batch cannot be withdrawn. Allowed for a limited time after registration (the `lotWithdrawal` parameter).",
   codes: ["LOT_RESERVED", "LOT_ALREADY_USED"],
@@ -252,7 +248,7 @@ const merge = operation({
   who: "The owner of all the lots",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
   description:
-    "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every warning, and the earliest production and best-before dates. It is a write-off if any goods lose a certificate or recycled content, gain a warning or expire earlier.",
+    "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every warning, and the earliest production and best-before dates.",
   codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
   events: [lotMerged, lotMovedInto, markAdded],
   objects: (fields) => fields.lots,
@@ -269,7 +265,6 @@ const merge = operation({
     for (const it of parts) ctx.emit(lotMovedInto, { lot: it.id, into: lot, quantity: it.lot.left });
     const inputs = ids.map((id) => ({ kind: "lot", id }) as const);
     linkGoods(ctx, inputs, { kind: "lot", id: lot });
-    if (ctx.delegate !== undefined && ids.some((id) => isDevaluedBy(ctx, id, lot))) ctx.countTrade();
   },
 });
 
@@ -397,11 +392,7 @@ const quarantine = operation({
   number: 3140,
   fields: { lot: lotId, reason: stockReason },
   who: "The owner",
-  rights: {
-    staff: ["production", "warehouse", "quality", "integration"],
-    session: "daily",
-    essential: true,
-  },
+  rights: { staff: ["production", "warehouse", "quality", "integration"], session: "daily", essential: true },
   description:
     "Put an OPEN lot in quarantine. It can be split or written off, but not merged, transferred or consumed, even by a job that has reserved it.",
   events: [lotQuarantined],

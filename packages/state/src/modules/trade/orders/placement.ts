@@ -39,6 +39,7 @@ import {
   type Terms,
 } from "../../../records/orders.ts";
 import { SINGLETON_KEY } from "../../../store/keyspace.ts";
+import { approveBill } from "../../bills/approved-bills.ts";
 import { fixBillForPrice } from "../../designs/bills.ts";
 import { granted, RESERVE_QUOTA_CODES, releaseQuota, reserveQuota } from "../../designs/licences/module.ts";
 import { requireAvailableVersion, shareVersion } from "../../designs/versions.ts";
@@ -386,6 +387,7 @@ export const accept = operation({
     const purchase = order.purchase && { ...order.purchase, checkUntil: fromNow(ctx, "fileCheckTerm") };
     changeOrder(ctx, id, { ...commitMaker(ctx, id, order, { licence, committedAt: ctx.now }), purchase });
     recordPayingCustomer(ctx, order.terms.buyer);
+    approveBill(ctx, order.terms.version);
   },
 });
 
@@ -551,6 +553,7 @@ export const publish = operation({
     const { version, currency } = agreement;
     requireWithin(ctx, until, "deadlineMax");
     openObject(ctx, maker);
+    approveBill(ctx, version);
     const id = ctx.newId("offr");
     if (firm && licence !== undefined) reserveQuota(ctx, licence, { maker, version, test: false }, quantity);
     const amount = firm

@@ -149,6 +149,8 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   refundHold(ctx, order.escrow);
   const forfeited = settleArbiterFeeAndBond(ctx, id, order, ruling);
   payBonus(ctx, id, terms, payable.length, ruling.buyerBps);
+  // I-33: these units have already left their maker, with the authority for that.
+  for (const effect of ["transfer", "writeOff"] as const) ctx.reportGoods({ kind: "permit", effect });
   markUnitsPaid(ctx, payable, terms.buyer);
   startWarrantiesOnSettlement(ctx, payable, order);
   // Void units that the buyer received are scrapped. The maker keeps the others, with royalties still due.

@@ -16,6 +16,7 @@ import {
   type Terms,
 } from "../../../records/orders.ts";
 import { units } from "../../../records/units.ts";
+import { permitOrdered } from "../../bills/approved-bills.ts";
 import { CUSTODY_EVENTS } from "../../unit-lifecycle/events.ts";
 import { recallAcknowledged } from "../../unit-lifecycle/recall-events.ts";
 import { isHeldBy, offerCustody } from "../../unit-lifecycle/transitions.ts";
@@ -77,6 +78,11 @@ export const ship = operation({
     const receiver = terms.carrier ?? terms.buyer;
     for (const unit of order.units)
       if (!includesId(order.received, unit)) offerCustody(ctx, unit, receiver, until);
+    permitOrdered(
+      ctx,
+      order.units.map((unit) => ({ kind: "unit", id: unit })),
+      order.placedAt,
+    );
     payLines(ctx, id, terms, "shipped");
     advanceDelivery(ctx, id);
   },

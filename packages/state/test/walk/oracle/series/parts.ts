@@ -107,7 +107,7 @@ export function setBill(ctx: OracleContext, op: OpOf<"part.setBill">): void {
   const id = show(op.version);
   const version = versions.get(id);
   checkOwnPart(ctx, id);
-  // CO-20: the model does not know who wrote the bill.
+  // I-33: the model does not know who wrote the bill.
   if (show(version?.bill) === show(op.lines)) return;
   ctx.check(![...jobs.values()].some((it) => it.version === id && it.isImport !== true), "BILL_FIXED");
   if (version !== undefined) versions.set(id, { ...version, bill: op.lines });

@@ -1,0 +1,48 @@
+/** I-34: the effects on goods that a staff member may cause without an approval. */
+import { InputError } from "@touchmark/client";
+import { parseMeasurement, partUnitOf, quantityIn, quantityText } from "@touchmark/client/text";
+import { GOODS_EFFECTS, type GoodsEffectName, type StaffGrant } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+
+const NAMES: Readonly<Record<GoodsEffectName, string>> = {
+  transfer: "transfer",
+  outsideDelivery: "outside-delivery",
+  writeOff: "write-off",
+  consumption: "consumption",
+  downgrade: "downgrade",
+  warning: "warning",
+};
+const NONE = "none";
+const CHOICES = `${Object.values(NAMES).join(", ")} or ${NONE}`;
+
+function parseGrant(text: string): readonly StaffGrant[] {
+  if (text === NONE) return [];
+  const [name, limit, ...rest] = text.split("=");
+  const effect = GOODS_EFFECTS.find((it) => NAMES[it] === name?.trim());
+  if (effect === undefined || rest.length > 0)
+    throw new InputError(`invalid effect ${JSON.stringify(text)}`, `Expected ${CHOICES}.`);
+  if (limit === undefined) return [{ effect, daily: undefined }];
+  if (effect === "warning")
+    throw new InputError("a warning can spread to any quantity of goods", "Allow it without a quantity.");
+  const measurement = parseMeasurement(limit);
+  const unit = partUnitOf(measurement.unit);
+  return [{ effect, daily: { quantity: quantityIn(measurement, unit), unit } }];
+}
+
+export function grantText({ effect, daily }: StaffGrant): string {
+  return daily ? `${NAMES[effect]} up to ${quantityText(daily.quantity, daily.unit)} a day` : NAMES[effect];
+}
+
+export const allowField = field
+  .parsed<readonly StaffGrant[]>(
+    "Allowed without approval",
+    `An effect on goods: ${CHOICES}. It can have a daily limit, such as write-off=5kg`,
+    {
+      control: { kind: "text" },
+      argument: "effect[=quantity]",
+      parse: parseGrant,
+      display: (it) => it.map(grantText).join() || NONE,
+    },
+  )
+  .list()
+  .optional();
