@@ -163,7 +163,7 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
   "batch.inspect": {
     RECALL_LIMIT: (it) => {
       const batch = it.imported();
-      const sampleLot = it.pass(it.split(batch, 1), "Mia", "Otto");
+      const sampleLot = it.giveSample(batch, 1, "Otto");
       const fail = it.sampleOp(batch, 2, { standard: it.standard, sampleLot });
       it.mustSend("Otto", ...Array.from({ length: 64 }, () => fail));
       it.sendAtOnce("Otto", fail);

@@ -6,7 +6,7 @@ import { jobs } from "../../../src/records/fabrication.ts";
 import { offers, orders } from "../../../src/records/orders.ts";
 import { installedParts, type Unit, units } from "../../../src/records/units.ts";
 import { isSame, type WalkAction, type World } from "../world.ts";
-import { fabricationActions, ownMachine, registerMachine } from "./fabrication.ts";
+import { fabricationActions, ownMachine, produceUnits, registerMachine } from "./fabrication.ts";
 import { orderActions, pickBuyer } from "./orders.ts";
 import { rfqActions } from "./rfqs.ts";
 
@@ -91,10 +91,8 @@ function makeForStock(
       world.now < it.dueBy &&
       it.status !== "ABORTED",
   );
-  if (running !== undefined)
-    return fabricationActions[
-      running[1].status === "OPEN" ? "job.start" : world.pick(["job.step", "job.produce"] as const)
-    ][1](world);
+  if (running?.[1].status === "OPEN") return fabricationActions["job.start"][1](world);
+  if (running !== undefined) return world.pick([fabricationActions["job.step"][1], produceUnits])(world);
   const machine = ownMachine(world, maker, "fabricator");
   if (machine === undefined) return registerMachine(world, maker, "fabricator");
   return world.by(maker, {

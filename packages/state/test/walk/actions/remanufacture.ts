@@ -13,7 +13,14 @@ import type { WarrantyTerms } from "../../../src/records/warranties.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { designActions } from "./designs.ts";
-import { calibrate, fabricationActions, openStockJob, ownMachine, registerMachine } from "./fabrication.ts";
+import {
+  calibrate,
+  fabricationActions,
+  openStockJob,
+  ownMachine,
+  produceUnits,
+  registerMachine,
+} from "./fabrication.ts";
 import { CLASSES, UNIT } from "./materials.ts";
 import { paymentActions } from "./payments.ts";
 import { acknowledgementOf } from "./recalls.ts";
@@ -106,8 +113,8 @@ export function replenishStock(world: World): WalkAction | undefined {
   const { requiredSteps, materials } = must(world.find(designVersions, version), "a version");
   if (made === quantity || materials.some((it) => (lots[0]?.reserved ?? 0) < it.min))
     return world.by(maker, { kind: "job.abort", job });
-  const next = stepsDone.length < requiredSteps.length ? "job.step" : "job.produce";
-  return fabricationActions[status === "OPEN" ? "job.start" : next][1](world);
+  if (status === "OPEN") return fabricationActions["job.start"][1](world);
+  return (stepsDone.length < requiredSteps.length ? fabricationActions["job.step"][1] : produceUnits)(world);
 }
 
 /** One step towards `to` owning and holding a matching unit. The seller sometimes requires a core deposit. */

@@ -21,7 +21,7 @@ interface PlannedOp {
 }
 
 const op: fc.Arbitrary<PlannedOp> = fc.record({
-  kind: fc.constantFrom(...KINDS, "hold", "despatch", "post", "void"),
+  kind: fc.constantFrom(...KINDS, "hold", "despatch", "despatch", "takeBack", "post", "void"),
   index: fc.nat(30),
   ahead: fc.integer({ min: 0, max: 4 }),
   amount: fc.nat(3),
