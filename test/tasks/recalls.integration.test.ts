@@ -73,9 +73,11 @@ taskStories("recalls", {
     const changes = await story.watchBalances("sue", "cy");
     expect(await isOffered(story, recalls.acceptRemedy, "HOSE-CLAMP-1", "cy")).toBe(false);
     await story.example(recalls.fundRecall);
+    const clamp = await story.labelOf("HOSE-CLAMP-1");
+    await story.run(`service recall offer "May crack in frost" ${clamp} --refund --as sue`);
     expect(await isOffered(story, recalls.acceptRemedy, "HOSE-CLAMP-1", "cy")).toBe(true);
     await story.example(recalls.acceptRemedy);
-    expect(await changes()).toEqual({ sue: -9_000, cy: 450 });
+    expect(await changes()).toEqual({ sue: -9_450, cy: 450 });
     await story.example(recalls.offerRemedy, { "HOSE-CLAMP-2": await story.labelOf("HOSE-CLAMP-2") });
     await story.run("service recall accept HOSE-CLAMP-2 --remedy repair --as mia");
     // Two of three units. Only the issuer gets the rate among all holders, and without the counts.

@@ -148,16 +148,17 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
   const [sue, cy, alice] = await Promise.all([actors.as("sue"), actors.as("cy"), actors.as("alice")]);
   const balances = await watchBalances(actors, ["sue", "alice"]);
   await fundRecall(sue, {
-    includesProducts: true,
     recall,
     currency: CURRENCY,
     perUnit: REFUND,
-    units: REFUNDS_ESCROWED,
+    units: REFUNDS_ESCROWED - 1,
     expires: DAY,
   });
+  // A wheel is made from the lot, so it needs an offer, which adds its refund to the fund.
+  await offerRemedy(sue, { recall, unit: units["wheel B"], refund: true, expires: DAY });
   await acceptRemedy(alice, { unit: units["wheel B"] });
   out.note(
-    `Sue escrows ${REFUNDS_ESCROWED} refunds of ${formatCents(REFUND)}. Alice claims one for wheel B.`,
+    `Sue escrows ${REFUNDS_ESCROWED} refunds of ${formatCents(REFUND)}. Alice accepts one for wheel B.`,
   );
   const repair = sampleFile("repair.txt", "Annealed and load tested");
   await Promise.all([

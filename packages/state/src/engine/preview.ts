@@ -25,7 +25,7 @@ import {
   spreadTurns,
   waitingIndexes,
 } from "../records/recalls.ts";
-import { unitEvents } from "../records/units.ts";
+import { unitEvents, unitRepayments } from "../records/units.ts";
 import { numberOfKey, SINGLETON_KEY } from "../store/keyspace.ts";
 import { Overlay } from "../store/overlay.ts";
 import { type Reader, viewOf } from "../store/store.ts";
@@ -104,6 +104,7 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
   const unread = [
     registry.timerSpace,
     unitEvents,
+    unitRepayments,
     lotDepths,
     linkCounts,
     budgetUsage,

@@ -97,7 +97,7 @@ export const receivables = entity(
   },
 );
 
-export const invoiceOrigin = choice(["order", "advance", "recourse", "purchase", "credit"]);
+export const invoiceOrigin = choice(["order", "advance", "recourse", "purchase"]);
 
 const invoice = tuple({
   debtor: acct,
@@ -132,9 +132,8 @@ const invoice = tuple({
   status: choice(["OPEN", "DEFAULTED", "PAID", "WAIVED"]),
   /** PO-5: set instead of `order`. `version` is then the first part that was received. */
   purchaseOrder: trailing(idSchema("pord")),
-  /** The receipt that it charges, or the credit note that it refunds. */
+  /** The receipt that it charges. */
   shipment: trailing(idSchema("ship")),
-  creditNote: trailing(idSchema("crdn")),
   /** RT-7: what credit notes have deducted from `amount`. */
   credited: trailing(Amount.schema),
 });

@@ -241,6 +241,8 @@ const order = tuple({
   purchase: trailing(purchase),
   /** D-10: set if a job ended unfinished under an earlier licence that the design's new owner had stopped. */
   hadStoppedJob: trailing(boolean),
+  /** set once the maker has taken back a unit that was received or reported as delivered. */
+  hadReturn: trailing(boolean),
 });
 export type Order = ValueOf<typeof order>;
 export const orders = entity(

@@ -408,16 +408,12 @@ export const jobPeriods = keyspace("jobPeriods", 225, jobId, jobPeriod, JOB_READ
 /** RC-6: the number of marks that the recipient of a lot or a unit has seen. */
 export const recallAcknowledgement = trailing(countSchema);
 
-/** RC-9: whether the fund of a lot's recall also refunds products made from the lot, without an offer. */
-export const productCoverage = trailing(boolean);
-
 const recallFund = tuple({
   currency: currencyCode,
   perUnit: Amount.schema,
   /** Always holds a positive multiple of `perUnit`. */
   hold: idSchema("hold"),
   until: Nanos.schema,
-  includesProducts: productCoverage,
 });
 export type RecallFund = ValueOf<typeof recallFund>;
 export const recallFunds = keyspace("recallFunds", 226, recallId, recallFund, "public");

@@ -327,6 +327,16 @@ export const unitSerials = keyspace(
   "blinded",
 );
 
+/** RT-2: when the unit or one of its parts last earned a refund or a replacement, and when it last earned a credit. */
+export const unitRepayments = keyspace(
+  "unitRepayments",
+  3803,
+  unitId,
+  tuple({ refundedAt: trailing(Nanos.schema), returnedAt: trailing(Nanos.schema) }),
+  "operator",
+  "blinded",
+);
+
 const UNIT_EVENT_BYTES_MAX = 8_192;
 
 const unitEvent = tuple({
@@ -360,6 +370,7 @@ export const unitsManifest = {
     unitDetails,
     hiddenParts,
     unitEvents,
+    unitRepayments,
     assemblyFlags,
     namingConsents,
   ],
@@ -376,6 +387,11 @@ export const unitsManifest = {
       "Transfer custody first. Two units that are assembled need the same custodian.",
     ],
     ASSEMBLY_TOO_DEEP: [803, "Assembly is nested too deeply", "Use fewer levels of parts."],
+    ALREADY_REPAID: [
+      3803,
+      "Unit has already earned a refund, a replacement or a credit",
+      "Leave it out of the return, or answer its claim without a refund. The supplier can credit any difference.",
+    ],
     UNIT_UNDER_CONTRACT: [
       1500,
       "Unit is under a service contract",

@@ -81,7 +81,7 @@ function* fundFaults(reader: Reader): Iterable<string> {
 function* remedyFaults(reader: Reader): Iterable<string> {
   const view = viewOf(reader);
   for (const [key, { kind }] of readAll(reader, remedies)) {
-    const keepsMark = kind !== "repair" && view.get(recalls, key.recall)?.status === "OPEN";
+    const keepsMark = kind === "replacement" && view.get(recalls, key.recall)?.status === "OPEN";
     if (
       (keepsMark && !hasReachedUnit(view, key.recall, key.unit)) ||
       view.get(remedyOffers, key) !== undefined

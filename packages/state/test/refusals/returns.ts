@@ -1,10 +1,13 @@
-import { must } from "@touchmark/core";
+import { type Id, must } from "@touchmark/core";
+import type { Named } from "../../src/engine/registry.ts";
 import { SHIPPED_RANGES_MAX } from "../../src/modules/lot-lifecycle/pieces.ts";
-import { type Unit, units } from "../../src/records/units.ts";
+import { type Unit, unitRepayments, units } from "../../src/records/units.ts";
 import { quantity } from "../modules/certification/world.ts";
 import { ReturnFixture } from "../modules/purchasing/return-fixture.ts";
+import { amount, free } from "../support/money.ts";
 import { sampleId } from "../wire/samples/sample.ts";
 import { type Case, casesOf } from "./cases.ts";
+import { freeze, pause } from "./orders.ts";
 
 function returnUnit(it: ReturnFixture, changes: Partial<Unit>): void {
   const unit = it.liveUnit();
@@ -24,6 +27,34 @@ function returnPieces(it: ReturnFixture, count: number, ranges: number): void {
       items: [{ item: 0, lot: undefined, quantity: quantity(count), positions }],
     }),
   );
+}
+
+/** Returns the shipment of a unit that Cy has paid for. */
+function deliverUnit(it: ReturnFixture, unit: Id<"unit">): Id<"ship"> {
+  const order = it.confirmed({ lines: [{ ...it.line(1, 10, 1), version: it.version }] });
+  const shipment = it.despatched(unit, { order });
+  it.mustSend("Cy", it.receiveOp(shipment));
+  return shipment;
+}
+
+function unpayable(prepare: (it: ReturnFixture) => Named) {
+  const after = (obstruct: (it: ReturnFixture) => unknown) => (it: ReturnFixture) => {
+    const op = prepare(it);
+    obstruct(it);
+    it.send("Mia", op);
+  };
+  return {
+    INSUFFICIENT_FUNDS: after(({ ledger }) =>
+      ledger.send("Mia", {
+        kind: "pay.transfer",
+        to: ledger.id("Cy"),
+        currency: "EUR",
+        amount: amount(free(ledger, "Mia")),
+      }),
+    ),
+    FROZEN: after((it) => freeze(it, "Mia")),
+    CURRENCY_PAUSED: after(pause),
+  };
 }
 
 export const RETURNS: readonly Case[] = casesOf((options) => new ReturnFixture(options), {
@@ -49,8 +80,31 @@ export const RETURNS: readonly Case[] = casesOf((options) => new ReturnFixture(o
     UNIT_FLAGGED: (it) => returnUnit(it, { flag: "lost" }),
     UNIT_PLEDGED: (it) => returnUnit(it, { lien: it.ledger.id("Max") }),
     UNIT_UNDER_CONTRACT: (it) => returnUnit(it, { contract: sampleId("ctrt", 1) }),
+    ALREADY_REPAID: (it) => {
+      const unit = it.liveUnit();
+      const shipment = deliverUnit(it, unit);
+      it.ledger.plant(unitRepayments, unit, { refundedAt: it.ledger.now });
+      it.send("Cy", it.adjustOp(shipment, 1));
+    },
+  },
+  "shipment.receive": {
+    ...unpayable((it) => it.receiveOp(it.adjustment(it.delivery().shipment, 1))),
+    ALREADY_REPAID: (it) => {
+      const unit = it.liveUnit();
+      const back = it.adjustment(deliverUnit(it, unit), 1);
+      it.ledger.plant(unitRepayments, unit, { refundedAt: it.ledger.now });
+      it.send("Mia", it.receiveOp(back));
+    },
+    PARTS_CHANGED: (it) => {
+      const [into, unit] = [it.liveUnit(), it.liveUnit()];
+      it.mustSend("Mia", { kind: "unit.install", unit, into, slot: "motor" });
+      const shipment = deliverUnit(it, into);
+      it.mustSend("Cy", { kind: "unit.remove", unit });
+      it.send("Mia", it.receiveOp(it.adjustment(shipment, 1)));
+    },
   },
   "credit.issue": {
+    ...unpayable((it) => it.creditOp(it.delivery().shipment, 1)),
     ok: (it) => it.send("Mia", it.creditOp(it.delivery().shipment, 1)),
     NOT_YOURS: (it) => it.send("Cy", it.creditOp(it.delivery().shipment, 1)),
     CREDIT_EXCEEDED: (it) => it.send("Mia", it.creditOp(it.delivery().shipment, 1_001)),

@@ -1,4 +1,5 @@
 import { DAY } from "@touchmark/core";
+import { unitRepayments } from "../../src/records/units.ts";
 import { digest, euro, LaterLifeFixture } from "../modules/remanufacture/later-life-fixture.ts";
 import { type Case, casesOf } from "./cases.ts";
 import { debitRefusals } from "./remanufacture.ts";
@@ -19,6 +20,12 @@ export const WARRANTIES: readonly Case[] = casesOf((options) => new LaterLifeFix
     ...debitRefusals("Mia", (it) => it.answerOp()),
     NOT_YOURS: (it) => it.trySend("Cy", it.answerOp()),
     WRONG_STATUS: (it) => it.trySend("Mia", it.answerOp(it.answered())),
+    ALREADY_REPAID: (it) => {
+      const unit = it.warranted();
+      const claim = it.claim(unit);
+      it.ledger.plant(unitRepayments, unit, { returnedAt: it.ledger.now });
+      it.trySend("Mia", it.answerOp(claim, "refund", euro(1)));
+    },
     REMEDY_MISMATCH: (it) => it.trySend("Mia", it.answerOp(undefined, "refund")),
     AMOUNT_ZERO: (it) => it.trySend("Mia", it.answerOp(undefined, "refund", euro(0))),
   },

@@ -5,7 +5,6 @@ import { Amount, equalBytes, type Id, idToText } from "@touchmark/core";
 import type { Charge } from "@touchmark/standards";
 import {
   bpsOf,
-  creditNotes,
   type Invoice,
   invoicedOrderText,
   invoices,
@@ -21,7 +20,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { paidFees, payoutTotal } from "../trade/payouts.ts";
-import { partyOf, purchaseCharge, readCreditCharge } from "./purchase-charges.ts";
+import { partyOf, purchaseCharge } from "./purchase-charges.ts";
 
 type Settlement = Extract<OrderOutcome, { readonly kind: "settled" }>;
 
@@ -29,7 +28,6 @@ const BPS_DECIMALS = 2;
 const ITEM_NAMES: Readonly<Record<Invoice["origin"], string>> = {
   order: "Maker's share of the order of",
   purchase: "Goods received on a purchase order, including",
-  credit: "Refund of a credit note for",
   advance: "Unpaid advance on the order of",
   recourse: "Recourse for an unpaid invoice for",
 };
@@ -51,10 +49,7 @@ function holdersOf({ creditor }: Invoice, parts: readonly (Receivable | undefine
 
 export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Promise<Charge> {
   const invoice = await client.require(invoices, id);
-  const { amount, unpaid, pooled, origin, shipment, creditNote, credited = 0 } = invoice;
-  // A refund is no second sale, so the parties export its credit note.
-  if (creditNote && (await getIfReadable(client, creditNotes, creditNote)))
-    return await readCreditCharge(client, creditNote);
+  const { amount, unpaid, pooled, origin, shipment, credited = 0 } = invoice;
   const receipt = shipment && (await getIfReadable(client, receiptCharges, shipment));
   const goods = shipment && receipt && (await purchaseCharge(client, shipment, receipt));
   const parts = await Promise.all(invoice.receivables.map((it) => getIfReadable(client, receivables, it)));
@@ -106,7 +101,7 @@ export async function readReceiptCharge(client: TaskClient, id: Id<"ship">): Pro
   if (receipt === undefined)
     throw new InputError(
       `shipment ${shortId("ship", id)} has no charge that you can read`,
-      "Name a received shipment of one of your purchase orders.",
+      "Name a received shipment that has a price or a purchase order.",
       "WRONG_STATUS",
     );
   return await (receipt.invoice

@@ -18,18 +18,18 @@ export async function purchaseCharge(
   document: ReceiptCharge | CreditNote,
   amount?: number,
 ): Promise<Charge> {
-  const { order, currency, rows, total } = await readChargedLines(client, document, amount);
+  const { order, currency, rows, total } = await readChargedLines(client, { ...document, shipment }, amount);
+  const { endedAt, reference } = await client.require(shipments, shipment);
   if (total === undefined)
     throw new InputError(
-      `you cannot read a price for every line of ${order.reference}`,
+      `you cannot read a price for every line of ${order?.reference ?? reference}`,
       "If the prices are hidden, export with a key that can open them.",
       "NOTHING_CHARGED",
     );
-  const { endedAt, reference } = await client.require(shipments, shipment);
-  const isPaidOutside = order.payment.kind === "outside";
+  const isPaidOutside = order?.payment.kind === "outside";
   return {
     id: idToText("ship", shipment),
-    order: order.reference,
+    order: order?.reference ?? reference,
     issuedAt: must(endedAt, "the time of the receipt"),
     dueAt: undefined,
     deliveredAt: endedAt,
@@ -39,8 +39,8 @@ export async function purchaseCharge(
     isFinancial: false,
     lines: rows.map((it) => ({
       name: it.part,
-      version: idToText("vers", it.version),
-      orderLine: it.line + 1,
+      version: it.version && idToText("vers", it.version),
+      ...(it.line !== undefined && { orderLine: it.line + 1 }),
       quantity: it.quantity,
       unit: it.unit,
       price: it.price,
@@ -58,13 +58,14 @@ export async function purchaseCharge(
 
 export async function readCreditCharge(client: TaskClient, id: Id<"crdn">): Promise<Charge> {
   const note = await client.require(creditNotes, id);
-  const { invoice, refund, deducted } = note;
+  const { invoice, deducted, covered, refunded } = note;
   const charge = await purchaseCharge(client, note.shipment, note, note.amount);
   const earlier = charge.lines.reduce((sum, it) => sum + (it.amount ?? 0), 0) - charge.total;
   const terms = [
     deducted > 0 && `${await client.money(deducted, note.currency)} is deducted from the invoice.`,
-    refund !== undefined &&
-      `${await client.money(note.amount - deducted, note.currency)} is refunded under ${idToText("inv", refund)}.`,
+    covered > 0 &&
+      `${await client.money(covered, note.currency)} was paid towards the invoice for the buyer.`,
+    refunded > 0 && `${await client.money(refunded, note.currency)} was refunded.`,
   ];
   return {
     ...charge,

@@ -31,7 +31,6 @@ export const INVOICE_STATUSES: Badges<Invoice["status"] | Receivable["status"]> 
 const ORIGINS: Readonly<Record<Invoice["origin"], string>> = {
   order: "The invoice is the maker's share of a settled order, and can no longer be disputed.",
   purchase: "The invoice is for goods that the debtor has received on a purchase order.",
-  credit: "The invoice is the part of a credit note that the supplier must refund.",
   advance: "The invoice is the part of an advance that its order did not repay.",
   recourse: "The invoice is a claim of recourse against the seller of an invoice in default.",
 };

@@ -5,6 +5,7 @@ import {
   type PurchaseOrder,
   purchaseOrders,
   type Shipment,
+  settledAmount,
   shipments,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -274,7 +275,11 @@ export const showCreditNote = read({
       "Deducted from the invoice",
       (it) => it.note.deducted || undefined,
     ),
-    refund: out.reference("Refund", "inv", (it) => it.note.refund),
+    covered: out.moneyIn((it) => it.note.currency)(
+      "Paid towards the invoice",
+      (it) => it.note.covered || undefined,
+    ),
+    refund: out.moneyIn((it) => it.note.currency)("Refund", (it) => it.note.refunded || undefined),
     lines: out.table(
       "Lines",
       (it) => it.rows,
@@ -302,8 +307,9 @@ export const creditNoteList = entityList(creditNotes, {
     supplier: out.participant("Supplier", (it) => it.record.supplier),
     buyer: out.participant("Buyer", (it) => it.record.buyer),
     // With payment outside the ledger, the prices can be hidden and the currency unknown.
-    amount: out.moneyIn((it) => it.record.currency)("On the ledger", ({ record: it }) =>
-      it.deducted > 0 || it.refund !== undefined ? it.amount : undefined,
+    amount: out.moneyIn((it) => it.record.currency)(
+      "On the ledger",
+      ({ record: it }) => settledAmount(it) || undefined,
     ),
     currency: out.currency((it) => it.record.currency),
     reason: out.text("Reason", (it) => it.record.reason).wide(),

@@ -8,7 +8,6 @@ import {
   chargedTotal,
   isGoingBack,
   lots,
-  purchaseOrders,
   receiptCharges,
   type Shipment,
   shipments,
@@ -21,7 +20,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
-import { adjustmentSummary, creditSummary } from "./credit-page.ts";
+import { adjustmentSummary, creditSummary, SETTLEMENT_LINE } from "./credit-page.ts";
 import { parseUnitPrice, purchaseCurrency } from "./prices.ts";
 import { namedGoods, pickAdjustedGoods } from "./returned-goods.ts";
 import { hasDifferences } from "./shipment-page.ts";
@@ -157,10 +156,11 @@ async function creditBasis(
   { shipment: id, goods, amount: text }: Values<typeof CREDIT_FIELDS>,
 ) {
   const shipment = await client.require(shipments, id);
-  if (shipment.order === undefined)
+  const charge = await getIfReadable(client, receiptCharges, id);
+  if (charge === undefined)
     throw new InputError(
       `${shipment.reference} charged nothing`,
-      "Name a shipment of a purchase order.",
+      "Name a shipment that has a price or a purchase order.",
       "WRONG_STATUS",
     );
   if ((goods === undefined) === (text === undefined))
@@ -172,16 +172,16 @@ async function creditBasis(
     }));
     return { basis: { kind: "goods", items } as const, lines: await creditSummary(client, id, items) };
   }
-  const currency = await purchaseCurrency(
-    client,
-    (await client.require(purchaseOrders, shipment.order)).currency,
-  );
+  const currency = await purchaseCurrency(client, charge.currency);
   const { amount, per } = parseUnitPrice(text, currency, "pcs");
   if (per !== 1)
     throw new InputError(`${text} has too many decimal places`, `Use at most ${currency.decimals}.`);
   return {
     basis: { kind: "price", amount } as const,
-    lines: [{ label: "Credit note", value: formatMoney(amount, currency) }],
+    lines: [
+      { label: "Credit note", value: formatMoney(amount, currency) },
+      ...(charge.payment.kind === "outside" ? [] : [SETTLEMENT_LINE]),
+    ],
   };
 }
 
@@ -200,9 +200,7 @@ export const createCreditNote = task({
       await client.confirm({
         title: `Issue ${reference} to ${await participantName(client, receiver)}`,
         lines,
-        notes: [
-          "With payment on the ledger, it reduces your part of the unpaid invoice. You owe the buyer the rest.",
-        ],
+        notes: [],
       });
       return op("credit.issue", { shipment, reference, reason, basis });
     });

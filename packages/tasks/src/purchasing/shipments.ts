@@ -239,6 +239,21 @@ async function acknowledgeItems(
   return marks;
 }
 
+/** RT-2: a note for each accepted item of a return whose parts have changed. */
+function changedPartNotes(
+  { shipment, acknowledgeWarnings }: Values<typeof RECEIPT_FIELDS>,
+  items: readonly number[],
+) {
+  const notes = items.map((it) => `Parts of item ${it + 1} were removed or installed after its delivery.`);
+  if (notes.length === 0 || acknowledgeWarnings) return notes;
+  throw new InputError(
+    "the parts of a returned unit have changed",
+    [...notes, "Reject it, or acknowledge the warnings to credit its full price."].join("\n"),
+    "PARTS_CHANGED",
+    { fix: suggest("shipment.receive", idToText("ship", shipment), { acknowledgeWarnings: "true" }) },
+  );
+}
+
 async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIELDS>) {
   const shipment = await client.require(shipments, input.shipment);
   const packing = await readPacking(client, shipment);
@@ -257,11 +272,14 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
     });
     accepted.push(quantity);
   }
+  const changed = shipment.adjusts?.changedItems?.filter((it) => accepted[it] !== 0) ?? [];
+  const partNotes = changedPartNotes(input, changed);
   const marks = await acknowledgeItems(client, input, shipment, accepted);
   const differences = marks.flatMap((acknowledged, item): ReceiptDifference[] => {
     const difference = found.find((it) => it.item === item);
-    if (difference === undefined && acknowledged === undefined) return [];
-    return [{ ...NO_DIFFERENCE, item, ...difference, acknowledged }];
+    const acceptsChangedParts = changed.includes(item) || undefined;
+    if ((difference ?? acknowledged ?? acceptsChangedParts) === undefined) return [];
+    return [{ ...NO_DIFFERENCE, item, ...difference, acknowledged, acceptsChangedParts }];
   });
   const { adjusts } = shipment;
   if (adjusts !== undefined) lines.push(...(await adjustmentSummary(client, adjusts, accepted)));
@@ -273,6 +291,7 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
     title: `Receive ${shipment.reference} from ${await participantName(client, shipment.sender)}`,
     lines,
     notes: [
+      ...partNotes,
       ...(await shipmentWarnings(client, shipment)),
       ...(marks.some((it) => it !== undefined)
         ? ["After a breach or a batch's failure, lots stay in quarantine until you release them."]

@@ -164,7 +164,7 @@ async function noRemedyError(
       `Ask ${issuer} to fund more refunds, or to offer a repair or a replacement.`,
     );
   return unavailable(
-    "the fund covers only paid units that were made from the recalled source before the recall",
+    "the fund covers only paid units that were in the recall's source when it opened",
     `Ask ${issuer} to offer a remedy for this unit.`,
   );
 }
@@ -177,7 +177,10 @@ async function chooseRemedy(
   const { recalls: found } = await verifyAuthenticity(client.light, { unit });
   const own = found.filter((it) => !it.isInPart && equalBytes(it.id, recall ?? it.id));
   const choices: { readonly recall: Id<"rcll">; readonly remedy: Remedy }[] = [];
-  for (const it of own)
+  // RC-9: a refund does not wait for the mark, so the owner can name a recall that the passport lacks.
+  const named = recall !== undefined &&
+    own.length === 0 && [{ id: recall, unit, isInPart: false, remedy: undefined }];
+  for (const it of named || own)
     for (const remedy of await availableRemedies(client, it))
       if (remedy.kind === (kind ?? remedy.kind)) choices.push({ recall: it.id, remedy });
   const only = onlyChoice(
@@ -191,8 +194,9 @@ async function chooseRemedy(
 
 const CONSEQUENCES: Readonly<Record<Remedy["kind"], string>> = {
   repair: "Accept only once the repair is done. The passport then stops warning about this recall.",
-  replacement: "You become the owner of the replacement. The recalled unit stays recalled.",
-  refund: "The unit stays recalled.",
+  replacement:
+    "You become the owner of the replacement. The recalled unit stays recalled, and cannot be returned for a credit.",
+  refund: "The unit stays recalled. Neither it nor its assembly can then be returned for a credit.",
 };
 
 export const acceptRemedy = task({

@@ -285,22 +285,17 @@ export const fundRecall = task({
   audience: ["certifier", "designer", "maker", "supplier"],
   title: "Fund refunds",
   summary: "Escrow refunds that the owners of recalled units can claim",
-  details: "An open fund is topped up, and keeps its deadline if that is later.",
-  examples: [`${EXAMPLE} --per-unit 4.50 --units 20 --include-products --as sue`],
+  details:
+    "An open fund is topped up, and keeps its deadline if that is later. A product made from a recalled lot also needs your offer.",
+  examples: [`${EXAMPLE} --per-unit 4.50 --units 20 --as sue`],
   input: {
     recall: OWN_RECALL,
     perUnit: field.money("Refund per unit", "The refund for one unit"),
     units: field.integer("Number of refunds", "How many refunds to escrow", 1, Number.MAX_SAFE_INTEGER),
     currency: field.currency(),
-    includesProducts: field
-      .flag(
-        "Include products",
-        "For a recalled lot, also refund each product made from it. Otherwise each product needs your offer",
-      )
-      .flag("include-products"),
     expires: field.deadline("Open for", "When the unclaimed money returns to you").default("180d"),
   },
-  execute: (client, { recall, currency, perUnit, units, expires, includesProducts }, run) =>
+  execute: (client, { recall, currency, perUnit, units, expires }, run) =>
     run.submitOnly(async () => {
       const before = await client.get(recallFunds, recall);
       const wanted = client.after(expires);
@@ -310,19 +305,8 @@ export const fundRecall = task({
         { label: "You escrow", value: await client.money(perUnit * units, currency) },
       ];
       const notes = [`You cannot take it back earlier. What is left returns on ${timeToText(until)}.`];
-      if (includesProducts)
-        notes.push(
-          "Every product made from a recalled lot can claim a refund, however little of the lot it contains.",
-        );
       await client.confirm({ title: `Fund refunds for ${units} recalled units`, lines, notes });
-      return op("recall.fund", {
-        recall,
-        currency,
-        perUnit,
-        units,
-        until,
-        includesProducts,
-      });
+      return op("recall.fund", { recall, currency, perUnit, units, until });
     }),
   report: async ({ client, input }) => ({
     message: `Escrowed ${await client.money(input.perUnit * input.units, input.currency)} for refunds.`,

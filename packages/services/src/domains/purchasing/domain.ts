@@ -1,4 +1,4 @@
-import { type Id, must } from "@touchmark/core";
+import { Amount, type Id, idToText, must } from "@touchmark/core";
 import {
   chargedTotal,
   creditNotes,
@@ -7,9 +7,10 @@ import {
   purchaseOrders,
   receiptCharges,
   type StateView,
+  settledAmount,
   shipments,
 } from "@touchmark/state";
-import type { Sale } from "../../indexer/statements/payment-rule.ts";
+import type { Payment, Sale } from "../../indexer/statements/payment-rule.ts";
 import type { Domain } from "../domain.ts";
 import { delivery } from "../production/activity.ts";
 import { PURCHASING_INBOX } from "./inbox.ts";
@@ -22,7 +23,7 @@ function creditedSales(state: StateView, id: Id<"crdn">): readonly Sale[] {
   const { supplier: seller, currency, shipment } = note;
   const lines =
     note.lines.length > 0 ? note.lines : must(state.get(receiptCharges, shipment), "the charge").lines;
-  const isOnLedger = note.deducted > 0 || note.refund !== undefined;
+  const isOnLedger = settledAmount(note) > 0;
   let amountLeft: number = note.amount;
   let costLeft = chargedTotal(lines);
   return lines.flatMap((line) => {
@@ -35,10 +36,22 @@ function creditedSales(state: StateView, id: Id<"crdn">): readonly Sale[] {
   });
 }
 
+/** What the supplier pays into an invoice joins the buyer's held money, until the invoice is paid out. */
+function creditPayments(state: StateView, id: Id<"crdn">): readonly Payment[] {
+  const note = state.get(creditNotes, id);
+  if (note === undefined) return [];
+  const { supplier: from, buyer: to, currency } = note;
+  const amount = Amount.of(note.covered + note.refunded);
+  return amount === 0
+    ? []
+    : [{ from, to, currency, amount, reason: "creditNote", record: idToText("crdn", id) }];
+}
+
 export const purchasingDomain: Domain = {
   name: "purchasing",
   rows: PURCHASING_ROWS,
   inbox: PURCHASING_INBOX,
+  payments: { "credit.issued": ({ credit }, state) => creditPayments(state, credit) },
   sales: {
     "credit.issued": ({ credit }, state) => creditedSales(state, credit),
     "shipment.itemReceived": ({ shipment, sender, version, line, accepted }, state) => {

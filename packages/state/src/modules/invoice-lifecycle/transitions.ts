@@ -30,7 +30,6 @@ type Debt = Pick<
   | "order"
   | "purchaseOrder"
   | "shipment"
-  | "creditNote"
   | "version"
   | "currency"
   | "amount"
@@ -43,8 +42,8 @@ type Debt = Pick<
  */
 export function issueInvoice(ctx: Context, debt: Debt, period: Duration): Id<"inv"> {
   const { debtor, creditor, origin, order, currency, amount } = debt;
-  // PO-2, RT-8: a purchase order or a credit note has been counted already.
-  if (origin !== "purchase" && origin !== "credit") ctx.countOutflow(debtor, currency, amount);
+  // PO-2: a purchase order has been counted already.
+  if (origin !== "purchase") ctx.countOutflow(debtor, currency, amount);
   const [invoice, receivable] = [ctx.newId("inv"), ctx.newId("rcv")];
   const dueAt = addNanos(ctx.now, period);
   const balance = { unpaid: amount, interest: ZERO, paid: ZERO, status: "OPEN" } as const;

@@ -4,28 +4,20 @@ import { type Context, event } from "../../engine/module.ts";
 import { invoiceId, invoices, type Receivable, receivableId, receivables } from "../../records/finance.ts";
 import { acct } from "../../records/identity.ts";
 import { named } from "../../store/visibility.ts";
-import { invoiceClosed, invoiceDistributed, receivablePaid } from "../invoice-lifecycle/events.ts";
 import { putReceivable } from "../invoice-lifecycle/transitions.ts";
 import { moneyFields } from "../payments/money.ts";
 import { chargeInterest, closeIfNothingOwed, distributePool } from "./payments.ts";
 
-const receivableCredited = event(
+export const receivableCredited = event(
   "receivable.credited",
   3802,
   { invoice: invoiceId, receivable: receivableId, holder: acct, ...moneyFields },
   named("holder"),
 );
-export const DEDUCTION_EVENTS = [
-  receivableCredited,
-  invoiceDistributed,
-  receivablePaid,
-  invoiceClosed,
-] as const;
 
-function isOwnAndFree(ctx: Context, { holder, pledge, offer }: Receivable): boolean {
-  return (
-    equalBytes(holder, ctx.acting) && pledge === undefined && (offer === undefined || ctx.now > offer.until)
-  );
+/** A mere offer gives its recipient no claim, and ends with the deduction. */
+function isOwnAndFree(ctx: Context, { holder, pledge }: Receivable): boolean {
+  return equalBytes(holder, ctx.acting) && pledge === undefined;
 }
 
 function reduceReceivable(ctx: Context, id: Id<"rcv">, amount: Amount): void {

@@ -31,14 +31,14 @@ import {
 } from "../invoice-lifecycle/events.ts";
 import { MATURITY_TIMER, putReceivable } from "../invoice-lifecycle/transitions.ts";
 import { refundEscrow } from "../payments/escrow.ts";
-import { addToHold, balanceOf, DEBIT_CODES, passOnHold, takeHold } from "../payments/money.ts";
+import { balanceOf, creditHold, DEBIT_CODES, debit, passOnHold } from "../payments/money.ts";
 import { holdReleased } from "../payments/transfers.ts";
 import { accruedInterest, amountDue } from "./interest.ts";
 
 /** FI-8: how far maturity moves if the currency is paused. */
 const PAUSE_EXTENSION = Duration.of(DAY);
 
-const PAYMENT_EVENTS = [invoiceFunded, invoiceDistributed, receivablePaid, invoiceClosed] as const;
+export const PAYMENT_EVENTS = [invoiceFunded, invoiceDistributed, receivablePaid, invoiceClosed] as const;
 
 interface Part {
   readonly id: Id<"rcv">;
@@ -73,10 +73,15 @@ export function chargeInterest(ctx: Context, id: Id<"inv">): void {
   });
 }
 
-function fundPool(ctx: Context, id: Id<"inv">, amount: Amount): void {
+function fundPool(ctx: Context, id: Id<"inv">, payer: Id<"acct">, amount: Amount): void {
   const { debtor, currency, pool: existing, pooled } = ctx.require(invoices, id);
-  if (existing !== undefined) addToHold(ctx, existing, amount);
-  const pool = existing ?? takeHold(ctx, { payer: debtor, currency, amount, owner: { kind: "object", id } });
+  debit(ctx, payer, currency, amount);
+  const pool = creditHold(
+    ctx,
+    currency,
+    amount,
+    existing ?? { payer: debtor, owner: { kind: "object", id } },
+  );
   changeInvoice(ctx, id, { pool, pooled: Amount.of(pooled + amount) });
   ctx.emit(invoiceFunded, { invoice: id, debtor, currency, amount });
 }
@@ -146,6 +151,18 @@ export function closeIfNothingOwed(ctx: Context, id: Id<"inv">): void {
   ctx.emit(invoiceClosed, { invoice: id, debtor, status });
 }
 
+/** The acting participant pays `max`, or what is due if that is less. Returns what it paid. */
+export function payInvoice(ctx: Context, id: Id<"inv">, max: number): Amount {
+  const invoice = ctx.require(invoices, id);
+  const due = amountDue(invoice, businessTime(ctx, ctx.now));
+  const amount = lesserOf(max, due);
+  if (amount === 0) return amount;
+  chargeInterest(ctx, id);
+  fundPool(ctx, id, ctx.acting, amount);
+  if (invoice.status === "DEFAULTED" || amount === due) distributePool(ctx, id);
+  return amount;
+}
+
 export const pay = operation({
   name: "invoice.pay",
   number: 1600,
@@ -159,15 +176,11 @@ export const pay = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.invoice],
   run(ctx, { invoice: id, amount }) {
-    const invoice = ctx.require(invoices, id);
-    const { debtor, status } = invoice;
+    const { debtor, status } = ctx.require(invoices, id);
     requireActing(ctx, debtor);
     check(status === "OPEN" || status === "DEFAULTED", "WRONG_STATUS", { status });
     check(amount > 0, "AMOUNT_ZERO");
-    const due = amountDue(invoice, businessTime(ctx, ctx.now));
-    chargeInterest(ctx, id);
-    fundPool(ctx, id, lesserOf(amount, due));
-    if (status === "DEFAULTED" || amount >= due) distributePool(ctx, id);
+    payInvoice(ctx, id, amount);
   },
 });
 
@@ -196,7 +209,7 @@ export const matures = timer({
       amountDue(invoice, businessTime(ctx, ctx.now)),
       frozen === undefined ? free : 0,
     );
-    if (collected > 0) fundPool(ctx, id, collected);
+    if (collected > 0) fundPool(ctx, id, debtor, collected);
     distributePool(ctx, id);
     if (ctx.require(invoices, id).status === "OPEN") recordDefault(ctx, id);
   },

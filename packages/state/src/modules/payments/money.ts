@@ -271,6 +271,16 @@ export function moveHold(
   const { payer, currency } = drawHold(ctx, id, amount);
   // I-21: the new hold has other terms, such as the maker whose bid a staff member chose.
   ctx.countOutflow(payer, currency, amount);
+  return creditHold(ctx, currency, amount, into);
+}
+
+/** Like `credit`, but adds the money to a hold, existing or new. Returns the hold's id. */
+export function creditHold(
+  ctx: Context,
+  currency: string,
+  amount: Amount,
+  into: Id<"hold"> | Pick<NewHold, "payer" | "owner">,
+): Id<"hold"> {
   const isExisting = into instanceof Uint8Array;
   const to = isExisting ? into : ctx.newId("hold");
   const before = isExisting

@@ -7,6 +7,7 @@ import {
   Nanos,
   optional,
   Quantity,
+  type TupleOf,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
@@ -15,6 +16,7 @@ import { currencyCode } from "../../records/fields.ts";
 import { invoiceId } from "../../records/finance.ts";
 import { acct } from "../../records/identity.ts";
 import { entity, type Manifest } from "../../records/manifest.ts";
+import { partChangesField } from "../../records/units.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { isAmong, recordParties } from "../../store/visibility.ts";
 import {
@@ -24,6 +26,7 @@ import {
   itemIndex,
   lineIndex,
   purchaseOrderId,
+  purchaseTermsFields,
   SHIPMENT_ITEMS_MAX,
   shipmentId,
   tradeReference,
@@ -36,15 +39,17 @@ export const itemQuantity = tuple({ item: itemIndex, quantity: Quantity.schema }
 export type ItemQuantity = ValueOf<typeof itemQuantity>;
 
 const chargedLineFields = {
-  line: lineIndex,
-  version: versionId,
+  /** Absent without an order. */
+  line: optional(lineIndex),
+  /** Absent for raw material. */
+  version: optional(versionId),
   quantity: Quantity.schema,
   price: optional(unitPrice),
   /** PO-5: the order line's quantity before this one. With it, a party can repeat the rounding of a hidden price. */
   offset: Quantity.schema,
 } as const;
-const chargedLine = tuple(chargedLineFields);
-export type ChargedLine = ValueOf<typeof chargedLine>;
+export type ChargedLine = TupleOf<typeof chargedLineFields>;
+const itemLineFields = { item: itemIndex, ...chargedLineFields } as const;
 
 export function chargedTotal(lines: readonly ChargedLine[]): number {
   return lines.reduce((sum, { price, offset, quantity }) => sum + addedAmount(price, offset, quantity), 0);
@@ -53,20 +58,33 @@ export function chargedTotal(lines: readonly ChargedLine[]): number {
 const documentFields = {
   supplier: acct,
   buyer: acct,
-  purchase: purchaseOrderId,
+  purchase: optional(purchaseOrderId),
+  currency: currencyCode,
   hiddenPrices: hiddenPricesSchema,
   /** The receipt's invoice. */
   invoice: optional(invoiceId),
 } as const;
 
+const accountLine = tuple({
+  ...itemLineFields,
+  credited: Quantity.schema,
+  /** RT-2: that of a unit when it was received. */
+  ...partChangesField,
+});
+
+/** RT-7: what the supplier paid into the invoice for the buyer, and what it paid to the buyer. */
+const repaymentFields = { covered: Amount.schema, refunded: Amount.schema } as const;
+
 const receiptCharge = tuple({
   ...documentFields,
+  payment: purchaseTermsFields.payment,
   /** One for each item of the shipment. */
-  lines: list(tuple({ ...chargedLineFields, credited: Quantity.schema }), 1, SHIPMENT_ITEMS_MAX),
+  lines: list(accountLine, 1, SHIPMENT_ITEMS_MAX),
   credited: Amount.schema,
+  ...repaymentFields,
 });
 export type ReceiptCharge = ValueOf<typeof receiptCharge>;
-/** RT-5: by shipment. */
+/** RT-5: the account of each delivery, by shipment. Only `accounts.ts` writes it. */
 export const receiptCharges = keyspace(
   "receiptCharges",
   3800,
@@ -78,13 +96,20 @@ export const receiptCharges = keyspace(
   "blinded",
 );
 
+export interface Credit {
+  readonly lines: CreditNote["lines"];
+  readonly amount: Amount;
+  /** The account's lines after the credit. */
+  readonly chargedLines: ReceiptCharge["lines"];
+}
+
 /** RT-5: the credit for these goods at their original cost, as far as they have not been credited. */
-export function creditFor(charge: ReceiptCharge, items: readonly ItemQuantity[]) {
-  const credits = charge.lines.map(({ credited, ...line }, at) => {
+export function creditFor(charge: ReceiptCharge, items: readonly ItemQuantity[]): Credit {
+  const credits = charge.lines.map(({ credited, partChanges, ...line }, at) => {
     const left = line.quantity - credited;
     const quantity = Quantity.of(Math.min(left, quantityOfItem(items, at)));
     return {
-      after: { ...line, credited: Quantity.of(credited + quantity) },
+      after: { ...line, partChanges, credited: Quantity.of(credited + quantity) },
       line: { ...line, quantity, offset: Quantity.of(line.offset + left - quantity) },
     };
   });
@@ -123,13 +148,12 @@ const creditNote = tuple({
   /** The shipment whose receipt is credited. */
   shipment: shipmentId,
   /** Empty for a price reduction. */
-  lines: list(chargedLine, 0, SHIPMENT_ITEMS_MAX),
-  currency: currencyCode,
+  lines: list(tuple(itemLineFields), 0, SHIPMENT_ITEMS_MAX),
   /** Goods without a visible price count as zero. */
   amount: Amount.schema,
-  /** RT-7: the part that was deducted from `invoice`, and the invoice against the supplier for the rest. */
+  /** RT-7: the part that was deducted from `invoice`. */
   deducted: Amount.schema,
-  refund: optional(invoiceId),
+  ...repaymentFields,
   issuedAt: Nanos.schema,
 });
 export type CreditNote = ValueOf<typeof creditNote>;
@@ -152,6 +176,11 @@ export const creditNotes = entity(
   },
 );
 
+/** Zero if the delivery is paid outside the ledger. */
+export function settledAmount({ deducted, covered, refunded }: CreditNote): number {
+  return deducted + covered + refunded;
+}
+
 export const creditsManifest = {
   name: "credits",
   keyspaces: [receiptCharges, receiptAdjustments, creditNotes],
@@ -161,6 +190,11 @@ export const creditsManifest = {
       3800,
       "The goods are not from this delivery",
       "Name the shipment that delivered them. A lot that was merged with other goods cannot be returned.",
+    ],
+    PARTS_CHANGED: [
+      3804,
+      "Parts of a returned unit have changed since its delivery",
+      "Check that the unit is complete. Then reject it, or acknowledge the change.",
     ],
     CREDIT_EXCEEDED: [
       3801,

@@ -6,12 +6,12 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { invoiceId } from "../../records/finance.ts";
 import { acct } from "../../records/identity.ts";
 import { named } from "../../store/visibility.ts";
-import { invoiceIssued } from "../invoice-lifecycle/events.ts";
-import { issueInvoice } from "../invoice-lifecycle/transitions.ts";
-import { DEDUCTION_EVENTS, deductFromInvoice } from "../invoices/deductions.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { addQuantities, ZERO } from "../lot-lifecycle/stock.ts";
+import { HOLDING_CODES } from "../payments/money.ts";
+import { chargeDelivery, creditDelivery, REPAYMENT_EVENTS } from "./accounts.ts";
 import {
+  type Credit,
   type CreditNote,
   chargedTotal,
   creditFor,
@@ -21,7 +21,7 @@ import {
   quantityOfItem,
   receiptCharges,
 } from "./credit-records.ts";
-import { commitSupplier, NO_INTEREST, payForReceipt } from "./payment.ts";
+import { commitSupplier } from "./payment.ts";
 import {
   adjustmentReason,
   purchaseOrderId,
@@ -40,14 +40,14 @@ const creditIssued = event(
     credit: creditNoteId,
     supplier: acct,
     buyer: acct,
-    purchase: purchaseOrderId,
+    purchase: optional(purchaseOrderId),
     shipment: shipmentId,
     invoice: optional(invoiceId),
     ...correctionFields,
   },
   named("supplier", "buyer"),
 );
-export const CREDIT_EVENTS = [creditIssued, invoiceIssued, ...DEDUCTION_EVENTS] as const;
+export const CREDIT_EVENTS = [creditIssued, ...REPAYMENT_EVENTS] as const;
 
 /** PO-5, RT-5: pays for a receipt, and records its lines. Call it before the order counts the receipt. */
 export function chargeReceipt(
@@ -65,62 +65,30 @@ export function chargeReceipt(
     const quantity = must(item.receipt, "the item's receipt").accepted;
     const offset = offsets.get(line) ?? addQuantities(received, returned);
     offsets.set(line, addQuantities(offset, quantity));
-    return { line, version, quantity, price, offset, credited: ZERO };
+    return { line, version, quantity, price, offset };
   });
-  const version = lines.find((it) => it.quantity > 0)?.version;
-  if (version === undefined) return;
-  const total = chargedTotal(lines);
-  check(Amount.is(total), "OVERFLOW");
-  const source = { purchaseOrder: purchase, shipment, version };
-  ctx.put(receiptCharges, shipment, {
-    supplier: must(order.supplier, "the supplier"),
-    buyer: order.buyer,
-    purchase,
-    hiddenPrices: order.hiddenPrices,
-    invoice: payForReceipt(ctx, source, order, Amount.of(total)),
-    lines,
-    credited: Amount.of(0),
-  });
+  const { buyer, currency, payment, hiddenPrices } = order;
+  const supplier = must(order.supplier, "the supplier");
+  chargeDelivery(ctx, shipment, { supplier, buyer, purchase, currency, payment, hiddenPrices, lines });
 }
 
 /** RT-7: the supplier is acting. */
 export function issueCreditNote(
   ctx: Context,
   { shipment, reference, reason }: Pick<CreditNote, "shipment" | "reference" | "reason">,
-  { lines, amount, chargedLines }: ReturnType<typeof creditFor>,
+  basis: Credit,
 ): void {
-  const charge = ctx.require(receiptCharges, shipment);
-  const { supplier, buyer, purchase, hiddenPrices, invoice } = charge;
-  const order = ctx.require(purchaseOrders, purchase);
-  const { currency } = order;
-  commitSupplier(ctx, { ...order, lines }, amount);
-  ctx.put(receiptCharges, shipment, {
-    ...charge,
-    lines: chargedLines,
-    credited: Amount.of(charge.credited + amount),
-  });
+  const { supplier, buyer, purchase, currency, payment, hiddenPrices, invoice } = ctx.require(
+    receiptCharges,
+    shipment,
+  );
+  const { lines, amount } = basis;
+  const settlement = creditDelivery(ctx, shipment, basis);
+  // The payments have been counted as debits.
+  commitSupplier(ctx, { currency, payment, lines }, amount - settlement.covered - settlement.refunded);
   const credit = ctx.newId("crdn");
-  const deducted = invoice === undefined ? Amount.of(0) : deductFromInvoice(ctx, invoice, amount);
-  const rest = Amount.of(order.payment.kind === "outside" ? 0 : amount - deducted);
-  const { version } = must(lines[0] ?? chargedLines[0], "a line");
-  const source = {
-    origin: "credit",
-    order: undefined,
-    purchaseOrder: purchase,
-    creditNote: credit,
-    version,
-  } as const;
-  const debt = {
-    ...source,
-    debtor: supplier,
-    creditor: buyer,
-    currency,
-    amount: rest,
-    lateInterest: NO_INTEREST,
-  };
-  const refund = rest === 0 ? undefined : issueInvoice(ctx, debt, ctx.parameter("repaymentTerm"));
   const subject = { supplier, buyer, purchase, shipment, invoice, reason };
-  const money = { hiddenPrices, currency, amount, deducted, refund };
+  const money = { hiddenPrices, currency, amount, ...settlement };
   ctx.put(creditNotes, credit, { ...subject, ...money, reference, lines, issuedAt: ctx.now });
   ctx.emit(creditIssued, { credit, ...subject, by: authorOf(ctx) });
 }
@@ -141,8 +109,8 @@ export const issueCredit = operation({
   who: "The supplier",
   rights: { staff: ["finance", "integration"], session: "scoped", essential: false },
   description:
-    "Credit quantities of a received shipment at their original cost, or reduce its price by an amount. The buyer keeps the goods. Payment on the ledger needs your own key or a staff member within its limit.",
-  codes: ["CREDIT_EXCEEDED", "AMOUNT_ZERO", "QUANTITY_ZERO"],
+    "Credit quantities of a received shipment at their original cost, or reduce its price by an amount. The buyer keeps the goods. The credit reduces your part of the invoice, and you pay the rest at once.",
+  codes: ["CREDIT_EXCEEDED", "AMOUNT_ZERO", "QUANTITY_ZERO", ...HOLDING_CODES],
   events: CREDIT_EVENTS,
   objects: (fields) => [fields.shipment],
   run(ctx, fields) {
@@ -150,11 +118,11 @@ export const issueCredit = operation({
     requireActing(ctx, ctx.require(shipments, shipment).sender);
     const charge =
       ctx.get(receiptCharges, shipment) ??
-      refuse("WRONG_STATUS", { reason: "nothing was received on a purchase order" });
+      refuse("WRONG_STATUS", { reason: "the shipment has charged nothing" });
     if (basis.kind === "price") {
       check(basis.amount > 0, "AMOUNT_ZERO");
       check(basis.amount <= chargedTotal(charge.lines) - charge.credited, "CREDIT_EXCEEDED");
-      issueCreditNote(ctx, fields, { lines: [], amount: basis.amount, chargedLines: [...charge.lines] });
+      issueCreditNote(ctx, fields, { lines: [], amount: basis.amount, chargedLines: charge.lines });
       return;
     }
     for (const { item, quantity } of basis.items) {

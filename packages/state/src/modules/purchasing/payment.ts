@@ -1,14 +1,11 @@
-/** The buyer commits to an amount when it orders (PO-2), and pays when it receives (PO-5). */
-import { Amount, Duration, type Id, must } from "@touchmark/core";
+/** PO-2, RT-8: what an order or a credit counts against the limits of the key that signs it. */
+import { Amount } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import type { Invoice, LateInterest, PaymentTerms } from "../../records/finance.ts";
 import { currencies } from "../../records/payments.ts";
 import { staffOf } from "../../records/staff.ts";
 import { requireOwnKey } from "../identity/guards.ts";
-import { countLateInterest, issueInvoice, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
-import { payCommitment } from "../payments/money.ts";
-import { transferred } from "../payments/transfers.ts";
+import { countLateInterest, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import type { LineTerms, PurchaseOrder } from "./records.ts";
 
 interface PricedLines {
@@ -57,31 +54,4 @@ export function commitBuyer(
   requireOwnKeyOrStaff(ctx);
   requireNoDefault(ctx, buyer);
   ctx.spend(currency, amount);
-}
-
-export const NO_INTEREST: LateInterest = { bpsPerYear: 0, capBps: 0 };
-/** A timer must be due after the transaction that sets it. */
-const DUE_AT_ONCE: PaymentTerms = { period: Duration.of(1n), lateInterest: NO_INTEREST };
-
-/** PO-5: pays for one receipt, or returns its invoice. `version` gives the invoice its title. */
-export function payForReceipt(
-  ctx: Context,
-  receipt: Pick<Invoice, "purchaseOrder" | "shipment" | "version">,
-  order: PurchaseOrder,
-  amount: Amount,
-): Id<"inv"> | undefined {
-  const { buyer, currency, payment } = order;
-  if (payment.kind === "outside" || amount === 0) return undefined;
-  const supplier = must(order.supplier, "the supplier of an order that is paid on the ledger");
-  if (payment.kind === "receipt" && payCommitment(ctx, supplier, currency, amount)) {
-    ctx.emit(transferred, { from: buyer, to: supplier, currency, amount });
-    return undefined;
-  }
-  const { period, lateInterest } = payment.kind === "invoice" ? payment.terms : DUE_AT_ONCE;
-  const source = { origin: "purchase", order: undefined, ...receipt } as const;
-  return issueInvoice(
-    ctx,
-    { ...source, debtor: buyer, creditor: supplier, currency, amount, lateInterest },
-    period,
-  );
 }

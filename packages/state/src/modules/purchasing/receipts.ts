@@ -1,5 +1,15 @@
 /** SH-3, PO-6: receiving goods. Ownership and payment change in one step, once for each shipment. */
-import { type Id, list, Nanos, optional, Quantity, trailing, tuple, type ValueOf } from "@touchmark/core";
+import {
+  boolean,
+  type Id,
+  list,
+  Nanos,
+  optional,
+  Quantity,
+  trailing,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -21,7 +31,6 @@ import {
   splitOff,
 } from "../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
-import { transferred } from "../payments/transfers.ts";
 import { IMPORT_EVENTS, importLot } from "../production/fabrication/batches.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted as unitAccepted } from "../unit-lifecycle/events.ts";
@@ -29,6 +38,7 @@ import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
 import { requireAcknowledged } from "../unit-lifecycle/unit-warnings.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
+import { CHARGE_EVENTS } from "./accounts.ts";
 import { chargeReceipt } from "./credits.ts";
 import { purchaseEnded, putLoweredPurchase, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
 import { payAskingPrice } from "./prices.ts";
@@ -82,6 +92,8 @@ const difference = tuple({
   positions: optional(positionsSchema),
   /** RC-6: for accepted goods that have a warning. */
   acknowledged: recallAcknowledgement,
+  /** RT-2: for a returned unit whose installed parts have changed. */
+  acceptsChangedParts: trailing(boolean),
 });
 export type ReceiptDifference = ValueOf<typeof difference>;
 
@@ -158,7 +170,7 @@ export const receive = operation({
   // An order's cost counted when the buyer committed to it. Any other price counts against the signer's limit.
   rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
-    "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. If the shipment has a price, repeat its total, and pay for the accepted share. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine. Accepting a return or a lower receipt issues a credit note.",
+    "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. If the shipment has a price, repeat its total, and pay for the accepted share. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine. Accepting a return or a lower receipt issues a credit note, and settles it at once.",
   codes: [
     "QUANTITY_EXCEEDED",
     ...PIECE_CODES,
@@ -166,6 +178,8 @@ export const receive = operation({
     "UNIT_FLAGGED",
     "TERMS_CHANGED",
     ...HOLDING_CODES,
+    "ALREADY_REPAID",
+    "PARTS_CHANGED",
   ],
   events: [
     received,
@@ -174,7 +188,7 @@ export const receive = operation({
     unitAccepted,
     recallAcknowledged,
     warrantyStarted,
-    transferred,
+    ...CHARGE_EVENTS,
     ...ADJUSTMENT_EVENTS,
     purchaseEnded,
   ],
@@ -196,6 +210,12 @@ export const receive = operation({
       ctx.emit(itemReceived, { ...eventOf(id, shipment), item, ...sent, ...receipt });
     ctx.emit(received, { ...eventOf(id, shipment), purchase: order });
     payAskingPrice(ctx, id, { ...shipment, items }, price);
+    for (const item of shipment.adjusts?.changedItems ?? [])
+      check(
+        items[item]?.receipt.accepted === 0 || byItem.get(item)?.acceptsChangedParts === true,
+        "PARTS_CHANGED",
+        { item },
+      );
     if (shipment.adjusts !== undefined) acceptAdjustment(ctx, id, shipment.adjusts);
     if (order === undefined) return;
     chargeReceipt(ctx, id, order, items);

@@ -290,6 +290,8 @@ const adjustment = tuple({
   items: list(itemIndex, 1, SHIPMENT_ITEMS_MAX),
   by: acct,
   reason: adjustmentReason,
+  /** RT-2: the items of this shipment whose installed parts have changed since their delivery. */
+  changedItems: trailing(list(itemIndex, 1, SHIPMENT_ITEMS_MAX)),
 });
 export type Adjustment = ValueOf<typeof adjustment>;
 

@@ -23,6 +23,8 @@ import { named } from "../../store/visibility.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
 import { addQuantities, requireOwnLot, ZERO } from "../lot-lifecycle/stock.ts";
+import { recordReturn, requireNoRefundSince } from "../unit-lifecycle/repayments.ts";
+import { requireOwnUnit } from "../unit-lifecycle/transitions.ts";
 import {
   chargedTotal,
   creditFor,
@@ -177,11 +179,24 @@ function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: rea
   if (charge === undefined) return;
   if (ctx.isLimited && !lacksFullCredit(ctx, shipment, charge, items))
     ctx.reportGoods({ kind: "permit", effect: "transfer" });
-  if (!reopens) return;
+  if (!reopens || charge.purchase === undefined) return;
   const order = ctx.require(purchaseOrders, charge.purchase);
   check(order.status !== "CLOSED", "WRONG_STATUS", { reason: "a closed order cannot reopen" });
   const cost = charge.lines.reduce((sum, it, at) => sum + maxCost(it.price, quantityOfItem(items, at)), 0);
   commitBuyer(ctx, order, cost);
+}
+
+/** RT-2: the units among these items of a charged delivery. Refuses one that has earned a refund since then. */
+function requireCreditableUnits(ctx: Context, shipment: Id<"ship">, returned: readonly ItemQuantity[]) {
+  const [{ items, endedAt }, charge] = [ctx.require(shipments, shipment), ctx.get(receiptCharges, shipment)];
+  return returned.flatMap(({ item, quantity }, at) => {
+    const [goods, line] = [items[item]?.goods, charge?.lines[item]];
+    if (goods?.kind !== "unit" || line === undefined || quantity === 0) return [];
+    // Ownership comes first, so that a former owner cannot probe for a refund.
+    const { partChanges } = requireOwnUnit(ctx, goods.id);
+    requireNoRefundSince(ctx, goods.id, must(endedAt, "the time of the receipt"));
+    return [{ unit: goods.id, at, hasChanged: partChanges !== line.partChanges }];
+  });
 }
 
 export const adjust = operation({
@@ -204,7 +219,7 @@ export const adjust = operation({
   },
   description:
     "Return received goods, or propose to lower or raise a wrong receipt. This creates a shipment, which can carry quarantined lots, and which the other party accepts with `shipment.receive`. With `reopens`, the supplier is to deliver the goods again.",
-  codes: [...DESPATCH_CODES, "RECEIPT_MISMATCH", "IN_DEFAULT"],
+  codes: [...DESPATCH_CODES, "RECEIPT_MISMATCH", "IN_DEFAULT", "ALREADY_REPAID"],
   events: DESPATCH_EVENTS,
   objects: ({ shipment, items }) => [shipment, ...items.flatMap((it) => (it.lot ? [it.lot] : []))],
   run(ctx, { shipment, purpose, reference, reason, reopens, until, items }) {
@@ -220,6 +235,7 @@ export const adjust = operation({
     check(!reopens || (!isRaise && order !== undefined), "WRONG_STATUS", {
       reason: "there is no order line to reopen",
     });
+    const changed = isRaise ? [] : requireCreditableUnits(ctx, shipment, items).filter((it) => it.hasChanged);
     const adjusts = {
       shipment,
       purpose,
@@ -227,6 +243,7 @@ export const adjust = operation({
       items: items.map((it) => it.item),
       by: authorOf(ctx),
       reason,
+      changedItems: changed.length > 0 ? changed.map((it) => it.at) : undefined,
     };
     const goods = items.map((it) => toDespatchItem(ctx, original, isRaise, it));
     totalsWith(ctx, adjusts, items);
@@ -246,11 +263,12 @@ function reduceOrder(
   { reopens }: Adjustment,
   items: readonly ItemQuantity[],
 ): void {
+  if (purchase === undefined) return;
   const order = ctx.require(purchaseOrders, purchase);
   const lines = [...order.lines];
   for (const { item, quantity: back } of items) {
     if (back === 0) continue;
-    const at = must(charged[item], "the item's charge").line;
+    const at = must(charged[item]?.line, "the item's line");
     const line = must(lines[at], "the order's line");
     const received = Quantity.of(line.received - back);
     const returned = addQuantities(line.returned ?? ZERO, back);
@@ -288,6 +306,7 @@ export function acceptAdjustment(ctx: Context, id: Id<"ship">, adjusts: Adjustme
   if (order !== undefined && ctx.require(purchaseOrders, order).status === "CLOSED") ctx.requireApproval();
   const charge = ctx.get(receiptCharges, shipment);
   if (purpose === "raise" || charge === undefined) return;
+  for (const { unit } of requireCreditableUnits(ctx, shipment, items)) recordReturn(ctx, unit);
   reduceOrder(ctx, charge, adjusts, items);
   const credit = creditFor(charge, items);
   if (credit.lines.length > 0) issueCreditNote(ctx, { shipment, reference, reason }, credit);

@@ -7,14 +7,7 @@ import { postponeUntil } from "../../engine/timers/outages.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
-import {
-  productCoverage,
-  type Recall,
-  type RecallFund,
-  recallFunds,
-  recallId,
-  recalls,
-} from "../../records/recalls.ts";
+import { type Recall, type RecallFund, recallFunds, recallId, recalls } from "../../records/recalls.ts";
 import { named } from "../../store/visibility.ts";
 import {
   addToHold,
@@ -103,16 +96,15 @@ export const fund = operation({
     perUnit: Amount.schema,
     units: integer(1, Number.MAX_SAFE_INTEGER),
     until: Nanos.schema,
-    includesProducts: productCoverage,
   },
   who: "The recall's issuer",
   rights: { staff: [], withApproval: ["quality", "integration"], session: "scoped", essential: true },
   description:
-    "Escrow a refund of `perUnit` for each of `units` units. What is left returns at `until`. To add to a fund, repeat its currency and `perUnit` with the same or a later deadline. A product made from a recalled lot needs an offer, unless you set `includesProducts`.",
+    "Escrow a refund of `perUnit` for each of `units` units. What is left returns at `until`. To add to a fund, repeat its currency and `perUnit` with the same or a later deadline. A product made from a recalled lot needs an offer.",
   codes: [...DEBIT_CODES, "TERMS_CHANGED"],
   events: [funded],
   objects: (fields) => [fields.recall],
-  run(ctx, { recall, currency, perUnit, units, until, includesProducts }) {
+  run(ctx, { recall, currency, perUnit, units, until }) {
     const { issuer } = requireOpenRecall(ctx, recall);
     requireActing(ctx, issuer);
     requireWithin(ctx, until, "holdMax");
@@ -130,13 +122,7 @@ export const fund = operation({
     const owner = { kind: "object", id: recall } as const;
     const hold = before?.hold ?? takeHold(ctx, { payer: issuer, currency, amount, owner });
     ctx.setTimer(fundEnds, until, { recall });
-    ctx.put(recallFunds, recall, {
-      currency,
-      perUnit,
-      hold,
-      until,
-      includesProducts: before?.includesProducts || includesProducts,
-    });
+    ctx.put(recallFunds, recall, { currency, perUnit, hold, until });
     ctx.emit(funded, { recall, issuer, currency, amount, perUnit, until });
   },
 });

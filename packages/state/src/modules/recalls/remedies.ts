@@ -1,33 +1,27 @@
 /** RC-9: remedies. The issuer offers one and the owner accepts it. Most refunds need no offer. */
 
 import { encode, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { includesId, isSameId, requireActing, requireWithin } from "../../engine/checks.ts";
+import { requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { initialPositions, lots, unitPositions } from "../../records/materials.ts";
 import {
-  amendedMarks,
   ISSUER_MARKS_MAX,
-  jobPeriods,
   type Recall,
-  type RecallSource,
   type Remedy,
   recallFunds,
   recallId,
   recallRemedy,
-  recallSources,
   remedies,
   remedyOffers,
   repairCounts,
-  subjectsOfSource,
 } from "../../records/recalls.ts";
 import { holdersOf, partChangesField, type Unit, unitId, units } from "../../records/units.ts";
-import { hasPosition } from "../lot-lifecycle/positions.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted, offerLapsed } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { refunded, remedied, remedyOffered } from "../unit-lifecycle/recall-events.ts";
+import { recordRefund } from "../unit-lifecycle/repayments.ts";
 import {
   isEndOfLife,
   requireSameParts,
@@ -40,6 +34,7 @@ import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { MARK_EVENTS } from "../warnings/events.ts";
 import { updateUnitMark } from "../warnings/marks.ts";
 import { addOfferedRefund, funded, payRefund, requireOpenRecall } from "./fund.ts";
+import { earnsRefund } from "./refund-claims.ts";
 
 interface RemedyKey {
   readonly recall: Id<"rcll">;
@@ -51,7 +46,6 @@ const REMEDY_CODES = ["NOT_RECALLED", "ALREADY_REMEDIED", "REPLACEMENT_RECALLED"
 function requireRemediable(ctx: Context, key: RemedyKey, { kind }: Remedy): Unit {
   const unit = ctx.require(units, key.unit);
   check(ctx.get(remedies, key) === undefined, "ALREADY_REMEDIED");
-  check(hasReachedUnit(ctx, key.recall, key.unit), "NOT_RECALLED");
   // The repair of a recycled unit would keep the recall from its material.
   check(kind !== "repair" || !isEndOfLife(unit), "WRONG_STATUS", {
     reason: "the unit is scrapped or retired",
@@ -94,6 +88,7 @@ export const offerRemedy = operation({
     requireActing(ctx, recall.issuer);
     const key = { recall: id, unit };
     requireRemediable(ctx, key, remedy);
+    check(hasReachedUnit(ctx, id, unit), "NOT_RECALLED");
     const replacement =
       remedy.kind === "replacement" ? requireReplacement(ctx, remedy.unit, recall) : undefined;
     if (remedy.kind === "refund") requireFunded(ctx, id, remedy);
@@ -106,45 +101,6 @@ export const offerRemedy = operation({
     emitUnitEvent(ctx, remedyOffered, { ...key, issuer: recall.issuer, remedy: remedy.kind, until });
   },
 });
-
-/** A merge with one recalled piece marks every other piece in the new lot. */
-function isOfLot(ctx: Context, { recall, unit: id }: RemedyKey, unit: Unit, lot: Id<"lot">): boolean {
-  const { version, batch } = ctx.require(lots, lot);
-  // A buyer decides how many products it makes from one gram, so only the issuer can accept that risk.
-  if (unit.batch === undefined || !isSameId(version, unit.version))
-    return ctx.get(recallFunds, recall)?.includesProducts === true;
-  return (
-    isSameId(batch, unit.batch) &&
-    hasPosition(ctx.require(initialPositions, lot), ctx.require(unitPositions, id))
-  );
-}
-
-/** Anyone who recycles one recalled unit can make many others from it, and the recall reaches those too. */
-function isOfSource(
-  ctx: Context,
-  key: RemedyKey,
-  unit: Unit,
-  { as, issuer }: Recall,
-  source: RecallSource,
-): boolean {
-  if (source.kind === "lot") return isOfLot(ctx, key, unit, source.id);
-  if (source.kind === "machine") return as === "certifier" || equalBytes(unit.maker, issuer);
-  const recalled = subjectsOfSource(source).map((it) => it.id);
-  return [key.unit, unit.job, unit.version].some((it) => includesId(recalled, it));
-}
-
-/**
- * Whether the unit's owner can claim a refund without an offer. A holder of recalled material could otherwise
- * make cheap units from it after the recall, and drain the fund.
- */
-function isRefundable(ctx: Context, key: RemedyKey, unit: Unit, recall: Recall): boolean {
-  // CO-11: an amendment can add one gram to a job of any age.
-  if (ctx.get(amendedMarks, { recall: key.recall, subject: { kind: "unit", id: key.unit } })) return false;
-  const period = ctx.get(jobPeriods, unit.job);
-  const source = ctx.require(recallSources, key.recall);
-  const isOlder = period === undefined || period.to < recall.openedAt;
-  return unit.royalty === "PAID" && isOlder && isOfSource(ctx, key, unit, recall, source);
-}
 
 function isOffered(ctx: Context, key: RemedyKey, remedy: Remedy): boolean {
   const offer = ctx.get(remedyOffers, key);
@@ -179,7 +135,7 @@ export const acceptRemedy = operation({
   rights: { staff: ["integration"], session: "scoped", essential: true },
   isDisposal: true,
   description:
-    "Accept the offered remedy, once per unit and recall. A refund needs no offer if the unit is paid for, its job made its last unit before the recall opened, and it belongs to the recall's source. For a replacement, repeat the offer's `partChanges`. Only a repair clears the recall from the unit.",
+    "Accept the offered remedy, once per unit and recall. A refund needs no offer if the unit is paid for, and was itself in the recall's source when the recall opened. For a replacement, repeat the offer's `partChanges`. Only a repair clears the recall from the unit.",
   codes: [...REMEDY_CODES, "REMEDY_NOT_OFFERED", "SAME_PARTY", "TERMS_CHANGED"],
   events: [remedied, refunded, accepted, warrantyStarted, ...MARK_EVENTS, offerLapsed],
   // A suspension must not make the owner miss the fund's deadline.
@@ -190,9 +146,12 @@ export const acceptRemedy = operation({
     const key = { recall: id, unit: recalled };
     const unit = requireRemediable(ctx, key, remedy);
     requireActing(ctx, holdersOf(ctx, unit).owner);
-    const isClaim = remedy.kind === "refund" && isRefundable(ctx, key, unit, recall);
-    check(isClaim || isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
+    if (remedy.kind !== "refund" || !earnsRefund(ctx, id, recalled)) {
+      check(hasReachedUnit(ctx, id, recalled), "NOT_RECALLED");
+      check(isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
+    }
     if (remedy.kind === "repair") countRepair(ctx, recalled, recall);
+    else recordRefund(ctx, recalled);
     if (remedy.kind === "replacement") transferReplacement(ctx, remedy.unit, recall, partChanges);
     if (remedy.kind === "refund") {
       requireFunded(ctx, id, remedy);

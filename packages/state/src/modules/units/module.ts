@@ -89,6 +89,7 @@ import { depositHeld, warrantyStarted } from "../unit-lifecycle/later-life-event
 import { inspectionRequired } from "../unit-lifecycle/meter-events.ts";
 import { handlesOf, problemsOf, showsPart } from "../unit-lifecycle/passports.ts";
 import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
+import { passRefundToAssembly } from "../unit-lifecycle/repayments.ts";
 import {
   endOffer,
   heightOf,
@@ -345,6 +346,7 @@ export function installUnit(
     ...noHolders,
     ...handlesOf(ctx.chain, into),
   });
+  passRefundToAssembly(ctx, id);
   emitUnitEvent(ctx, installed, { unit: id, into, slot, owner });
   emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot, owner });
   markAssembly(ctx, into, id);

@@ -109,30 +109,25 @@ test("CO-10 attack: one certified lot cannot be in two products", () => {
   expect(it.job(job).lots).toHaveLength(1);
 });
 
-test.each([false, true])(
-  "CO-11 attack: an amendment neither gives nor takes a refund (had one: %s)",
-  (hadOne) => {
-    const { job, unit } = it.madeFrom(hadOne ? it.split(it.split(right, 20), 10) : wrong);
-    it.sell(unit, "Mia", "Cy");
-    expect(amendUnits(job, { added: of(right, 1) })).toBe("ok");
-    const recall = it.recall("Sue", subject(right));
-    it.mustSend("Mia", {
-      kind: "pay.transfer",
-      to: it.ledger.id("Sue"),
-      currency: "EUR",
-      amount: 200,
-      memo: "",
-    });
-    it.mustSend("Sue", it.fundOp(recall));
-    it.spread();
-    const claim = it.acceptRemedyOp({ recall, unit }, REFUND);
-    if (!hadOne) {
-      expect(it.trySend("Cy", claim)).not.toBe("ok");
-      it.mustSend("Sue", it.offerRemedyOp({ recall, unit }, REFUND));
-    }
-    expect(it.trySend("Cy", claim)).toBe("ok");
-  },
-);
+test("CO-11 attack: an amendment gives no refund", () => {
+  const { job, unit } = it.madeFrom(wrong);
+  it.sell(unit, "Mia", "Cy");
+  expect(amendUnits(job, { added: of(right, 1) })).toBe("ok");
+  const recall = it.recall("Sue", subject(right));
+  it.mustSend("Mia", {
+    kind: "pay.transfer",
+    to: it.ledger.id("Sue"),
+    currency: "EUR",
+    amount: 200,
+    memo: "",
+  });
+  it.mustSend("Sue", it.fundOp(recall));
+  it.spread();
+  const claim = it.acceptRemedyOp({ recall, unit }, REFUND);
+  expect(it.trySend("Cy", claim)).toBe("REMEDY_NOT_OFFERED");
+  it.mustSend("Sue", it.offerRemedyOp({ recall, unit }, REFUND));
+  expect(it.trySend("Cy", claim)).toBe("ok");
+});
 
 test("CO-10 attack: invented scrap returns, but not the bill's minimum or what a machine signed", () => {
   const job = it.running(it.stock(), { lot: wrong, reserve: 100 });

@@ -224,7 +224,7 @@ test("RC-17 a certifier cannot recall a job that started after the machine's cer
   expect([early, late].filter(({ unit }) => it.isAffected(unit))).toEqual([early]);
 });
 
-test("RC-9 a product made from a recalled lot gets no refund until the issuer includes products", () => {
+test("RC-9 a product made from a recalled lot gets no refund until the issuer offers one", () => {
   const lot = it.giveLot("Mia", 100);
   const key = { unit: it.madeFrom(lot).unit, recall: it.recall("Sue", ofLot(lot)) };
   it.mustSend("Mia", {
@@ -233,8 +233,8 @@ test("RC-9 a product made from a recalled lot gets no refund until the issuer in
     currency: "EUR",
     amount: 100,
   });
-  const codes = [false, true].map((includesProducts) => {
-    it.mustSend("Sue", it.fundOp(key.recall, { units: 1, includesProducts }));
+  const codes = [it.fundOp(key.recall, { units: 1 }), it.offerRemedyOp(key, REFUND)].map((op) => {
+    it.mustSend("Sue", op);
     return it.trySend("Mia", it.acceptRemedyOp(key, REFUND));
   });
   expect(codes).toEqual(["REMEDY_NOT_OFFERED", "ok"]);

@@ -55,11 +55,12 @@ test("RC-30 a recall of several products appears only on the issuer's own pages,
 test("RC-30 only the units of the listed jobs get a refund without an offer", () => {
   const [listed, recycled] = [it.madeFrom(it.giveLot("Mia", 100)), it.madeFrom(it.giveLot("Mia", 100))];
   const blended = it.madeFrom(it.recycle(recycled.unit));
+  for (const { unit } of [blended, listed]) it.sell(unit, "Mia", "Cy");
   const recall = it.recall("Mia", ofJobs(listed.job, recycled.job));
   it.spread();
   it.mustSend("Mia", it.fundOp(recall));
   const claims = [blended, listed].map(({ unit }) =>
-    it.trySend("Mia", it.acceptRemedyOp({ recall, unit }, REFUND)),
+    it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND)),
   );
   expect(claims).toEqual(["REMEDY_NOT_OFFERED", "ok"]);
 });

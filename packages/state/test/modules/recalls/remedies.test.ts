@@ -62,8 +62,9 @@ test("RC-9 units made from a recycled unit get a refund only if the issuer offer
 test("RC-9 a maker cannot claim refunds for test units or for units that nobody has paid for", () => {
   const it = new RecallFixture();
   const made = [...it.produce(it.running(it.test()), 1), ...it.orderUnits()];
-  const recall = it.recall("Mia", { kind: "units", ids: made });
-  it.mustSend("Mia", it.fundOp(recall));
+  const recall = it.recall("Ada", { kind: "units", ids: made });
+  it.mustSend("Cy", { kind: "pay.transfer", to: it.ledger.id("Ada"), currency: "EUR", amount: amount(100) });
+  it.mustSend("Ada", it.fundOp(recall));
   for (const unit of made)
     expect(it.trySend("Mia", it.acceptRemedyOp({ recall, unit }, REFUND))).toBe("REMEDY_NOT_OFFERED");
 });

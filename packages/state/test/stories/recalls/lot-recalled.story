@@ -17,7 +17,8 @@ when | who    | action                                                          
 =    | Mia    | unit.offer unit=b1 what=both to=Cy until=end                                 | ok
 +1 s | Cy     | unit.accept unit=b1 what=both                                                | WARNING_UNACKNOWLEDGED marks=2
 +1 s | Cy     | unit.accept unit=b1 what=both acknowledged=2                                 | ok
-=    | Sue    | recall.fund recall=damp currency=EUR perUnit=120 units=2 until=end includesProducts=yes | ok
+=    | Sue    | recall.fund recall=damp currency=EUR perUnit=120 units=1 until=end           | ok
++1 s | Sue    | recall.offerRemedy recall=damp unit=b1 remedy={refund currency=EUR amount=120} until=end | ok
 +1 s | Sue    | recall.offerRemedy recall=damp unit=b2 remedy={repair report=digest(r)} until=end | ok
 +1 s | Cy     | recall.acceptRemedy recall=damp unit=b2 remedy={repair report=digest(r)}     | ok; recall.cleared owner=Cy
 +1 s | Cy     | recall.acceptRemedy recall=damp unit=b1 remedy={refund currency=EUR amount=120} | ok

@@ -132,7 +132,6 @@ function fund(world: World): WalkAction | undefined {
     perUnit,
     units: count,
     until,
-    includesProducts: world.chance(0.7),
   });
 }
 

@@ -141,9 +141,6 @@ function* forgedGrants(step: Step): Iterable<string> {
       .map(({ key }) => designOwner(before, key.version)),
     appointment: changesOf(step, records.assessors).map(({ key }) => key.company),
     "credit note": createdIn(step, creditNotes).map(([, it]) => it.supplier),
-    "refund of a credit": createdIn(step, records.invoices).flatMap(([, it]) =>
-      it.origin === "credit" ? [it.debtor] : [],
-    ),
     session: createdIn(step, records.sessions).map(([, it]) => it.grantor),
     delegation: createdIn(step, records.delegations).map(([key]) => key.from),
     "offer of a design": createdIn(step, records.designOffers).map(
@@ -283,11 +280,7 @@ export class ConsentOracle {
     if (source.kind === "jobs") return names(source, unit.job);
     if (source.kind === "job" || source.kind === "version") return names([unit.job, unit.version], source.id);
     const lot = this.newLots.get(bytesToKey(source.id));
-    if (lot === undefined || unit.batch === undefined || !isSame(lot.version, unit.version))
-      return (
-        (lot === undefined || before.find(records.recallFunds, recall)?.includesProducts === true) &&
-        before.find(records.recallMarkIndexes, { recall, subject: { kind: "unit", id } }) !== undefined
-      );
+    if (lot === undefined) return isSame(before.find(records.jobs, unit.job)?.machine, source.id);
     const piece = must(this.pieces.get(bytesToKey(id)), "a position");
     return (
       isSame(lot.batch, unit.batch) &&

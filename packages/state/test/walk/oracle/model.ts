@@ -144,7 +144,6 @@ export interface ModelJob extends UnitCharges {
   readonly quantity: bigint;
   readonly made: bigint;
   readonly hold: string | undefined;
-  readonly lastOutputAt?: bigint;
   readonly machine: string;
   readonly startedAt?: bigint;
   readonly isImport?: boolean;
@@ -154,17 +153,9 @@ export interface ModelRecall {
   /** Set while the notice blocks this lot. */
   readonly blockedLot?: string | undefined;
   readonly issuer: string;
-  readonly openedAt: bigint;
   readonly isWithdrawn: boolean;
-  readonly period: { readonly from: bigint; readonly to: bigint; readonly isCertified: boolean } | undefined;
-  /** The source, if that is a lot. */
-  readonly lot?: string;
-  /** RC-9: applies to the current fund. */
-  readonly includesProducts?: boolean;
   /** RC-19: the batch whose failure this notice spreads. */
   readonly failedBatch?: string;
-  /** The ids of the source, if that is a version, a job or units. */
-  readonly products: ReadonlySet<string> | undefined;
   /** The ids of the version and the units that it has reached. */
   readonly marked: ReadonlySet<string>;
   readonly fund:
@@ -300,8 +291,6 @@ export class Model {
   dismissals = new Map<string, number>();
   jobs = new Map<string, ModelJob>();
   recalls = new Map<string, ModelRecall>();
-  /** The units whose royalties are paid. */
-  paidUnits = new Set<string>();
   /** Keyed by order id. */
   orderCharges = new Map<string, UnitCharges>();
   /** The accepted, open orders for unlisted parts. */
@@ -369,7 +358,6 @@ export class Model {
     copy.dismissals = new Map(this.dismissals);
     copy.jobs = new Map(this.jobs);
     copy.recalls = new Map(this.recalls);
-    copy.paidUnits = new Set(this.paidUnits);
     copy.orderCharges = new Map(this.orderCharges);
     copy.partOrders = new Map(this.partOrders);
     copy.kits = new Map(this.kits);

@@ -536,7 +536,6 @@ function followEvents(execution: Execution): void {
     if (prefix === "order") followOrder(execution, event);
     if (prefix === "offer") followOffer(execution, event);
     if (prefix === "rfq") followRfq(execution, event);
-    if (event.kind === "unit.paid") execution.ctx.model.paidUnits.add(show(event["unit"]));
     if (prefix === "invoice" || prefix === "receivable" || prefix === "advance" || prefix === "credit")
       followFinance(execution, event);
     if (event.kind === "channel.settled") followSettlement(execution, event);

@@ -34,6 +34,7 @@ const JOB = [
 ] as const;
 
 /** These depend on who owns the recalled unit and its replacement. */
+const REPAYMENT = ["INSUFFICIENT_FUNDS", "FROZEN", "CURRENCY_PAUSED"] as const;
 const REMEDY = [
   ...["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS", "SAME_PARTY", "CLOSED"],
   ...["UNIT_FLAGGED", "UNIT_PLEDGED", "UNIT_UNDER_CONTRACT", "REPLACEMENT_RECALLED"],
@@ -125,19 +126,20 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "purchase.agree": PURCHASE,
   "purchase.receive": ["WRONG_STATUS", "JOB_REQUIRED"],
   "shipment.despatch": [...SHIPMENT, "NOT_YOURS", "WRONG_STATUS", "DUPLICATE", "KEY_INVALID"],
-  "shipment.adjust": [...SHIPMENT, ...PURCHASE, "NOT_YOURS", "WRONG_STATUS"],
-  "credit.issue": ["NOT_FOUND", "CLOSED", "WRONG_STATUS"],
+  "shipment.adjust": [...SHIPMENT, ...PURCHASE, "ALREADY_REPAID", "NOT_YOURS", "WRONG_STATUS"],
+  "credit.issue": [...REPAYMENT, "NOT_FOUND", "CLOSED", "WRONG_STATUS"],
   "shipment.handOver": ["NOT_FOUND", "CLOSED"],
   // The model does not know when a shipment ended.
   "shipment.reportBreach": ["READING_UNSIGNED", "WRONG_STATUS", "NOT_A_BREACH"],
   // WRONG_STATUS: a block has spread to a shipped lot.
-  "shipment.receive": [...SHIPMENT, "WRONG_STATUS"],
+  "shipment.receive": [...SHIPMENT, ...REPAYMENT, "ALREADY_REPAID", "PARTS_CHANGED", "WRONG_STATUS"],
   "job.close": ["WRONG_STATUS"],
   "job.abort": ["WRONG_STATUS"],
   "unit.regularise": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],
   "recall.open": ["NOT_FOUND", "NOT_YOURS", "NOT_ACCREDITED", "DUPLICATE", "DEADLINE_OUT_OF_BOUNDS"],
   "recall.offerRemedy": [...REMEDY, "DEADLINE_PASSED", "DEADLINE_OUT_OF_BOUNDS"],
-  "recall.acceptRemedy": [...REMEDY, "TERMS_CHANGED"],
+  "recall.acceptRemedy": [...REMEDY, "TERMS_CHANGED", "NOT_RECALLED", "REMEDY_NOT_OFFERED"],
+  "warranty.answer": ["ALREADY_REPAID"],
   "programme.revoke": ["NOT_ACCREDITED"],
   "unit.accept": [
     "NOT_YOURS",

@@ -59,6 +59,7 @@ import {
   claimOpened,
   claimReassigned,
 } from "../../unit-lifecycle/later-life-events.ts";
+import { recordRefund, requireNoReturnSince } from "../../unit-lifecycle/repayments.ts";
 import { isEndOfLife } from "../../unit-lifecycle/transitions.ts";
 import { isClaimable } from "../../unit-lifecycle/warranties.ts";
 
@@ -261,7 +262,7 @@ const answer = operation({
   },
   description:
     "Answer an open claim with a remedy, or reject it with the remedy `none`. A refund is paid at once. The arbiter's fee is held until the claimant accepts the answer, or the `claimReviewTerm` parameter passes.",
-  codes: ["REMEDY_MISMATCH", ...DEBIT_CODES],
+  codes: ["REMEDY_MISMATCH", "ALREADY_REPAID", ...DEBIT_CODES],
   events: [claimAnswered, transferred],
   alwaysAllowed: true,
   objects: (fields) => [fields.claim],
@@ -271,6 +272,10 @@ const answer = operation({
     leaveStatus(ctx, id, record, "OPEN");
     check((remedy === "refund") === (refund !== undefined), "REMEDY_MISMATCH");
     payPrice(ctx, record.claimant, refund);
+    if (refund !== undefined) {
+      requireNoReturnSince(ctx, record.unit, record.openedAt);
+      recordRefund(ctx, record.unit);
+    }
     // RM-13: a promised remedy needs a stake too. Otherwise promising and doing nothing would be free.
     const answered = { answer: { remedy, refund, digest }, warrantorStake: stakeFee(ctx, id, record) };
     enterStatus(ctx, id, { ...record, ...answered, status: "ANSWERED" }, fromNow(ctx, "claimReviewTerm"));

@@ -130,7 +130,8 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   check(!(isVoid && isNewReceipt), "WRONG_STATUS", { reason: "the unit was voided" });
   // A unit still counts as received if the buyer passes it on, unless it goes back to the maker (ADR 16).
   if (equalBytes(by, terms.maker)) {
-    changeOrder(ctx, id, { received: withoutId(received, unit) });
+    const isReturn = status === "DELIVERED" || (status === "SHIPPED" && includesId(received, unit));
+    changeOrder(ctx, id, { received: withoutId(received, unit), ...(isReturn && { hadReturn: true }) });
     clearReceiptProofs(ctx, unit);
   }
   if (!isNewReceipt) return;

@@ -412,14 +412,23 @@ function wasRestricted(ctx: Context, order: Order): boolean {
   });
 }
 
+/**
+ * A-6: a buyer's silence never pays for such a unit. It may have been rejected or sent for repair, so an arbiter must
+ * decide. Present custody is not enough: the maker can pass the unit on, or accept it just after the payment.
+ */
+export function hasReturnedUnit(ctx: Context, { terms, units: made, received, hadReturn }: Order): boolean {
+  if (hadReturn === true && received.length < made.length) return true;
+  return made.some((unit) => isSameId(ctx.require(units, unit).offer?.to, terms.maker));
+}
+
 /** a buyer that has refused or returned a unit is not silent, so its order goes to the arbiter. */
-function isPresumedDelivered(
-  ctx: Context,
-  { purchase, status, terms, units: made, received }: Order,
-): boolean {
+function isPresumedDelivered(ctx: Context, order: Order): boolean {
+  const { purchase, status, terms, units: made, received } = order;
   const isWithBuyer = (unit: Id<"unit">) =>
     includesId(received, unit) || isSameId(ctx.require(units, unit).offer?.to, terms.buyer);
-  return purchase !== undefined && status === "SHIPPED" && made.every(isWithBuyer);
+  return (
+    purchase !== undefined && status === "SHIPPED" && made.every(isWithBuyer) && !hasReturnedUnit(ctx, order)
+  );
 }
 
 /**

@@ -33,7 +33,13 @@ import {
   statusChanged,
   TIMERS,
 } from "./lifecycle.ts";
-import { isEvidenceComplete, openDispute, releaseEscrow, shippingObstacles } from "./settlement.ts";
+import {
+  hasReturnedUnit,
+  isEvidenceComplete,
+  openDispute,
+  releaseEscrow,
+  shippingObstacles,
+} from "./settlement.ts";
 import { hasWarnings, requireUnitsAcknowledged } from "./warnings.ts";
 
 /** the maker writes the terms, so it could otherwise be paid before the buyer has missed the parcel. */
@@ -169,14 +175,11 @@ export const windowEnds = timer({
   ...TIMERS.windowEnds,
   number: 612,
   description:
-    "Settle a delivered order in full when its review window ends. If a unit has a warning or is back with the maker, or a registrar may have caused a late penalty, open a dispute instead.",
+    "Settle a delivered order in full when its review window ends. If a unit has a warning or has been returned or offered to the maker, or a registrar may have caused a late penalty, open a dispute instead.",
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
-    const { units: made, terms } = order;
-    // The ledger cannot distinguish a rejected unit from one sent back for repair, so an arbiter must decide.
-    const hasReturnedUnit = made.some((unit) => isHeldBy(ctx.require(units, unit), terms.maker));
-    if (hasReturnedUnit || hasWarnings(ctx, order)) openDispute(ctx, id);
+    if (hasReturnedUnit(ctx, order) || hasWarnings(ctx, order)) openDispute(ctx, id);
     else releaseEscrow(ctx, id);
   },
   postpone: postponeOrder,

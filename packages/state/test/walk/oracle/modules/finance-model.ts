@@ -14,6 +14,8 @@ export interface ModelInvoice {
   readonly days: bigint;
   readonly cap: bigint;
   readonly isDefaulted: boolean;
+  /** What the supplier has paid for credits. */
+  readonly repaid?: bigint;
   readonly parts: readonly string[];
 }
 

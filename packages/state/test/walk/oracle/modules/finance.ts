@@ -214,15 +214,25 @@ function distribute(execution: Execution, id: string): void {
   }
 }
 
-function pay(execution: Execution, event: Named): void {
+/** Returns what the acting participant paid. A supplier pays into the pool of its buyer (RT-7). */
+function pay(execution: Execution, id: string, max: bigint): bigint {
   const { ctx } = execution;
-  const op = opOf(execution, event, "invoice.pay");
-  const id = show(op.invoice);
+  if (max === 0n || sum(claimsOn(ctx, id)) === 0n) return 0n;
   const pool = poolOf(execution, id);
   chargeInterest(ctx, id);
   const due = sum(claimsOn(ctx, id)) - leftIn(ctx, pool);
-  stake(ctx, pool, min(BigInt(op.amount), due));
-  if (invoiceOf(ctx, id).isDefaulted || op.amount >= due) distribute(execution, id);
+  const amount = min(max, due);
+  if (pool.payer !== ctx.acting) transfer(ctx, pool.payer, pool.currency, amount);
+  stake(ctx, pool, amount);
+  if (invoiceOf(ctx, id).isDefaulted || amount === due) distribute(execution, id);
+  return amount;
+}
+
+function followPayment(execution: Execution, event: Named): void {
+  const own = execution.events.filter((it) => show(it["debtor"]) === execution.ctx.acting);
+  if (!own.includes(event)) return;
+  const { invoice, amount } = opOf({ ...execution, events: own }, event, "invoice.pay");
+  pay(execution, show(invoice), BigInt(amount));
 }
 
 function capOf({ capBps }: LateInterest, unpaid: bigint): bigint {
@@ -325,14 +335,14 @@ function deduct(execution: Execution, id: string, credit: bigint): bigint {
   const due = () => sum(parts.map((it) => receivableOf(ctx, it).unpaid)) - pooled;
   let rest = credit;
   for (const part of parts) {
-    const { holder, pledge, offer: offered, unpaid, amount } = receivableOf(ctx, part);
+    const { holder, pledge, unpaid, amount } = receivableOf(ctx, part);
     const cut = min(min(rest, unpaid), due());
-    if (cut === 0n || holder !== ctx.acting || pledge !== undefined || (offered?.until ?? -1n) >= ctx.now)
-      continue;
+    if (cut === 0n || holder !== ctx.acting || pledge !== undefined) continue;
     chargeInterest(ctx, id);
     setReceivable(ctx, part, {
       amount: amount - cut,
       unpaid: unpaid - cut,
+      offer: undefined,
       ...(cut === unpaid && { interest: 0n, recourse: undefined }),
     });
     setInvoice(ctx, id, { face: invoiceOf(ctx, id).face - cut });
@@ -350,20 +360,17 @@ function followCredit(execution: Execution, event: Named): void {
   const [credit, ...credits] = receipt.credits;
   if (credit === undefined) return expect(execution, false, `RT-5 unexpected credit note for ${id}`);
   receipts.set(id, { ...receipt, credits });
-  const {
-    buyer,
-    supplier = "",
-    currency,
-    payment,
-  } = must(purchases.get(show(event["purchase"])), "an order");
+  const { buyer, currency, payment } = must(purchases.get(show(event["purchase"])), "an order");
+  const { invoice } = receipt;
   if (payment.kind === "outside") return;
-  const amount = receipt.invoice === undefined ? credit : deduct(execution, receipt.invoice, credit);
-  const lateInterest = { bpsPerYear: 0, capBps: 0 };
-  issue(
-    execution,
-    { debtor: supplier, creditor: buyer, order: undefined, currency, amount, lateInterest },
-    ctx.parameter("repaymentTerm"),
-  );
+  if (invoice === undefined) return transfer(ctx, buyer, currency, credit);
+  const rest = deduct(execution, invoice, credit);
+  const covered = pay(execution, invoice, rest);
+  const { parts, repaid = 0n } = invoiceOf(ctx, invoice);
+  const paid = sum(parts.map((it) => receivableOf(ctx, it).paid)) + leftIn(ctx, poolOf(execution, invoice));
+  const cost = min(rest, paid - repaid);
+  transfer(ctx, buyer, currency, cost - covered);
+  setInvoice(ctx, invoice, { repaid: repaid + cost });
 }
 
 /** Applies an event of an invoice, receivable, credit note or advance to the model. */
@@ -373,5 +380,5 @@ export function followFinance(execution: Execution, event: Named): void {
   else if (event.kind === "credit.issued") followCredit(execution, event);
   else if (event.kind.startsWith("receivable.")) followReceivable(execution, event);
   else if (isTimer && event === execution.events[0]) mature(execution, show(event["invoice"]));
-  else if (!isTimer && event.kind === "invoice.funded") pay(execution, event);
+  else if (!isTimer && event.kind === "invoice.funded") followPayment(execution, event);
 }

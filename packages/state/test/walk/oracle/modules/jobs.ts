@@ -227,7 +227,6 @@ export function recordOutput(
     ...job,
     lots: reservedAfter(job, consumed),
     made: job.made + made,
-    ...(made > 0n && { lastOutputAt: ctx.now }),
   });
   if (job.type !== "stock" || job.hold === undefined) return;
   payRoyalties(ctx, job.hold, job.table, made);
@@ -240,7 +239,7 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
   const job = model.jobs.get(id);
   ctx.check(job !== undefined, "NOT_FOUND");
   if (job === undefined) return undefined;
-  const { maker, version, type } = job;
+  const { maker, version } = job;
   const consumed = lotQuantities(op.consumed);
   const [made, scrap] = [BigInt(op.units.length), BigInt(op.scrap)];
   const serials = op.units.map((it) => `${maker} ${it.serial}`);
@@ -256,7 +255,6 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
       const unit = ctx.newId("unit");
       model.unitJobs.set(unit, id);
       noteShares(ctx, unit, version, consumed, made + scrap);
-      if (type === "stock") model.paidUnits.add(unit);
     }
   };
 }
@@ -278,7 +276,7 @@ function declare(ctx: OracleContext, op: OpOf<"job.declare">): Effect | "other" 
     const [id, quantity] = [ctx.newId("job"), BigInt(serials.length)];
     for (const it of consumed) reserve(ctx, it);
     consume(ctx, id, consumed);
-    const output = { quantity, made: quantity, startedAt: ctx.now, lastOutputAt: ctx.now };
+    const output = { quantity, made: quantity, startedAt: ctx.now };
     model.jobs.set(id, {
       ...charges,
       ...output,

@@ -104,7 +104,6 @@ export function addLot(
   id = ctx.newId("lot"),
 ): string {
   const isMaker = ctx.model.lots.get(provenance.batch ?? "")?.owner === provenance.owner;
-  if (provenance.positions) ctx.model.series.initialPieces.set(id, provenance.positions);
   ctx.model.lots.set(id, {
     ...provenance,
     registered: quantity,

@@ -37,34 +37,29 @@ function reaches(model: Model, { marked }: Pick<ModelRecall, "marked">, unit: st
 
 const NEW_RECALL = { fund: undefined, remedies: new Map(), offers: new Map() };
 
-function open(ctx: OracleContext, { source, certificates }: OpOf<"recall.open">): Effect {
+function open(ctx: OracleContext, { source }: OpOf<"recall.open">): Effect {
   const ids = new Set(("ids" in source ? source.ids : [source.id]).map(show));
   const opening = {
-    ...(source.kind === "lot" && { lot: show(source.id) }),
-    period: source.kind === "machine" ? { ...source, isCertified: certificates.length > 0 } : undefined,
-    products: source.kind === "lot" || source.kind === "machine" ? undefined : ids,
     marked: source.kind === "units" || source.kind === "version" ? ids : new Set<string>(),
     issuer: ctx.acting ?? "",
-    openedAt: ctx.now,
     isWithdrawn: false,
   };
   return () => void ctx.model.recalls.set(ctx.newId("rcll"), { ...NEW_RECALL, ...opening });
 }
 
 export function followRecall(ctx: OracleContext, event: Named): void {
-  const { model, now } = ctx;
+  const { model } = ctx;
   const id = show(event["recall"]);
   const recall = model.recalls.get(id);
   if (recall === undefined) {
     // RC-15: the operations on recalls treat a block or a quality notice like a withdrawn recall.
-    const block = { period: undefined, products: undefined, marked: new Set<string>(), isWithdrawn: true };
+    const block = { marked: new Set<string>(), isWithdrawn: true };
     const failure = event["cause"] === "failure" && { failedBatch: show((event["subject"] as Named)["id"]) };
     model.recalls.set(id, {
       ...NEW_RECALL,
       ...block,
       ...failure,
       issuer: show(event["issuer"]),
-      openedAt: now,
     });
   } else if (event["cause"] === "block" && recall.blockedLot === undefined) {
     change(model, id, { blockedLot: show((event["subject"] as Named)["id"]) });
@@ -113,9 +108,7 @@ function fund(ctx: OracleContext, op: OpOf<"recall.fund">): Effect {
     }
     const owner = { kind: "object", id } as const;
     const hold = before?.hold ?? createHold(ctx, { payer, currency, left: amount, owner, until: undefined });
-    const includesProducts =
-      op.includesProducts === true || (before !== undefined && recall.includesProducts === true);
-    change(model, id, { fund: { currency, perUnit, until, hold }, includesProducts });
+    change(model, id, { fund: { currency, perUnit, until, hold } });
     model.setTimer("recall.fundEnds", until, id);
   };
 }
@@ -149,7 +142,8 @@ function remediable(ctx: OracleContext, op: OpOf<"recall.offerRemedy" | "recall.
   const { remedy } = op;
   const recall = openRecall(ctx, show(op.recall));
   if (recall === undefined) return undefined;
-  ctx.check(reaches(ctx.model, recall, show(op.unit)), "NOT_RECALLED");
+  const isClaim = op.kind === "recall.acceptRemedy" && remedy.kind === "refund";
+  ctx.check(isClaim || reaches(ctx.model, recall, show(op.unit)), "NOT_RECALLED");
   ctx.check(!recall.remedies.has(show(op.unit)), "ALREADY_REMEDIED");
   if (remedy.kind !== "refund") return recall;
   const { currency, perUnit, until = 0n } = recall.fund ?? {};
@@ -177,38 +171,14 @@ function offerRemedy(ctx: OracleContext, op: OpOf<"recall.offerRemedy">): Effect
   };
 }
 
-/** RC-9: whether the unit was never in the recalled lot, and is not a product that the fund includes. */
-function isOutsideLot(
-  { lots, series }: Model,
-  { lot, includesProducts }: ModelRecall,
-  unit: string,
-): boolean {
-  if (lot === undefined) return false;
-  const [piece, source] = [series.unitPieces.get(unit), lots.get(lot)];
-  if (piece === undefined || source?.version !== lots.get(piece.batch)?.version) return !includesProducts;
-  const held = source?.batch === piece.batch ? series.initialPieces.get(lot) : [];
-  return !held?.some((it) => it.first <= piece.position && piece.position <= it.last);
-}
-
 function acceptRemedy(ctx: OracleContext, op: OpOf<"recall.acceptRemedy">): Effect {
   const { model, now, acting: owner = "" } = ctx;
   const [id, unit, isRefund] = [show(op.recall), show(op.unit), op.remedy.kind === "refund"];
   const recall = remediable(ctx, op);
   if (recall === undefined) return undefined;
   const offer = recall.offers.get(unit);
-  const job = model.jobs.get(model.unitJobs.get(unit) ?? "");
-  const { products, period, issuer } = recall;
-  const isOfSource =
-    products === undefined
-      ? period?.isCertified !== false || job?.maker === issuer
-      : reaches(model, { marked: products }, unit);
-  const isClaim =
-    isRefund &&
-    isOfSource &&
-    !isOutsideLot(model, recall, unit) &&
-    model.paidUnits.has(unit) &&
-    (job?.lastOutputAt ?? 0n) < recall.openedAt;
-  ctx.check(isClaim || (offer?.remedy === show(op.remedy) && now <= offer.until), "REMEDY_NOT_OFFERED");
+  // This model does not know who earns a refund. It checks the payment.
+  ctx.check(isRefund || (offer?.remedy === show(op.remedy) && now <= offer.until), "REMEDY_NOT_OFFERED");
   return () => {
     change(model, id, { remedies: new Map(recall.remedies).set(unit, op.remedy.kind) });
     const held = recall.fund && model.holds.get(recall.fund.hold);

@@ -242,6 +242,4 @@ export function convert(ctx: OracleContext, { lot, position, serial }: OpOf<"pie
   const [unit, name] = [unitIdOf(batch, seed, position), `${model.jobs.get(job)?.maker} ${serial}`];
   model.serials.add(name);
   model.unitJobs.set(unit, job);
-  model.paidUnits.add(unit);
-  model.series.unitPieces.set(unit, { batch, position });
 }

@@ -103,10 +103,6 @@ export class SeriesModel {
   failedSplits = new Map<string, string>();
   /** The number of restored and found lots, keyed by company and batch or lot. */
   surpluses = new Map<string, number>();
-  /** The pieces with which each serialised lot was created. */
-  initialPieces = new Map<string, Positions>();
-  /** The piece from which each unit was converted. */
-  unitPieces = new Map<string, { readonly batch: string; readonly position: number }>();
   receipts = new Map<string, ModelReceipt>();
   purchases = new Map<string, ModelPurchase>();
   shipments = new Map<string, ModelShipment>();
@@ -125,8 +121,6 @@ export class SeriesModel {
     copy.failedSplits = new Map(this.failedSplits);
     copy.surpluses = new Map(this.surpluses);
     copy.batches = new Map(this.batches);
-    copy.initialPieces = new Map(this.initialPieces);
-    copy.unitPieces = new Map(this.unitPieces);
     copy.receipts = new Map(this.receipts);
     copy.purchases = new Map(this.purchases);
     copy.shipments = new Map(this.shipments);

@@ -1,0 +1,37 @@
+/** RT-2: a unit earns a refund or the credit for a return, but not both. An assembly's price includes its parts. */
+import type { Id, Nanos } from "@touchmark/core";
+import type { Context } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { unitRepayments, units } from "../../records/units.ts";
+
+function withAssemblies(ctx: Context, id: Id<"unit"> | undefined): readonly Id<"unit">[] {
+  return id === undefined ? [] : [id, ...withAssemblies(ctx, ctx.require(units, id).parent)];
+}
+
+/** Call for each refund or replacement. */
+export function recordRefund(ctx: Context, unit: Id<"unit">, refundedAt = ctx.now): void {
+  for (const id of withAssemblies(ctx, unit)) {
+    const before = ctx.get(unitRepayments, id);
+    if ((before?.refundedAt ?? 0n) < refundedAt) ctx.put(unitRepayments, id, { ...before, refundedAt });
+  }
+}
+
+/** Call after installing the part, which could otherwise be removed just for its refund. */
+export function passRefundToAssembly(ctx: Context, part: Id<"unit">): void {
+  const refundedAt = ctx.get(unitRepayments, part)?.refundedAt;
+  if (refundedAt !== undefined) recordRefund(ctx, part, refundedAt);
+}
+
+export function recordReturn(ctx: Context, unit: Id<"unit">): void {
+  ctx.put(unitRepayments, unit, { ...ctx.get(unitRepayments, unit), returnedAt: ctx.now });
+}
+
+export function requireNoRefundSince(ctx: Context, unit: Id<"unit">, time: Nanos): void {
+  check((ctx.get(unitRepayments, unit)?.refundedAt ?? 0n) < time, "ALREADY_REPAID", { unit });
+}
+
+/** For a refund to a claimant that may no longer own the unit. */
+export function requireNoReturnSince(ctx: Context, unit: Id<"unit">, time: Nanos): void {
+  for (const id of withAssemblies(ctx, unit))
+    check((ctx.get(unitRepayments, id)?.returnedAt ?? 0n) < time, "ALREADY_REPAID", { unit });
+}

@@ -1,0 +1,301 @@
+import { DAY, type Id, must, Nanos } from "@touchmark/core";
+import { describe, expect, test } from "vitest";
+import { PieceTree, patternSerial } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
+import { idIn, plantRole } from "../modules/certification/world.ts";
+import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
+import { OrderFixture } from "../modules/orders/order-fixture.ts";
+import { difference } from "../modules/purchasing/purchasing-fixture.ts";
+import { ON_TERMS, ReturnFixture } from "../modules/purchasing/return-fixture.ts";
+import { REFUND } from "../modules/recalls/recall-fixture.ts";
+import { free } from "../support/money.ts";
+import { digestOf } from "../support/parties.ts";
+
+/** Mia has delivered 100 pieces to Cy for 1,000, due in 60 days. Ben is a financier. */
+function invoiced() {
+  const it = new ReturnFixture();
+  const { ledger } = it;
+  plantRole(ledger, "Ben", "financier");
+  it.mustSend("Iss", { kind: "currency.mint", currency: "EUR", to: ledger.id("Ben"), amount: 10_000 });
+  const hidden = new Map<string, number>();
+  const wealth = () => ["Cy", "Mia", "Ben"].map((name) => free(ledger, name) + (hidden.get(name) ?? 0));
+  const before = wealth();
+  const { shipment } = it.delivery(ON_TERMS);
+  const {
+    id: invoice,
+    receivables: [receivable],
+  } = it.invoiceOf(shipment);
+  const terms = { receivable, amount: 1_000, price: 1_000, hasRecourse: true };
+  const offer = { kind: "receivable.offer", ...terms, to: ledger.id("Ben"), until: it.after(DAY) };
+  const hide = (name: string) => {
+    const amount = free(ledger, name);
+    if (amount > 0)
+      it.mustSend(name, { kind: "pay.transfer", to: ledger.id("Ada"), currency: "EUR", amount });
+    hidden.set(name, amount + (hidden.get(name) ?? 0));
+  };
+  const finance = (repayment?: number) => {
+    it.mustSend("Mia", { ...offer, repayment });
+    it.mustSend("Ben", { kind: "receivable.accept", ...terms, repayment, from: ledger.id("Mia") });
+  };
+  /** The gains of Cy, Mia and Ben after every deadline, while the thief keeps its account empty. */
+  const gains = (thief: string) => {
+    for (let step = 0; step < 6; step++) {
+      hide(thief);
+      ledger.wait(16n * DAY);
+      it.send("Ben", { kind: "receivable.claimRecourse", receivable });
+    }
+    it.expectInvariants();
+    return wealth().map((now, at) => now - must(before[at], "a balance"));
+  };
+  return { it, shipment, invoice, receivable, offer, hide, finance, gains };
+}
+
+describe.each(["Cy", "Mia"])("RT-7 while %s keeps its account empty", (thief) => {
+  test.each(
+    ["kept", "pledged", "sold"].flatMap((state) => [0, 300, 1_000].map((paid) => [state, paid] as const)),
+  )("a full return leaves everyone even, if the receivable is %s and %i is paid", (state, amount) => {
+    const { it, shipment, invoice, finance, gains } = invoiced();
+    if (state !== "kept") finance(state === "pledged" ? 1_000 : undefined);
+    if (amount > 0) it.mustSend("Cy", { kind: "invoice.pay", invoice, amount });
+    for (const count of [40, 40, 20]) it.creditNote(it.adjustment(shipment, count));
+    expect(gains(thief)).toEqual([0, 0, 0]);
+  });
+});
+
+test("RT-7 an offer of the receivable does not keep the invoice of returned goods open", () => {
+  const { it, shipment, offer, gains } = invoiced();
+  it.mustSend("Mia", offer, it.receiveOp(it.adjustment(shipment, 100)));
+  expect(gains("Mia")).toEqual([0, 0, 0]);
+});
+
+test("RT-7 a supplier that cannot pay the credit cannot take the goods back", () => {
+  const { it, shipment, finance, hide } = invoiced();
+  finance();
+  hide("Mia");
+  expect(it.trySend("Mia", it.receiveOp(it.adjustment(shipment, 100)))).toBe("INSUFFICIENT_FUNDS");
+});
+
+test.each(["Mia", "Ben"])("RT-7 a debt that %s waived is not refunded", (holder) => {
+  const { it, shipment, invoice, receivable, finance, hide, gains } = invoiced();
+  if (holder === "Ben") finance();
+  it.mustSend("Cy", { kind: "invoice.pay", invoice, amount: 300 });
+  it.creditNote(it.adjustment(shipment, 20));
+  hide("Cy");
+  it.ledger.wait(61n * DAY);
+  it.mustSend(holder, { kind: "receivable.waive", receivable });
+  for (const count of [20, 60]) it.creditNote(it.adjustment(shipment, count));
+  expect(gains("Cy")[0]).toBe(0);
+});
+
+/** Cy has paid Mia 2,000 for a unit with a part. Both are recalled, and the unit has a warranty. */
+function soldAssembly() {
+  const it = new ReturnFixture();
+  const plan = { meters: [], unmeteredMax: DAY, conditions: [], warranty: 100n * DAY };
+  it.mustSend("Ada", { kind: "service.plan", version: it.version, ...plan });
+  const [unit, part, before] = [it.liveUnit(), it.liveUnit(), free(it.ledger, "Cy")];
+  const install = { kind: "unit.install", unit: part, into: unit, slot: "motor" };
+  it.mustSend("Mia", install);
+  const order = it.confirmed({ lines: [{ ...it.line(1, 2_000, 1), version: it.version }] });
+  const shipment = it.despatched(unit, { order });
+  it.mustSend("Cy", it.receiveOp(shipment));
+  const open = {
+    kind: "recall.open",
+    source: { kind: "units", ids: [unit, part] },
+    reason: "Cracks",
+    certificates: [],
+  };
+  const recall = idIn(it.send("Mia", open), "recall.opened", "rcll", "recall");
+  it.mustSend("Mia", {
+    kind: "recall.fund",
+    recall,
+    currency: "EUR",
+    perUnit: 50,
+    units: 2,
+    until: it.after(DAY),
+  });
+  const digest = digestOf("claim");
+  const claim = idIn(
+    it.send("Cy", { kind: "warranty.claim", unit, warranty: 1, digest }),
+    "warranty.claimed",
+    "wclm",
+    "claim",
+  );
+  const remedy = { kind: "replacement", unit: it.liveUnit() };
+  it.mustSend("Mia", { kind: "recall.offerRemedy", recall, unit, remedy, until: it.after(DAY) });
+  const take = { kind: "recall.acceptRemedy", recall, unit, remedy: REFUND };
+  const refund = { currency: "EUR", amount: 50 };
+  const repay = {
+    refund: () => it.trySend("Cy", take),
+    "refund for a part": () => it.trySend("Cy", { ...take, unit: part }),
+    replacement: () => it.trySend("Cy", { ...take, remedy }),
+    "warranty refund": () =>
+      it.trySend("Mia", { kind: "warranty.answer", claim, remedy: "refund", refund, digest }),
+  };
+  const accept = (back: Id<"ship">, acceptsChangedParts?: boolean) =>
+    it.trySend("Mia", it.receiveOp(back, { ...difference({}), acknowledged: 1, acceptsChangedParts }));
+  return { it, shipment, unit, part, install, repay, accept, cost: () => before - free(it.ledger, "Cy") };
+}
+
+describe.each(["refund", "refund for a part", "replacement", "warranty refund"] as const)(
+  "RT-2 a %s",
+  (way) => {
+    test("prevents a return", () => {
+      const { it, shipment, repay } = soldAssembly();
+      expect([repay[way](), it.trySend("Cy", it.adjustOp(shipment, 1))]).toEqual(["ok", "ALREADY_REPAID"]);
+    });
+
+    test("prevents the acceptance of a return that is in transit", () => {
+      const { it, shipment, repay, accept } = soldAssembly();
+      const back = it.adjustment(shipment, 1);
+      expect([repay[way](), accept(back)]).toEqual(["ok", "ALREADY_REPAID"]);
+    });
+
+    test("is refused after a return", () => {
+      const { it, shipment, repay, accept, cost } = soldAssembly();
+      expect(accept(it.adjustment(shipment, 1))).toBe("ok");
+      expect(repay[way]()).not.toBe("ok");
+      expect(cost()).toBe(0);
+    });
+  },
+);
+
+test("RT-2 a part cannot be removed for its refund, installed again and returned", () => {
+  const { it, shipment, part, install, repay } = soldAssembly();
+  it.mustSend("Cy", { kind: "unit.remove", unit: part });
+  expect(repay["refund for a part"]()).toBe("ok");
+  it.mustSend("Cy", { ...install, acknowledged: 1 });
+  expect(it.trySend("Cy", it.adjustOp(shipment, 1))).toBe("ALREADY_REPAID");
+});
+
+test("RT-2 an earlier owner's refund does not prevent a return", () => {
+  const { it, unit, repay, accept } = soldAssembly();
+  expect(repay.refund()).toBe("ok");
+  it.mustSend("Cy", it.offerOp(unit, { to: it.ledger.id("Mia") }));
+  it.mustSend("Mia", it.acceptOp(unit, { acknowledged: 1 }));
+  const again = it.despatched(unit, {
+    order: it.confirmed({ lines: [{ ...it.line(1, 9, 1), version: it.version }] }),
+  });
+  it.mustSend("Cy", it.receiveOp(again, { ...difference({}), acknowledged: 1 }));
+  expect(accept(it.adjustment(again, 1))).toBe("ok");
+});
+
+test.each(["return", "lower"] as const)(
+  "RT-2 a stripped assembly in a %s needs its own acknowledgement",
+  (purpose) => {
+    const { it, shipment, part, accept } = soldAssembly();
+    it.mustSend("Cy", { kind: "unit.remove", unit: part });
+    const back = it.adjustment(shipment, 1, { purpose });
+    expect([accept(back), accept(back, true)]).toEqual(["PARTS_CHANGED", "ok"]);
+  },
+);
+
+function serialised(it: BatchFixture, prefix: string, quantity: number) {
+  const [seed, serials] = [
+    digestOf(prefix),
+    { kind: "pattern", prefix, start: 1, digits: 5, suffix: "" } as const,
+  ];
+  const all = Array.from({ length: quantity }, (_, at) => patternSerial(serials, at));
+  const tree = new PieceTree(it.ledger.chain.hasher, seed, all);
+  const claim = (by: string, recall: Id<"rcll">, lot: Id<"lot">, position: number) => {
+    const proof = { serial: all[position], siblings: tree.slice(position, position).siblings };
+    const unit = idIn(
+      it.send(by, { kind: "piece.convert", lot, position, ...proof }),
+      "piece.converted",
+      "unit",
+      "into",
+    );
+    return it.trySend(by, it.acceptRemedyOp({ recall, unit }, REFUND));
+  };
+  return { fields: { quantity, pieces: { seed, root: tree.root, serials } }, claim };
+}
+
+test.each(["machine", "lot"] as const)(
+  "RC-9 good pieces that a reversal marks get no refund in a %s's recall",
+  (kind) => {
+    const it = new BatchFixture();
+    const [faulty, good] = [serialised(it, "SN-", 5), serialised(it, "W-", 5)];
+    const washers = it.pass(it.split(it.imported({ version: it.part(), ...good.fields }), 5), "Mia", "Max");
+    const job = it.running({ ...it.stock(), version: it.part() }, { quantity: 5 });
+    const batch = it.make(it.produceBatchOp(job, faulty.fields), "printer");
+    const [bad, honest] = [
+      it.pass(it.split(batch, 1), "Mia", "Max"),
+      it.pass(it.split(batch, 4), "Mia", "Cy"),
+    ];
+    const period = { from: Nanos.of(0n), to: it.ledger.now };
+    const recall = it.recall(
+      "Mia",
+      kind === "lot" ? { kind, id: batch } : { kind, id: it.printer, ...period },
+    );
+    it.mustSend("Mia", it.fundOp(recall, { units: 1 }));
+    it.spread();
+    const consumed = [
+      { lot: washers, quantity: 5 },
+      { lot: bad, quantity: 1 },
+    ];
+    const dummy = it.make(
+      it.declareBatchOp({ version: it.part("Max"), quantity: 1, consumed, acknowledged: 1 }),
+      "Max",
+    );
+    it.spread();
+    const back = idIn(it.send("Max", it.reverseOp(dummy, 1, consumed)), "lot.restored", "lot", "into");
+    it.spread();
+    expect([good.claim("Max", recall, back, 0), faulty.claim("Cy", recall, honest, 1)]).toEqual([
+      "REMEDY_NOT_OFFERED",
+      "ok",
+    ]);
+  },
+);
+
+test("RC-9 output after a recall earns no refund, and does not cost the job's earlier units theirs", () => {
+  const it = new BatchFixture();
+  const job = it.running();
+  const sold = () => {
+    const unit = must(it.produce(job, 1)[0], "a unit");
+    it.mustSend("Mia", it.offerOp(unit));
+    it.mustSend("Cy", it.acceptOp(unit, { acknowledged: 1 }));
+    return unit;
+  };
+  const [early, recall, late] = [sold(), it.recall("Mia", { kind: "job", id: job }), sold()];
+  it.mustSend("Mia", it.fundOp(recall));
+  const codes = [late, early].map((unit) => it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND)));
+  expect(codes).toEqual(["REMEDY_NOT_OFFERED", "ok"]);
+});
+
+test("RC-9 a flood of other recalls, which keeps the mark from a unit, does not prevent its refund", () => {
+  const it = new BatchFixture();
+  const { job, unit } = it.madeFrom(it.giveLot("Mia", 100));
+  it.sell(unit, "Mia", "Cy");
+  it.flood("Mia", { kind: "units", ids: [unit] });
+  const recall = it.recall("Mia", { kind: "job", id: job });
+  it.mustSend("Mia", it.fundOp(recall));
+  it.spread();
+  expect(it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND))).toBe("ok");
+  it.expectInvariants();
+});
+
+test("RC-9 an issuer cannot take its fund back by claiming for its own stock", () => {
+  const it = new BatchFixture();
+  const own = it.recalled();
+  it.mustSend("Mia", it.fundOp(own.recall));
+  expect(it.trySend("Mia", it.acceptRemedyOp(own, REFUND))).toBe("REMEDY_NOT_OFFERED");
+});
+
+test.each([
+  ["took back and passed on", ["Mia", "Max"], "DISPUTED"],
+  ["is offered, and can take after the payment", [], "DISPUTED"],
+  ["repaired and delivered again", ["Mia", "Cy"], "SETTLED"],
+])("A-6 with a unit that the maker %s (%j), the order becomes %s", (_, holders, status) => {
+  const it = new OrderFixture();
+  const order = it.shipped({ releaseInspection: false });
+  it.take(order, 3);
+  const [unit, until] = [must(it.order(order).units[0], "a unit"), must(it.order(order).until, "a deadline")];
+  it.mustSend("Cy", {
+    kind: "unit.offer",
+    unit,
+    what: "custody",
+    to: it.ledger.id("Mia"),
+    until: until + DAY,
+  });
+  for (const name of holders) it.mustSend(name, { kind: "stub.take", order, unit });
+  it.ledger.block([], until);
+  expect(it.order(order).status).toBe(status);
+});
