@@ -230,6 +230,24 @@ describe.each(SIGNERS)("material: $role", ({ role, cap, refused }) => {
     expect(sendPaid(it.declareBatchOp())).toBe("ok");
   });
 
+  test("I-33 a machine cannot be given stock for a product without an approved bill", () => {
+    const [blank, washer] = [it.part(), it.part()];
+    const lot = it.imported({ version: blank });
+    const open = it.openOp({ ...it.stock(), version: washer }, { lot, reserve: 900 });
+    expect(send(open)).toBe(refused);
+    it.mustSend("Mia", billOp(washer, partLine(blank, 1)));
+    expect(send(open)).toBe("ok");
+  });
+
+  test("CO-5 reversing a batch cannot discard its certificate", () => {
+    const lot = it.imported();
+    const [plain, certified] = [it.make(useOp(it.part(), lot, 1)), it.make(useOp(it.part(), lot, 1))];
+    it.programme();
+    it.certify("Cert", { kind: "lot", id: certified });
+    const codes = [plain, certified].map((batch) => send(it.reverseOp(batch, 1, [{ lot, quantity: 1 }])));
+    expect(codes).toEqual(["ok", refused]);
+  });
+
   test("I-33 mapping valuable goods to a cheap part does not bring them within its bill", () => {
     const [blank, washer, valuable] = [it.part(), it.part(), it.make()];
     it.mustSend("Mia", billOp(washer, partLine(blank, 1)));

@@ -15,17 +15,18 @@ function isOwnVersion(ctx: Context, version: Id<"vers">): boolean {
 }
 
 function approve(ctx: Context, version: Id<"vers">, source: Id<"vers"> | undefined, asOf: Nanos): void {
-  if (ctx.isLimited || ctx.machine !== undefined) return;
+  if (ctx.isLimited) return;
   const key = { company: ctx.acting, version, source };
   if ((ctx.get(billApprovals, key) ?? 0n) < asOf) ctx.put(billApprovals, key, asOf);
 }
 
-/**
- * Approves another owner's bill as it was at `asOf`, unless the signer is limited. Without `asOf`, the bill must be
- * fixed (BM-7).
- */
-export function approveBill(ctx: Context, version: Id<"vers">, asOf = Nanos.of(Nanos.max)): void {
-  if (!isOwnVersion(ctx, version)) approve(ctx, version, undefined, asOf);
+/** Approves another owner's bill as it is now, or as it was before `asOf`, unless the signer is limited. */
+export function approveBill(ctx: Context, version: Id<"vers">, asOf?: Nanos): void {
+  if (ctx.isLimited || isOwnVersion(ctx, version)) return;
+  if (asOf !== undefined) return approve(ctx, version, undefined, asOf);
+  const bill = ctx.get(bills, version);
+  // The earliest time that covers this bill, so that its next use writes nothing.
+  if (bill !== undefined) approve(ctx, version, undefined, Nanos.of((bill.setAt ?? 0n) + 1n));
 }
 
 /** PT-4: a mapping extends every bill that lists the part, so it needs the same authority. */

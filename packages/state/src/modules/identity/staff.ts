@@ -43,7 +43,7 @@ import { proofSchema } from "./key-registry.ts";
 const STAFF_PERIOD_MIN = Duration.of(HOUR);
 
 const termsFields = { ...staffFields, until: Nanos.schema } as const;
-type Terms = StaffTerms & Pick<Delegation, "until"> & Pick<Staff, "person" | "grants">;
+type Terms = StaffTerms & Pick<Delegation, "until"> & Pick<Staff, "person">;
 
 const appointed = event("delegation.appointed", 3300, delegationOffered.fields, named("from", "to"));
 const updated = event("delegation.updated", 3301, delegationOffered.fields, named("from", "to"));

@@ -101,6 +101,30 @@ function unspoiled(ctx: Context, { job, batch }: JobOutput, consumed: LotQuantit
   return consumed.filter((_, at) => counts[at] === worst);
 }
 
+/** I-33: a machine can later consume what its job reserves, and no correction undoes that. */
+export function reportReservations(ctx: Context, job: Id<"job">, reserved: LotQuantities): void {
+  if (reserved.length === 0) return;
+  const { version, type } = ctx.require(jobs, job);
+  if (ctx.isLimited)
+    for (const { lot: id, quantity } of reserved) {
+      const size = { quantity, unit: ctx.require(lots, id).unit };
+      ctx.reportGoods({ kind: "effect", effect: "consumption", id, size });
+    }
+  // The bill itself bounds the machine's consumption (BM-6), so a reservation can have any margin.
+  permitWithinBill(ctx, { job }, version, reserved, type === "test" ? 0 : Quantity.max);
+}
+
+function permitWithinBill(
+  ctx: Context,
+  output: JobOutput,
+  version: Id<"vers">,
+  inputs: LotQuantities,
+  useful: number,
+): void {
+  const eligible = ctx.isLimited ? unspoiled(ctx, output, inputs) : inputs;
+  permitInputs(ctx, version, suppliesOf(ctx, version, eligible), useful);
+}
+
 /** `useful` is the quantity of output and scrap for which staff may consume the inputs (I-33). */
 function recordInputs(ctx: Context, output: JobOutput, inputs: Returnable, useful: number): void {
   if (inputs.length === 0) return;
@@ -110,9 +134,7 @@ function recordInputs(ctx: Context, output: JobOutput, inputs: Returnable, usefu
     return { lot, quantity: Quantity.of(before.left - left), positions };
   });
   for (const it of consumed) addInput(ctx, output, it);
-  const { version } = ctx.require(jobs, output.job);
-  const eligible = ctx.isLimited ? unspoiled(ctx, output, consumed) : consumed;
-  permitInputs(ctx, version, suppliesOf(ctx, version, eligible), useful);
+  permitWithinBill(ctx, output, ctx.require(jobs, output.job).version, consumed, useful);
 }
 
 export function recordBatchInputs(

@@ -53,6 +53,7 @@ import { amendJob } from "./amendment.ts";
 import { importStock } from "./batches.ts";
 import { convertPiece } from "./conversion.ts";
 import { approveDeviation } from "./deviations.ts";
+import { reportReservations } from "./job-inputs.ts";
 import { inspect, inspectBatch } from "./inspection.ts";
 import { decide, inspectLot, resolve } from "./lot-quality.ts";
 import {
@@ -150,6 +151,7 @@ const open = operation({
       dueBy,
     });
     linkJob(ctx, job, acknowledged);
+    reportReservations(ctx, job, lots);
   },
 });
 

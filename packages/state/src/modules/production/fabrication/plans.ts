@@ -29,7 +29,6 @@ import {
 import { kits } from "../../../records/kits.ts";
 import { licences } from "../../../records/licences.ts";
 import { type Order, orders } from "../../../records/orders.ts";
-import { approveBill } from "../../bills/approved-bills.ts";
 import { requireFitForEscrow } from "../../bills/strict-output.ts";
 import { fixBill } from "../../designs/bills.ts";
 import { findLiveKit } from "../../designs/kits/module.ts";
@@ -165,7 +164,6 @@ export function reserveLots(ctx: Context, job: BillUse, lots: LotQuantities, dev
   requireDistinct(lots.map((it) => bytesToKey(it.lot)));
   if (deviation === undefined) requireLotsInBill(ctx, job, lots);
   fixBill(ctx, job.version);
-  if (lots.length > 0) approveBill(ctx, job.version);
   for (const it of lots) reserveLot(ctx, { ...it, owner: ctx.acting });
   if (job.order !== undefined) for (const it of lots) requireFitForEscrow(ctx, { kind: "lot", id: it.lot });
 }

@@ -125,10 +125,10 @@ function returnsEachShare(consumed: LotQuantities, returned: LotQuantities, shar
   return consumed.every((it) => (quantities.get(bytesToKey(it.lot)) ?? 0) === shareOf(it.quantity));
 }
 
-/** Whether making the batch again would take more royalties, licence quota or programme capacity. */
-function hasSunkCost({ programme }: Lot, job: Job | undefined): boolean {
+/** Whether making the batch again would take more royalties, licence quota, programme capacity or tests. */
+function hasSunkCost(lot: Lot, job: Job | undefined): boolean {
   const dues = job === undefined ? 0 : royaltyPerUnit(job.table) + job.fee;
-  return programme !== undefined || job?.licence !== undefined || dues > 0;
+  return isCertifiedLot(lot) || job?.licence !== undefined || dues > 0;
 }
 
 export const reverseBatch = operation({
