@@ -30,7 +30,7 @@ import {
 import { staffAccess } from "../store/rights.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
-import type { GoodsEffect } from "./goods-effects.ts";
+import type { GoodsEffect } from "./limits/goods-effects.ts";
 import type { Context, Operation } from "./module.ts";
 import { check, refuse } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";

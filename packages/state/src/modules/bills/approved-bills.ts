@@ -1,7 +1,7 @@
 /** I-33: the bills within which staff may put a company's goods into its products, and ship them. */
 import { type Id, Nanos } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
-import { EXAMINED_PARTS_MAX } from "../../engine/goods-effects.ts";
+import { EXAMINED_PARTS_MAX } from "../../engine/limits/goods-effects.ts";
 import type { Context } from "../../engine/module.ts";
 import { type Bill, type BillLines, billApprovals, bills } from "../../records/bills.ts";
 import { ownerOfVersion } from "../../records/designs.ts";

@@ -3,12 +3,12 @@
  * therefore cannot forget an effect. It can only permit one.
  */
 import { bytesToKey, type Id } from "@touchmark/core";
-import type { GoodsEffectName } from "../records/identity.ts";
-import { type Lot, lotProducers, lots } from "../records/materials.ts";
-import { recallCounts } from "../records/recalls.ts";
-import { holdersOf, installedParts, type Unit, units } from "../records/units.ts";
-import { includesId, isSameId } from "./checks.ts";
-import type { Context } from "./module.ts";
+import type { GoodsEffectName } from "../../records/identity.ts";
+import { type Lot, lotProducers, lots } from "../../records/materials.ts";
+import { recallCounts } from "../../records/recalls.ts";
+import { holdersOf, installedParts, type Unit, units } from "../../records/units.ts";
+import { includesId, isSameId } from "../checks.ts";
+import type { Context } from "../module.ts";
 
 /** The installed parts that one operation examines. With more, its effect has no quantity. */
 export const EXAMINED_PARTS_MAX = 4_096;
