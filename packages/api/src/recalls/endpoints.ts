@@ -54,6 +54,7 @@ const warning = tuple({
     "unconfirmedReturn",
     "readingsPending",
     "sealCompromised",
+    "suspectMaterial",
     "failureResolved",
   ]),
   /** The id of the recall or the certificate, or else of the record itself. */

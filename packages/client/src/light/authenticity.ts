@@ -54,6 +54,10 @@ const REASONS = {
   TRANSPORT_BREACH: ["quality warning", "The item, a part or a material was outside its transport limits."],
   READINGS_PENDING: ["quality warning", "The logger of a reversed despatch can still report a breach."],
   SEAL_COMPROMISED: ["quality warning", "A seal of the item, a part or a material was opened or cloned."],
+  SUSPECT_MATERIAL: [
+    "quality warning",
+    "A correction shows that the item may contain blocked or unsuitable material.",
+  ],
   NO_SEAL: ["unverified", "The unit has no seal, so nothing links an item to this record."],
   SEAL_NOT_BOUND: ["unverified", "The seal is not bound to a unit."],
   SEAL_NOT_ACTIVATED: ["unverified", "Nobody has confirmed yet that the seal is on this unit."],
@@ -83,6 +87,7 @@ const CAUSE_CODES = {
   return: "UNCONFIRMED_RETURN",
   readings: "READINGS_PENDING",
   seal: "SEAL_COMPROMISED",
+  correction: "SUSPECT_MATERIAL",
 } as const;
 
 export interface AuthenticityReason {

@@ -55,8 +55,12 @@ const job = tuple({
   licence: optional(idSchema("licn")),
   /** J-7: absent if the maker declared the units, so that no machine reported them. */
   machine: optional(idSchema("mach")),
-  /** The quantity still reserved in each lot. */
-  lots: list(tuple({ lot: lotId, reserved: Quantity.schema }), 0, JOB_LOTS_MAX),
+  /** The quantity still reserved in each lot, and the quantity consumed and not returned, if any. */
+  lots: list(
+    tuple({ lot: lotId, reserved: Quantity.schema, consumed: trailing(Quantity.schema) }),
+    0,
+    JOB_LOTS_MAX,
+  ),
   quantity: jobQuantity,
   made: countSchema,
   scrapped: countSchema,
@@ -89,7 +93,7 @@ export function isImplicitJob({ type, machine }: Pick<Job, "type" | "machine">):
   return type === "stock" && machine === undefined;
 }
 
-/** U-21: the part of a job that an open passport shows. */
+/** U-21: the part of a job that an open passport shows. It lists only the lots that the job consumed. */
 const publicJob = tuple({
   maker: acct,
   isTest: boolean,
@@ -118,7 +122,8 @@ export function passportOf(state: StateView, { passport, version }: Job) {
 }
 
 function toPublicJob({ maker, type, version, kit, machine, lots }: Job): PublicJob {
-  return { maker, isTest: type === "test", version, kit, machine, lots: lots.map((it) => it.lot) };
+  const used = lots.filter((it) => it.consumed !== undefined).map((it) => it.lot);
+  return { maker, isTest: type === "test", version, kit, machine, lots: used };
 }
 
 const jobSpace = keyspace(
@@ -154,7 +159,7 @@ export const jobInputs = keyspace(
 const jobCorrection = tuple({
   /** The units that were made from `jobInputs`. */
   units: countSchema,
-  /** CO-9: the lots that only an amendment has linked. */
+  /** CO-9: the lots that are inputs only by an amendment. */
   linked: list(lotId, 0, JOB_LOTS_MAX),
   /** DV-4: the job began with units, and then made a batch. */
   hasLaterBatch: trailing(boolean),

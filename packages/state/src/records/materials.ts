@@ -228,7 +228,7 @@ export type Portion = Omit<LotQuantity, "lot">;
 
 const lot = tuple({
   owner: acct,
-  /** U-25: those who registered its material, if they had consented to be named. */
+  /** U-25: the participant that registered all of its material, if it had consented to be named. */
   suppliers: list(acct, 0, PRODUCERS_MAX),
   class: className,
   unit: unitName,
@@ -314,6 +314,9 @@ export const lotProducers = keyspace(
   "operator",
   "blinded",
 );
+
+/** RC-1: the maker of all of a raw material's lot, if it has one. Absent if that is its only producer. */
+export const lotMakers = keyspace("lotMakers", 3860, lotId, list(acct, 0, 1), "operator", "blinded");
 
 /** The class of a batch that is not counted against a programme. */
 export const BATCH_CLASS = "batch";
@@ -515,24 +518,7 @@ export const warnedLots = keyspace(
   "blinded",
 );
 
-export const EXEMPT_NOTICES_MAX = 16;
-
-/** CO-2: the links to a returned input. */
-export const recoveredFrom = keyspace(
-  "recoveredFrom",
-  836,
-  lotId,
-  tuple({
-    /** The reversed lot and the batch's `warnedLots`. */
-    sources: list(lotId, 1, WARNED_LOTS_MAX + 1),
-    /** CO-8: the notices of the lots that replaced the input. */
-    exempt: list(idSchema("rcll"), 0, EXEMPT_NOTICES_MAX),
-  }),
-  "operator",
-  "blinded",
-);
-
-/** CO-9: when the lot last changed owner. */
+/** CO-9: when the lot last changed owner, or returned from a product without a replacement. */
 export const lotAcquisitions = keyspace("lotAcquisitions", 829, lotId, Nanos.schema, "operator", "blinded");
 
 export const materialsManifest = {
@@ -541,6 +527,7 @@ export const materialsManifest = {
     lots,
     publicLots,
     lotProducers,
+    lotMakers,
     batches,
     batchDetails,
     batchPredecessors,
@@ -551,7 +538,6 @@ export const materialsManifest = {
     writeOffs,
     foundStock,
     stockSurpluses,
-    recoveredFrom,
     warnedLots,
     lotAcquisitions,
     releasedSerials,

@@ -53,7 +53,16 @@ export type RecallSource = ValueOf<typeof recallSource>;
 export const recallReason = text(1, RECALL_REASON_BYTES_MAX);
 
 /** RC-15, RC-19: every lasting warning spreads like a recall. */
-export const markCause = choice(["recall", "block", "failure", "breach", "return", "readings", "seal"]);
+export const markCause = choice([
+  "recall",
+  "block",
+  "failure",
+  "breach",
+  "return",
+  "readings",
+  "seal",
+  "correction",
+]);
 export type MarkCause = ValueOf<typeof markCause>;
 
 /** RC-19: these notices show only their author's role, and are not listed. */
@@ -203,6 +212,10 @@ const recallMark = tuple({
   /** RC-5: the recall applies to an installed part, and not to the assembly itself. */
   isInPart: boolean,
   decision: trailing(markDecision),
+  /** RC-3: every path from the notice's source has a "may contain" link. */
+  mayContain: trailing(boolean),
+  /** RC-15: the mark counts in `blocks`. */
+  isBlock: trailing(boolean),
 });
 export type RecallMark = ValueOf<typeof recallMark>;
 /** The last mark takes the index of a removed one. */
@@ -292,7 +305,11 @@ export const recallBacklog = keyspace(
 /** RC-3: the number of records that were made from a subject. Absent if there are none. */
 export const linkCounts = keyspace("linkCounts", 703, recallSubject, countSchema, "operator", "blinded");
 const linkKey = tuple({ from: recallSubject, index: countSchema });
-export const forwardLinks = keyspace("forwardLinks", 704, linkKey, recallSubject, "operator", "blinded");
+const linkKind = choice(["contains", "mayContain", "mayContainNow"]);
+/** Only a "contains" link has no author. */
+const link = tuple({ kind: linkKind, to: recallSubject, author: trailing(acct) });
+export type ForwardLink = ValueOf<typeof link>;
+export const forwardLinks = keyspace("forwardLinks", 704, linkKey, link, "operator", "blinded");
 
 /** RC-12: the ends of the linked list of queues that have tasks. */
 const turns = tuple({ first: acct, last: acct });
@@ -321,10 +338,7 @@ const spreadTask = variant({
   /** Recomputes the first `left` marks of an assembly. */
   recheck: [2, { unit: unitId, left: countSchema }],
   /** Copies the first `left` marks. `left` is absent until the copy starts. `paid` marks were charged for. */
-  copy: [
-    3,
-    { from: recallSubject, to: recallSubject, left: optional(countSchema), paid: trailing(countSchema) },
-  ],
+  copy: [3, { from: recallSubject, link, left: optional(countSchema), paid: trailing(countSchema) }],
   /** RC-7: withdraws the issuer's first `left` recalls. */
   withdraw: [4, { issuer: acct, left: countSchema }],
   /** PC-9: shows the lot on the labels of its first `left` pages. */
@@ -364,12 +378,12 @@ export const waitingCopyCounts = keyspace(
   "blinded",
 );
 
-/** CO-11: the marks that have arrived only through an amendment. */
-export const amendedMarks = keyspace(
-  "amendedMarks",
+/** RC-15: the notice that stands for a block at the target of a "may contain" link. */
+export const blockWarnings = keyspace(
+  "blockWarnings",
   828,
-  tuple({ recall: recallId, subject: recallSubject }),
-  boolean,
+  tuple({ block: recallId, subject: recallSubject }),
+  recallId,
   "operator",
   "blinded",
 );
@@ -514,7 +528,7 @@ export const recallsManifest = {
     spreadQueues,
     spreadTasks,
     spreadProgress,
-    amendedMarks,
+    blockWarnings,
     pendingCopies,
     waitingCopies,
     waitingCopyCounts,

@@ -1,21 +1,11 @@
 /** RC-3, RC-5: compares the marks with a search of the records' own references. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
-import { includesId } from "../../src/engine/checks.ts";
 import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
+import { batchDetails, batches, batchPredecessors, foundStock, lots } from "../../src/records/materials.ts";
 import {
-  batchDetails,
-  batches,
-  batchPredecessors,
-  foundStock,
-  lots,
-  recoveredFrom,
-} from "../../src/records/materials.ts";
-import {
-  amendedMarks,
-  failedSplits,
+  blockWarnings,
   forwardLinks,
   jobPeriods,
-  linkCounts,
   qualitySources,
   type Recall,
   recallBacklog,
@@ -34,29 +24,11 @@ import { type Reader, readAll, viewOf } from "./reader.ts";
 
 type Edges = ReadonlyMap<string, readonly { readonly to: string }[]>;
 
-/** QU-2: only the links show which lots the inspector took from a lot after its failed goods had moved. */
-function* edgesOfFailedSplits(reader: Reader) {
-  const view = viewOf(reader);
-  for (const [, { subjects, inspected, originator }] of readAll(reader, qualitySources)) {
-    const [from] = subjects;
-    if (from === undefined || inspected === undefined || hex(from.id) === hex(inspected.lot)) continue;
-    for (let index = 0; index < (view.get(linkCounts, from) ?? 0); index++) {
-      const to = must(view.get(forwardLinks, { from, index }), "a link");
-      if (to.kind !== "lot") continue;
-      let source = view.get(foundStock, to.id)?.counted ?? view.get(lots, to.id)?.parents[0];
-      while (source && hex(source) !== hex(inspected.lot))
-        source = view.get(failedSplits, { owner: originator, lot: source });
-      if (source) yield { from: hex(from.id), to: hex(to.id) };
-    }
-  }
-}
-
 function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installedIn: Edges } {
   const edges = (to: Uint8Array, inputs: readonly (Uint8Array | undefined)[]) =>
     inputs.filter((it) => it !== undefined).map((it) => ({ from: hex(it), to: hex(to) }));
   const all = [...readAll(reader, units)];
   const made = [
-    ...edgesOfFailedSplits(reader),
     ...[...readAll(reader, foundStock)].flatMap(([id, it]) => edges(id, [it.counted])),
     ...[...readAll(reader, batches)].flatMap(([id, it]) => edges(id, [it.version])),
     ...[...readAll(reader, batchDetails)].flatMap(([id, it]) => edges(id, [it.job])),
@@ -74,16 +46,23 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
   };
 }
 
-/** CO-2: adds the edges to the inputs that returned after the notice was opened. */
-function withReturns(reader: Reader, edges: Edges, recall: Id<"rcll">, { openedAt }: Recall): Edges {
-  const isAmended = (id: Id<"lot">) =>
-    viewOf(reader).get(amendedMarks, { recall, subject: { kind: "lot", id } });
-  const all = new Map(edges);
-  for (const [id, { sources, exempt }] of readAll(reader, recoveredFrom))
-    if (openedAt <= must(viewOf(reader).get(lots, id), "a lot").registeredAt)
-      for (const from of sources)
-        if (!(includesId(exempt, recall) && isAmended(from)))
-          all.set(hex(from), [...(all.get(hex(from)) ?? []), { to: hex(id) }]);
+/**
+ * CO-2, RC-15: the state does not show when a mark arrived, so a final copy is an edge only if its target is marked.
+ * A block ends where a warning stands for it.
+ */
+function withCorrections(
+  reader: Reader,
+  edges: Edges,
+  block: Id<"rcll">,
+  marked: ReadonlyMap<string, boolean>,
+): Edges {
+  const warned = [...readAll(reader, blockWarnings)]
+    .filter(([key]) => hex(key.block) === hex(block) && !marked.has(hex(key.subject.id)))
+    .map(([key]) => hex(key.subject.id));
+  const all = new Map([...edges].map(([from, next]) => [from, next.filter((it) => !warned.includes(it.to))]));
+  for (const [{ from }, { kind, to }] of readAll(reader, forwardLinks))
+    if (kind === "mayContainNow" && marked.has(hex(to.id)))
+      all.set(hex(from.id), [...(all.get(hex(from.id)) ?? []), { to: hex(to.id) }]);
   return all;
 }
 
@@ -94,8 +73,9 @@ function withInspection(reader: Reader, edges: Edges, recall: Id<"rcll">): Edges
   if (source?.inspected === undefined) return edges;
   const from = { kind: "lot", id: source.inspected.lot } as const;
   const failed = hex(must(source.subjects[0], "the failed lot").id);
-  const earlier = Array.from({ length: source.inspected.links }, (_, index) =>
-    must(view.get(forwardLinks, { from, index }), "a link"),
+  const earlier = Array.from(
+    { length: source.inspected.links },
+    (_, index) => must(view.get(forwardLinks, { from, index }), "a link").to,
   );
   const { since } = source.inspected;
   const holder = since === undefined ? source.originator : must(view.get(lots, from.id), "a lot").owner;
@@ -178,7 +158,7 @@ export function* reachFaults(reader: Reader): Iterable<string> {
     if (recall.status === "WITHDRAWN" && waiting.length > 0)
       yield `recall ${name}: waits although it is withdrawn`;
     const own = search(
-      withInspection(reader, withReturns(reader, madeInto, id, recall), id),
+      withInspection(reader, withCorrections(reader, madeInto, id, marked), id),
       startsOf(reader, id, recall, marked),
       [...repaired, ...waiting],
     );

@@ -41,6 +41,7 @@ const TITLES = {
   return: "Unconfirmed return",
   readings: "Readings pending",
   seal: "Compromised seal",
+  correction: "Suspect material",
 } as const;
 
 export const RECALLED_LOT_COLUMNS = tableColumns<TracedLot & { readonly item: string }>((out) => ({

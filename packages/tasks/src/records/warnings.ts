@@ -16,6 +16,7 @@ export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   unconfirmedReturn: "Unconfirmed return",
   readingsPending: "Readings pending",
   sealCompromised: "Compromised seal",
+  suspectMaterial: "Suspect material",
   certificateRevoked: "Certificate revoked",
   recallsPending: "Recalls pending",
 };
@@ -60,6 +61,7 @@ const MARK_KINDS: readonly Warning["kind"][] = [
   "unconfirmedReturn",
   "readingsPending",
   "sealCompromised",
+  "suspectMaterial",
   "recallsPending",
 ];
 

@@ -35,6 +35,7 @@ const ENTRIES = {
   return: WARNED,
   readings: WARNED,
   seal: WARNED,
+  correction: WARNED,
 } as const;
 
 /** One entry for each recall. Each costs one row, however many records the recall has marked. */

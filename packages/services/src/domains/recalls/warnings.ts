@@ -35,6 +35,7 @@ const KINDS = {
   return: "unconfirmedReturn",
   readings: "readingsPending",
   seal: "sealCompromised",
+  correction: "suspectMaterial",
 } as const;
 
 type Finding = Omit<Warning, "record">;

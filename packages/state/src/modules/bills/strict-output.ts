@@ -43,10 +43,13 @@ export function recordCertification(ctx: Context, goods: Goods): void {
 }
 
 /** Bought goods are exempt. Their supplier could otherwise cost the maker its bond with a late correction. */
-export function requireFitForEscrow(ctx: Context, goods: Goods): void {
+export function isFitForEscrow(ctx: Context, goods: Goods): boolean {
   const origin = originOf(ctx, goods);
-  if (origin === undefined || !isSameId(origin.maker, ctx.acting)) return;
-  check(!hasDeviation(ctx, origin.key), "WRONG_STATUS", {
+  return origin === undefined || !isSameId(origin.maker, ctx.acting) || !hasDeviation(ctx, origin.key);
+}
+
+export function requireFitForEscrow(ctx: Context, goods: Goods): void {
+  check(isFitForEscrow(ctx, goods), "WRONG_STATUS", {
     reason: "an escrow order cannot use your goods that have a deviation",
   });
 }

@@ -1,6 +1,7 @@
 /** Job events, and job updates that several modules share: ending, digital thread, royalties and kit fees. */
 
 import {
+  bytesToKey,
   digestSchema,
   type Fields,
   type Id,
@@ -15,7 +16,7 @@ import {
 import { extendThread } from "../../engine/digital-thread.ts";
 import { type Context, type EventDefinition, event, type TimerName } from "../../engine/module.ts";
 import { versionId } from "../../records/designs.ts";
-import { JOB_TYPES, type Job, jobId, jobs } from "../../records/fabrication.ts";
+import { JOB_TYPES, type Job, jobId, jobs, type LotQuantities } from "../../records/fabrication.ts";
 import { choice, countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
@@ -124,7 +125,7 @@ export function endJob(
   adjustJobCount(ctx, must(job.machine, "the machine of an open job"), -1);
   closeObject(ctx, job.maker);
   ctx.cancelTimer(JOB_OVERDUE, job.dueBy, { job: id });
-  const lots = job.lots.map(({ lot }) => ({ lot, reserved: Quantity.of(0) }));
+  const lots = job.lots.map((it) => ({ ...it, reserved: Quantity.of(0) }));
   changeJob(ctx, id, { status, lots, royaltyHold: undefined, tested: [] });
   emitJobEvent(ctx, status === "COMPLETED" ? completed : aborted, { job: id, made, scrapped });
 }
@@ -164,4 +165,14 @@ export function payDues(
 ): void {
   if (hold !== undefined) postRoyalties(ctx, hold, table, count);
   if (kit !== undefined) postKitFee(ctx, hold, kit, fee, count);
+}
+
+/** A job's lots after it has consumed (1) or returned (-1) these quantities. */
+export function withConsumption(lots: Job["lots"], changes: LotQuantities, sign: 1 | -1): Job["lots"] {
+  const byLot = Map.groupBy(changes, (it) => bytesToKey(it.lot));
+  return lots.map((it) => {
+    const change = (byLot.get(bytesToKey(it.lot)) ?? []).reduce((sum, { quantity }) => sum + quantity, 0);
+    const total = (it.consumed ?? 0) + sign * change;
+    return { ...it, consumed: total === 0 ? undefined : Quantity.of(total) };
+  });
 }

@@ -5,19 +5,22 @@ import { type Context, event } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { acct } from "../../records/identity.ts";
 import {
+  batchDetails,
+  batches,
   CORRECTION_REASON_BYTES_MAX,
   type Lot,
   type LotQuantity,
+  lotAcquisitions,
   lotId,
   lotProducers,
   lots,
   portionFields,
-  recoveredFrom,
   warnedLots,
 } from "../../records/materials.ts";
-import { failedSplits } from "../../records/recalls.ts";
+import { failedSplits, type RecallSubject, recallBacklog } from "../../records/recalls.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
-import { linkInput } from "../warnings/links.ts";
+import { link } from "../warnings/links.ts";
 import { countsOf } from "../warnings/marks.ts";
 import { showLotOnLabels } from "../warnings/piece-labels.ts";
 import { putLot } from "./lot-writer.ts";
@@ -85,7 +88,7 @@ export function restoreToStock(
     positions,
     wasLost: from === "lost" || undefined,
   });
-  linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: into });
+  link(ctx, "contains", { kind: "lot", id }, { kind: "lot", id: into });
   inheritIncomingFailure(ctx, id, into);
   return into;
 }
@@ -103,28 +106,38 @@ function lastFailedSplit(ctx: Context, lot: Id<"lot">, splits = 0): Id<"lot"> | 
 export function inheritIncomingFailure(ctx: Context, source: Id<"lot">, into: Id<"lot">): void {
   const failed = lastFailedSplit(ctx, source);
   if (failed === undefined) return;
-  linkInput(ctx, { kind: "lot", id: failed }, { kind: "lot", id: into });
+  link(ctx, "mayContainNow", { kind: "lot", id: failed }, { kind: "lot", id: into });
   showLotOnLabels(ctx, into, ctx.acting);
 }
 
-/** CO-2: the product, and the other lots of its batch that a notice has named. */
-export function withWarnedLots(ctx: Context, product: Id<"lot">): readonly Id<"lot">[] {
+/** CO-2: the product, and the other records at which a notice about its batch can have started. */
+function warningSourcesOf(ctx: Context, product: Id<"lot">): readonly RecallSubject[] {
   const { batch = product } = ctx.require(lots, product);
-  return [product, ...withoutId(ctx.get(warnedLots, batch) ?? [], product)];
+  const { job } = ctx.require(batchDetails, batch);
+  const others = withoutId([batch, ...(ctx.get(warnedLots, batch) ?? [])], product);
+  return [
+    ...[product, ...others].map((id) => ({ kind: "lot", id }) as const),
+    ...(job === undefined ? [] : [{ kind: "job", id: job } as const]),
+    { kind: "version", id: ctx.require(batches, batch).version },
+  ];
 }
 
-/** CO-2: a copy alone would miss the notices that are still spreading, and no withdrawal would remove it. */
-export function inheritPresentMarks(
-  ctx: Context,
-  product: Id<"lot">,
-  restored: Id<"lot">,
-  exempt: readonly Id<"rcll">[] = [],
-): void {
-  const sources = withWarnedLots(ctx, product);
-  ctx.put(recoveredFrom, restored, { sources, exempt });
-  for (const id of sources) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: restored });
-  if (sources.some((id) => countsOf(ctx, { kind: "lot", id }).open > 0))
-    showLotOnLabels(ctx, restored, ctx.acting);
+/** CO-2: gives a returned input a final copy of its product's marks. The links let a withdrawal remove them. */
+export function inheritPresentMarks(ctx: Context, product: Id<"lot">, restored: Id<"lot">): void {
+  const to = { kind: "lot", id: restored } as const;
+  // CO-9: an amendment could otherwise exchange this lot for an input without these marks.
+  ctx.put(lotAcquisitions, restored, ctx.now);
+  const marked = warningSourcesOf(ctx, product).filter((it) => hasMarks(ctx, it));
+  for (const it of marked) link(ctx, "mayContainNow", it, to);
+  if (marked.length > 0) showLotOnLabels(ctx, restored, ctx.acting);
+  const from = { kind: "lot", id: product } as const;
+  const isSpreading = ctx.get(recallBacklog, SINGLETON_KEY) !== undefined;
+  if (isSpreading && !hasMarks(ctx, from)) link(ctx, "mayContainNow", from, to);
+}
+
+function hasMarks(ctx: Context, subject: RecallSubject): boolean {
+  const { open, isPending } = countsOf(ctx, subject);
+  return open > 0 || isPending;
 }
 
 export function isExpired(ctx: Context, { bestBefore }: Lot): boolean {

@@ -26,6 +26,7 @@ import { named } from "../../store/visibility.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
 import { markAdded } from "../warnings/events.ts";
 import { linkGoods } from "../warnings/links.ts";
+import { inheritMakers } from "../warnings/lot-makers.ts";
 import { reportMarks } from "../warnings/mark-copies.ts";
 import { countsOf, isMarked, markOf } from "../warnings/marks.ts";
 import { putLot } from "./lot-writer.ts";
@@ -111,6 +112,8 @@ export function addLot(
 ): Id<"lot"> {
   openObject(ctx, attributes.owner);
   ctx.put(lotProducers, lot, producers);
+  if (attributes.batch === undefined && attributes.parents.length > 0)
+    inheritMakers(ctx, lot, attributes.parents);
   if (attributes.positions !== undefined) {
     ctx.put(initialPositions, lot, attributes.positions);
     const depths = attributes.parents.map((it) => ctx.get(lotDepths, it) ?? 0);

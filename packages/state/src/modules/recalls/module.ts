@@ -135,7 +135,9 @@ export function withdrawAllRecalls(ctx: Context, issuer: Id<"acct">): void {
 /** RC-7: an issuer must not lose the warnings on its own goods by provoking a vote against itself. */
 function isWithdrawnInBulk(ctx: Context, id: Id<"rcll">): boolean {
   const { status, cause, as } = ctx.require(recalls, id);
-  return status === "OPEN" && !(isQualityCause(cause) && (as === "owner" || as === "producer"));
+  const isOwnFinding =
+    isQualityCause(cause) && cause !== "correction" && (as === "owner" || as === "producer");
+  return status === "OPEN" && !isOwnFinding;
 }
 
 /** Takes one turn, and returns the steps left. */

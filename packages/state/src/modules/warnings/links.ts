@@ -1,39 +1,85 @@
 /** Links goods to the records that they were made from. See docs/spec/modules/recalls.md. */
 
-import { bytesToKey, type Id, must } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Id, must } from "@touchmark/core";
+import { includesId, isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
-import { jobs } from "../../records/fabrication.ts";
+import { jobCorrections, jobs } from "../../records/fabrication.ts";
+import { lots } from "../../records/materials.ts";
 import {
+  type ForwardLink,
   forwardLinks,
   isResolved,
   linkCounts,
   type MarkDecision,
+  type RecallMark,
   type RecallSubject,
   VERSION_MARKS_MAX,
 } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
-import { copyMarks, updatePending } from "./mark-copies.ts";
-import { applyRecall, countsOf, marksOf, setDecision, updateUnitMark } from "./marks.ts";
+import { copyMarks, isAfterReturn, updatePending } from "./mark-copies.ts";
+import { applyRecall, countsOf, markOf, marksOf, setDecision, updateUnitMark } from "./marks.ts";
 import { recheckAssemblyLater } from "./spread-queue.ts";
 import { acknowledgeMarks, requireUsableLot } from "./usable-lots.ts";
 
 /** A unit first takes the marks of its version that have not reached it. */
-function inheritMarks(ctx: Context, from: RecallSubject, to: RecallSubject): void {
+function inheritMarks(ctx: Context, from: RecallSubject, across: ForwardLink): readonly RecallMark[] {
   if (from.kind === "unit")
-    copyMarks(ctx, { kind: "version", id: ctx.require(units, from.id).version }, from);
-  copyMarks(ctx, from, to);
+    copyMarks(
+      ctx,
+      { kind: "version", id: ctx.require(units, from.id).version },
+      { kind: "contains", to: from },
+    );
+  return copyMarks(ctx, from, across);
 }
 
-function addLink(ctx: Context, from: RecallSubject, to: RecallSubject): void {
+/**
+ * RC-3, RC-13: the only writer of links. It gives `to` the marks of `from`, and returns those that it copied at once.
+ *
+ * - `contains`: the goods were made from `from`. Every notice crosses the link.
+ * - `mayContain`: the acting participant's statement. A block crosses it as that participant's warning (RC-15).
+ * - `mayContainNow`: the same, but only for the present notices (CO-2). `to` must be a new lot.
+ */
+export function link(
+  ctx: Context,
+  kind: ForwardLink["kind"],
+  from: RecallSubject,
+  to: RecallSubject,
+): readonly RecallMark[] {
   const index = ctx.get(linkCounts, from) ?? 0;
-  ctx.put(forwardLinks, { from, index }, to);
+  const record = { kind, to, author: kind === "contains" ? undefined : ctx.acting };
+  ctx.put(forwardLinks, { from, index }, record);
   ctx.put(linkCounts, from, index + 1);
+  // A machine has no marks, and those of a version apply to a job's units without a copy (RC-4).
+  return to.kind === "job" && from.kind !== "lot" ? [] : inheritMarks(ctx, from, record);
 }
 
-/** RC-3, RC-13: records that the new record `to` was made from `from`, and gives it the marks of `from`. */
-export function linkInput(ctx: Context, from: RecallSubject, to: RecallSubject): void {
-  addLink(ctx, from, to);
-  inheritMarks(ctx, from, to);
+/** RC-3: a job only "may contain" a lot that it has released unused, or returned in full. */
+export function currentLink(ctx: Context, from: RecallSubject, index: number): ForwardLink {
+  const stored = ctx.require(forwardLinks, { from, index });
+  if (from.kind !== "lot" || stored.to.kind !== "job") return stored;
+  const job = ctx.require(jobs, stored.to.id);
+  const { reserved = 0, consumed = 0 } = job.lots.find((it) => equalBytes(it.lot, from.id)) ?? {};
+  const isOriginal = !includesId(ctx.get(jobCorrections, stored.to.id)?.linked ?? [], from.id);
+  return isOriginal && reserved + consumed > 0
+    ? stored
+    : { ...stored, kind: "mayContain", author: job.maker };
+}
+
+/**
+ * CO-2: a notice that was on its way can complete a final copy, but only while nothing has happened to the goods.
+ * The link's author can delay its own notices, and add old ones by an amendment.
+ */
+export function isClosedTo(
+  ctx: Context,
+  recall: Id<"rcll">,
+  from: RecallSubject,
+  across: ForwardLink,
+): boolean {
+  const { kind, to, author } = across;
+  if (kind !== "mayContainNow" || to.kind !== "lot") return false;
+  const isUntouched =
+    isSameId(author, ctx.require(lots, to.id).owner) && ctx.get(linkCounts, to) === undefined;
+  return !isUntouched || isAfterReturn(ctx, recall, across) || markOf(ctx, recall, from)?.mayContain === true;
 }
 
 /** QU-6: a mixture is only as good as its worst input. */
@@ -42,12 +88,9 @@ function commonDecision(a: MarkDecision | undefined, b: MarkDecision | undefined
   return isResolved(a) && isResolved(b) ? "accepted" : undefined;
 }
 
-/** QU-6: like `linkInput`, for a record that consists of the inputs' present goods, and so keeps their decisions. */
+/** QU-6: links a record that consists of the inputs' present goods, and so keeps their decisions. */
 export function linkGoods(ctx: Context, inputs: readonly RecallSubject[], to: RecallSubject): void {
-  const marks = inputs.flatMap((from) => {
-    addLink(ctx, from, to);
-    return copyMarks(ctx, from, to);
-  });
+  const marks = inputs.flatMap((from) => link(ctx, "contains", from, to));
   if (marks.every((it) => it.decision === undefined) || countsOf(ctx, to).isPending) return;
   // The order is that of the inputs and their marks, so it is deterministic.
   for (const copies of Map.groupBy(marks, (it) => bytesToKey(it.recall)).values()) {
@@ -59,14 +102,14 @@ export function linkGoods(ctx: Context, inputs: readonly RecallSubject[], to: Re
 
 /** Checks the lots of a new job, and links the job to them, to its version and to its machine. */
 export function linkJob(ctx: Context, id: Id<"job">, acknowledged: number | undefined): void {
-  const { lots, version, machine } = ctx.require(jobs, id);
+  const { lots: reserved, version, machine } = ctx.require(jobs, id);
   const job = { kind: "job", id } as const;
   if (acknowledged !== undefined) acknowledgeMarks(ctx, id, acknowledged);
-  for (const { lot } of lots) requireUsableLot(ctx, id, lot);
-  const inputs = lots.map(({ lot }) => ({ kind: "lot", id: lot }) as const);
+  for (const { lot } of reserved) requireUsableLot(ctx, id, lot);
+  const inputs = reserved.map(({ lot }) => ({ kind: "lot", id: lot }) as const);
   linkGoods(ctx, inputs, job);
-  addLink(ctx, { kind: "version", id: version }, job);
-  if (machine !== undefined) addLink(ctx, { kind: "machine", id: machine }, job);
+  link(ctx, "contains", { kind: "version", id: version }, job);
+  if (machine !== undefined) link(ctx, "contains", { kind: "machine", id: machine }, job);
 }
 
 /** The marks of a version apply even without a copy (RC-4), so their number never stops production. */
@@ -79,7 +122,7 @@ export function linkNewUnit(ctx: Context, id: Id<"unit">, job: Id<"job">, versio
 
 /** RC-5: call after installing the part. */
 export function markAssembly(ctx: Context, assembly: Id<"unit">, part: Id<"unit">): void {
-  inheritMarks(ctx, { kind: "unit", id: part }, { kind: "unit", id: assembly });
+  inheritMarks(ctx, { kind: "unit", id: part }, { kind: "contains", to: { kind: "unit", id: assembly } });
 }
 
 /** RC-5: call after removing a part. No number of marks prevents a removal. */

@@ -1,13 +1,23 @@
+/** RC-1, Q-5: who made a lot. Holding, merging or counting goods does not make a company their maker. */
 import type { Id } from "@touchmark/core";
+import { includesId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
-import { hasRole, participants } from "../../records/identity.ts";
-import { batches, lotProducers, lots } from "../../records/materials.ts";
+import { batches, foundStock, lotMakers, lotProducers, lots } from "../../records/materials.ts";
 
-/** RC-1, Q-5: `lotProducers` includes every holder that has merged the goods, and merging alone gives no authority. */
+/** Empty for found stock, and for a mixture of several makers' goods. */
 export function makersOfLot(ctx: Context, id: Id<"lot">): readonly Id<"acct">[] {
-  const { batch, parents } = ctx.require(lots, id);
+  const { batch } = ctx.require(lots, id);
+  if (ctx.get(foundStock, batch ?? id) !== undefined) return [];
   if (batch !== undefined) return [ctx.require(batches, batch).maker];
-  const producers = ctx.require(lotProducers, id);
-  if (parents.length === 0) return producers;
-  return producers.filter((it) => hasRole(ctx.require(participants, it), "supplier", ctx.now));
+  return ctx.get(lotMakers, id) ?? ctx.require(lotProducers, id);
+}
+
+/** Call this for a new lot of raw material that has parents. */
+export function inheritMakers(ctx: Context, id: Id<"lot">, parents: readonly Id<"lot">[]): void {
+  const makers = sharedIds(parents.map((it) => makersOfLot(ctx, it)));
+  if (makers.length < ctx.require(lotProducers, id).length) ctx.put(lotMakers, id, makers);
+}
+
+export function sharedIds<T extends Uint8Array>(lists: readonly (readonly T[])[]): readonly T[] {
+  return (lists[0] ?? []).filter((id) => lists.every((it) => includesId(it, id)));
 }

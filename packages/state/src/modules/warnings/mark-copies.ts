@@ -1,11 +1,10 @@
 /** RC-13: an operation copies a bounded number of an input's marks, and the timer copies the rest. */
 import type { Id } from "@touchmark/core";
-import { includesId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
-import { jobCorrections, jobs } from "../../records/fabrication.ts";
-import { lots, recoveredFrom } from "../../records/materials.ts";
+import { lots } from "../../records/materials.ts";
 import {
-  amendedMarks,
+  blockWarnings,
+  type ForwardLink,
   INHERITED_MARKS_MAX,
   pendingCopies,
   type RecallMark,
@@ -19,7 +18,17 @@ import {
 } from "../../records/recalls.ts";
 import { installedParts, units } from "../../records/units.ts";
 import { markAdded } from "./events.ts";
-import { applyRecall, countsOf, markOf, marksOf, reopenMark, updateUnitMark } from "./marks.ts";
+import {
+  applyRecall,
+  countsOf,
+  isMarked,
+  markOf,
+  marksOf,
+  reopenMark,
+  setMayContain,
+  updateUnitMark,
+} from "./marks.ts";
+import { openCorrectionNotice } from "./new-notice.ts";
 import { followLater, queueWork, resumeWork, STEP_BYTES, TURN_STEPS_MAX } from "./spread-queue.ts";
 
 /** After this many quota units, a transaction copies only one mark of each input. */
@@ -67,7 +76,7 @@ function changePendingCopies(ctx: Context, subject: RecallSubject, by: 1 | -1): 
 }
 
 /** A copy from one unit to another is from a part to its assembly. */
-function assemblyOf({ from, to }: Copy): Id<"unit"> | undefined {
+function assemblyOf({ from, link: { to } }: Copy): Id<"unit"> | undefined {
   return from.kind === "unit" && to.kind === "unit" ? to.id : undefined;
 }
 
@@ -76,74 +85,62 @@ function mustWait(ctx: Context, copy: Copy): boolean {
   return assemblyOf(copy) === undefined && countsOf(ctx, copy.from).isPending;
 }
 
-function isAmendedLink(ctx: Context, from: RecallSubject, to: RecallSubject): boolean {
-  return (
-    from.kind === "lot" &&
-    to.kind === "job" &&
-    includesId(ctx.get(jobCorrections, to.id)?.linked ?? [], from.id)
-  );
+function warnOfBlock(ctx: Context, block: Id<"rcll">, subject: RecallSubject, author: Id<"acct">): void {
+  const key = { block, subject };
+  if (!isMarked(ctx, block, subject) && ctx.get(blockWarnings, key) === undefined)
+    ctx.put(blockWarnings, key, openCorrectionNotice(ctx, "blocked", author, subject));
 }
 
-/** Applies the recall across one link. Returns whether the records that were made from `to` need an update. */
+/** RC-3, RC-15: takes a notice across one link. Returns whether the records made from its target need an update. */
 export function passRecall(
   ctx: Context,
   recall: Id<"rcll">,
   from: RecallSubject,
-  to: RecallSubject,
+  { to, author }: ForwardLink,
 ): boolean {
-  const key = { recall, subject: to };
-  const isAmended = isAmendedLink(ctx, from, to) || ctx.get(amendedMarks, { recall, subject: from }) === true;
-  if (isAmended && ctx.require(recalls, recall).status === "OPEN") {
-    if (markOf(ctx, recall, to)?.isInPart !== false) ctx.put(amendedMarks, key, true);
-  } else if (ctx.get(amendedMarks, key) === true) {
-    // CO-11: an amendment must not take away a refund that the original records give.
-    ctx.remove(amendedMarks, key);
-    return (
-      applyRecall(ctx, recall, to) ||
-      reopenMark(ctx, recall, to) ||
-      markOf(ctx, recall, to)?.isInPart === false
-    );
+  const { status, cause } = ctx.require(recalls, recall);
+  if (status !== "OPEN") return applyRecall(ctx, recall, to);
+  if (cause === "block" && author !== undefined) {
+    warnOfBlock(ctx, recall, to, author);
+    return false;
   }
-  return applyRecall(ctx, recall, to) || reopenMark(ctx, recall, to);
+  const mayContain = author !== undefined || markOf(ctx, recall, from)?.mayContain === true;
+  if (applyRecall(ctx, recall, to)) {
+    if (mayContain) setMayContain(ctx, recall, to, true);
+    return true;
+  }
+  const isConfirmed = !mayContain && markOf(ctx, recall, to)?.mayContain === true;
+  if (isConfirmed) setMayContain(ctx, recall, to, false);
+  return reopenMark(ctx, recall, to) || isConfirmed;
 }
 
 function copyMark(ctx: Context, copy: Copy, { recall, isInPart }: RecallMark): void {
   const assembly = assemblyOf(copy);
   if (assembly !== undefined) return updateUnitMark(ctx, recall, assembly);
-  const { from, to } = copy;
-  if (isInPart || !passRecall(ctx, recall, from, to)) return;
+  const { to, author } = copy.link;
+  if (isInPart || !passRecall(ctx, recall, copy.from, copy.link)) return;
   // Unlike a new record, an amended job already has products.
-  if (to.kind === "job" && isAmendedLink(ctx, from, to))
-    followLater(ctx, recall, to, ctx.require(jobs, to.id).maker);
+  if (to.kind === "job" && author !== undefined) followLater(ctx, recall, to, author);
 }
 
 /** Returns the marks that it copied at once. Never refuses. It needs an acting participant, so a timer cannot call it. */
-export function copyMarks(ctx: Context, from: RecallSubject, to: RecallSubject): readonly RecallMark[] {
+export function copyMarks(ctx: Context, from: RecallSubject, link: ForwardLink): readonly RecallMark[] {
   const { open, isPending } = countsOf(ctx, from);
   if (open === 0 && !isPending) return [];
-  const copy: Copy = { kind: "copy", from, to, left: undefined };
+  const copy: Copy = { kind: "copy", from, link, left: undefined };
   const max = ctx.cost < COPY_COST_MAX ? INHERITED_MARKS_MAX : 1;
   const marks = marksOf(ctx, from, max);
   for (const mark of marks) copyMark(ctx, copy, mark);
   if (open > max || mustWait(ctx, copy)) {
-    changePendingCopies(ctx, to, 1);
+    changePendingCopies(ctx, link.to, 1);
     queueWork(ctx, ctx.acting, copy);
-  } else if (isPending) updatePending(ctx, to);
+  } else if (isPending) updatePending(ctx, link.to);
   return marks;
 }
 
-/** CO-2: a reversed lot passes no later notice to the inputs that it has returned. */
-export function isAfterReturn(
-  ctx: Context,
-  recall: Id<"rcll">,
-  from: RecallSubject,
-  to: RecallSubject,
-): boolean {
-  if (from.kind !== "lot" || to.kind !== "lot") return false;
-  const { sources = [], exempt = [] } = ctx.get(recoveredFrom, to.id) ?? {};
-  if (!includesId(sources, from.id)) return false;
-  // CO-8: the notice came only with the lot that replaced this input.
-  if (includesId(exempt, recall) && ctx.get(amendedMarks, { recall, subject: from }) === true) return true;
+/** CO-2: whether the link is a final copy that is older than the notice. */
+export function isAfterReturn(ctx: Context, recall: Id<"rcll">, { kind, to }: ForwardLink): boolean {
+  if (kind !== "mayContainNow" || to.kind !== "lot") return false;
   return ctx.require(recalls, recall).openedAt > ctx.require(lots, to.id).registeredAt;
 }
 
@@ -152,7 +149,7 @@ function copyStep(ctx: Context, copy: Copy, index: number): void {
   if (mark === undefined) return;
   const { status } = ctx.require(recalls, mark.recall);
   // Removing a mark here would stop its withdrawal from following the record's links.
-  if (status === "OPEN" && !isAfterReturn(ctx, mark.recall, copy.from, copy.to)) copyMark(ctx, copy, mark);
+  if (status === "OPEN" && !isAfterReturn(ctx, mark.recall, copy.link)) copyMark(ctx, copy, mark);
 }
 
 /** Takes one turn. An unfinished copy moves to the end of the queue, so that the sender's own recalls can pass it. */
@@ -166,7 +163,7 @@ export function advanceCopy(ctx: Context, copy: Copy, sender: Id<"acct">): void 
   const left = Math.max(0, end - TURN_STEPS_MAX);
   for (let index = end - 1; index >= left; index--) copyStep(ctx, copy, index);
   if (left > 0) resumeWork(ctx, sender, { ...copy, left });
-  else changePendingCopies(ctx, copy.to, -1);
+  else changePendingCopies(ctx, copy.link.to, -1);
 }
 
 /** RC-2: a new owner could not read the earlier events of these marks. */

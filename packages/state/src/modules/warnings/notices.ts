@@ -10,10 +10,10 @@ import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { batchDetails, batches, lots, WARNED_LOTS_MAX, warnedLots } from "../../records/materials.ts";
 import {
+  blockWarnings,
   forwardLinks,
   ISSUER_MARKS_MAX,
   isQualityCause,
-  issuedRecalls,
   jobPeriods,
   type QualitySource,
   qualitySources,
@@ -30,9 +30,11 @@ import {
 import { unitEvents } from "../../records/units.ts";
 import { fundAccount } from "../payments/money.ts";
 import { recallOpened, recallWithdrawn } from "./events.ts";
-import { advanceCopy, isAfterReturn, passRecall, updatePending } from "./mark-copies.ts";
+import { currentLink, isClosedTo } from "./links.ts";
+import { advanceCopy, passRecall, updatePending } from "./mark-copies.ts";
 import { isAtMarkLimit, isWaiting, releaseMark, reserveMark } from "./mark-limit.ts";
 import { applyRecall, countsOf, isRepaired, updateUnitMark } from "./marks.ts";
+import { addNotice } from "./new-notice.ts";
 import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";
 import {
   changeQueue,
@@ -110,21 +112,6 @@ export function countOpening(ctx: Context, issuer: Id<"acct">): void {
   });
 }
 
-function addNotice(
-  ctx: Context,
-  originator: Id<"acct">,
-  notice: Omit<Recall, "openedAt" | "isSpreading" | "status">,
-): Id<"rcll"> {
-  const recall = ctx.newId("rcll");
-  // I-32: a timer adds most of its marks.
-  ctx.reportGoods({ kind: "effect", effect: "warning" });
-  const { issued } = queueOf(ctx, originator);
-  changeQueue(ctx, originator, { issued: issued + 1 });
-  ctx.put(issuedRecalls, { issuer: originator, index: issued }, recall);
-  ctx.put(recalls, recall, { ...notice, openedAt: ctx.now, isSpreading: false, status: "OPEN" });
-  return recall;
-}
-
 /** QU-2: the owner's earlier jobs are linked from the inspected lot, even if its goods have moved to a new one. */
 function followInspectedLot(
   ctx: Context,
@@ -153,7 +140,7 @@ function isOutsideInspection(
   const { originator, subjects, inspected } = ctx.require(qualitySources, recall);
   if (inspected === undefined || !equalBytes(inspected.lot, from.id)) return false;
   if (index >= inspected.links) return !subjects.some((it) => equalBytes(it.id, from.id));
-  const to = ctx.require(forwardLinks, { from, index });
+  const { to } = ctx.require(forwardLinks, { from, index });
   const { lot, since } = inspected;
   const holder = since === undefined ? originator : ctx.require(lots, lot).owner;
   if (to.kind === "job") return !equalBytes(ctx.require(jobs, to.id).maker, holder);
@@ -258,17 +245,26 @@ export function machineRecallCovers(ctx: Context, recall: Id<"rcll">, job: Id<"j
 
 type Follow = Extract<SpreadTask, { kind: "follow" }>;
 
+function endBlockWarning(ctx: Context, block: Id<"rcll">, subject: RecallSubject): void {
+  const warning = ctx.get(blockWarnings, { block, subject });
+  if (warning === undefined) return;
+  ctx.remove(blockWarnings, { block, subject });
+  if (ctx.require(recalls, warning).status === "OPEN") endRecall(ctx, warning, undefined);
+}
+
 function followLink(ctx: Context, { recall, from, payer }: Follow, index: number): void {
-  const to = ctx.require(forwardLinks, { from, index });
+  const link = currentLink(ctx, from, index);
+  const { to } = link;
   const { status, cause } = ctx.require(recalls, recall);
   const isOpen = status === "OPEN";
   if (isOpen && cause === "failure" && isOutsideInspection(ctx, { recall, from }, index)) return;
-  if (isOpen && isAfterReturn(ctx, recall, from, to)) return;
+  if (isOpen && isClosedTo(ctx, recall, from, link)) return;
+  if (!isOpen && cause === "block") endBlockWarning(ctx, recall, to);
   if (isOpen && to.kind === "unit" && isRepaired(ctx, recall, to.id)) return;
   if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id))
     return;
   // A version's marks apply to new units without a copy (RC-4), so its recall only passes through its jobs.
-  const isNew = (from.kind === "version" && to.kind === "job") || passRecall(ctx, recall, from, to);
+  const isNew = (from.kind === "version" && to.kind === "job") || passRecall(ctx, recall, from, link);
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
   if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
 }

@@ -3,7 +3,6 @@ import { bytesToKey, type Id, type Nanos, optional, Quantity } from "@touchmark/
 import { includesId, isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
-import { certificates } from "../../../records/certificates.ts";
 import {
   JOB_LOTS_MAX,
   jobCorrections,
@@ -16,20 +15,16 @@ import { acct } from "../../../records/identity.ts";
 import {
   batchDetails,
   batchReversals,
-  EXEMPT_NOTICES_MAX,
   type Lot,
   type LotQuantity,
   lotAcquisitions,
   lotId,
   lots,
-  recoveredFrom,
 } from "../../../records/materials.ts";
 import { deliveredLots } from "../../../records/partners.ts";
-import { failedSplits, jobPeriods, recallBacklog } from "../../../records/recalls.ts";
-import { SINGLETON_KEY } from "../../../store/keyspace.ts";
+import { failedSplits, jobPeriods } from "../../../records/recalls.ts";
 import { readersOf } from "../../../store/visibility.ts";
-import { requireFitForEscrow } from "../../bills/strict-output.ts";
-import { changeJob, emitJobEvent, isJobOpen } from "../../job-lifecycle/transitions.ts";
+import { changeJob, emitJobEvent, isJobOpen, withConsumption } from "../../job-lifecycle/transitions.ts";
 import {
   authorOf,
   correctionFields,
@@ -37,7 +32,6 @@ import {
   isExpired,
   lotRestored,
   restoreToStock,
-  withWarnedLots,
 } from "../../lot-lifecycle/corrections.ts";
 import { movePieces } from "../../lot-lifecycle/pieces.ts";
 import {
@@ -51,12 +45,13 @@ import {
   ZERO,
 } from "../../lot-lifecycle/stock.ts";
 import { markAdded } from "../../warnings/events.ts";
-import { linkInput } from "../../warnings/links.ts";
-import { countsOf, marksOf } from "../../warnings/marks.ts";
+import { link } from "../../warnings/links.ts";
+import { countsOf } from "../../warnings/marks.ts";
+import { openCorrectionNotice } from "../../warnings/new-notice.ts";
 import { checkBillOrDeviate, deviated, strictReason } from "./deviations.ts";
 import { addInput, correctionOf, inputOf, type JobOutput, takeInput } from "./job-inputs.ts";
 import { checkAmendedMass, requireLotsInBill } from "./mass-balance.ts";
-import { isClaimedInput } from "./reversal.ts";
+import { passesOriginalChecks, requireReplacements, suitsOrder, surplusOf } from "./replacements.ts";
 
 /** CO-9: the splits that can lie between an added lot and the lot that the maker held. */
 const LATER_SPLITS_MAX = 32;
@@ -90,8 +85,7 @@ function wasHeldBefore(ctx: Context, id: Id<"lot">, time: Nanos, splits = 0): bo
   if (lot.registeredAt < time) return true;
   const [parent, ...others] = lot.parents;
   if (parent === undefined || others.length > 0 || splits === LATER_SPLITS_MAX) return false;
-  // An input that returned with its product's marks could otherwise be exchanged for one without them.
-  if (ctx.get(recoveredFrom, id) !== undefined || isDelivered(ctx, parent)) return false;
+  if (isDelivered(ctx, parent)) return false;
   return wasHeldBefore(ctx, parent, time, splits + 1);
 }
 
@@ -167,45 +161,22 @@ function linkTrueLots(ctx: Context, job: Id<"job">, trueLots: LotQuantities, con
   const [listed, correction] = [ctx.require(jobs, job).lots, correctionOf(ctx, job)];
   const ids = listed.map((it) => it.lot);
   const unlisted = trueLots.filter((it) => !includesId(ids, it.lot));
-  const unlinked = unlisted.map((it) => it.lot).filter((it) => !includesId(correction.linked, it));
-  const linked = [...correction.linked, ...unlinked];
+  const inputs = [
+    ...correction.linked,
+    ...listed.filter((it) => it.consumed !== undefined).map((it) => it.lot),
+  ];
+  const fresh = trueLots.map((it) => it.lot).filter((it) => !includesId(inputs, it));
+  const [linked, unlinked] = [[...correction.linked, ...fresh], fresh.filter((it) => !includesId(ids, it))];
   check(new Set([...ids, ...linked].map(bytesToKey)).size <= JOB_LOTS_MAX, "LIST_FULL", {
     max: JOB_LOTS_MAX,
   });
   ctx.put(jobCorrections, job, { ...correction, linked });
-  // Passports show the job's lots, and an empty lot must not give its certificates to a second product.
   const used = new Set(consumed.filter((it) => it.quantity > 0).map((it) => bytesToKey(it.lot)));
   const shown = unlisted
     .filter((it) => used.has(bytesToKey(it.lot)))
     .map(({ lot }) => ({ lot, reserved: ZERO }));
-  changeJob(ctx, job, { lots: [...listed, ...shown] });
-  for (const id of unlinked) linkInput(ctx, { kind: "lot", id }, { kind: "job", id: job });
-}
-
-/** CO-10: equal for lots of the same kind. */
-function kindOf(ctx: Context, id: Id<"lot">): string {
-  const lot = ctx.require(lots, id);
-  const standards = lot.certificates
-    .map((it) => ctx.require(certificates, it))
-    .map((it) => `${bytesToKey(it.standard)} ${it.revokedBy === undefined}`);
-  const origin = [lot.version, lot.programme].map((it) => it && bytesToKey(it));
-  return JSON.stringify([
-    lot.class,
-    lot.unit,
-    lot.recycledBps,
-    origin,
-    [...new Set(standards)].sort((a, b) => (a < b ? -1 : 1)),
-  ]);
-}
-
-/** The entries of `these` whose kind has a greater total than in `others`. */
-function surplusOf(ctx: Context, these: LotQuantities, others: LotQuantities): LotQuantities {
-  const totals = new Map<string, bigint>();
-  const add = (kind: string, quantity: number) =>
-    totals.set(kind, (totals.get(kind) ?? 0n) + BigInt(quantity));
-  for (const it of these) add(kindOf(ctx, it.lot), it.quantity);
-  for (const it of others) add(kindOf(ctx, it.lot), -it.quantity);
-  return these.filter((it) => (totals.get(kindOf(ctx, it.lot)) ?? 0n) > 0n);
+  changeJob(ctx, job, { lots: withConsumption([...listed, ...shown], consumed, 1) });
+  for (const id of unlinked) link(ctx, "mayContain", { kind: "lot", id }, { kind: "job", id: job });
 }
 
 function inputsOf(ctx: Context, output: JobOutput): LotQuantities {
@@ -229,20 +200,6 @@ function hasMarks(ctx: Context, id: Id<"lot">): boolean {
   return open > 0 || isPending;
 }
 
-/** CO-8: whether a link from the product would only pass the true lots' marks to goods that never met them. */
-function areOnlyTrueLotsMarked(ctx: Context, product: Id<"lot">, trueLots: LotQuantities): boolean {
-  return (
-    trueLots.some((it) => hasMarks(ctx, it.lot)) &&
-    !withWarnedLots(ctx, product).some((it) => hasMarks(ctx, it))
-  );
-}
-
-function noticesOf(ctx: Context, trueLots: LotQuantities): readonly Id<"rcll">[] {
-  const marks = trueLots.flatMap(({ lot }) => marksOf(ctx, { kind: "lot", id: lot }));
-  const notices = new Map(marks.map(({ recall }) => [bytesToKey(recall), recall]));
-  return [...notices.values()].slice(0, EXEMPT_NOTICES_MAX);
-}
-
 /** CO-12: an exchange with such a lot could spoil good stock or products for ever, or end a quarantine. */
 function isImpaired(ctx: Context, id: Id<"lot">): boolean {
   const lot = ctx.require(lots, id);
@@ -257,18 +214,6 @@ function requireValidChanges(changes: readonly LotQuantity[]): void {
   requireDistinct(changes.map((it) => bytesToKey(it.lot)));
 }
 
-function requireUnclaimed(ctx: Context, unmatched: readonly LotQuantity[]): void {
-  for (const { lot } of unmatched)
-    check(!isClaimedInput(ctx, lot), "LOTS_MISMATCH", {
-      lot,
-      reason: "it returns only against as much of the same kind",
-    });
-}
-
-function requireLotsFitForEscrow(ctx: Context, added: readonly LotQuantity[]): void {
-  for (const it of added) requireFitForEscrow(ctx, { kind: "lot", id: it.lot });
-}
-
 export const amendJob = operation({
   name: "job.amend",
   number: 3147,
@@ -276,7 +221,7 @@ export const amendJob = operation({
   who: "The maker",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description:
-    "Correct the recorded inputs. They are those of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange of lots that are not marked, failed, expired or in quarantine.",
+    "Correct the recorded inputs. They are those of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind that was fit for use then, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange of lots that are not marked, failed, expired or in quarantine.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "LOTS_MISMATCH", "MATERIAL_MISMATCH", "MASS_OUT_OF_BOUNDS"],
   events: [jobAmended, deviated, lotConsumed, lotRestored, markAdded],
   objects: ({ job, added, returned }) => [job, ...[...added, ...returned].map((it) => it.lot)],
@@ -287,40 +232,38 @@ export const amendJob = operation({
     emitJobEvent(ctx, jobAmended, { ...output, maker: ctx.acting, by: authorOf(ctx), reason });
 
     for (const it of added) requireTrueLot(ctx, it, madeAt);
-    const wasSpreading = ctx.get(recallBacklog, SINGLETON_KEY) !== undefined;
     const before = inputsOf(ctx, output);
     const trueLots = [...added, ...failedSplitsOf(ctx, added)];
     // Consuming all of a lot ends its quarantine, so this comes first.
     const addsImpaired = trueLots.some((it) => isImpaired(ctx, it.lot));
     const consumed = added.map((it) => consumeTrueLot(ctx, output, it));
     requireDistinct([...consumed, ...returned].map((it) => bytesToKey(it.lot)));
-    linkTrueLots(ctx, job, trueLots, consumed);
     const taken = returned.map((it) => takeInput(ctx, output, it));
-    const unmatched = surplusOf(ctx, taken, consumed);
-    requireUnclaimed(ctx, unmatched);
+    const original = { madeAt, order: ctx.require(jobs, job).order };
+    const unmatched = requireReplacements(ctx, original, taken, consumed);
+    changeJob(ctx, job, { lots: withConsumption(ctx.require(jobs, job).lots, taken, -1) });
+    const product = batch && (ctx.get(batchReversals, batch)?.wholeLot ?? batch);
+    for (const it of taken) {
+      const restored = restoreToStock(ctx, it, "consumed", job);
+      // CO-2: without a replacement, this is the same as a reversal of zero.
+      if (product !== undefined && unmatched.includes(it)) inheritPresentMarks(ctx, product, restored);
+    }
+    // CO-8: the returned inputs never met the true lots, so they get their copy first.
+    linkTrueLots(ctx, job, trueLots, consumed);
+    if (added.some((it) => !suitsOrder(ctx, original, it.lot)))
+      openCorrectionNotice(ctx, "unsuitable", ctx.acting, { kind: "job", id: job });
 
     const record = ctx.require(jobs, job);
     const bounds = boundsOf(ctx, output);
     // DV-4: the deviation also applies to the units that a machine signed, which the bounds leave out.
     const deviation = { ...output, quantity: batch === undefined ? record.made : bounds.min, reason };
-    // CO-8: only in a product that may deviate can an empty lot explain why an input was not used.
-    const excess = strictReason(ctx, deviation) === undefined ? surplusOf(ctx, taken, added) : unmatched;
-    const product = batch && (ctx.get(batchReversals, batch)?.wholeLot ?? batch);
-    const inheriting =
-      product !== undefined && areOnlyTrueLotsMarked(ctx, product, trueLots) ? excess : unmatched;
-    // Another notice could be on its way to the product, and would miss an input that has no link from it.
-    const linked = wasSpreading ? unmatched : inheriting;
-    const exempt = linked.length > inheriting.length ? noticesOf(ctx, trueLots) : [];
-    for (const it of taken) {
-      const restored = restoreToStock(ctx, it, "consumed", job);
-      // CO-2: without a replacement, this is the same as a reversal of zero.
-      if (product !== undefined && linked.includes(it))
-        inheritPresentMarks(ctx, product, restored, inheriting.includes(it) ? [] : exempt);
-    }
-
-    if (record.order !== undefined) requireLotsFitForEscrow(ctx, added);
-    const isExchange = unmatched.length === 0 && surplusOf(ctx, added, taken).length === 0;
-    if (!isExchange)
+    const isExchange = unmatched.length === 0 && surplusOf(ctx, original, added, taken).length === 0;
+    // CO-9: a flawed lot frees no input, so a strict bill would otherwise keep its warning from the output.
+    const isOnlyWarning =
+      taken.length === 0 &&
+      strictReason(ctx, deviation) !== undefined &&
+      consumed.every((it) => !passesOriginalChecks(ctx, original, it.lot));
+    if (!isExchange && !isOnlyWarning)
       checkBillOrDeviate(ctx, deviation, () => {
         requireLotsInBill(ctx, record, added);
         checkAmendedMass(ctx, record, { before, after: inputsOf(ctx, output) }, bounds);

@@ -51,7 +51,7 @@ import {
   partnerReference,
   piecesSchema,
 } from "../../../records/materials.ts";
-import { acknowledgedRecalls } from "../../../records/recalls.ts";
+import type { acknowledgedRecalls } from "../../../records/recalls.ts";
 import { named } from "../../../store/visibility.ts";
 import { inheritDeviation } from "../../bills/strict-output.ts";
 import { drawCapacity } from "../../certification/programmes.ts";
@@ -68,7 +68,7 @@ import {
   requirePositiveQuantity,
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
-import { linkGoods, linkInput, linkJob } from "../../warnings/links.ts";
+import { link, linkGoods, linkJob } from "../../warnings/links.ts";
 import { readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {
@@ -203,11 +203,11 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   });
   ctx.emit(batchMade, { lot, maker, version, job, number, quantity, origin, supplier });
   // BA-5: unlike a unit, a lot has copies of all its version's marks, so that they reach what is made from it.
-  linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
+  link(ctx, "contains", { kind: "version", id: version }, { kind: "lot", id: lot });
   if (job !== undefined) linkGoods(ctx, [{ kind: "job", id: job }], { kind: "lot", id: lot });
   // BA-4: the labels of both batches show the same number, so they can be the same goods.
   for (const id of predecessors) {
-    linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
+    link(ctx, "mayContain", { kind: "lot", id }, { kind: "lot", id: lot });
     if (origin === "imported") inheritDeviation(ctx, id, lot);
   }
   return lot;

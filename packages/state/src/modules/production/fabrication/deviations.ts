@@ -66,7 +66,7 @@ function linksToFlag(ctx: Context, job: Id<"job">): number {
 function flagUnits(ctx: Context, job: Id<"job">): void {
   const count = linksToFlag(ctx, job);
   for (let index = 0; index < count; index++) {
-    const link = ctx.get(forwardLinks, { from: { kind: "job", id: job }, index });
+    const link = ctx.get(forwardLinks, { from: { kind: "job", id: job }, index })?.to;
     if (link?.kind !== "unit") continue;
     const unit = ctx.require(units, link.id);
     if (unit.batch === undefined) changeUnit(ctx, link.id, { hasDeviation: true });
@@ -119,7 +119,7 @@ export function recordDeviation(ctx: Context, deviation: Deviation): void {
 
 /** Most jobs with a batch begin with one, and so need no further record. */
 export function hasBatch(ctx: Context, id: Id<"job">): boolean {
-  const first = ctx.get(forwardLinks, { from: { kind: "job", id }, index: 0 });
+  const first = ctx.get(forwardLinks, { from: { kind: "job", id }, index: 0 })?.to;
   return first?.kind === "lot" || ctx.get(jobCorrections, id)?.hasLaterBatch === true;
 }
 

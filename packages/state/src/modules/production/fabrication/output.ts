@@ -22,7 +22,13 @@ import { feePaid } from "../../designs/kits/module.ts";
 import { USE_QUOTA_CODES, useQuota } from "../../designs/licences/module.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../../designs/royalty-split.ts";
 import { recordJobOutput } from "../../job-lifecycle/periods.ts";
-import { changeJob, emitJobEvent, payDues, produced } from "../../job-lifecycle/transitions.ts";
+import {
+  changeJob,
+  emitJobEvent,
+  payDues,
+  produced,
+  withConsumption,
+} from "../../job-lifecycle/transitions.ts";
 import {
   addQuantities,
   consumeLot,
@@ -93,11 +99,12 @@ export function recordProduction(ctx: Context, id: Id<"job">, job: Job, output: 
 /** DV-1: nobody knew of the excess when the job reserved its lots. */
 function reserveExcess(ctx: Context, job: Job, consumed: LotQuantities): Job {
   const used = new Map(consumed.map((it) => [bytesToKey(it.lot), it.quantity]));
-  const lots = job.lots.map(({ lot, reserved }) => {
+  const lots = job.lots.map((it) => {
+    const { lot, reserved } = it;
     const quantity = used.get(bytesToKey(lot)) ?? reserved;
-    if (quantity <= reserved) return { lot, reserved };
+    if (quantity <= reserved) return it;
     reserveLot(ctx, { lot, quantity: Quantity.of(quantity - reserved), owner: job.maker });
-    return { lot, reserved: quantity };
+    return { ...it, reserved: quantity };
   });
   return { ...job, lots };
 }
@@ -182,5 +189,8 @@ function consume(ctx: Context, id: Id<"job">, { lots }: Job, consumed: LotQuanti
     consumeLot(ctx, id, { lot, quantity, positions });
     left.set(bytesToKey(lot), Quantity.of(reserved - quantity));
   }
-  return lots.map(({ lot, reserved }) => ({ lot, reserved: left.get(bytesToKey(lot)) ?? reserved }));
+  return withConsumption(lots, consumed, 1).map((it) => ({
+    ...it,
+    reserved: left.get(bytesToKey(it.lot)) ?? it.reserved,
+  }));
 }

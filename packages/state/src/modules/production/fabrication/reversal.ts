@@ -21,6 +21,7 @@ import {
 } from "../../../records/materials.ts";
 import { named } from "../../../store/visibility.ts";
 import { royaltyPerUnit } from "../../designs/royalty-split.ts";
+import { changeJob, withConsumption } from "../../job-lifecycle/transitions.ts";
 import {
   authorOf,
   correctionFields,
@@ -182,9 +183,11 @@ export const reverseBatch = operation({
       ctx.reportGoods({ kind: "permit", effect: "writeOff" });
     for (const it of returned) inheritPresentMarks(ctx, wholeLot ?? id, returnInput(ctx, batch, it, shareOf));
 
-    // A return in proportion leaves the balance as it was.
     const { job } = ctx.require(batchDetails, batch);
-    if (job === undefined || isUndone || returned.length === 0 || remaining === 0) return;
+    if (job === undefined || returned.length === 0) return;
+    changeJob(ctx, job, { lots: withConsumption(ctx.require(jobs, job).lots, returned, -1) });
+    // A return in proportion leaves the balance as it was.
+    if (isUndone || remaining === 0) return;
     checkBillOrDeviate(ctx, { job, batch, quantity: remaining, reason }, () =>
       requireNoShortage(ctx, ctx.require(jobs, job), consumedBy(ctx, batch), remaining),
     );

@@ -47,7 +47,7 @@ import {
 } from "../../lot-lifecycle/stock.ts";
 import { lotLost, reverseWriteOff, writeOff } from "../../lot-lifecycle/write-offs.ts";
 import { markAdded } from "../../warnings/events.ts";
-import { linkInput } from "../../warnings/links.ts";
+import { link } from "../../warnings/links.ts";
 import { lotRegistered } from "../materials/module.ts";
 import { IMPORT_CODES, IMPORT_EVENTS, importLot } from "./batches.ts";
 
@@ -182,7 +182,7 @@ export const countLot = operation({
     ctx.put(foundStock, into, { finder: lot.owner, counted: id });
     recordSurplus(ctx, id, into);
     ctx.emit(lotFound, { ...key, into, quantity: found });
-    linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: into });
+    link(ctx, "mayContain", { kind: "lot", id }, { kind: "lot", id: into });
     inheritIncomingFailure(ctx, id, into);
     const hasFailed =
       ctx.get(failedSplits, key) !== undefined ||

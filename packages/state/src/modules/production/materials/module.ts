@@ -13,7 +13,7 @@ import {
   optional,
   Quantity,
 } from "@touchmark/core";
-import { includesId, isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
+import { isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
 import { type Context, event, type Module, operation } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
 import {
@@ -75,7 +75,8 @@ import {
 } from "../../lot-lifecycle/stock.ts";
 import { lotLost, writeOff } from "../../lot-lifecycle/write-offs.ts";
 import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../warnings/events.ts";
-import { linkGoods, linkInput } from "../../warnings/links.ts";
+import { link, linkGoods } from "../../warnings/links.ts";
+import { sharedIds } from "../../warnings/lot-makers.ts";
 import { countsOf } from "../../warnings/marks.ts";
 import { openRecall } from "../../warnings/notices.ts";
 
@@ -144,7 +145,7 @@ export function addRecycledLot(
     recycledFrom,
   });
   ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
-  linkInput(ctx, { kind: "unit", id: recycledFrom }, { kind: "lot", id: lot });
+  link(ctx, "contains", { kind: "unit", id: recycledFrom }, { kind: "lot", id: lot });
   return lot;
 }
 
@@ -276,9 +277,7 @@ function mergeAttributes(
   const others = parts.slice(1);
   for (const lot of parts) check(lot.reserved === 0, "LOT_RESERVED");
   for (const lot of others) check(isSameMaterial(first, lot), "LOTS_MISMATCH");
-  const commonCertificates = first.certificates.filter((id) =>
-    others.every((it) => includesId(it.certificates, id)),
-  );
+  const commonCertificates = sharedIds(parts.map((it) => it.certificates));
   const bestBeforeDates = parts.flatMap((it) => (it.bestBefore === undefined ? [] : [it.bestBefore]));
   return {
     owner,
@@ -292,10 +291,7 @@ function mergeAttributes(
     // Certifiers must be independent of a lot's producers. Listing the owner as one stops the owner's
     // laboratory from certifying the mixture, even after it is sold.
     producers: union([owner, ...parts.flatMap((it) => it.producers)], PRODUCERS_MAX),
-    suppliers: union(
-      parts.flatMap((it) => it.suppliers),
-      PRODUCERS_MAX,
-    ),
+    suppliers: sharedIds(parts.map((it) => it.suppliers)),
     certificates: union(commonCertificates, CERTIFICATES_MAX),
     producedAt: parts.map((it) => it.producedAt).reduce(earlier),
     bestBefore: bestBeforeDates.length === 0 ? undefined : bestBeforeDates.reduce(earlier),

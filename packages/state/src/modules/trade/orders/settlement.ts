@@ -614,7 +614,11 @@ export function isEvidenceComplete(ctx: Context, id: Id<"ordr">, order: Order): 
 /** Whether every unit, and every lot that their jobs used, is certified to the required standards. */
 function areCertified(ctx: Reader, ids: readonly Id<"unit">[], terms: Terms): boolean {
   const jobIds = distinct(ids.map((id) => ctx.require(units, id).job));
-  const lotIds = distinct(jobIds.flatMap((job) => ctx.require(jobs, job).lots.map((it) => it.lot)));
+  const inputs = jobIds.map((job) => ctx.require(jobs, job).lots);
+  // A job that consumed nothing would meet every standard.
+  if (terms.lotStandards.length > 0 && inputs.some((all) => all.every((it) => it.consumed === undefined)))
+    return false;
+  const lotIds = distinct(inputs.flat().map((it) => it.lot));
   // Cache the lookups: an order's units can come from thousands of lots that share certificates.
   const cache = new Map<string, string | undefined>();
   const standardOf = (id: Id<"cert">) => {

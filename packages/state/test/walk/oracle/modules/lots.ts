@@ -219,7 +219,9 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
       ...provenanceOf(first),
       owner,
       producers,
-      suppliers: union(lots.map((it) => it.suppliers)),
+      suppliers: union(lots.map((it) => it.suppliers)).filter((id) =>
+        lots.every((it) => it.suppliers.includes(id)),
+      ),
       certificates: union([common]),
       parents: ids,
       positions: first.positions && joinPieces(lots.flatMap((it) => it.positions ?? [])),

@@ -1,0 +1,102 @@
+/** CO-10: which lots can replace an input in an amendment. */
+import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import type { Context } from "../../../engine/module.ts";
+import { refuse } from "../../../engine/refusal.ts";
+import { certificates } from "../../../records/certificates.ts";
+import type { LotQuantities } from "../../../records/fabrication.ts";
+import { lots } from "../../../records/materials.ts";
+import { orders } from "../../../records/orders.ts";
+import { INHERITED_MARKS_MAX, isResolved, recalls } from "../../../records/recalls.ts";
+import { isFitForEscrow } from "../../bills/strict-output.ts";
+import { certificateStatus } from "../../certification/standing.ts";
+import { countsOf, marksOf } from "../../warnings/marks.ts";
+import { isClaimedInput } from "./reversal.ts";
+
+/** The circumstances of the output that is amended. */
+interface Original {
+  readonly madeAt: Nanos;
+  readonly order: Id<"ordr"> | undefined;
+}
+
+/** Equal for certificates that were worth the same to the output. */
+function worthOf(ctx: Context, { madeAt, order }: Original, id: Id<"cert">): string {
+  const { standard, issuedAt, accreditation } = ctx.require(certificates, id);
+  const status = certificateStatus(ctx, id, madeAt);
+  return JSON.stringify([
+    bytesToKey(standard),
+    issuedAt <= madeAt,
+    status,
+    // An order checks certificates again when it ships and when it settles.
+    order && certificateStatus(ctx, id, ctx.now),
+    // One suspension can end while another stays.
+    status === "FLAGGED" && bytesToKey(accreditation),
+  ]);
+}
+
+/** Equal for lots of the same kind. */
+function kindOf(ctx: Context, original: Original, id: Id<"lot">): string {
+  const lot = ctx.require(lots, id);
+  const worth = [...new Set(lot.certificates.map((it) => worthOf(ctx, original, it)))].sort((a, b) =>
+    a < b ? -1 : 1,
+  );
+  const origin = [lot.version, lot.programme].map((it) => it && bytesToKey(it));
+  return JSON.stringify([lot.class, lot.unit, lot.recycledBps, origin, worth]);
+}
+
+/** The entries of `these` whose kind has a greater total than in `others`. */
+export function surplusOf(
+  ctx: Context,
+  original: Original,
+  these: LotQuantities,
+  others: LotQuantities,
+): LotQuantities {
+  const totals = new Map<string, bigint>();
+  const add = (kind: string, quantity: number) =>
+    totals.set(kind, (totals.get(kind) ?? 0n) + BigInt(quantity));
+  for (const it of these) add(kindOf(ctx, original, it.lot), it.quantity);
+  for (const it of others) add(kindOf(ctx, original, it.lot), -it.quantity);
+  return these.filter((it) => (totals.get(kindOf(ctx, original, it.lot)) ?? 0n) > 0n);
+}
+
+/** Whether the output's escrow order, if any, allowed the lot. */
+export function suitsOrder(ctx: Context, { madeAt, order }: Original, id: Id<"lot">): boolean {
+  if (order === undefined) return true;
+  const valid = ctx
+    .require(lots, id)
+    .certificates.filter((it) => certificateStatus(ctx, it, madeAt) === "VALID");
+  const isMet = (standard: Id<"stnd">) =>
+    valid.some((it) => equalBytes(ctx.require(certificates, it).standard, standard));
+  return (
+    isFitForEscrow(ctx, { kind: "lot", id }) && ctx.require(orders, order).terms.lotStandards.every(isMet)
+  );
+}
+
+/** Whether the job could have used the lot at the time, without a warning. */
+export function passesOriginalChecks(ctx: Context, original: Original, id: Id<"lot">): boolean {
+  const [{ bestBefore }, subject] = [ctx.require(lots, id), { kind: "lot", id } as const];
+  const wasExpired = bestBefore !== undefined && bestBefore <= original.madeAt;
+  const wasMarked =
+    countsOf(ctx, subject).open > INHERITED_MARKS_MAX ||
+    marksOf(ctx, subject).some(
+      (it) => !isResolved(it.decision) && ctx.require(recalls, it.recall).openedAt <= original.madeAt,
+    );
+  return !wasExpired && !wasMarked && suitsOrder(ctx, original, id);
+}
+
+/** Refuses to free an input that supports a claim without a replacement. Returns the other inputs that have none. */
+export function requireReplacements(
+  ctx: Context,
+  original: Original,
+  returned: LotQuantities,
+  consumed: LotQuantities,
+): LotQuantities {
+  const claimed = returned.filter((it) => isClaimedInput(ctx, it.lot));
+  const fit = consumed.filter((it) => claimed.length > 0 && passesOriginalChecks(ctx, original, it.lot));
+  const [unreplaced] = surplusOf(ctx, original, claimed, fit);
+  if (unreplaced !== undefined)
+    refuse("LOTS_MISMATCH", {
+      lot: unreplaced.lot,
+      reason: "it returns only against as much of the same kind that was fit for use",
+    });
+  return surplusOf(ctx, original, returned, consumed);
+}

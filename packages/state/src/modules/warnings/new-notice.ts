@@ -1,0 +1,56 @@
+/** Creates notices. A timer can call these functions. */
+import type { Id } from "@touchmark/core";
+import type { Context } from "../../engine/module.ts";
+import {
+  issuedRecalls,
+  qualitySources,
+  type Recall,
+  type RecallSubject,
+  recalls,
+} from "../../records/recalls.ts";
+import { fundAccount } from "../payments/money.ts";
+import { applyRecall, setMayContain } from "./marks.ts";
+import { changeQueue, followLater, queueOf } from "./spread-queue.ts";
+
+export function addNotice(
+  ctx: Context,
+  originator: Id<"acct">,
+  notice: Omit<Recall, "openedAt" | "isSpreading" | "status">,
+): Id<"rcll"> {
+  const recall = ctx.newId("rcll");
+  // I-32: a timer adds most of its marks.
+  ctx.reportGoods({ kind: "effect", effect: "warning" });
+  const { issued } = queueOf(ctx, originator);
+  changeQueue(ctx, originator, { issued: issued + 1 });
+  ctx.put(issuedRecalls, { issuer: originator, index: issued }, recall);
+  ctx.put(recalls, recall, { ...notice, openedAt: ctx.now, isSpreading: false, status: "OPEN" });
+  return recall;
+}
+
+const CORRECTION_REASONS = {
+  blocked: "A correction shows that these goods may contain blocked material",
+  unsuitable: "A correction shows that these goods may contain material that their order did not allow",
+} as const;
+
+/** RC-15, CO-10: the correction's author answers for this notice, and a vote can withdraw it. */
+export function openCorrectionNotice(
+  ctx: Context,
+  reason: keyof typeof CORRECTION_REASONS,
+  author: Id<"acct">,
+  subject: RecallSubject,
+): Id<"rcll"> {
+  const recall = addNotice(ctx, author, {
+    issuer: fundAccount(ctx),
+    as: subject.kind === "job" ? "producer" : "owner",
+    cause: "correction",
+    version: undefined,
+    reason: CORRECTION_REASONS[reason],
+    notice: undefined,
+  });
+  ctx.put(qualitySources, recall, { originator: author, subjects: [subject] });
+  applyRecall(ctx, recall, subject);
+  setMayContain(ctx, recall, subject, true);
+  // The author pays as for an amendment, so that a certifier's blocks cannot use up its limit of recalls.
+  followLater(ctx, recall, subject, author);
+  return recall;
+}
