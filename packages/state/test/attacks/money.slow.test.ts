@@ -1,6 +1,7 @@
 import { DAY, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PieceTree, patternSerial } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
+import { PAY_IN_FULL } from "../../src/modules/trade/orders/settlement.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";
@@ -298,4 +299,20 @@ test.each([
   for (const name of holders) it.mustSend(name, { kind: "stub.take", order, unit });
   it.ledger.block([], until);
   expect(it.order(order).status).toBe(status);
+});
+
+test("A-6 a maker cannot use an earlier offer to take back a unit that the buyer must pay for", () => {
+  const it = new OrderFixture();
+  const [order, digest] = [it.shipped({ releaseInspection: false }), digestOf("dispute")];
+  it.take(order, 3);
+  const custody = { unit: must(it.order(order).units[0], "a unit"), what: "custody" };
+  const offer = { kind: "unit.offer", ...custody, to: it.ledger.id("Mia"), until: it.ledger.now + 90n * DAY };
+  it.mustSend("Cy", offer, { kind: "order.dispute", order, digest });
+  it.mustSend("Arb", { kind: "order.rule", order, ruling: PAY_IN_FULL, digest });
+  expect(it.code("Mia", { kind: "unit.accept", ...custody })).toBe("WRONG_STATUS");
+  it.ledger.wait(30n * DAY);
+  expect([it.order(order).status, it.code("Mia", { kind: "unit.accept", ...custody })]).toEqual([
+    "SETTLED",
+    "NOT_YOURS",
+  ]);
 });

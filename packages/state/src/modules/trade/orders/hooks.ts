@@ -122,7 +122,7 @@ export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit
 /** Tracks which units the buyer has received. The last one makes the order DELIVERED. */
 export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, by: Id<"acct">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
-  const { status, terms, received, ruling } = ctx.require(orders, id);
+  const { status, terms, received, ruling, dispute } = ctx.require(orders, id);
   requireOrder(ctx, id, status);
   // The maker keeps units that the ruling voids. If the buyer accepted one now, settlement would scrap it.
   const isVoid = status === "RULED" && ruling !== undefined && includesId(ruling.ruling.voidUnits, unit);
@@ -130,6 +130,8 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   check(!(isVoid && isNewReceipt), "WRONG_STATUS", { reason: "the unit was voided" });
   // A unit still counts as received if the buyer passes it on, unless it goes back to the maker (ADR 16).
   if (equalBytes(by, terms.maker)) {
+    const isOwed = status === "RULED" ? !isVoid : dispute?.isPenaltyOnly === true;
+    check(!isOwed, "WRONG_STATUS", { reason: "the buyer must pay for the unit, so settle the order first" });
     const isReturn = status === "DELIVERED" || (status === "SHIPPED" && includesId(received, unit));
     changeOrder(ctx, id, { received: withoutId(received, unit), ...(isReturn && { hadReturn: true }) });
     clearReceiptProofs(ctx, unit);

@@ -64,6 +64,7 @@ import { addDependent, isImpartial, removeDependent } from "../../identity/guard
 import { fundAccount } from "../../payments/money.ts";
 import { recordOrderOutcome } from "../../reputation/counters.ts";
 import {
+  endOffer,
   hasReceiptProof,
   isHeldBy,
   markUnitsPaid,
@@ -151,6 +152,8 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   payBonus(ctx, id, terms, payable.length, ruling.buyerBps);
   // I-33: these units have already left their maker, with the authority for that.
   for (const effect of ["transfer", "writeOff"] as const) ctx.reportGoods({ kind: "permit", effect });
+  // A-6: the buyer offered these units back while they were unpaid.
+  for (const unit of payable) if (isOfferedToMaker(ctx, terms, unit)) endOffer(ctx, unit);
   markUnitsPaid(ctx, payable, terms.buyer);
   startWarrantiesOnSettlement(ctx, payable, order);
   // Void units that the buyer received are scrapped. The maker keeps the others, with royalties still due.
@@ -414,11 +417,15 @@ function wasRestricted(ctx: Context, order: Order): boolean {
 
 /**
  * A-6: a buyer's silence never pays for such a unit. It may have been rejected or sent for repair, so an arbiter must
- * decide. Present custody is not enough: the maker can pass the unit on, or accept it just after the payment.
+ * decide. Present custody is not enough: the maker can pass the unit on, or delay its acceptance.
  */
 export function hasReturnedUnit(ctx: Context, { terms, units: made, received, hadReturn }: Order): boolean {
   if (hadReturn === true && received.length < made.length) return true;
-  return made.some((unit) => isSameId(ctx.require(units, unit).offer?.to, terms.maker));
+  return made.some((unit) => isOfferedToMaker(ctx, terms, unit));
+}
+
+function isOfferedToMaker(ctx: Context, { maker }: Terms, unit: Id<"unit">): boolean {
+  return isSameId(ctx.require(units, unit).offer?.to, maker);
 }
 
 /** A-20: a buyer that has refused or returned a unit is not silent, so its order goes to the arbiter. */
