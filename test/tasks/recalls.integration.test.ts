@@ -61,7 +61,15 @@ taskStories("recalls", {
     const ofUnit = await readSupplyChain(await story.as("mia"), await story.labelOf("HOSE-CLAMP-1"));
     expect(
       new Set(groupSupplyChain(ofUnit).arrows.map((it) => `${it.from.first.name} > ${it.to.first.name}`)),
-    ).toEqual(new Set(["sue > PVDF", "PVDF > Hose clamp", "Hose clamp > HOSE-CLAMP-1", "HOSE-CLAMP-1 > cy"]));
+    ).toEqual(
+      new Set([
+        "sue > SALE-1",
+        "SALE-1 > PVDF",
+        "PVDF > Hose clamp",
+        "Hose clamp > HOSE-CLAMP-1",
+        "HOSE-CLAMP-1 > cy",
+      ]),
+    );
     // In members mode, a supplier names a lot that it has sold by its id.
     await story.example(recalls.createRecall, { PVDF: `${lot}` });
 
@@ -183,7 +191,8 @@ taskStories("recalls", {
         "max > IN-1: 600",
         "IN-1 > HEAT-88: 600",
         "HEAT-88 > 5 batch: 500",
-        "HEAT-88 > otto: 30",
+        "HEAT-88 > SALE-5: 30",
+        "SALE-5 > otto: 30",
         "5 batch > OUT-1: 140",
         "OUT-1 > cy: 140",
         "5 batch > OUT-2: 10",

@@ -139,7 +139,7 @@ export function statementSuite(database: NewDatabase): void {
     await expectStatementsAddUp(new PlayedStory("rental-damaged.story").ledger, database);
   });
 
-  test.each(["invoice-paid", "invoice-defaulted", "advance-repaid"])(
+  test.each(["invoice-paid", "invoice-defaulted", "advance-repaid", "credit-paid"])(
     "after the story %s, statements add up to the ledger's balances",
     async (story) => {
       await expectStatementsAddUp(new PlayedStory(`${story}.story`).ledger, database);
