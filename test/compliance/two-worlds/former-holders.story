@@ -15,7 +15,7 @@ when | who | action | result
      | and | shipment.despatch reference=P-2 receiver=Cy ssccs=[] until=@9 d items=[{lot lot=box quantity=4}] -> ship outward, lot lent
 +1 s | Cy  | shipment.receive shipment=outward differences=[]
      | and | shipment.despatch reference=P-3 receiver=Mia ssccs=[] until=@9 d items=[{lot lot=lent quantity=4}] -> ship homeward, lot returned
-=    | Mia | shipment.receive shipment=homeward differences=[]
++1 s | Mia | shipment.receive shipment=homeward differences=[]
 
 # Use, scrap, resale and quarantine. Only the second world uses up the lots.
 +1 s | Mia | job.declare output={batch version=timer quantity=<2~9> number=T-1 scrap=0}
@@ -24,7 +24,7 @@ when | who | action | result
 =    | Mia | lot.lose lot=box quantity=<1~3>
 =    | Mia | lot.split lot=box quantities=[<3~6>] -> lot picked
 +1 s | Mia | shipment.despatch reference=P-4 receiver=<Ben~Moe> ssccs=[] until=@9 d items=[{lot lot=picked quantity=<3~6>}] -> ship resoldShipment, lot resold
-=    | <Ben~Moe> | shipment.receive shipment=resoldShipment differences=[]
++1 s | <Ben~Moe> | shipment.receive shipment=resoldShipment differences=[]
 =    | Mia | <lot.quarantine lot=returned~lot.lose lot=returned quantity=2>
 
 # Only in the first world does the open batch replace a reversed one, and do the powder's failed goods move to a new lot.

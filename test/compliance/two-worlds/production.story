@@ -40,7 +40,7 @@ when | who     | action | result
 =    | Sue     | lot.register class=PA12 unit=mg quantity=500 producedAt=@0 s digest=digest(sheet) -> lot faultyStock
 +1 s | <Sue~Moe> | shipment.despatch reference=P-1 receiver=Mia ssccs=[] until=@9 d items=[{lot lot=powderStock quantity=<1000~2000>}] price={currency=EUR amounts=[<310~320>]} -> ship powderShipment, lot powder
 =    | Sue     | shipment.despatch reference=P-2 receiver=<Mia~Moe> ssccs=[] until=@9 d items=[{lot lot=faultyStock quantity=500}] -> ship faultyShipment, lot faulty
-=    | Mia     | shipment.receive shipment=powderShipment differences=[] price={currency=EUR amount=<310~320>}
++1 s | Mia     | shipment.receive shipment=powderShipment differences=[] price={currency=EUR amount=<310~320>}
 =    | <Mia~Moe> | shipment.receive shipment=faultyShipment differences=[]
 # RC-16: anyone sees whether a recall spreads at all, so this lot is used in both worlds.
      | and     | lot.split lot=faulty quantities=[1]

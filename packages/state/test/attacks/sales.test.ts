@@ -2,6 +2,7 @@ import { DAY, type Id, must } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
 import { lots } from "../../src/records/materials.ts";
 import { idIn, participantOf, plantParticipant } from "../modules/certification/world.ts";
+import { Company } from "../modules/identity/staff-world.ts";
 import { LOGGED, PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
 import { codeOf } from "../support/ledger.ts";
 import { amount, free } from "../support/money.ts";
@@ -56,6 +57,29 @@ test("B-3 RT-4 a receiver that understates its receipt pays for the correction",
   expect([receive(shipment, { cents: 400, rejected: 40 }), paid()]).toEqual(["ok", 80]);
   const raise = adjust("Sue", shipment, "raise", 40);
   expect([receive(raise), receive(raise, { cents: 320 }), paid()]).toEqual(["TERMS_CHANGED", "ok", 400]);
+});
+
+test("B-3 RT-5 returns and credits together repay no more than the price", () => {
+  const { shipment } = sell(400);
+  const credit = (cents: number) =>
+    it.trySend("Sue", {
+      kind: "credit.issue",
+      shipment,
+      reference: "C-1",
+      reason: "Late",
+      basis: { kind: "price", amount: cents },
+    });
+  expect([credit(1), receive(shipment, { cents: 400 })]).toEqual(["WRONG_STATUS", "ok"]);
+  it.mustSend("Sue", lotReceiptOp(adjust("Cy", shipment, "return", 10)));
+  expect([paid(), credit(321), credit(300), paid()]).toEqual([320, "CREDIT_EXCEEDED", "ok", 20]);
+  it.mustSend("Sue", lotReceiptOp(adjust("Cy", shipment, "return", 40)));
+  expect(paid()).toBe(0);
+});
+
+test("B-3 a price does not let staff sell goods without an approval", () => {
+  const cy = new Company(it.ledger).hire("Max", "warehouse", 100);
+  const lot = it.giveLot("Cy", 50);
+  expect(cy.code("Max", lotDespatchOp(it.ledger, lot, "Ben", 1))).toBe("APPROVAL_NEEDED");
 });
 
 test("B-3 an unwanted shipment costs its receiver nothing, and does not keep its account open", () => {

@@ -4,7 +4,6 @@ import {
   creditNotes,
   isGoingBack,
   lineAmount,
-  purchaseOrders,
   receiptCharges,
   type StateView,
   settledAmount,
@@ -54,15 +53,13 @@ export const purchasingDomain: Domain = {
   payments: { "credit.issued": ({ credit }, state) => creditPayments(state, credit) },
   sales: {
     "credit.issued": ({ credit }, state) => creditedSales(state, credit),
-    "shipment.itemReceived": ({ shipment, sender, version, line, accepted }, state) => {
-      const id = state.get(shipments, shipment)?.order;
-      const order = id && state.get(purchaseOrders, id);
-      if (order === undefined || line === undefined || accepted === 0) return [];
-      // The order's price can change after a return.
-      const price = state.get(receiptCharges, shipment)?.lines.find((it) => it.line === line)?.price;
+    "shipment.itemReceived": ({ shipment, sender, version, item, accepted }, state) => {
+      const charge = state.get(receiptCharges, shipment);
+      if (charge === undefined || accepted === 0) return [];
+      const price = charge.lines[item]?.price;
       const amount = lineAmount(price, accepted);
-      const earned = order.payment.kind === "outside" ? 0 : amount;
-      return [{ seller: sender, version, currency: order.currency, amount: price && amount, earned }];
+      const earned = charge.payment.kind === "outside" ? 0 : amount;
+      return [{ seller: sender, version, currency: charge.currency, amount: price && amount, earned }];
     },
   },
   activity: {

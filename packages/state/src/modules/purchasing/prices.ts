@@ -5,7 +5,8 @@ import { check } from "../../engine/refusal.ts";
 import type { Price } from "../../records/materials.ts";
 import { currencies } from "../../records/payments.ts";
 import { ZERO } from "../lot-lifecycle/stock.ts";
-import { isSamePrice, payPrice } from "../payments/offers.ts";
+import { isSamePrice } from "../payments/offers.ts";
+import { chargeDelivery } from "./accounts.ts";
 import { type ItemQuantity } from "./credit-records.ts";
 import {
   type AskingPrice,
@@ -58,6 +59,13 @@ export function payAskingPrice(ctx: Context, id: Id<"ship">, shipment: Shipment,
     price: priceOfItem(price, shipment, item),
     offset: ZERO,
   }));
-  const amount = Amount.of(lines.reduce((sum, it) => sum + lineAmount(it.price, it.quantity), 0));
-  if (amount > 0) payPrice(ctx, shipment.sender, { currency: price.currency, amount });
+  chargeDelivery(ctx, id, {
+    supplier: shipment.sender,
+    buyer: shipment.receiver,
+    purchase: undefined,
+    currency: price.currency,
+    payment: { kind: "receipt" },
+    hiddenPrices: undefined,
+    lines,
+  });
 }

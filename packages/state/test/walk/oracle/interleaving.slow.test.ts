@@ -1,4 +1,4 @@
-import { Amount, must, Nanos, Quantity, toId } from "@touchmark/core";
+import { Amount, equalBytes, must, Nanos, Quantity, toId } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
@@ -21,7 +21,7 @@ interface PlannedOp {
 }
 
 const op: fc.Arbitrary<PlannedOp> = fc.record({
-  kind: fc.constantFrom(...KINDS, "hold", "despatch", "despatch", "takeBack", "post", "void"),
+  kind: fc.constantFrom(...KINDS, "hold", "despatch", "post", "void"),
   index: fc.nat(30),
   ahead: fc.integer({ min: 0, max: 4 }),
   amount: fc.nat(3),
@@ -50,12 +50,17 @@ function pickAt<T>(items: readonly T[], index: number): T | undefined {
  * Builds the operation from the state after the last block. Uses an unknown id if there is no suitable
  * entity.
  */
-function toOp(ledger: OracleLedger, { kind, index, ahead, amount: drawn }: PlannedOp, time: bigint): Named {
+function toOp(
+  ledger: OracleLedger,
+  { kind, index, ahead, amount: drawn }: PlannedOp,
+  by: string,
+  time: bigint,
+): Named {
   const [until, amount] = [Nanos.of(time + BigInt(ahead)), Amount.of(drawn)];
   const to = ledger.id(must(pickAt(PARTICIPANTS, index), "a participant"));
   const price = drawn === 0 ? undefined : { currency: "EUR", amounts: [amount] };
   const hold = pickAt([...readAll(ledger.store, holds)], index)?.[0] ?? new Uint8Array(20);
-  const open = [...readAll(ledger.store, lots)].filter(([, { status }]) => status !== "EXHAUSTED");
+  const open = [...readAll(ledger.store, lots)].filter(([, { owner }]) => equalBytes(owner, ledger.id(by)));
   const [lot] = pickAt(open, index) ?? [];
   const [shipment = toId("ship", new Uint8Array(20))] =
     pickAt([...readAll(ledger.store, shipments)], index) ?? [];
@@ -104,7 +109,7 @@ function run(blocks: Plan, budget: number, codes: Set<string>): void {
       now += BigInt(after);
       const time = Nanos.of(now);
       timestamp++;
-      return { by, time, at: Nanos.of(now + timestamp), ops: ops.map((it) => toOp(ledger, it, now)) };
+      return { by, time, at: Nanos.of(now + timestamp), ops: ops.map((it) => toOp(ledger, it, by, now)) };
     });
     now += BigInt(block.after);
     expect(ledger.executeAndCheck(sent, Nanos.of(now))).toEqual([]);

@@ -360,6 +360,8 @@ function followCredit(execution: Execution, event: Named): void {
   const [credit, ...credits] = receipt.credits;
   if (credit === undefined) return expect(execution, false, `RT-5 unexpected credit note for ${id}`);
   receipts.set(id, { ...receipt, credits });
+  const sale = ctx.model.series.shipments.get(id);
+  if (sale?.price !== undefined) return transfer(ctx, sale.receiver, sale.price.currency, credit);
   const { buyer, currency, payment } = must(purchases.get(show(event["purchase"])), "an order");
   const { invoice } = receipt;
   if (payment.kind === "outside") return;

@@ -97,10 +97,11 @@ function changeItem(ctx: OracleContext, id: string, at: number, item: ModelRecei
 /** Returns the original cost of the last `quantity` that has not been credited. */
 function creditGoods(ctx: OracleContext, id: string, at: number, quantity: bigint): bigint {
   const item = must(receiptOf(ctx, id).items[at], "an item");
-  const line = must(item.before, "an order line");
+  const [line, shipment] = [item.before, must(ctx.model.series.shipments.get(id), "a shipment")];
   const uncredited = item.uncredited > quantity ? item.uncredited - quantity : 0n;
   changeItem(ctx, id, at, { ...item, uncredited });
-  const costWith = (added: bigint) => amountReceived({ ...line, received: line.received + added });
+  const costWith = (added: bigint) =>
+    line ? amountReceived({ ...line, received: line.received + added }) : costOf(shipment, at, added);
   return costWith(item.uncredited) - costWith(uncredited);
 }
 
@@ -133,6 +134,7 @@ export function acceptAdjustment(
   const { shipments, purchases } = ctx.model.series;
   const [id, isRaise] = [show(adjusts.shipment), adjusts.purpose === "raise"];
   const order = isRaise ? undefined : shipments.get(id)?.order;
+  const isCharged = !isRaise && (order ?? shipments.get(id)?.price) !== undefined;
   const costs: bigint[] = [];
   for (const [index, { item: at }] of adjusts.items.entries()) {
     const [item, quantity] = [must(receiptOf(ctx, id).items[at], "an item"), accepted[index] ?? 0n];
@@ -140,27 +142,27 @@ export function acceptAdjustment(
     ctx.check(quantity <= item[field], "QUANTITY_EXCEEDED");
     if (!ctx.isValid()) return;
     changeItem(ctx, id, at, { ...item, [field]: item[field] - quantity });
-    if (order === undefined || quantity === 0n) continue;
-    reduceLine(ctx, order, must(item.line, "a line"), quantity, adjusts.reopens);
+    if (!isCharged || quantity === 0n) continue;
+    if (order !== undefined) reduceLine(ctx, order, must(item.line, "a line"), quantity, adjusts.reopens);
     if (item.uncredited > 0n) costs.push(creditGoods(ctx, id, at, quantity));
   }
-  if (order === undefined) return;
-  const record = must(purchases.get(order), "an order");
-  const status = adjusts.reopens && record.status === "COMPLETED" ? "CONFIRMED" : record.status;
-  putOrder(ctx, order, { ...record, status, proposal: undefined, revision: record.revision + 1 });
   if (costs.length > 0)
     addCredit(
       ctx,
       id,
       costs.reduce((sum, it) => sum + it),
     );
+  if (order === undefined) return;
+  const record = must(purchases.get(order), "an order");
+  const status = adjusts.reopens && record.status === "COMPLETED" ? "CONFIRMED" : record.status;
+  putOrder(ctx, order, { ...record, status, proposal: undefined, revision: record.revision + 1 });
 }
 
 export function issueCredit(ctx: OracleContext, { shipment, basis }: OpOf<"credit.issue">): void {
   const id = show(shipment);
   const record = ctx.model.series.shipments.get(id);
   ctx.check(record?.sender === ctx.acting, "NOT_YOURS");
-  ctx.check(record?.status === "RECEIVED" && record.order !== undefined, "WRONG_STATUS");
+  ctx.check(record?.status === "RECEIVED" && (record.order ?? record.price) !== undefined, "WRONG_STATUS");
   if (!ctx.isValid()) return;
   let cost = basis.kind === "price" ? BigInt(basis.amount) : 0n;
   ctx.check(basis.kind === "goods" || cost > 0n, "AMOUNT_ZERO");
