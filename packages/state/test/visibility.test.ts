@@ -94,10 +94,14 @@ test("L-38 no shared event attributes an operation that also has hidden events a
       events.some((it) => isProduction(it.name)) && events.some((it) => listAudienceOf(it.visibility)),
   );
   // The certificate of a unit is never shared. The notice of a recall or block is meant to name its issuer.
+  // The withdrawal of a seal's notice is never shared, and a vote names only the notice or its author.
   expect(mixed.map((it) => it.name).sort()).toEqual([
     "certificate.issue",
     "lot.block",
     "lot.unblock",
+    "proposal.executes",
     "recall.open",
+    "recall.spread",
+    "seal.clear",
   ]);
 });

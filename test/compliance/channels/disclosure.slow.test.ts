@@ -192,13 +192,13 @@ describe("what a disclosure reveals", () => {
   test("N-481 a restricted passport discloses its verdict and certificates, but no job or event", async () => {
     const subject = unitSubject(channel.restricted());
     channel.mustSend("Mia", channel.inspectOp(subject.id));
-    certify(shared, subject.id, "FAIL");
+    certify(shared, subject.id, "PASS");
     const file = await shared.proofFile({ subject });
     expect(JSON.stringify(file)).not.toContain(bytesToHex(channel.unit(subject.id).job));
     expect(parseDisclosureProof(file).evidence.thread).toEqual([]);
     const verified = await verify(shared, file);
     expect(rowsOf(verified, "Unit")).toMatchObject([{ Maker: "acme", Inspection: "Passed" }]);
-    expect(rowsOf(verified, "Certificate")).toMatchObject([{ Verdict: "FAIL" }]);
+    expect(rowsOf(verified, "Certificate")).toMatchObject([{ Verdict: "PASS" }]);
     await expect(shared.prepare({ subject, include: ["materials"] })).rejects.toThrow("open passport");
   });
 

@@ -50,7 +50,7 @@ when | who     | action | result
      | and     | assessor.appoint assessor=<Aud~Std>
      | and     | assessor.dismiss assessor=<Aud~Std>
 =    | Otto    | certificate.issue subject={lot id=spare} standard=iso verdict=<FAIL~PASS> values=[] digest=digest(report)
-     | and     | certificate.issue subject={version id=secret} standard=iso verdict=<FAIL~PASS> values=[] digest=digest(report)
+     | and     | certificate.issue subject={version id=secret} standard=iso verdict=PASS values=[] digest=digest(<one~two>)
 =    | Mia     | licence.grant subject={version id=secret} grantee=Mia quota=9 scrap=0 tests=0 until=@300 d -> licn own
 
 # Stock. The labels of the units "open" and "restricted" reach the customer and the rival.

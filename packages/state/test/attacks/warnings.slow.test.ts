@@ -93,7 +93,10 @@ describe("lots", () => {
   }
 
   function batchFailure(by: string) {
-    return it.sampleOp(batch, 20, { standard: it.standard, sampleLot: sell(batch, 20, "Mia", by).lot });
+    return it.sampleOp(batch, 20, {
+      standard: it.standard,
+      sampleLot: sell(it.split(batch, 20), 20, "Mia", by).lot,
+    });
   }
 
   test("CO-17 the logger of a reversed despatch cannot mark goods that were sold without a warning", () => {

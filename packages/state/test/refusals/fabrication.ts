@@ -164,8 +164,9 @@ const PRODUCTION = casesOf(setUp, {
     NOT_ACCREDITED: (it) => inspect(it, { instrument: it.gauge }, "Ivo"),
     NOT_INDEPENDENT: (it) => {
       const unit = it.liveUnit();
+      const instrument = it.calibrated("Otto", "scale");
       mergeLegalEntities(it.ledger, "Otto", "Mia");
-      it.trySend("Otto", { ...it.inspectOp(unit), standard: it.standard });
+      it.trySend("Otto", { ...it.inspectOp(unit), instrument, standard: it.standard });
     },
     NOT_CALIBRATED: (it) => inspect(it, { instrument: it.printer }),
     MEASUREMENTS_MISMATCH: (it) => inspect(it, { values: [] }),

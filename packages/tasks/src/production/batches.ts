@@ -319,12 +319,13 @@ async function findSampleLot(client: TaskClient, batch: Id<"lot">): Promise<Id<"
   const [found] = await findMine(
     client,
     lots,
-    ({ owner, parents }, me) => equalBytes(owner, me) && parents.some((it) => equalBytes(it, batch)),
+    (it, me) =>
+      equalBytes(it.owner, me) && it.transferred && it.batch !== undefined && equalBytes(it.batch, batch),
   );
   if (found !== undefined) return found.id;
   throw new InputError(
     "you have no sample of this batch",
-    "Ask the maker to send you a sample from the batch's first lot.",
+    "Ask the maker to send you a sample.",
     "NOT_YOURS",
   );
 }

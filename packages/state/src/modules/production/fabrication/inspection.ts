@@ -191,7 +191,7 @@ export const inspectBatch = operation({
     standard: optional(idSchema("stnd")),
     /** Digest of the full inspection report. */
     digest: digestSchema,
-    /** A laboratory's own lot, which the maker split off the batch's first lot. */
+    /** A laboratory's own lot, which the maker sent it. */
     sampleLot: trailing(lotId),
   },
   who: "The batch's maker, or an independent accredited laboratory that it has appointed and that owns a sample lot",
@@ -248,12 +248,13 @@ export const inspectBatch = operation({
   },
 });
 
-/** BA-6: a batch's id is on every label, but only its maker can split a lot off its first lot. */
+/** BA-6: a batch's id is on every label, but a sample must come directly from its maker. */
 function requireSampleLot(ctx: Context, batch: Id<"lot">, id: Id<"lot"> | undefined): void {
-  const { owner, parents } = ctx.require(lots, id ?? refuse("NOT_YOURS"));
-  requireActing(ctx, owner);
-  const isFromFirstLot = parents.some((it) => equalBytes(it, batch));
-  check(isFromFirstLot, "NOT_YOURS");
+  const sample = ctx.require(lots, id ?? refuse("NOT_YOURS"));
+  requireActing(ctx, sample.owner);
+  const { maker } = ctx.require(batches, batch);
+  const isFromMaker = (parent: Id<"lot">) => equalBytes(ctx.require(lots, parent).owner, maker);
+  check(isSameId(sample.batch, batch) && sample.parents.some(isFromMaker), "NOT_YOURS");
 }
 
 /** The size is not compared with the batch's, which a laboratory could otherwise find by trial. */
