@@ -163,10 +163,10 @@ function lacksFullCredit(
   if (rest.amount < chargedTotal(rest.lines)) return true;
   const earlier = ctx.get(receiptAdjustments, shipment)?.items;
   return items.some(({ item }) => {
-    const { price, credited } = must(charge.lines[item], "the item's charge");
+    const { price, credited, partChanges } = must(charge.lines[item], "the item's charge");
     const moved = earlier?.[item];
     const goods = ctx.require(shipments, shipment).items[item]?.goods;
-    if (goods?.kind === "unit" && ctx.require(units, goods.id).children.length > 0) return true;
+    if (goods?.kind === "unit" && ctx.require(units, goods.id).partChanges !== partChanges) return true;
     // A hidden or missing price could be zero.
     if (price === undefined || price.amount === 0) return true;
     return credited > (moved === undefined ? 0 : moved.return + moved.lower);
