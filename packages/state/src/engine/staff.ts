@@ -138,7 +138,7 @@ function chargeGrants(
   const counted = effects.filter(({ effect }) => !grants.some((it) => it.effect === effect && !it.daily));
   if (counted.length === 0) return undefined;
   const day = Nanos.of(ctx.now - (ctx.now % DAY));
-  const earlier = grantsUsed?.day === day ? grantsUsed.totals : [];
+  const earlier = grantsUsed?.since === day ? grantsUsed.totals : [];
   const accounts = grants.flatMap(({ effect, daily }) => {
     const used = earlier.find((it) => it.effect === effect && it.unit === daily?.unit)?.quantity;
     return daily ? [{ effect, unit: daily.unit, max: daily.quantity, quantity: used ?? Quantity.of(0) }] : [];
@@ -150,7 +150,7 @@ function chargeGrants(
     account.quantity = Quantity.of(account.quantity + it.size.quantity);
   }
   const totals = accounts.map(({ effect, quantity, unit }) => ({ effect, quantity, unit }));
-  updateStaff(ctx, ctx.acting, member, { grantsUsed: { day, totals } });
+  updateStaff(ctx, ctx.acting, member, { grantsUsed: { since: day, totals } });
   return undefined;
 }
 

@@ -466,10 +466,10 @@ const staffSchema = tuple({
   appointedBy: optional(tuple({ administrator: acct, term })),
   ...personField,
   ...grantsField,
-  /** The use of its daily grants on the day that starts at `day`. */
+  /** The use of its daily grants on the day that starts at `since`. */
   grantsUsed: trailing(
     tuple({
-      day: Nanos.schema,
+      since: Nanos.schema,
       totals: list(tuple({ effect: goodsEffect, ...goodsQuantity }), 0, GRANTS_MAX),
     }),
   ),

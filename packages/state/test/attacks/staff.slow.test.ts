@@ -277,6 +277,15 @@ describe.each(SIGNERS)("material: $role", ({ role, cap, refused }) => {
     expect(send(it.mergeOp(it.split(it.split(stock, 10), 5), stock))).toBe("ok");
   });
 
+  test("CO-12 an equal exchange of inputs cannot let another supplier recall the products later", () => {
+    const [used, planted] = [it.giveLot("Mia", 100), it.giveLot("Mia", 1)];
+    const batch = it.make(it.declareBatchOp({}, used));
+    const amend = it.amendOp(batch, [{ lot: planted, quantity: 1 }], [{ lot: used, quantity: 1 }]);
+    expect(send(amend)).toBe(refused);
+    it.mustSend("Mia", { ...mia.updateOp("insider", role), grants: [grant("downgrade")] });
+    expect(send(amend)).toBe("ok");
+  });
+
   test("I-32 failing a batch needs the grant of warnings", () => {
     const fail = it.sampleOp(it.imported(), 2);
     expect(send(fail)).toBe(refused);

@@ -36,7 +36,7 @@ export function grantText({ effect, daily }: StaffGrant): string {
 export const allowField = field
   .parsed<readonly StaffGrant[]>(
     "Allowed without approval",
-    `An effect on goods: ${CHOICES}. It can have a daily limit, such as write-off=5kg`,
+    `An effect on goods: ${CHOICES}. It can have a daily quantity, such as write-off=5kg`,
     {
       control: { kind: "text" },
       argument: "effect[=quantity]",

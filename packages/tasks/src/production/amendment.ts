@@ -184,8 +184,7 @@ async function amend(client: TaskClient, run: Run, input: Input, findOutput: () 
   return { lots: receipt.eventsOf("lot.restored").map((it) => it.into) };
 }
 
-const APPROVAL =
-  "Staff need an approval, unless they exchange equal quantities of the same kind and add no warning.";
+const APPROVAL = "Staff need an approval, unless the company has allowed them downgrades.";
 
 function amendmentReport({ result }: { readonly result: Awaited<ReturnType<typeof amend>> }) {
   return {

@@ -139,7 +139,3 @@ function hasMarks(ctx: Context, subject: RecallSubject): boolean {
   const { open, isPending } = countsOf(ctx, subject);
   return open > 0 || isPending;
 }
-
-export function isExpired(ctx: Context, { bestBefore }: Lot): boolean {
-  return bestBefore !== undefined && bestBefore <= ctx.now;
-}

@@ -103,7 +103,7 @@ test("CO-10 attack: one certified lot cannot be in two products", () => {
   const batch = batchFrom(lot);
   for (const added of [[], of(right), of(empty), of(full, 9)])
     expect(it.trySend("Mia", it.amendOp(batch, added, of(lot)))).toBe("LOTS_MISMATCH");
-  expect(hire().code("Max", it.amendOp(batch, of(full), of(lot)))).toBe("ok");
+  expect(it.trySend("Mia", it.amendOp(batch, of(full), of(lot)))).toBe("ok");
   const { job } = it.madeFrom(wrong);
   expect(amendUnits(job, { added: of(empty, 1) })).toBe("ok");
   expect(it.job(job).lots).toHaveLength(1);
@@ -155,28 +155,6 @@ test("I-33 attack: without a bill, declared material needs an approval, and can 
   expect(mia.code("Max", it.declareFromOp(wrong, 100))).toBe("APPROVAL_NEEDED");
   const job = idIn(mia.send("Mia", [it.declareFromOp(wrong, 100)]), "job.declared", "job", "job");
   expect(amendUnits(job, { returned: of(wrong, 100) })).toBe("ok");
-});
-
-test("CO-12 attack: staff cannot exchange good stock for expired stock, or end a quarantine", () => {
-  const [version, mia] = [it.part(), hire()];
-  const stock = (changes = {}) => it.imported({ version, quantity: 10, ...changes });
-  const [used, good, held] = [stock(), stock(), stock({ isQuarantined: true })];
-  const old = stock({ bestBefore: it.after(DAY) });
-  const batch = it.make(it.declareBatchOp({ version: it.part(), consumed: [...of(used), ...of(old)] }));
-  it.ledger.wait(2n * DAY);
-  const exchange = (added: Id<"lot">, returned: Id<"lot">) =>
-    mia.code("Max", it.amendOp(batch, of(added), of(returned)));
-  expect([exchange(held, used), exchange(good, old), exchange(good, used)]).toEqual([
-    "APPROVAL_NEEDED",
-    "APPROVAL_NEEDED",
-    "ok",
-  ]);
-});
-
-test("CO-12 L-95 attack: an amendment does not show that the buyer of an input has quarantined it", () => {
-  const [batch, mia] = [batchFrom(wrong), hire()];
-  expect(it.trySend("Moe", { kind: "lot.quarantine", lot: it.pass(wrong, "Mia", "Moe") })).toBe("ok");
-  expect(mia.code("Max", it.amendOp(batch, of(right), of(wrong)))).toBe("ok");
 });
 
 test("CO-11 attack: a recall and its withdrawal finish when a job has consumed its own batch", () => {

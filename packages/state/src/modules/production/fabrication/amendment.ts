@@ -29,7 +29,6 @@ import {
   authorOf,
   correctionFields,
   inheritPresentMarks,
-  isExpired,
   lotRestored,
   restoreToStock,
 } from "../../lot-lifecycle/corrections.ts";
@@ -195,19 +194,6 @@ function boundsOf(ctx: Context, { job, batch }: JobOutput) {
   return { min: ctx.get(batchReversals, batch)?.remaining ?? registered, max: withScrap(registered) };
 }
 
-function hasMarks(ctx: Context, id: Id<"lot">): boolean {
-  const { open, isPending } = countsOf(ctx, { kind: "lot", id });
-  return open > 0 || isPending;
-}
-
-/** CO-12: an exchange with such a lot could spoil good stock or products for ever, or end a quarantine. */
-function isImpaired(ctx: Context, id: Id<"lot">): boolean {
-  const lot = ctx.require(lots, id);
-  // L-95: a returned input may have been sold, and its new owner's quarantine is confidential.
-  const isQuarantined = lot.status === "QUARANTINED" && isSameId(lot.owner, ctx.acting);
-  return hasMarks(ctx, id) || isQuarantined || isExpired(ctx, lot);
-}
-
 function requireValidChanges(changes: readonly LotQuantity[]): void {
   check(changes.length > 0, "QUANTITY_ZERO");
   for (const it of changes) requirePositiveQuantity(it.quantity);
@@ -221,7 +207,7 @@ export const amendJob = operation({
   who: "The maker",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description:
-    "Correct the recorded inputs. They are those of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind that was fit for use then, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange of lots that are not marked, failed, expired or in quarantine.",
+    "Correct the recorded inputs. They are those of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind that was fit for use then, and nothing returns that a machine signed.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "LOTS_MISMATCH", "MATERIAL_MISMATCH", "MASS_OUT_OF_BOUNDS"],
   events: [jobAmended, deviated, lotConsumed, lotRestored, markAdded],
   objects: ({ job, added, returned }) => [job, ...[...added, ...returned].map((it) => it.lot)],
@@ -234,8 +220,6 @@ export const amendJob = operation({
     for (const it of added) requireTrueLot(ctx, it, madeAt);
     const before = inputsOf(ctx, output);
     const trueLots = [...added, ...failedSplitsOf(ctx, added)];
-    // Consuming all of a lot ends its quarantine, so this comes first.
-    const addsImpaired = trueLots.some((it) => isImpaired(ctx, it.lot));
     const consumed = added.map((it) => consumeTrueLot(ctx, output, it));
     requireDistinct([...consumed, ...returned].map((it) => bytesToKey(it.lot)));
     const taken = returned.map((it) => takeInput(ctx, output, it));
@@ -268,13 +252,8 @@ export const amendJob = operation({
         requireLotsInBill(ctx, record, added);
         checkAmendedMass(ctx, record, { before, after: inputsOf(ctx, output) }, bounds);
       });
-    const hasImpaired = addsImpaired || taken.some((it) => isImpaired(ctx, it.lot));
-    const losesCertificate = taken.some(({ lot, certificates: kept = [] }) =>
-      ctx.require(lots, lot).certificates.some((it) => !includesId(kept, it)),
-    );
-    // CO-12: a link can harm all the job's products, whatever the quantity.
-    if (!isExchange || hasImpaired || losesCertificate)
-      ctx.reportGoods({ kind: "effect", effect: "downgrade" });
-    else ctx.reportGoods({ kind: "permit", effect: "consumption" });
+    // CO-12: the producer of an added lot can later recall all the job's products, whatever the quantity.
+    ctx.reportGoods({ kind: "effect", effect: "downgrade" });
+    if (isExchange) ctx.reportGoods({ kind: "permit", effect: "consumption" });
   },
 });

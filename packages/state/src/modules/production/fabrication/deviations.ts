@@ -44,7 +44,7 @@ interface Deviation {
   readonly reason: string;
 }
 
-export function isCertifiedBatch(ctx: Context, id: Id<"lot">): boolean {
+function isCertifiedBatch(ctx: Context, id: Id<"lot">): boolean {
   const { programme, certificates } = ctx.require(lots, id);
   return (
     programme !== undefined ||
