@@ -207,8 +207,11 @@ export function printBatchItem(
     machine: product.machine?.model,
     materials: product.materials.map((it) => it.record.class).join(", ") || undefined,
     certificates:
-      product.certificates.map((it) => `${it.standard} ${it.record.verdict} (${it.status})`).join(", ") ||
-      undefined,
+      product.certificates
+        .map(
+          (it) => `${it.standard} ${it.record.verdict} (${it.status})${it.covers ? ` for ${it.covers}` : ""}`,
+        )
+        .join(", ") || undefined,
   };
   out.note(...authenticityLines(authenticity));
   out.record({ ...(isJson && { authenticity: authenticityJson(authenticity) }), ...fields });

@@ -29,6 +29,8 @@ import {
   type Keyspace,
   type MeterValues,
   NO_UNIT_USAGE,
+  type OutputKey,
+  outputKeyOf,
   type PublicLot,
   type PublicSeal,
   type PublicUnit,
@@ -63,6 +65,7 @@ import { formatTotals } from "../text/measurements.ts";
 import { type ProvenThread, threadEvents } from "./digital-thread.ts";
 import { unitGtin } from "./gtins.ts";
 import { type LaterLife, readLaterLife } from "./later-life.ts";
+import { type CertificateClaim, materialCertificates } from "./material-certificates.ts";
 import { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
 import type { BatchItem } from "./pieces.ts";
@@ -103,8 +106,7 @@ export interface PassportMaterial {
   readonly suppliers: readonly PassportParty[];
 }
 
-export interface PassportCertificate {
-  readonly id: Id<"cert">;
+export interface PassportCertificate extends CertificateClaim {
   readonly record: Certificate;
   readonly standard: string;
   readonly issuer: PassportParty;
@@ -302,7 +304,7 @@ class ProductReader {
 
   async read({ id, asParty, batchItem }: ProductRequest, recalled: readonly UnitRecall[]): Promise<Product> {
     const { unit, details, items, get } = this;
-    const { job, ...production } = await this.production(asParty);
+    const { job, output, ...production } = await this.production(asParty);
     const allParts = details?.parts ?? [];
     const links =
       details && asParty
@@ -341,6 +343,7 @@ class ProductReader {
         id,
         batchItem?.lot ?? unit.batch,
         this.limit("materials", job?.lots ?? []),
+        output,
       ),
       this.inspections(),
       this.usage(id),
@@ -389,7 +392,8 @@ class ProductReader {
         : undefined;
     const id = details?.job ?? origin?.job;
     const job = id && (await unlessRestricted(unit, this.require(publicJobs, id)));
-    return { batch, job, isRestricted: job === undefined && unit.passport === "restricted" };
+    const output = id && outputKeyOf(id, unit.batch);
+    return { batch, job, output, isRestricted: job === undefined && unit.passport === "restricted" };
   }
 
   private async design(id: Id<"vers">): Promise<PassportDesign> {
@@ -433,18 +437,26 @@ class ProductReader {
     unit: Id<"unit">,
     ownLot: Id<"lot"> | undefined,
     lots: readonly Id<"lot">[],
+    output: OutputKey | undefined,
   ) {
     const [ofVersion, ofLot, ...materials] = await Promise.all([
       this.get(versionCertificates, this.unit.version),
       ownLot && this.get(publicLots, ownLot),
       ...lots.map((id) => this.material(id)),
     ]);
-    const records = [ofVersion, ofLot, ...materials.map((it) => it.record)].filter((it) => it !== undefined);
+    const records = [ofVersion, ofLot].filter((it) => it !== undefined);
     const own = this.details
       ? this.eventsOf("unit.certified").map((it) => it.certificate)
       : ((await this.get(unitCertificates, unit)) ?? []);
-    const ids = this.limit("certificates", distinct([...own, ...records.flatMap((it) => it.certificates)]));
-    return [materials, await Promise.all(ids.map((id) => readCertificate(this.source, id)))] as const;
+    const claims: readonly CertificateClaim[] = [
+      ...distinct([...own, ...records.flatMap((it) => it.certificates)]).map((id) => ({ id })),
+      ...(await materialCertificates(this.get, output, materials)),
+    ];
+    const shown = this.limit("certificates", claims).map(async (it) => ({
+      ...it,
+      ...(await readCertificate(this.source, it.id)),
+    }));
+    return [materials, await Promise.all(shown)] as const;
   }
 
   private async material(id: Id<"lot">): Promise<PassportMaterial> {

@@ -17,6 +17,8 @@ export interface OpenRecall {
   readonly record: Recall;
   /** The recall applies to an installed part, which the mark does not name. */
   readonly isInPart: boolean;
+  /** RC-3: only a correction or a reused number links the goods to the source. */
+  readonly mayContain?: boolean | undefined;
   readonly decision?: MarkDecision | undefined;
 }
 
@@ -51,6 +53,12 @@ export async function* openRecallsOn(
     const record = await read(recalls, mark.recall);
     if (record === undefined) throw new ClientError("UNPROVEN", recalls.name, "a counted recall is missing");
     if (record.status === "OPEN")
-      yield { id: mark.recall, record, isInPart: mark.isInPart, decision: mark.decision };
+      yield {
+        id: mark.recall,
+        record,
+        isInPart: mark.isInPart,
+        decision: mark.decision,
+        mayContain: mark.mayContain,
+      };
   }
 }

@@ -131,9 +131,9 @@ function inspectionClaims({ id, unit, inspections }: Product) {
   });
 }
 
-function certificateClaim({ id, record, standard, issuer, status }: PassportCertificate) {
+function certificateClaim({ id, record, standard, issuer, status, covers }: PassportCertificate) {
   const { kind } = record.subject;
-  const subject = kind === "lot" ? "a material lot" : `the ${kind === "version" ? "design" : kind}`;
+  const subject = kind === "lot" ? (covers ?? "the lot") : `the ${kind === "version" ? "design" : kind}`;
   return {
     type: CLAIM_TYPE,
     id: recordUri("cert", id),

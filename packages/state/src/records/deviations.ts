@@ -1,26 +1,14 @@
 /** Output that differs from its bill. See docs/spec/modules/deviations.md. */
-import { boolean, type Id, Nanos, Quantity, text, tuple, type ValueOf, variant } from "@touchmark/core";
-import { keyspace, type StateView } from "../store/keyspace.ts";
+import { boolean, Nanos, Quantity, text, tuple } from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
 import { isAmong } from "../store/visibility.ts";
 import { ownerOfVersion, versionId } from "./designs.ts";
-import { jobId, jobs } from "./fabrication.ts";
+import { originOfOutput, outputKey } from "./fabrication.ts";
 import { acct } from "./identity.ts";
 import type { Manifest } from "./manifest.ts";
-import { batches, CORRECTION_REASON_BYTES_MAX, lotId } from "./materials.ts";
+import { CORRECTION_REASON_BYTES_MAX } from "./materials.ts";
 
 export const deviationReason = text(1, CORRECTION_REASON_BYTES_MAX);
-
-/** One batch, or all the units that a job made directly. */
-const outputKey = variant({ batch: [1, { id: lotId }], units: [2, { id: jobId }] });
-export type OutputKey = ValueOf<typeof outputKey>;
-
-export function outputKeyOf(job: Id<"job">, batch: Id<"lot"> | undefined): OutputKey {
-  return batch === undefined ? { kind: "units", id: job } : { kind: "batch", id: batch };
-}
-
-function originOf(state: StateView, key: OutputKey) {
-  return key.kind === "batch" ? state.get(batches, key.id) : state.get(jobs, key.id);
-}
 
 /** DV-1: the output's latest deviation. */
 export const deviations = keyspace(
@@ -31,7 +19,7 @@ export const deviations = keyspace(
   {
     who: "The maker and the part's owner",
     includes(member, { key }) {
-      const it = originOf(member.state, key);
+      const it = originOfOutput(member.state, key);
       return it !== undefined && isAmong(member, [it.maker, ownerOfVersion(member.state, it.version)]);
     },
   },
@@ -46,7 +34,7 @@ export const certifiedOutputs = keyspace(
   boolean,
   {
     who: "The maker",
-    includes: (member, { key }) => isAmong(member, [originOf(member.state, key)?.maker]),
+    includes: (member, { key }) => isAmong(member, [originOfOutput(member.state, key)?.maker]),
   },
   "blinded",
 );

@@ -14,16 +14,18 @@ import {
   trailing,
   tuple,
   type ValueOf,
+  variant,
 } from "@touchmark/core";
 import { type Keyspace, keyspace, type StateView, withProjection } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
+import { certificateId, unitName } from "./certification.ts";
 import { isListedId, payoutTable, REQUIRED_STEPS_MAX, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { inputFields, lotId, lotQuantity } from "./materials.ts";
+import { batches, CERTIFICATES_MAX, inputFields, lotId, lotQuantity } from "./materials.ts";
 import { orders } from "./orders.ts";
-import { passportKind } from "./units.ts";
+import { PASSPORT_KINDS } from "./units.ts";
 
 export const jobId = idSchema("job");
 export const JOB_LOTS_MAX = 512;
@@ -38,6 +40,18 @@ export type LotQuantities = ValueOf<typeof lotQuantities>;
 
 /** In the base unit of the job's version. */
 export const jobQuantity = integer(1, Number.MAX_SAFE_INTEGER);
+
+/** U-23: a detailed passport is open, and also shows `certifiedContents`. */
+export const JOB_PASSPORTS = [...PASSPORT_KINDS, "detailed"] as const;
+export const jobPassport = trailing(choice(JOB_PASSPORTS));
+
+/** One batch, or all the units that a job made directly. */
+export const outputKey = variant({ batch: [1, { id: lotId }], units: [2, { id: jobId }] });
+export type OutputKey = ValueOf<typeof outputKey>;
+
+export function outputKeyOf(job: Id<"job">, batch: Id<"lot"> | undefined): OutputKey {
+  return batch === undefined ? { kind: "units", id: job } : { kind: "batch", id: batch };
+}
 
 const job = tuple({
   maker: acct,
@@ -84,7 +98,7 @@ const job = tuple({
   dueBy: Nanos.schema,
   status: choice(["OPEN", "RUNNING", "COMPLETED", "ABORTED"]),
   /** U-23: the maker's choice for the job's units, if it made one. */
-  passport: trailing(passportKind),
+  passport: jobPassport,
 });
 export type Job = ValueOf<typeof job>;
 
@@ -118,6 +132,7 @@ export const publicJobs: Keyspace<Id<"job">, PublicJob> = keyspace("publicJobs",
 
 /** U-23: the kind of passport that the job's units get. */
 export function passportOf(state: StateView, { passport, version }: Job) {
+  if (passport === "detailed") return "open";
   return passport ?? (isListedId(state, version) ? "open" : "restricted");
 }
 
@@ -176,9 +191,73 @@ export const jobCorrections = keyspace(
   "blinded",
 );
 
+/** A passport shows no more certified lots than this. */
+export const CERTIFIED_INPUTS_MAX = 32;
+const RATIO_DIGITS = 3;
+/** Enough for three significant digits of the smallest ratio of two quantities. */
+const RATIO_DECIMALS = 20;
+
+/** A decimal number, rounded down. More digits would reveal the size of the output. */
+function ratioOf(input: Quantity, output: Quantity): string {
+  const exact = String((BigInt(input) * 10n ** BigInt(RATIO_DECIMALS)) / BigInt(output));
+  const digits = exact
+    .slice(0, RATIO_DIGITS)
+    .padEnd(exact.length, "0")
+    .padStart(RATIO_DECIMALS + 1, "0");
+  const [whole, fraction] = [
+    digits.slice(0, -RATIO_DECIMALS),
+    digits.slice(-RATIO_DECIMALS).replace(/0+$/, ""),
+  ];
+  return fraction === "" ? whole : `${whole}.${fraction}`;
+}
+
+const certifiedFields = { lot: lotId, certificates: list(certificateId, 0, CERTIFICATES_MAX) } as const;
+
+/** U-21: how much of each certified lot went into one base unit (`per`) of an output, in the lot's own unit. */
+export const certifiedContents = keyspace(
+  "certifiedContents",
+  3862,
+  outputKey,
+  tuple({
+    per: unitName,
+    inputs: list(tuple({ ...certifiedFields, ratio: text(1, 2 * RATIO_DECIMALS) }), 0, CERTIFIED_INPUTS_MAX),
+  }),
+  "label",
+);
+
+const certifiedTotals = tuple({
+  per: unitName,
+  /** Includes scrap. */
+  output: Quantity.schema,
+  inputs: list(tuple({ ...certifiedFields, quantity: Quantity.schema }), 0, CERTIFIED_INPUTS_MAX),
+});
+/** Present only for output with a detailed passport. */
+export const certifiedInputs = withProjection(
+  keyspace(
+    "certifiedInputs",
+    3861,
+    outputKey,
+    certifiedTotals,
+    {
+      who: "The maker",
+      includes: (member, { key }) => isAmong(member, [originOfOutput(member.state, key)?.maker]),
+    },
+    "blinded",
+  ),
+  certifiedContents,
+  ({ per, output, inputs }) => ({
+    per,
+    inputs: inputs.map(({ quantity, ...it }) => ({ ...it, ratio: ratioOf(quantity, output) })),
+  }),
+);
+
+export function originOfOutput(state: StateView, key: OutputKey) {
+  return key.kind === "batch" ? state.get(batches, key.id) : state.get(jobs, key.id);
+}
+
 export const fabricationManifest = {
   name: "fabrication",
-  keyspaces: [jobs, publicJobs, jobInputs, jobCorrections],
+  keyspaces: [jobs, publicJobs, jobInputs, jobCorrections, certifiedInputs, certifiedContents],
   commands: { job: "Run production jobs on machines" },
   refusals: {
     MACHINE_UNSUITABLE: [700, "Machine is unsuitable", "Use an active machine of the right kind and model."],
@@ -207,5 +286,10 @@ export const fabricationManifest = {
     ],
     JOB_REQUIRED: [2400, "This needs a job on a registered machine", "Create one with `job.open`."],
   },
-  staffAreas: { goods: { reads: ["jobs", "publicJobs", "jobInputs", "jobCorrections"], events: ["job"] } },
+  staffAreas: {
+    goods: {
+      reads: ["jobs", "publicJobs", "jobInputs", "jobCorrections", "certifiedInputs"],
+      events: ["job"],
+    },
+  },
 } as const satisfies Manifest;

@@ -53,7 +53,7 @@ export const coreChargeField = { coreCharge: trailing(coreCharge) } as const;
 export const partChangesField = { partChanges: trailing(countSchema) } as const;
 
 export const PASSPORT_KINDS = ["open", "restricted"] as const;
-export const passportKind = choice(PASSPORT_KINDS);
+const passportKind = choice(PASSPORT_KINDS);
 const unitFlag = choice(["none", "stolen", "lost"]);
 
 /** U-24: what an assembly records about its parts, named like the reasons of an authenticity result. */

@@ -17,6 +17,7 @@ import {
 import {
   certificates,
   designVersions,
+  JOB_PASSPORTS,
   kitSettings,
   kits,
   type Licence,
@@ -27,7 +28,6 @@ import {
   machines,
   materialsOf,
   type Order,
-  PASSPORT_KINDS,
   STOCK_PIECES_MAX,
   standards,
   unitOfVersion,
@@ -73,8 +73,8 @@ export const JOB_OPTIONS = {
   passport: field
     .choice(
       "Passport",
-      "An open one shows materials and measurements to anyone with the label. Leave it out for open if the design is listed",
-      PASSPORT_KINDS,
+      "An open one shows materials and measurements to anyone with the label. A detailed one adds the materials' certificates, with the quantity per piece. Leave it out for open if the design is listed",
+      JOB_PASSPORTS,
     )
     .optional()
     .under("Details"),

@@ -13,15 +13,11 @@ const STATUSES: Readonly<Record<PassportCertificate["status"], readonly [string,
   REVOKED: ["Revoked", "danger"],
 };
 
-export function Certificates({ product: { certificates, isRestricted } }: { readonly product: Product }) {
+export function Certificates({ product: { certificates } }: { readonly product: Product }) {
   return (
     <Card title="Certificates">
       {certificates.length === 0 && (
-        <p class="muted small">
-          {isRestricted
-            ? "Neither this unit nor its design has a certificate."
-            : "This unit, its design and its material have no certificate."}
-        </p>
+        <p class="muted small">Neither this unit nor its design has a certificate.</p>
       )}
       {certificates.map((it) => (
         <Certificate {...it} />
@@ -30,7 +26,7 @@ export function Certificates({ product: { certificates, isRestricted } }: { read
   );
 }
 
-export function Certificate({ record, standard, issuer, status }: PassportCertificate) {
+export function Certificate({ record, standard, issuer, status, covers }: PassportCertificate) {
   const { subject, verdict, values, issuedAt, until } = record;
   const [text, tone] = STATUSES[status];
   return (
@@ -46,7 +42,7 @@ export function Certificate({ record, standard, issuer, status }: PassportCertif
         For{" "}
         {subject.kind === "lot" ? (
           <>
-            lot <code>{shortId("lot", subject.id)}</code>
+            {covers !== undefined && `${covers}, from `}lot <code>{shortId("lot", subject.id)}</code>
           </>
         ) : (
           `this ${subject.kind === "version" ? "design" : "unit"}`

@@ -7,7 +7,7 @@ import { Party } from "./party.tsx";
 
 const REMEDIES = { repair: "Repaired", replacement: "Replaced", refund: "Refunded" } as const;
 
-function Recall({ record, serial, isInPart, issuer, remedy, refundsUntil }: PassportRecall) {
+function Recall({ record, serial, isInPart, mayContain, issuer, remedy, refundsUntil }: PassportRecall) {
   return (
     <div class="stack-tight entry">
       <div class="row-between">
@@ -19,8 +19,8 @@ function Recall({ record, serial, isInPart, issuer, remedy, refundsUntil }: Pass
         </Badge>
       </div>
       <p class="muted small">
-        <Party party={issuer} /> opened this recall on <Time value={record.openedAt} />. It affects{" "}
-        {isInPart && "a part of "}
+        <Party party={issuer} /> opened this recall on <Time value={record.openedAt} />. It{" "}
+        {mayContain ? "may affect" : "affects"} {isInPart && "a part of "}
         <bdi>{serial}</bdi>.
       </p>
       {remedy === undefined && refundsUntil !== undefined && (

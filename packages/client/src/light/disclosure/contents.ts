@@ -15,6 +15,7 @@ import {
   type DisclosureSubject,
   isEventName,
   type Keyspace,
+  outputKeyOf,
   type PublicLot,
   type PublicSeal,
   type PublicUnit,
@@ -37,12 +38,13 @@ import { shortId } from "../../text/short-id.ts";
 import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
 import { threadEvents, verifyThread } from "../digital-thread.ts";
 import type { LightClient } from "../light-client.ts";
+import { type CertificateClaim, materialCertificates } from "../material-certificates.ts";
 import { type OpenRecall, openRecallsOn } from "../recalls.ts";
 import { unproven } from "./excerpts.ts";
 import { certificateFindings, type Finding, lotFindings, unitFindings } from "./findings.ts";
 import type { DisclosureExtra } from "./formats.ts";
 
-export interface DisclosedCertificate {
+export interface DisclosedCertificate extends Pick<CertificateClaim, "covers"> {
   readonly record: Certificate;
   readonly standard: string;
   readonly issuer: string;
@@ -178,7 +180,7 @@ class ContentsReader {
       record: { kind: "lot", value: lot.record },
       findings: [...pending, ...lotFindings(lot.record, recalls)],
       producer: lot.supplier,
-      certificates: await this.certificates([], [lot]),
+      certificates: await this.certificates(lot.record.certificates, []),
       recalls: recalls.filter((it) => it.record.cause === "recall"),
       isSpreading: await this.isSpreading(),
     };
@@ -201,10 +203,12 @@ class ContentsReader {
       ...it,
       inspector: await this.nameOf(it.inspector),
     }));
+    const output = outputKeyOf(details.job, details.batch);
+    const claims = await materialCertificates((space, key) => this.get(space, key), output, materials ?? []);
     const own = threadEvents(thread, "unit.certified").map((it) => it.certificate);
     return {
       inspections: await Promise.all(inspections),
-      certificates: await this.certificates([...own, ...ofVersion], materials ?? []),
+      certificates: await this.certificates([...own, ...ofVersion], claims),
       units: await Promise.all(parts.map((it) => this.require(publicUnits, it))),
       partCount: details.parts.length,
       materials,
@@ -247,10 +251,12 @@ class ContentsReader {
     return { record, supplier: names.join(", ") || undefined };
   }
 
-  private certificates(own: readonly Id<"cert">[], lots: readonly DisclosedLot[]) {
-    const all = [...own, ...lots.flatMap(({ record }) => record.certificates)];
-    const ids = new Map(all.map((it) => [bytesToKey(it), it]));
-    return Promise.all([...ids.values()].map((it) => this.describeCertificate(it)));
+  private certificates(own: readonly Id<"cert">[], ofMaterials: readonly CertificateClaim[]) {
+    const all: readonly CertificateClaim[] = [...own.map((id) => ({ id })), ...ofMaterials];
+    const claims = [...new Map(all.map((it) => [bytesToKey(it.id), it])).values()];
+    return Promise.all(
+      claims.map(async ({ id, covers }) => ({ ...(await this.describeCertificate(id)), covers })),
+    );
   }
 
   private async describeCertificate(id: Id<"cert">): Promise<DisclosedCertificate> {

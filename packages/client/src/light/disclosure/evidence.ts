@@ -6,6 +6,7 @@ import {
   accreditations,
   assemblyFlags,
   certificates,
+  certifiedContents,
   channelAnchors,
   channelLink,
   channels,
@@ -69,7 +70,7 @@ const DISCLOSABLE: ReadonlySet<number | undefined> = new Set(
   [
     ...[ledgerHead, versions, channelLink, participants],
     ...[publicUnits, unitDetails, assemblyFlags, publicJobs, publicLots, publicSeals, sealSlots],
-    ...[certificates, unitCertificates, versionCertificates, standards, accreditations],
+    ...[certificates, certifiedContents, unitCertificates, versionCertificates, standards, accreditations],
     ...[recalls, recallCounts, recallMarks, recallBacklog, remedies],
   ].map((it) => it.number),
 );

@@ -105,6 +105,7 @@ function certificateRows(record: Certificate, known?: DisclosedCertificate): rea
     ["Verdict", record.verdict],
     ["Status", known?.status],
     ["For", `The ${subject.kind} ${shortIdText(idTextOf(subject))} in the channel`],
+    ["Covers", known?.covers],
     ["Issued", record.issuedAt],
     ["Valid until", record.until],
     [

@@ -4,7 +4,8 @@ import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { designVersions } from "../../records/designs.ts";
-import { certifiedOutputs, deviations, type OutputKey, outputKeyOf } from "../../records/deviations.ts";
+import { certifiedOutputs, deviations } from "../../records/deviations.ts";
+import { type OutputKey, outputKeyOf } from "../../records/fabrication.ts";
 import { batches, lots } from "../../records/materials.ts";
 import { units } from "../../records/units.ts";
 

@@ -42,7 +42,7 @@ interface OpenOptions {
   readonly by?: string;
   readonly quantity?: number;
   readonly lot?: Id<"lot">;
-  readonly passport?: Unit["passport"];
+  readonly passport?: Job["passport"];
   readonly acknowledged?: number;
   readonly reserve?: number;
   readonly dueBy?: Nanos;

@@ -10,6 +10,7 @@ import {
   jobs,
   type LotQuantities,
   lotQuantities,
+  outputKeyOf,
 } from "../../../records/fabrication.ts";
 import { acct } from "../../../records/identity.ts";
 import {
@@ -47,6 +48,7 @@ import { markAdded } from "../../warnings/events.ts";
 import { link } from "../../warnings/links.ts";
 import { countsOf } from "../../warnings/marks.ts";
 import { openCorrectionNotice } from "../../warnings/new-notice.ts";
+import { dropCertifiedInputs } from "./certified-inputs.ts";
 import { checkBillOrDeviate, deviated, strictReason } from "./deviations.ts";
 import { addInput, correctionOf, inputOf, type JobOutput, takeInput } from "./job-inputs.ts";
 import { checkAmendedMass, requireLotsInBill } from "./mass-balance.ts";
@@ -226,6 +228,7 @@ export const amendJob = operation({
     const original = { madeAt, order: ctx.require(jobs, job).order };
     const unmatched = requireReplacements(ctx, original, taken, consumed);
     changeJob(ctx, job, { lots: withConsumption(ctx.require(jobs, job).lots, taken, -1) });
+    dropCertifiedInputs(ctx, outputKeyOf(job, batch), taken);
     const product = batch && (ctx.get(batchReversals, batch)?.wholeLot ?? batch);
     for (const it of taken) {
       const restored = restoreToStock(ctx, it, "consumed", job);

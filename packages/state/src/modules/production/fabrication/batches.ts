@@ -69,6 +69,7 @@ import {
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
 import { link, linkGoods, linkJob } from "../../warnings/links.ts";
+import { recordCertifiedInputs } from "./certified-inputs.ts";
 import { readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {
@@ -235,6 +236,7 @@ export function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: Product
   recordProduction(ctx, id, job, fields);
   const origin = job.machine === undefined ? "declared" : "machine";
   const batch = addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
+  recordCertifiedInputs(ctx, job, { kind: "batch", id: batch }, fields);
   recordBatchInputs(ctx, id, batch, inputs, fields);
   recordStatedDeviation(ctx, id, fields, batch);
 }

@@ -9,9 +9,8 @@ import {
   deviationApprovalFields,
   deviationApprovals,
   deviations,
-  outputKeyOf,
 } from "../../../records/deviations.ts";
-import { JOB_UNITS_MAX, jobCorrections, jobId, jobs } from "../../../records/fabrication.ts";
+import { JOB_UNITS_MAX, jobCorrections, jobId, jobs, outputKeyOf } from "../../../records/fabrication.ts";
 import { acct } from "../../../records/identity.ts";
 import { batches, lotId, lots } from "../../../records/materials.ts";
 import { forwardLinks, linkCounts } from "../../../records/recalls.ts";

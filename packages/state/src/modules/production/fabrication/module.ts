@@ -6,26 +6,23 @@
  *   declare → COMPLETED
  */
 
-import {
-  addNanos,
-  digestSchema,
-  equalBytes,
-  type Id,
-  idSchema,
-  Nanos,
-  text,
-  trailing,
-} from "@touchmark/core";
+import { addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos, text } from "@touchmark/core";
 import { fromNow, includesId, isSameId, requireActing, requireWithin } from "../../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
 import { designVersions } from "../../../records/designs.ts";
-import { type Job, jobId, jobQuantity, jobs, lotQuantities } from "../../../records/fabrication.ts";
+import {
+  type Job,
+  jobId,
+  jobPassport,
+  jobQuantity,
+  jobs,
+  lotQuantities,
+} from "../../../records/fabrication.ts";
 import { countSchema } from "../../../records/fields.ts";
 import { machines } from "../../../records/identity.ts";
 import { kits } from "../../../records/kits.ts";
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
-import { passportKind } from "../../../records/units.ts";
 import { recordSettingsUse } from "../../designs/kits/module.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
 import { adjustJobCount, openObject, requireOwnMachine } from "../../identity/guards.ts";
@@ -53,8 +50,8 @@ import { amendJob } from "./amendment.ts";
 import { importStock } from "./batches.ts";
 import { convertPiece } from "./conversion.ts";
 import { approveDeviation } from "./deviations.ts";
-import { reportReservations } from "./job-inputs.ts";
 import { inspect, inspectBatch } from "./inspection.ts";
+import { reportReservations } from "./job-inputs.ts";
 import { decide, inspectLot, resolve } from "./lot-quality.ts";
 import {
   holdRoyalties,
@@ -81,7 +78,7 @@ const open = operation({
     settingsDigest: digestSchema,
     dueBy: Nanos.schema,
     acknowledged: acknowledgedRecalls,
-    passport: trailing(passportKind),
+    passport: jobPassport,
   },
   who: "A maker",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },

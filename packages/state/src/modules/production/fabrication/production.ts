@@ -12,12 +12,13 @@ import {
   JOB_UNITS_MAX,
   type Job,
   jobId,
+  jobPassport,
   type LotQuantities,
   lotQuantities,
 } from "../../../records/fabrication.ts";
 import { orders } from "../../../records/orders.ts";
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
-import { passportKind, serialText } from "../../../records/units.ts";
+import { serialText } from "../../../records/units.ts";
 import { CAPACITY_CODES } from "../../certification/programmes.ts";
 import { changeJob, declared, emitJobEvent } from "../../job-lifecycle/transitions.ts";
 import { recordMaterialShares } from "../../lot-lifecycle/shares.ts";
@@ -35,6 +36,7 @@ import {
   producedBatchFields,
   termsFields,
 } from "./batches.ts";
+import { recordCertifiedInputs } from "./certified-inputs.ts";
 import { hasDeviatingUnits } from "./deviations.ts";
 import { readReturnable, recordUnitInputs } from "./job-inputs.ts";
 import { jobRequirement } from "./job-requirement.ts";
@@ -67,6 +69,7 @@ function makeUnits(
   const output = { ...usage, quantity: units.length };
   recordProduction(ctx, id, job, output);
   recordStatedDeviation(ctx, id, output);
+  recordCertifiedInputs(ctx, job, { kind: "units", id }, output);
   recordUnitInputs(ctx, id, inputs, units.length, scrap);
   const hasDeviation = (version.part !== undefined && hasDeviatingUnits(ctx, id)) || undefined;
   const ids = units.map((unit) => createUnit(ctx, id, job, { ...unit, hasDeviation }));
@@ -136,7 +139,7 @@ export const declare = operation({
       ],
     }),
     consumed: lotQuantities,
-    passport: trailing(passportKind),
+    passport: jobPassport,
     acknowledged: acknowledgedRecalls,
   },
   who: "A maker, or a company that may make the part",
