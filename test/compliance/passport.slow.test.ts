@@ -186,9 +186,9 @@ test("U-25 a passport names a supplier that has consented, and shows revoked cer
   const split = fixture.send("Sue", { kind: "lot.split", lot: barrel, quantities: [quantity(50)] });
   const lot = shipLot(fixture.ledger, idIn(split, "lot.split", "lot", "part"), "Sue", "Mia");
   const revoked = fixture.issue(lot);
-  fixture.mustSend("Std", { kind: "certificate.revoke", certificate: revoked, reason: REASON });
-  const job = fixture.running(fixture.stock(), { lot, acknowledged: 1 });
+  const job = fixture.running(fixture.stock(), { lot, acknowledged: 1, passport: "detailed" });
   const unit = must(fixture.produce(job, 1)[0], "a unit");
+  fixture.mustSend("Std", { kind: "certificate.revoke", certificate: revoked, reason: REASON });
   const own = fixture.mustSend("Cert", {
     ...fixture.certificateOp(lot),
     subject: { kind: "unit", id: unit },
@@ -197,7 +197,7 @@ test("U-25 a passport names a supplier that has consented, and shows revoked cer
     materials: [{ id: lot, suppliers: [{ name: "Sue" }] }],
     certificates: [
       { id: idIn(own, "certificate.issued", "cert", "certificate"), status: "VALID" },
-      { id: revoked, status: "REVOKED" },
+      { id: revoked, status: "REVOKED", covers: "5 mg of PA12 per piece" },
     ],
   });
   expect((await readPassport(failingOn(certificates), { unit })).product).toBeUndefined();

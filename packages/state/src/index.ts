@@ -244,6 +244,7 @@ export {
 } from "./modules/units/seals/chip.ts";
 export { bindingDigest, deviceAttestationContext } from "./modules/units/seals/module.ts";
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/units/seals/proofs.ts";
+export { makersOfLot } from "./modules/warnings/lot-makers.ts";
 export { marksOf } from "./modules/warnings/marks.ts";
 export { pageStart, piecePageKey, proveLabel, verifyLabel } from "./modules/warnings/piece-pages.ts";
 export * from "./records/all.ts";

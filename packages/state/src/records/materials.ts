@@ -315,7 +315,7 @@ export const lotProducers = keyspace(
   "blinded",
 );
 
-/** RC-1: the maker of all of a raw material's lot, if it has one. Absent if that is its only producer. */
+/** RC-1: the maker of a whole lot, if it has one. Absent if that is its only producer, or its batch decides. */
 export const lotMakers = keyspace("lotMakers", 3860, lotId, list(acct, 0, 1), "operator", "blinded");
 
 /** The class of a batch that is not counted against a programme. */

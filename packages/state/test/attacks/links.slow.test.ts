@@ -170,6 +170,23 @@ test("RC-3 RC-15 an amendment does not weaken the block or the recall of materia
   expect(tryUse("Max", sold)).toBe("LOT_BLOCKED");
 });
 
+test("QU-6 a maker cannot undo the decision about a sold batch by amending its job with that batch", () => {
+  const job = it.running({ ...it.stock(), version: it.part() }, { reserve: 20, quantity: 20 });
+  const [failed, later] = [
+    it.make(it.produceBatchOp(job, { quantity: 10 })),
+    it.make(it.produceBatchOp(job)),
+  ];
+  it.mustSend("Mia", { kind: "job.close", job }, it.sampleOp(failed, 5));
+  const decision = { failures: [it.batch(failed).failure], decision: "useAsIs", reason: "Cosmetic" };
+  it.mustSend("Mia", { kind: "lot.decide", lot: failed, ...decision }, { kind: "lot.release", lot: failed });
+  const sold = sell(failed);
+  it.mustSend("Max", { kind: "lot.release", lot: sold });
+  expect(tryUse("Max", sold)).toBe("ok");
+  it.mustSend("Mia", it.amendOp(later, of(failed, 1)));
+  expect(warningsOn(ofLot(later))).toEqual(["failure"]);
+  expect(tryUse("Max", sold)).toBe("ok");
+});
+
 test("CN-2 RC-1 a reseller with the role supplier gains no right to recall by merging or counting", () => {
   plantRole(it.ledger, "Mia", "supplier");
   const bought = () => it.giveLot("Mia", 10);

@@ -113,7 +113,7 @@ export function addLot(
   openObject(ctx, attributes.owner);
   ctx.put(lotProducers, lot, producers);
   if (attributes.batch === undefined && attributes.parents.length > 0)
-    inheritMakers(ctx, lot, attributes.parents);
+    inheritMakers(ctx, lot, attributes.parents, producers);
   if (attributes.positions !== undefined) {
     ctx.put(initialPositions, lot, attributes.positions);
     const depths = attributes.parents.map((it) => ctx.get(lotDepths, it) ?? 0);

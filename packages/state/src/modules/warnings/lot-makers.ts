@@ -1,21 +1,29 @@
 /** RC-1, Q-5: who made a lot. Holding, merging or counting goods does not make a company their maker. */
-import type { Id } from "@touchmark/core";
+import { type Id, must } from "@touchmark/core";
 import { includesId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
-import { batches, foundStock, lotMakers, lotProducers, lots } from "../../records/materials.ts";
+import { batches, lotMakers, lotProducers, lots } from "../../records/materials.ts";
+import type { StateView } from "../../store/keyspace.ts";
 
 /** Empty for found stock, and for a mixture of several makers' goods. */
-export function makersOfLot(ctx: Context, id: Id<"lot">): readonly Id<"acct">[] {
-  const { batch } = ctx.require(lots, id);
-  if (ctx.get(foundStock, batch ?? id) !== undefined) return [];
-  if (batch !== undefined) return [ctx.require(batches, batch).maker];
-  return ctx.get(lotMakers, id) ?? ctx.require(lotProducers, id);
+export function makersOfLot(state: StateView, id: Id<"lot">): readonly Id<"acct">[] {
+  const first = state.get(lots, id)?.batch ?? id;
+  const maker = state.get(batches, first)?.maker;
+  // A preview cannot read the producers, and must not predict a refusal from that.
+  return (
+    state.get(lotMakers, first) ?? (maker ? [maker] : must(state.get(lotProducers, id), "a lot's producers"))
+  );
 }
 
 /** Call this for a new lot of raw material that has parents. */
-export function inheritMakers(ctx: Context, id: Id<"lot">, parents: readonly Id<"lot">[]): void {
-  const makers = sharedIds(parents.map((it) => makersOfLot(ctx, it)));
-  if (makers.length < ctx.require(lotProducers, id).length) ctx.put(lotMakers, id, makers);
+export function inheritMakers(
+  ctx: Context,
+  id: Id<"lot">,
+  parents: readonly Id<"lot">[],
+  producers: readonly Id<"acct">[],
+): void {
+  const makers = sharedIds(parents.map((it) => ctx.get(lotMakers, it) ?? ctx.require(lotProducers, it)));
+  if (makers.length < producers.length) ctx.put(lotMakers, id, makers);
 }
 
 export function sharedIds<T extends Uint8Array>(lists: readonly (readonly T[])[]): readonly T[] {

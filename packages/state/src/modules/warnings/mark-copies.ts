@@ -1,7 +1,8 @@
 /** RC-13: an operation copies a bounded number of an input's marks, and the timer copies the rest. */
 import type { Id } from "@touchmark/core";
+import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
-import { lots } from "../../records/materials.ts";
+import { batches, lots } from "../../records/materials.ts";
 import {
   blockWarnings,
   type ForwardLink,
@@ -91,11 +92,16 @@ function warnOfBlock(ctx: Context, block: Id<"rcll">, subject: RecallSubject, au
     ctx.put(blockWarnings, key, openCorrectionNotice(ctx, "blocked", author, subject));
 }
 
+function isOwnFailure(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSubject): boolean {
+  const batch = kind === "lot" ? ctx.require(lots, id).batch : undefined;
+  return batch !== undefined && isSameId(ctx.require(batches, batch).failure, recall);
+}
+
 /** RC-3, RC-15: takes a notice across one link. Returns whether the records made from its target need an update. */
 export function passRecall(
   ctx: Context,
   recall: Id<"rcll">,
-  from: RecallSubject,
+  source: RecallMark | undefined,
   { to, author }: ForwardLink,
 ): boolean {
   const { status, cause } = ctx.require(recalls, recall);
@@ -104,21 +110,24 @@ export function passRecall(
     warnOfBlock(ctx, recall, to, author);
     return false;
   }
-  const mayContain = author !== undefined || markOf(ctx, recall, from)?.mayContain === true;
+  const mayContain = author !== undefined || source?.mayContain === true;
   if (applyRecall(ctx, recall, to)) {
     if (mayContain) setMayContain(ctx, recall, to, true);
     return true;
   }
+  // QU-6: without its decision, no job could use a lot of the failed batch, even with an acknowledgement.
+  if (mayContain && isOwnFailure(ctx, recall, to)) return false;
   const isConfirmed = !mayContain && markOf(ctx, recall, to)?.mayContain === true;
   if (isConfirmed) setMayContain(ctx, recall, to, false);
   return reopenMark(ctx, recall, to) || isConfirmed;
 }
 
-function copyMark(ctx: Context, copy: Copy, { recall, isInPart }: RecallMark): void {
+function copyMark(ctx: Context, copy: Copy, mark: RecallMark): void {
+  const { recall, isInPart } = mark;
   const assembly = assemblyOf(copy);
   if (assembly !== undefined) return updateUnitMark(ctx, recall, assembly);
   const { to, author } = copy.link;
-  if (isInPart || !passRecall(ctx, recall, copy.from, copy.link)) return;
+  if (isInPart || !passRecall(ctx, recall, mark, copy.link)) return;
   // Unlike a new record, an amended job already has products.
   if (to.kind === "job" && author !== undefined) followLater(ctx, recall, to, author);
 }

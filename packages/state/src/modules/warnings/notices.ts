@@ -33,7 +33,7 @@ import { recallOpened, recallWithdrawn } from "./events.ts";
 import { currentLink, isClosedTo } from "./links.ts";
 import { advanceCopy, passRecall, updatePending } from "./mark-copies.ts";
 import { isAtMarkLimit, isWaiting, releaseMark, reserveMark } from "./mark-limit.ts";
-import { applyRecall, countsOf, isRepaired, updateUnitMark } from "./marks.ts";
+import { applyRecall, countsOf, isRepaired, markOf, updateUnitMark } from "./marks.ts";
 import { addNotice } from "./new-notice.ts";
 import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";
 import {
@@ -264,7 +264,9 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id))
     return;
   // A version's marks apply to new units without a copy (RC-4), so its recall only passes through its jobs.
-  const isNew = (from.kind === "version" && to.kind === "job") || passRecall(ctx, recall, from, link);
+  const isNew =
+    (from.kind === "version" && to.kind === "job") ||
+    passRecall(ctx, recall, markOf(ctx, recall, from), link);
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
   if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
 }

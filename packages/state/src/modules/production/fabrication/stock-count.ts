@@ -20,6 +20,7 @@ import {
   foundStock,
   type Lot,
   lotId,
+  lotMakers,
   lots,
   portionFields,
   SURPLUS_LOTS_MAX,
@@ -179,6 +180,7 @@ export const countLot = operation({
     ctx.reportGoods({ kind: "effect", effect: "writeOff", size: { quantity: found, unit: lot.unit } });
     const into = addFoundLot(ctx, lot, found, terms);
     inheritDeviation(ctx, id, into);
+    ctx.put(lotMakers, into, []);
     ctx.put(foundStock, into, { finder: lot.owner, counted: id });
     recordSurplus(ctx, id, into);
     ctx.emit(lotFound, { ...key, into, quantity: found });
