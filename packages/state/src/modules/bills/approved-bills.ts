@@ -47,7 +47,7 @@ function approvedLines(ctx: Context, version: Id<"vers">): BillLines {
 }
 
 /** How much of each supply the lines have space for. */
-function fit<S extends Supply>(ctx: Context, lines: BillLines, supplies: readonly S[], output: number) {
+function allocate<S extends Supply>(ctx: Context, lines: BillLines, supplies: readonly S[], output: number) {
   ctx.chargeSteps(lines.filter((it) => it.acceptsRevisions).length * supplies.length);
   const accepted = linesFor(ctx, lines, supplies, undefined);
   return matchBill(accepted, supplies, [(it) => maximumOf(it, output)], (it) => ctx.chargeSteps(it)).supplies;
@@ -70,7 +70,7 @@ export function permitInputs(
     return key && ctx.get(billApprovals, key) === undefined ? { ...it, mapped: undefined } : it;
   });
   const lines = approvedLines(ctx, version).filter((it) => !it.isInstalled);
-  for (const { supply, taken } of fit(ctx, lines, supplies, output))
+  for (const { supply, taken } of allocate(ctx, lines, supplies, output))
     ctx.reportGoods({ kind: "permit", effect: "consumption", id: supply.lot, quantity: taken });
 }
 
@@ -82,7 +82,7 @@ function partsWithin(ctx: Context, assembly: Id<"unit">, lines: BillLines): read
     quantity: 1,
   }));
   const installed = lines.filter((it) => it.isInstalled);
-  return fit(ctx, installed, parts, 1).flatMap((it) => (it.taken > 0 ? [it.supply.id] : []));
+  return allocate(ctx, installed, parts, 1).flatMap((it) => (it.taken > 0 ? [it.supply.id] : []));
 }
 
 /** Permits the effect on these units and, at any depth, on the parts that their bills listed at `asOf`. */

@@ -6,7 +6,7 @@ import { jobCorrections, jobInputs, jobs, type LotQuantities } from "../../../re
 import { batchInputs, type Lot, type LotQuantity, lots } from "../../../records/materials.ts";
 import type { RecallSubject } from "../../../records/recalls.ts";
 import { permitInputs } from "../../bills/approved-bills.ts";
-import { type RemovedGoods } from "../../lot-lifecycle/corrections.ts";
+import type { RemovedGoods } from "../../lot-lifecycle/corrections.ts";
 import { requireFewRanges, takePositions } from "../../lot-lifecycle/pieces.ts";
 import { subtractPositions, unitePositions } from "../../lot-lifecycle/positions.ts";
 import { addQuantities, ZERO } from "../../lot-lifecycle/stock.ts";
