@@ -48,8 +48,8 @@ const FACTORY = `+1 s | Sue | job.declare output={batch version=part quantity=70
 +1 s | Sue | batch.inspect batch=bad ${FAILED_SAMPLE} | ok
 +1 s | Cy | purchase.create reference=P3 supplier=Sue currency=EUR payment={outside} lines=[{version=part quantity=50 dueAt=due received=0}] -> pord late | ok
 +1 s | Sue | purchase.confirm purchase=late | ok
-+1 s | Sue | shipment.despatch reference=D3 receiver=Cy order=late ssccs=[] until=@20 d items=[{lot lot=good line=0 quantity=5}] -> ship third | ok
-+1 s | Cy | shipment.receive shipment=third differences=[] | ok
++1 s | Sue | shipment.despatch reference=D3 receiver=Cy order=late ssccs=[] until=@20 d items=[{lot lot=good line=0 quantity=5}] -> ship partial | ok
++1 s | Cy | shipment.receive shipment=partial differences=[] | ok
 +1 s | Sue | shipment.despatch reference=D4 receiver=Cy order=late ssccs=[] until=@20 d items=[{lot lot=good line=0 quantity=15}] | ok`;
 
 const STAFF = `+1 s | Mia | delegation.invite to=Max roles=[finance] period=1 d until=@90 d -> dlgt clerk | ok

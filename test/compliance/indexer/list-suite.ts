@@ -17,13 +17,13 @@ type Found = {
   readonly event?: { readonly kind: string };
 };
 
-/** Sue sells all of `sold` and ships a part of `kept` to Mia. Otto is a rival, and Cy works for Mia. */
+/** Sue sells all of `picked`, as `sold`, and ships a part of `kept` to Mia. Otto is a rival, and Cy works for Mia. */
 const TRADE = [
   "@2 d | Sue | lot.register class=PA12 unit=mg quantity=400 programme=powder producedAt=@2 d digest=digest(a) -> lot picked | ok",
   "+1 s | Sue | lot.register class=Titanium unit=mg quantity=300 producedAt=@2 d digest=digest(b) -> lot kept | ok",
   "+1 s | Sue | part.register currency=EUR parts=[{number=BRK-100 revision=A name=Bracket unit=pcs}] -> vers bracket | ok",
   "+1 s | Sue | lot.import rows=[{version=bracket quantity=30 number=LOT-A0042 isQuarantined=no}] -> lot batch | ok",
-  "+1 s | Cert | certificate.issue subject={lot id=sold} standard=iso verdict=PASS values=[] digest=digest(r) -> cert valid | ok",
+  "+1 s | Cert | certificate.issue subject={lot id=picked} standard=iso verdict=PASS values=[] digest=digest(r) -> cert valid | ok",
   "+1 s | Cert | certificate.issue subject={lot id=batch} standard=iso verdict=PASS values=[] digest=digest(r) -> cert wrong | ok",
   "+1 s | Cert | certificate.revoke certificate=wrong reason=digest(mistake) | ok",
   "+1 s | Sue | shipment.despatch reference=P-4 receiver=Mia ssccs=[] until=+9 d items=[{lot lot=picked quantity=400}] -> ship soldShipment, lot sold | ok",
@@ -118,7 +118,11 @@ function accessTests(database: NewDatabase): void {
     const events = work.flatMap((block) => block.receipts).flatMap((receipt) => receipt.events);
     node.chain.append(plantedBlock([], Array.from({ length: 300 }, () => events).flat()));
     // An exact match in a hidden lot must not turn off the tolerance of typos.
-    plantLots(node.chain, 3, () => ({ class: "Inconel titanum", programme: undefined }));
+    plantLots(node.chain, 3, () => ({
+      class: "Inconel titanum",
+      owner: it.ledger.id("Mia"),
+      programme: undefined,
+    }));
     await node.catchUp();
     expect(await outsiders()).toEqual(before);
     expect(await answers("Mia")).not.toEqual(ownBefore);
@@ -130,7 +134,7 @@ function accessTests(database: NewDatabase): void {
     expect((await page("Otto", { kinds: "lot", party })).code).toBe("ACCESS_DENIED");
     expect((await page("nobody", { kinds: "lot", party })).code).toBe("SIGN_IN_REQUIRED");
     expect(await page("Cy", { kinds: "lot", party, limit: "1" })).toEqual({ items: [] });
-    expect(await names("Cy", { kinds: "lot,ship", party })).toEqual(["DN-1"]);
+    expect(await names("Cy", { kinds: "lot,ship", party })).toEqual(["DN-1", "P-4"]);
     expect(await names("nobody", { kinds: "prog,stnd" })).toEqual(["ISO 9001"]);
     expect(await names("Otto", { kinds: "prog", party: it.id("acct", "Sue") })).toEqual(["PA12"]);
     const { next = "" } = await page("Mia", { limit: "1" }, it.id("lot", "sold"));
@@ -206,7 +210,9 @@ export function listSuite(database: NewDatabase): void {
       name: "PA12",
       createdAt: `${it.ledger.now - (it.ledger.now % DAY)}`,
     };
-    expect(await all("Cert", { kinds: "lot", roles: "certifier" })).toEqual([sold]);
+    expect(await all("Cert", { kinds: "lot", roles: "certifier" })).toEqual([
+      { ...sold, id: it.id("lot", "picked") },
+    ]);
     expect(await all("Cert2", { kinds: "lot,cert,audt" })).toEqual([]);
     expect(await all("Cert", { kinds: "cert", roles: "issuer" })).toMatchObject([
       { name: "ISO 9001 for LOT-A0042", title: "BRK-100@A Bracket", status: "REVOKED" },
@@ -217,7 +223,11 @@ export function listSuite(database: NewDatabase): void {
       { ...sold, id: expect.any(String), name: "LOT-A0042", title: "BRK-100@A Bracket" },
       sold,
     ]);
-    expect(await names("Sue", { kinds: "lot", include: "record" })).toEqual(["LOT-A0042", "Titanium"]);
+    expect(await names("Sue", { kinds: "lot", include: "record" })).toEqual([
+      "LOT-A0042",
+      "Titanium",
+      "PA12",
+    ]);
     expect(await names("Sue", { kinds: "lot", roles: "maker" })).toEqual(["LOT-A0042"]);
     const history = async (name: string, id: string) =>
       (await all(name, { limit: "1" }, id)).map(({ event }) => event?.kind);
@@ -235,7 +245,7 @@ export function listSuite(database: NewDatabase): void {
     const cases = {
       Titanium: ["TITA", "titanum", "titnaium", "ditanium", "titannium"],
       "LOT-A0042": ["lot-a00", "42", "a-42", "brk100", "brackets 0042", "brakcet"],
-      "DN-1": ["mia"],
+      "DN-1,P-4": ["mia"],
       Bolt: ["bolt"],
       "Belt,Bolt": ["bilt"],
       "Größe 齿轮箱": ["große", "轮箱"],

@@ -58,7 +58,9 @@ export function productionSuite(database: NewDatabase): void {
     expect(await found("stnd", "vdi 2617")).toEqual([it.id("stnd", "gauging")]);
     expect(await found("mach", "m1")).toEqual([it.id("mach", "press")]);
     expect(await found("unit", "M1")).toEqual([]);
-    expect(await found("lot", "pa12")).toEqual([it.id("lot", "grey"), it.id("lot", "white")]);
+    expect(await found("lot", "pa12")).toEqual(
+      ["grey", "white", "greyStock", "whiteStock"].map((name) => it.id("lot", name)),
+    );
     expect(await found("lot", "pa12", it.member("Mia"))).toEqual([it.id("lot", "white")]);
     expect(await found("ordr", order.slice(0, 7), it.member("Cy"))).toEqual([order]);
     expect(await found("ordr", order, it.member("Max"))).toEqual([]);
@@ -153,18 +155,18 @@ export function productionSuite(database: NewDatabase): void {
       { record: lot("unused") },
     ]);
     const [mixed, job, backward] = [lot("mixed"), it.id("job", "stock"), { direction: "backward" }];
-    expect((await trace(mixed, "Sue", backward))?.edges).toMatchObject([
+    expect((await trace(lot("blend"), "Sue", backward))?.edges).toMatchObject([
       { kind: "merged", record: lot("part"), quantity: 400_000 },
       { kind: "merged", record: lot("second"), quantity: 600_000 },
     ]);
     const sold = await trace(mixed, "Sue");
     expect(sold).toMatchObject({
       balance: { shipped: 1_000_000, consumed: 0 },
-      edges: [{ kind: "sold", partner: it.id("acct", "Mia") }],
+      edges: [{ kind: "shipped", partner: it.id("acct", "Mia") }],
     });
     expect(sold).not.toHaveProperty("status");
     expect((await trace(mixed, "Mia", backward))?.edges).toMatchObject([
-      { kind: "bought", partner: it.id("acct", "Sue") },
+      { kind: "received", partner: it.id("acct", "Sue") },
     ]);
     expect((await trace(mixed, "Mia"))?.edges).toMatchObject([{ kind: "consumed", record: job }]);
     expect(await trace(mixed)).toMatchObject({

@@ -213,13 +213,14 @@ function roundTripTests(database: NewDatabase): void {
 
   test("RC-31 a trace ignores a partner's earlier movements, and reports a path that is too long", async () => {
     const it = new BatchFixture();
-    const lot = it.giveLot("Max", 100);
-    it.pass(it.split(lot, 1, "Max"), "Max", "Mia");
-    it.pass(it.pass(lot, "Max", "Mia"), "Mia", "Max");
+    const stock = it.giveLot("Max", 100);
+    it.pass(it.split(stock, 1, "Max"), "Max", "Mia");
+    const lot = it.pass(stock, "Max", "Mia");
+    const resold = it.pass(lot, "Mia", "Max");
     const node = await RecallNode.start(it, database);
-    expect(await node.roundTrips("Mia", lot)).toEqual([]);
-    for (let [part, left] = [lot, 70]; left > 0; left--) part = it.split(part, left, "Max");
-    expect(await node.roundTrips("Mia", lot)).toEqual([{ kind: "cameBack" }]);
+    expect(await node.roundTrips("Mia", resold)).toEqual([]);
+    for (let [part, left] = [resold, 70]; left > 0; left--) part = it.split(part, left, "Max");
+    expect(await node.roundTrips("Mia", resold)).toEqual([{ kind: "cameBack" }]);
   });
 }
 

@@ -13,8 +13,8 @@ beforeAll(async () => {
 });
 
 test.each([
-  ["formerSupplier", ["boards", "box", "powder"]],
-  ["formerCustomer", ["boards", "delivered", "offered", "reissued", "returned"]],
+  ["formerSupplier", ["boards", "box", "powder", "powderStock"]],
+  ["formerCustomer", ["boards", "box", "delivered", "lent", "offered", "reissued", "returned"]],
 ] as const)(
   "N-870 PC-9 a %s learns nothing about later use, scrap, resale and corrections",
   async (reader, lots) => {

@@ -177,7 +177,7 @@ when | who     | action | result
 # The rival probes with transactions, and reads their results later. It also previews each of them.
 +1 s | Max     | gtin.assignUnits gtin="09521234000013" units=[{unit=open serial=B-2}] | REFUSED
 =    | Max     | unit.accept unit=restricted what=both | REFUSED
-=    | Max     | shipment.receive shipment=powderShipment differences=[] | REFUSED
+=    | Max     | lot.split lot=powder quantities=[1000] | REFUSED
 =    | Max     | job.close job=openJob | REFUSED
 =    | Max     | shipment.adjust shipment=outbound purpose=return reference=S-2 reason=Timer reopens=no until=@9 d items=[{item=0 quantity=50}] | REFUSED
 =    | Max     | credit.issue shipment=inbound reference=S-2 reason=Timer basis={price amount=100} | REFUSED

@@ -4,7 +4,9 @@ import { parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
 import { openChips } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
-import { bytesToHex, idToText, must } from "@touchmark/core";
+import { Amount, bytesToHex, idToText, must } from "@touchmark/core";
+import { lots } from "@touchmark/state";
+import { resolve } from "@touchmark/tasks";
 import { checkSeal, chipOf } from "@touchmark/tasks/internal";
 import {
   cancelLot,
@@ -13,6 +15,7 @@ import {
   readOrderProduction,
   retireMachine,
 } from "@touchmark/tasks/internal/production";
+import { despatchShipment } from "@touchmark/tasks/purchasing";
 import { shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
@@ -129,14 +132,24 @@ test("the browser accepts only a machine's own key file and a chip's current fil
   expect((await readOrderProduction(cy, order)).order.status).toBe("SETTLED");
 });
 
-test("a supplier registers a lot and offers a part of it, which the maker accepts", async () => {
+test("a supplier registers a lot and sells a part of it, which the maker receives", async () => {
   const material = uniqueName("PA");
   const page = await visit("/workshop/materials", "sue");
   const row = page.locator("tr", { hasText: material });
   await submitForm(page, "Register a lot", { Material: material, Quantity: "25 kg" });
-  await submitForm(row, "Transfer", { Recipient: "max", Quantity: "1.5kg" });
-  await actAs(page, "max");
-  await submitForm(row, "Accept the lot");
+  const sue = await clientOf("sue");
+  const goods = [{ id: (await resolve(sue, lots, material)).id, quantity: parseMeasurement("1.5kg") }];
+  const price = { amount: Amount.of(900), currency: "EUR" };
+  const { id } = await despatchShipment(sue, {
+    reference: material,
+    to: actors.account("max"),
+    lots: goods,
+    price,
+  });
+  await goTo(page, `/shipments/${idToText("ship", id)}`, "max");
+  await page.getByText(/9\.00/).first().waitFor();
+  await submitForm(page, "Receive the shipment");
+  await goTo(page, "/workshop/materials", "max");
   expect(await row.filter({ hasText: "In stock" }).innerText()).toMatch(/1\.5\skg/);
   await page.getByLabel("Search this list").fill("unobtainium");
   await page.getByText("Nothing matches these filters").waitFor();
