@@ -140,7 +140,7 @@ when | who     | action | result
 =    | Mia     | purchase.receive purchase=outsideSupply deliveries=[{line=0 quantity=<22~90> number=Q-1}] -> lot incoming
      | and     | lot.import rows=[{version=secretPart quantity=<20~90> number=S-1 isQuarantined=no}] -> lot timers
      | and     | lot.import rows=[{version=secretPart quantity=<20~90> number=S-9 isQuarantined=no}] -> lot spares
-+1 s | <Ben~Cy> | shipment.receive shipment=joined differences=[]
++1 s | <Ben~Cy> | shipment.receive shipment=joined differences=[{item=0 missing=0 damaged=0 rejected=0 acknowledged=1}]
 =    | <Sue~Moe> | batch.inspect batch=rejects result={stated verdict=FAIL} digest=digest(report)
 =    | Mia     | shipment.receive shipment=sentBack differences=[]
      | and     | shipment.adjust shipment=outbound purpose=raise reference=S-4 reason=<Timer~Driver> reopens=no until=@9 d

@@ -250,11 +250,11 @@ export const inspectBatch = operation({
 
 /** BA-6: a batch's id is on every label, but a sample must come directly from its maker. */
 function requireSampleLot(ctx: Context, batch: Id<"lot">, id: Id<"lot"> | undefined): void {
-  const sample = ctx.require(lots, id ?? refuse("NOT_YOURS"));
-  requireActing(ctx, sample.owner);
+  const lot = ctx.require(lots, id ?? refuse("NOT_YOURS"));
+  requireActing(ctx, lot.owner);
   const { maker } = ctx.require(batches, batch);
   const isFromMaker = (parent: Id<"lot">) => equalBytes(ctx.require(lots, parent).owner, maker);
-  check(isSameId(sample.batch, batch) && sample.parents.some(isFromMaker), "NOT_YOURS");
+  check(isSameId(lot.batch, batch) && lot.parents.some(isFromMaker), "NOT_YOURS");
 }
 
 /** The size is not compared with the batch's, which a laboratory could otherwise find by trial. */
