@@ -199,7 +199,7 @@ const RATIO_DECIMALS = 20;
 
 /** A decimal number, rounded down. More digits would reveal the size of the output. */
 function ratioOf(input: Quantity, output: Quantity): string {
-  const exact = String((BigInt(input) * 10n ** BigInt(RATIO_DECIMALS)) / BigInt(output));
+  const exact = String(BigInt(`${input}${"0".repeat(RATIO_DECIMALS)}`) / BigInt(output));
   const digits = exact
     .slice(0, RATIO_DIGITS)
     .padEnd(exact.length, "0")
