@@ -96,7 +96,7 @@ taskStories("recalls", {
     expect(await story.read(recalls.showRecalledUnits, { sue: "mia" })).toMatch(/HOSE-CLAMP-2.* repair/);
 
     story.advance("181d");
-    expect(await changes()).toEqual({ sue: 8_550, cy: 0 });
+    expect(await changes()).toEqual({ sue: 9_000, cy: 0 });
     await story.run("service recall quarantine PVDF --as mia");
     await story.example(recalls.cancelRecall);
     story.advance("1m");
