@@ -49,7 +49,7 @@ taskStories("production", {
     await story.example(production.writeOffLot);
     const changes = await story.watchBalances("sue", "max");
     await story.interrupted("shipment despatch DN-1 --to max --lot ABS=6kg --price 10.80 --as sue");
-    expect(await story.run("shipment show DN-1 --as max")).toMatch(/Price.*10\.80/);
+    expect(await story.run("shipment show DN-1 --as max")).toMatch(/price.*10\.80/);
     await story.interrupted("shipment receive DN-1 --rejected ABS=1kg --as max");
     expect(await changes()).toEqual({ sue: 900, max: -900 });
     await story.run("production lot create ASA 1kg --as sue");
@@ -360,7 +360,7 @@ taskStories("production", {
     const max = await story.as("max");
     const { record } = await resolve(max, shipments, "SALE-3");
     const sent = toId("lot", must(record.items[0], "an item").goods.id);
-    await expect(production.piecesOfLot(max, sent)).rejects.toMatchObject({ code: "RECORD_NOT_FOUND" });
+    await expect(production.piecesOfLot(max, sent)).rejects.toMatchObject({ code: "ACCESS_DENIED" });
     await story.run("shipment receive SALE-3 --as max");
     expect(await production.piecesOfLot(max, sent)).toMatchObject([{ serial: "PIN-100" }]);
   },
