@@ -96,7 +96,7 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
   await card(page, "1 open recall").getByText("50%").waitFor();
   await checkLayout(page, "supply chain");
   await page.getByRole("link", { name: "Deliveries" }).click();
-  expect(await savedText(button(page, "Download CSV"))).toContain(`max,,${material},,${material},2 kg`);
+  expect(await savedText(button(page, "Download CSV"))).toContain(`max,,${material},${material},Shipped,2 kg`);
   await alterResponses(page, "**/v1/trace?*", (it) =>
     JSON.stringify({ ...JSON.parse(it), isComplete: false }),
   );
