@@ -186,7 +186,8 @@ function lotField(where: NonNullable<RecordOptions<"lot", Lot>["where"]>) {
         if (text.startsWith("lot1") || text.includes("/")) return await resolveAnyLot(client, text);
         const me = await client.me();
         return await resolve(client, lots, text, {
-          where: (it) => equalBytes(it.owner, me),
+          // A supplier keeps an empty lot for each lot of material that it has sold.
+          where: (it) => equalBytes(it.owner, me) && (it.left > 0 || it.batch !== undefined),
           that: "of yours",
         });
       },
