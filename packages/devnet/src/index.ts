@@ -32,6 +32,7 @@ export {
   webUrl,
 } from "./devnet-home.ts";
 export { DEMOS, requireDemoDomains } from "./domains.ts";
+export { handOverLot } from "./equipment.ts";
 export { fund, giveMoney } from "./faucet.ts";
 export { PREFIXES } from "./gtins.ts";
 export { emailedCode, mailTo, startMail } from "./mail.ts";

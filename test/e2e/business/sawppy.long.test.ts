@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { bytesSource, inMillimetres, measureModel, parseMaterial, readModel } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, idToText, must, SECOND } from "@touchmark/core";
-import { type Actors, equipMaker, giveMoney } from "@touchmark/devnet";
+import { type Actors, equipMaker, giveMoney, handOverLot } from "@touchmark/devnet";
 import { jobs, lots, orderOutcomes, orders, rfqs } from "@touchmark/state";
 import { createDesign } from "@touchmark/tasks/designs";
 import { participantName, type TaskClient } from "@touchmark/tasks/internal";
@@ -20,7 +20,6 @@ import {
 } from "@touchmark/tasks/internal/trade";
 import { createLot } from "@touchmark/tasks/production";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { handOverLot } from "../../../packages/devnet/src/equipment.ts";
 import { inProcessDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
 import { provenBalance, statusesSince, waitFor, waitForStatus } from "./support/agent.ts";

@@ -1,12 +1,11 @@
 import { parseMeasurement } from "@touchmark/client/text";
 import { DAY, Duration, idToText, must } from "@touchmark/core";
-import { equipMaker, makeStock, publishProduct } from "@touchmark/devnet";
+import { equipMaker, handOverLot, makeStock, publishProduct } from "@touchmark/devnet";
 import { createLot, quarantineLot, splitLot } from "@touchmark/tasks/production";
 import { despatchShipment, receiveShipment } from "@touchmark/tasks/purchasing";
 import { createRecall } from "@touchmark/tasks/recalls";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { expect, onTestFinished, test } from "vitest";
-import { handOverLot } from "../../../packages/devnet/src/equipment.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { alterResponses, goTo, openTab, visit } from "./support/browser.ts";
 import { button, card, fill, press, savedText, submitForm } from "./support/controls.ts";
@@ -96,7 +95,9 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
   await card(page, "1 open recall").getByText("50%").waitFor();
   await checkLayout(page, "supply chain");
   await page.getByRole("link", { name: "Deliveries" }).click();
-  expect(await savedText(button(page, "Download CSV"))).toContain(`max,,${material},${material},Shipped,2 kg`);
+  expect(await savedText(button(page, "Download CSV"))).toContain(
+    `max,,${material},${material},Shipped,2 kg`,
+  );
   await alterResponses(page, "**/v1/trace?*", (it) =>
     JSON.stringify({ ...JSON.parse(it), isComplete: false }),
   );

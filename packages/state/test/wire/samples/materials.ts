@@ -6,7 +6,6 @@ const [lot, part] = [sampleId("lot", 3), sampleId("lot", 4)];
 const programme = sampleId("prog", 5);
 const digest = sampleDigest(9);
 const reason = sampleDigest(8);
-const until = SAMPLE_TIME;
 const quantity = Quantity.of(5_000_000);
 const goods = {
   class: "PA12",

@@ -78,7 +78,7 @@ function afterFailures({ model, acting }: OracleContext, named: string): string 
   let id = named;
   // The map has the failures in their order.
   for (const [key, failed] of model.series.failedSplits) {
-    const { owner, status } = lotOf(model, failed);
+    const { owner } = lotOf(model, failed);
     if (key === `${acting} ${id}` && owner === acting) id = failed;
   }
   return id;
