@@ -94,7 +94,7 @@ export class UsageReport {
     if (status === "IN_TRANSIT") return "inTransit";
     const isExpired = bestBefore !== undefined && bestBefore <= this.request.now;
     if (status === "BLOCKED" || isExpired || this.hasWarning(id)) return "unusable";
-    return status === "OFFERED" ? "reserved" : "available";
+    return "available";
   }
 
   private unitCondition(id: string, unit: Unit): Condition {
