@@ -110,7 +110,8 @@ test("a read has the fields of its command and the record of /v1/records, and a 
     await expectRead(`/v1/records/${noun}s/${body.id}`, { record: body.record });
   }
   await expectRead("/v1/records/shipments?role=sender", { items: [{ record: { reference: "DN-1" } }] });
-  await expectRead("/v1/records/shipments?role=receiver&of=PO/7", { items: [] });
+  const material = { record: { items: [{ unit: "mg" }] } };
+  await expectRead("/v1/records/shipments?role=receiver", { items: [material] });
 });
 
 /** Adds the digest of the terms that a dry run shows now. */
