@@ -110,7 +110,7 @@ test("a read has the fields of its command and the record of /v1/records, and a 
     await expectRead(`/v1/records/${noun}s/${body.id}`, { record: body.record });
   }
   await expectRead("/v1/records/shipments?role=sender", { items: [{ record: { reference: "DN-1" } }] });
-  const material = { record: { items: [{ unit: "mg" }] } };
+  const material = { record: { reference: expect.stringMatching(/^DN-[0-9A-F]{8}$/) } };
   await expectRead("/v1/records/shipments?role=receiver", { items: [material] });
 });
 
