@@ -49,8 +49,8 @@ export const jobPassport = trailing(choice(JOB_PASSPORTS));
 export const outputKey = variant({ batch: [1, { id: lotId }], units: [2, { id: jobId }] });
 export type OutputKey = ValueOf<typeof outputKey>;
 
-export function outputKeyOf(job: Id<"job">, batch: Id<"lot"> | undefined): OutputKey {
-  return batch === undefined ? { kind: "units", id: job } : { kind: "batch", id: batch };
+export function outputKeyOf(id: Id<"job">, batch: Id<"lot"> | undefined): OutputKey {
+  return batch === undefined ? { kind: "units", id } : { kind: "batch", id: batch };
 }
 
 const job = tuple({

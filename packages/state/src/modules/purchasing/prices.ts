@@ -7,7 +7,7 @@ import { currencies } from "../../records/payments.ts";
 import { ZERO } from "../lot-lifecycle/stock.ts";
 import { isSamePrice } from "../payments/offers.ts";
 import { chargeDelivery } from "./accounts.ts";
-import { type ItemQuantity } from "./credit-records.ts";
+import type { ItemQuantity } from "./credit-records.ts";
 import {
   type AskingPrice,
   lineAmount,

@@ -333,7 +333,7 @@ export class FabricationFixture extends CertificationWorld {
     return { kind: "job.declare", output: { kind: "units", order, serials }, consumed: [] };
   }
 
-  private terms(): Terms {
+  terms(): Terms {
     const { ledger, version } = this;
     const zero = Amount.of(0);
     return {

@@ -1,4 +1,4 @@
-import { type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { lotDespatchOp, shipLot } from "../../support/shipments.ts";
 import { CertificationWorld, plantParticipant, quantity, REASON } from "../certification/world.ts";

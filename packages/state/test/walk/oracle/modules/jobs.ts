@@ -6,6 +6,7 @@
 import type { Named } from "../../../../src/engine/registry.ts";
 import type { Op } from "../../../../src/modules/all.ts";
 import { designVersions } from "../../../../src/records/designs.ts";
+import { JOB_UNITS_MAX } from "../../../../src/records/fabrication.ts";
 import { units as unitSpace } from "../../../../src/records/units.ts";
 import { show } from "../encoding.ts";
 import type { LotQuantity, Model, ModelJob, OracleContext, StateEntries, UnitCharges } from "../model.ts";
@@ -242,6 +243,7 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
   const { maker, version } = job;
   const consumed = lotQuantities(op.consumed);
   const [made, scrap] = [BigInt(op.units.length), BigInt(op.scrap)];
+  ctx.check(scrap <= JOB_UNITS_MAX, "QUANTITY_EXCEEDED");
   const serials = op.units.map((it) => `${maker} ${it.serial}`);
   checkOutput(ctx, job, { made, scrap, consumed });
   ctx.check(
