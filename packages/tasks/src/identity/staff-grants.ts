@@ -44,5 +44,17 @@ export const allowField = field
       display: (it) => it.map(grantText).join() || NONE,
     },
   )
+  .inForm({
+    kind: "row",
+    noun: "permission",
+    columns: [
+      {
+        prefix: "",
+        label: "Effect",
+        editor: { kind: "choice", choices: [...Object.values(NAMES), NONE], isFlags: false },
+      },
+      { prefix: "=", label: "Daily quantity", editor: { kind: "quantity" }, isOptional: true },
+    ],
+  })
   .list()
   .optional();

@@ -340,7 +340,7 @@ export const inspectBatch = task({
     "A failure is final, and puts the batch's first lot in quarantine for a decision. Every holder of the goods gets a warning.",
   examples: ["LOT-2031 --sample 50 --defective 1 --accept 2 --as mia"],
   input: {
-    batch: batchField((it) => !it.isReversed).positional(),
+    batch: batchField((it) => it.verdict !== "FAIL" && !it.isReversed).positional(),
     sample: field.integer("Sample size", "How many pieces you inspected", 1, SAMPLE_SIZE_MAX),
     defective: field.integer("Defective pieces", "How many of them failed", 0, SAMPLE_SIZE_MAX).default("0"),
     accept: field

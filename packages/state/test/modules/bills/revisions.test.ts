@@ -1,5 +1,6 @@
-import { type Id, must, Quantity } from "@touchmark/core";
+import { type Id, MINUTE, must, Quantity } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
+import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { partLine } from "../../../src/records/bills.ts";
 import { partNumbers } from "../../../src/records/designs.ts";
 import { units } from "../../../src/records/units.ts";
@@ -89,14 +90,19 @@ test("DV-3 DV-6 attack: an escrow order takes neither a newer revision nor a bat
   expect(codes).toEqual(["MATERIAL_MISMATCH", "WRONG_STATUS", "ok"]);
 });
 
-test("DV-3 attack: goods with a deviation are neither installed in nor amended into an escrow order's unit", () => {
+test("DV-3 attack: goods with a deviation cannot be installed in an escrow order's unit, and mark it if amended in", () => {
   const version = it.numberedPart();
   it.send("Mia", { kind: "part.share", versions: [version], with: it.ledger.id("Cy"), mayMake: false });
-  const inputs = [inputOf(pin("C"), "Spill"), inputOf(pin("C"))];
+  const inputs = [inputOf(pin("C")), inputOf(pin("C"), "Spill")];
   const parts = [it.stock(pin("C"), "Spill"), it.stock(pin("C"))];
   const unit = it.make(it.accepted(version));
   const { job } = must(it.ledger.view.get(units, unit), "the unit");
   const amendment = { kind: "job.amend", job, batch: undefined, reason: "Mistake", returned: [] } as const;
-  expect(inputs.map((added) => it.code("Mia", { ...amendment, added }))).toEqual(["WRONG_STATUS", "ok"]);
   expect(parts.map((part) => it.code("Mia", it.installOp(part, unit)))).toEqual(["WRONG_STATUS", "ok"]);
+  const marks = inputs.map((added) => {
+    it.send("Mia", { ...amendment, added });
+    it.ledger.wait(MINUTE);
+    return marksOf(it.ledger.view, { kind: "unit", id: unit }).length;
+  });
+  expect(marks).toEqual([0, 1]);
 });
