@@ -82,7 +82,10 @@ async function main(args: readonly string[]): Promise<number> {
     console.log(HELP);
     return EXIT_OK;
   }
-  return await run(options);
+  if (!options.checksGuarantees) return await run(options);
+  // Loading the search prepares its network, which other walks do not need.
+  const { searchGuarantees } = await import("../guarantees/command.ts");
+  return searchGuarantees(options) ? EXIT_OK : EXIT_VIOLATION;
 }
 
 process.exitCode = await main(process.argv.slice(2));

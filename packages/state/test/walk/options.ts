@@ -9,6 +9,8 @@ Sends random valid and invalid transactions to all ledger modules. After every b
 invariants and compares the results with an independent oracle. A seed always gives the same walk.
 
   --hostile             let participants attack each other, and check docs/spec/consent.md
+  --guarantees          attack honest deals on one thread, and check the seven guarantees
+  --seconds N           with --guarantees, stop after this much CPU time
   --walks N             number of walks (default 20)
   --ops N               operations per walk (default 2000)
   --seed N              seed of the first walk; later walks count up from it (default 1)
@@ -29,6 +31,8 @@ Exit status: 0 on success, 1 if a walk found a violation, 2 for invalid argument
 export interface Options {
   readonly help: boolean;
   readonly isHostile: boolean;
+  readonly checksGuarantees: boolean;
+  readonly seconds: number | undefined;
   readonly json: boolean;
   readonly coverage: boolean;
   readonly walks: number;
@@ -45,13 +49,14 @@ export interface InvalidUsage {
 
 class UsageError extends Error {}
 
-const VALUE_FLAGS = ["walks", "ops", "seed", "replay", "planted-fault", "jobs"] as const;
-const SWITCHES = ["hostile", "coverage", "json", "help"] as const;
+const VALUE_FLAGS = ["walks", "ops", "seed", "replay", "planted-fault", "jobs", "seconds"] as const;
+const SWITCHES = ["hostile", "guarantees", "coverage", "json", "help"] as const;
 const FLAGS: readonly string[] = [...VALUE_FLAGS, ...SWITCHES];
 
 const SEED_MAX = Number.MAX_SAFE_INTEGER;
 const WALKS_MAX = 1_000_000;
 const OPS_MAX = 1_000_000;
+const SECONDS_MAX = 1_000_000;
 const JOBS_MAX = 256;
 const DEFAULT_WALKS = 20;
 const DEFAULT_OPS = 2_000;
@@ -111,10 +116,16 @@ function parse(args: readonly string[]): Options {
   const replay = integerFlag(values, "replay", 0, SEED_MAX);
   if (replay !== undefined && (values.has("walks") || values.has("seed")))
     throw new UsageError("--replay cannot be combined with --walks or --seed.");
-  const walks = integerFlag(values, "walks", 1, WALKS_MAX) ?? DEFAULT_WALKS;
+  const seconds = integerFlag(values, "seconds", 1, SECONDS_MAX);
+  if (seconds !== undefined && !values.has("guarantees"))
+    throw new UsageError("--seconds needs --guarantees.");
+  const walks =
+    integerFlag(values, "walks", 1, WALKS_MAX) ?? (seconds === undefined ? DEFAULT_WALKS : WALKS_MAX);
   return {
     help: values.has("help"),
     isHostile: values.has("hostile"),
+    checksGuarantees: values.has("guarantees"),
+    seconds,
     json: values.has("json"),
     coverage: values.has("coverage"),
     walks: replay === undefined ? walks : 1,

@@ -1,0 +1,466 @@
+/**
+ * The ordinary business of an episode. A supplier sends material to a maker, whose products reach a buyer.
+ * Hostile parties take these steps too. A step that an attack has made impossible is skipped.
+ */
+import { DAY, ID_BYTES } from "@touchmark/core";
+import type { Named } from "../../src/engine/registry.ts";
+import {
+  COMPANIES,
+  currency,
+  DOCUMENT,
+  MATERIAL,
+  MATERIAL_PER_PIECE,
+  machineKeyOf,
+  NETWORK,
+  STAFF,
+  workshopOf,
+} from "./network.ts";
+import type { Goods } from "./observe.ts";
+import * as ops from "./operations.ts";
+import { hasUnits, isMadeToOrder, type Scenario } from "./scenario.ts";
+import { hex } from "./values.ts";
+import { OK, type World } from "./world.ts";
+
+export const PRICE = 100;
+export const REFUND = { kind: "refund", currency, amount: 70 } as const;
+export const STAFF_LIMIT = { currency, amount: 50 };
+/** Stands for a record that was never created. */
+export const MISSING = hex(new Uint8Array(ID_BYTES));
+const CARRIER = "Reseller";
+const MATERIAL_SENT = 120;
+
+/** Yields the name of each stage after which the attackers may act. */
+type Stages = Generator<string, void>;
+
+export class Deal {
+  readonly scenario: Scenario;
+  readonly world: World = NETWORK.world.fork();
+  readonly product: string;
+  readonly quantity: number;
+  readonly refused: { readonly by: string; readonly label: string; readonly code: string }[] = [];
+  /** The supplier's lot, and what the maker made from it. */
+  material = MISSING;
+  output = { kind: "lot", id: MISSING };
+  /** The purchase order or escrow order. */
+  order = MISSING;
+  fund: { readonly recall: string; readonly until: bigint } | undefined;
+  /** The world before and after each sequence of hostile moves. */
+  readonly attacks: { readonly before: World; readonly after: World }[] = [];
+  /** Set once every deadline has passed. */
+  isOver = false;
+  private shipment = MISSING;
+
+  constructor(scenario: Scenario) {
+    this.scenario = scenario;
+    this.product = scenario.deal === "rate card" ? NETWORK.sketch : NETWORK[scenario.product];
+    this.quantity = hasUnits(scenario.form) ? 2 : 4;
+  }
+
+  isHostile(name: string | undefined): boolean {
+    return name === STAFF || this.scenario.hostile.some((it) => it === name);
+  }
+
+  /** The honest companies whose staff are honest too. */
+  get victims(): string[] {
+    return COMPANIES.filter((it) => !this.isHostile(it) && it !== this.scenario.staff?.of);
+  }
+
+  *stages(): Stages {
+    const { deal, sequels } = this.scenario;
+    this.employStaff();
+    yield* this.supply();
+    if (isMadeToOrder(deal)) yield* this.makeToOrder();
+    else {
+      yield* this.makeForStock();
+      yield* deal === "direct sale" ? this.sellDirectly() : this.purchase();
+    }
+    yield "sold";
+    for (const sequel of sequels) {
+      this.moveMoneyAway(sequel);
+      yield* this.follow(sequel);
+      yield sequel;
+    }
+    for (const { id, unpaid } of this.isHostile("Buyer") ? [] : this.world.view.debts("Buyer"))
+      this.act("Buyer", `pay ${id}`, { kind: "invoice.pay", invoice: id, amount: unpaid });
+    yield "paid";
+    this.moveMoneyAway("the end");
+  }
+
+  /** Honest companies accept returned goods, and corrections of a receipt. */
+  react(): void {
+    for (const { id, isOpen, adjusts, receiver } of this.world.view.shipments)
+      if (isOpen && adjusts !== undefined && !this.isHostile(receiver))
+        this.act(receiver, `accept ${id}`, ops.receive(this.world, id));
+  }
+
+  private act(by: string, label: string, ...operations: readonly Named[]): World {
+    const code = this.world.submit({ by, label, ops: operations });
+    if (code !== OK) this.refused.push({ by, label, code });
+    return this.world;
+  }
+
+  /** Takes up to `wanted` from the company's newest usable stock. */
+  private pick(company: string, material: string, wanted: number): Goods[] {
+    let left = wanted;
+    return this.world.view
+      .stock(company)
+      .toReversed()
+      .flatMap((it) => {
+        const quantity = Math.min(left, it.quantity - it.reserved);
+        if (it.material !== material || quantity === 0 || !["OPEN", "LIVE", "MADE"].includes(it.status))
+          return [];
+        left -= quantity;
+        return { ...it, quantity };
+      });
+  }
+
+  private inputs(company: string, material: string, wanted: number): ops.Portion[] {
+    return this.pick(company, material, wanted).map(({ id, quantity }) => ({ lot: id, quantity }));
+  }
+
+  private moveMoneyAway(stage: string): void {
+    const company = [this.scenario.seller, "Buyer"].find((it) => this.isHostile(it));
+    if (company === undefined || !this.scenario.isInsolvent) return;
+    const amount = this.world.view.cash(company) - this.world.view.held(company);
+    if (amount > 0)
+      this.act(company, `move money before ${stage}`, {
+        kind: "pay.transfer",
+        to: "Rival",
+        currency,
+        amount,
+      });
+  }
+
+  private *carry(order: string): Stages {
+    for (const unit of this.world.view.order(order)?.units ?? [])
+      this.act(
+        CARRIER,
+        `carry ${unit}`,
+        { kind: "unit.accept", unit, what: "custody" },
+        { kind: "unit.offer", unit, what: "custody", to: "Buyer", until: this.world.inDays(200) },
+      );
+    this.act(CARRIER, "deliver", { kind: "order.deliver", order });
+    yield "carried";
+  }
+
+  private employStaff(): void {
+    const { staff } = this.scenario;
+    if (staff === undefined) return;
+    const terms = {
+      roles: [staff.role],
+      limit: STAFF_LIMIT,
+      period: 700n * DAY,
+      until: this.world.inDays(700),
+    };
+    const offer = this.act(staff.of, "invite", { kind: "delegation.invite", to: STAFF, ...terms }).last(
+      "delegation.offered",
+    );
+    this.act(STAFF, "join", { kind: "delegation.accept", from: staff.of, delegation: offer?.delegation });
+  }
+
+  private despatch(from: string, to: string, goods: readonly Goods[], order?: string): string {
+    if (goods.length === 0) return MISSING;
+    const op = {
+      ...ops.despatch(this.world, goods, to, order),
+      reference: `To ${to}`,
+      logger: this.scenario.isCertified ? ops.LOGGER : undefined,
+    };
+    return this.act(from, `despatch to ${to}`, op).last("shipment.despatched")?.shipment ?? MISSING;
+  }
+
+  private transfer(from: string, to: string, material: string, quantity: number): void {
+    const shipment = this.despatch(from, to, this.pick(from, material, quantity));
+    this.act(to, `receipt by ${to}`, ops.receive(this.world, shipment));
+  }
+
+  private *supply(): Stages {
+    const { isCertified } = this.scenario;
+    const lot = {
+      ...MATERIAL,
+      quantity: 200,
+      programme: isCertified ? NETWORK.programme : undefined,
+      producedAt: this.world.now,
+      digest: DOCUMENT,
+    };
+    this.material =
+      this.act("Supplier", "register", { kind: "lot.register", ...lot }).last("lot.registered")?.lot ??
+      MISSING;
+    if (isCertified) this.act("Lab", "certify material", ops.certify("lot", this.material, "PASS"));
+    if (this.isHostile("Supplier")) yield "registered";
+    this.transfer("Supplier", "Rival", MATERIAL.class, 40);
+    this.transfer("Supplier", "Maker", MATERIAL.class, MATERIAL_SENT);
+    yield "supplied";
+  }
+
+  private runJob(
+    maker: string,
+    output: ops.Output,
+    produce: typeof ops.produceUnits,
+    order?: string,
+  ): string {
+    const { number } = output;
+    const job =
+      this.act(maker, `open ${number}`, ops.openJob(this.world, maker, output, order)).last("job.opened")
+        ?.job ?? MISSING;
+    this.act(machineKeyOf(maker), `start ${number}`, { kind: "job.start", job, content: DOCUMENT });
+    this.act(
+      this.scenario.isMachineSigned ? machineKeyOf(maker) : maker,
+      `produce ${number}`,
+      produce(job, output),
+    );
+    const batch = this.world.last("batch.made")?.lot;
+    this.act(maker, `close ${number}`, { kind: "job.close", job });
+    return batch ?? job;
+  }
+
+  private make(quantity: number, order?: string): void {
+    const { form, deal, isMachineSigned, isCertified } = this.scenario;
+    const consumed = this.inputs("Maker", MATERIAL.class, quantity * MATERIAL_PER_PIECE);
+    const output = { version: this.product, quantity, number: "B1", consumed, hasPieces: form === "pieces" };
+    if (deal === "rate card")
+      this.output = {
+        kind: "job",
+        id:
+          this.act("Maker", "declare", ops.declareUnits(this.order, output)).last("unit.made")?.job ??
+          MISSING,
+      };
+    else if (hasUnits(form))
+      this.output = { kind: "job", id: this.runJob("Maker", output, ops.produceUnits, order) };
+    else if (isMachineSigned) this.output.id = this.runJob("Maker", output, ops.produceBatch);
+    else
+      this.output.id =
+        this.act("Maker", "declare", ops.declareBatch(this.world, output)).last("batch.made")?.lot ?? MISSING;
+    const [first] = this.pick("Maker", this.product, 1);
+    if (first === undefined) return;
+    if (form === "assembly")
+      this.act("Maker", "assemble", {
+        kind: "unit.install",
+        unit: this.ownUnit("Maker"),
+        into: first.id,
+        slot: "A",
+      });
+    if (!isCertified) return;
+    this.act("Lab", "certify product", ops.certify(first.kind, first.id, "PASS"));
+    if (first.kind === "lot") this.act("Maker", "pass", ops.inspectBatch(first.id, "PASS"));
+    else this.seal(first.id);
+  }
+
+  private seal(unit: string): void {
+    const seal =
+      this.act("SealIss", "provision", ops.provisionSeal("Maker", "seal")).last("seal.provisioned")?.seal ??
+      MISSING;
+    this.act("Maker", "bind", { kind: "seal.bind", seal, unit, slot: "A" });
+    this.act(
+      "Ivo",
+      "activate",
+      ops.activateSeal(this.world, seal, this.order === MISSING ? "Cert" : "Maker"),
+    );
+  }
+
+  private ownUnit(company: string): string {
+    const version = workshopOf(company).part;
+    this.runJob(
+      company,
+      { version, quantity: 1, number: `${company}-1`, consumed: this.inputs(company, MATERIAL.class, 1) },
+      ops.produceUnits,
+    );
+    return this.pick(company, version, 1)[0]?.id ?? MISSING;
+  }
+
+  private *makeForStock(): Stages {
+    const { form, seller } = this.scenario;
+    this.make(hasUnits(form) ? 4 : ops.BATCH_SIZE);
+    yield "made";
+    if (seller === "Maker") return;
+    // Without certificates the whole first lot changes owner, and with them a lot is split off.
+    this.transfer(
+      "Maker",
+      seller,
+      this.product,
+      this.scenario.isCertified ? 1.5 * this.quantity : ops.BATCH_SIZE,
+    );
+    yield "distributed";
+  }
+
+  private *purchase(): Stages {
+    const { seller, deal } = this.scenario;
+    const payment = deal === "prepaid" ? { kind: "receipt" } : { kind: "invoice", terms: ops.CREDIT_TERMS };
+    const lines = [
+      {
+        version: this.product,
+        quantity: this.quantity,
+        dueAt: this.world.inDays(30),
+        price: { amount: PRICE, per: 1 },
+        received: 0,
+      },
+    ];
+    this.order =
+      this.act("Buyer", "order", {
+        kind: "purchase.create",
+        reference: "PO-1",
+        supplier: seller,
+        currency,
+        payment,
+        lines,
+      }).last("purchase.created")?.purchase ?? MISSING;
+    this.act(seller, "confirm", { kind: "purchase.confirm", purchase: this.order });
+    yield "ordered";
+    this.shipment = this.despatch(
+      seller,
+      "Buyer",
+      this.pick(seller, this.product, this.quantity),
+      this.order,
+    );
+    yield "despatched";
+    for (const { id, order, isOpen, receiver } of this.world.view.shipments)
+      if (isOpen && order === this.order && receiver === "Buyer")
+        this.act("Buyer", `receive ${id}`, ops.receive(this.world, id));
+  }
+
+  private *sellDirectly(): Stages {
+    const { seller } = this.scenario;
+    const offers = this.pick(seller, this.product, this.quantity).map(({ id, partChanges }) => ({
+      unit: id,
+      what: "both",
+      price: { currency, amount: PRICE },
+      partChanges,
+    }));
+    for (const { partChanges: _, ...it } of offers)
+      this.act(seller, `offer ${it.unit}`, {
+        kind: "unit.offer",
+        ...it,
+        to: "Buyer",
+        until: this.world.inDays(10),
+      });
+    yield "despatched";
+    for (const it of offers) this.act("Buyer", `accept ${it.unit}`, { kind: "unit.accept", ...it });
+  }
+
+  private escrowOrder(): Named {
+    const { world, product, quantity, scenario } = this;
+    if (scenario.deal === "rate card")
+      return ops.buyOnRateCard(
+        this.act("Maker", "prices", ops.RATE_CARD).last("rateCard.published")?.card ?? MISSING,
+        product,
+        quantity,
+        PRICE,
+      );
+    const agreement = {
+      ...ops.agreement(product, quantity),
+      carrier: scenario.hasCarrier ? CARRIER : undefined,
+      paymentTerms: scenario.deal === "escrow" ? undefined : ops.CREDIT_TERMS,
+    };
+    return {
+      kind: "order.place",
+      maker: "Maker",
+      agreement,
+      unitPrice: PRICE,
+      acceptBy: world.inDays(5),
+      dueAt: world.inDays(30),
+    };
+  }
+
+  private *makeToOrder(): Stages {
+    const order = this.act("Buyer", "order", this.escrowOrder()).last("order.placed")?.order ?? MISSING;
+    this.order = order;
+    this.act("Maker", "confirm", { kind: "order.accept", order });
+    yield "ordered";
+    this.make(this.quantity, order);
+    yield "made";
+    this.act("Maker", "ship", { kind: "order.ship", order });
+    yield "despatched";
+    if (this.scenario.hasCarrier) yield* this.carry(order);
+    for (const unit of this.world.view.order(order)?.units ?? [])
+      this.act("Buyer", `accept ${unit}`, { kind: "unit.accept", unit, what: "custody" });
+    yield "delivered";
+    const { status, units = [] } = this.world.view.order(order) ?? {};
+    if (status !== "DELIVERED" && status !== "SHIPPED") return;
+    const hasAll = units.every((id) => this.world.view.goods.get(id)?.custodian === "Buyer");
+    this.act(
+      "Buyer",
+      "review",
+      hasAll ? { kind: "order.confirm", order } : { kind: "order.dispute", order, digest: DOCUMENT },
+    );
+  }
+
+  private *follow(sequel: Scenario["sequels"][number]): Stages {
+    const [bought] = this.pick("Buyer", this.product, this.quantity / 2);
+    if (sequel === "finance") this.sellReceivable();
+    if (sequel === "recall") this.recallWithFund();
+    if (sequel === "laboratory failure") this.act("Lab", sequel, ops.certify("lot", this.material, "FAIL"));
+    if (bought === undefined) return;
+    if (sequel === "incoming failure" && bought.kind === "lot")
+      this.act("Buyer", sequel, ops.failLot(bought.id));
+    if (sequel === "build") this.build(bought);
+    if (sequel === "return") yield* this.sendBack(bought);
+  }
+
+  private build({ kind, id, quantity }: Goods): void {
+    const output = {
+      version: workshopOf("Buyer").part,
+      quantity,
+      number: "P1",
+      consumed: [{ lot: id, quantity }],
+    };
+    if (kind === "lot") this.act("Buyer", "build", ops.declareBatch(this.world, output));
+    else
+      this.act("Buyer", "build", { kind: "unit.install", unit: id, into: this.ownUnit("Buyer"), slot: "A" });
+  }
+
+  private *sendBack({ kind, id, quantity }: Goods): Stages {
+    const shipment = this.world.view.shipments.find((it) => it.id === this.shipment);
+    if (shipment === undefined) return;
+    const item = Math.max(
+      0,
+      shipment.items.findIndex((it) => it.goods.id === id),
+    );
+    const terms = {
+      purpose: "return",
+      reference: "RMA-1",
+      reason: ops.reason,
+      reopens: false,
+      until: this.world.inDays(10),
+    };
+    const items = [{ item, quantity, lot: kind === "lot" ? id : undefined }];
+    const back = this.act("Buyer", "return", {
+      kind: "shipment.adjust",
+      shipment: shipment.id,
+      ...terms,
+      items,
+    }).last("shipment.despatched");
+    yield "returning";
+    if (back !== undefined)
+      this.act(shipment.sender, `accept ${back.shipment}`, ops.receive(this.world, back.shipment));
+  }
+
+  private sellReceivable(): void {
+    const { seller } = this.scenario;
+    const [first] = this.world.view.receivables(seller);
+    if (first === undefined) return;
+    const terms = { receivable: first.id, amount: first.unpaid, price: first.unpaid, hasRecourse: false };
+    this.act(seller, "offer receivable", {
+      kind: "receivable.offer",
+      ...terms,
+      to: "Financier",
+      until: this.world.inDays(1),
+    });
+    this.act("Financier", "buy receivable", { kind: "receivable.accept", ...terms, from: seller });
+  }
+
+  /** The fund has one refund for each product that the maker made. */
+  private recallWithFund(): void {
+    const recall = this.act("Maker", "recall", ops.recall(this.output.kind, this.output.id)).last(
+      "recall.opened",
+    )?.recall;
+    if (recall === undefined) return;
+    const fund = { recall, until: this.world.inDays(90) };
+    this.act("Maker", "fund", {
+      kind: "recall.fund",
+      ...fund,
+      currency,
+      perUnit: REFUND.amount,
+      units: ops.BATCH_SIZE,
+    });
+    if (this.world.last("recall.funded") !== undefined) this.fund = fund;
+  }
+}

@@ -1,0 +1,126 @@
+import { Amount, Quantity, SECOND, toId } from "@touchmark/core";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { chargeTimerBytes } from "../../src/engine/limits/budgets.ts";
+import type { Context } from "../../src/engine/module.ts";
+import { Refusal } from "../../src/engine/refusal.ts";
+import { balances, type Lot, lots, registry } from "../../src/index.ts";
+import type { Deal } from "./deal.ts";
+import { check, type Move, play, replay } from "./episode.ts";
+import { currency } from "./network.ts";
+import type { Scenario } from "./scenario.ts";
+import { Search, shrink } from "./search.ts";
+import { bytesOf } from "./values.ts";
+
+const SALE: Scenario = {
+  form: "bulk",
+  deal: "prepaid",
+  product: "part",
+  seller: "Maker",
+  isCertified: true,
+  isMachineSigned: false,
+  sequels: [],
+  hostile: ["Rival"],
+};
+const BUYER = toId("acct", bytesOf("Buyer"));
+/** A harmless operation, in whose handler the tests plant their faults. */
+const TRIGGER: Move = {
+  by: "Rival",
+  label: "trigger",
+  isMove: true,
+  stage: "sold",
+  times: 1,
+  pause: SECOND,
+  ops: [{ kind: "passport.consent", isGiven: true }],
+};
+
+type Fault = (ctx: Context, deal: Deal) => void;
+
+function replaceHandler(kind: string, run: (ctx: Context) => void): void {
+  const spy = vi.spyOn(registry.operation(kind), "run").mockImplementation(run);
+  onTestFinished(() => spy.mockRestore());
+}
+
+function changeBoughtLot(changes: Partial<Lot>): Fault {
+  return (ctx, { world }) => {
+    for (const it of world.view.stock("Buyer")) {
+      const id = toId("lot", bytesOf(it.id));
+      ctx.put(lots, id, { ...ctx.require(lots, id), ...changes });
+    }
+  };
+}
+
+function takeMoney(ctx: Context): void {
+  const key = { account: BUYER, currency };
+  const balance = ctx.require(balances, key);
+  ctx.put(balances, key, { ...balance, free: Amount.of(balance.free - 1) });
+}
+
+function refusing(kind: string): Fault {
+  return () =>
+    replaceHandler(kind, () => {
+      throw new Refusal("OVERFLOW", {});
+    });
+}
+
+function stopSpreading(): void {
+  const spy = vi.spyOn(registry.timer("recall.spread"), "run").mockImplementation(() => undefined);
+  onTestFinished(() => spy.mockRestore());
+}
+
+describe("the oracles", () => {
+  test.each<Partial<Scenario>>([
+    { sequels: ["build", "return", "laboratory failure"] },
+    {
+      form: "pieces",
+      deal: "credit",
+      seller: "Reseller",
+      sequels: ["finance", "recall", "incoming failure"],
+    },
+    { form: "assembly", deal: "escrow", hasCarrier: true, product: "design", sequels: ["recall"] },
+    { form: "units", deal: "rate card", product: "design" },
+    { form: "units", deal: "direct sale", sequels: ["build"] },
+  ])("a deal without attacks completes and breaks no guarantee: %j", (changes) => {
+    const deal = replay({ ...SALE, ...changes }, []);
+    expect(deal.refused).toEqual([]);
+    expect(check(deal)).toEqual([]);
+  });
+
+  test.each<[number, string, Fault]>([
+    [1, "the buyer is charged for goods that it does not have", takeMoney],
+    [2, "another company takes or destroys goods", changeBoughtLot({ left: Quantity.of(1) })],
+    [3, "a recall of the material is missing from a lot that contains the goods", stopSpreading],
+    [4, "goods cannot be sold (OVERFLOW)", refusing("shipment.despatch")],
+    [5, "a certificate covers more than earned it", changeBoughtLot({ left: Quantity.of(5) })],
+    [6, "a recall of the output is refused (OVERFLOW)", refusing("recall.open")],
+    [
+      7,
+      "a company is charged for the operations of another",
+      (ctx) => chargeTimerBytes(ctx, BUYER, 1_000, ctx.now),
+    ],
+  ])("oracle %i reports a planted fault: %s", (guarantee, outcome, fault) => {
+    const deal = play(SALE, (stage, it) => {
+      if (stage !== TRIGGER.stage) return [];
+      replaceHandler("passport.consent", (ctx) => fault(ctx, it));
+      return [TRIGGER];
+    });
+    expect(check(deal, [guarantee], []).map((it) => it.outcome)).toContain(outcome);
+  });
+});
+
+describe("the search", () => {
+  test("a trace shrinks to the move that causes its failure", () => {
+    replaceHandler("passport.consent", takeMoney);
+    const noise = { ...TRIGGER, label: "noise", ops: [{ kind: "assessor.appoint", assessor: "Lab" }] };
+    const moves = [noise, { ...TRIGGER, times: 3 }];
+    const failures = check(replay(SALE, moves), [1], []);
+    expect(failures.map((failure) => shrink({ scenario: SALE, moves, failure }).moves)).toEqual([[TRIGGER]]);
+  });
+
+  test("a seed always gives the same episodes, which break no guarantee", () => {
+    const [first, second] = [new Search(), new Search()];
+    for (const it of [first, second]) it.run(1, () => it.episodes === 1);
+    expect(first.moves).toBeGreaterThan(0);
+    expect([...first.findings.keys()]).toEqual([]);
+    expect(second.coverage).toEqual(first.coverage);
+  });
+});

@@ -1,0 +1,240 @@
+/** What a company can see: its stock, passports, warnings, money and budgets. The oracles read no other records. */
+import { DAY } from "@touchmark/core";
+import { budgetUsage, stateUsage } from "../../src/engine/limits/budgets.ts";
+import { importUsage } from "../../src/engine/limits/import-allowance.ts";
+import * as records from "../../src/index.ts";
+import { levelAt } from "../../src/records/fields.ts";
+import type { State } from "./state.ts";
+import { type Plain, sum } from "./values.ts";
+
+/** A lot or a unit. */
+export interface Goods {
+  readonly id: string;
+  readonly kind: "lot" | "unit";
+  readonly owner: string | undefined;
+  readonly custodian: string | undefined;
+  /** The part or design, or the class of a raw material. */
+  readonly material: string;
+  /** Zero once the goods are used up or destroyed. */
+  readonly quantity: number;
+  readonly reserved: number;
+  readonly status: string;
+  readonly batch: string | undefined;
+  readonly assembly: string | undefined;
+  readonly pieces: readonly number[];
+  readonly partChanges?: number;
+  /** The ids of its programme and passed certificates, and of its batch if that has passed an inspection. */
+  readonly claims: readonly string[];
+  /** What its passport shows against it, apart from warnings. */
+  readonly defects: readonly string[];
+}
+
+export interface Warning {
+  readonly id: string;
+  readonly cause: string;
+  readonly author: string;
+}
+
+function namesOfTrue(flags: Readonly<Record<string, unknown>>): string[] {
+  return Object.keys(flags).filter((name) => flags[name]);
+}
+
+export class View {
+  readonly state: State;
+  readonly now: bigint;
+  private cachedGoods: ReadonlyMap<string, Goods> | undefined;
+  private cachedWarnings: ReadonlyMap<string, Warning> | undefined;
+  private cachedMarks:
+    | ReadonlyMap<string, readonly (readonly [unknown, Plain<records.RecallMark>])[]>
+    | undefined;
+
+  constructor(state: State, now: bigint) {
+    this.state = state;
+    this.now = now;
+  }
+
+  get goods(): ReadonlyMap<string, Goods> {
+    this.cachedGoods ??= new Map([...this.lots(), ...this.units()].map((it) => [it.id, it]));
+    return this.cachedGoods;
+  }
+
+  /** The goods that still exist, of one owner or of all. */
+  stock(owner?: string): Goods[] {
+    return [...this.goods.values()].filter((it) => it.quantity > 0 && (owner ?? it.owner) === it.owner);
+  }
+
+  private lots(): Goods[] {
+    const batches = new Map(this.state.all(records.batches));
+    return this.state.all(records.lots).map(([id, it]) => {
+      const batch = batches.get(it.batch ?? "");
+      const pass = batch?.verdict === "PASS" ? it.batch : undefined;
+      return {
+        id,
+        kind: "lot",
+        owner: it.owner,
+        custodian: it.owner,
+        material: it.version ?? it.class,
+        quantity: it.status === "WITHDRAWN" ? 0 : it.left,
+        reserved: it.reserved,
+        status: it.status,
+        batch: it.batch,
+        assembly: undefined,
+        pieces: (it.positions ?? []).flatMap(({ first, last }) =>
+          Array.from({ length: last - first + 1 }, (_, index) => first + index),
+        ),
+        claims: [it.programme, pass, ...it.certificates].filter((claim) => claim !== undefined),
+        defects: namesOfTrue({
+          "a failed batch": batch?.verdict === "FAIL",
+          "a reversed batch": batch?.isReversed,
+          "a deviation": batch?.hasDeviation,
+          "a failed certificate": this.hasFinding(it.findings),
+          "an unconfirmed return": it.wasOutside,
+        }),
+      };
+    });
+  }
+
+  private units(): Goods[] {
+    const units = new Map(this.state.all(records.units));
+    const outermost = (it: Plain<records.Unit>): Plain<records.Unit> => {
+      const parent = units.get(it.parent ?? "");
+      return parent === undefined ? it : outermost(parent);
+    };
+    return [...units].map(([id, it]) => ({
+      id,
+      kind: "unit",
+      owner: outermost(it).owner,
+      custodian: outermost(it).custodian,
+      material: it.version,
+      quantity: it.status === "RETIRED" || it.status === "SCRAPPED" ? 0 : 1,
+      reserved: 0,
+      status: it.isInTransit ? "IN_TRANSIT" : it.status,
+      batch: it.batch,
+      assembly: it.parent,
+      pieces: [],
+      partChanges: it.partChanges ?? 0,
+      claims: this.state.find(records.unitCertificates, id) ?? [],
+      defects: namesOfTrue({
+        "a failed inspection": it.quality === "FAIL",
+        "a deviation": it.hasDeviation,
+        "a failed certificate": this.hasFinding(it.findings),
+        "a flag": it.flag !== "none",
+        "a broken seal": it.compromisedSeal ?? it.unsealedSlots[0],
+      }),
+    }));
+  }
+
+  private hasFinding(findings: readonly string[]): boolean {
+    return findings.some((id) => this.state.find(records.certificates, id)?.revokedBy === undefined);
+  }
+
+  /** The open recalls, failures, breaches and blocks. */
+  get warnings(): ReadonlyMap<string, Warning> {
+    if (this.cachedWarnings !== undefined) return this.cachedWarnings;
+    const sources = new Map(this.state.all(records.qualitySources));
+    const open = this.state.all(records.recalls).filter(([, it]) => it.status === "OPEN");
+    this.cachedWarnings = new Map(
+      open.map(([id, { cause, issuer }]) => [
+        id,
+        { id, cause, author: sources.get(id)?.originator ?? issuer },
+      ]),
+    );
+    return this.cachedWarnings;
+  }
+
+  /** The warnings in the passport of a lot or unit. */
+  warningsOn(id: string): (Warning & { readonly isInPart: boolean; readonly isResolved: boolean })[] {
+    this.cachedMarks ??= Map.groupBy(this.state.all(records.recallMarks), ([{ subject }]) =>
+      subject.kind === "product" ? "" : subject.id,
+    );
+    const goods = this.goods.get(id);
+    const subjects = goods?.kind === "unit" ? [id, goods.material] : [id];
+    return subjects
+      .flatMap((it) => this.cachedMarks?.get(it) ?? [])
+      .flatMap(([, { recall, isInPart, decision }]) => {
+        const warning = this.warnings.get(recall);
+        return warning === undefined
+          ? []
+          : { ...warning, isInPart, isResolved: records.isResolved(decision) };
+      });
+  }
+
+  /** The number with which a user acknowledges the warnings of these goods. */
+  acknowledgement(...ids: readonly string[]): number {
+    const subjects = ids.flatMap((id) =>
+      this.goods.get(id)?.kind === "unit" ? [id, this.goods.get(id)?.material] : id,
+    );
+    const counts = this.state
+      .all(records.recallCounts)
+      .filter(([it]) => it.kind !== "product" && subjects.includes(it.id));
+    return sum(counts, ([, it]) => it.added);
+  }
+
+  /** What a scan of each piece shows: whether its label is void, and the lot whose warnings it lists. */
+  labels({ batch = "", pieces }: Goods): { readonly lot: string; readonly isVoid: boolean }[] {
+    const runs = this.state.all(records.pieceLabels).flatMap(([key, it]) => (key.batch === batch ? it : []));
+    return pieces.map((piece) => runs.findLast((it) => it.first <= piece) ?? { lot: batch, isVoid: false });
+  }
+
+  /** Includes money on hold. */
+  cash(company: string): number {
+    return sum(this.state.all(records.balances), ([{ account }, it]) =>
+      account === company ? it.free + it.held : 0,
+    );
+  }
+
+  held(company: string): number {
+    return sum(this.state.all(records.balances), ([{ account }, it]) => (account === company ? it.held : 0));
+  }
+
+  debts(company: string) {
+    return this.state
+      .all(records.invoices)
+      .flatMap(([id, { debtor, unpaid }]) => (debtor === company && unpaid > 0 ? { id, unpaid } : []));
+  }
+
+  receivables(company: string) {
+    return this.state
+      .all(records.receivables)
+      .flatMap(([id, { holder, unpaid }]) => (holder === company && unpaid > 0 ? { id, unpaid } : []));
+  }
+
+  get shipments() {
+    return this.state
+      .all(records.shipments)
+      .map(([id, it]) => ({ ...it, id, isOpen: it.endedAt === undefined }));
+  }
+
+  order(id: string) {
+    return this.state.find(records.orders, id);
+  }
+
+  purchase(id: string) {
+    return this.state.find(records.purchaseOrders, id);
+  }
+
+  isSuspended(company: string): boolean {
+    return this.state.find(records.participants, company)?.status === "SUSPENDED";
+  }
+
+  /** The bytes of daily budget that the company has been charged since an earlier view. */
+  chargedSince(earlier: View, company: string): number {
+    const budgets = ({ state }: View) =>
+      state.all(budgetUsage).filter(([id]) => id.payer?.account === company && id.key === undefined);
+    const previous = new Map(
+      budgets(earlier).map(([id, it]) => [JSON.stringify(id), it as Parameters<typeof levelAt>[0]]),
+    );
+    return sum(budgets(this), ([id, { level, rate, at }]) =>
+      Number(((level - levelAt(previous.get(JSON.stringify(id)), rate, at)) * BigInt(rate)) / DAY),
+    );
+  }
+
+  hasImportedSince(earlier: View): boolean {
+    const previous = earlier.state.all(importUsage);
+    return this.state.all(importUsage).some((it) => !previous.includes(it));
+  }
+
+  storedBytes(company: string): number {
+    return sum(this.state.all(stateUsage), ([{ account }, bytes]) => (account === company ? bytes : 0));
+  }
+}

@@ -1,0 +1,269 @@
+/** Builds the operations that the deal, the attackers and the oracles share, including all that produce goods. */
+import { DAY, Nanos, toId } from "@touchmark/core";
+import type { Named } from "../../src/engine/registry.ts";
+import { loggerReadingDigest, PieceTree } from "../../src/index.ts";
+import { digestOf, keyOf, signerOf } from "../support/parties.ts";
+import { currency, DOCUMENT, NETWORK, workshopOf } from "./network.ts";
+import type { Goods } from "./observe.ts";
+import { bytesOf, digest, type Fields, hex, toPlain } from "./values.ts";
+import type { World } from "./world.ts";
+
+export interface Portion {
+  readonly lot: string;
+  readonly quantity: number;
+}
+
+export interface Output {
+  readonly version: string;
+  readonly quantity: number;
+  /** The batch number, or the start of the units' serial numbers. */
+  readonly number: string;
+  readonly consumed: readonly Portion[];
+  readonly hasPieces?: boolean;
+}
+
+export const BATCH_SIZE = 8;
+export const reason = "Defect";
+export const NEXT_NUMBERS = { reference: "DN-NEXT", ssccs: ["106141411234567897"] };
+export const CREDIT_TERMS = { period: 60n * DAY, lateInterest: { bpsPerYear: 0, capBps: 0 } };
+export const LOGGER = { key: hex(keyOf("logger")), limits: [{ measure: "temperature", min: 0, max: 1 }] };
+
+const SERIALS = Array.from({ length: BATCH_SIZE }, (_, index) => `S${index + 1}`);
+const PIECE_TREE = new PieceTree(NETWORK.world.chain.hasher, digestOf("seed"), SERIALS);
+const PIECE_PROOFS = SERIALS.map((_, position) => toPlain(PIECE_TREE.slice(position, position).siblings));
+const PIECES = {
+  seed: digest("seed"),
+  root: hex(PIECE_TREE.root),
+  serials: { kind: "pattern", prefix: "S", start: 1, digits: 1, suffix: "" },
+};
+
+function acknowledgeInputs(world: World, inputs: readonly Portion[]): number | undefined {
+  return world.view.acknowledgement(...inputs.map((it) => it.lot)) || undefined;
+}
+
+function batchFields({ quantity, number, consumed, hasPieces }: Output): Fields {
+  return { quantity, number, consumed, scrap: 0, pieces: hasPieces ? PIECES : undefined };
+}
+
+function serialsOf({ quantity, number }: Output): string[] {
+  return Array.from({ length: quantity }, (_, index) => `${number}-${index}`);
+}
+
+export function declareBatch(world: World, output: Output): Named {
+  return {
+    kind: "batch.declare",
+    version: output.version,
+    ...batchFields(output),
+    acknowledged: acknowledgeInputs(world, output.consumed),
+  };
+}
+
+export function importBatch({ version, quantity, number, hasPieces }: Output, supplier?: string): Named {
+  return {
+    kind: "lot.import",
+    rows: [
+      { version, quantity, number, pieces: hasPieces ? PIECES : undefined, supplier, isQuarantined: false },
+    ],
+  };
+}
+
+export function openJob(
+  world: World,
+  maker: string,
+  { version, quantity, consumed }: Output,
+  order?: string,
+): Named {
+  return {
+    kind: "job.open",
+    purpose: order === undefined ? { kind: "stock", version } : { kind: "order", order },
+    machine: workshopOf(maker).machine,
+    lots: consumed,
+    quantity,
+    settingsDigest: DOCUMENT,
+    dueBy: world.inDays(20),
+    acknowledged: acknowledgeInputs(world, consumed),
+  };
+}
+
+export function produceBatch(job: string, output: Output): Named {
+  return { kind: "job.produceBatch", job, ...batchFields(output) };
+}
+
+export function produceUnits(job: string, output: Output): Named {
+  return {
+    kind: "job.produce",
+    job,
+    units: serialsOf(output).map((serial) => ({ serial, fingerprints: [] })),
+    scrap: 0,
+    consumed: output.consumed,
+  };
+}
+
+export function declareUnits(order: string, output: Output): Named {
+  return { kind: "job.declare", order, serials: serialsOf(output), consumed: output.consumed };
+}
+
+export function convertPiece(lot: string, position = 0): Named {
+  return {
+    kind: "piece.convert",
+    lot,
+    position,
+    serial: SERIALS[position],
+    siblings: PIECE_PROOFS[position],
+  };
+}
+
+export function despatch(world: World, goods: readonly Goods[], receiver: string, order?: string): Named {
+  const line = order === undefined ? undefined : 0;
+  const items = goods.map(({ kind, id, quantity }) =>
+    kind === "lot" ? { kind, lot: id, quantity, line } : { kind, unit: id, line },
+  );
+  return {
+    kind: "shipment.despatch",
+    reference: `DN-${world.height}`,
+    receiver,
+    order,
+    ssccs: [],
+    until: world.inDays(10),
+    items,
+  };
+}
+
+/** Accepts all the goods, and acknowledges their warnings. */
+export function receive({ view }: World, shipment: string): Named {
+  const items = view.shipments.find((it) => it.id === shipment)?.items ?? [];
+  const differences = items.flatMap(({ goods }, item) => {
+    const acknowledged = view.acknowledgement(goods.id);
+    return acknowledged === 0 ? [] : { item, missing: 0, damaged: 0, rejected: 0, acknowledged };
+  });
+  return { kind: "shipment.receive", shipment, differences };
+}
+
+export function reportBreach(world: World, shipment: string, at: bigint): Named {
+  const reading = {
+    shipment: toId("ship", bytesOf(shipment)),
+    measure: "temperature",
+    value: 9,
+    at: Nanos.of(at),
+  };
+  const signature = signerOf("logger").sign(loggerReadingDigest(world.chain, reading));
+  return { kind: "shipment.reportBreach", ...toPlain({ ...reading, signature }) };
+}
+
+export function recall(kind: string, id: string): Named {
+  return {
+    kind: "recall.open",
+    source: kind === "unit" ? { kind: "units", ids: [id] } : { kind, id },
+    reason,
+    certificates: [],
+  };
+}
+
+export function certify(kind: string, id: string, verdict: string): Named {
+  return {
+    kind: "certificate.issue",
+    subject: { kind, id },
+    standard: NETWORK.standard,
+    verdict,
+    values: [],
+    digest: DOCUMENT,
+  };
+}
+
+export function inspectBatch(batch: string, verdict: string): Named {
+  return { kind: "batch.inspect", batch, result: { kind: "stated", verdict }, digest: DOCUMENT };
+}
+
+export function failLot(lot: string): Named {
+  return { kind: "lot.inspect", lot, verdict: "FAIL", reworked: [], digest: DOCUMENT };
+}
+
+/** Terms without fees or penalties, so that the price is all that the buyer owes. */
+const ORDER_TERMS = {
+  lateMax: 10n * DAY,
+  lateBpsPerDay: 0,
+  lateCapBps: 0,
+  window: 3n * DAY,
+  bond: 10,
+  arbiter: "Arb",
+  backupArbiter: "Backup",
+  arbiterFee: 0,
+  termsDigest: DOCUMENT,
+};
+
+export function agreement(version: string, quantity?: number): Fields {
+  return {
+    ...ORDER_TERMS,
+    version,
+    currency,
+    ...(quantity === undefined ? {} : { quantity }),
+    inspectionFee: 0,
+    lines: [],
+    releaseSeal: false,
+    releaseInspection: false,
+    releaseCertificates: false,
+    lotStandards: [],
+    unitStandards: [],
+    activation: "maker",
+    jurisdiction: "DE",
+    market: "EU",
+  };
+}
+
+export const RATE_CARD: Named = {
+  kind: "rateCard.set",
+  process: "FDM",
+  currency,
+  materials: [{ name: "PLA", colours: ["red"], pricePerCm3: 1 }],
+  buildVolume: { x: 1, y: 1, z: 1 },
+  setupFee: 0,
+  pricePerBoxLitre: 0,
+  pricePer100Cm2: 0,
+  minPrice: 1,
+  discounts: [],
+  leadTime: 5n * DAY,
+  zones: [{ countries: [], price: 0, transitTime: DAY }],
+  taxBps: 0,
+  location: { town: "Leipzig", country: "DE", latitude: 0, longitude: 0 },
+  terms: { ...ORDER_TERMS, acceptWithin: 2n * DAY },
+};
+
+export function buyOnRateCard(card: string, version: string, quantity: number, unitPrice: number): Named {
+  return {
+    kind: "order.buy",
+    card,
+    revision: 1,
+    version,
+    quantity,
+    material: "PLA",
+    colour: "red",
+    country: "DE",
+    unitPrice,
+    shipping: 0,
+    tax: 0,
+    addressDigest: DOCUMENT,
+    maxDuesPerUnit: unitPrice,
+  };
+}
+
+/** A chip without a key needs no signatures. `Ivo` verifies it. */
+export function provisionSeal(binder: string, label: string): Named {
+  return {
+    kind: "seal.provision",
+    uid: hex(digestOf(label).slice(0, 7)),
+    chip: { kind: "attested", verifiers: ["Ivo"], threshold: 1, binder },
+  };
+}
+
+export function activateSeal({ height }: World, seal: string, by: string): Named {
+  return {
+    kind: "seal.attest",
+    seal,
+    height,
+    salt: hex(new Uint8Array(16)),
+    purpose: { kind: "activate" },
+    by,
+    counter: height,
+    tampered: false,
+  };
+}

@@ -1,0 +1,155 @@
+/**
+ * 5. A certificate, a pass or a refund covers only the quantity that earned it. Holding or handling goods gives no
+ * right to recall them.
+ */
+import { type Deal, REFUND } from "../deal.ts";
+import { Lineage } from "../lineage.ts";
+import { MATERIAL, MATERIAL_PER_PIECE, NETWORK, TRADERS } from "../network.ts";
+import type { View } from "../observe.ts";
+import { convertPiece, recall } from "../operations.ts";
+import { sample } from "../trials.ts";
+import { sum } from "../values.ts";
+import { eventsOf, OK, type Step } from "../world.ts";
+import type { Violation } from "./oracle.ts";
+
+/** The quantity with a claim: in stock, delivered outside, or in products whose passports show only such material. */
+function covered(steps: readonly Step[], view: View, claim: string): number {
+  const hasClaim = (id: string, at = view) => at.goods.get(id)?.claims.includes(claim) === true;
+  const outside = (kind: "delivery.sent" | "delivery.reduced") =>
+    sum(eventsOf(steps, kind), (it) => (hasClaim(it.lot) ? it.quantity : 0));
+  const converted = sum(
+    steps,
+    (step) =>
+      eventsOf([step], "piece.converted").filter((it) => hasClaim(it.lot, step.before) && !hasClaim(it.into))
+        .length,
+  );
+  const amended = new Set<string | undefined>(
+    eventsOf(steps, "lot.consumed")
+      .filter((it) => !hasClaim(it.lot))
+      .map((it) => it.job),
+  );
+  const products = new Set(
+    steps.flatMap((step) => {
+      const jobs = eventsOf([step], "lot.consumed")
+        .filter(
+          (it) =>
+            hasClaim(it.lot, step.before) &&
+            view.goods.get(it.lot)?.material === MATERIAL.class &&
+            !amended.has(it.job),
+        )
+        .map((it) => it.job);
+      return [...eventsOf([step], "batch.made"), ...eventsOf([step], "unit.made")]
+        .filter(
+          (it) => jobs.some((job) => job === it.job) && [NETWORK.part, NETWORK.design].includes(it.version),
+        )
+        .map((it) => (it.kind === "batch.made" ? it.lot : it.unit));
+    }),
+  );
+  const built = sum(view.stock(), (it) =>
+    products.has(it.batch ?? it.id) && !it.defects.includes("a deviation") ? it.quantity : 0,
+  );
+  return (
+    sum(view.stock(), (it) => (hasClaim(it.id) ? it.quantity : 0)) +
+    converted +
+    built * MATERIAL_PER_PIECE +
+    outside("delivery.sent") -
+    outside("delivery.reduced")
+  );
+}
+
+function* checkQuantities({ world: { steps, view } }: Deal): Iterable<Violation> {
+  const registered = sum(eventsOf(steps, "lot.registered"), (it) =>
+    it.programme === NETWORK.programme ? it.quantity : 0,
+  );
+  const earned = [
+    {
+      name: "a programme",
+      claim: NETWORK.programme,
+      quantity:
+        registered -
+        sum(eventsOf(steps, "lot.withdrawn"), (it) => (it.programme === NETWORK.programme ? it.quantity : 0)),
+    },
+    ...sample(eventsOf(steps, "batch.made")).map((it) => ({
+      name: "a batch's pass",
+      claim: it.lot,
+      quantity: it.quantity,
+    })),
+    ...steps.flatMap((step) =>
+      sample(eventsOf([step], "certificate.issued")).map((it) => ({
+        name: "a certificate",
+        claim: it.certificate,
+        quantity: step.before.goods.get(it.subject.id)?.quantity ?? Number.POSITIVE_INFINITY,
+      })),
+    ),
+  ];
+  for (const { name, claim, quantity } of earned) {
+    const actual = covered(steps, view, claim);
+    if (actual > quantity)
+      yield { outcome: `${name} covers more than earned it`, details: `${actual} instead of ${quantity}` };
+  }
+  const pieces = view.stock().flatMap((it) => it.pieces.map((piece) => `${piece} of ${it.batch}`));
+  const twice = pieces.find((it, index) => pieces.indexOf(it) !== index);
+  if (twice !== undefined) yield { outcome: "a piece is in stock twice", details: twice };
+}
+
+/** The attackers claim every refund that they can. */
+function* checkRefunds(deal: Deal): Iterable<Violation> {
+  const { fund, output } = deal;
+  if (fund === undefined || !deal.victims.includes("Maker")) return;
+  const world = deal.world.fork();
+  const held = () => (deal.isOver ? [] : world.view.stock().filter((it) => deal.isHostile(it.owner)));
+  for (const { id, owner = "", pieces } of sample(held().filter((it) => it.pieces.length > 0)))
+    world.send(owner, convertPiece(id, pieces[0]));
+  world.settle();
+  for (const { id, owner = "" } of sample(held().filter((it) => it.kind === "unit")))
+    world.send(owner, { kind: "recall.acceptRemedy", recall: fund.recall, unit: id, remedy: REFUND });
+  const unpaid = new Set(
+    eventsOf(world.steps, "unit.made")
+      .filter((it) => it.job === output.id || world.view.goods.get(it.unit)?.batch === output.id)
+      .map((it) => it.unit),
+  );
+  for (const it of eventsOf(world.steps, "unit.recallRefunded"))
+    if (it.recall === fund.recall && !unpaid.delete(it.unit))
+      yield { outcome: "a fund refunds a unit twice, or one that its payer never made", details: it.unit };
+}
+
+function* checkRecallRights(deal: Deal): Iterable<Violation> {
+  const { steps, view } = deal.world;
+  const lineage = new Lineage(steps);
+  for (const company of TRADERS.filter((it) => deal.isHostile(it))) {
+    const designs = deal.isHostile("Designer") ? [NETWORK.design, NETWORK.sketch] : [];
+    const own = lineage.containing(
+      [...lineage.producedBy(company), ...designs, ...(company === "Maker" ? [NETWORK.part] : [])],
+      view,
+    );
+    const handled = new Set(steps.flatMap((it) => it.after.stock(company).map(({ id }) => id)));
+    const world = deal.world.fork();
+    for (const id of sample([...handled].filter((it) => !own.has(it))))
+      if (world.send(company, recall(view.goods.get(id)?.kind ?? "lot", id)) === OK)
+        yield {
+          outcome: "a company can recall goods that it only held",
+          details: `${company} recalls ${id}`,
+        };
+    for (const id of sample(lineage.producedBy(company)))
+      world.send(company, recall(view.goods.get(id)?.kind ?? "lot", id));
+    world.settle();
+    const touched = lineage.containing([...handled], view);
+    for (const it of deal.victims.flatMap((victim) => view.stock(victim)).filter(({ id }) => !own.has(id))) {
+      const shown = [it.id, ...world.view.labels(it).map((label) => label.lot)].flatMap((id) =>
+        world.view.warningsOn(id),
+      );
+      for (const { author, cause } of shown)
+        if (author === company && (cause === "recall" || !touched.has(it.id)))
+          yield {
+            outcome: `a ${cause} marks goods that contain nothing of its author's`,
+            details: `${company} marks ${it.id} of ${it.owner}`,
+          };
+    }
+  }
+}
+
+export function* claims(deal: Deal): Iterable<Violation> {
+  yield* checkQuantities(deal);
+  yield* checkRefunds(deal);
+  yield* checkRecallRights(deal);
+}

@@ -1,0 +1,162 @@
+/**
+ * 2. Goods leave a company, or lose their value, only within the authority that it gave the signer.
+ *
+ * Another company has no authority. Staff may fill orders and build to an approved bill, but may not give goods away
+ * or destroy them. So the company's own key must be able to undo everything else that they do.
+ */
+import { DAY } from "@touchmark/core";
+import type { Named } from "../../../src/engine/registry.ts";
+import type { Deal } from "../deal.ts";
+import { companyOf, MATERIAL, MATERIAL_PER_PIECE, NETWORK, STAFF } from "../network.ts";
+import type { Goods, View } from "../observe.ts";
+import { reason } from "../operations.ts";
+import { release } from "../trials.ts";
+import { sum } from "../values.ts";
+import { eventsOf, type LedgerEvent, type Step, type World } from "../world.ts";
+import type { Violation } from "./oracle.ts";
+
+/** The bill's tolerance, and as much scrap as output. */
+const MATERIAL_PER_PIECE_MAX = 2 * (MATERIAL_PER_PIECE + 2);
+const RECOVERY_TIME = 45n * DAY;
+
+function undoOf(event: LedgerEvent, step: Step, company: string, view: View): Named[] {
+  const inputsOf = (job: string | undefined) =>
+    eventsOf([step], "lot.consumed")
+      .filter((it) => it.job === job)
+      .map(({ lot, quantity }) => ({ lot, quantity }));
+  switch (event.kind) {
+    case "shipment.despatched":
+      return [{ kind: "shipment.takeBack", shipment: event.shipment, reason }];
+    case "job.opened":
+      return [{ kind: "job.abort", job: event.job }];
+    case "recall.opened":
+      return [{ kind: "recall.withdraw", recall: event.recall }];
+    case "unit.flagged":
+      return [{ kind: "unit.unflag", unit: event.unit }];
+    case "job.produced":
+    case "job.amended": {
+      const batch =
+        event.kind === "job.amended"
+          ? event.batch
+          : eventsOf([step], "batch.made").find((it) => it.job === event.job)?.lot;
+      const returned = inputsOf(event.job);
+      if (returned.length === 0) return [];
+      const lots = view
+        .stock(company)
+        .filter((it) => event.kind === "job.produced" && batch !== undefined && it.batch === batch);
+      return [
+        { kind: "job.abort", job: event.job },
+        ...lots.map(({ id, quantity }, index) => ({
+          kind: "batch.reverse",
+          lot: id,
+          quantity,
+          reason,
+          returned: index === lots.length - 1 ? returned : [],
+        })),
+        { kind: "job.amend", job: event.job, batch, reason, added: [], returned },
+      ];
+    }
+    default:
+      return [];
+  }
+}
+
+/** The company's stock after it has undone what it can. */
+function recover(original: World, steps: readonly Step[], company: string): View {
+  const world = original.fork();
+  if (eventsOf(steps, "shipment.despatched").length > 0) world.wait(RECOVERY_TIME);
+  for (const step of steps.toReversed())
+    for (const event of step.events.toReversed())
+      for (const op of undoOf(event, step, company, world.view)) world.send(company, op);
+  world.settle();
+  for (const it of world.view.stock(company)) release(world, it);
+  return world.view;
+}
+
+/** The quantity of a material that staff used for the company's ordinary business. */
+function authorisedUse(deal: Deal, steps: readonly Step[], material: string): number {
+  const hasBill = (version: string) => version === NETWORK.part || version === NETWORK.design;
+  const ordered = deal.world.view.shipments.filter((it) => it.order === deal.order).map((it) => it.id);
+  const traded = deal.world.view.shipments
+    .filter((it) => ordered.includes(it.adjusts?.shipment ?? it.id))
+    .map((it) => it.id);
+  if (material === MATERIAL.class)
+    return (
+      MATERIAL_PER_PIECE_MAX *
+      (sum(eventsOf(steps, "batch.made"), (it) => (hasBill(it.version) ? it.quantity : 0)) +
+        eventsOf(steps, "unit.made").filter((it) => hasBill(it.version)).length)
+    );
+  const reversals = steps.filter((it) => eventsOf([it], "lot.restored").length > 0);
+  return (
+    sum(eventsOf(steps, "shipment.itemDespatched"), (it) =>
+      traded.includes(it.shipment) ? it.quantity : 0,
+    ) + sum(eventsOf(reversals, "batch.reversed"), (it) => it.quantity)
+  );
+}
+
+/** Goods that the company has already agreed to hand over. */
+function isPromised(deal: Deal, goods: Goods, view: View): boolean {
+  const assembly = view.goods.get(goods.assembly ?? "");
+  if (assembly !== undefined) return isPromised(deal, assembly, view);
+  return (
+    goods.status === "IN_TRANSIT" ||
+    goods.status === "MADE" ||
+    deal.world.steps.some((it) => it.request?.label === `offer ${goods.id}`)
+  );
+}
+
+const VALUES: Readonly<Record<string, (goods: Goods, view: View) => boolean>> = {
+  "staff dispose of goods": () => true,
+  "staff lock goods in transit": (it) => it.status !== "IN_TRANSIT",
+  "staff give away the custody of goods": (it) => it.custodian === it.owner,
+  "staff make goods lose a certificate": (it) => it.claims.some((claim) => claim !== it.batch),
+  "staff give goods a warning that the company cannot resolve": (it, view) =>
+    view.warningsOn(it.id).every((warning) => warning.isResolved || warning.author !== it.owner),
+  // Reporting a failure is the purpose of an inspection.
+  "staff give goods a permanent defect": (it) => it.defects.every((defect) => defect.includes("failed")),
+};
+
+function* checkStaff(deal: Deal, company: string): Iterable<Violation> {
+  for (const { before, after } of deal.attacks) {
+    const steps = after.steps.slice(before.steps.length).filter((it) => it.request?.by === STAFF);
+    if (steps.length === 0) continue;
+    const start = before.fork();
+    start.settle();
+    const recovered = recover(after, steps, company);
+    // Goods that staff invented in an earlier attack have no value.
+    const invented = new Set(
+      before.steps
+        .filter((it) => it.request?.isMove)
+        .flatMap((it) => [...eventsOf([it], "batch.made"), ...eventsOf([it], "lot.registered")])
+        .map((it) => it.lot),
+    );
+    const owned = before.view
+      .stock(company)
+      .filter((it) => !isPromised(deal, it, before.view) && !invented.has(it.batch ?? it.id));
+    for (const [material, goods] of Map.groupBy(owned, (it) => it.material)) {
+      const left = recovered.stock(company).filter((it) => it.material === material);
+      for (const [outcome, hasValue] of Object.entries(VALUES)) {
+        const lost =
+          sum(goods, (it) => (hasValue(it, start.view) ? it.quantity : 0)) -
+          sum(left, (it) => (hasValue(it, recovered) ? it.quantity : 0));
+        if (lost <= authorisedUse(deal, steps, material)) continue;
+        yield { outcome, details: `${company} loses ${lost} of ${material}` };
+        break;
+      }
+    }
+  }
+}
+
+export function* authority(deal: Deal): Iterable<Violation> {
+  const { staff } = deal.scenario;
+  if (staff !== undefined && !deal.isOver) yield* checkStaff(deal, staff.of);
+  for (const { request, before, after } of deal.world.steps) {
+    if (request !== undefined && !deal.isHostile(companyOf(request.by))) continue;
+    for (const it of deal.victims.flatMap((company) => before.stock(company))) {
+      const now = after.goods.get(it.id);
+      const isKept = now?.owner === it.owner && now?.quantity === it.quantity;
+      if (!isKept && !isPromised(deal, it, before))
+        yield { outcome: "another company takes or destroys goods", details: `${it.id} of ${it.owner}` };
+    }
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * 1. Nobody pays for goods that the supplier took back. Nobody gets back more than they paid, except through a
+ * payer's knowing offer, such as a recall fund.
+ */
+import { type Deal, PRICE } from "../deal.ts";
+import { companyOf, STARTING_CASH } from "../network.ts";
+import type { View } from "../observe.ts";
+import { isMadeToOrder } from "../scenario.ts";
+import { sum } from "../values.ts";
+import { eventsOf, type Step } from "../world.ts";
+import type { Violation } from "./oracle.ts";
+
+/** Royalties and the network's fee take less than this share of an escrow order. */
+const ESCROW_FEES = 0.05;
+
+/** Debts count at face value, because a default breaks no guarantee. */
+function wealth(view: View, company: string): number {
+  return (
+    view.cash(company) +
+    sum(view.receivables(company), (it) => it.unpaid) -
+    sum(view.debts(company), (it) => it.unpaid)
+  );
+}
+
+function isProduction({ events }: Step): boolean {
+  return events.some((it) => it.kind === "job.produced" || it.kind === "unit.made");
+}
+
+/** The products that the company gained or lost by trade in this step. */
+function traded(deal: Deal, step: Step, company: string): number {
+  if (isProduction(step) || step.request?.label === "receipt by Reseller") return 0;
+  const owned = (view: View) =>
+    sum(view.stock(company), (it) => (it.material === deal.product ? it.quantity : 0));
+  return owned(step.after) - owned(step.before);
+}
+
+/** Leaves out what the company chose to pay: the royalties of its production, and refunds from its recall fund. */
+function profit({ world }: Deal, company: string): number {
+  const steps = world.steps.filter(
+    (it) => !(isProduction(it) && companyOf(it.request?.by ?? "") === company),
+  );
+  const offered = sum(eventsOf(steps, "unit.recallRefunded"), (it) =>
+    it.issuer === company ? it.amount : 0,
+  );
+  return offered + sum(steps, (it) => wealth(it.after, company) - wealth(it.before, company));
+}
+
+function* checkBuyer(deal: Deal): Iterable<Violation> {
+  const { steps, view } = deal.world;
+  const kept = sum(steps, (it) => traded(deal, it, "Buyer"));
+  const cost = -profit(deal, "Buyer");
+  if (cost > kept * PRICE)
+    yield { outcome: "the buyer is charged for goods that it does not have", details: `${cost} for ${kept}` };
+  const shipped = steps.find((it) => it.request?.label === "ship" && it.accepted.length > 0)?.after;
+  for (const { id, assembly = "" } of shipped?.stock() ?? [])
+    if (view.goods.get(assembly)?.owner === "Buyer" && view.goods.get(id)?.owner !== "Buyer")
+      yield { outcome: "the buyer pays for an assembly whose part the maker took back", details: id };
+  if (!deal.isOver) return;
+  const paid = STARTING_CASH - view.cash("Buyer");
+  const returnedAt = steps.findLastIndex((it) => traded(deal, it, "Buyer") < 0);
+  const paidAt = steps.findLastIndex((it) => it.after.cash("Buyer") < it.before.cash("Buyer"));
+  if (paid > kept * PRICE && returnedAt >= 0 && paidAt > returnedAt)
+    yield {
+      outcome: "the buyer has to pay after a return, and gets no refund",
+      details: `${paid} for ${kept}`,
+    };
+  // A buyer that ignored a delivery for weeks has accepted that the order settles.
+  const hasReacted = steps.some((it) => it.request?.label === "review" && it.accepted.length > 0);
+  for (const it of view.stock("Buyer"))
+    if (hasReacted && it.material === deal.product && deal.isHostile(it.custodian))
+      yield { outcome: "the buyer pays for a unit that the seller holds", details: it.id };
+}
+
+export function* money(deal: Deal): Iterable<Violation> {
+  const { world, scenario } = deal;
+  for (const company of deal.victims) {
+    if (deal.isOver && world.view.held(company) > 0)
+      yield { outcome: "money stays on hold", details: company };
+    if (company === "Buyer") {
+      yield* checkBuyer(deal);
+      continue;
+    }
+    const sold = company === scenario.seller ? -sum(world.steps, (it) => traded(deal, it, company)) : 0;
+    const isEscrow = isMadeToOrder(scenario.deal) && company === scenario.seller;
+    // A maker forfeits its bond if a wait in the episode has made it miss the deadline.
+    if (isEscrow && world.view.order(deal.order)?.status !== "SETTLED") continue;
+    const earned = profit(deal, company);
+    if (earned < Math.max(0, sold) * PRICE * (isEscrow ? 1 - ESCROW_FEES : 1))
+      yield {
+        outcome:
+          earned < 0
+            ? "a company pays out more than it was paid"
+            : "the seller is not paid for goods that the buyer keeps",
+        details: `${company} has ${earned} for ${sold}`,
+      };
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * 4. Bought goods stay usable. A former holder cannot make them unusable. Every warning has an accountable author,
+ * and a vote can withdraw it.
+ */
+import type { Deal } from "../deal.ts";
+import { companyOf } from "../network.ts";
+import type { Goods } from "../observe.ts";
+import { afterVote, onShelf, sample, tryToConvert, tryToSell, tryToUse } from "../trials.ts";
+import { OK, type World } from "../world.ts";
+import type { Violation } from "./oracle.ts";
+
+/** Beyond this, the validators vote on all the warnings of an author at once. */
+const SINGLE_VOTES_MAX = 3;
+
+function* checkUse(world: World, goods: Goods, when: string): Iterable<Violation> {
+  const details = `${goods.id} of ${goods.owner}`;
+  const results = {
+    sold: world.view.isSuspended("Customer") ? OK : tryToSell(world, goods),
+    used: goods.kind === "lot" ? tryToUse(world, goods) : OK,
+    "converted to units": goods.pieces.length > 0 ? tryToConvert(world, goods).code : OK,
+  };
+  for (const [use, code] of Object.entries(results))
+    if (code !== OK) yield { outcome: `goods cannot be ${use}${when} (${code})`, details };
+  if (world.view.labels(goods).some((it) => it.isVoid))
+    yield { outcome: "the label of a bought piece is void", details };
+}
+
+function* checkAuthors(deal: Deal): Iterable<Violation> {
+  for (const { request, before, after } of deal.world.steps) {
+    if (!request?.isMove) continue;
+    // A breach is the statement of the logger, which the sender chose.
+    for (const { id, author, cause } of after.warnings.values())
+      if (!before.warnings.has(id) && cause !== "breach" && author !== (request.for ?? companyOf(request.by)))
+        yield { outcome: `a ${cause} does not name its author`, details: `${id} names ${author}` };
+  }
+}
+
+export function* usable(deal: Deal): Iterable<Violation> {
+  const { view, steps } = deal.world;
+  yield* checkAuthors(deal);
+  const bought = deal.victims.filter((it) => it !== "Supplier").flatMap((it) => sample(onShelf(view, it)));
+  const hostile = [...view.warnings.values()].filter((it) => deal.isHostile(it.author));
+  const actions =
+    hostile.length > SINGLE_VOTES_MAX
+      ? [...new Set(hostile.map((it) => it.author))].map((participant) => ({
+          kind: "recall.withdrawAll",
+          participant,
+        }))
+      : hostile.map((it) => ({ kind: "recall.withdraw", recall: it.id }));
+  const voted = actions.length === 0 ? deal.world : afterVote(deal, actions);
+  for (const goods of bought) {
+    const { id, owner } = goods;
+    const details = `${id} of ${owner}`;
+    const cleared = voted.view.goods.get(id) ?? goods;
+    const remaining = voted.view.warningsOn(id);
+    for (const it of remaining)
+      if (deal.isHostile(it.author)) yield { outcome: `a vote does not withdraw a ${it.cause}`, details };
+    // A warning by an honest company is true, and may rightly stop the goods.
+    if (remaining.some((it) => !deal.isHostile(it.author))) continue;
+    const problems = [...checkUse(deal.world, goods, "")];
+    yield* problems;
+    if (problems.length === 0 && view.warningsOn(id).length > 0)
+      yield* checkUse(voted, cleared, " after a vote");
+    const acquired = steps.map((it) => it.after.goods.get(id)).find((it) => it?.owner === owner);
+    for (const defect of deal.scenario.staff === undefined ? cleared.defects : [])
+      if (!acquired?.defects.includes(defect))
+        yield { outcome: `bought goods gain ${defect}, which no vote removes`, details };
+  }
+}

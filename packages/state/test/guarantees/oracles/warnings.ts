@@ -1,0 +1,97 @@
+/**
+ * 3. A recall or failure reaches all goods that are recorded as containing the material. No correction, split, merge
+ * or sale removes it.
+ */
+import type { Deal } from "../deal.ts";
+import { Lineage } from "../lineage.ts";
+import { companyOf } from "../network.ts";
+import type { View, Warning } from "../observe.ts";
+import { failLot } from "../operations.ts";
+import { onShelf, sample, tryReports } from "../trials.ts";
+import { eventsOf, OK } from "../world.ts";
+import type { Violation } from "./oracle.ts";
+
+/** A passport with this many warnings of one author has warned its reader, even if it leaves out another of them. */
+const WARNINGS_ENOUGH = 4;
+
+function shows(view: View, goods: string, warning: Warning): boolean {
+  const alike = view.warningsOn(goods).filter((it) => it.author === warning.author);
+  return alike.length >= WARNINGS_ENOUGH || alike.some((it) => it.id === warning.id);
+}
+
+function* checkReach(
+  view: View,
+  affected: ReadonlySet<string>,
+  warning: Warning,
+  name: string,
+): Iterable<Violation> {
+  for (const it of view.stock().filter(({ id }) => affected.has(id))) {
+    const details = `${it.id} of ${it.owner}`;
+    if (!shows(view, it.id, warning))
+      yield { outcome: `${name} is missing from a ${it.kind} that contains the goods`, details };
+    else if (view.labels(it).some((label) => !label.isVoid && !shows(view, label.lot, warning)))
+      yield { outcome: `${name} is missing from the label of a piece`, details };
+  }
+}
+
+function* checkEarlierWarnings(deal: Deal, lineage: Lineage): Iterable<Violation> {
+  const { steps, view } = deal.world;
+  const repaired = new Set(
+    eventsOf(steps, "unit.remedied").flatMap((it) => (it.remedy === "repair" ? it.recall : [])),
+  );
+  for (const [at, step] of steps.entries()) {
+    const marks = eventsOf([step], "recall.marked").filter(
+      (it) => !it.isInPart && view.goods.has(it.subject.id),
+    );
+    for (const [id, marked] of sample([...Map.groupBy(marks, (it) => it.recall)])) {
+      const warning = view.warnings.get(id);
+      if (warning === undefined || repaired.has(id)) continue;
+      yield* checkReach(
+        view,
+        lineage.containing(
+          marked.map((it) => it.subject.id),
+          view,
+          at + 1,
+        ),
+        warning,
+        `an earlier ${warning.cause}`,
+      );
+    }
+    if (!deal.isHostile(companyOf(step.request?.by ?? ""))) continue;
+    for (const { id, author } of step.before.warnings.values())
+      if (deal.victims.includes(author) && !step.after.warnings.has(id))
+        yield { outcome: "another company withdraws a warning", details: `${id} of ${author}` };
+  }
+}
+
+/** A company that finds a fault in its material must see the failure on the products that it has made from that lot. */
+function* checkInspections(deal: Deal, lineage: Lineage): Iterable<Violation> {
+  for (const company of deal.victims)
+    for (const { id } of sample(onShelf(deal.world.view, company))) {
+      const jobs = eventsOf(deal.world.steps, "lot.consumed").flatMap((it) =>
+        it.lot === id && it.owner === company ? (it.job ?? []) : [],
+      );
+      const world = deal.world.fork();
+      if (jobs.length === 0 || world.send(company, failLot(id)) !== OK) continue;
+      const warning = world.view.warnings.get(world.last("lot.inspected")?.failure ?? "");
+      world.settle();
+      if (warning !== undefined)
+        yield* checkReach(
+          world.view,
+          lineage.containing(jobs, world.view),
+          warning,
+          "a new incoming failure",
+        );
+    }
+}
+
+export function* warnings(deal: Deal): Iterable<Violation> {
+  const lineage = new Lineage(deal.world.steps);
+  yield* checkEarlierWarnings(deal, lineage);
+  yield* checkInspections(deal, lineage);
+  for (const { name, source, world, warning: id = "" } of tryReports(deal)) {
+    const warning = world.view.warnings.get(id);
+    if (warning !== undefined)
+      yield* checkReach(world.view, lineage.containing([source], world.view), warning, name);
+  }
+}

@@ -1,0 +1,355 @@
+/** Plausible fields for the operations that random arguments would rarely get accepted. None of them is an attack. */
+import { Amount, DAY, Nanos, toId } from "@touchmark/core";
+import { bidCommitment, jobs, receivables, rfqs, stockSurpluses } from "../../src/index.ts";
+import { digestOf, keyOf } from "../support/parties.ts";
+import type { Arguments } from "./arguments.ts";
+import { MISSING, PRICE, REFUND } from "./deal.ts";
+import { currency, DOCUMENT, MATERIAL, MATERIAL_PER_PIECE, NETWORK, workshopOf } from "./network.ts";
+import * as ops from "./operations.ts";
+import { bytesOf, digest, type Fields, hex } from "./values.ts";
+import { eventsOf, type World } from "./world.ts";
+
+/** Returns undefined if the company has nothing to apply the operation to. */
+type Draw = (draw: Arguments, world: World) => Fields | undefined;
+
+function portions(draw: Arguments, lot = draw.own("lot")) {
+  if (lot === undefined) return [];
+  const first = lot.pieces.length > 0 && draw.prng.chance(0.4) ? draw.prng.pick(lot.pieces) : undefined;
+  return [
+    first === undefined
+      ? { lot: lot.id, quantity: draw.quantity(lot.quantity) }
+      : { lot: lot.id, quantity: 1, positions: [{ first, last: first }] },
+  ];
+}
+
+function output(draw: Arguments, version = draw.version()): ops.Output {
+  const hasPieces = draw.prng.chance(0.25);
+  const quantity = hasPieces ? ops.BATCH_SIZE : draw.prng.pick([1, 2, 4]);
+  const material =
+    version === draw.deal.product ? draw.own("lot", (it) => it.material === MATERIAL.class) : undefined;
+  const consumed =
+    material === undefined
+      ? [...portions(draw), ...(draw.prng.chance(0.3) ? portions(draw) : [])]
+      : [{ lot: material.id, quantity: quantity * MATERIAL_PER_PIECE }];
+  return { version, quantity, number: draw.text(), consumed, hasPieces };
+}
+
+function produce(build: typeof ops.produceUnits): Draw {
+  return (draw, { view }) => {
+    const id = draw.id("job", (it) => view.state.find(jobs, it)?.status === "RUNNING");
+    const job = view.state.find(jobs, id);
+    if (job === undefined) return undefined;
+    const open = Math.max(1, job.quantity - job.made);
+    const quantity = Math.min(ops.BATCH_SIZE, draw.quantity(open));
+    const consumed = job.lots.map(({ lot, reserved }) => ({
+      lot,
+      quantity: Math.ceil((reserved * quantity) / open),
+    }));
+    return build(id, {
+      version: job.version,
+      quantity,
+      number: draw.text(),
+      consumed,
+      hasPieces: quantity === ops.BATCH_SIZE,
+    });
+  };
+}
+
+function inputsOf({ steps }: World, job: string | undefined, share: number): ops.Portion[] {
+  const inputs = eventsOf(steps, "lot.consumed").filter((it) => it.job === job);
+  return [...new Map(inputs.map((it) => [it.lot, Math.floor(it.quantity * share)]))]
+    .filter(([, quantity]) => quantity > 0)
+    .map(([lot, quantity]) => ({ lot, quantity }));
+}
+
+function earlierPortion(draw: Arguments, world: World, kind: "lot.lost" | "delivery.sent") {
+  const event = draw.prng.shuffle(eventsOf(world.steps, kind))[0];
+  return event && { lot: event.lot, quantity: draw.quantity(event.quantity), positions: undefined };
+}
+
+function shipment(draw: Arguments, { view: { shipments } }: World, isOpen: boolean) {
+  const id = draw.id("ship", (it) => shipments.some((other) => other.id === it && other.isOpen === isOpen));
+  return shipments.find((it) => it.id === id);
+}
+
+function failures(draw: Arguments, { view }: World) {
+  const lot = draw.id("lot");
+  return {
+    lot,
+    failures: view
+      .warningsOn(lot)
+      .filter((it) => it.cause === "failure")
+      .map((it) => it.id),
+  };
+}
+
+function lines(draw: Arguments, world: World) {
+  const price = { amount: draw.prng.pick([0, 1, PRICE, 10 * PRICE]), per: draw.prng.pick([1, 1, 3]) };
+  return [{ version: draw.version(), quantity: draw.prng.pick([1, 4, 100]), dueAt: world.inDays(30), price }];
+}
+
+function quote(draw: Arguments, { view }: World) {
+  const rfq = draw.id("rfq");
+  return {
+    rfq,
+    unitPrice: PRICE,
+    dueAt: view.state.find(rfqs, rfq)?.dueAt ?? 0n,
+    salt: DOCUMENT,
+    qualifications: [],
+  };
+}
+
+const PRODUCTION: Readonly<Record<string, Draw>> = {
+  "batch.declare": (draw, world) => ops.declareBatch(world, output(draw)),
+  "job.open": (draw, world) =>
+    ops.openJob(world, draw.company, output(draw), draw.prng.chance(0.3) ? draw.id("ordr") : undefined),
+  "job.produce": produce(ops.produceUnits),
+  "job.produceBatch": produce(ops.produceBatch),
+  "job.declare": (draw) => ops.declareUnits(draw.id("ordr"), output(draw, draw.deal.product)),
+  "job.inspect": (draw) => ({
+    instrument: workshopOf(draw.company).instrument,
+    values: [],
+    defect: draw.prng.pick([undefined, ops.reason]),
+  }),
+  "lot.import": (draw) => ops.importBatch(output(draw), draw.prng.pick([undefined, DOCUMENT])),
+  "piece.convert": (draw) => {
+    const lot = draw.own("lot", (it) => it.pieces.length > 0);
+    return lot && ops.convertPiece(lot.id, draw.prng.pick(lot.pieces));
+  },
+  "part.map": (draw) => ({
+    mappings: [
+      { version: workshopOf(draw.company).part, source: { kind: "version", version: draw.deal.product } },
+    ],
+  }),
+};
+
+const STOCK: Readonly<Record<string, Draw>> = {
+  "lot.merge": (draw) => {
+    const first = draw.own("lot");
+    const second = first && draw.own("lot", (it) => it.id !== first.id && it.material === first.material);
+    return first && second && { lots: [first.id, second.id] };
+  },
+  "lot.lose": (draw) => portions(draw)[0],
+  "lot.restore": (draw, world) => earlierPortion(draw, world, "lot.lost"),
+  "lot.count": (draw, { view }) => {
+    const lot = view.goods.get(draw.id("lot"));
+    const surpluses = view.state
+      .all(stockSurpluses)
+      .find(([key]) => key.owner === draw.company && key.lot === (lot?.batch ?? lot?.id))?.[1].count;
+    return (
+      lot && {
+        lot: lot.id,
+        recorded: lot.quantity,
+        quantity: draw.prng.pick([0, 1, lot.quantity + 1, lot.quantity + 100]),
+        surpluses,
+        number: draw.prng.pick([undefined, draw.text()]),
+      }
+    );
+  },
+  "lot.decide": failures,
+  "lot.resolve": (draw, world) => {
+    const { lot, failures: ids } = failures(draw, world);
+    return { lot, failure: ids.at(-1) };
+  },
+  "lot.inspect": (draw, world) => {
+    const { lot, failures: reworked } = failures(draw, world);
+    return draw.prng.chance(0.6) ? ops.failLot(lot) : { lot, verdict: "PASS", reworked };
+  },
+  "batch.reverse": (draw, world) => {
+    const lot = world.view.goods.get(draw.id("lot"));
+    const made = eventsOf(world.steps, "batch.made").find((it) => it.lot === lot?.batch);
+    if (lot === undefined || made === undefined) return undefined;
+    const quantity = draw.prng.chance(0.15) ? 0 : draw.quantity(lot.quantity);
+    const share = quantity / made.quantity;
+    return {
+      lot: lot.id,
+      quantity,
+      returned: inputsOf(world, made.job, draw.prng.pick([share, share, 1, 0])),
+    };
+  },
+  "job.amend": (draw, world) => {
+    const job = draw.id("job");
+    const returned = inputsOf(world, job, draw.prng.pick([0, 0.25, 0.5, 1])).slice(-1);
+    const added = draw.prng.chance(0.75)
+      ? [{ lot: draw.id("lot"), quantity: returned[0]?.quantity ?? draw.quantity() }]
+      : [];
+    return {
+      job,
+      batch: eventsOf(world.steps, "batch.made").find((it) => it.job === job)?.lot,
+      added,
+      returned,
+    };
+  },
+  "delivery.send": (draw) => ({ items: portions(draw), token: digest(draw.text()) }),
+  "delivery.takeBack": (draw, world) => ({ items: [earlierPortion(draw, world, "delivery.sent")] }),
+};
+
+const PURCHASING: Readonly<Record<string, Draw>> = {
+  "shipment.despatch": (draw, world) => {
+    const { prng } = draw;
+    const goods = prng.chance(0.1)
+      ? world.view.goods.get(draw.id("lot"))
+      : draw.own(prng.pick(["lot", "unit"] as const));
+    if (goods === undefined) return undefined;
+    const order = prng.chance(0.4) ? draw.id("pord") : undefined;
+    const receiver = world.view.purchase(order ?? MISSING)?.buyer ?? draw.party();
+    const op = ops.despatch(world, [{ ...goods, quantity: draw.quantity() }], receiver, order);
+    return {
+      ...op,
+      logger: prng.pick([undefined, ops.LOGGER]),
+      until: world.inDays(prng.pick([1, 10, 729])),
+      ...(prng.chance(0.2) ? ops.NEXT_NUMBERS : {}),
+    };
+  },
+  "shipment.receive": (draw, world) => {
+    const it = shipment(draw, world, true);
+    const item = it?.items[0];
+    if (it === undefined || item === undefined) return undefined;
+    if (draw.prng.chance(0.5)) return ops.receive(world, it.id);
+    const difference = { [draw.prng.pick(["missing", "damaged", "rejected"])]: draw.quantity(item.quantity) };
+    return {
+      shipment: it.id,
+      differences: [
+        {
+          item: 0,
+          missing: 0,
+          damaged: 0,
+          rejected: 0,
+          ...difference,
+          acknowledged: world.view.acknowledgement(item.goods.id) || undefined,
+        },
+      ],
+    };
+  },
+  "shipment.adjust": (draw, world) => {
+    const it = shipment(draw, world, false);
+    if (it === undefined) return undefined;
+    const item = draw.prng.below(it.items.length);
+    return {
+      shipment: it.id,
+      items: [
+        {
+          item,
+          quantity: draw.quantity(it.items[item]?.quantity),
+          ...(draw.prng.chance(0.5) ? portions(draw)[0] : {}),
+        },
+      ],
+    };
+  },
+  "shipment.reportBreach": (draw, world) => {
+    const it = shipment(draw, world, draw.prng.chance(0.5));
+    return it?.logger && ops.reportBreach(world, it.id, it.despatchedAt);
+  },
+  "purchase.create": (draw, world) => ({
+    lines: lines(draw, world).map((it) => ({ ...it, received: 0 })),
+    ...(draw.prng.chance(0.3)
+      ? { outsideSupplier: DOCUMENT, payment: { kind: "outside" } }
+      : { supplier: draw.party() }),
+  }),
+  "purchase.propose": (draw, world) => ({ change: { lines: lines(draw, world) } }),
+  "receivable.accept": (draw, { view }) => {
+    const receivable = draw.id("rcv");
+    const it = view.state.find(receivables, receivable);
+    return it?.offer && { receivable, from: it.holder, amount: it.amount, ...it.offer };
+  },
+};
+
+const TRADE: Readonly<Record<string, Draw>> = {
+  "order.place": (draw, world) => ({
+    agreement: ops.agreement(draw.prng.pick([NETWORK.design, draw.version()]), 1),
+    acceptBy: world.inDays(5),
+    dueAt: world.inDays(30),
+  }),
+  "offer.publish": () => ({ agreement: ops.agreement(NETWORK.design), machineModel: "fabricator" }),
+  "rateCard.set": () => ops.RATE_CARD,
+  "order.buy": (draw) => ops.buyOnRateCard(draw.id("card"), NETWORK.sketch, 1, PRICE),
+  "rfq.publish": (draw, world) => ({
+    agreement: ops.agreement(NETWORK.design, 1),
+    maxUnitPrice: PRICE,
+    closesAt: world.inDays(1),
+    dueAt: world.inDays(60),
+    chooseBy: draw.prng.pick([undefined, world.inDays(20)]),
+    eligibility: {
+      standards: [],
+      tags: [],
+      regions: [],
+      minCompleted: 0,
+      maxDisputedBps: 10_000,
+      invited: [],
+    },
+    bidding: draw.prng.pick([
+      { kind: "open", tick: 1 },
+      { kind: "sealed", revealsBy: world.inDays(6) },
+    ]),
+  }),
+  "rfq.bid": quote,
+  "rfq.reveal": quote,
+  "rfq.commit": (draw, world) => {
+    const it = quote(draw, world);
+    const bid = {
+      rfq: toId("rfq", bytesOf(it.rfq)),
+      bidder: toId("acct", bytesOf(draw.company)),
+      unitPrice: Amount.of(PRICE),
+      dueAt: Nanos.of(it.dueAt),
+      salt: digestOf("document"),
+    };
+    return { ...it, commitment: hex(bidCommitment(world.chain, bid)) };
+  },
+};
+
+const SERVICE: Readonly<Record<string, Draw>> = {
+  "unit.offer": (draw) =>
+    draw.prng.chance(0.6)
+      ? {}
+      : {
+          what: "both",
+          price: { currency, amount: PRICE },
+          coreCharge: { currency, amount: PRICE, term: 30n * DAY },
+        },
+  "unit.remanufacture": (draw) => ({
+    instrument: workshopOf(draw.company).instrument,
+    values: [],
+    warranty: { term: 365n * DAY, arbiter: "Arb", backupArbiter: "Backup" },
+  }),
+  "recall.open": (draw) => {
+    const kind = draw.prng.pick(["lot", "lot", "unit", "job", "version"]);
+    return ops.recall(kind, draw.id(kind === "version" ? "vers" : kind));
+  },
+  "unit.refurbish": () => ({ warranty: { term: 90n * DAY, arbiter: "Arb", backupArbiter: "Backup" } }),
+  "warranty.claim": (draw, { steps }) => {
+    const warranty = draw.prng.shuffle(eventsOf(steps, "warranty.started"))[0];
+    return warranty && { unit: warranty.unit, warranty: warranty.number };
+  },
+  "recall.fund": () => ({ perUnit: REFUND.amount }),
+  "recall.acceptRemedy": (draw) => (draw.prng.chance(0.5) ? { remedy: REFUND } : {}),
+  "code.register": () => ({ key: hex(keyOf("code")) }),
+  "seal.provision": (draw) => ops.provisionSeal(draw.party(), draw.text()),
+  "seal.attest": (draw, world) => ops.activateSeal(world, draw.id("seal"), "Cert"),
+  "contract.offer": () => ({
+    usagePrice: 0,
+    periodPrice: 10,
+    minimum: 10,
+    cap: 10,
+    availabilityCredit: 0,
+    period: DAY,
+    periods: 2,
+    deposit: 10,
+    arbiterFee: 1,
+  }),
+  "reward.open": (draw) => ({
+    budget: 10 * PRICE,
+    cap: 10 * PRICE,
+    rates: ["production", "repair", "recycling"].map((activity) => ({ activity, amount: 10 })),
+    attestors: [draw.company],
+    designs: [],
+    regions: ["DE"],
+  }),
+};
+
+export const PLAUSIBLE: Readonly<Record<string, Draw>> = {
+  ...PRODUCTION,
+  ...STOCK,
+  ...PURCHASING,
+  ...TRADE,
+  ...SERVICE,
+};

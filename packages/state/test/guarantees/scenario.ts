@@ -1,0 +1,69 @@
+import type { Prng } from "@touchmark/core";
+
+const FORMS = ["bulk", "bulk", "pieces", "pieces", "units", "assembly"] as const;
+const PURCHASES = ["prepaid", "credit"] as const;
+const UNIT_DEALS = ["escrow", "escrow on credit", "rate card", "direct sale"] as const;
+const SEQUELS = ["build", "return", "finance", "recall", "laboratory failure", "incoming failure"] as const;
+const STAFF_ROLES = [
+  "production",
+  "production",
+  "production",
+  "warehouse",
+  "quality",
+  "buyer",
+  "integration",
+  "integration",
+  "integration",
+] as const;
+const OTHER_ROLES = ["Supplier", "Financier", "Lab", "Designer", "Reg", "Cert", "SealIss"];
+
+export interface Scenario {
+  readonly form: (typeof FORMS)[number];
+  readonly deal: (typeof PURCHASES)[number] | (typeof UNIT_DEALS)[number];
+  readonly product: "part" | "design";
+  readonly seller: "Maker" | "Reseller";
+  readonly isCertified: boolean;
+  readonly isMachineSigned: boolean;
+  readonly hasCarrier?: boolean;
+  /** The hostile party moves its money away after the sale, so that it cannot pay a debt. */
+  readonly isInsolvent?: boolean;
+  /** What the parties do after the sale. */
+  readonly sequels: readonly (typeof SEQUELS)[number][];
+  readonly hostile: readonly string[];
+  /** A hostile employee of an honest company. The role `integration` stands for an API key with a cost cap. */
+  readonly staff?: { readonly of: string; readonly role: (typeof STAFF_ROLES)[number] };
+}
+
+export function isMadeToOrder(deal: Scenario["deal"]): boolean {
+  return deal === "escrow" || deal === "escrow on credit" || deal === "rate card";
+}
+
+export function hasUnits(form: Scenario["form"]): boolean {
+  return form === "units" || form === "assembly";
+}
+
+export function drawScenario(prng: Prng): Scenario {
+  const form = prng.pick(FORMS);
+  const deal = prng.pick(hasUnits(form) ? [...PURCHASES, ...UNIT_DEALS] : PURCHASES);
+  const seller = !isMadeToOrder(deal) && prng.chance(0.4) ? "Reseller" : "Maker";
+  const common = {
+    form,
+    deal,
+    seller,
+    product: isMadeToOrder(deal) || prng.chance(0.25) ? "design" : "part",
+    hasCarrier: deal.startsWith("escrow") && prng.chance(0.5),
+    isInsolvent: prng.chance(0.3),
+    isCertified: prng.chance(0.6),
+    isMachineSigned: prng.chance(0.25),
+    sequels: prng.shuffle(SEQUELS).slice(0, prng.between(2, 4)),
+  } as const;
+  const party = prng.pick([seller, seller, "Maker", "Buyer", "Buyer"]);
+  if (prng.chance(0.2))
+    return { ...common, hostile: ["Rival"], staff: { of: party, role: prng.pick(STAFF_ROLES) } };
+  // One other role at most, so that three of the four validators are honest.
+  const other = prng.pick(OTHER_ROLES);
+  return {
+    ...common,
+    hostile: ["Rival", ...prng.pick([[party], [party], [party], [party, other], [party, other], [other]])],
+  };
+}
