@@ -57,6 +57,12 @@ function covered(steps: readonly Step[], view: View, claim: string): number {
   );
 }
 
+/** The quantity of a certificate's subject, including goods at an outside customer. */
+function assessed(steps: readonly Step[], view: View, subject: string): number {
+  const delivered = sum(eventsOf(steps, "delivery.sent"), (it) => (it.lot === subject ? it.quantity : 0));
+  return delivered + (view.goods.get(subject)?.quantity ?? Number.POSITIVE_INFINITY);
+}
+
 function* checkQuantities({ world: { steps, view } }: Deal): Iterable<Violation> {
   const registered = sum(eventsOf(steps, "lot.registered"), (it) =>
     it.programme === NETWORK.programme ? it.quantity : 0,
@@ -78,7 +84,7 @@ function* checkQuantities({ world: { steps, view } }: Deal): Iterable<Violation>
       sample(eventsOf([step], "certificate.issued")).map((it) => ({
         name: "a certificate",
         claim: it.certificate,
-        quantity: step.before.goods.get(it.subject.id)?.quantity ?? Number.POSITIVE_INFINITY,
+        quantity: assessed(steps, step.before, it.subject.id),
       })),
     ),
   ];

@@ -10,7 +10,7 @@ import { OK, type World } from "../world.ts";
 import type { Violation } from "./oracle.ts";
 
 /** Beyond this, the validators vote on all the warnings of an author at once. */
-const SINGLE_VOTES_MAX = 3;
+const SINGLE_VOTES_MAX = 8;
 
 function* checkUse(world: World, goods: Goods, when: string): Iterable<Violation> {
   const details = `${goods.id} of ${goods.owner}`;
@@ -39,7 +39,8 @@ export function* usable(deal: Deal): Iterable<Violation> {
   const { view, steps } = deal.world;
   yield* checkAuthors(deal);
   const bought = deal.victims.filter((it) => it !== "Supplier").flatMap((it) => sample(onShelf(view, it)));
-  const hostile = [...view.warnings.values()].filter((it) => deal.isHostile(it.author));
+  const shown = new Set(bought.flatMap((it) => view.warningsOn(it.id)).map((it) => it.id));
+  const hostile = [...view.warnings.values()].filter((it) => shown.has(it.id) && deal.isHostile(it.author));
   const actions =
     hostile.length > SINGLE_VOTES_MAX
       ? [...new Set(hostile.map((it) => it.author))].map((participant) => ({
