@@ -210,7 +210,7 @@ export class Deal {
     );
     const batch = this.world.last("batch.made")?.lot;
     this.act(maker, `close ${number}`, { kind: "job.close", job });
-    return batch ?? job;
+    return produce === ops.produceBatch ? (batch ?? MISSING) : job;
   }
 
   private make(quantity: number, order?: string): void {

@@ -31,7 +31,10 @@ function traded(deal: Deal, step: Step, company: string): number {
   if (isProduction(step) || step.request?.label === "receipt by Reseller") return 0;
   const owned = (view: View) =>
     sum(view.stock(company), (it) => (it.material === deal.product ? it.quantity : 0));
-  return owned(step.after) - owned(step.before);
+  // A dispute can void faulty units. They are scrapped, not sold.
+  const scrapped = eventsOf([step], "unit.scrapped").map((it) => step.before.goods.get(it.unit));
+  const voided = scrapped.filter((it) => it?.owner === company && it.status === "MADE");
+  return owned(step.after) - owned(step.before) + voided.length;
 }
 
 /** Leaves out what the company chose to pay: the royalties of its production, and refunds from its recall fund. */
