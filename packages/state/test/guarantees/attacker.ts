@@ -14,7 +14,7 @@ import { isWellFormed, OK, type Request } from "./world.ts";
 /** An episode concentrates on two of these areas. The number is the area's weight. */
 const AREAS: readonly (readonly [RegExp, number])[] = [
   [/^(lot\.(split|merge|lose|restore|count|register|import|withdraw)|piece\.|delivery\.(send|takeBack))/, 5],
-  [/^(batch\.(declare|reverse)|job\.amend|lot\.(split|merge)|piece\.)/, 5],
+  [/^(batch\.reverse|job\.(declare|amend)|lot\.(split|merge)|piece\.)/, 5],
   [/^(job|part|kit)\./, 2],
   [
     /^(lot\.(inspect|decide|resolve|quarantine|release|block|unblock)|batch\.inspect|certificate\.|assessor\.)/,

@@ -87,8 +87,6 @@ export class View {
           "a failed batch": batch?.verdict === "FAIL",
           "a reversed batch": batch?.isReversed,
           "a deviation": batch?.hasDeviation,
-          "a failed certificate": this.hasFinding(it.findings),
-          "an unconfirmed return": it.wasOutside,
         }),
       };
     });
@@ -117,15 +115,10 @@ export class View {
       defects: namesOfTrue({
         "a failed inspection": it.quality === "FAIL",
         "a deviation": it.hasDeviation,
-        "a failed certificate": this.hasFinding(it.findings),
         "a flag": it.flag !== "none",
         "a broken seal": it.compromisedSeal ?? it.unsealedSlots[0],
       }),
     }));
-  }
-
-  private hasFinding(findings: readonly string[]): boolean {
-    return findings.some((id) => this.state.find(records.certificates, id)?.revokedBy === undefined);
   }
 
   /** The open recalls, failures, breaches and blocks. */

@@ -41,8 +41,8 @@ function acknowledgeInputs(world: World, inputs: readonly Portion[]): number | u
   return world.view.acknowledgement(...inputs.map((it) => it.lot)) || undefined;
 }
 
-function batchFields({ quantity, number, consumed, hasPieces }: Output): Fields {
-  return { quantity, number, consumed, scrap: 0, pieces: hasPieces ? PIECES : undefined };
+function batchFields({ quantity, number, hasPieces }: Output): Fields {
+  return { quantity, number, pieces: hasPieces ? PIECES : undefined };
 }
 
 function serialsOf({ quantity, number }: Output): string[] {
@@ -51,9 +51,9 @@ function serialsOf({ quantity, number }: Output): string[] {
 
 export function declareBatch(world: World, output: Output): Named {
   return {
-    kind: "batch.declare",
-    version: output.version,
-    ...batchFields(output),
+    kind: "job.declare",
+    output: { kind: "batch", version: output.version, scrap: 0, ...batchFields(output) },
+    consumed: output.consumed,
     acknowledged: acknowledgeInputs(world, output.consumed),
   };
 }
@@ -86,7 +86,14 @@ export function openJob(
 }
 
 export function produceBatch(job: string, output: Output): Named {
-  return { kind: "job.produceBatch", job, ...batchFields(output) };
+  return {
+    kind: "job.produce",
+    job,
+    units: [],
+    scrap: 0,
+    consumed: output.consumed,
+    batch: batchFields(output),
+  };
 }
 
 export function produceUnits(job: string, output: Output): Named {
@@ -100,7 +107,11 @@ export function produceUnits(job: string, output: Output): Named {
 }
 
 export function declareUnits(order: string, output: Output): Named {
-  return { kind: "job.declare", order, serials: serialsOf(output), consumed: output.consumed };
+  return {
+    kind: "job.declare",
+    output: { kind: "units", order, serials: serialsOf(output) },
+    consumed: output.consumed,
+  };
 }
 
 export function convertPiece(lot: string, position = 0): Named {

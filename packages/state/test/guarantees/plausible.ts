@@ -100,12 +100,15 @@ function quote(draw: Arguments, { view }: World) {
 }
 
 const PRODUCTION: Readonly<Record<string, Draw>> = {
-  "batch.declare": (draw, world) => ops.declareBatch(world, output(draw)),
   "job.open": (draw, world) =>
     ops.openJob(world, draw.company, output(draw), draw.prng.chance(0.3) ? draw.id("ordr") : undefined),
-  "job.produce": produce(ops.produceUnits),
-  "job.produceBatch": produce(ops.produceBatch),
-  "job.declare": (draw) => ops.declareUnits(draw.id("ordr"), output(draw, draw.deal.product)),
+  "job.produce": (draw, world) => produce(draw.prng.pick([ops.produceUnits, ops.produceBatch]))(draw, world),
+  "job.declare": (draw, world) => {
+    const order = draw.prng.chance(0.5) ? draw.id("ordr") : MISSING;
+    return order === MISSING
+      ? ops.declareBatch(world, output(draw))
+      : ops.declareUnits(order, output(draw, draw.deal.product));
+  },
   "job.inspect": (draw) => ({
     instrument: workshopOf(draw.company).instrument,
     values: [],
