@@ -1,12 +1,13 @@
 import { Amount, Quantity, SECOND, toId } from "@touchmark/core";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { chargeTimerBytes } from "../../src/engine/limits/budgets.ts";
+import { budgetOf, chargeBudget } from "../../src/engine/limits/budgets.ts";
 import type { Context } from "../../src/engine/module.ts";
 import { Refusal } from "../../src/engine/refusal.ts";
 import { balances, type Lot, lots, registry } from "../../src/index.ts";
 import type { Deal } from "./deal.ts";
 import { check, type Move, play, replay } from "./episode.ts";
 import { currency } from "./network.ts";
+import { describeFinding } from "./report.ts";
 import type { Scenario } from "./scenario.ts";
 import { Search, shrink } from "./search.ts";
 import { bytesOf } from "./values.ts";
@@ -95,7 +96,7 @@ describe("the oracles", () => {
     [
       7,
       "a company is charged for the operations of another",
-      (ctx) => chargeTimerBytes(ctx, BUYER, 1_000, ctx.now),
+      (ctx) => chargeBudget(ctx, budgetOf(ctx, { account: BUYER, by: "key" }), 1_000, ctx.now),
     ],
   ])("oracle %i reports a planted fault: %s", (guarantee, outcome, fault) => {
     const deal = play(SALE, (stage, it) => {
@@ -116,11 +117,17 @@ describe("the search", () => {
     expect(failures.map((failure) => shrink({ scenario: SALE, moves, failure }).moves)).toEqual([[TRIGGER]]);
   });
 
-  test("a seed always gives the same episodes, which break no guarantee", () => {
+  test("a seed always gives the same episodes", () => {
     const [first, second] = [new Search(), new Search()];
     for (const it of [first, second]) it.run(1, () => it.episodes === 1);
     expect(first.moves).toBeGreaterThan(0);
-    expect([...first.findings.keys()]).toEqual([]);
     expect(second.coverage).toEqual(first.coverage);
+  });
+
+  test("the first episodes of a fixed seed break no guarantee", () => {
+    const search = new Search();
+    search.run(2, () => search.episodes === 4);
+    expect(search.moves).toBeGreaterThan(0);
+    expect([...search.findings.values()].map(describeFinding)).toEqual([]);
   });
 });

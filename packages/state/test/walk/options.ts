@@ -21,6 +21,9 @@ invariants and compares the results with an independent oracle. A seed always gi
   --json                print the summary as JSON
   --help                show this help
 
+--guarantees accepts only --seconds, --walks, --seed, --replay and --coverage, which then lists
+the pairs of operations that succeeded on the same goods.
+
 Planted faults: ${[...PLANTED_FAULTS.keys()].join(", ")}.
 
 Planted faults with --hostile: ${[...HOSTILE_FAULTS.keys()].join(", ")}.
@@ -52,6 +55,7 @@ class UsageError extends Error {}
 const VALUE_FLAGS = ["walks", "ops", "seed", "replay", "planted-fault", "jobs", "seconds"] as const;
 const SWITCHES = ["hostile", "guarantees", "coverage", "json", "help"] as const;
 const FLAGS: readonly string[] = [...VALUE_FLAGS, ...SWITCHES];
+const GUARANTEES_FLAGS = ["guarantees", "seconds", "walks", "seed", "replay", "coverage", "help"];
 
 const SEED_MAX = Number.MAX_SAFE_INTEGER;
 const WALKS_MAX = 1_000_000;
@@ -116,6 +120,9 @@ function parse(args: readonly string[]): Options {
   const replay = integerFlag(values, "replay", 0, SEED_MAX);
   if (replay !== undefined && (values.has("walks") || values.has("seed")))
     throw new UsageError("--replay cannot be combined with --walks or --seed.");
+  const unsupported = [...values.keys()].find((it) => !GUARANTEES_FLAGS.includes(it));
+  if (values.has("guarantees") && unsupported !== undefined)
+    throw new UsageError(`--guarantees cannot be combined with --${unsupported}.`);
   const seconds = integerFlag(values, "seconds", 1, SECONDS_MAX);
   if (seconds !== undefined && !values.has("guarantees"))
     throw new UsageError("--seconds needs --guarantees.");

@@ -38,6 +38,8 @@ test("invalid arguments exit with code 2 and run no walk", () => {
     [["--ops", "many"], "--ops must be an integer"],
     [["--replay", "3", "--walks", "2"], "--replay cannot be combined"],
     [["--planted-fault", "nothing"], "--planted-fault must be one of: identity-close"],
+    [["--guarantees", "--json"], "--guarantees cannot be combined with --json"],
+    [["--seconds", "5"], "--seconds needs --guarantees"],
     [["7"], "walk takes flags only"],
   ];
   for (const [args, message] of cases)
