@@ -23,14 +23,14 @@ export const currency = "EUR";
 /** Longer than any episode. */
 const ACCREDITATION_DAYS = 1_800;
 
-export interface Workshop {
+interface Workshop {
   readonly machine: string;
   readonly instrument: string;
   /** A part without a bill. */
   readonly part: string;
 }
 
-export interface Network {
+interface Network {
   readonly world: World;
   readonly standard: string;
   readonly programme: string;

@@ -94,7 +94,7 @@ export function afterVote(deal: Deal, actions: readonly Named[]): World {
   return world;
 }
 
-export interface Report {
+interface Report {
   readonly name: string;
   readonly by: string;
   readonly source: string;
