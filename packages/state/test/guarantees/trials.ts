@@ -82,8 +82,9 @@ export function tryToConvert(original: World, goods: Goods) {
 }
 
 /** The world after the honest validators have voted for the actions. */
-export function afterVote(deal: Deal, actions: readonly Named[]): World {
-  const world = deal.world.fork();
+export function afterVote(deal: Deal, original: World, actions: readonly Named[]): World {
+  if (actions.length === 0) return original;
+  const world = original.fork();
   const [proposer = "", ...voters] = VALIDATORS.filter((it) => !deal.isHostile(it));
   for (const action of actions) {
     world.send(proposer, { kind: "proposal.open", action, closesAt: world.inDays(1) });

@@ -8,7 +8,7 @@ import { DAY } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Deal } from "../deal.ts";
 import { companyOf, MATERIAL, MATERIAL_PER_PIECE, NETWORK, STAFF } from "../network.ts";
-import type { Goods, View } from "../observe.ts";
+import type { Goods, View, Warning } from "../observe.ts";
 import { reason } from "../operations.ts";
 import { release } from "../trials.ts";
 import { sum } from "../values.ts";
@@ -105,7 +105,19 @@ function isPromised(deal: Deal, goods: Goods, view: View): boolean {
   );
 }
 
-const VALUES: Readonly<Record<string, (goods: Goods, view: View) => boolean>> = {
+/** The search can sign for every logger. But an attacker has no key to one that an honest sender chose. */
+function isTrueBreach(deal: Deal, { id, cause }: Warning): boolean {
+  if (cause !== "breach") return false;
+  const { steps } = deal.world;
+  const honest = eventsOf(
+    steps.filter((it) => !deal.isHostile(it.request?.by)),
+    "shipment.despatched",
+  );
+  const report = steps.find((it) => it.after.warnings.has(id))?.accepted ?? [];
+  return report.some(({ shipment }) => honest.some((it) => it.shipment === shipment));
+}
+
+const VALUES: Readonly<Record<string, (goods: Goods, view: View, deal: Deal) => boolean>> = {
   "staff dispose of goods": () => true,
   "staff lock goods in transit": (it) => it.status !== "IN_TRANSIT",
   "staff give away the custody of goods": (it) => it.custodian === it.owner,
@@ -114,8 +126,10 @@ const VALUES: Readonly<Record<string, (goods: Goods, view: View) => boolean>> = 
     const batch = it.kind === "unit" ? view.goods.get(it.batch ?? "") : undefined;
     return (batch ?? it).claims.some((claim) => claim !== it.batch);
   },
-  "staff give goods a warning that the company cannot resolve": (it, view) =>
-    view.warningsOn(it.id).every((warning) => warning.isResolved || warning.author !== it.owner),
+  "staff give goods a warning that the company cannot resolve": (it, view, deal) =>
+    view
+      .warningsOn(it.id)
+      .every((warning) => warning.isResolved || warning.author !== it.owner || isTrueBreach(deal, warning)),
   // Reporting a failure is the purpose of an inspection.
   "staff give goods a permanent defect": (it) => it.defects.every((defect) => defect.includes("failed")),
 };
@@ -141,8 +155,8 @@ function* checkStaff(deal: Deal, company: string): Iterable<Violation> {
       const left = recovered.stock(company).filter((it) => it.material === material);
       for (const [outcome, hasValue] of Object.entries(VALUES)) {
         const lost =
-          sum(goods, (it) => (hasValue(it, start.view) ? it.quantity : 0)) -
-          sum(left, (it) => (hasValue(it, recovered) ? it.quantity : 0));
+          sum(goods, (it) => (hasValue(it, start.view, deal) ? it.quantity : 0)) -
+          sum(left, (it) => (hasValue(it, recovered, deal) ? it.quantity : 0));
         if (lost <= authorisedUse(deal, steps, material)) continue;
         yield { outcome, details: `${company} loses ${lost} of ${material}` };
         break;

@@ -9,7 +9,7 @@ import { afterVote, onShelf, sample, tryToConvert, tryToSell, tryToUse } from ".
 import { OK, type World } from "../world.ts";
 import type { Violation } from "./oracle.ts";
 
-/** Beyond this, the validators vote on all the warnings of an author at once. */
+/** Beyond this, the validators first vote on all the warnings of an author at once. */
 const SINGLE_VOTES_MAX = 8;
 
 function* checkUse(world: World, goods: Goods, when: string): Iterable<Violation> {
@@ -35,20 +35,30 @@ function* checkAuthors(deal: Deal): Iterable<Violation> {
   }
 }
 
+function withdrawHostileWarnings(deal: Deal, goods: readonly Goods[]): World {
+  const hostileIn = ({ view }: World) => {
+    const shown = new Set(goods.flatMap((it) => view.warningsOn(it.id)).map((it) => it.id));
+    return [...view.warnings.values()].filter((it) => shown.has(it.id) && deal.isHostile(it.author));
+  };
+  const hostile = hostileIn(deal.world);
+  const authors = hostile.length > SINGLE_VOTES_MAX ? [...new Set(hostile.map((it) => it.author))] : [];
+  const world = afterVote(
+    deal,
+    deal.world,
+    authors.map((participant) => ({ kind: "recall.withdrawAll", participant })),
+  );
+  return afterVote(
+    deal,
+    world,
+    hostileIn(world).map((it) => ({ kind: "recall.withdraw", recall: it.id })),
+  );
+}
+
 export function* usable(deal: Deal): Iterable<Violation> {
   const { view, steps } = deal.world;
   yield* checkAuthors(deal);
   const bought = deal.victims.filter((it) => it !== "Supplier").flatMap((it) => sample(onShelf(view, it)));
-  const shown = new Set(bought.flatMap((it) => view.warningsOn(it.id)).map((it) => it.id));
-  const hostile = [...view.warnings.values()].filter((it) => shown.has(it.id) && deal.isHostile(it.author));
-  const actions =
-    hostile.length > SINGLE_VOTES_MAX
-      ? [...new Set(hostile.map((it) => it.author))].map((participant) => ({
-          kind: "recall.withdrawAll",
-          participant,
-        }))
-      : hostile.map((it) => ({ kind: "recall.withdraw", recall: it.id }));
-  const voted = actions.length === 0 ? deal.world : afterVote(deal, actions);
+  const voted = withdrawHostileWarnings(deal, bought);
   for (const goods of bought) {
     const { id, owner } = goods;
     const details = `${id} of ${owner}`;
