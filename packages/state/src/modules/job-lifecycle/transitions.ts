@@ -77,7 +77,7 @@ export const produced = event(
   { job: jobId, units: countSchema, scrap: countSchema },
   readersOf(jobs, "job"),
 );
-/** J-7: the only event of a job whose units the maker declared. */
+/** J-7: the maker declared the units of an order. */
 export const declared = event(
   "job.declared",
   2400,

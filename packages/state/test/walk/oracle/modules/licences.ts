@@ -46,8 +46,6 @@ function used({ kind, ...event }: Named, isTest: boolean, before: ModelLicence):
   switch (kind) {
     case "job.opened":
       return { ...before, testLeft: testLeft(-toBigInt(event["quantity"])) };
-    case "job.declared":
-      return { ...before, used: before.used + toBigInt(event["units"]) };
     case "job.produced": {
       const [made, scrap] = [toBigInt(event["units"]), toBigInt(event["scrap"])];
       const excessScrap = scrap > before.scrapLeft ? scrap - before.scrapLeft : 0n;
