@@ -64,6 +64,8 @@ export async function checkIntegrations(story: Story, sscc: string, pieceLabel: 
       { quantityList: [{ quantity: 799 }], bizTransactionList },
     ]);
     expect(await ofMax("EQ_bizStep=receiving|inspecting")).toMatchObject([
+      // The devnet sold Max his material.
+      { quantityList: [{ uom: "MGM" }] },
       { epcList: [], quantityList: [{ epcClass: GS1 + BATCH, quantity: 799 }] },
       { disposition: "mismatch_quantity", quantityList: [{ quantity: 200 }] },
       { disposition: "damaged", quantityList: [{ quantity: 1 }] },
