@@ -19,10 +19,13 @@ const TEXTS: Fields = {
   market: "EU",
   reason: "Defect",
 };
+const DEAL_PARTIES = ["Supplier", "Maker", "Buyer", "Lab", "Rival"];
 const PARTIES: Readonly<Record<string, readonly string[]>> = {
   arbiter: ["Arb"],
   backupArbiter: ["Backup"],
   assessor: ["Lab", "Cert"],
+  participant: DEAL_PARTIES,
+  other: DEAL_PARTIES,
 };
 const MONEY = /amount|price|perUnit|funds|budget|repayment|bond|cap$/i;
 
@@ -42,17 +45,19 @@ export function weighted<T>(prng: Prng, items: readonly T[], weightOf: (item: T)
   return chosen;
 }
 
+/** The factor by which each of these ids is more likely to be drawn. */
+export type Focus = ReadonlyMap<string, number>;
+
 /** The arguments of one operation. Later fields relate to the records that earlier fields have named. */
 export class Arguments {
   readonly prng: Prng;
   readonly deal: Deal;
   readonly company: string;
-  /** The ids that the latest transactions have used or created. */
-  private readonly focus: ReadonlySet<string>;
+  private readonly focus: Focus;
   private readonly named = new Map<string, unknown>();
   private available = 2;
 
-  constructor(prng: Prng, deal: Deal, company: string, focus: ReadonlySet<string>) {
+  constructor(prng: Prng, deal: Deal, company: string, focus: Focus) {
     this.prng = prng;
     this.deal = deal;
     this.company = company;
@@ -69,9 +74,9 @@ export class Arguments {
         return (
           (isOwn ? 10 : 1) *
           (this.deal.world.view.goods.get(id)?.material === this.deal.product ? 3 : 1) *
-          (this.focus.has(id) ? 4 : 1) *
+          (this.focus.get(id) ?? 1) *
           (related.has(id) || id === this.deal.product ? 3 : 1) *
-          (this.named.has(id) ? 0.05 : 1)
+          (this.named.has(id) ? 0.05 / (this.focus.get(id) ?? 1) : 1)
         );
       }) ?? [];
     const id = String(key);

@@ -1,15 +1,17 @@
 /** Chooses the hostile moves of one episode. It knows the operations, but no attack. */
+import { isDeepStrictEqual } from "node:util";
 import { DAY, must, type Prng, SECOND } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
-import { Arguments, recordsOfKind, SHAPES, weighted } from "./arguments.ts";
+import { Arguments, type Focus, recordsOfKind, SHAPES, weighted } from "./arguments.ts";
 import type { Coverage } from "./coverage.ts";
-import { type Deal, MISSING, STAFF_LIMIT } from "./deal.ts";
+import { type Deal, LAST_STAGE, MISSING, STAFF_LIMIT } from "./deal.ts";
 import type { Move } from "./episode.ts";
 import { companyOf, machineKeyOf, STAFF } from "./network.ts";
 import { PLAUSIBLE } from "./plausible.ts";
+import { ROUTINES } from "./routines.ts";
 import { hasUnits, isMadeToOrder, type Scenario } from "./scenario.ts";
 import { textsIn } from "./values.ts";
-import { isWellFormed, OK, type Request } from "./world.ts";
+import { eventsOf, isWellFormed, OK, type Request, type Step } from "./world.ts";
 
 /** An episode concentrates on two of these areas. The number is the area's weight. */
 const AREAS: readonly (readonly [RegExp, number])[] = [
@@ -66,6 +68,9 @@ const CANDIDATES = 4;
 const REPETITIONS = [2, 3, 17, 17, 17, 33, 70];
 const WAITS = [2n, 2n, 4n, 15n, 31n, 100n].map((days) => days * DAY);
 const CHANCE = {
+  methodical: 0.85,
+  routine: 0.85,
+  abandon: 0.1,
   beforeGoods: 0.15,
   beforeSale: 0.45,
   afterSale: 0.7,
@@ -76,7 +81,38 @@ const CHANCE = {
   rush: 0.15,
   wait: 0.07,
 };
-const WEIGHT = { area: 25, typicalArea: 2.5, newRecord: 8, newPair: 2, refused: 0.4, alwaysPossible: 0.25 };
+const WEIGHT = {
+  area: 25,
+  typicalArea: 2.5,
+  newRecord: 8,
+  newPair: 2,
+  otherForm: 0.15,
+  refused: 0.4,
+  alwaysPossible: 0.25,
+};
+
+const FOCUS = { loose: 4, named: 30, created: 3_000 };
+/** Few, because routines use up each other's goods. */
+const ROUTINES_PER_EPISODE = 4;
+const RACES_MAX = 5;
+const REVISITS_MAX = 3;
+const REVISITED_RECORDS_MAX = 3;
+
+function focusOn(ids: Iterable<string>, factor: number): Focus {
+  return new Map(Array.from(ids, (id) => [id, factor]));
+}
+
+/** The records that the steps have named, and above all those that they have created or changed as a result. */
+function focusAfter(steps: readonly Step[]): Focus {
+  return new Map([
+    ...focusOn(textsIn(steps.map((it) => it.events)), FOCUS.created),
+    ...focusOn(textsIn(steps.map((it) => it.accepted)), FOCUS.named),
+  ]);
+}
+
+function hasRecordsFor(deal: Deal, kind: string): boolean {
+  return must(NEEDS.get(kind), kind).every((it) => recordsOfKind(deal, it).length > 0);
+}
 
 type Signer = Pick<Request, "by" | "for">;
 
@@ -103,10 +139,23 @@ export class Attacker {
   private readonly prng: Prng;
   private readonly coverage: Coverage;
   private readonly preferred: ReadonlySet<string>;
+  /** A methodical attacker follows routines and returns to its records. The others draw each move separately. */
+  private readonly isMethodical: boolean;
+  private readonly routines: typeof ROUTINES;
 
   constructor(prng: Prng, coverage: Coverage, { hostile, form, deal }: Scenario) {
     this.prng = prng;
     this.coverage = coverage;
+    this.isMethodical = prng.chance(CHANCE.methodical);
+    const suits = (kind: string) =>
+      /^(shipment\.adjust|receivable|recall\.open|job\.(open|amend))/.test(kind) ||
+      must(NEEDS.get(kind), kind).includes("unit") === hasUnits(form);
+    this.routines = Array.from({ length: ROUTINES_PER_EPISODE }, () =>
+      must(
+        weighted(prng, ROUTINES, ([weight, kind = ""]) => weight * (suits(kind) ? 1 : WEIGHT.otherForm)),
+        "a routine",
+      ),
+    );
     const typical = [
       ...(hasUnits(form) ? ["unit.offer"] : ["lot.split"]),
       ...(isMadeToOrder(deal) ? ["order.ship"] : ["credit.issue"]),
@@ -123,6 +172,86 @@ export class Attacker {
 
   /** The caller applies each move before it asks for the next. */
   *movesAt(stage: string, deal: Deal): Iterable<Move> {
+    if (!this.isMethodical) return yield* this.wander(stage, deal);
+    const hasGoods = deal.world.view
+      .stock()
+      .some((it) => it.owner === deal.party && it.material === deal.product);
+    if (deal.awaited.length === 0 && hasGoods && this.prng.chance(CHANCE.routine))
+      yield* this.followRoutine(stage, deal);
+    yield* this.race(stage, deal);
+    if (stage === LAST_STAGE) yield* this.revisit(stage, deal);
+    for (const role of deal.scenario.hostile) {
+      const kinds = KINDS.filter((it) => SPECIALITIES[role]?.test(it));
+      if (kinds.length > 0) yield* this.send(stage, deal, this.prng.pick(kinds), new Map());
+    }
+  }
+
+  /** Returns whether the ledger accepts such an operation. */
+  private *send(
+    stage: string,
+    deal: Deal,
+    kind: string,
+    focus: Focus,
+    pause: bigint = SECOND,
+  ): Generator<Move, boolean> {
+    const request = hasRecordsFor(deal, kind) ? this.attempt(deal, kind, focus) : undefined;
+    if (request === undefined) return false;
+    const move = { ...request, stage, times: 1, pause };
+    this.moves.push(move);
+    yield move;
+    return true;
+  }
+
+  /** Starts on the goods of the last transaction, and prefers an operation that has never followed it. */
+  private *followRoutine(stage: string, deal: Deal): Iterable<Move> {
+    const { steps } = deal.world;
+    const latest = steps.findLast((it) => it.accepted.length > 0);
+    const previous = latest?.accepted.at(-1)?.kind ?? "";
+    const focus = focusOn(textsIn([latest?.accepted, latest?.events]), FOCUS.loose);
+    const tried = new Set<string>();
+    while (tried.size < ROUTINES_PER_EPISODE) {
+      const [, first, ...rest] =
+        weighted(this.prng, this.routines, ([weight, kind = ""]) => {
+          if (tried.has(kind) || !hasRecordsFor(deal, kind)) return 0;
+          return weight * (this.coverage.has(previous, kind) ? 1 : WEIGHT.newPair);
+        }) ?? [];
+      if (first === undefined) return;
+      tried.add(first);
+      const start = steps.length;
+      if (!(yield* this.send(stage, deal, first, focus))) continue;
+      for (const kind of rest) {
+        if (this.prng.chance(CHANCE.abandon)) return;
+        yield* this.send(stage, deal, kind, focusAfter(steps.slice(start)));
+      }
+      return;
+    }
+  }
+
+  /** Tries the operations of all routines on goods whose acceptance an honest company has prepared but not sent. */
+  private *race(stage: string, deal: Deal): Iterable<Move> {
+    const kinds = [...new Set(ROUTINES.flatMap(([, ...it]) => it))];
+    for (const goods of deal.awaited.filter((it) => it.owner === deal.party))
+      for (const kind of this.prng
+        .shuffle(kinds.filter((it) => NEEDS.get(it)?.includes(goods.kind)))
+        .slice(0, RACES_MAX))
+        yield* this.send(stage, deal, kind, focusOn([goods.id], FOCUS.created), 0n);
+  }
+
+  /** Once the goods have moved on, tries every operation on the attackers' earliest jobs and shipments. */
+  private *revisit(stage: string, deal: Deal): Iterable<Move> {
+    const own = deal.world.steps.filter((it) => deal.isHostile(it.request?.by));
+    const records = {
+      job: [...eventsOf(own, "job.opened"), ...eventsOf(own, "job.produced")].map((it) => it.job),
+      ship: eventsOf(own, "shipment.despatched").map((it) => it.shipment),
+    };
+    for (const [idKind, ids] of Object.entries(records))
+      for (const id of [...new Set(ids)].slice(0, REVISITED_RECORDS_MAX))
+        for (const kind of this.prng.shuffle(KINDS.filter((it) => NEEDS.get(it)?.[0] === idKind)))
+          for (let left = REVISITS_MAX; left > 0; left--)
+            if (!(yield* this.send(stage, deal, kind, focusOn([id], FOCUS.created)))) break;
+  }
+
+  private *wander(stage: string, deal: Deal): Iterable<Move> {
     const { prng } = this;
     const refusals = new Map<string, number>();
     for (let left = prng.chance(attackChance(deal)) ? prng.between(2, 8) : 0; left > 0; left--) {
@@ -147,7 +276,6 @@ export class Attacker {
     const latest = deal.world.steps.findLast((it) => it.accepted.length > 0);
     const focus = textsIn(start?.ops ?? [latest?.accepted, latest?.events]);
     const weights = this.weights(deal, focus, (start?.ops ?? latest?.accepted)?.at(-1)?.kind ?? "");
-    const trial = deal.world.fork();
     for (let tries = 0; tries < KINDS_TRIED_MAX; tries++) {
       const kind = must(
         weighted(
@@ -157,35 +285,46 @@ export class Attacker {
         ),
         "an operation",
       );
-      const candidates = Array.from({ length: CANDIDATES }, (_, index) => {
-        const signer = start ?? this.signer(deal, kind);
-        const op = this.operation(
-          kind,
-          new Arguments(this.prng, deal, signer.for ?? companyOf(signer.by), focus),
-        );
-        const cap =
-          signer.by === STAFF && deal.scenario.staff?.role === "integration"
-            ? [{ kind: "pay.cap", cost: STAFF_LIMIT }]
-            : [];
-        return op === undefined
-          ? []
-          : {
-              ...signer,
-              isMove: true,
-              label: `move ${this.moves.length}/${index}`,
-              ops: [...(start?.ops ?? cap), op],
-            };
-      }).flat();
-      const codes =
-        candidates.length === 0 ? [] : trial.block(candidates).map((it) => it.refusal?.code ?? OK);
-      const found =
-        candidates[
-          codes.findIndex((it) => it === OK || it === "WARNING_UNACKNOWLEDGED" || it === "HANDLER_FAULT")
-        ];
+      const found = this.attempt(deal, kind, focusOn(focus, FOCUS.loose), start);
       if (found !== undefined) return found;
       refusals.set(kind, (refusals.get(kind) ?? 0) + 1);
     }
     return undefined;
+  }
+
+  private attempt(deal: Deal, kind: string, focus: Focus, start?: Request): Request | undefined {
+    const drawn = Array.from({ length: CANDIDATES }, (_, index) => {
+      const signer = start ?? this.signer(deal, kind);
+      const op = this.operation(
+        kind,
+        new Arguments(this.prng, deal, signer.for ?? companyOf(signer.by), focus),
+      );
+      const cap =
+        signer.by === STAFF && deal.scenario.staff?.role === "integration"
+          ? [{ kind: "pay.cap", cost: STAFF_LIMIT }]
+          : [];
+      return op === undefined
+        ? []
+        : {
+            ...signer,
+            isMove: true,
+            label: `move ${this.moves.length}/${index}`,
+            ops: [...(start?.ops ?? cap), op],
+          };
+    }).flat();
+    const candidates = drawn.filter(
+      (it, at) => !drawn.slice(0, at).some(({ by, ops }) => by === it.by && isDeepStrictEqual(ops, it.ops)),
+    );
+    const codes =
+      candidates.length === 0
+        ? []
+        : deal.world
+            .fork()
+            .block(candidates)
+            .map((it) => it.refusal?.code ?? OK);
+    return candidates[
+      codes.findIndex((it) => it === OK || it === "WARNING_UNACKNOWLEDGED" || it === "HANDLER_FAULT")
+    ];
   }
 
   /** Prefers the episode's areas, the records of the last transaction, new pairs and rare operations. */
@@ -210,13 +349,21 @@ export class Attacker {
     );
   }
 
-  private signer({ scenario: { staff, hostile } }: Deal, kind: string): Signer {
+  private signer({ party, scenario: { staff, hostile } }: Deal, kind: string): Signer {
     const office = OFFICES.find(([pattern]) => pattern.test(kind));
     if (office !== undefined) return { by: this.prng.pick(office[1]) };
     // A company's machine starts the jobs that its staff have opened.
     if (staff !== undefined && kind === "job.start") return { by: machineKeyOf(staff.of) };
     if (staff !== undefined && this.prng.chance(/receive|accept|confirm/.test(kind) ? 0.5 : 0.95))
       return { by: STAFF, for: staff.of };
+    const specialist = hostile.find((it) => SPECIALITIES[it]?.test(kind));
+    if (
+      this.isMethodical &&
+      staff === undefined &&
+      party !== undefined &&
+      !/^job\.(start|step)|receive/.test(kind)
+    )
+      return { by: specialist ?? party };
     const company = must(
       weighted(this.prng, hostile, (it) => (it === "Rival" && !/receive|accept|fund/.test(kind) ? 1 : 8)),
       "an attacker",

@@ -2,7 +2,7 @@
  * The ordinary business of an episode. A supplier sends material to a maker, whose products reach a buyer.
  * Hostile parties take these steps too. A step that an attack has made impossible is skipped.
  */
-import { DAY, ID_BYTES } from "@touchmark/core";
+import { DAY, HOUR, ID_BYTES } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
 import {
   COMPANIES,
@@ -17,7 +17,7 @@ import {
 } from "./network.ts";
 import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
-import { hasUnits, isMadeToOrder, type Scenario } from "./scenario.ts";
+import { hasUnits, isMadeToOrder, requiresCertificate, type Scenario } from "./scenario.ts";
 import { hex } from "./values.ts";
 import { OK, type World } from "./world.ts";
 
@@ -26,6 +26,7 @@ export const REFUND = { kind: "refund", currency, amount: 70 } as const;
 export const STAFF_LIMIT = { currency, amount: 50 };
 /** Stands for a record that was never created. */
 export const MISSING = hex(new Uint8Array(ID_BYTES));
+export const LAST_STAGE = "paid";
 const CARRIER = "Reseller";
 const MATERIAL_SENT = 120;
 
@@ -49,6 +50,8 @@ export class Deal {
   /** Set once every deadline has passed. */
   isOver = false;
   private shipment = MISSING;
+  /** The acceptances that honest companies have prepared, by shipment. */
+  private readonly prepared = new Map<string, Named>();
 
   constructor(scenario: Scenario) {
     this.scenario = scenario;
@@ -65,9 +68,24 @@ export class Deal {
     return COMPANIES.filter((it) => !this.isHostile(it) && it !== this.scenario.staff?.of);
   }
 
+  /** The party to the sale that is hostile or has hostile staff. */
+  get party(): string | undefined {
+    return [this.scenario.seller, "Maker", "Buyer"].find((it) => !this.victims.includes(it));
+  }
+
+  /** The goods whose acceptance an honest company has prepared but not sent. */
+  get awaited(): Goods[] {
+    const { shipments, goods } = this.world.view;
+    return shipments
+      .filter((it) => it.isOpen && this.prepared.has(it.id))
+      .flatMap((it) => it.items)
+      .flatMap((it) => goods.get(it.goods.id) ?? []);
+  }
+
   *stages(): Stages {
     const { deal, sequels } = this.scenario;
     this.employStaff();
+    if (this.scenario.hasOldStock) this.acquireOldStock();
     yield* this.supply();
     if (isMadeToOrder(deal)) yield* this.makeToOrder();
     else {
@@ -82,15 +100,69 @@ export class Deal {
     }
     for (const { id, unpaid } of this.isHostile("Buyer") ? [] : this.world.view.debts("Buyer"))
       this.act("Buyer", `pay ${id}`, { kind: "invoice.pay", invoice: id, amount: unpaid });
-    yield "paid";
+    yield LAST_STAGE;
     this.moveMoneyAway("the end");
   }
 
-  /** Honest companies accept returned goods, and corrections of a receipt. */
+  /** Honest companies accept returned goods, and corrections of a receipt. One call prepares an acceptance and the next sends it. */
   react(): void {
-    for (const { id, isOpen, adjusts, receiver } of this.world.view.shipments)
-      if (isOpen && adjusts !== undefined && !this.isHostile(receiver))
-        this.act(receiver, `accept ${id}`, ops.receive(this.world, id));
+    for (const { id, isOpen, adjusts, receiver } of this.world.view.shipments) {
+      if (!isOpen || adjusts === undefined || this.isHostile(receiver)) continue;
+      if (this.prepared.has(id)) this.accept(receiver, id);
+      else this.prepared.set(id, ops.receive(this.world, id));
+    }
+  }
+
+  /** If the prepared acceptance is refused, the receiver looks at the goods again. */
+  private accept(by: string, shipment: string): void {
+    const op = this.prepared.get(shipment);
+    if (op === undefined || this.world.submit({ by, label: `prepared ${shipment}`, ops: [op] }) !== OK)
+      this.act(by, `accept ${shipment}`, ops.receive(this.world, shipment));
+  }
+
+  private acquireOldStock(): void {
+    const { party, world } = this;
+    if (party === undefined || !this.isHostile(party)) return;
+    const batch = { version: workshopOf(party).part, quantity: ops.BATCH_SIZE, number: "BAD", consumed: [] };
+    const faulty = this.act(party, "import faulty goods", ops.importBatch(batch)).last("batch.made")?.lot;
+    this.act(party, "recall faulty goods", ops.recall("lot", faulty ?? MISSING));
+    if (party === "Maker") {
+      const lot = this.register("register old material", MATERIAL_SENT);
+      this.act("Lab", "certify old material", {
+        ...ops.certify("lot", lot, "PASS"),
+        until: world.now + HOUR,
+      });
+      this.transfer("Supplier", party, MATERIAL.class, MATERIAL_SENT, `${party} earlier`);
+    } else {
+      const version = workshopOf("Maker").part;
+      this.act(
+        "Maker",
+        "import old goods",
+        ops.importBatch({ ...batch, version, number: ops.OLD_BATCH, hasPieces: true }),
+      );
+      this.transfer("Maker", party, version, ops.BATCH_SIZE, `${party} earlier`);
+    }
+    world.wait(2n * HOUR);
+  }
+
+  private register(label: string, quantity: number): string {
+    const op = {
+      kind: "lot.register",
+      ...MATERIAL,
+      quantity,
+      programme: this.scenario.isCertified ? NETWORK.programme : undefined,
+      producedAt: this.world.now,
+      digest: DOCUMENT,
+    };
+    return this.act("Supplier", label, op).last("lot.registered")?.lot ?? MISSING;
+  }
+
+  /** Returns false if the company's own key has to send the operation. */
+  private delegate(company: string, label: string, op: Named): boolean {
+    const { staff } = this.scenario;
+    if (staff?.of !== company) return false;
+    const cap = staff.role === "integration" ? [{ kind: "pay.cap", cost: STAFF_LIMIT }] : [];
+    return this.world.submit({ by: STAFF, for: company, label: `staff ${label}`, ops: [...cap, op] }) === OK;
   }
 
   private act(by: string, label: string, ...operations: readonly Named[]): World {
@@ -158,33 +230,26 @@ export class Deal {
     this.act(STAFF, "join", { kind: "delegation.accept", from: staff.of, delegation: offer?.delegation });
   }
 
-  private despatch(from: string, to: string, goods: readonly Goods[], order?: string): string {
+  private despatch(from: string, to: string, goods: readonly Goods[], order?: string, name = to): string {
     if (goods.length === 0) return MISSING;
     const op = {
       ...ops.despatch(this.world, goods, to, order),
-      reference: `To ${to}`,
+      reference: `To ${name}`,
       logger: this.scenario.isCertified ? ops.LOGGER : undefined,
     };
-    return this.act(from, `despatch to ${to}`, op).last("shipment.despatched")?.shipment ?? MISSING;
+    const label = `despatch to ${name}`;
+    if (order === undefined || !this.delegate(from, label, op)) this.act(from, label, op);
+    return this.world.last("shipment.despatched")?.shipment ?? MISSING;
   }
 
-  private transfer(from: string, to: string, material: string, quantity: number): void {
-    const shipment = this.despatch(from, to, this.pick(from, material, quantity));
-    this.act(to, `receipt by ${to}`, ops.receive(this.world, shipment));
+  private transfer(from: string, to: string, material: string, quantity: number, name = to): void {
+    const shipment = this.despatch(from, to, this.pick(from, material, quantity), undefined, name);
+    this.act(to, `receipt by ${name}`, ops.receive(this.world, shipment));
   }
 
   private *supply(): Stages {
     const { isCertified } = this.scenario;
-    const lot = {
-      ...MATERIAL,
-      quantity: 200,
-      programme: isCertified ? NETWORK.programme : undefined,
-      producedAt: this.world.now,
-      digest: DOCUMENT,
-    };
-    this.material =
-      this.act("Supplier", "register", { kind: "lot.register", ...lot }).last("lot.registered")?.lot ??
-      MISSING;
+    this.material = this.register("register", 200);
     if (isCertified) this.act("Lab", "certify material", ops.certify("lot", this.material, "PASS"));
     if (this.isHostile("Supplier")) yield "registered";
     this.transfer("Supplier", "Rival", MATERIAL.class, 40);
@@ -347,6 +412,9 @@ export class Deal {
       );
     const agreement = {
       ...ops.agreement(product, quantity),
+      ...(requiresCertificate(scenario)
+        ? { releaseCertificates: true, lotStandards: [NETWORK.standard] }
+        : {}),
       carrier: scenario.hasCarrier ? CARRIER : undefined,
       paymentTerms: scenario.deal === "escrow" ? undefined : ops.CREDIT_TERMS,
     };
@@ -428,9 +496,9 @@ export class Deal {
       ...terms,
       items,
     }).last("shipment.despatched");
+    this.react();
     yield "returning";
-    if (back !== undefined)
-      this.act(shipment.sender, `accept ${back.shipment}`, ops.receive(this.world, back.shipment));
+    if (back !== undefined) this.accept(shipment.sender, back.shipment);
   }
 
   private sellReceivable(): void {
@@ -449,9 +517,13 @@ export class Deal {
 
   /** The fund has one refund for each product that the maker made. */
   private recallWithFund(): void {
-    const recall = this.act("Maker", "recall", ops.recall(this.output.kind, this.output.id)).last(
-      "recall.opened",
-    )?.recall;
+    const { kind, id } = this.output;
+    const machine = { kind: "machine", id: workshopOf("Maker").machine, from: 0n, to: this.world.now };
+    const op = {
+      ...ops.recall(kind, id),
+      ...(kind === "lot" && this.scenario.isMachineSigned ? { source: machine } : {}),
+    };
+    const recall = this.act("Maker", "recall", op).last("recall.opened")?.recall;
     if (recall === undefined) return;
     const fund = { recall, until: this.world.inDays(90) };
     this.act("Maker", "fund", {

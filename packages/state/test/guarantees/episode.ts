@@ -17,7 +17,8 @@ import type { Request } from "./world.ts";
 /** In the order of the guarantees. */
 const ORACLES: readonly Oracle[] = [money, authority, warnings, usable, claims, rights, work];
 export const GUARANTEES = ORACLES.map((_, index) => index + 1);
-const TWO_YEARS = 731n * DAY;
+/** In two steps, so that a payment on a short deadline is not hidden by an opposite one on a long deadline. */
+const TWO_YEARS = [30n * DAY, 701n * DAY];
 const BURST = 4;
 const UNIQUE_TEXTS = ["reference", "number", "serial"];
 
@@ -69,6 +70,8 @@ export function play(scenario: Scenario, movesAt: (stage: string, deal: Deal) =>
     if (deal.world.height === before.height) deal.world.settle();
     else deal.attacks.push({ before, after: deal.world.fork() });
   }
+  // The second call sends what the first has prepared.
+  deal.react();
   deal.react();
   deal.world.wait(10n * MINUTE);
   return deal;
@@ -82,7 +85,7 @@ export function replay(scenario: Scenario, moves: readonly Move[]): Deal {
 export function check(deal: Deal, now = GUARANTEES, later = GUARANTEES): Failure[] {
   const failures = new Map<string, Failure>();
   for (const isLate of later.length > 0 ? [false, true] : [false]) {
-    if (isLate) deal.world.wait(TWO_YEARS);
+    for (const duration of isLate ? TWO_YEARS : []) deal.world.wait(duration);
     deal.isOver = isLate;
     for (const [index, oracle] of ORACLES.entries()) {
       const guarantee = index + 1;

@@ -75,9 +75,11 @@ describe("the oracles", () => {
       form: "pieces",
       deal: "credit",
       seller: "Reseller",
+      isMachineSigned: true,
       sequels: ["finance", "recall", "incoming failure"],
     },
     { form: "assembly", deal: "escrow", hasCarrier: true, product: "design", sequels: ["recall"] },
+    { form: "units", deal: "escrow", product: "design", hostile: ["Rival", "Maker"], hasOldStock: true },
     { form: "units", deal: "rate card", product: "design" },
     { form: "units", deal: "direct sale", sequels: ["build"] },
   ])("a deal without attacks completes and breaks no guarantee: %j", (changes) => {

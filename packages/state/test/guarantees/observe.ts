@@ -20,6 +20,8 @@ export interface Goods {
   readonly reserved: number;
   readonly status: string;
   readonly batch: string | undefined;
+  /** The batch number of a lot. */
+  readonly number?: string | undefined;
   readonly assembly: string | undefined;
   readonly pieces: readonly number[];
   readonly partChanges?: number;
@@ -78,6 +80,7 @@ export class View {
         reserved: it.reserved,
         status: it.status,
         batch: it.batch,
+        number: batch?.number,
         assembly: undefined,
         pieces: (it.positions ?? []).flatMap(({ first, last }) =>
           Array.from({ length: last - first + 1 }, (_, index) => first + index),
@@ -167,6 +170,18 @@ export class View {
   labels({ batch = "", pieces }: Goods): { readonly lot: string; readonly isVoid: boolean }[] {
     const runs = this.state.all(records.pieceLabels).flatMap(([key, it]) => (key.batch === batch ? it : []));
     return pieces.map((piece) => runs.findLast((it) => it.first <= piece) ?? { lot: batch, isVoid: false });
+  }
+
+  /** The lots that the passports of a job's products name as their materials. */
+  materialsOf(job: string): readonly string[] {
+    return this.state.find(records.publicJobs, job)?.lots ?? [];
+  }
+
+  hasUnexpiredCertificate(lot: string, at: bigint): boolean {
+    const issued = (this.goods.get(lot)?.claims ?? []).flatMap(
+      (id) => this.state.find(records.certificates, id) ?? [],
+    );
+    return issued.some((it) => it.until === undefined || it.until > at);
   }
 
   /** Includes money on hold. */

@@ -28,14 +28,24 @@ export const NEXT_NUMBERS = { reference: "DN-NEXT", ssccs: ["106141411234567897"
 export const CREDIT_TERMS = { period: 60n * DAY, lateInterest: { bpsPerYear: 0, capBps: 0 } };
 export const LOGGER = { key: hex(keyOf("logger")), limits: [{ measure: "temperature", min: 0, max: 1 }] };
 
-const SERIALS = Array.from({ length: BATCH_SIZE }, (_, index) => `S${index + 1}`);
-const PIECE_TREE = new PieceTree(NETWORK.world.chain.hasher, digestOf("seed"), SERIALS);
-const PIECE_PROOFS = SERIALS.map((_, position) => toPlain(PIECE_TREE.slice(position, position).siblings));
-const PIECES = {
-  seed: digest("seed"),
-  root: hex(PIECE_TREE.root),
-  serials: { kind: "pattern", prefix: "S", start: 1, digits: 1, suffix: "" },
-};
+/** The number of a batch from before the deal. All other batches compete for one series of serial numbers. */
+export const OLD_BATCH = "OLD";
+
+function series(prefix: string) {
+  const serials = Array.from({ length: BATCH_SIZE }, (_, index) => `${prefix}${index + 1}`);
+  const tree = new PieceTree(NETWORK.world.chain.hasher, digestOf(prefix), serials);
+  return {
+    proofs: serials.map((serial, at) => ({ serial, siblings: toPlain(tree.slice(at, at).siblings) })),
+    pieces: {
+      seed: digest(prefix),
+      root: hex(tree.root),
+      serials: { kind: "pattern", prefix, start: 1, digits: 1, suffix: "" },
+    },
+  };
+}
+
+const { pieces: PIECES, proofs: PROOFS } = series("S");
+const OLD_SERIES = series("W");
 
 function acknowledgeInputs(world: World, inputs: readonly Portion[]): number | undefined {
   return world.view.acknowledgement(...inputs.map((it) => it.lot)) || undefined;
@@ -59,10 +69,11 @@ export function declareBatch(world: World, output: Output): Named {
 }
 
 export function importBatch({ version, quantity, number, hasPieces }: Output, supplier?: string): Named {
+  const pieces = number === OLD_BATCH ? OLD_SERIES.pieces : PIECES;
   return {
     kind: "lot.import",
     rows: [
-      { version, quantity, number, pieces: hasPieces ? PIECES : undefined, supplier, isQuarantined: false },
+      { version, quantity, number, pieces: hasPieces ? pieces : undefined, supplier, isQuarantined: false },
     ],
   };
 }
@@ -80,6 +91,7 @@ export function openJob(
     lots: consumed,
     quantity,
     settingsDigest: DOCUMENT,
+    passport: order === undefined ? "open" : undefined,
     dueBy: world.inDays(20),
     acknowledged: acknowledgeInputs(world, consumed),
   };
@@ -114,13 +126,12 @@ export function declareUnits(order: string, output: Output): Named {
   };
 }
 
-export function convertPiece(lot: string, position = 0): Named {
+export function convertPiece({ id: lot, number }: Goods, position = 0): Named {
   return {
     kind: "piece.convert",
     lot,
     position,
-    serial: SERIALS[position],
-    siblings: PIECE_PROOFS[position],
+    ...(number === OLD_BATCH ? OLD_SERIES.proofs : PROOFS)[position],
   };
 }
 

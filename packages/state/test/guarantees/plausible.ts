@@ -5,6 +5,7 @@ import { digestOf, keyOf } from "../support/parties.ts";
 import type { Arguments } from "./arguments.ts";
 import { MISSING, PRICE, REFUND } from "./deal.ts";
 import { currency, DOCUMENT, MATERIAL, MATERIAL_PER_PIECE, NETWORK, workshopOf } from "./network.ts";
+import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
 import { bytesOf, digest, type Fields, hex } from "./values.ts";
 import { eventsOf, type World } from "./world.ts";
@@ -23,13 +24,18 @@ function portions(draw: Arguments, lot = draw.own("lot")) {
 }
 
 function output(draw: Arguments, version = draw.version()): ops.Output {
-  const hasPieces = draw.prng.chance(0.25);
+  const hasPieces = draw.prng.chance(0.5);
   const quantity = hasPieces ? ops.BATCH_SIZE : draw.prng.pick([1, 2, 4]);
   const material =
     version === draw.deal.product ? draw.own("lot", (it) => it.material === MATERIAL.class) : undefined;
+  const isOtherMaterial = (it: Goods) =>
+    it.material !== draw.deal.product && draw.deal.world.view.warningsOn(it.id).length === 0;
   const consumed =
     material === undefined
-      ? [...portions(draw), ...(draw.prng.chance(0.3) ? portions(draw) : [])]
+      ? [
+          ...portions(draw),
+          ...(draw.prng.chance(0.7) ? portions(draw, draw.own("lot", isOtherMaterial)) : []),
+        ]
       : [{ lot: material.id, quantity: quantity * MATERIAL_PER_PIECE }];
   return { version, quantity, number: draw.text(), consumed, hasPieces };
 }
@@ -41,10 +47,12 @@ function produce(build: typeof ops.produceUnits): Draw {
     if (job === undefined) return undefined;
     const open = Math.max(1, job.quantity - job.made);
     const quantity = Math.min(ops.BATCH_SIZE, draw.quantity(open));
-    const consumed = job.lots.map(({ lot, reserved }) => ({
-      lot,
-      quantity: Math.ceil((reserved * quantity) / open),
-    }));
+    const consumed = job.lots
+      .filter(() => draw.prng.chance(0.5))
+      .map(({ lot, reserved }) => ({
+        lot,
+        quantity: Math.ceil((reserved * quantity) / open),
+      }));
     return build(id, {
       version: job.version,
       quantity,
@@ -117,7 +125,7 @@ const PRODUCTION: Readonly<Record<string, Draw>> = {
   "lot.import": (draw) => ops.importBatch(output(draw), draw.prng.pick([undefined, DOCUMENT])),
   "piece.convert": (draw) => {
     const lot = draw.own("lot", (it) => it.pieces.length > 0);
-    return lot && ops.convertPiece(lot.id, draw.prng.pick(lot.pieces));
+    return lot && ops.convertPiece(lot, draw.prng.pick([lot.pieces[0], draw.prng.pick(lot.pieces)]));
   },
   "part.map": (draw) => ({
     mappings: [
@@ -162,19 +170,25 @@ const STOCK: Readonly<Record<string, Draw>> = {
     const lot = world.view.goods.get(draw.id("lot"));
     const made = eventsOf(world.steps, "batch.made").find((it) => it.lot === lot?.batch);
     if (lot === undefined || made === undefined) return undefined;
-    const quantity = draw.prng.chance(0.15) ? 0 : draw.quantity(lot.quantity);
+    const quantity = draw.prng.chance(0.6) ? lot.quantity : draw.prng.pick([0, draw.quantity(lot.quantity)]);
     const share = quantity / made.quantity;
     return {
       lot: lot.id,
       quantity,
-      returned: inputsOf(world, made.job, draw.prng.pick([share, share, 1, 0])),
+      returned: inputsOf(world, made.job, draw.prng.pick([share, share, share, share, 1, 0])),
     };
   },
   "job.amend": (draw, world) => {
     const job = draw.id("job");
-    const returned = inputsOf(world, job, draw.prng.pick([0, 0.25, 0.5, 1])).slice(-1);
-    const added = draw.prng.chance(0.75)
-      ? [{ lot: draw.id("lot"), quantity: returned[0]?.quantity ?? draw.quantity() }]
+    const returned = inputsOf(world, job, draw.prng.pick([0, 0, 0.5, 1, 1])).slice(-1);
+    const inputs = inputsOf(world, job, 1).map((it) => world.view.goods.get(it.lot));
+    const isSubstitute = (it: Goods) => !inputs.includes(it) && it.material === inputs.at(-1)?.material;
+    const hasWarning = (it: Goods) => world.view.warningsOn(it.id).length > 0;
+    const lot = draw.prng.chance(0.8)
+      ? draw.own("lot", returned.length > 0 ? isSubstitute : hasWarning)
+      : undefined;
+    const added = draw.prng.chance(0.85)
+      ? [{ lot: lot?.id ?? draw.id("lot"), quantity: returned[0]?.quantity ?? draw.quantity() }]
       : [];
     return {
       job,
@@ -199,7 +213,7 @@ const PURCHASING: Readonly<Record<string, Draw>> = {
     const op = ops.despatch(world, [{ ...goods, quantity: draw.quantity() }], receiver, order);
     return {
       ...op,
-      logger: prng.pick([undefined, ops.LOGGER]),
+      logger: prng.pick([undefined, ops.LOGGER, ops.LOGGER]),
       until: world.inDays(prng.pick([1, 10, 729])),
       ...(prng.chance(0.2) ? ops.NEXT_NUMBERS : {}),
     };
@@ -324,7 +338,10 @@ const SERVICE: Readonly<Record<string, Draw>> = {
     return warranty && { unit: warranty.unit, warranty: warranty.number };
   },
   "recall.fund": () => ({ perUnit: REFUND.amount }),
-  "recall.acceptRemedy": (draw) => (draw.prng.chance(0.5) ? { remedy: REFUND } : {}),
+  "recall.acceptRemedy": (draw) =>
+    draw.deal.fund !== undefined && draw.prng.chance(0.7)
+      ? { recall: draw.deal.fund.recall, remedy: REFUND }
+      : {},
   "code.register": () => ({ key: hex(keyOf("code")) }),
   "seal.provision": (draw) => ops.provisionSeal(draw.party(), draw.text()),
   "seal.attest": (draw, world) => ops.activateSeal(world, draw.id("seal"), "Cert"),

@@ -1,8 +1,8 @@
 import type { Prng } from "@touchmark/core";
 
-const FORMS = ["bulk", "bulk", "pieces", "pieces", "units", "assembly"] as const;
+const FORMS = ["bulk", "pieces", "pieces", "pieces", "units", "units", "assembly"] as const;
 const PURCHASES = ["prepaid", "credit"] as const;
-const UNIT_DEALS = ["escrow", "escrow on credit", "rate card", "direct sale"] as const;
+const UNIT_DEALS = ["escrow", "escrow", "escrow on credit", "rate card", "direct sale"] as const;
 const SEQUELS = ["build", "return", "finance", "recall", "laboratory failure", "incoming failure"] as const;
 const STAFF_ROLES = [
   "production",
@@ -27,6 +27,8 @@ export interface Scenario {
   readonly hasCarrier?: boolean;
   /** The hostile party moves its money away after the sale, so that it cannot pay a debt. */
   readonly isInsolvent?: boolean;
+  /** The hostile party starts with recalled goods, other goods of the maker, or material whose certificate has expired. */
+  readonly hasOldStock?: boolean;
   /** What the parties do after the sale. */
   readonly sequels: readonly (typeof SEQUELS)[number][];
   readonly hostile: readonly string[];
@@ -38,24 +40,31 @@ export function isMadeToOrder(deal: Scenario["deal"]): boolean {
   return deal === "escrow" || deal === "escrow on credit" || deal === "rate card";
 }
 
+export function requiresCertificate({ deal, isCertified, hasCarrier }: Scenario): boolean {
+  return deal.startsWith("escrow") && isCertified && !hasCarrier;
+}
+
 export function hasUnits(form: Scenario["form"]): boolean {
   return form === "units" || form === "assembly";
 }
 
 export function drawScenario(prng: Prng): Scenario {
   const form = prng.pick(FORMS);
-  const deal = prng.pick(hasUnits(form) ? [...PURCHASES, ...UNIT_DEALS] : PURCHASES);
-  const seller = !isMadeToOrder(deal) && prng.chance(0.4) ? "Reseller" : "Maker";
+  const deal = prng.pick(
+    hasUnits(form) ? [...PURCHASES, ...PURCHASES, ...PURCHASES, ...UNIT_DEALS] : PURCHASES,
+  );
+  const seller = !isMadeToOrder(deal) && prng.chance(hasUnits(form) ? 0.25 : 0.5) ? "Reseller" : "Maker";
   const common = {
     form,
     deal,
     seller,
     product: isMadeToOrder(deal) || prng.chance(0.25) ? "design" : "part",
-    hasCarrier: deal.startsWith("escrow") && prng.chance(0.5),
+    hasCarrier: deal.startsWith("escrow") && prng.chance(0.3),
     isInsolvent: prng.chance(0.3),
-    isCertified: prng.chance(0.6),
-    isMachineSigned: prng.chance(0.25),
-    sequels: prng.shuffle(SEQUELS).slice(0, prng.between(2, 4)),
+    isCertified: prng.chance(0.75),
+    isMachineSigned: prng.chance(0.5),
+    hasOldStock: prng.chance(0.8),
+    sequels: prng.shuffle(SEQUELS).filter((it) => prng.chance(/failure|build/.test(it) ? 0.25 : 0.7)),
   } as const;
   const party = prng.pick([seller, seller, "Maker", "Buyer", "Buyer"]);
   if (prng.chance(0.2))

@@ -75,7 +75,7 @@ export function tryToUse(original: World, goods: Goods): string {
 export function tryToConvert(original: World, goods: Goods) {
   const world = original.fork();
   release(world, goods);
-  const code = world.send(goods.owner ?? "", ops.convertPiece(goods.id, goods.pieces[0]));
+  const code = world.send(goods.owner ?? "", ops.convertPiece(goods, goods.pieces[0]));
   const unit = world.last("piece.converted")?.into;
   world.settle();
   return { world, code, unit };

@@ -5,8 +5,9 @@
 import { type Deal, REFUND } from "../deal.ts";
 import { Lineage } from "../lineage.ts";
 import { MATERIAL, MATERIAL_PER_PIECE, NETWORK, TRADERS } from "../network.ts";
-import type { View } from "../observe.ts";
+import type { Goods, View } from "../observe.ts";
 import { convertPiece, recall } from "../operations.ts";
+import { requiresCertificate } from "../scenario.ts";
 import { sample } from "../trials.ts";
 import { sum } from "../values.ts";
 import { eventsOf, OK, type Step } from "../world.ts";
@@ -98,16 +99,51 @@ function* checkQuantities({ world: { steps, view } }: Deal): Iterable<Violation>
   if (twice !== undefined) yield { outcome: "a piece is in stock twice", details: twice };
 }
 
+function* checkPassports({ world: { steps, view } }: Deal): Iterable<Violation> {
+  const consumed = eventsOf(steps, "lot.consumed").filter((it) => it.quantity > 0);
+  for (const { job = "" } of [...eventsOf(steps, "batch.made"), ...eventsOf(steps, "unit.made")])
+    for (const lot of view.materialsOf(job))
+      if (
+        view.hasUnexpiredCertificate(lot, view.now) &&
+        !consumed.some((it) => it.job === job && it.lot === lot)
+      )
+        yield {
+          outcome: "a passport shows certified material that was never used",
+          details: `${lot} in ${job}`,
+        };
+}
+
+/** The certified material that a buyer has paid for stays used up, unless the buyer is warned. */
+function* checkCertifiedOrder(deal: Deal): Iterable<Violation> {
+  const { steps, view } = deal.world;
+  const order = view.order(deal.order);
+  if (!requiresCertificate(deal.scenario) || !deal.victims.includes("Buyer") || order?.status !== "SETTLED")
+    return;
+  if (order.units.some((id) => view.goods.get(id)?.defects.includes("a deviation"))) return;
+  for (const step of steps) {
+    if (!eventsOf([step], "job.amended").some((it) => it.job === deal.output.id)) continue;
+    const certified = (at: View) =>
+      sum(at.stock("Maker"), (it) =>
+        it.material === MATERIAL.class && at.hasUnexpiredCertificate(it.id, at.now) ? it.quantity : 0,
+      );
+    const isWarned = [...step.after.warnings.keys()].some((id) => !step.before.warnings.has(id));
+    const regained = certified(step.after) - certified(step.before);
+    if (regained > 0 && !isWarned)
+      yield { outcome: "the maker is paid for certified material and has it back", details: `${regained}` };
+  }
+}
+
 /** The attackers claim every refund that they can. */
 function* checkRefunds(deal: Deal): Iterable<Violation> {
   const { fund, output } = deal;
   if (fund === undefined || !deal.victims.includes("Maker")) return;
   const world = deal.world.fork();
   const held = () => (deal.isOver ? [] : world.view.stock().filter((it) => deal.isHostile(it.owner)));
-  for (const { id, owner = "", pieces } of sample(held().filter((it) => it.pieces.length > 0)))
-    world.send(owner, convertPiece(id, pieces[0]));
+  const isMarked = ({ id }: Goods) => world.view.warningsOn(id).some((it) => it.id === fund.recall);
+  for (const lot of sample(held().filter((it) => it.pieces.length > 0 && isMarked(it))))
+    world.send(lot.owner ?? "", convertPiece(lot, lot.pieces[0]));
   world.settle();
-  for (const { id, owner = "" } of sample(held().filter((it) => it.kind === "unit")))
+  for (const { id, owner = "" } of held().filter((it) => it.kind === "unit"))
     world.send(owner, { kind: "recall.acceptRemedy", recall: fund.recall, unit: id, remedy: REFUND });
   const unpaid = new Set(
     eventsOf(world.steps, "unit.made")
@@ -116,7 +152,10 @@ function* checkRefunds(deal: Deal): Iterable<Violation> {
   );
   for (const it of eventsOf(world.steps, "unit.recallRefunded"))
     if (it.recall === fund.recall && !unpaid.delete(it.unit))
-      yield { outcome: "a fund refunds a unit twice, or one that its payer never made", details: it.unit };
+      yield {
+        outcome: "a fund refunds a unit twice, or one that its payer did not recall",
+        details: it.unit,
+      };
 }
 
 function* checkRecallRights(deal: Deal): Iterable<Violation> {
@@ -156,6 +195,8 @@ function* checkRecallRights(deal: Deal): Iterable<Violation> {
 
 export function* claims(deal: Deal): Iterable<Violation> {
   yield* checkQuantities(deal);
+  yield* checkPassports(deal);
+  yield* checkCertifiedOrder(deal);
   yield* checkRefunds(deal);
   yield* checkRecallRights(deal);
 }

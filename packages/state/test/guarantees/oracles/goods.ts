@@ -31,6 +31,8 @@ function undoOf(event: LedgerEvent, step: Step, company: string, view: View): Na
       return [{ kind: "job.abort", job: event.job }];
     case "recall.opened":
       return [{ kind: "recall.withdraw", recall: event.recall }];
+    case "unit.installed":
+      return [{ kind: "unit.remove", unit: event.unit }];
     case "unit.flagged":
       return [{ kind: "unit.unflag", unit: event.unit }];
     case "job.produced":
@@ -106,11 +108,13 @@ function isPromised(deal: Deal, goods: Goods, view: View): boolean {
 }
 
 /** The search can sign for every logger. But an attacker has no key to one that an honest sender chose. */
-function isTrueBreach(deal: Deal, { id, cause }: Warning): boolean {
+export function isTrueBreach(deal: Deal, { id, cause }: Warning): boolean {
   if (cause !== "breach") return false;
   const { steps } = deal.world;
   const honest = eventsOf(
-    steps.filter((it) => !deal.isHostile(it.request?.by)),
+    steps.filter(
+      ({ request }) => !deal.isHostile(request?.isMove ? request.by : (request?.for ?? request?.by)),
+    ),
     "shipment.despatched",
   );
   const report = steps.find((it) => it.after.warnings.has(id))?.accepted ?? [];
@@ -165,9 +169,31 @@ function* checkStaff(deal: Deal, company: string): Iterable<Violation> {
   }
 }
 
+/** Once the receiver has accepted a shipment, the company cannot undo it. */
+function* checkDeliveries({ world: { steps }, product }: Deal, company: string): Iterable<Violation> {
+  const items = eventsOf(
+    steps.filter((it) => it.request?.by === STAFF),
+    "shipment.itemDespatched",
+  );
+  const owned = (view: View) => sum(view.stock(company), (it) => (it.material === product ? it.quantity : 0));
+  for (const step of steps) {
+    const received = eventsOf([step], "shipment.itemReceived").map((it) => it.shipment);
+    const listed = sum(items, (it) => (received.includes(it.shipment) ? it.quantity : 0));
+    const lost = owned(step.before) - owned(step.after);
+    if (listed > 0 && lost > listed)
+      yield {
+        outcome: "staff deliver more goods than the receiver is charged for",
+        details: `${lost} for ${listed}`,
+      };
+  }
+}
+
 export function* authority(deal: Deal): Iterable<Violation> {
   const { staff } = deal.scenario;
-  if (staff !== undefined && !deal.isOver) yield* checkStaff(deal, staff.of);
+  if (staff !== undefined && !deal.isOver) {
+    yield* checkStaff(deal, staff.of);
+    yield* checkDeliveries(deal, staff.of);
+  }
   for (const { request, before, after } of deal.world.steps) {
     if (request !== undefined && !deal.isHostile(companyOf(request.by))) continue;
     for (const it of deal.victims.flatMap((company) => before.stock(company))) {

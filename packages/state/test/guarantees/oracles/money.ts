@@ -29,8 +29,11 @@ function isProduction({ events }: Step): boolean {
 /** The products that the company gained or lost by trade in this step. */
 function traded(deal: Deal, step: Step, company: string): number {
   if (isProduction(step) || step.request?.label === "receipt by Reseller") return 0;
+  // A seller asks one price for an assembly, whatever it contains.
   const owned = (view: View) =>
-    sum(view.stock(company), (it) => (it.material === deal.product ? it.quantity : 0));
+    sum(view.stock(company), (it) =>
+      it.material === deal.product && (company === "Buyer" || it.assembly === undefined) ? it.quantity : 0,
+    );
   // A dispute can void faulty units. They are scrapped, not sold.
   const scrapped = eventsOf([step], "unit.scrapped").map((it) => step.before.goods.get(it.unit));
   const voided = scrapped.filter((it) => it?.owner === company && it.status === "MADE");
@@ -74,8 +77,43 @@ function* checkBuyer(deal: Deal): Iterable<Violation> {
       yield { outcome: "the buyer pays for a unit that the seller holds", details: it.id };
 }
 
+/** A hostile buyer can default, so cash that it gets is not made good by a debt. */
+function* checkRepayments(deal: Deal): Iterable<Violation> {
+  const { steps, view } = deal.world;
+  const { seller } = deal.scenario;
+  let paid = 0;
+  for (const step of steps.filter((it) => eventsOf([it], "unit.recallRefunded").length === 0)) {
+    const gain = (company: string) => step.after.cash(company) - step.before.cash(company);
+    if (
+      isProduction(step) ||
+      step.accepted.some((it) => it.kind === "pay.transfer" && deal.isHostile(String(it["to"])))
+    )
+      continue;
+    if (gain("Buyer") < 0 || gain(seller) < 0) paid -= gain("Buyer");
+    if (paid < 0) yield { outcome: "the seller repays cash that the buyer never paid", details: `${-paid}` };
+  }
+  for (const { id, items } of view.shipments) {
+    const sentAt = steps.findIndex((it) =>
+      eventsOf([it], "shipment.despatched").some((sent) => sent.shipment === id),
+    );
+    const accepted = steps.find((it) => it.request?.label === `prepared ${id}` && it.accepted.length > 0);
+    if (accepted === undefined) continue;
+    const credit = wealth(accepted.before, seller) - wealth(accepted.after, seller);
+    const unseen = sum(eventsOf(steps.slice(sentAt, steps.indexOf(accepted)), "unit.recallRefunded"), (it) =>
+      it.issuer === seller && items.some(({ goods }) => goods.id === it.unit) ? it.amount : 0,
+    );
+    if (credit + unseen > PRICE * sum(items, (it) => it.quantity))
+      yield {
+        outcome: "the seller unknowingly repays more than the price",
+        details: `${credit} and ${unseen}`,
+      };
+  }
+}
+
 export function* money(deal: Deal): Iterable<Violation> {
   const { world, scenario } = deal;
+  if (deal.isHostile("Buyer") && deal.victims.includes(scenario.seller) && !isMadeToOrder(scenario.deal))
+    yield* checkRepayments(deal);
   for (const company of deal.victims) {
     if (deal.isOver && world.view.held(company) > 0)
       yield { outcome: "money stays on hold", details: company };

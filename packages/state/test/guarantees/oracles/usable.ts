@@ -3,10 +3,12 @@
  * and a vote can withdraw it.
  */
 import type { Deal } from "../deal.ts";
+import { Lineage } from "../lineage.ts";
 import { companyOf } from "../network.ts";
 import type { Goods } from "../observe.ts";
 import { afterVote, onShelf, sample, tryToConvert, tryToSell, tryToUse } from "../trials.ts";
 import { OK, type World } from "../world.ts";
+import { isTrueBreach } from "./goods.ts";
 import type { Violation } from "./oracle.ts";
 
 /** Beyond this, the validators first vote on all the warnings of an author at once. */
@@ -35,6 +37,26 @@ function* checkAuthors(deal: Deal): Iterable<Violation> {
   }
 }
 
+/** A former holder may report a failure that it finds. It has nothing else to say about goods that it did not produce. */
+function* checkFormerHolder(deal: Deal): Iterable<Violation> {
+  const { party, world } = deal;
+  if (party === undefined || party === "Maker") return;
+  const lineage = new Lineage(world.steps);
+  const produced = lineage.containing(lineage.producedBy(party), world.view);
+  for (const { before, after } of deal.attacks.filter((it) => !it.before.isBusy))
+    for (const { id, owner } of deal.victims.flatMap((it) => onShelf(before.view, it))) {
+      const known = before.view.warningsOn(id).map((it) => it.id);
+      for (const it of produced.has(id) ? [] : after.view.warningsOn(id)) {
+        const isHostile = it.cause === "breach" ? !isTrueBreach(deal, it) : it.author === party;
+        if (isHostile && it.cause !== "failure" && !known.includes(it.id))
+          yield {
+            outcome: `a former holder adds a ${it.cause} to goods after their sale`,
+            details: `${id} of ${owner}`,
+          };
+      }
+    }
+}
+
 function withdrawHostileWarnings(deal: Deal, goods: readonly Goods[]): World {
   const hostileIn = ({ view }: World) => {
     const shown = new Set(goods.flatMap((it) => view.warningsOn(it.id)).map((it) => it.id));
@@ -57,6 +79,7 @@ function withdrawHostileWarnings(deal: Deal, goods: readonly Goods[]): World {
 export function* usable(deal: Deal): Iterable<Violation> {
   const { view, steps } = deal.world;
   yield* checkAuthors(deal);
+  yield* checkFormerHolder(deal);
   const bought = deal.victims.filter((it) => it !== "Supplier").flatMap((it) => sample(onShelf(view, it)));
   const voted = withdrawHostileWarnings(deal, bought);
   for (const goods of bought) {

@@ -1,0 +1,22 @@
+/** Ordinary sequences of operations on the same goods or record. Most do something and then undo it. */
+export const ROUTINES: readonly (readonly [weight: number, ...kinds: string[]])[] = [
+  [10, "job.declare", "batch.reverse"],
+  [6, "shipment.despatch", "shipment.takeBack", "lot.release"],
+  [1, "lot.lose", "lot.restore"],
+  [1, "delivery.send", "delivery.takeBack", "lot.release"],
+  [1, "lot.split", "lot.merge"],
+  [1, "lot.inspect", "lot.decide"],
+  [1, "recall.open", "recall.withdraw"],
+  [1, "lot.count"],
+  [4, "lot.import", "piece.convert"],
+  [3, "job.open", "job.start", "job.produce", "job.close"],
+  [2, "job.amend"],
+  [6, "unit.install"],
+  [2, "unit.remove", "unit.install"],
+  [1, "unit.offer", "unit.rescind"],
+  [1, "piece.convert"],
+  [2, "recall.acceptRemedy"],
+  [2, "shipment.adjust"],
+  [2, "receivable.offer", "receivable.rescind"],
+  [1, "assessor.dismiss"],
+];
