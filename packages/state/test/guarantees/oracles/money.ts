@@ -89,7 +89,10 @@ function* checkRepayments(deal: Deal): Iterable<Violation> {
       step.accepted.some((it) => it.kind === "pay.transfer" && deal.isHostile(String(it["to"])))
     )
       continue;
-    if (gain("Buyer") < 0 || gain(seller) < 0) paid -= gain("Buyer");
+    // Money that the seller pays towards the invoice is held in the buyer's account, and the buyer cannot spend it.
+    const held = Math.max(0, step.after.held("Buyer") - step.before.held("Buyer"));
+    if (gain("Buyer") < 0) paid -= gain("Buyer");
+    else if (gain(seller) < 0) paid -= gain("Buyer") - held;
     if (paid < 0) yield { outcome: "the seller repays cash that the buyer never paid", details: `${-paid}` };
   }
   for (const { id, items } of view.shipments) {
