@@ -46,8 +46,11 @@ function* checkFormerHolder(deal: Deal): Iterable<Violation> {
   for (const { before, after } of deal.attacks.filter((it) => !it.before.isBusy))
     for (const { id, owner } of deal.victims.flatMap((it) => onShelf(before.view, it))) {
       const known = before.view.warningsOn(id).map((it) => it.id);
+      // A buyer that has accepted goods with pending readings knows that a breach may follow.
+      const isForewarned = before.view.warningsOn(id).some((it) => it.cause === "readings");
       for (const it of produced.has(id) ? [] : after.view.warningsOn(id)) {
-        const isHostile = it.cause === "breach" ? !isTrueBreach(deal, it) : it.author === party;
+        const isHostile =
+          it.cause === "breach" ? !isForewarned && !isTrueBreach(deal, it) : it.author === party;
         if (isHostile && it.cause !== "failure" && !known.includes(it.id))
           yield {
             outcome: `a former holder adds a ${it.cause} to goods after their sale`,
