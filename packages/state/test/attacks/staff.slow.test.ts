@@ -5,6 +5,7 @@ import type { Named } from "../../src/engine/registry.ts";
 import { type BillLine, installedLine, partLine } from "../../src/records/bills.ts";
 import type { GoodsEffectName } from "../../src/records/identity.ts";
 import { lots } from "../../src/records/materials.ts";
+import { units } from "../../src/records/units.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { BOUNDS, Company } from "../modules/identity/staff-world.ts";
@@ -76,6 +77,15 @@ describe.each(SIGNERS)("assemblies and orders: $role", ({ role, cap, refused }) 
     expect(send(despatch)).toBe(refused);
     expect(send(it.despatchOp(plain, { order }))).toBe("ok");
     expect(mia.code("Mia", mia.request("insider", undefined, despatch), despatch)).toBe("ok");
+  });
+
+  test("I-32 an expired offer whose timer is late does not authorise a new one", () => {
+    const id = it.liveUnit();
+    it.mustSend("Mia", it.offerOp(id));
+    const unit = must(it.ledger.view.get(units, id), "the unit");
+    const offer = { ...must(unit.offer, "the offer"), until: it.ledger.now };
+    it.ledger.plant(units, id, { ...unit, offer });
+    expect(send(it.offerOp(id))).toBe(refused);
   });
 
   test("I-33 an order covers the parts of the approved bill, but none beside or inside them", () => {

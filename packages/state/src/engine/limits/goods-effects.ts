@@ -197,12 +197,12 @@ function effectsOnUnit(ctx: Context, before: Unit, after: Unit): readonly GoodsE
     isSameId(from[right], ctx.acting) && !isSameId(to[right], ctx.acting);
   const gains = (field: keyof Unit) => before[field] === undefined && after[field] !== undefined;
   const effects: GoodsEffectName[] = [];
+  // L-11: an offer can replace an expired one whose timer has not run yet.
+  const isNewOffer =
+    after.offer !== undefined &&
+    (before.offer?.until !== after.offer.until || !isSameId(before.offer?.to, after.offer.to));
   // Another party can complete each of these without the company.
-  const isPromised =
-    (after.offer !== undefined && !isSameId(before.offer?.to, after.offer.to)) ||
-    gains("isInTransit") ||
-    gains("lien") ||
-    gains("contract");
+  const isPromised = isNewOffer || gains("isInTransit") || gains("lien") || gains("contract");
   if (isPromised || loses("owner") || loses("custodian")) effects.push("transfer");
   if (gains("parent")) effects.push("consumption");
   // J-6: a test unit has no value.
