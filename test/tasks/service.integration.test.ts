@@ -37,11 +37,10 @@ taskStories(["service", "remanufacture"], {
       await story.run(`design create ${title}.stl --title ${title} --price 0 --policy open --as ada`);
     await story.example(service.declareServicePlan);
     expect(await story.read(service.showServicePlan)).toContain("Counts hours");
+    await story.run("service plan Impeller --life-limit hours=9000 --as ada");
     await make(story, "Pump", 1);
     await make(story, "Impeller", 2);
     await story.run("unit install IMPELLER-1 --into PUMP-1 --slot rotor --as mia");
-    await story.run("service plan Impeller --life-limit hours=9000 --as ada");
-    await story.example(service.refreshLimits);
     await story.run("key create pump-counter --insecure-plain-keys");
     await story.run("service authorise PUMP-1 --to certifier --as mia");
     const { unit } = await story.example(service.bindMeter);

@@ -12,9 +12,11 @@ import {
   meterStateOf,
   meterUsageOf,
   NO_UNIT_USAGE,
-  type ServicePlan,
+  planOfUnit,
   servicePlans,
+  type UnitDetails,
   type UnitFault,
+  type UnitPlan,
   type UsageChain,
   unitDetails,
   unitUsage,
@@ -36,7 +38,7 @@ export interface MeterStatus {
 }
 
 export interface Usage {
-  readonly plan: ServicePlan | undefined;
+  readonly plan: UnitPlan | undefined;
   readonly chain: UsageChain;
   /** The meters that the plan declares, or that have counted for the unit. */
   readonly meters: readonly MeterStatus[];
@@ -54,9 +56,7 @@ function inconsistent(): ClientError {
   return new ClientError("UNPROVEN", "unit usage", "the records of the unit and its assembly do not agree");
 }
 
-async function readChain(get: Get, id: Id<"unit">): Promise<UsageChain> {
-  const [unit, own = NO_UNIT_USAGE] = await Promise.all([get(unitDetails, id), get(unitUsage, id)]);
-  if (unit === undefined) throw inconsistent();
+async function readChain(get: Get, unit: UnitDetails, own = NO_UNIT_USAGE): Promise<UsageChain> {
   let chain: UsageChain = [own];
   let top = { counterHandle: unit.counterHandle, installedAt: own.installedAt };
   while (top.counterHandle !== undefined) {
@@ -71,7 +71,7 @@ async function readChain(get: Get, id: Id<"unit">): Promise<UsageChain> {
   return chain;
 }
 
-export function meterStatuses(chain: UsageChain, plan: ServicePlan | undefined): readonly MeterStatus[] {
+export function meterStatuses(chain: UsageChain, plan: UnitPlan | undefined): readonly MeterStatus[] {
   return METERS.flatMap((meter) => {
     const { total, readAt } = meterStateOf(chain, meter);
     const planned = plan?.meters.find((it) => it.meter === meter);
@@ -86,7 +86,13 @@ export function meterStatuses(chain: UsageChain, plan: ServicePlan | undefined):
 
 /** `get` must prove what it returns, as `TaskClient.get` does. */
 export async function readUsage(get: Get, unit: Id<"unit">, version: Id<"vers">): Promise<Usage> {
-  const [chain, plan] = await Promise.all([readChain(get, unit), get(servicePlans, version)]);
+  const [details, own, declared] = await Promise.all([
+    get(unitDetails, unit),
+    get(unitUsage, unit),
+    get(servicePlans, version),
+  ]);
+  if (details === undefined) throw inconsistent();
+  const [chain, plan] = [await readChain(get, details, own), planOfUnit(declared, details)];
   const meters = meterStatuses(chain, plan);
   if (meters.some((it) => it.total < 0)) throw inconsistent();
   return { plan, chain, meters, faults: faultsOf(chain, plan) };

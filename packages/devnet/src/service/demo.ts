@@ -55,10 +55,8 @@ async function makeParts(
 ) {
   const design = await publishProduct(actors, { title });
   const plan = { version: design.version, ...terms };
-  const [{ units, serials }] = await Promise.all([
-    makeStock(actors, design, { quantity }),
-    declareServicePlan(await actors.as("ada"), { ...plan, unmeteredMax: Duration.of(5n * MINUTE) }),
-  ]);
+  await declareServicePlan(await actors.as("ada"), { ...plan, unmeteredMax: Duration.of(5n * MINUTE) });
+  const { units, serials } = await makeStock(actors, design, { quantity });
   return (at: number): Part => ({ unit: itemOf(units, at), serial: itemOf(serials, at) });
 }
 

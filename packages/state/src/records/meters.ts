@@ -33,6 +33,7 @@ import {
   UNIT_MAINTAINERS,
   unitId,
   units,
+  type Unit,
 } from "./units.ts";
 
 /** A fixed set, so that an assembly cannot count a part's hours under another name. */
@@ -86,11 +87,29 @@ export const servicePlanFields = {
 export type ServicePlan = TupleOf<typeof servicePlanFields>;
 const declaredPlan = tuple({
   ...servicePlanFields,
-  /** RM-10: the warranty period does not bind a maker that committed before this time. */
+  /** MT-1, RM-10: the limits and the warranty period do not apply to earlier orders and jobs. */
   declaredAt: Nanos.schema,
 });
 /** MT-1: a design version's meters and limits. A plan never changes. */
 export const servicePlans = keyspace("servicePlans", 200, versionId, declaredPlan, "public");
+
+/** The terms of a service plan that apply to one unit. */
+export type UnitPlan = Omit<ServicePlan, "unmeteredMax"> & { readonly unmeteredMax: Duration | undefined };
+
+/** MT-1: a later plan gives a unit meters and service intervals, but nothing that can prevent its use. */
+export function planOfUnit(
+  plan: ServicePlan | undefined,
+  { hasPlanLimits }: Pick<Unit, "hasPlanLimits">,
+): UnitPlan | undefined {
+  if (plan === undefined || hasPlanLimits) return plan;
+  const meters = plan.meters.map((it) => ({ ...it, lifeLimit: undefined }));
+  return { meters, unmeteredMax: undefined, conditions: [], standard: undefined, warranty: plan.warranty };
+}
+
+export function servicePlanOf(state: Pick<StateView, "get">, id: Id<"unit">): UnitPlan | undefined {
+  const unit = must(state.get(units, id), "the unit of a service plan");
+  return planOfUnit(state.get(servicePlans, unit.version), unit);
+}
 
 const counter = tuple({
   /** The counter's value, minus the parent's value if the unit inherits this meter. */
@@ -285,12 +304,13 @@ export function signedReadingOf(
 /** The lowest counter values at which the unit or one of its inheriting parts has a fault. */
 export function limitsOf(
   record: UnitUsage,
-  plan: ServicePlan | undefined,
+  plan: UnitPlan | undefined,
   meter: Meter,
 ): { readonly total: number | undefined; readonly unmetered: number | undefined } {
   const { total, unmetered } = meterUsageOf(record, meter);
   const planned = plan?.meters.find((it) => it.meter === meter);
-  const unknownAt = plan && planned && Number(plan.unmeteredMax / SECOND) + 1;
+  const unknownAt =
+    plan?.unmeteredMax === undefined ? undefined : planned && Number(plan.unmeteredMax / SECOND) + 1;
   return {
     total: lowerLimit(planned?.lifeLimit, total.partsLimit),
     unmetered: lowerLimit(unknownAt, unmetered.partsLimit),
@@ -304,7 +324,7 @@ export function lowerLimit(a: number | undefined, b: number | undefined): number
 /** MT-8: the faults of the unit and of every part inside it. `meters` restricts the counters considered. */
 export function faultsOf(
   chain: UsageChain,
-  plan: ServicePlan | undefined,
+  plan: UnitPlan | undefined,
   meters: readonly Meter[] = METERS,
 ): readonly UnitFault[] {
   const [record] = chain;

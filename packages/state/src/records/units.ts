@@ -97,6 +97,8 @@ const publicFields = {
 const reworkField = { isReworked: trailing(boolean) } as const;
 /** DV-1: the job that made the unit has a deviation. For a former piece, its batch records that. */
 const deviationField = { hasDeviation: trailing(boolean) } as const;
+/** MT-1: its version had a service plan before the unit was ordered or its job started. */
+const planField = { hasPlanLimits: trailing(boolean) } as const;
 
 /** U-21: the restricted passport, which anyone with the unit's id may read. */
 const publicUnit = tuple({
@@ -139,6 +141,7 @@ const details = tuple({
   parts: list(tuple({ unit: optional(unitId), slot: slotName }), 0, CHILDREN_MAX),
   partName: recordedPartName,
   ...deviationField,
+  ...planField,
 });
 export type UnitDetails = ValueOf<typeof details>;
 export const unitDetails = keyspace("unitDetails", 734, unitId, details, passportReaders);
@@ -175,6 +178,7 @@ const unit = tuple({
   acknowledgedAt: trailing(Nanos.schema),
   partName: recordedPartName,
   ...deviationField,
+  ...planField,
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

@@ -2,14 +2,14 @@
 import { DAY, HOUR, type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { marksOf } from "../../src/modules/warnings/marks.ts";
-import { pieceLabels } from "../../src/records/materials.ts";
+import { batches, pieceLabels } from "../../src/records/materials.ts";
 import { qualitySources, type RecallSubject, recalls } from "../../src/records/recalls.ts";
 import { sealViolations } from "../invariants/seals.ts";
 import { idIn, plantRole, REASON } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { enact } from "../modules/governance/support.ts";
 import { TestBatch } from "../modules/materials/piece-fixture.ts";
-import { hours, MeterFixture } from "../modules/meters/meter-fixture.ts";
+import { hours, installOp, MeterFixture, planned } from "../modules/meters/meter-fixture.ts";
 import { ADD_PARTNER } from "../modules/purchasing/outside-fixture.ts";
 import { difference, LOGGED, PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
 import { TestChip } from "../modules/seals/chips.ts";
@@ -245,6 +245,39 @@ describe("lots", () => {
     withdrawAll("Cert");
     expect(causesOn(lot)).toEqual([]);
     expect(it.lot(root)).toMatchObject({ status: "OPEN", isBlocked: false });
+  });
+});
+
+describe("a service plan that is declared after a sale", () => {
+  test.each([{ lifeLimit: 1 }, {}])(
+    "MT-1 cannot stop the installation or service of a unit (%o)",
+    (limit) => {
+      const world = new MeterFixture();
+      const version = world.design();
+      const [engine, sold] = [world.engine(), world.make(version)];
+      world.mustSend("Mia", installOp(sold, engine));
+      world.run(engine, 20);
+      world.sell(engine, "Mia", "Max");
+      world.mustSend(
+        "Ada",
+        world.planOp(version, { meters: [planned("hours", limit)], standard: world.standard }),
+      );
+      world.ledger.wait(HOUR);
+      world.mustSend("Max", { kind: "unit.remove", unit: sold });
+      expect([installOp(sold, engine), world.serviceOp(sold)].map((op) => world.trySend("Max", op))).toEqual([
+        "ok",
+        "ok",
+      ]);
+      world.expectUsageInvariants();
+    },
+  );
+
+  test("MT-1 PC-4 does not limit a piece that becomes a unit later", () => {
+    const world = new MeterFixture();
+    const batch = new TestBatch(world);
+    const version = must(world.view.get(batches, batch.id), "the batch").version;
+    world.mustSend("Ada", world.planOp(version, { standard: world.standard }));
+    expect(world.trySend("Mia", world.serviceOp(batch.convert(1)))).toBe("ok");
   });
 });
 

@@ -6,6 +6,7 @@ import {
   METERS,
   meterStateOf,
   meterUsageOf,
+  servicePlanOf,
   servicePlans,
   services,
   type UnitFault,
@@ -38,15 +39,11 @@ function* usageViolations(view: StateView, id: Id<"unit">): Iterable<string> {
     yield "has a device but no plan";
   if (record.lastService !== undefined && !isSameId(view.get(services, record.lastService)?.unit, id))
     yield "its last service record is for another unit";
-  // A plan that is newer than an installation can add faults, so only the summary's faults must be real.
   const inParts = installedParts(view, id).flatMap((it) => faultsOfUnit(view, it.unit));
   for (const fault of faultsOf([{ ...record, inspection: undefined }, ...chain.slice(1)], undefined))
     if (!inParts.includes(fault)) yield `the summary says ${fault}, but no part has that fault`;
 }
 
 function faultsOfUnit(view: StateView, id: Id<"unit">): readonly UnitFault[] {
-  return faultsOf(
-    usageChainOf(view, id),
-    view.get(servicePlans, must(view.get(units, id), "a part").version),
-  );
+  return faultsOf(usageChainOf(view, id), servicePlanOf(view, id));
 }

@@ -90,10 +90,6 @@ const DEVICES = casesOf(setUp, {
     DUPLICATE: (it) => it.trySend("Cert", it.certifyOp(it.engine(), [...hours(0), ...hours(1)])),
     SERVICE_NOT_AUTHORISED: (it) => it.trySend("Cert2", it.certifyOp(it.engine(), hours(0))),
   },
-  "meter.refresh": {
-    ok: (it) => it.trySend("Cy", { kind: "meter.refresh", unit: it.fanIn(it.make()) }),
-    WRONG_STATUS: (it) => it.trySend("Cy", { kind: "meter.refresh", unit: it.make() }),
-  },
   "unit.install": faultRefusals((it, unit) => it.trySend("Mia", installOp(unit, it.make()))),
   "certificate.issue": faultRefusals((it, unit) => it.trySend("Cert", it.unitCertificateOp(unit))),
 });

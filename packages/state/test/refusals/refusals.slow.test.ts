@@ -94,7 +94,7 @@ const MAY_VARY = [
   // A proof or a device's signature is the authority, and the outsider has copied it.
   "channel.acknowledge channel.receive channel.refund code.use meter.submit seal.prove seal.reportClone",
   // The label shows what they check before the sender.
-  "gtin.unassignLot meter.refresh recall.acceptRemedy seal.attest seal.bind",
+  "gtin.unassignLot recall.acceptRemedy seal.attest seal.bind",
   // They show only the kind of a hold, which never changes.
   "currency.honour currency.lock currency.refund pay.post pay.void",
   // The results differ with the operation's own fields.

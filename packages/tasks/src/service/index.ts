@@ -1,7 +1,6 @@
 export {
   bindMeter,
   certifyTotals,
-  refreshLimits,
   relayReadings,
   type SignedReading,
   signReading,

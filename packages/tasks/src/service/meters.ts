@@ -324,18 +324,3 @@ export const certifyTotals = task({
   }),
   output: (out) => fileOutput(out),
 });
-
-export const refreshLimits = task({
-  name: "service.meter.refresh",
-  operations: ["meter.refresh"],
-  title: "Apply its limits",
-  summary: "Apply an installed part's limits to its assemblies",
-  details: "Needed only if the part was installed before its design had a service plan.",
-  examples: ["IMPELLER-1 --as mia"],
-  input: unitFields({
-    where: async (it, { client }) =>
-      it.status === "INSTALLED" && (await client.get(servicePlans, it.version)) !== undefined,
-  }),
-  execute: (_, { unit }, run) => run.submitOnly(() => op("meter.refresh", { unit })),
-  report: ({ shown }) => `Applied the limits of ${shown.unit}.`,
-});

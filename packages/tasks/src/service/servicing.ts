@@ -191,7 +191,9 @@ export const declareServicePlan = task({
           { fix: suggest("design.revise", idToText("vers", version)) },
         );
       const plan = { meters: plannedMeters(input), unmeteredMax, conditions, standard, warranty };
-      const notes = ["The plan cannot be changed later. It also applies to the units that already exist."];
+      const notes = [
+        "The plan cannot be changed later. Units of earlier orders and jobs get only its meters and service intervals.",
+      ];
       await client.confirm({
         title: "Declare the service plan",
         lines: await describePlan(client, plan),

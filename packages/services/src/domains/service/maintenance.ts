@@ -10,10 +10,10 @@ import {
   installedParts,
   type Meter,
   meterStateOf,
-  type ServicePlan,
   type StateView,
-  servicePlans,
+  servicePlanOf,
   type Unit,
+  type UnitPlan,
   type UsageChain,
   units,
   usageChainOf,
@@ -34,7 +34,7 @@ const FORECAST_MS_MAX = Number((36_500n * DAY) / MILLISECOND);
 export interface ExaminedUnit {
   readonly id: Id<"unit">;
   readonly record: Unit;
-  readonly plan: ServicePlan | undefined;
+  readonly plan: UnitPlan | undefined;
   readonly chain: UsageChain;
 }
 
@@ -59,7 +59,7 @@ function examine(
     if (found.length === UNITS_MAX) return { found, isComplete: false };
     const record = state.get(units, id);
     if (record === undefined || record.status === "RETIRED" || record.status === "SCRAPPED") continue;
-    found.push({ id, record, plan: state.get(servicePlans, record.version), chain: usageChainOf(state, id) });
+    found.push({ id, record, plan: servicePlanOf(state, id), chain: usageChainOf(state, id) });
     ids.push(
       ...installedParts(state, id)
         .filter(includes)

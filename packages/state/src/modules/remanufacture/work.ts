@@ -19,10 +19,10 @@ import { currencyCode } from "../../records/fields.ts";
 import { arbiterRoster } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { licenceId, licences, remanufactureQuotaAt } from "../../records/licences.ts";
-import { faultsOf, servicePlans, usageChainOf } from "../../records/meters.ts";
+import { faultsOf, servicePlanOf, usageChainOf } from "../../records/meters.ts";
 import { currencies } from "../../records/payments.ts";
 import { type UnitCondition, unitConditions } from "../../records/remanufacture.ts";
-import { type Unit, unitId, units } from "../../records/units.ts";
+import { type Unit, unitId } from "../../records/units.ts";
 import { type WarrantyTerms, warrantyTermRange, warrantyTerms } from "../../records/warranties.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { readersOf } from "../../store/visibility.ts";
@@ -144,7 +144,7 @@ function completeWork(
   { term, arbiter, backupArbiter, fee }: WarrantyTerms,
 ): void {
   const warrantor = ctx.acting;
-  const plan = ctx.get(servicePlans, ctx.require(units, id).version);
+  const plan = servicePlanOf(ctx, id);
   const { min, max } = warrantyTermRange(basis, plan?.warranty ?? ctx.parameter("defaultWarranty"));
   check(min <= term && term <= max, "WARRANTY_TERM", { min: durationToText(min), max: durationToText(max) });
   const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
@@ -211,7 +211,7 @@ export const remanufacture = operation({
   run(ctx, { unit: id, licence, instrument, values, digest, warranty }) {
     const unit = requireUnitInHand(ctx, id);
     requireRole(ctx, ctx.acting, "maker");
-    const faults = faultsOf(usageChainOf(ctx, id), ctx.get(servicePlans, unit.version));
+    const faults = faultsOf(usageChainOf(ctx, id), servicePlanOf(ctx, id));
     check(!faults.includes("expired"), "LIFE_EXPIRED");
     requireCalibrated(ctx, instrument);
     const { characteristics } = ctx.require(designVersions, unit.version);

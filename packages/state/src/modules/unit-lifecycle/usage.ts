@@ -19,9 +19,10 @@ import {
   meterUsageOf,
   NO_UNIT_USAGE,
   type ServicePlan,
-  servicePlans,
+  servicePlanOf,
   UNIT_FAULTS,
   type UnitFault,
+  type UnitPlan,
   type UnitUsage,
   type UsageChain,
   unitUsage,
@@ -39,10 +40,6 @@ const FAULT_CODES = {
 } as const satisfies Record<UnitFault, RefusalCode>;
 
 export const SERVICEABLE_CODES: readonly RefusalCode[] = Object.values(FAULT_CODES);
-
-export function servicePlanOf(ctx: Context, unit: Id<"unit">): ServicePlan | undefined {
-  return ctx.get(servicePlans, ctx.require(units, unit).version);
-}
 
 /** MT-8: refuses if the unit or a part inside it is expired, has an unknown life or requires an inspection. */
 export function requireServiceable(ctx: Context, unit: Id<"unit">): void {
@@ -135,7 +132,7 @@ function stricterInspection(own: Inspection, added: Inspection): Inspection {
 }
 
 /** MT-7: adds one direct part to an assembly's summary of its parts. */
-function withPart(assembly: UnitUsage, part: UsageChain, plan: ServicePlan | undefined): UnitUsage {
+function withPart(assembly: UnitUsage, part: UsageChain, plan: UnitPlan | undefined): UnitUsage {
   const [record] = part;
   const lower = (counter: Counter, limit: number | undefined, { offset }: Counter): Counter => ({
     ...counter,

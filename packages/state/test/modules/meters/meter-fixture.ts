@@ -22,7 +22,7 @@ import {
   meterStateOf,
   type PlannedMeter,
   type ServicePlan,
-  servicePlans,
+  servicePlanOf,
   type UnitFault,
   usageChainOf,
 } from "../../../src/records/meters.ts";
@@ -195,7 +195,7 @@ export class MeterFixture extends FabricationFixture {
   }
 
   faults(unit: Unit): readonly UnitFault[] {
-    return faultsOf(usageChainOf(this.view, unit), this.view.get(servicePlans, this.unit(unit).version));
+    return faultsOf(usageChainOf(this.view, unit), servicePlanOf(this.view, unit));
   }
 
   expectUsageInvariants(): void {

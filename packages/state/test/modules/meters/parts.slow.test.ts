@@ -178,18 +178,6 @@ test("MT-5 each meter of a part follows its own nearest device", () => {
   it.expectUsageInvariants();
 });
 
-test("MT-1, MT-7 a plan applies to the past hours of installed parts, and anyone can pass its limit upwards", () => {
-  const it = new MeterFixture();
-  const version = it.design();
-  const [engine, part] = [it.engine(), it.make(version)];
-  it.mustSend("Mia", installOp(wrap(it, part, 1)[0], engine));
-  it.run(engine, 20);
-  it.mustSend("Ada", it.planOp(version, { meters: [planned("hours", { lifeLimit: 20 })] }));
-  expect([it.faults(part), it.faults(engine)]).toEqual([["expired"], []]);
-  it.mustSend("Cy", { kind: "meter.refresh", unit: part });
-  expect(it.faults(engine)).toEqual(["expired"]);
-});
-
 test("MT-5 units without meters get no usage record", () => {
   const it = new MeterFixture();
   const [part, assembly] = [it.make(), it.make()];

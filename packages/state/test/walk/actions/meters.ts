@@ -8,6 +8,7 @@ import { hasRole } from "../../../src/records/identity.ts";
 import {
   faultsOf,
   SERVICE_WORK,
+  servicePlanOf,
   servicePlans,
   unitUsage,
   usageChainOf,
@@ -40,8 +41,8 @@ function ownerOf(world: World, unit: Unit): Id<"acct"> {
   return holdersOf(world.store.view, unit).owner;
 }
 
-function hasFault(world: World, id: Id<"unit">, { version }: Unit): boolean {
-  return faultsOf(usageChainOf(world.store.view, id), world.find(servicePlans, version)).length > 0;
+function hasFault(world: World, id: Id<"unit">): boolean {
+  return faultsOf(usageChainOf(world.store.view, id), servicePlanOf(world.store.view, id)).length > 0;
 }
 
 function declarePlan(world: World): WalkAction | undefined {
@@ -135,7 +136,7 @@ function installPart(world: World): WalkAction | undefined {
   const isLoose = (it: Unit) => it.status === "LIVE" && it.offer === undefined && it.flag === "none";
   const part =
     (world.chance(0.4)
-      ? world.pickMatching(units, (it, id) => isLoose(it) && hasFault(world, id, it))
+      ? world.pickMatching(units, (it, id) => isLoose(it) && hasFault(world, id))
       : undefined) ?? world.pickMatching(units, isLoose);
   if (part === undefined) return undefined;
   const [unit, record] = part;
@@ -156,7 +157,7 @@ function removePart(world: World): WalkAction | undefined {
   const found = world.pickMatching(units, (it) => it.parent !== undefined);
   if (found === undefined) return undefined;
   return world.by(ownerOf(world, found[1]), {
-    kind: world.chance(0.8) ? "unit.remove" : "meter.refresh",
+    kind: "unit.remove",
     unit: found[0],
   });
 }
@@ -182,13 +183,6 @@ export const meterActions: ActionTable<keyof (typeof metersModule)["operations"]
         found &&
         byCertifier(world, found, { kind: "meter.certify", unit: found[0], totals, evidence: world.digest() })
       );
-    },
-  ],
-  "meter.refresh": [
-    1,
-    (world) => {
-      const found = unitInService(world, (it) => it.parent !== undefined);
-      return found && world.by(world.anyParticipant(), { kind: "meter.refresh", unit: found[0] });
     },
   ],
   "service.authorise": [

@@ -36,7 +36,6 @@ export const meterSamples: Samples = {
     { kind: "meter.bind", unit, key, values: totals },
     { kind: "meter.submit", unit, at: SAMPLE_TIME, values: totals, signature: new Uint8Array(64).fill(13) },
     { kind: "meter.certify", unit, totals, evidence },
-    { kind: "meter.refresh", unit: part },
     { kind: "service.authorise", unit, organisation, until: SAMPLE_TIME },
     { kind: "service.revoke", unit, organisation },
     { kind: "service.record", ...work },

@@ -4,7 +4,9 @@ import type { Context } from "../../../engine/module.ts";
 import { designVersions, nameToRecord } from "../../../records/designs.ts";
 import { type Job, passportOf } from "../../../records/fabrication.ts";
 import { batches } from "../../../records/materials.ts";
+import { servicePlans } from "../../../records/meters.ts";
 import { orders } from "../../../records/orders.ts";
+import { jobPeriods } from "../../../records/recalls.ts";
 import { FINGERPRINTS_MAX, serialText, type Unit, unitSerials } from "../../../records/units.ts";
 import { claimUnitSerial } from "../../lot-lifecycle/pieces.ts";
 import { addUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
@@ -23,6 +25,14 @@ const INITIAL_UNIT_STATE: Readonly<Record<Job["type"], Pick<Unit, "royalty" | "s
   stock: { royalty: "PAID", status: "LIVE" },
   test: { royalty: "VOID", status: "MADE" },
 };
+
+/** MT-1: a piece can become a unit long after its sale, so the time of this call cannot decide. */
+function isPlanEarlier(ctx: Context, id: Id<"job">, { version, order }: Job): boolean {
+  const plan = ctx.get(servicePlans, version);
+  if (plan === undefined) return false;
+  const since = order === undefined ? ctx.get(jobPeriods, id)?.from : ctx.require(orders, order).placedAt;
+  return plan.declaredAt <= (since ?? ctx.now);
+}
 
 export function createUnit(
   ctx: Context,
@@ -43,6 +53,7 @@ export function createUnit(
     madeOn: Nanos.of(ctx.now - (ctx.now % DAY)),
     isTest: job.type === "test",
     matchesBill: design.hasBill ? false : undefined,
+    hasPlanLimits: isPlanEarlier(ctx, id, job) || undefined,
     job: id,
     order,
     version,

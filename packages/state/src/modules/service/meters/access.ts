@@ -3,11 +3,11 @@ import { equalBytes, type Id } from "@touchmark/core";
 import { isSameId } from "../../../engine/checks.ts";
 import type { Context } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
+import { servicePlanOf } from "../../../records/meters.ts";
 import { holdersOf, isServicer, type Unit, units } from "../../../records/units.ts";
 import { ownMachineCertificate } from "../../certification/standing.ts";
 import { requireVerified } from "../../identity/guards.ts";
 import { isEndOfLife } from "../../unit-lifecycle/transitions.ts";
-import { servicePlanOf } from "../../unit-lifecycle/usage.ts";
 
 export const SERVICER_CODES = ["SERVICE_NOT_AUTHORISED", "SERVICE_NOT_CERTIFIED"] as const;
 

@@ -14,6 +14,7 @@ import {
   meterStateOf,
   meterValues,
   type PlannedMeter,
+  servicePlanOf,
   totalsOf,
   usageChainOf,
 } from "../../../records/meters.ts";
@@ -27,7 +28,6 @@ import {
   putUsage,
   requireBoundedTotal,
   secondsUnmetered,
-  servicePlanOf,
   shiftMeter,
   summariseParts,
   updateAncestors,

@@ -54,7 +54,7 @@ const plan = operation({
   who: "The design's owner",
   rights: { staff: [], session: "scoped", essential: false },
   description:
-    "Declare a product's meters, service intervals, life limits, condition bounds and warranty period. A version has one plan, which never changes. It also applies to units that already exist, except that the warranty period binds only makers that commit later.",
+    "Declare a product's meters, service intervals, life limits, condition bounds and warranty period. A version has one plan, which never changes. The units of earlier orders and jobs get only its meters and service intervals.",
   codes: ["INVALID_BOUNDS"],
   events: [planned],
   objects: (fields) => [fields.version],
@@ -80,23 +80,6 @@ const plan = operation({
       declaredAt: ctx.now,
     });
     ctx.emit(planned, { version, by: ctx.acting });
-  },
-});
-
-const refresh = operation({
-  name: "meter.refresh",
-  number: 1204,
-  fields: { unit: unitId },
-  who: "Anyone",
-  rights: { staff: ["integration"], session: "scoped", essential: false },
-  description:
-    "Apply an installed part's life limits to the assemblies above it. Needed only if the part was installed before its design version had a service plan.",
-  objects: (fields) => [fields.unit],
-  run(ctx, { unit }) {
-    check(ctx.require(units, unit).parent !== undefined, "WRONG_STATUS", {
-      reason: "the unit is not installed",
-    });
-    updateAncestors(ctx, unit);
   },
 });
 
@@ -238,7 +221,6 @@ export const metersModule = {
     "meter.bind": bind,
     "meter.submit": submit,
     "meter.certify": certify,
-    "meter.refresh": refresh,
     "service.authorise": authorise,
     "service.revoke": revoke,
     "service.record": record,

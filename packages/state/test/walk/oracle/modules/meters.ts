@@ -14,6 +14,11 @@ import type { OpOf } from "./payments.ts";
 const METER_NAMES = ["hours", "cycles", "kilometres", "days"] as const;
 const SECOND = 1_000_000_000n;
 const FAULT_CODES = ["LIFE_EXPIRED", "LIFE_UNKNOWN", "INSPECTION_REQUIRED"];
+const START_EVENTS: Readonly<Record<string, string>> = {
+  "order.placed": "order",
+  "job.started": "job",
+  "batch.made": "job",
+};
 
 type Values = readonly { readonly meter: string; readonly value: number }[];
 type Plan = OpOf<"service.plan">;
@@ -32,8 +37,8 @@ interface ModelUnit {
   parent: ModelUnit | undefined;
   /** Set if the parent had a device at the installation. */
   installedAt: bigint | undefined;
-  /** MT-7: whether the assemblies above the unit are certain to know its plan. */
-  isPlanApplied: boolean;
+  /** MT-1: set if the plan is no later than the unit's order or, without one, its job. */
+  readonly limits: Plan | undefined;
   /** The binding and every reading since. */
   readings: Reading[];
   needsInspection: boolean;
@@ -66,7 +71,9 @@ function closeGap(unit: ModelUnit, meter: string, now: bigint): void {
 
 export class MeterModel {
   private readonly units = new Map<string, ModelUnit>();
-  private readonly plans = new Map<string, Plan>();
+  private readonly plans = new Map<string, Plan & { readonly at: bigint }>();
+  /** When each order was placed and each job started. */
+  private readonly starts = new Map<string, bigint>();
   private violations: string[] = [];
 
   /** Returns the violations in one receipt. */
@@ -82,8 +89,10 @@ export class MeterModel {
         1,
       )[0] as OpOf<Kind>;
     for (const event of receipt.events) {
-      if (event.kind === "service.planned") this.plans.set(show(event["version"]), next("service.plan"));
-      if (event.kind === "unit.made") this.addUnit(show(event["unit"]), show(event["version"]));
+      if (event.kind === "service.planned")
+        this.plans.set(show(event["version"]), { ...next("service.plan"), at: now });
+      this.recordStart(event, now);
+      if (event.kind === "unit.made") this.addUnit(event, now);
       const unit = this.units.get(show(event["unit"]));
       if (unit === undefined) continue;
       if (event.kind === "meter.bound") this.bind(unit, next("meter.bind"), now);
@@ -96,8 +105,20 @@ export class MeterModel {
     return this.violations;
   }
 
-  private addUnit(id: string, version: string): void {
-    const loose = { parent: undefined, installedAt: undefined, isPlanApplied: false, needsInspection: false };
+  private recordStart(event: Named, now: bigint): void {
+    const field = START_EVENTS[event.kind];
+    const id = field && event[field] ? show(event[field]) : undefined;
+    if (id !== undefined && !this.starts.has(id)) this.starts.set(id, now);
+  }
+
+  private addUnit(event: Named, now: bigint): void {
+    const [id, version] = [show(event["unit"]), show(event["version"])];
+    const [plan, since = now] = [
+      this.plans.get(version),
+      this.starts.get(show(event["order"] ?? event["job"])),
+    ];
+    const limits = plan !== undefined && plan.at <= since ? plan : undefined;
+    const loose = { parent: undefined, installedAt: undefined, limits, needsInspection: false };
     this.units.set(id, { id, version, total: {}, unmetered: {}, parts: new Set(), readings: [], ...loose });
   }
 
@@ -109,7 +130,7 @@ export class MeterModel {
     if (event.kind === "service.recorded" && ["inspection", "overhaul"].includes(String(event["work"])))
       unit.needsInspection = false;
     if (event.kind === "unit.conditionReported") {
-      const bounds = this.plans.get(unit.version)?.conditions.find((it) => it.measured === event["measured"]);
+      const bounds = unit.limits?.conditions.find((it) => it.measured === event["measured"]);
       if (bounds === undefined) return;
       if (bounds.in !== event["in"] || Number(event["min"]) < bounds.min || Number(event["max"]) > bounds.max)
         unit.needsInspection = true;
@@ -125,7 +146,6 @@ export class MeterModel {
     this.requireNoFault(unit, "installed");
     unit.parent = parent;
     unit.installedAt = parent !== undefined && parent.readings.length > 0 ? now : undefined;
-    unit.isPlanApplied = this.plans.has(unit.version);
     parent?.parts.add(unit);
   }
 
@@ -178,19 +198,18 @@ export class MeterModel {
     }
   }
 
-  /** With `onlyApplied`, ignores the limits of parts whose plan was declared after their installation. */
-  private faults(unit: ModelUnit, onlyApplied: boolean, isPart = false): readonly string[] {
-    const plan = isPart && onlyApplied && !unit.isPlanApplied ? undefined : this.plans.get(unit.version);
+  private faults(unit: ModelUnit): readonly string[] {
+    const plan = unit.limits;
     const own = (plan?.meters ?? []).flatMap(({ meter, lifeLimit = Number.POSITIVE_INFINITY }) => [
       ...((unit.total[meter] ?? 0) >= lifeLimit ? ["LIFE_EXPIRED"] : []),
       ...(BigInt(unit.unmetered[meter] ?? 0) * SECOND > (plan?.unmeteredMax ?? 0n) ? ["LIFE_UNKNOWN"] : []),
     ]);
-    const inside = [...unit.parts].flatMap((it) => this.faults(it, onlyApplied, true));
+    const inside = [...unit.parts].flatMap((it) => this.faults(it));
     return [...own, ...(unit.needsInspection ? ["INSPECTION_REQUIRED"] : []), ...inside];
   }
 
   private requireNoFault(unit: ModelUnit, action: string): void {
-    const [fault] = this.faults(unit, true);
+    const [fault] = this.faults(unit);
     if (fault !== undefined) this.violations.push(`MT-8 ${unit.id} was ${action}, expected ${fault}`);
   }
 
@@ -202,7 +221,7 @@ export class MeterModel {
       (op.kind === "unit.install" || op.kind === "certificate.issue") && FAULT_CODES.includes(code);
     const isReading = op.kind === "meter.submit" && (code === "METER_ROLLBACK" || code === "METER_TOO_FAST");
     if (!isFault && !isReading) return;
-    const expected = op.kind === "meter.submit" ? this.readingRefusals(unit, op) : this.faults(unit, false);
+    const expected = op.kind === "meter.submit" ? this.readingRefusals(unit, op) : this.faults(unit);
     if (!expected.includes(code)) this.violations.push(`${op.kind} of ${unit.id}: unexpected ${code}`);
   }
 
