@@ -230,9 +230,9 @@ test("a maker is asked to replace a failed unit, and is not asked to ship", asyn
   expect(await scene.lines()).toEqual(["Mia unit.replace b3 due"]);
 });
 
-test("a maker is told that a recalled seal blocks shipping", async () => {
+test("a maker is told that a suspended seal blocks shipping", async () => {
   const scene = new Scene("seal", "status=SHIPPED");
-  scene.send("SealIss", { kind: "seal.suspend", seal: scene.id("seal", "s1") });
+  scene.send("Mia", { kind: "seal.suspend", seal: scene.id("seal", "s1") });
   expect((await scene.lines()).filter((it) => it.startsWith("Mia order."))).toEqual([
     "Mia order.unblock one due",
   ]);

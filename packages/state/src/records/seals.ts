@@ -93,8 +93,6 @@ const seal = tuple({
   receivedFor: optional(idSchema("ordr")),
   /** The highest counter in any evidence that the chip was cloned, so that no evidence is accepted twice. */
   cloneCounter: optional(countSchema),
-  /** Who suspended the seal. This determines who may lift the suspension. */
-  suspendedBy: optional(acct),
   status: choice(SEAL_STATUSES),
   /** SE-6: the open notice that the seal was opened or cloned. */
   notice: trailing(idSchema("rcll")),

@@ -322,6 +322,34 @@ describe("keys that a former owner has kept", () => {
     ]);
   });
 
+  test("SE-7 after a sale, a seal's issuer can only add a warning, which a vote withdraws", () => {
+    const { world, unit, seal, sellToMax } = sealedUnit();
+    for (const kind of ["seal.suspend", "seal.retire"] as const)
+      expect(world.code("SealIss", { kind, seal })).toBe("NOT_YOURS");
+    world.mustSend("SealIss", reportOp(seal));
+    expect(sellToMax()).toBe("WARNING_UNACKNOWLEDGED");
+    enact(world.ledger, { kind: "recall.withdrawAll", participant: world.ledger.id("SealIss") });
+    world.ledger.wait(HOUR);
+    expect([sellToMax(), world.seal(seal).status, world.unit(unit).unsealedSlots]).toEqual(["ok", "ACTIVE", []]);
+  });
+
+  test.each(["reported", "opened", "cloned"])(
+    "A-5 A-6 a seal that its issuer has %s stops no shipping, but the buyer does not pay unknowingly",
+    (how) => {
+      const world = new SealFixture();
+      const { order, unit, chip, seal } = world.sealedOrder();
+      chip.tampered = how === "opened";
+      const result = chip.tampered ? world.proveOp(chip, seal, { by: "SealIss" }) : reportCloneOp(world, seal, chip);
+      world.mustSend("SealIss", how === "reported" ? reportOp(seal) : result);
+      world.mustSend("Mia", { kind: "order.ship", order });
+      world.mustSend("Cy", { kind: "stub.take", order, unit });
+      if (how === "reported") world.prove(chip, seal, { purpose: { kind: "receive", order } });
+      expect(world.trySend("Cy", { kind: "order.confirm", order })).toBe("WARNING_UNACKNOWLEDGED");
+      world.ledger.wait(must(world.order(order).until, "a deadline") - world.ledger.now + 1n);
+      expect(world.order(order).status).toBe("DISPUTED");
+    },
+  );
+
   test.each(["opened", "cloned"])(
     "SE-6 a buyer must acknowledge a seal that was %s, until a vote withdraws that",
     (how) => {

@@ -36,7 +36,7 @@ export function sealViolations(reader: Reader): readonly string[] {
 }
 
 function sealFaults(view: StateView, id: Id<"seal">, seal: Seal): readonly string[] {
-  const { uid, chip, unit, slot, status, suspendedBy } = seal;
+  const { uid, chip, unit, slot, status } = seal;
   const indexed = view.get(sealUids, uid);
   const key = chip.kind === "attested" ? undefined : view.get(keys, chip.key);
   const isInSlot =
@@ -52,7 +52,6 @@ function sealFaults(view: StateView, id: Id<"seal">, seal: Seal): readonly strin
     isLive !== isInSlot && `status ${status} does not match the unit's seal slots`,
     (unit === undefined) !== (slot === undefined) && "only one of unit and slot is set",
     isLive && isUnitScrapped && "still in use on a scrapped unit",
-    (status === "SUSPENDED") !== (suspendedBy !== undefined) && `status ${status} does not match suspendedBy`,
     view.get(sealCases, id) !== undefined &&
       status !== "SUSPECT" &&
       status !== "RETIRED" &&

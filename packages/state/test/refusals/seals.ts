@@ -1,3 +1,5 @@
+import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
+import { plantNoticeDebt } from "../support/notice-debt.ts";
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import type { Op } from "../../src/modules/all.ts";
 import { sealSlots } from "../../src/records/seals.ts";
@@ -256,7 +258,16 @@ const REPORTS = casesOf(setUp, {
       exhaustOpenObjects(it.ledger, "Cy");
       it.code("Cy", reportOp(seal));
     },
-    INSUFFICIENT_FUNDS: (it) => it.code("SealIss", reportOp(it.sealedOrder().seal)),
+    INSUFFICIENT_FUNDS: (it) => {
+      const { seal } = it.sealedOrder();
+      it.ledger.plant(parameters, PARAMETERS.reportBond.number, { kind: "number", value: 1_000_000 });
+      it.code("Mia", reportOp(seal));
+    },
+    RECALL_LIMIT: (it) => {
+      const report = reportOp(it.sealedOrder().seal);
+      plantNoticeDebt(it.ledger, "SealIss");
+      it.code("SealIss", report, report);
+    },
     FROZEN: (it) => {
       const { seal } = it.shippedSealedOrder();
       freeze(it, "Cy");

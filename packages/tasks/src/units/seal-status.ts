@@ -2,7 +2,7 @@
 
 import { op } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
-import { type Id, idToText } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { arbiterRoster, orders, type Seal, SINGLETON_KEY, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { isAtRest, topUnitOf } from "../fields/units.ts";
@@ -24,6 +24,16 @@ async function requireSeal(client: TaskClient, id: Id<"seal">, status: Seal["sta
 
 const SHOW_SEAL = { WRONG_STATUS: "unit.seal.show" };
 
+const ISSUER_NOTE = "The unit gets a warning, which only a vote of the validators can withdraw.";
+
+async function holdsOrBuys(client: TaskClient, id: Id<"unit">): Promise<boolean> {
+  const me = await client.me();
+  const unit = await topUnitOf(client, await getIfReadable(client, units, id));
+  const order = unit?.order && (await getIfReadable(client, orders, unit.order));
+  const buyer = order?.status === "SHIPPED" || order?.status === "DELIVERED" ? order.terms.buyer : undefined;
+  return [unit?.owner, unit?.custodian, buyer].some((it) => it && equalBytes(it, me));
+}
+
 export const reportSeal = task({
   name: "unit.seal.report",
   operations: ["seal.report"],
@@ -33,20 +43,19 @@ export const reportSeal = task({
   input: {
     ...sealFields(async ({ status, issuer, unit: id }, { client, isMe }) => {
       if (status !== "ACTIVE" || id === undefined) return false;
-      const unit = await topUnitOf(client, await getIfReadable(client, units, id));
-      const order = unit?.order && (await getIfReadable(client, orders, unit.order));
-      const buyer =
-        order?.status === "SHIPPED" || order?.status === "DELIVERED" ? order.terms.buyer : undefined;
-      return [issuer, unit?.owner, unit?.custodian, buyer].some(isMe);
+      return isMe(issuer) || (await holdsOrBuys(client, id));
     }),
     reason: field.text("Reason", "The arbiters and the seal's issuer can read it", { isLong: true }),
     currency: field.currency("The currency of the bond, if the network has several"),
   },
   execute: (client, { seal, currency, reason }, run) =>
     submitWithDocument(client, run, textDocument(reason), async (digest) => {
-      const { issuer } = await requireSeal(client, seal, "ACTIVE");
-      await client.confirm({
-        title: `Report seal ${shortId("seal", seal)} as suspect`,
+      const { issuer, unit } = await requireSeal(client, seal, "ACTIVE");
+      const isBonded = unit !== undefined && (await holdsOrBuys(client, unit));
+      const title = `Report seal ${shortId("seal", seal)} as suspect`;
+      if (!isBonded) await client.confirm({ title, lines: [], notes: [ISSUER_NOTE] });
+      else await client.confirm({
+        title,
         lines: [
           { label: "Your bond", value: await client.money(await client.parameter("reportBond"), currency) },
         ],
@@ -57,7 +66,7 @@ export const reportSeal = task({
     }),
   fixes: SHOW_SEAL,
   report: ({ input }) => ({
-    message: "Reported the seal. An arbiter must now decide.",
+    message: "Reported the seal. If you deposited a bond, an arbiter must now decide.",
     next: [{ ...suggest("unit.seal.rule", idToText("seal", input.seal)), by: "an arbiter" }],
   }),
   output: (out) => fileOutput(out),
@@ -100,12 +109,12 @@ export const ruleOnSeal = task({
   output: (out) => fileOutput(out),
 });
 
-/** A seal in one of these states, for its issuer or the owner of its unit. */
+/** A seal in one of these states, for the owner of its unit. */
 function ownSealFields(...statuses: readonly Seal["status"][]) {
-  return sealFields(async ({ status, issuer, unit: id }, { client, isMe }) => {
+  return sealFields(async ({ status, unit: id }, { client, isMe }) => {
     if (!statuses.includes(status)) return false;
     const unit = id && (await getIfReadable(client, units, id));
-    return (isMe(issuer) || isMe(unit?.owner)) && (!unit || (await isAtRest(client, unit)));
+    return unit !== undefined && isMe(unit.owner) && (await isAtRest(client, unit));
   });
 }
 
@@ -113,7 +122,7 @@ export const suspendSeal = task({
   name: "unit.seal.suspend",
   operations: ["seal.suspend"],
   title: "Suspend the seal",
-  summary: "Suspend a seal, as its unit's owner or its issuer",
+  summary: "Suspend a seal, as its unit's owner",
   examples: ["WHEEL-HUB-1 --as cy"],
   input: ownSealFields("ACTIVE"),
   execute: (client, { seal }, run) =>

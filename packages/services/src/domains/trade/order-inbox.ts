@@ -104,8 +104,8 @@ function* productionEntries(ctx: InboxContext, order: Order): Iterable<InboxEntr
   const isSealBroken = made.some((it) =>
     it.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
   );
-  if (obstacles.size === 0) yield due(order.purchase ? "shop.ship" : "order.ship");
-  else if (obstacles.has("certificates") || isSealBroken) yield due("order.unblock");
+  if (obstacles.has("certificates") || isSealBroken) yield due("order.unblock");
+  else if (obstacles.size === 0) yield due(order.purchase ? "shop.ship" : "order.ship");
 }
 
 function isOfferedTo(ctx: InboxContext, id: Id<"unit">, party: Id<"acct">): boolean {

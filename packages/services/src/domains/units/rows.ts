@@ -35,7 +35,7 @@ export const UNIT_ROWS: readonly RowRule[] = [
   }),
   rowRule("seal", seals, ({ uid }, { state, id }) => ({
     name: bytesToHex(uid),
-    listing: { readers: { lastProof: undefined, suspendedBy: undefined } },
+    listing: { readers: { lastProof: undefined } },
     held: { reportBond: state.get(sealCases, id)?.bond },
   })),
 ];

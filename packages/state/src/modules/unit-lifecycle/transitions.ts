@@ -183,7 +183,8 @@ export function sealsOf(state: StateView, unit: Id<"unit">): readonly Seal[] {
 
 /**
  * Whether the unit's seals allow shipping. All must be ACTIVE, or BOUND if the buyer activates them. If the
- * order requires a seal proof, there must be at least one seal.
+ * order requires a seal proof, there must be at least one seal. Anyone with a chip's key can make it look opened or
+ * cloned, so such a seal can ship. The buyer must acknowledge its notice (A-6).
  */
 export function sealsReady(
   state: StateView,
@@ -193,7 +194,7 @@ export function sealsReady(
   const unitSeals = sealsOf(state, unit);
   if (unitSeals.length === 0) return !releaseSeal;
   return unitSeals.every(
-    ({ status }) => status === "ACTIVE" || (status === "BOUND" && activation === "buyer"),
+    ({ status, notice }) => notice !== undefined || status === "ACTIVE" || (status === "BOUND" && activation === "buyer"),
   );
 }
 
@@ -220,7 +221,7 @@ export function clearReceiptProofs(ctx: Context, unit: Id<"unit">): void {
 /** Retires the seal and frees its slot. The caller must declare the event `seal.retired`. */
 export function retireSeal(ctx: Context, id: Id<"seal">): void {
   const { unit, ...seal } = ctx.require(seals, id);
-  ctx.put(seals, id, { ...seal, unit, suspendedBy: undefined, status: "RETIRED" });
+  ctx.put(seals, id, { ...seal, unit, status: "RETIRED" });
   if (unit === undefined) return;
   const remainingSlots = (ctx.get(sealSlots, unit) ?? []).filter((it) => !equalBytes(it.seal, id));
   if (remainingSlots.length === 0) ctx.remove(sealSlots, unit);

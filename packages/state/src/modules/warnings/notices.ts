@@ -154,7 +154,7 @@ function isOutsideInspection(
 const QUALITY_REASONS = {
   failure: "These goods, or their material, failed an inspection or a test",
   breach: "These goods, or their material, were outside their transport limits",
-  seal: "A seal of these goods, or of their material, was opened or cloned",
+  seal: "A seal of these goods, or of their material, was opened, cloned or reported by its issuer",
   return:
     "These goods, or their material, left the network, and only their sender states that they came back",
   readings:

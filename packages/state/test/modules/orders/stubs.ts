@@ -204,7 +204,6 @@ const SEAL: Omit<Seal, "issuer" | "uid" | "unit" | "receivedFor" | "status"> = {
   challengeHeight: Height.of(0),
   lastProof: undefined,
   cloneCounter: undefined,
-  suspendedBy: undefined,
 };
 
 /** Creates or overwrites the unit's only seal. */

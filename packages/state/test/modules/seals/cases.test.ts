@@ -131,13 +131,14 @@ describe("orders with suspect seals", () => {
     fixture.expectInvariants();
   });
 
-  test("A-10 an issuer's recall does not cost the maker its bond", () => {
+  test("A-10 a reported seal that blocks shipping does not cost the maker its bond", () => {
     const fixture = new SealFixture();
     const { order, seal } = fixture.sealedOrder(undefined, lateBps);
-    expect(fixture.code("SealIss", { kind: "seal.retire", seal })).toBe("UNIT_IN_DELIVERY");
-    fixture.mustSend("SealIss", { kind: "seal.suspend", seal });
+    const until = must(fixture.order(order).until, "a deadline");
+    fixture.ledger.wait(until - fixture.ledger.now - DAY);
+    fixture.mustSend("Mia", reportOp(seal));
     expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
-    fixture.ledger.wait(must(fixture.order(order).until, "a deadline") - fixture.ledger.now + 1n);
+    fixture.ledger.wait(until - fixture.ledger.now + 1n);
     expect(fixture.order(order).status).toBe("DISPUTED");
     // Whatever the ruling, a maker that was blocked from shipping pays no late penalty.
     const ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
@@ -164,13 +165,12 @@ describe("orders with suspect seals", () => {
 });
 
 describe("seal maintenance", () => {
-  test("SE-7 the owner and issuer can suspend or replace a seal until the unit ships", () => {
+  test("SE-7 the owner can suspend or replace a seal until the unit ships", () => {
     const fixture = new SealFixture();
     const { order, unit, seal } = fixture.sealedOrder();
-    fixture.mustSend("SealIss", { kind: "seal.suspend", seal });
+    fixture.mustSend("Mia", { kind: "seal.suspend", seal });
     expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
-    expect(fixture.code("Mia", { kind: "seal.resume", seal })).toBe("NOT_YOURS");
-    fixture.mustSend("SealIss", { kind: "seal.resume", seal });
+    fixture.mustSend("Mia", { kind: "seal.resume", seal });
     const chip = new TestChip("new");
     const next = fixture.provision(chip);
     expect(fixture.code("Mia", fixture.bindOp(chip, next, unit))).toBe("SLOT_TAKEN");
@@ -268,13 +268,9 @@ function soldSeal() {
   return { fixture, seal };
 }
 
-test("SE-7 an issuer whose role was withdrawn has no power over its seals, and the owner lifts its suspension", () => {
+test("SE-7 an issuer whose role was withdrawn cannot report its seals", () => {
   const { fixture, seal } = soldSeal();
-  fixture.mustSend("SealIss", { kind: "seal.suspend", seal });
   plantParticipant(fixture.ledger, "SealIss", () => ({ roles: [] }));
-  expect(fixture.code("SealIss", { kind: "seal.retire", seal })).toBe("ROLE_MISSING");
-  fixture.mustSend("Cy", { kind: "seal.resume", seal });
-  expect(fixture.code("SealIss", { kind: "seal.suspend", seal })).toBe("ROLE_MISSING");
   expect(fixture.code("SealIss", reportOp(seal))).toBe("NOT_YOURS");
 });
 

@@ -10,9 +10,9 @@ when   | who     | action                                                    | r
        | expect  | balance Max EUR free=1000 held=1000                       |
 +14 d  | clock   | waits                                                     | runs seal.caseEnds seal=s1; seal.cleared by=none
        | expect  | balance Max EUR free=1000 held=0                          |
-+1 s   | SealIss | seal.suspend seal=s1                                      | ok; seal.suspended by=SealIss
-+1 s   | Cy      | seal.resume seal=s1                                       | NOT_YOURS
-+1 s   | SealIss | seal.resume seal=s1                                       | ok; seal.resumed by=SealIss
++1 s   | Cy      | seal.suspend seal=s1                                      | ok; seal.suspended by=Cy
++1 s   | SealIss | seal.resume seal=s1                                       | NOT_YOURS
++1 s   | Cy      | seal.resume seal=s1                                       | ok; seal.resumed by=Cy
 # Two responses with the same counter prove that the chip was cloned.
 +1 s   | Ivo     | seal.reportClone seal=s1 first=cloneResponse(lid, one) second=cloneResponse(lid, one) | EVIDENCE_INVALID
 +1 s   | Ivo     | seal.reportClone seal=s1 first=cloneResponse(lid, one) second=cloneResponse(lid, another) | ok; seal.suspected isCloned=yes

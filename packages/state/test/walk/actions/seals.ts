@@ -185,9 +185,7 @@ function clear(world: World): WalkAction | undefined {
   return world.by(by, op);
 }
 
-/**
- * Builds a status change sent by the unit's owner, the seal's issuer or the participant that suspended it.
- */
+/** Builds a status change sent by the unit's owner or the seal's issuer. */
 function statusChange(
   kind: Extract<Op["kind"], "seal.suspend" | "seal.resume" | "seal.retire">,
   ...statuses: readonly Seal["status"][]
@@ -197,7 +195,7 @@ function statusChange(
     if (found === undefined) return undefined;
     const [seal, record] = found;
     const owner = unitOf(world, record)?.owner ?? record.issuer;
-    const by = record.suspendedBy ?? world.pick([owner, owner, record.issuer]);
+    const by = world.pick([owner, owner, record.issuer]);
     return world.by(by, { kind, seal });
   };
 }

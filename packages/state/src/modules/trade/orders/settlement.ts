@@ -47,7 +47,6 @@ import {
   type Terms,
 } from "../../../records/orders.ts";
 import type { Side } from "../../../records/reputation.ts";
-import type { Seal } from "../../../records/seals.ts";
 import { units } from "../../../records/units.ts";
 import type { StateView } from "../../../store/keyspace.ts";
 import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../../arbitration/disputes.ts";
@@ -586,20 +585,11 @@ function isWithInspector(ctx: Reader, unit: Id<"unit">, { inspector, maker }: Te
 
 function sealObstacle(ctx: Reader, unit: Id<"unit">, terms: Terms): Obstacle | undefined {
   if (sealsReady(ctx, unit, terms)) return undefined;
-  const seals = sealsOf(ctx, unit);
-  if (seals.some((seal) => isSuspectOrRecalled(ctx, seal, terms.maker))) return "suspectSeal";
+  const seals = sealsOf(ctx, unit).filter(({ notice }) => notice === undefined);
+  if (seals.some(({ status }) => status === "SUSPECT")) return "suspectSeal";
   const areUsable = seals.every(({ status }) => status === "ACTIVE" || status === "BOUND");
   const awaitsInspector = terms.activation === "inspector" && seals.length > 0 && areUsable;
   return awaitsInspector ? "activation" : "seal";
-}
-
-/**
- * Whether the seal is suspect or recalled. A seal counts as recalled if a party independent of the maker
- * suspended it. Neither case is the maker's fault, so missing the deadline opens a dispute instead of costing
- * the maker its bond.
- */
-function isSuspectOrRecalled(ctx: Reader, { status, suspendedBy }: Seal, maker: Id<"acct">): boolean {
-  return status === "SUSPECT" || (suspendedBy !== undefined && isImpartial(ctx, maker, suspendedBy, ctx.now));
 }
 
 /** whether shipping is blocked only for reasons outside the maker's control. */

@@ -6,6 +6,7 @@ import { jobs } from "../../../records/fabrication.ts";
 import type { AcknowledgedUnits, Order } from "../../../records/orders.ts";
 import {
   jobAcknowledgements,
+  qualitySources,
   type RecallSubject,
   recalls,
   subjectsOfUnit,
@@ -16,9 +17,13 @@ import { hasFailedInspection, isAffected, requireAcknowledged } from "../../unit
 import { isMarked, isRepaired, marksOf } from "../../warnings/marks.ts";
 import { originatorOf } from "../../warnings/spread-queue.ts";
 
-/** SE-4: seals open their own disputes. A buyer must not withhold a payment by opening the goods. */
+/** SE-4: a chip's result after shipping opens its own dispute. A buyer must not withhold a payment by opening the goods. */
 export function hasWarnings(ctx: Context, order: Order): boolean {
-  const counts = (recall: Id<"rcll">) => ctx.require(recalls, recall).cause !== "seal";
+  const { shippedAt = ctx.now } = order;
+  const counts = (recall: Id<"rcll">) => {
+    const { cause, openedAt } = ctx.require(recalls, recall);
+    return cause !== "seal" || openedAt <= shippedAt || ctx.get(qualitySources, recall)?.seal === undefined;
+  };
   return order.units.some((id) => {
     const unit = ctx.get(units, id);
     return hasFailedInspection(ctx, unit) || isAffected(ctx, id, unit, counts);

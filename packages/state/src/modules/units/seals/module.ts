@@ -19,7 +19,7 @@ import {
   operation,
 } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
-import { acct, participants } from "../../../records/identity.ts";
+import { acct } from "../../../records/identity.ts";
 import {
   type Chip,
   chipSchema,
@@ -34,7 +34,7 @@ import {
 import { holdersOf, slotName, UNIT_SEALS_MAX, type Unit, unitId, units } from "../../../records/units.ts";
 import { requireIndependent, requireRole } from "../../identity/guards.ts";
 import { addKey, possessionDigest } from "../../identity/key-registry.ts";
-import { isInDelivery, isOrderOpen } from "../../trade/orders/hooks.ts";
+import { isInDelivery } from "../../trade/orders/hooks.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import {
   attached,
@@ -44,7 +44,6 @@ import {
   sealRetired,
   suspended,
 } from "../../unit-lifecycle/events.ts";
-import { requireRightToDiscredit } from "../../unit-lifecycle/seal-warnings.ts";
 import { retireSeal } from "../../unit-lifecycle/transitions.ts";
 import { chipResponseSchema, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
 import { attest, attestationEnds, caseEnds, clear, prove, report, reportClone } from "./proofs.ts";
@@ -114,7 +113,6 @@ const provision = operation({
       lastProof: undefined,
       receivedFor: undefined,
       cloneCounter: undefined,
-      suspendedBy: undefined,
       status: "PROVISIONED",
     });
     ctx.emit(provisioned, { seal: id, issuer, uid });
@@ -185,30 +183,22 @@ export const bind = operation({
   },
 });
 
-interface OwnSeal {
-  readonly seal: Seal;
-  readonly unit: Id<"unit">;
-  readonly owner: Id<"acct">;
-  readonly order: Id<"ordr"> | undefined;
-}
-
-function requireOwnSeal(ctx: Context, id: Id<"seal">): OwnSeal {
+/** SE-7: an issuer could otherwise stop an order, or devalue a unit after its sale. */
+function requireOwnSeal(ctx: Context, id: Id<"seal">): { readonly seal: Seal; readonly unit: Id<"unit"> } {
   const seal = ctx.require(seals, id);
-  const { unit, issuer } = seal;
+  const { unit } = seal;
   if (unit === undefined) return refuse("WRONG_STATUS", { status: seal.status });
   const record = ctx.require(units, unit);
-  const { owner } = holdersOf(ctx, record);
-  requireActing(ctx, owner, issuer);
-  if (!equalBytes(owner, ctx.acting)) requireRole(ctx, issuer, "sealIssuer");
+  requireActing(ctx, holdersOf(ctx, record).owner);
   requireNotInDelivery(ctx, record);
-  return { seal, unit, owner, order: record.order };
+  return { seal, unit };
 }
 
 const suspend = operation({
   name: "seal.suspend",
   number: 907,
   fields: { seal: sealId },
-  who: "The unit's owner or the seal's issuer",
+  who: "The unit's owner",
   rights: { staff: [], session: "scoped", essential: true },
   description: "Suspend an active seal. Not allowed while its unit is in delivery.",
   codes: ["UNIT_IN_DELIVERY"],
@@ -217,10 +207,8 @@ const suspend = operation({
   run(ctx, { seal: id }) {
     const { seal, unit } = requireOwnSeal(ctx, id);
     check(seal.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
-    const by = ctx.acting;
-    requireRightToDiscredit(ctx, seal, by);
-    ctx.put(seals, id, { ...seal, suspendedBy: by, status: "SUSPENDED" });
-    emitUnitEvent(ctx, suspended, { seal: id, unit, by });
+    ctx.put(seals, id, { ...seal, status: "SUSPENDED" });
+    emitUnitEvent(ctx, suspended, { seal: id, unit, by: ctx.acting });
   },
 });
 
@@ -228,7 +216,7 @@ const resume = operation({
   name: "seal.resume",
   number: 908,
   fields: { seal: sealId },
-  who: "The seal's issuer if it suspended the seal and still has its role, and otherwise the unit's owner",
+  who: "The unit's owner",
   rights: { staff: [], session: "scoped", essential: false },
   description: "Reactivate a suspended seal. Not allowed while its unit is in delivery.",
   codes: ["UNIT_IN_DELIVERY"],
@@ -236,14 +224,9 @@ const resume = operation({
   objects: (fields) => [fields.seal],
   run(ctx, { seal: id }) {
     const { seal, unit } = requireOwnSeal(ctx, id);
-    const { suspendedBy, issuer } = seal;
-    if (suspendedBy === undefined) return refuse("WRONG_STATUS", { reason: "the seal is not suspended" });
-    const by = ctx.acting;
-    // SE-7: a suspension must not outlast the withdrawal of the issuer's role. An expired role stays in the list.
-    const isWithdrawn = !ctx.require(participants, issuer).roles.some((it) => it.role === "sealIssuer");
-    check(isWithdrawn || equalBytes(suspendedBy, issuer) === equalBytes(by, issuer), "NOT_YOURS");
-    ctx.put(seals, id, { ...seal, suspendedBy: undefined, status: "ACTIVE" });
-    emitUnitEvent(ctx, resumed, { seal: id, unit, by });
+    check(seal.status === "SUSPENDED", "WRONG_STATUS", { reason: "the seal is not suspended" });
+    ctx.put(seals, id, { ...seal, status: "ACTIVE" });
+    emitUnitEvent(ctx, resumed, { seal: id, unit, by: ctx.acting });
   },
 });
 
@@ -251,10 +234,10 @@ const retire = operation({
   name: "seal.retire",
   number: 909,
   fields: { seal: sealId },
-  who: "The unit's owner or the seal's issuer",
+  who: "The unit's owner or, until the seal is bound, its issuer",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Retire a seal and free its slot. A SUSPECT or TAMPERED seal keeps its warning on the unit. Not allowed while a `seal.report` is undecided or the unit is in delivery. An issuer cannot retire the seal of a unit with an open order.",
+    "Retire a seal and free its slot. A SUSPECT or TAMPERED seal keeps its warning on the unit. Not allowed while a `seal.report` is undecided or the unit is in delivery.",
   codes: ["UNIT_IN_DELIVERY"],
   events: [sealRetired, discarded],
   objects: (fields) => [fields.seal],
@@ -263,12 +246,7 @@ const retire = operation({
     if (seal.unit === undefined) {
       requireActing(ctx, seal.issuer);
       ctx.emit(discarded, { seal: id, by: ctx.acting });
-    } else {
-      const { owner, order } = requireOwnSeal(ctx, id);
-      requireRightToDiscredit(ctx, seal, ctx.acting);
-      // Otherwise an issuer colluding with the buyer could block shipping, and the maker would lose its bond.
-      check(equalBytes(owner, ctx.acting) || !isOrderOpen(ctx, order), "UNIT_IN_DELIVERY");
-    }
+    } else requireOwnSeal(ctx, id);
     check(seal.status !== "RETIRED" && ctx.get(sealCases, id) === undefined, "WRONG_STATUS", {
       reason: "the seal is retired or has an open case",
     });

@@ -74,7 +74,7 @@ import {
 import { markCompromised, requireRightToDiscredit } from "../../unit-lifecycle/seal-warnings.ts";
 import { activateSeal, retireSeal } from "../../unit-lifecycle/transitions.ts";
 import { MARK_EVENTS, markAdded, recallWithdrawn } from "../../warnings/events.ts";
-import { endRecall } from "../../warnings/notices.ts";
+import { countOpening, endRecall, openQualityNotice } from "../../warnings/notices.ts";
 import {
   type ChipResponse,
   chipResponseSchema,
@@ -207,7 +207,7 @@ function markSuspect(ctx: Context, id: Id<"seal">, by: Id<"acct">, isCloned: boo
   const { unit } = seal;
   if (unit === undefined) return refuse("WRONG_STATUS", { reason: "the seal is not attached to a unit" });
   requireRightToDiscredit(ctx, seal, by);
-  ctx.put(seals, id, { ...seal, suspendedBy: undefined, status: "SUSPECT" });
+  ctx.put(seals, id, { ...seal, status: "SUSPECT" });
   emitUnitEvent(ctx, suspected, { seal: id, unit, by, isCloned });
   if (isCloned) markCompromised(ctx, id);
   sealSuspected(ctx, ctx.require(units, unit).order, unit, isCloned ? "CLONED" : "REPORTED");
@@ -492,14 +492,21 @@ export const reportClone = operation({
   },
 });
 
-function mayReport(ctx: Context, { issuer }: Seal, unit: Unit): boolean {
+function mayOpenCase(ctx: Context, unit: Unit): boolean {
   const { owner, custodian } = holdersOf(ctx, unit);
   if (includesId([owner, custodian], ctx.acting)) return true;
-  if (equalBytes(issuer, ctx.acting) && hasRole(ctx.require(participants, issuer), "sealIssuer", ctx.now))
-    return true;
   const order = unit.order === undefined ? undefined : ctx.require(orders, unit.order);
   const isShipped = order?.status === "SHIPPED" || order?.status === "DELIVERED";
   return isShipped && equalBytes(order.terms.buyer, ctx.acting);
+}
+
+/** SE-7: the notice names no seal, so a vote that withdraws it leaves the seal as it is. */
+function warnAsIssuer(ctx: Context, seal: Seal, unit: Id<"unit">): void {
+  requireActing(ctx, seal.issuer);
+  check(hasRole(ctx.require(participants, seal.issuer), "sealIssuer", ctx.now), "NOT_YOURS");
+  requireRightToDiscredit(ctx, seal, seal.issuer);
+  countOpening(ctx, seal.issuer);
+  openQualityNotice(ctx, "seal", "verifier", [{ kind: "unit", id: unit }]);
 }
 
 export const report = operation({
@@ -509,16 +516,16 @@ export const report = operation({
   who: "The unit's owner or custodian, the seal's issuer, or the buyer of a shipped or delivered order",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Report an active seal as suspect. The reporter deposits a bond (the `reportBond` parameter), and an arbiter has a limited time to decide (the `caseTerm` parameter).",
-  codes: HOLDING_CODES,
-  events: [suspected, ...ORDER_HOOK_EVENTS],
+    "Report an active seal as suspect. The reporter deposits a bond (the `reportBond` parameter), and an arbiter has a limited time to decide (the `caseTerm` parameter). The report of an issuer that neither holds nor buys the unit only adds a warning to it, and needs no bond.",
+  codes: [...HOLDING_CODES, "RECALL_LIMIT"],
+  events: [suspected, markAdded, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.seal],
   run(ctx, { seal: id, currency, digest }) {
     const seal = ctx.require(seals, id);
     check(seal.status === "ACTIVE" && seal.unit !== undefined, "WRONG_STATUS", {
       reason: "the seal is not active",
     });
-    check(mayReport(ctx, seal, ctx.require(units, seal.unit)), "NOT_YOURS");
+    if (!mayOpenCase(ctx, ctx.require(units, seal.unit))) return warnAsIssuer(ctx, seal, seal.unit);
     const by = ctx.acting;
     const amount = Amount.of(ctx.parameter("reportBond"));
     const until = fromNow(ctx, "caseTerm");
