@@ -337,7 +337,7 @@ export const inspectBatch = task({
   title: "Inspect a sample",
   summary: "Give a batch a verdict from a sample",
   details:
-    "A failure is final, and puts the batch's first lot in quarantine for a decision. Every holder of the goods gets a warning.",
+    "A batch can pass only before you split, use or ship it. A failure is final, and puts the batch's first lot in quarantine for a decision. Every holder of the goods gets a warning.",
   examples: ["LOT-2031 --sample 50 --defective 1 --accept 2 --as mia"],
   input: {
     batch: batchField((it) => it.verdict !== "FAIL" && !it.isReversed).positional(),

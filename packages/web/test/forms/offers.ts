@@ -15,7 +15,7 @@ const FORESEEABLE =
 
 /** With other values than the sample answers, the ledger accepts these tasks on the same record. */
 const DEPENDS_ON_INPUT: Readonly<Record<string, RegExp>> = {
-  "production.batch.inspect": /first lot is used up/,
+  "production.batch.inspect": /have left the batch's first lot/,
   "production.deviation.approve": /first share the part/,
   "production.lot.count": /is retired|more than you counted/,
   "unit.install": /owner/,

@@ -64,6 +64,15 @@ function assessed(steps: readonly Step[], view: View, subject: string): number {
   return delivered + (view.goods.get(subject)?.quantity ?? Number.POSITIVE_INFINITY);
 }
 
+/** The pieces that a customer already had when the batch first passed. */
+function goneBeforePass(steps: readonly Step[], batch: string): number {
+  const pass = steps.find((it) => it.after.goods.get(batch)?.claims.includes(batch));
+  const maker = pass?.before.goods.get(batch)?.owner;
+  return sum(pass?.before.stock() ?? [], (it) =>
+    it.batch === batch && it.owner !== maker && it.owner !== "Lab" ? it.quantity : 0,
+  );
+}
+
 function* checkQuantities({ world: { steps, view } }: Deal): Iterable<Violation> {
   const registered = sum(eventsOf(steps, "lot.registered"), (it) =>
     it.programme === NETWORK.programme ? it.quantity : 0,
@@ -79,7 +88,7 @@ function* checkQuantities({ world: { steps, view } }: Deal): Iterable<Violation>
     ...sample(eventsOf(steps, "batch.made")).map((it) => ({
       name: "a batch's pass",
       claim: it.lot,
-      quantity: it.quantity,
+      quantity: it.quantity - goneBeforePass(steps, it.lot),
     })),
     ...steps.flatMap((step) =>
       sample(eventsOf([step], "certificate.issued")).map((it) => ({

@@ -188,12 +188,16 @@ test("BA-6 attack: the number of a failure's events does not show a laboratory t
   expect(withoutStock).toBe(withStock);
 });
 
-test("BA-6 attack: a pass does not show a laboratory that the first lot is used up", () => {
-  const batch = it.imported();
-  const sampleLot = it.giveSample(batch, 1, "Otto");
-  it.split(batch, it.lot(batch).left);
-  expect(it.trySend("Otto", it.sampleOp(batch, 0, { standard: it.standard, sampleLot }))).toBe("ok");
-  expect(it.trySend("Mia", it.sampleOp(batch))).toBe("WRONG_STATUS");
+test("BA-6 attack: a pass cannot cover pieces that left before the inspection", () => {
+  const codes = [0, 1, 999].map((gone) => {
+    const batch = it.imported();
+    if (gone > 0) it.pass(it.split(batch, gone), "Mia", "Cy");
+    const byMaker = it.trySend("Mia", it.sampleOp(batch));
+    const sampleLot = it.giveSample(batch, 1, "Otto");
+    return `${byMaker} ${it.trySend("Otto", it.sampleOp(batch, 0, { standard: it.standard, sampleLot }))}`;
+  });
+  // A laboratory cannot tell a first lot that is used up from one that lacks a single piece.
+  expect(codes).toEqual(["ok ok", "WRONG_STATUS WRONG_STATUS", "WRONG_STATUS WRONG_STATUS"]);
 });
 
 test.each([

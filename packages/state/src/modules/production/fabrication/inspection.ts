@@ -197,7 +197,7 @@ export const inspectBatch = operation({
   who: "The batch's maker, or an independent accredited laboratory that it has appointed and that owns a sample lot",
   rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: "basic" },
   description:
-    "Give a batch a verdict from a sample. Its maker can pass it only while its first lot is in stock. A version with tolerances needs a calibrated instrument. The verdict FAIL is final, and each lot then needs `lot.decide`. It puts the first lot in quarantine, and marks everything that came from the batch.",
+    "Give a batch a verdict from a sample. It can pass only while nothing but the laboratory's sample has been moved or consumed from its first lot. A version with tolerances needs a calibrated instrument. The verdict FAIL is final, and each lot then needs `lot.decide`. It puts the first lot in quarantine, and marks everything that came from the batch.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "SAMPLE_INVALID", "RECALL_LIMIT"],
   events: [batchInspected, markAdded, lotQuarantined],
   objects: (fields) => [fields.batch],
@@ -205,7 +205,7 @@ export const inspectBatch = operation({
     const batch = ctx.require(batches, id);
     const { maker } = batch;
     const role = requireInspector(ctx, { order: undefined, maker }, standard);
-    if (role === "lab") requireSampleLot(ctx, id, sampleLot);
+    const sampled = role === "lab" ? requireSampleLot(ctx, id, sampleLot) : 0;
     const { status } = ctx.require(lots, id);
     if (instrument !== undefined) requireCalibrated(ctx, instrument);
     else check(ctx.require(designVersions, batch.version).characteristics.length === 0, "NOT_CALIBRATED");
@@ -214,10 +214,7 @@ export const inspectBatch = operation({
     if (batch.failure !== undefined)
       check(role === "lab" && verdict === "FAIL", "WRONG_STATUS", { reason: "the batch has already failed" });
     if (role === "lab") requireLaboratory(ctx, batch, verdict);
-    // BA-6: the maker could otherwise prevent a failure by emptying the first lot.
-    // A laboratory has its own sample, and must not learn whether the maker has stock.
-    if (role === "party" && verdict === "PASS")
-      check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });
+    if (verdict === "PASS") requireWholeBatch(ctx, id, sampled);
     if (role === "lab" && verdict === "FAIL") countOpening(ctx, ctx.acting);
     const finding = role === "lab" ? { standard } : {};
     const failure =
@@ -248,13 +245,22 @@ export const inspectBatch = operation({
   },
 });
 
-/** BA-6: a batch's id is on every label, but a sample must come directly from its maker. */
-function requireSampleLot(ctx: Context, batch: Id<"lot">, id: Id<"lot"> | undefined): void {
+/** BA-6: every piece shows the verdict, so a pass must not follow goods that its sample could not include. */
+function requireWholeBatch(ctx: Context, id: Id<"lot">, sampled: number): void {
+  const { left, moved, consumed } = ctx.require(lots, id);
+  check(left + sampled > 0 && moved + consumed <= sampled, "WRONG_STATUS", {
+    reason: "goods have left the batch's first lot, so inspect or certify single lots instead",
+  });
+}
+
+/** BA-6: a batch's id is on every label, but a sample must come directly from its maker. Returns its quantity. */
+function requireSampleLot(ctx: Context, batch: Id<"lot">, id: Id<"lot"> | undefined): number {
   const lot = ctx.require(lots, id ?? refuse("NOT_YOURS"));
   requireActing(ctx, lot.owner);
   const { maker } = ctx.require(batches, batch);
   const isFromMaker = (parent: Id<"lot">) => equalBytes(ctx.require(lots, parent).owner, maker);
   check(isSameId(lot.batch, batch) && lot.parents.some(isFromMaker), "NOT_YOURS");
+  return lot.registered;
 }
 
 /** The size is not compared with the batch's, which a laboratory could otherwise find by trial. */

@@ -222,7 +222,7 @@ export function inspect(ctx: OracleContext, op: OpOf<"batch.inspect">): void {
   const [batch, lot, verdict] = [series.batches.get(id), lots.get(id), verdictOf(ctx, op)];
   ctx.check(batch !== undefined, "NOT_FOUND");
   if (batch === undefined || lot === undefined) return;
-  const hasSample = lot.left > 0n || lot.owner !== ctx.acting;
+  const hasSample = (lot.left > 0n && lot.moved + lot.consumed === 0n) || lot.owner !== ctx.acting;
   const isFinal = batch.verdict === "FAIL" && (verdict === "PASS" || lot.owner === ctx.acting);
   ctx.check((hasSample || verdict === "FAIL") && !isFinal, "WRONG_STATUS");
   series.batches.set(id, { ...batch, verdict });
