@@ -72,6 +72,13 @@ export function tryToUse(original: World, goods: Goods): string {
   );
 }
 
+export function tryToCertify(original: World, { kind, id, owner = "" }: Goods): string {
+  if (original.view.isSuspended("Lab")) return OK;
+  const world = original.fork();
+  world.send(owner, { kind: "assessor.appoint", assessor: "Lab" });
+  return world.send("Lab", ops.certify(kind, id, "PASS"));
+}
+
 export function tryToConvert(original: World, goods: Goods) {
   const world = original.fork();
   release(world, goods);

@@ -7,7 +7,7 @@ import { designVersions } from "../../records/designs.ts";
 import { certifiedOutputs, deviations } from "../../records/deviations.ts";
 import { type OutputKey, outputKeyOf } from "../../records/fabrication.ts";
 import { batches, lots } from "../../records/materials.ts";
-import { units } from "../../records/units.ts";
+import { holdersOf, units } from "../../records/units.ts";
 
 type Goods =
   | { readonly kind: "lot"; readonly id: Id<"lot"> }
@@ -20,6 +20,10 @@ function originOf(ctx: Context, goods: Goods) {
   }
   const { batch } = ctx.require(lots, goods.id);
   return batch && { ...ctx.require(batches, batch), key: { kind: "batch", id: batch } as const };
+}
+
+function ownerOf(ctx: Context, { kind, id }: Goods): Id<"acct"> {
+  return (kind === "unit" ? holdersOf(ctx, ctx.require(units, id)) : ctx.require(lots, id)).owner;
 }
 
 function hasDeviation(ctx: Context, key: OutputKey): boolean {
@@ -37,8 +41,9 @@ export function inheritDeviation(ctx: Context, source: Id<"lot">, imported: Id<"
 export function recordCertification(ctx: Context, goods: Goods): void {
   const origin = originOf(ctx, goods);
   if (origin === undefined || ctx.require(designVersions, origin.version).part === undefined) return;
-  check(!hasDeviation(ctx, origin.key), "WRONG_STATUS", {
-    reason: "goods with a deviation cannot be certified",
+  // A maker could otherwise prevent the certification of sold goods with a late correction.
+  check(!hasDeviation(ctx, origin.key) || !isSameId(ownerOf(ctx, goods), origin.maker), "WRONG_STATUS", {
+    reason: "a maker's goods with a deviation cannot be certified",
   });
   ctx.put(certifiedOutputs, origin.key, true);
 }

@@ -6,7 +6,7 @@ import type { Deal } from "../deal.ts";
 import { Lineage } from "../lineage.ts";
 import { companyOf } from "../network.ts";
 import type { Goods } from "../observe.ts";
-import { afterVote, onShelf, sample, tryToConvert, tryToSell, tryToUse } from "../trials.ts";
+import { afterVote, onShelf, sample, tryToCertify, tryToConvert, tryToSell, tryToUse } from "../trials.ts";
 import { OK, type World } from "../world.ts";
 import { isTrueBreach } from "./goods.ts";
 import type { Violation } from "./oracle.ts";
@@ -20,6 +20,7 @@ function* checkUse(world: World, goods: Goods, when: string): Iterable<Violation
     sold: world.view.isSuspended("Customer") ? OK : tryToSell(world, goods),
     used: goods.kind === "lot" ? tryToUse(world, goods) : OK,
     "converted to units": goods.pieces.length > 0 ? tryToConvert(world, goods).code : OK,
+    certified: goods.defects.includes("a deviation") && goods.owner === "Buyer" ? tryToCertify(world, goods) : OK,
   };
   for (const [use, code] of Object.entries(results))
     if (code !== OK) yield { outcome: `goods cannot be ${use}${when} (${code})`, details };
@@ -100,7 +101,8 @@ export function* usable(deal: Deal): Iterable<Violation> {
       yield* checkUse(voted, cleared, " after a vote");
     const acquired = steps.map((it) => it.after.goods.get(id)).find((it) => it?.owner === owner);
     for (const defect of deal.scenario.staff === undefined ? cleared.defects : [])
-      if (!acquired?.defects.includes(defect))
+      // A maker may correct its own statement, provided that the goods keep every use.
+      if (defect !== "a deviation" && !acquired?.defects.includes(defect))
         yield { outcome: `bought goods gain ${defect}, which no vote removes`, details };
   }
 }

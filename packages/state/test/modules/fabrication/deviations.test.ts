@@ -1,3 +1,4 @@
+import { shipLot } from "../../support/shipments.ts";
 import { DAY, type Id, must, Quantity } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { materialLine } from "../../../src/records/bills.ts";
@@ -98,6 +99,15 @@ test("DV-3 attack: output cannot both deviate and be certified, in either order"
   it.certify("Moe", { kind: "lot", id: it.split(batch, 1) });
   for (const op of [it.reverseOp(batch, 0, of(1)), it.amendOp(batch, [], of(1))])
     expect(it.trySend("Mia", op)).toBe("MASS_OUT_OF_BOUNDS");
+});
+
+test("DV-3 attack: a deviation that is recorded after a sale does not prevent the buyer's certificate", () => {
+  it.accredit("Moe", "lab");
+  const batch = exact();
+  const bought = shipLot(it.ledger, it.split(batch, 1), "Mia", "Max");
+  it.mustSend("Mia", it.amendOp(batch, [], of(1)));
+  it.mustSend("Max", { kind: "assessor.appoint", assessor: it.ledger.id("Moe") });
+  expect([it.batch(batch).hasDeviation, it.trySend("Moe", it.certificateOp(bought))]).toEqual([true, "ok"]);
 });
 
 test("DV-3 attack: counting or importing the goods again keeps their deviation", () => {
