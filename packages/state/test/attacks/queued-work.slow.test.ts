@@ -1,5 +1,5 @@
 /** Attacks that queue unpaid work, or that use up something which another company needs. */
-import { DAY, type Id } from "@touchmark/core";
+import { DAY, HOUR, type Id } from "@touchmark/core";
 import { beforeEach, describe, expect, test } from "vitest";
 import { budgetUsage } from "../../src/engine/limits/budgets.ts";
 import { companyBudgetOf } from "../../src/engine/limits/queued-work.ts";
@@ -10,6 +10,7 @@ import { QualityFixture } from "../modules/fabrication/quality-fixture.ts";
 import { Company } from "../modules/identity/staff-world.ts";
 import { LOGGED, PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
 import { codeOf } from "../support/ledger.ts";
+import { plantNoticeDebt } from "../support/notice-debt.ts";
 import { digestOf } from "../support/parties.ts";
 
 let it: QualityFixture;
@@ -74,6 +75,21 @@ describe("a rival's records", () => {
     for (const op of amendments) expect(codeOf(it.sendAtOnce("Mia", op))).toBe("ok");
     expect(codeOf(it.sendAtOnce("Sue", it.recallOp(ofLot(other))))).toBe("ok");
   });
+});
+
+test("RC-12 an issuer in debt cannot withdraw and open a recall every hour without end", () => {
+  const lot = ofLot(it.imported());
+  plantNoticeDebt(it.ledger, "Mia");
+  for (let count = 0; count < 16; count++) {
+    it.mustSend("Mia", { kind: "recall.withdraw", recall: it.recall("Mia", lot) });
+    it.ledger.wait(HOUR);
+  }
+  expect(it.trySend("Mia", it.recallOp(lot))).toBe("RECALL_LIMIT");
+  it.ledger.wait(2n * DAY);
+  it.recall("Mia", lot);
+  plantNoticeDebt(it.ledger, "Mia");
+  it.ledger.wait(HOUR);
+  expect(it.trySend("Mia", it.recallOp(lot))).toBe("ok");
 });
 
 describe("a full queue", () => {

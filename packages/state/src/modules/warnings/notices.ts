@@ -48,7 +48,7 @@ import {
 
 const SPREADING_RECALLS_MAX = 64;
 /** Opening is essential (L-57), so without this limit an issuer could add debt without end. */
-const DEBT_LIMIT = { level: DAY, interval: HOUR } as const;
+const DEBT_LIMIT = { level: DAY, interval: HOUR, withdrawals: 16 } as const;
 
 /** CO-2: the maker could otherwise return a marked lot's inputs through an unmarked lot of the same batch. */
 function recordWarnedLot(ctx: Context, lot: Id<"lot">): void {
@@ -98,18 +98,33 @@ function spreadFromSource(ctx: Context, recall: Id<"rcll">, source: RecallSource
   else spreadFrom(ctx, recall, subjectsOfSource(source));
 }
 
-/** RC-12: slows an issuer that is at a limit. Rivals add to its work, so it can always open one notice per hour. */
+function isInDebt(ctx: Context, issuer: Id<"acct">): boolean {
+  return budgetLevel(ctx, companyBudgetOf(ctx, issuer, "notices"), ctx.now) > DEBT_LIMIT.level;
+}
+
+/**
+ * RC-12: slows an issuer that is at a limit. Rivals add to its work, so it can still open one notice per hour. RC-18
+ * limits its open notices on each record, but withdrawing and opening them again would add debt without end.
+ */
 export function countOpening(ctx: Context, issuer: Id<"acct">): void {
-  const { spreading, openedAt } = queueOf(ctx, issuer);
-  changeQueue(ctx, issuer, { openedAt: ctx.now });
+  const { spreading, openedAt, withdrawnInDebt = 0 } = queueOf(ctx, issuer);
+  const hasDebt = isInDebt(ctx, issuer);
+  changeQueue(ctx, issuer, { openedAt: ctx.now, ...(!hasDebt && { withdrawnInDebt: undefined }) });
+  check(!hasDebt || withdrawnInDebt < DEBT_LIMIT.withdrawals, "RECALL_LIMIT", {
+    reason: `${withdrawnInDebt} of your notices were withdrawn during your debt for spreading them, so wait until it falls`,
+  });
   if (openedAt === undefined || ctx.now - openedAt >= DEBT_LIMIT.interval) return;
   check(spreading < SPREADING_RECALLS_MAX, "RECALL_LIMIT", {
     reason: `${SPREADING_RECALLS_MAX} of your recalls are still spreading`,
   });
-  const level = budgetLevel(ctx, companyBudgetOf(ctx, issuer, "notices"), ctx.now);
-  check(level <= DEBT_LIMIT.level, "RECALL_LIMIT", {
-    reason: "your debt for spreading notices allows one per hour",
-  });
+  check(!hasDebt, "RECALL_LIMIT", { reason: "your debt for spreading notices allows one per hour" });
+}
+
+/** RC-12: other parties decide when the notices of the remaining causes end. */
+function countWithdrawal(ctx: Context, recall: Id<"rcll">): void {
+  const [{ cause }, issuer] = [ctx.require(recalls, recall), originatorOf(ctx, recall)];
+  if ((cause === "recall" || cause === "block" || cause === "failure") && isInDebt(ctx, issuer))
+    changeQueue(ctx, issuer, { withdrawnInDebt: (queueOf(ctx, issuer).withdrawnInDebt ?? 0) + 1 });
 }
 
 /** QU-2: the owner's earlier jobs are linked from the inspected lot, even if its goods have moved to a new one. */
@@ -213,6 +228,7 @@ export function openRecall(
 export function endRecall(ctx: Context, recall: Id<"rcll">, by: Id<"acct"> | undefined): void {
   ctx.put(recalls, recall, { ...ctx.require(recalls, recall), status: "WITHDRAWN" });
   ctx.emit(recallWithdrawn, { recall, by });
+  countWithdrawal(ctx, recall);
   if (!isQualityCause(ctx.require(recalls, recall).cause))
     return spreadFromSource(ctx, recall, ctx.require(recallSources, recall));
   // A preview cannot read the source.

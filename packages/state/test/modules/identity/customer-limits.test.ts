@@ -70,6 +70,14 @@ test("I-26 a flood stops neither a new customer nor a withdrawal, and only an is
   expect(signIn("desk")).toBe("ok");
 });
 
+test("I-26 a customer that has spent its allowance renews it with a deposit, although others use up the shared reserve", () => {
+  const ledger = withCustomers();
+  for (const name of ["Nova", ...ATTACKERS]) flood(ledger, name);
+  expect(code(ledger, "Nova", withdrawal(1))).toBe("DAILY_BUDGET");
+  mint(ledger, "Nova");
+  expect(code(ledger, "Nova", withdrawal(100))).toBe("ok");
+});
+
 test("I-26 the results of one transaction cannot take new accounts beyond their allowances and the shared budget", () => {
   const ledger = withCustomers();
   const codes = ["A", "B"].map((by) => {
