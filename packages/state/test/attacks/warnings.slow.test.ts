@@ -344,7 +344,7 @@ describe("keys that a former owner has kept", () => {
       world.mustSend("Mia", { kind: "order.ship", order });
       world.mustSend("Cy", { kind: "stub.take", order, unit });
       if (how === "reported") world.prove(chip, seal, { purpose: { kind: "receive", order } });
-      expect(world.trySend("Cy", { kind: "order.confirm", order })).toBe("WARNING_UNACKNOWLEDGED");
+      expect(world.code("Cy", { kind: "order.confirm", order, acknowledged: undefined })).toBe("WARNING_UNACKNOWLEDGED");
       world.ledger.wait(must(world.order(order).until, "a deadline") - world.ledger.now + 1n);
       expect(world.order(order).status).toBe("DISPUTED");
     },

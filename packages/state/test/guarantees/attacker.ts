@@ -56,7 +56,7 @@ const SPECIALITIES: Readonly<Record<string, RegExp>> = {
   Cert: /^(certificate|programme)\.|block$/,
   Lab: /^certificate\.|inspect$|^lot\.resolve/,
   SealIss: /^seal\./,
-  Designer: /^(design|licence)\./,
+  Designer: /^(design|licence)\.|^service\.plan/,
 };
 
 /** These are rarely refused, so they would crowd out the operations on the episode's goods. */

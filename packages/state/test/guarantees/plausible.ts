@@ -343,6 +343,7 @@ const SERVICE: Readonly<Record<string, Draw>> = {
       ? { recall: draw.deal.fund.recall, remedy: REFUND }
       : {},
   "code.register": () => ({ key: hex(keyOf("code")) }),
+  "service.plan": () => ({ meters: [], conditions: [], standard: NETWORK.standard }),
   "seal.provision": (draw) => ops.provisionSeal(draw.party(), draw.text()),
   "seal.attest": (draw, world) => ops.activateSeal(world, draw.id("seal"), "Cert"),
   "contract.offer": () => ({

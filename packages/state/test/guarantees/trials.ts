@@ -72,6 +72,11 @@ export function tryToUse(original: World, goods: Goods): string {
   );
 }
 
+export function tryToService(world: World, { id: unit, owner = "" }: Goods): string {
+  const details = { summary: "", removed: [], installed: [], report: ops.DOCUMENT, certificates: [] };
+  return world.fork().send(owner, { kind: "service.record", unit, work: "maintenance", ...details });
+}
+
 export function tryToCertify(original: World, { kind, id, owner = "" }: Goods): string {
   if (original.view.isSuspended("Lab")) return OK;
   const world = original.fork();

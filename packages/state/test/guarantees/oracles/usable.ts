@@ -6,8 +6,8 @@ import type { Deal } from "../deal.ts";
 import { Lineage } from "../lineage.ts";
 import { companyOf } from "../network.ts";
 import type { Goods } from "../observe.ts";
-import { afterVote, onShelf, sample, tryToCertify, tryToConvert, tryToSell, tryToUse } from "../trials.ts";
-import { OK, type World } from "../world.ts";
+import { afterVote, onShelf, sample, tryToCertify, tryToConvert, tryToSell, tryToService, tryToUse } from "../trials.ts";
+import { eventsOf, OK, type World } from "../world.ts";
 import { isTrueBreach } from "./goods.ts";
 import type { Violation } from "./oracle.ts";
 
@@ -61,6 +61,18 @@ function* checkFormerHolder(deal: Deal): Iterable<Violation> {
     }
 }
 
+/** A design's owner declares a service plan at any time. */
+function* checkService(deal: Deal): Iterable<Violation> {
+  for (const { before, after } of deal.attacks) {
+    if (eventsOf(after.steps.slice(before.steps.length), "service.planned").length === 0) continue;
+    for (const goods of deal.victims.flatMap((it) => sample(onShelf(before.view, it)))) {
+      const code = goods.kind === "unit" && tryToService(before, goods) === OK && tryToService(after, goods);
+      if (code === "SERVICE_NOT_CERTIFIED")
+        yield { outcome: "a later plan prevents the service of a unit", details: `${goods.id} of ${goods.owner}` };
+    }
+  }
+}
+
 function withdrawHostileWarnings(deal: Deal, goods: readonly Goods[]): World {
   const hostileIn = ({ view }: World) => {
     const shown = new Set(goods.flatMap((it) => view.warningsOn(it.id)).map((it) => it.id));
@@ -84,6 +96,7 @@ export function* usable(deal: Deal): Iterable<Violation> {
   const { view, steps } = deal.world;
   yield* checkAuthors(deal);
   yield* checkFormerHolder(deal);
+  yield* checkService(deal);
   const bought = deal.victims.filter((it) => it !== "Supplier").flatMap((it) => sample(onShelf(view, it)));
   const voted = withdrawHostileWarnings(deal, bought);
   for (const goods of bought) {

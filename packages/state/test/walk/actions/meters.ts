@@ -46,8 +46,11 @@ function hasFault(world: World, id: Id<"unit">): boolean {
 }
 
 function declarePlan(world: World): WalkAction | undefined {
-  const version = unitInService(world, (it) => world.find(servicePlans, it.version) === undefined)?.[1]
-    .version;
+  const lacksPlan = (id: Id<"vers">) => world.find(servicePlans, id) === undefined;
+  // MT-1: only the units that are made later get the limits.
+  const version = world.chance(0.5)
+    ? world.pickMatching(designVersions, (_, id) => lacksPlan(id))?.[0]
+    : unitInService(world, (it) => lacksPlan(it.version))?.[1].version;
   const design = version && world.find(designVersions, version)?.design;
   const owner = design && world.find(designs, design)?.owner;
   if (version === undefined || owner === undefined) return undefined;
