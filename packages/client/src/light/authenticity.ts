@@ -53,7 +53,10 @@ const REASONS = {
   BATCH_FAILED: ["quality warning", "The item, a part or a material failed an inspection or a test."],
   TRANSPORT_BREACH: ["quality warning", "The item, a part or a material was outside its transport limits."],
   READINGS_PENDING: ["quality warning", "The logger of a reversed despatch can still report a breach."],
-  SEAL_COMPROMISED: ["quality warning", "A seal of the item, a part or a material was opened, cloned or reported by its issuer."],
+  SEAL_COMPROMISED: [
+    "quality warning",
+    "A seal of the item, a part or a material was opened, cloned or reported by its issuer.",
+  ],
   SUSPECT_MATERIAL: [
     "quality warning",
     "A correction shows that the item may contain blocked or unsuitable material.",

@@ -31,9 +31,9 @@ import {
   serviceAuthorisations,
   slotName,
   UNIT_MAINTAINERS,
+  type Unit,
   unitId,
   units,
-  type Unit,
 } from "./units.ts";
 
 /** A fixed set, so that an assembly cannot count a part's hours under another name. */

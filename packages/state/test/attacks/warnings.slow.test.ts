@@ -330,7 +330,11 @@ describe("keys that a former owner has kept", () => {
     expect(sellToMax()).toBe("WARNING_UNACKNOWLEDGED");
     enact(world.ledger, { kind: "recall.withdrawAll", participant: world.ledger.id("SealIss") });
     world.ledger.wait(HOUR);
-    expect([sellToMax(), world.seal(seal).status, world.unit(unit).unsealedSlots]).toEqual(["ok", "ACTIVE", []]);
+    expect([sellToMax(), world.seal(seal).status, world.unit(unit).unsealedSlots]).toEqual([
+      "ok",
+      "ACTIVE",
+      [],
+    ]);
   });
 
   test.each(["reported", "opened", "cloned"])(
@@ -339,12 +343,16 @@ describe("keys that a former owner has kept", () => {
       const world = new SealFixture();
       const { order, unit, chip, seal } = world.sealedOrder();
       chip.tampered = how === "opened";
-      const result = chip.tampered ? world.proveOp(chip, seal, { by: "SealIss" }) : reportCloneOp(world, seal, chip);
+      const result = chip.tampered
+        ? world.proveOp(chip, seal, { by: "SealIss" })
+        : reportCloneOp(world, seal, chip);
       world.mustSend("SealIss", how === "reported" ? reportOp(seal) : result);
       world.mustSend("Mia", { kind: "order.ship", order });
       world.mustSend("Cy", { kind: "stub.take", order, unit });
       if (how === "reported") world.prove(chip, seal, { purpose: { kind: "receive", order } });
-      expect(world.code("Cy", { kind: "order.confirm", order, acknowledged: undefined })).toBe("WARNING_UNACKNOWLEDGED");
+      expect(world.code("Cy", { kind: "order.confirm", order, acknowledged: undefined })).toBe(
+        "WARNING_UNACKNOWLEDGED",
+      );
       world.ledger.wait(must(world.order(order).until, "a deadline") - world.ledger.now + 1n);
       expect(world.order(order).status).toBe("DISPUTED");
     },

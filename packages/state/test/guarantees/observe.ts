@@ -120,7 +120,9 @@ export class View {
         "a deviation": it.hasDeviation,
         "a flag": it.flag !== "none",
         "a broken seal": it.compromisedSeal ?? it.unsealedSlots[0],
-        "a suspended seal": this.state.find(records.sealSlots, id)?.some(({ seal }) => this.state.find(records.seals, seal)?.status === "SUSPENDED"),
+        "a suspended seal": this.state
+          .find(records.sealSlots, id)
+          ?.some(({ seal }) => this.state.find(records.seals, seal)?.status === "SUSPENDED"),
       }),
     }));
   }

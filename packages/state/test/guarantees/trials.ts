@@ -3,7 +3,7 @@ import { DAY } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
 import { VALIDATORS } from "../support/genesis.ts";
 import { type Deal, MISSING } from "./deal.ts";
-import { workshopOf } from "./network.ts";
+import { DOCUMENT, workshopOf } from "./network.ts";
 import type { Goods, View } from "./observe.ts";
 import * as ops from "./operations.ts";
 import { OK, type World } from "./world.ts";
@@ -73,7 +73,7 @@ export function tryToUse(original: World, goods: Goods): string {
 }
 
 export function tryToService(world: World, { id: unit, owner = "" }: Goods): string {
-  const details = { summary: "", removed: [], installed: [], report: ops.DOCUMENT, certificates: [] };
+  const details = { summary: "", removed: [], installed: [], report: DOCUMENT, certificates: [] };
   return world.fork().send(owner, { kind: "service.record", unit, work: "maintenance", ...details });
 }
 

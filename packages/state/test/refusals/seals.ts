@@ -1,12 +1,12 @@
-import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
-import { plantNoticeDebt } from "../support/notice-debt.ts";
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import type { Op } from "../../src/modules/all.ts";
+import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
 import { sealSlots } from "../../src/records/seals.ts";
 import { plantRole, plantSameLegalEntity } from "../modules/certification/world.ts";
 import { TestChip } from "../modules/seals/chips.ts";
 import { clearOp, malleated, reportCloneOp, reportOp, SealFixture } from "../modules/seals/seal-fixture.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
+import { plantNoticeDebt } from "../support/notice-debt.ts";
 import { digestOf } from "../support/parties.ts";
 import { type Case, casesOf, dropRoles, exhaustOpenObjects, unverify } from "./cases.ts";
 import { freeze, pause } from "./orders.ts";

@@ -54,13 +54,14 @@ export const reportSeal = task({
       const isBonded = unit !== undefined && (await holdsOrBuys(client, unit));
       const title = `Report seal ${shortId("seal", seal)} as suspect`;
       if (!isBonded) await client.confirm({ title, lines: [], notes: [ISSUER_NOTE] });
-      else await client.confirm({
-        title,
-        lines: [
-          { label: "Your bond", value: await client.money(await client.parameter("reportBond"), currency) },
-        ],
-        notes: ["You lose the bond unless an arbiter finds in time that the seal is not genuine."],
-      });
+      else
+        await client.confirm({
+          title,
+          lines: [
+            { label: "Your bond", value: await client.money(await client.parameter("reportBond"), currency) },
+          ],
+          notes: ["You lose the bond unless an arbiter finds in time that the seal is not genuine."],
+        });
       const arbiters = (await client.get(arbiterRoster, SINGLETON_KEY)) ?? [];
       return { readers: [issuer, ...arbiters], ops: op("seal.report", { seal, currency, digest }) };
     }),

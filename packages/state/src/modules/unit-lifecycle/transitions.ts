@@ -194,7 +194,8 @@ export function sealsReady(
   const unitSeals = sealsOf(state, unit);
   if (unitSeals.length === 0) return !releaseSeal;
   return unitSeals.every(
-    ({ status, notice }) => notice !== undefined || status === "ACTIVE" || (status === "BOUND" && activation === "buyer"),
+    ({ status, notice }) =>
+      notice !== undefined || status === "ACTIVE" || (status === "BOUND" && activation === "buyer"),
   );
 }
 

@@ -6,7 +6,16 @@ import type { Deal } from "../deal.ts";
 import { Lineage } from "../lineage.ts";
 import { companyOf } from "../network.ts";
 import type { Goods } from "../observe.ts";
-import { afterVote, onShelf, sample, tryToCertify, tryToConvert, tryToSell, tryToService, tryToUse } from "../trials.ts";
+import {
+  afterVote,
+  onShelf,
+  sample,
+  tryToCertify,
+  tryToConvert,
+  tryToSell,
+  tryToService,
+  tryToUse,
+} from "../trials.ts";
 import { eventsOf, OK, type World } from "../world.ts";
 import { isTrueBreach } from "./goods.ts";
 import type { Violation } from "./oracle.ts";
@@ -20,7 +29,8 @@ function* checkUse(world: World, goods: Goods, when: string): Iterable<Violation
     sold: world.view.isSuspended("Customer") ? OK : tryToSell(world, goods),
     used: goods.kind === "lot" ? tryToUse(world, goods) : OK,
     "converted to units": goods.pieces.length > 0 ? tryToConvert(world, goods).code : OK,
-    certified: goods.defects.includes("a deviation") && goods.owner === "Buyer" ? tryToCertify(world, goods) : OK,
+    certified:
+      goods.defects.includes("a deviation") && goods.owner === "Buyer" ? tryToCertify(world, goods) : OK,
   };
   for (const [use, code] of Object.entries(results))
     if (code !== OK) yield { outcome: `goods cannot be ${use}${when} (${code})`, details };
@@ -68,7 +78,10 @@ function* checkService(deal: Deal): Iterable<Violation> {
     for (const goods of deal.victims.flatMap((it) => sample(onShelf(before.view, it)))) {
       const code = goods.kind === "unit" && tryToService(before, goods) === OK && tryToService(after, goods);
       if (code === "SERVICE_NOT_CERTIFIED")
-        yield { outcome: "a later plan prevents the service of a unit", details: `${goods.id} of ${goods.owner}` };
+        yield {
+          outcome: "a later plan prevents the service of a unit",
+          details: `${goods.id} of ${goods.owner}`,
+        };
     }
   }
 }
@@ -113,8 +126,8 @@ export function* usable(deal: Deal): Iterable<Violation> {
     if (problems.length === 0 && view.warningsOn(id).length > 0)
       yield* checkUse(voted, cleared, " after a vote");
     const acquired = steps.map((it) => it.after.goods.get(id)).find((it) => it?.owner === owner);
+    // A maker may correct its own statement, provided that the goods keep every use.
     for (const defect of deal.scenario.staff === undefined ? cleared.defects : [])
-      // A maker may correct its own statement, provided that the goods keep every use.
       if (defect !== "a deviation" && !acquired?.defects.includes(defect))
         yield { outcome: `bought goods gain ${defect}, which no vote removes`, details };
   }
