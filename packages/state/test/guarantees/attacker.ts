@@ -10,6 +10,7 @@ import { companyOf, machineKeyOf, STAFF } from "./network.ts";
 import { PLAUSIBLE } from "./plausible.ts";
 import { ROUTINES } from "./routines.ts";
 import { hasUnits, isMadeToOrder, type Scenario } from "./scenario.ts";
+import { SIDE_STAGE } from "./side-deals.ts";
 import { textsIn } from "./values.ts";
 import { eventsOf, isWellFormed, OK, type Request, type Step } from "./world.ts";
 
@@ -32,6 +33,10 @@ const AREAS: readonly (readonly [RegExp, number])[] = [
   [/^(order|advance)\./, 2],
   [/^(rfq|offer|rateCard|reward)\./, 1],
   [
+    /^(file\.(remove|setFee|restrict|request|challenge|rule)|channel\.(deposit|close|requestClose|settle|rule))$/,
+    0,
+  ],
+  [
     /^(seal\.(?!prove|reportClone)|core\.|warranty\.|contract\.|service\.|arbiter\.|code\.register|unit\.(offer|accept|refurbish))/,
     2,
   ],
@@ -43,9 +48,11 @@ const AREAS: readonly (readonly [RegExp, number])[] = [
 
 export const KINDS = Object.keys(SHAPES).filter((kind) => AREAS.some(([area]) => area.test(kind)));
 
-/** The operations of offices that belong to no party. They act on request, but never rule on the deal's own order. */
+const RULINGS = /\.rule$|^seal\.clear|^design\.resolve/;
+
+/** The operations of offices that belong to no party. They act on request, but never rule on the deal's own records. */
 const OFFICES: readonly (readonly [RegExp, readonly string[]])[] = [
-  [/\.rule$|^seal\.clear|^design\.resolve/, ["Arb", "Backup"]],
+  [RULINGS, ["Arb", "Backup"]],
   [/^seal\.provision/, ["SealIss"]],
   [/^seal\.attest/, ["Ivo"]],
 ];
@@ -62,6 +69,9 @@ const SPECIALITIES: Readonly<Record<string, RegExp>> = {
 /** These are rarely refused, so they would crowd out the operations on the episode's goods. */
 const ALWAYS_POSSIBLE =
   /^(pay|part|machine|assessor|rateCard)\.|\.(note|fingerprint|provision|import|register|create|place|quarantine|assignMarket)$/;
+
+/** Any of the attackers can be a side in these. */
+const SIDE_KINDS = /^(rfq|offer|reward|contract|warranty|core|file|design|arbiter)\./;
 
 const KINDS_TRIED_MAX = 14;
 const CANDIDATES = 4;
@@ -80,6 +90,8 @@ const CHANCE = {
   repeat: 0.07,
   rush: 0.15,
   wait: 0.07,
+  interfere: 0.5,
+  digress: 0.15,
 };
 const WEIGHT = {
   area: 25,
@@ -94,6 +106,7 @@ const WEIGHT = {
 const FOCUS = { loose: 4, named: 30, created: 3_000 };
 /** Few, because routines use up each other's goods. */
 const ROUTINES_PER_EPISODE = 4;
+const INTERFERENCES_MAX = 4;
 const RACES_MAX = 5;
 const REVISITS_MAX = 3;
 const REVISITED_RECORDS_MAX = 3;
@@ -172,6 +185,7 @@ export class Attacker {
 
   /** The caller applies each move before it asks for the next. */
   *movesAt(stage: string, deal: Deal): Iterable<Move> {
+    if (stage.startsWith(SIDE_STAGE)) return yield* this.interfere(stage, deal);
     if (!this.isMethodical) return yield* this.wander(stage, deal);
     const hasGoods = deal.world.view
       .stock()
@@ -225,6 +239,24 @@ export class Attacker {
       }
       return;
     }
+  }
+
+  /** Tries the operations of a side deal on its records, and sometimes others on its goods. No deadline passes. */
+  private *interfere(stage: string, deal: Deal): Iterable<Move> {
+    const { prng } = this;
+    const [module] = stage.slice(SIDE_STAGE.length).split(".");
+    const latest = deal.world.steps.findLast((it) => it.accepted.length > 0);
+    const focus = focusOn([...deal.records, ...textsIn([latest?.accepted, latest?.events])], FOCUS.named);
+    if (deal.world.last("arbiter.drawn") !== undefined)
+      yield* this.send(stage, deal, "arbiter.reject", focus);
+    const own = KINDS.filter((it) => it.startsWith(`${module}.`) && !RULINGS.test(it));
+    const others = KINDS.filter((it) => /^(unit\.|shipment\.adjust|recall\.accept|participant\.)/.test(it));
+    const kinds = [
+      ...(prng.chance(CHANCE.interfere) ? prng.shuffle(own).slice(0, INTERFERENCES_MAX) : []),
+      ...(prng.chance(CHANCE.digress) ? prng.shuffle(others).slice(0, INTERFERENCES_MAX) : []),
+      ...(prng.chance(CHANCE.digress) ? ["shipment.adjust"] : []),
+    ];
+    for (const kind of kinds) yield* this.send(stage, deal, kind, focus);
   }
 
   /** Tries the operations of all routines on goods whose acceptance an honest company has prepared but not sent. */
@@ -361,11 +393,14 @@ export class Attacker {
       this.isMethodical &&
       staff === undefined &&
       party !== undefined &&
-      !/^job\.(start|step)|receive/.test(kind)
+      !/^job\.(start|step)|receive/.test(kind) &&
+      !(SIDE_KINDS.test(kind) && this.prng.chance(0.5))
     )
       return { by: specialist ?? party };
     const company = must(
-      weighted(this.prng, hostile, (it) => (it === "Rival" && !/receive|accept|fund/.test(kind) ? 1 : 8)),
+      weighted(this.prng, hostile, (it) =>
+        it === "Rival" && !/receive|accept|fund/.test(kind) && !SIDE_KINDS.test(kind) ? 1 : 8,
+      ),
       "an attacker",
     );
     return { by: /^job\.(start|step)/.test(kind) ? machineKeyOf(company) : company };
@@ -390,6 +425,8 @@ export class Attacker {
       const [name, shape] = this.prng.pick(Object.entries(shapes));
       op[name] = draw.value(name, shape.kind === "optional" ? shape.of : shape);
     }
-    return isWellFormed(op) && !(kind === "order.rule" && op["order"] === draw.deal.order) ? op : undefined;
+    return isWellFormed(op) && !(RULINGS.test(kind) && !textsIn(op).isDisjointFrom(draw.deal.records))
+      ? op
+      : undefined;
   }
 }

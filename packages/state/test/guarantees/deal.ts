@@ -18,7 +18,8 @@ import {
 import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
 import { hasUnits, isMadeToOrder, requiresCertificate, type Scenario } from "./scenario.ts";
-import { hex } from "./values.ts";
+import { arbitrateOrder, CORE_CHARGE, prepareSideDeals, SIDE_DEALS, TERMS, tender } from "./side-deals.ts";
+import { type Fields, hex } from "./values.ts";
 import { OK, type World } from "./world.ts";
 
 export const PRICE = 100;
@@ -45,6 +46,8 @@ export class Deal {
   /** The purchase order or escrow order. */
   order = MISSING;
   fund: { readonly recall: string; readonly until: bigint } | undefined;
+  /** The records of the side deals. Only honest arbiters and attestors decide on them. */
+  readonly records = new Set<string>();
   /** The world before and after each sequence of hostile moves. */
   readonly attacks: { readonly before: World; readonly after: World }[] = [];
   /** Set once every deadline has passed. */
@@ -86,6 +89,7 @@ export class Deal {
     const { deal, sequels } = this.scenario;
     this.employStaff();
     if (this.scenario.hasOldStock) this.acquireOldStock();
+    yield* prepareSideDeals(this);
     yield* this.supply();
     if (isMadeToOrder(deal)) yield* this.makeToOrder();
     else {
@@ -95,7 +99,7 @@ export class Deal {
     yield "sold";
     for (const sequel of sequels) {
       this.moveMoneyAway(sequel);
-      yield* this.follow(sequel);
+      yield* SIDE_DEALS[sequel]?.(this) ?? this.follow(sequel);
       yield sequel;
     }
     for (const { id, unpaid } of this.isHostile("Buyer") ? [] : this.world.view.debts("Buyer"))
@@ -165,7 +169,7 @@ export class Deal {
     return this.world.submit({ by: STAFF, for: company, label: `staff ${label}`, ops: [...cap, op] }) === OK;
   }
 
-  private act(by: string, label: string, ...operations: readonly Named[]): World {
+  act(by: string, label: string, ...operations: readonly Named[]): World {
     const code = this.world.submit({ by, label, ops: operations });
     if (code !== OK) this.refused.push({ by, label, code });
     return this.world;
@@ -322,11 +326,22 @@ export class Deal {
     );
   }
 
-  private ownUnit(company: string): string {
+  /** A unit that the company has not sold. */
+  spareUnit(company: string): string {
+    const left = this.pick(company, this.product, 1).find((it) => it.status === "LIVE");
+    return left?.id ?? this.ownUnit(company, "spare");
+  }
+
+  private ownUnit(company: string, number = "1"): string {
     const version = workshopOf(company).part;
     this.runJob(
       company,
-      { version, quantity: 1, number: `${company}-1`, consumed: this.inputs(company, MATERIAL.class, 1) },
+      {
+        version,
+        quantity: 1,
+        number: `${company}-${number}`,
+        consumed: this.inputs(company, MATERIAL.class, 1),
+      },
       ops.produceUnits,
     );
     return this.pick(company, version, 1)[0]?.id ?? MISSING;
@@ -384,8 +399,9 @@ export class Deal {
 
   private *sellDirectly(): Stages {
     const { seller } = this.scenario;
-    const offers = this.pick(seller, this.product, this.quantity).map(({ id, partChanges }) => ({
+    const offers = this.pick(seller, this.product, this.quantity).map(({ id, partChanges }, index) => ({
       unit: id,
+      coreCharge: index === 0 && this.scenario.sequels.includes("core") ? CORE_CHARGE : undefined,
       what: "both",
       price: { currency, amount: PRICE },
       partChanges,
@@ -410,28 +426,36 @@ export class Deal {
         quantity,
         PRICE,
       );
-    const agreement = {
-      ...ops.agreement(product, quantity),
-      ...(requiresCertificate(scenario)
-        ? { releaseCertificates: true, lotStandards: [NETWORK.standard] }
-        : {}),
-      carrier: scenario.hasCarrier ? CARRIER : undefined,
-      paymentTerms: scenario.deal === "escrow" ? undefined : ops.CREDIT_TERMS,
-    };
     return {
       kind: "order.place",
       maker: "Maker",
-      agreement,
+      agreement: this.agreement(),
       unitPrice: PRICE,
       acceptBy: world.inDays(5),
       dueAt: world.inDays(30),
     };
   }
 
+  private agreement(): Fields {
+    const { product, quantity, scenario } = this;
+    return {
+      ...ops.agreement(product, quantity),
+      arbiterFee: TERMS.arbiterFee,
+      ...(requiresCertificate(scenario)
+        ? { releaseCertificates: true, lotStandards: [NETWORK.standard] }
+        : {}),
+      carrier: scenario.hasCarrier ? CARRIER : undefined,
+      paymentTerms: scenario.deal === "escrow" ? undefined : ops.CREDIT_TERMS,
+    };
+  }
+
   private *makeToOrder(): Stages {
-    const order = this.act("Buyer", "order", this.escrowOrder()).last("order.placed")?.order ?? MISSING;
-    this.order = order;
-    this.act("Maker", "confirm", { kind: "order.accept", order });
+    if (this.scenario.bidding === undefined) {
+      this.order = this.act("Buyer", "order", this.escrowOrder()).last("order.placed")?.order ?? MISSING;
+      this.act("Maker", "confirm", { kind: "order.accept", order: this.order });
+    } else this.order = (yield* tender(this, this.agreement(), PRICE)) ?? MISSING;
+    const { order } = this;
+    this.records.add(order);
     yield "ordered";
     this.make(this.quantity, order);
     yield "made";
@@ -441,13 +465,20 @@ export class Deal {
     for (const unit of this.world.view.order(order)?.units ?? [])
       this.act("Buyer", `accept ${unit}`, { kind: "unit.accept", unit, what: "custody" });
     yield "delivered";
+    this.review(order);
+    yield* arbitrateOrder(this);
+  }
+
+  private review(order: string): void {
     const { status, units = [] } = this.world.view.order(order) ?? {};
     if (status !== "DELIVERED" && status !== "SHIPPED") return;
     const hasAll = units.every((id) => this.world.view.goods.get(id)?.custodian === "Buyer");
     this.act(
       "Buyer",
       "review",
-      hasAll ? { kind: "order.confirm", order } : { kind: "order.dispute", order, digest: DOCUMENT },
+      hasAll && this.scenario.disputes === undefined
+        ? { kind: "order.confirm", order }
+        : { kind: "order.dispute", order, digest: DOCUMENT },
     );
   }
 

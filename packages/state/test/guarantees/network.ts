@@ -20,6 +20,8 @@ export const MATERIAL_PER_PIECE = 10;
 export const STARTING_CASH = 20_000;
 export const DOCUMENT = digest("document");
 export const currency = "EUR";
+/** Deposits, rents and rewards have a currency of their own, so that they cannot hide a loss in the sale. */
+export const SIDE_CURRENCY = "USD";
 /** Longer than any episode. */
 const ACCREDITATION_DAYS = 1_800;
 
@@ -78,7 +80,8 @@ function registerCompanies(): World {
   const participants = genesisBodyOf().participants.map((it) =>
     it.name === "Ivo" ? { ...it, roles: ["sealVerifier" as const] } : it,
   );
-  const { chainId, writes, time } = cachedInitialState({ participants });
+  const currencies = genesisBodyOf().currencies.flatMap((it) => [it, { ...it, code: SIDE_CURRENCY }]);
+  const { chainId, writes, time } = cachedInitialState({ participants, currencies });
   const world = new World(chainOf(chainId), new State().with(writes), time);
   const learnId = (name: string) =>
     nameParticipant(name, must(viewOf(world.view.state).get(keys, keyOf(name))?.id, name));
@@ -102,18 +105,21 @@ function registerCompanies(): World {
       roles.map((role) => ({ kind: "participant.grant", participant, role })),
     ),
   );
-  run(world, "Att", {
-    kind: "currency.attest",
-    currency,
-    amount: STARTING_CASH * COMPANIES.length,
-    until: world.inDays(30),
-    digest: DOCUMENT,
-  });
-  return run(
-    world,
-    "Iss",
-    ...COMPANIES.map((to) => ({ kind: "currency.mint", currency, to, amount: STARTING_CASH })),
-  );
+  for (const { code } of currencies) {
+    run(world, "Att", {
+      kind: "currency.attest",
+      currency: code,
+      amount: STARTING_CASH * COMPANIES.length,
+      until: world.inDays(30),
+      digest: DOCUMENT,
+    });
+    run(
+      world,
+      "Iss",
+      ...COMPANIES.map((to) => ({ kind: "currency.mint", currency: code, to, amount: STARTING_CASH })),
+    );
+  }
+  return world;
 }
 
 function partOp(number: string): Named {

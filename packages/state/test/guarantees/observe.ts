@@ -188,14 +188,16 @@ export class View {
   }
 
   /** Includes money on hold. */
-  cash(company: string): number {
-    return sum(this.state.all(records.balances), ([{ account }, it]) =>
-      account === company ? it.free + it.held : 0,
+  cash(company: string, code = "EUR"): number {
+    return sum(this.state.all(records.balances), ([{ account, currency }, it]) =>
+      account === company && currency === code ? it.free + it.held : 0,
     );
   }
 
-  held(company: string): number {
-    return sum(this.state.all(records.balances), ([{ account }, it]) => (account === company ? it.held : 0));
+  held(company: string, code = "EUR"): number {
+    return sum(this.state.all(records.balances), ([{ account, currency }, it]) =>
+      account === company && currency === code ? it.held : 0,
+    );
   }
 
   debts(company: string) {
@@ -218,6 +220,14 @@ export class View {
 
   order(id: string) {
     return this.state.find(records.orders, id);
+  }
+
+  rfq(id: string | undefined) {
+    return this.state.find(records.rfqs, id);
+  }
+
+  bidOf(company: string, rfq: string): string | undefined {
+    return this.state.all(records.bids).find(([, it]) => it.bidder === company && it.rfq === rfq)?.[0];
   }
 
   purchase(id: string) {

@@ -1,9 +1,9 @@
 /** Builds the operations that the deal, the attackers and the oracles share, including all that produce goods. */
-import { DAY, Nanos, toId } from "@touchmark/core";
+import { Amount, DAY, Nanos, toId } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
-import { loggerReadingDigest, PieceTree } from "../../src/index.ts";
+import { bidCommitment, bids, loggerReadingDigest, PieceTree } from "../../src/index.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";
-import { currency, DOCUMENT, NETWORK, workshopOf } from "./network.ts";
+import { currency, DOCUMENT, NETWORK, SIDE_CURRENCY, workshopOf } from "./network.ts";
 import type { Goods } from "./observe.ts";
 import { bytesOf, digest, type Fields, hex, toPlain } from "./values.ts";
 import type { World } from "./world.ts";
@@ -229,6 +229,62 @@ export function agreement(version: string, quantity?: number): Fields {
     activation: "maker",
     jurisdiction: "DE",
     market: "EU",
+  };
+}
+
+export function requestQuotes(world: World, terms: Fields, maxUnitPrice: number, isSealed: boolean): Named {
+  return {
+    kind: "rfq.publish",
+    agreement: terms,
+    maxUnitPrice,
+    eligibility: {
+      standards: [],
+      tags: [],
+      regions: [],
+      minCompleted: 0,
+      maxDisputedBps: 10_000,
+      invited: [],
+    },
+    bidding: isSealed ? { kind: "sealed", revealsBy: world.inDays(2) } : { kind: "open", tick: 1 },
+    closesAt: world.inDays(1),
+    chooseBy: world.inDays(5),
+    dueAt: world.inDays(40),
+  };
+}
+
+export function bid({ view }: World, rfq: string, unitPrice: number) {
+  return { kind: "rfq.bid", rfq, unitPrice, dueAt: view.rfq(rfq)?.dueAt ?? 0n, qualifications: [] };
+}
+
+export function sealedBid(world: World, rfq: string, bidder: string, unitPrice: number): Named {
+  const commitment = bidCommitment(world.chain, {
+    rfq: toId("rfq", bytesOf(rfq)),
+    bidder: toId("acct", bytesOf(bidder)),
+    unitPrice: Amount.of(unitPrice),
+    dueAt: Nanos.of(bid(world, rfq, unitPrice).dueAt),
+    salt: digestOf("document"),
+  });
+  return { kind: "rfq.commit", rfq, commitment: hex(commitment), qualifications: [] };
+}
+
+export function reveal({ view }: World, id: string, unitPrice: number): Named {
+  const dueAt = view.rfq(view.state.find(bids, id)?.rfq)?.dueAt ?? 0n;
+  return { kind: "rfq.reveal", bid: id, unitPrice, dueAt, salt: DOCUMENT };
+}
+
+export function openRewards(world: World, attestor: string, amount: number, cap: number): Named {
+  return {
+    kind: "reward.open",
+    name: "Local work",
+    currency: SIDE_CURRENCY,
+    budget: 2 * cap,
+    rates: ["production", "repair", "remanufacture", "recycling"].map((activity) => ({ activity, amount })),
+    cap,
+    attestors: [attestor],
+    designs: [],
+    regions: ["DE"],
+    until: world.inDays(300),
+    reviewTerm: 5n * DAY,
   };
 }
 

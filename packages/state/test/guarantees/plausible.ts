@@ -1,13 +1,14 @@
 /** Plausible fields for the operations that random arguments would rarely get accepted. None of them is an attack. */
-import { Amount, DAY, Nanos, toId } from "@touchmark/core";
-import { bidCommitment, jobs, receivables, rfqs, stockSurpluses } from "../../src/index.ts";
-import { digestOf, keyOf } from "../support/parties.ts";
+import { DAY } from "@touchmark/core";
+import { jobs, receivables, stockSurpluses } from "../../src/index.ts";
+import { keyOf } from "../support/parties.ts";
 import type { Arguments } from "./arguments.ts";
 import { MISSING, PRICE, REFUND } from "./deal.ts";
 import { currency, DOCUMENT, MATERIAL, MATERIAL_PER_PIECE, NETWORK, workshopOf } from "./network.ts";
 import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
-import { bytesOf, digest, type Fields, hex } from "./values.ts";
+import { TERMS } from "./side-deals.ts";
+import { digest, type Fields, hex } from "./values.ts";
 import { eventsOf, type World } from "./world.ts";
 
 /** Returns undefined if the company has nothing to apply the operation to. */
@@ -94,17 +95,6 @@ function failures(draw: Arguments, { view }: World) {
 function lines(draw: Arguments, world: World) {
   const price = { amount: draw.prng.pick([0, 1, PRICE, 10 * PRICE]), per: draw.prng.pick([1, 1, 3]) };
   return [{ version: draw.version(), quantity: draw.prng.pick([1, 4, 100]), dueAt: world.inDays(30), price }];
-}
-
-function quote(draw: Arguments, { view }: World) {
-  const rfq = draw.id("rfq");
-  return {
-    rfq,
-    unitPrice: PRICE,
-    dueAt: view.state.find(rfqs, rfq)?.dueAt ?? 0n,
-    salt: DOCUMENT,
-    qualifications: [],
-  };
 }
 
 const PRODUCTION: Readonly<Record<string, Draw>> = {
@@ -280,38 +270,11 @@ const TRADE: Readonly<Record<string, Draw>> = {
   "offer.publish": () => ({ agreement: ops.agreement(NETWORK.design), machineModel: "fabricator" }),
   "rateCard.set": () => ops.RATE_CARD,
   "order.buy": (draw) => ops.buyOnRateCard(draw.id("card"), NETWORK.sketch, 1, PRICE),
-  "rfq.publish": (draw, world) => ({
-    agreement: ops.agreement(NETWORK.design, 1),
-    maxUnitPrice: PRICE,
-    closesAt: world.inDays(1),
-    dueAt: world.inDays(60),
-    chooseBy: draw.prng.pick([undefined, world.inDays(20)]),
-    eligibility: {
-      standards: [],
-      tags: [],
-      regions: [],
-      minCompleted: 0,
-      maxDisputedBps: 10_000,
-      invited: [],
-    },
-    bidding: draw.prng.pick([
-      { kind: "open", tick: 1 },
-      { kind: "sealed", revealsBy: world.inDays(6) },
-    ]),
-  }),
-  "rfq.bid": quote,
-  "rfq.reveal": quote,
-  "rfq.commit": (draw, world) => {
-    const it = quote(draw, world);
-    const bid = {
-      rfq: toId("rfq", bytesOf(it.rfq)),
-      bidder: toId("acct", bytesOf(draw.company)),
-      unitPrice: Amount.of(PRICE),
-      dueAt: Nanos.of(it.dueAt),
-      salt: digestOf("document"),
-    };
-    return { ...it, commitment: hex(bidCommitment(world.chain, bid)) };
-  },
+  "rfq.publish": (draw, world) =>
+    ops.requestQuotes(world, ops.agreement(NETWORK.design, 1), PRICE, draw.prng.chance(0.5)),
+  "rfq.bid": (draw, world) => ops.bid(world, draw.id("rfq"), draw.prng.pick([PRICE, PRICE - 1, PRICE / 2])),
+  "rfq.commit": (draw, world) => ops.sealedBid(world, draw.id("rfq"), draw.company, PRICE),
+  "rfq.reveal": (draw, world) => ops.reveal(world, draw.id("bid"), PRICE),
 };
 
 const SERVICE: Readonly<Record<string, Draw>> = {
@@ -357,14 +320,16 @@ const SERVICE: Readonly<Record<string, Draw>> = {
     deposit: 10,
     arbiterFee: 1,
   }),
-  "reward.open": (draw) => ({
-    budget: 10 * PRICE,
-    cap: 10 * PRICE,
-    rates: ["production", "repair", "recycling"].map((activity) => ({ activity, amount: 10 })),
-    attestors: [draw.company],
-    designs: [],
-    regions: ["DE"],
+  "reward.open": (draw, world) => ops.openRewards(world, draw.company, 10, PRICE),
+  "reward.claim": (draw) => ({
+    work: { kind: draw.prng.pick(["production", "production", "repair", "recycling"]), id: draw.id("unit") },
   }),
+  "design.contest": (draw) => ({ version: draw.deal.product, bond: TERMS.contestBond }),
+  "licence.grantRemanufacture": (draw) => ({ version: draw.deal.product, quota: 2, period: 30n * DAY }),
+  "arbiter.reject": (_, world) => {
+    const drawn = eventsOf(world.steps, "arbiter.drawn").at(-1);
+    return drawn && { case: drawn.case };
+  },
 };
 
 export const PLAUSIBLE: Readonly<Record<string, Draw>> = {

@@ -2,8 +2,18 @@ import type { Prng } from "@touchmark/core";
 
 const FORMS = ["bulk", "pieces", "pieces", "pieces", "units", "units", "assembly"] as const;
 const PURCHASES = ["prepaid", "credit"] as const;
-const UNIT_DEALS = ["escrow", "escrow", "escrow on credit", "rate card", "direct sale"] as const;
+const UNIT_DEALS = [
+  "escrow",
+  "escrow",
+  "escrow on credit",
+  "rate card",
+  "direct sale",
+  "direct sale",
+] as const;
 const SEQUELS = ["build", "return", "finance", "recall", "laboratory failure", "incoming failure"] as const;
+const UNIT_SIDE_DEALS = ["reward", "warranty", "rental", "core", "seal report"] as const;
+const OTHER_SIDE_DEALS = ["contest", "file challenge", "channel pool"] as const;
+const DISPUTES = ["upheld", "dismissed", "undecided"] as const;
 const STAFF_ROLES = [
   "production",
   "production",
@@ -30,7 +40,13 @@ export interface Scenario {
   /** The hostile party starts with recalled goods, other goods of the maker, or material whose certificate has expired. */
   readonly hasOldStock?: boolean;
   /** What the parties do after the sale. */
-  readonly sequels: readonly (typeof SEQUELS)[number][];
+  readonly sequels: readonly (typeof SEQUELS | typeof UNIT_SIDE_DEALS | typeof OTHER_SIDE_DEALS)[number][];
+  /** Set if an escrow order starts as a request for quotes. */
+  readonly bidding?: "open" | "sealed" | undefined;
+  /** Set if the parties dispute whatever they can. It says what the arbiters decide. */
+  readonly disputes?: (typeof DISPUTES)[number] | undefined;
+  /** Hostile parties do not answer, reveal, choose or give back what they should. */
+  readonly isStalling?: boolean;
   readonly hostile: readonly string[];
   /** A hostile employee of an honest company. The role `integration` stands for an API key with a cost cap. */
   readonly staff?: { readonly of: string; readonly role: (typeof STAFF_ROLES)[number] };
@@ -54,6 +70,13 @@ export function drawScenario(prng: Prng): Scenario {
     hasUnits(form) ? [...PURCHASES, ...PURCHASES, ...PURCHASES, ...UNIT_DEALS] : PURCHASES,
   );
   const seller = !isMadeToOrder(deal) && prng.chance(hasUnits(form) ? 0.25 : 0.5) ? "Reseller" : "Maker";
+  const sequels = [
+    ...SEQUELS.filter((it) => prng.chance(/failure|build/.test(it) ? 0.25 : 0.7)),
+    ...UNIT_SIDE_DEALS.filter(
+      (it) => hasUnits(form) && (it === "core" ? deal === "direct sale" : prng.chance(0.35)),
+    ),
+    ...OTHER_SIDE_DEALS.filter(() => prng.chance(0.06)),
+  ];
   const common = {
     form,
     deal,
@@ -64,7 +87,10 @@ export function drawScenario(prng: Prng): Scenario {
     isCertified: prng.chance(0.75),
     isMachineSigned: prng.chance(0.5),
     hasOldStock: prng.chance(0.8),
-    sequels: prng.shuffle(SEQUELS).filter((it) => prng.chance(/failure|build/.test(it) ? 0.25 : 0.7)),
+    sequels: prng.shuffle(sequels),
+    bidding: deal.startsWith("escrow") ? prng.pick([undefined, "open", "sealed"] as const) : undefined,
+    disputes: prng.chance(0.6) ? prng.pick(DISPUTES) : undefined,
+    isStalling: prng.chance(0.2),
   } as const;
   const party = prng.pick([seller, seller, "Maker", "Buyer", "Buyer"]);
   if (prng.chance(0.2))

@@ -11,6 +11,7 @@ import { requiresCertificate } from "../scenario.ts";
 import { sample } from "../trials.ts";
 import { sum } from "../values.ts";
 import { eventsOf, OK, type Step } from "../world.ts";
+import { isTrueBreach } from "./goods.ts";
 import type { Violation } from "./oracle.ts";
 
 /** The quantity with a claim: in stock, delivered outside, or in products whose passports show only such material. */
@@ -192,7 +193,7 @@ function* checkRecallRights(deal: Deal): Iterable<Violation> {
       const shown = [it.id, ...world.view.labels(it).map((label) => label.lot)].flatMap((id) =>
         world.view.warningsOn(id),
       );
-      for (const { author, cause } of shown)
+      for (const { author, cause } of shown.filter((warning) => !isTrueBreach(deal, warning)))
         if (author === company && (cause === "recall" || !touched.has(it.id)))
           yield {
             outcome: `a ${cause} marks goods that contain nothing of its author's`,

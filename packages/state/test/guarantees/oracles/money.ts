@@ -9,6 +9,7 @@ import { isMadeToOrder } from "../scenario.ts";
 import { sum } from "../values.ts";
 import { eventsOf, type Step } from "../world.ts";
 import type { Violation } from "./oracle.ts";
+import { agreedCosts, sideDeals } from "./side-deals.ts";
 
 /** Royalties and the network's fee take less than this share of an escrow order. */
 const ESCROW_FEES = 0.05;
@@ -26,9 +27,21 @@ function isProduction({ events }: Step): boolean {
   return events.some((it) => it.kind === "job.produced" || it.kind === "unit.made");
 }
 
+/** The refunds that a recall's issuer or a warrantor has chosen to pay. */
+function refundsIn(steps: readonly Step[]) {
+  return [
+    ...eventsOf(steps, "unit.recallRefunded"),
+    ...eventsOf(steps, "warranty.answered").flatMap(({ unit, warrantor, refund }) =>
+      refund === undefined ? [] : { unit, issuer: warrantor, amount: refund.amount },
+    ),
+  ];
+}
+
 /** The products that the company gained or lost by trade in this step. */
 function traded(deal: Deal, step: Step, company: string): number {
   if (isProduction(step) || step.request?.label === "receipt by Reseller") return 0;
+  // A core pays for its deposit, and not for the price.
+  if (eventsOf([step], "core.returned").length > 0) return 0;
   // A seller asks one price for an assembly, whatever it contains.
   const owned = (view: View) =>
     sum(view.stock(company), (it) =>
@@ -40,15 +53,17 @@ function traded(deal: Deal, step: Step, company: string): number {
   return owned(step.after) - owned(step.before) + voided.length;
 }
 
-/** Leaves out what the company chose to pay: the royalties of its production, and refunds from its recall fund. */
-function profit({ world }: Deal, company: string): number {
-  const steps = world.steps.filter(
+/** Leaves out what the company chose to pay: the royalties of its production, its refunds and its side deals. */
+function profit(deal: Deal, company: string): number {
+  const steps = deal.world.steps.filter(
     (it) => !(isProduction(it) && companyOf(it.request?.by ?? "") === company),
   );
-  const offered = sum(eventsOf(steps, "unit.recallRefunded"), (it) =>
-    it.issuer === company ? it.amount : 0,
+  const offered = sum(refundsIn(steps), (it) => (it.issuer === company ? it.amount : 0));
+  return (
+    offered +
+    agreedCosts(deal, company) +
+    sum(steps, (it) => wealth(it.after, company) - wealth(it.before, company))
   );
-  return offered + sum(steps, (it) => wealth(it.after, company) - wealth(it.before, company));
 }
 
 function* checkBuyer(deal: Deal): Iterable<Violation> {
@@ -62,7 +77,7 @@ function* checkBuyer(deal: Deal): Iterable<Violation> {
     if (view.goods.get(assembly)?.owner === "Buyer" && view.goods.get(id)?.owner !== "Buyer")
       yield { outcome: "the buyer pays for an assembly whose part the maker took back", details: id };
   if (!deal.isOver) return;
-  const paid = STARTING_CASH - view.cash("Buyer");
+  const paid = STARTING_CASH - view.cash("Buyer") - agreedCosts(deal, "Buyer");
   const returnedAt = steps.findLastIndex((it) => traded(deal, it, "Buyer") < 0);
   const paidAt = steps.findLastIndex((it) => it.after.cash("Buyer") < it.before.cash("Buyer"));
   if (paid > kept * PRICE && returnedAt >= 0 && paidAt > returnedAt)
@@ -82,7 +97,7 @@ function* checkRepayments(deal: Deal): Iterable<Violation> {
   const { steps, view } = deal.world;
   const { seller } = deal.scenario;
   let paid = 0;
-  for (const step of steps.filter((it) => eventsOf([it], "unit.recallRefunded").length === 0)) {
+  for (const step of steps.filter((it) => refundsIn([it]).length === 0)) {
     const gain = (company: string) => step.after.cash(company) - step.before.cash(company);
     if (
       isProduction(step) ||
@@ -102,7 +117,7 @@ function* checkRepayments(deal: Deal): Iterable<Violation> {
     const accepted = steps.find((it) => it.request?.label === `prepared ${id}` && it.accepted.length > 0);
     if (accepted === undefined) continue;
     const credit = wealth(accepted.before, seller) - wealth(accepted.after, seller);
-    const unseen = sum(eventsOf(steps.slice(sentAt, steps.indexOf(accepted)), "unit.recallRefunded"), (it) =>
+    const unseen = sum(refundsIn(steps.slice(sentAt, steps.indexOf(accepted))), (it) =>
       it.issuer === seller && items.some(({ goods }) => goods.id === it.unit) ? it.amount : 0,
     );
     if (credit + unseen > PRICE * sum(items, (it) => it.quantity))
@@ -115,6 +130,7 @@ function* checkRepayments(deal: Deal): Iterable<Violation> {
 
 export function* money(deal: Deal): Iterable<Violation> {
   const { world, scenario } = deal;
+  yield* sideDeals(deal);
   if (deal.isHostile("Buyer") && deal.victims.includes(scenario.seller) && !isMadeToOrder(scenario.deal))
     yield* checkRepayments(deal);
   for (const company of deal.victims) {
@@ -127,7 +143,7 @@ export function* money(deal: Deal): Iterable<Violation> {
     const sold = company === scenario.seller ? -sum(world.steps, (it) => traded(deal, it, company)) : 0;
     const isEscrow = isMadeToOrder(scenario.deal) && company === scenario.seller;
     // A maker forfeits its bond if a wait in the episode has made it miss the deadline.
-    if (isEscrow && world.view.order(deal.order)?.status !== "SETTLED") continue;
+    if (isEscrow && (world.view.order(deal.order)?.status ?? "SETTLED") !== "SETTLED") continue;
     const earned = profit(deal, company);
     if (earned < Math.max(0, sold) * PRICE * (isEscrow ? 1 - ESCROW_FEES : 1))
       yield {

@@ -1,0 +1,144 @@
+/** Part of guarantee 1: in the deals around a sale, a company pays only what it agreed to or an arbiter awarded. */
+import type { Deal } from "../deal.ts";
+import { SIDE_CURRENCY, STARTING_CASH } from "../network.ts";
+import { CONTESTER, TERMS } from "../side-deals.ts";
+import { sum } from "../values.ts";
+import { eventsOf } from "../world.ts";
+import type { Violation } from "./oracle.ts";
+
+/** The least by which a company's money changes. A cost is negative. */
+type Due = readonly [company: string, amount: number];
+
+/** The latest accepted operation of this kind on the record. */
+function sent({ world }: Deal, kind: string, id: string) {
+  return world.steps
+    .flatMap((it) => it.accepted)
+    .findLast((it) => it.kind === kind && Object.values(it).includes(id));
+}
+
+function wasSuspended({ world }: Deal, company: string): boolean {
+  return eventsOf(world.steps, "participant.suspended").some((it) => it.participant === company);
+}
+
+/** What the company chose to pay, or lost in a ruling, in the currency of the sale. */
+export function agreedCosts(deal: Deal, company: string): number {
+  const { steps, view } = deal.world;
+  const costs = new Map<string, number>();
+  const add = (payer: string, amount = 0) => costs.set(payer, (costs.get(payer) ?? 0) + amount);
+  for (const { claim, warrantor, claimant, fee } of eventsOf(steps, "warranty.disputed")) {
+    const ruling = sent(deal, "warranty.rule", claim);
+    if (ruling !== undefined) add(ruling["upheld"] ? warrantor : claimant, fee?.amount);
+  }
+  if (sent(deal, "order.rule", deal.order) !== undefined)
+    add(deal.scenario.disputes === "upheld" ? "Maker" : "Buyer", TERMS.arbiterFee);
+  // A buyer that does not choose a bid compensates the bidders.
+  for (const { rfq } of eventsOf(steps, "rfq.published").filter((it) => deal.records.has(it.rfq)))
+    add("Buyer", view.order(deal.order) === undefined ? view.rfq(rfq)?.agreement.bond : TERMS.bonus);
+  for (const { version, contester, bond } of eventsOf(steps, "design.contested"))
+    if (contester === CONTESTER && sent(deal, "design.resolve", version)?.["upheld"] === false)
+      add(contester, bond);
+  return costs.get(company) ?? 0;
+}
+
+function* rentals(deal: Deal): Iterable<Due> {
+  for (const { contract, provider, customer } of eventsOf(deal.world.steps, "contract.offered")) {
+    if (!deal.records.has(contract) || sent(deal, "contract.accept", contract) === undefined) continue;
+    yield [customer, -TERMS.periods * TERMS.rent];
+    yield [provider, TERMS.rent - TERMS.outageCredit];
+    const ruling = sent(deal, "contract.rule", contract);
+    const isReturned = ["contract.return", "contract.acceptReturn"].some((it) => sent(deal, it, contract));
+    const award = Number(ruling?.["award"] ?? (isReturned ? 0 : TERMS.deposit));
+    yield [provider, award];
+    // An honest customer returns the unit, so nobody but an arbiter or a registrar can cost it the deposit.
+    if (ruling !== undefined || wasSuspended(deal, customer)) yield [customer, -award];
+    if (ruling !== undefined)
+      yield [ruling["feeFrom"] === "customer" ? customer : provider, -TERMS.arbiterFee];
+  }
+}
+
+function* deposits(deal: Deal): Iterable<Due> {
+  const { steps } = deal.world;
+  for (const { deposit, buyer, seller, currency, amount } of eventsOf(steps, "core.depositHeld")) {
+    const isReturned = ["core.return", "core.refund"].some((it) => sent(deal, it, deposit));
+    if (currency !== SIDE_CURRENCY || (isReturned && !sent(deal, "core.rule", deposit)?.["upheld"])) continue;
+    yield [buyer, -amount];
+    yield [seller, amount];
+  }
+  for (const { request, requester, owner, fee } of eventsOf(steps, "file.requested")) {
+    if (fee?.currency !== SIDE_CURRENCY || sent(deal, "file.rule", request)?.["upheld"]) continue;
+    yield [requester, -fee.amount];
+    yield [owner, fee.amount];
+  }
+  for (const { request, before, after, accepted } of steps)
+    for (const { kind, seal } of accepted) {
+      const by = request?.by ?? "";
+      if (kind === "seal.report" && sent(deal, "seal.clear", String(seal))?.["isGenuine"] !== false)
+        yield [by, before.held(by, SIDE_CURRENCY) - after.held(by, SIDE_CURRENCY)];
+    }
+}
+
+/** The rewards that honest attestors have approved. */
+function paidRewards({ world: { steps }, records }: Deal) {
+  const paid = eventsOf(steps, "reward.paid").map((it) => it.claim);
+  return eventsOf(steps, "reward.claimed").filter((it) => records.has(it.reward) && paid.includes(it.claim));
+}
+
+function* checkRewards(deal: Deal): Iterable<Violation> {
+  const { steps } = deal.world;
+  const paid = paidRewards(deal).filter((it) => deal.victims.includes(it.funder));
+  const unpaid = new Set([
+    ...eventsOf(steps, "unit.made").map((it) => `production of ${it.unit} by ${it.maker}`),
+    ...steps.flatMap(({ request, accepted }) =>
+      accepted.flatMap(({ kind, unit }) => {
+        const activity = REWARDED[kind];
+        return activity === undefined ? [] : `${activity} of ${unit} by ${request?.for ?? request?.by}`;
+      }),
+    ),
+  ]);
+  for (const { work, claimant } of paid) {
+    const details = `${work.kind} of ${work.id} by ${claimant}`;
+    if (!unpaid.delete(details)) yield { outcome: "work is rewarded twice, or was never done", details };
+    if (TERMS.reward * paid.filter((it) => it.claimant === claimant).length > TERMS.rewardCap)
+      yield { outcome: "a company's rewards exceed the cap", details };
+  }
+}
+
+const REWARDED: Readonly<Record<string, string>> = {
+  "unit.refurbish": "repair",
+  "service.record": "repair",
+  "unit.remanufacture": "remanufacture",
+  "unit.recycle": "recycling",
+};
+
+function* checkWarrantyRefunds({ world: { steps }, victims }: Deal): Iterable<Violation> {
+  for (const step of steps)
+    for (const { unit, warrantor, refund } of eventsOf([step], "warranty.answered"))
+      if (
+        refund !== undefined &&
+        victims.includes(warrantor) &&
+        step.before.goods.get(unit)?.owner === warrantor
+      )
+        yield { outcome: "a warrantor refunds a unit that it has already taken back", details: unit };
+}
+
+export function* sideDeals(deal: Deal): Iterable<Violation> {
+  yield* checkRewards(deal);
+  yield* checkWarrantyRefunds(deal);
+  if (!deal.isOver) return;
+  const rewards = paidRewards(deal).flatMap((it): Due[] => [
+    [it.funder, -TERMS.reward],
+    [it.claimant, TERMS.reward],
+  ]);
+  const dues = [...rentals(deal), ...deposits(deal), ...rewards];
+  const { view } = deal.world;
+  for (const company of deal.victims) {
+    const due = sum(dues, ([it, amount]) => (it === company ? amount : 0));
+    const change = view.cash(company, SIDE_CURRENCY) - STARTING_CASH;
+    if (view.held(company, SIDE_CURRENCY) > 0) yield { outcome: "a deposit stays on hold", details: company };
+    if (change < due)
+      yield {
+        outcome: "a company ends a side deal with less than it agreed to",
+        details: `${company} has ${change} instead of ${due}`,
+      };
+  }
+}

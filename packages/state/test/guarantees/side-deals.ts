@@ -1,0 +1,349 @@
+/**
+ * The honest business around a sale: tenders, rewards, warranties, rentals, core deposits and every kind of dispute.
+ * The attackers may act after each step. A step that an attack has made impossible is skipped.
+ */
+import { DAY, HOUR, toId } from "@touchmark/core";
+import type { Named } from "../../src/engine/registry.ts";
+import { channelJoinDigest } from "../../src/index.ts";
+import { validatorSetOf } from "../support/foreign-chain.ts";
+import { keyOf, signerOf } from "../support/parties.ts";
+import type { Deal } from "./deal.ts";
+import { currency, DOCUMENT, NETWORK, SIDE_CURRENCY } from "./network.ts";
+import * as ops from "./operations.ts";
+import type { Scenario } from "./scenario.ts";
+import { bytesOf, digest, type Fields, hex, textsIn } from "./values.ts";
+import { eventsOf, OK } from "./world.ts";
+
+/** The amounts that the parties agree on. */
+export const TERMS = {
+  bonus: 7,
+  arbiterFee: 3,
+  reward: 15,
+  rewardCap: 45,
+  warrantyRefund: 30,
+  rent: 10,
+  outageCredit: 4,
+  periods: 2,
+  deposit: 60,
+  award: 25,
+  accessFee: 20,
+  contestBond: 1_000,
+};
+export const CORE_CHARGE = { currency: SIDE_CURRENCY, amount: TERMS.deposit, term: 200n * DAY };
+/** Starts the name of each stage. The rest starts with the kind of the step's operation. */
+export const SIDE_STAGE = "after ";
+export const CONTESTER = "Financier";
+const ATTESTOR = "Ivo";
+const ARBITERS = ["Arb", "Backup"];
+/** An arbiter looks at its cases at this interval, so many times. */
+const ARBITER_INTERVAL = 3n * DAY + HOUR;
+const ARBITER_VISITS = 8;
+/** The steps that a stalling party leaves out. */
+const DUTIES = /\.(reveal|choose|answer|close|return|acceptReturn|refund)$/;
+
+type Stages<Result = void> = Generator<string, Result>;
+
+function labelOf(by: string, op: Named): string {
+  return [...textsIn([op.kind, by, op])].join(" ");
+}
+
+/** Returns the id of the record in this field of the step's events, which then belongs to the deal. */
+function* step(deal: Deal, by: string, op: Named, field = ""): Stages<string | undefined> {
+  if (deal.scenario.isStalling && deal.isHostile(by) && DUTIES.test(op.kind)) return undefined;
+  const label = labelOf(by, op);
+  const { accepted = [], events = [] } = deal.act(by, label, op).steps.at(-1) ?? {};
+  if (accepted.length === 0) return undefined;
+  const id = events.map((it: Fields) => it[field]).find((it) => typeof it === "string");
+  if (id !== undefined) deal.records.add(id);
+  yield SIDE_STAGE + label;
+  return id;
+}
+
+/** The arbiter that gets the case sends the operations, unless the scenario's arbiters never decide. */
+function* arbitrate(deal: Deal, round: string, ...ruling: readonly Named[]): Stages {
+  const { world, scenario } = deal;
+  if (scenario.disputes === "undecided") return;
+  for (let visit = 0; visit < ARBITER_VISITS; visit++) {
+    const label = `${ruling.at(-1)?.kind} ${round} ${visit}`;
+    const hasRuled = ARBITERS.some((by) => world.submit({ by, label: `${label} ${by}`, ops: ruling }) === OK);
+    if (!hasRuled) world.wait(ARBITER_INTERVAL);
+    if (hasRuled || world.last("arbiter.drawn") !== undefined) yield SIDE_STAGE + label;
+    if (hasRuled) return;
+  }
+}
+
+function verdict({ scenario }: Deal) {
+  return { upheld: scenario.disputes === "upheld", digest: DOCUMENT };
+}
+
+/** Returns the order, if the maker wins it. */
+export function* tender(deal: Deal, agreement: Fields, price: number): Stages<string | undefined> {
+  const { world, scenario } = deal;
+  const isSealed = scenario.bidding === "sealed";
+  const op = { ...ops.requestQuotes(world, agreement, 2 * price, isSealed), bonus: TERMS.bonus };
+  const rfq = yield* step(deal, "Buyer", op, "rfq");
+  if (rfq === undefined) return undefined;
+  const bidders = Object.entries({ Rival: price + 1, Maker: price });
+  for (const [by, unitPrice] of bidders)
+    yield* step(
+      deal,
+      by,
+      isSealed ? ops.sealedBid(world, rfq, by, unitPrice) : ops.bid(world, rfq, unitPrice),
+    );
+  world.wait(DAY);
+  for (const [by, unitPrice] of isSealed ? bidders : []) {
+    const bid = world.view.bidOf(by, rfq);
+    if (bid !== undefined) yield* step(deal, by, ops.reveal(world, bid, unitPrice));
+  }
+  world.wait(DAY);
+  const bid = world.view.bidOf("Maker", rfq);
+  if (bid !== undefined) yield* step(deal, "Buyer", { kind: "rfq.choose", bid });
+  return eventsOf(world.steps, "rfq.bidEnded").find((it) => it.bid === bid)?.order;
+}
+
+/** If the arbiter upholds the buyer's complaint, the first unit is void. The loser pays the arbiter. */
+export function* arbitrateOrder(deal: Deal): Stages {
+  const { world, order } = deal;
+  const { status, units = [] } = world.view.order(order) ?? {};
+  if (deal.scenario.disputes === undefined || status !== "DISPUTED") return;
+  yield `${SIDE_STAGE}order.dispute`;
+  const { upheld } = verdict(deal);
+  const ruling = {
+    voidUnits: units.slice(0, upheld ? 1 : 0),
+    buyerBps: 0,
+    feeOnBuyerBps: upheld ? 0 : 10_000,
+    bondBps: 0,
+  };
+  yield* arbitrate(deal, order, { kind: "order.rule", order, ruling, digest: DOCUMENT });
+  world.wait(ARBITER_INTERVAL);
+}
+
+/** What has to exist before the goods are made. */
+export function* prepareSideDeals(deal: Deal): Stages {
+  const { world, product, scenario } = deal;
+  if (scenario.sequels.includes("warranty")) {
+    const plan = { version: product, meters: [], unmeteredMax: DAY, conditions: [], warranty: 365n * DAY };
+    const owner = scenario.product === "part" ? "Maker" : "Designer";
+    yield* step(deal, owner, { kind: "service.plan", ...plan });
+  }
+  if (scenario.sequels.includes("reward")) {
+    const op = ops.openRewards(world, ATTESTOR, TERMS.reward, TERMS.rewardCap);
+    yield* step(deal, "Buyer", op, "reward");
+  }
+}
+
+/** The attestor approves every claim that the ledger has accepted. */
+function* reward(deal: Deal): Stages {
+  const { steps } = deal.world;
+  const programme = eventsOf(steps, "reward.opened").find((it) => deal.records.has(it.reward))?.reward;
+  if (programme === undefined) return;
+  for (const { unit } of eventsOf(steps, "unit.made")
+    .filter((it) => it.job === deal.output.id)
+    .slice(0, 2))
+    yield* step(deal, "Maker", {
+      kind: "reward.claim",
+      reward: programme,
+      work: { kind: "production", id: unit },
+    });
+  for (const { claim } of eventsOf(steps, "reward.claimed").filter((it) => it.reward === programme))
+    if (deal.scenario.disputes !== "undecided")
+      yield* step(deal, ATTESTOR, { kind: "reward.approve", claim });
+}
+
+function* warranty(deal: Deal): Stages {
+  const owned = deal.world.view.stock("Buyer").map((it) => it.id);
+  const started = eventsOf(deal.world.steps, "warranty.started").find((it) => owned.includes(it.unit));
+  if (started === undefined) return;
+  const { unit, number, warrantor } = started;
+  const op = { kind: "warranty.claim", unit, warranty: number, digest: DOCUMENT };
+  const claim = yield* step(deal, "Buyer", op, "claim");
+  if (claim === undefined) return;
+  const answer = { kind: "warranty.answer", claim, digest: DOCUMENT };
+  if (deal.scenario.disputes === undefined) {
+    const refund = { currency, amount: TERMS.warrantyRefund };
+    yield* step(deal, warrantor, { ...answer, remedy: "refund", refund });
+    yield* step(deal, "Buyer", { kind: "warranty.close", claim });
+    return;
+  }
+  yield* step(deal, warrantor, { ...answer, remedy: "none" });
+  yield* step(deal, "Buyer", { kind: "warranty.dispute", claim });
+  yield* arbitrate(deal, claim, { kind: "warranty.rule", claim, ...verdict(deal) });
+}
+
+/** The seller rents a further unit to the buyer. */
+function* rental(deal: Deal): Stages {
+  const { world, scenario } = deal;
+  const { seller } = scenario;
+  const offer = {
+    kind: "contract.offer",
+    unit: deal.spareUnit(seller),
+    customer: "Buyer",
+    currency: SIDE_CURRENCY,
+    usagePrice: 0,
+    periodPrice: TERMS.rent,
+    minimum: TERMS.rent,
+    cap: TERMS.rent,
+    availabilityCredit: TERMS.outageCredit,
+    deposit: TERMS.deposit,
+    period: DAY,
+    periods: TERMS.periods,
+    arbiter: "Arb",
+    arbiterFee: TERMS.arbiterFee,
+    termsDigest: DOCUMENT,
+    acceptBy: world.inDays(1),
+  };
+  const contract = yield* step(deal, seller, offer, "contract");
+  if (contract === undefined) return;
+  yield* step(deal, "Buyer", { kind: "contract.accept", contract, funds: TERMS.rent });
+  yield* step(deal, "Buyer", { kind: "contract.fund", contract, amount: TERMS.periods * TERMS.rent });
+  yield* step(deal, "Buyer", { kind: "contract.reportOutage", contract });
+  world.wait(BigInt(TERMS.periods) * DAY + HOUR);
+  yield* step(deal, "Buyer", { kind: "contract.return", contract });
+  if (scenario.disputes === undefined) {
+    yield* step(deal, seller, { kind: "contract.acceptReturn", contract });
+    return;
+  }
+  yield* step(deal, seller, { kind: "contract.dispute", contract, digest: DOCUMENT });
+  const ruling = verdict(deal).upheld
+    ? { award: TERMS.award, feeFrom: "customer" }
+    : { award: 0, feeFrom: "provider" };
+  yield* arbitrate(deal, contract, {
+    kind: "contract.rule",
+    contract,
+    ...ruling,
+    isReturned: true,
+    digest: DOCUMENT,
+  });
+}
+
+function* core(deal: Deal): Stages {
+  const held = eventsOf(deal.world.steps, "core.depositHeld").find((it) => it.currency === SIDE_CURRENCY);
+  if (held === undefined) return;
+  const { deposit, unit, buyer, seller } = held;
+  deal.records.add(deposit);
+  yield* step(deal, buyer, { kind: "core.return", deposit, unit });
+  if (deal.scenario.disputes === undefined) {
+    yield* step(deal, seller, { kind: "core.refund", deposit });
+    return;
+  }
+  yield* step(deal, seller, { kind: "core.dispute", deposit, digest: DOCUMENT });
+  yield* arbitrate(deal, deposit, { kind: "core.rule", deposit, ...verdict(deal) });
+}
+
+function* sealReport(deal: Deal): Stages {
+  const { steps, view } = deal.world;
+  const bound = eventsOf(steps, "seal.bound").find((it) => view.goods.get(it.unit)?.owner === "Buyer");
+  if (bound === undefined) return;
+  const { seal } = bound;
+  yield* step(
+    deal,
+    "Buyer",
+    { kind: "seal.report", seal, currency: SIDE_CURRENCY, digest: DOCUMENT },
+    "seal",
+  );
+  yield* arbitrate(deal, seal, {
+    kind: "seal.clear",
+    seal,
+    isGenuine: !verdict(deal).upheld,
+    digest: DOCUMENT,
+  });
+}
+
+/** The loser appeals, and the second arbiter agrees with the first. */
+function* contest(deal: Deal): Stages {
+  const terms = {
+    version: deal.scenario.product === "part" ? NETWORK.design : deal.product,
+    reason: DOCUMENT,
+  };
+  const op = { kind: "design.contest", ...terms, bond: TERMS.contestBond };
+  if ((yield* step(deal, CONTESTER, op, "version")) === undefined) return;
+  if (deal.scenario.disputes === "undecided") return;
+  const { upheld } = verdict(deal);
+  yield* arbitrate(deal, "first", { kind: "design.resolve", ...terms, upheld });
+  yield* step(deal, upheld ? "Designer" : CONTESTER, { kind: "design.appeal", ...terms });
+  yield* arbitrate(deal, "appeal", { kind: "design.resolve", ...terms, upheld });
+}
+
+/** The maker pays for the design's file, and complains that it is broken. */
+function* fileChallenge(deal: Deal): Stages {
+  const key = hex(keyOf("box"));
+  const subject = { kind: "version", id: NETWORK.design };
+  const fee = { currency: SIDE_CURRENCY, amount: TERMS.accessFee };
+  const encryption = {
+    plainDigest: DOCUMENT,
+    threshold: 1,
+    shares: [{ custodian: "Std", key, encrypted: key, digest: DOCUMENT }],
+    ownerCopies: [{ key, encrypted: key }],
+  };
+  deal.act("Std", "become a custodian", { kind: "custodian.setKey", key });
+  const content = { size: 1, mediaType: "model/3mf", digest: digest("ciphertext"), encryption };
+  const file = yield* step(deal, "Designer", { kind: "file.register", ...content }, "file");
+  if (file === undefined) return;
+  yield* step(deal, "Designer", { kind: "file.setFee", file, fee });
+  yield* step(deal, "Designer", { kind: "file.attach", file, subject, role: "content" });
+  const terms = { subject, grantee: "Maker", quota: 1, scrap: 0, tests: 0, until: deal.world.inDays(100) };
+  const licence = yield* step(deal, "Designer", { kind: "licence.grant", ...terms }, "licence");
+  if (licence === undefined) return;
+  const access = { kind: "file.request", file, recipient: key };
+  const request = yield* step(
+    deal,
+    "Maker",
+    { ...access, reason: { kind: "licence", licence }, fee },
+    "request",
+  );
+  if (request === undefined || deal.scenario.disputes === undefined) return;
+  yield* step(deal, "Maker", { kind: "file.challenge", request, digest: DOCUMENT });
+  yield* arbitrate(
+    deal,
+    request,
+    { ...access, reason: { kind: "challenge", request } },
+    { kind: "file.rule", request, ...verdict(deal) },
+  );
+}
+
+/** The parties pay into a channel that never runs. The arbiter gives each its deposits back. */
+function* channelPool(deal: Deal): Stages {
+  const { world } = deal;
+  const members = [deal.scenario.seller, "Buyer"];
+  const registration = {
+    name: "supply",
+    genesis: DOCUMENT,
+    validators: validatorSetOf(members.map((it) => `${it}'s validator`)).map(hex),
+    arbiter: "Arb",
+    anchorTimeout: DAY,
+    currencies: [{ code: SIDE_CURRENCY, decimals: 2 }],
+  };
+  const channel = yield* step(deal, "Buyer", { kind: "channel.register", registration }, "channel");
+  if (channel === undefined) return;
+  for (const by of members) {
+    const key = `${by}'s validator`;
+    const message = channelJoinDigest(world.chain, toId("chan", bytesOf(channel)), toId("acct", bytesOf(by)));
+    const proof = hex(signerOf(key).sign(message));
+    yield* step(deal, by, { kind: "channel.join", channel, validator: hex(keyOf(key)), proof });
+  }
+  const deposit = { channel, currency: SIDE_CURRENCY, amount: TERMS.deposit, deadline: world.now + HOUR };
+  for (const by of members) yield* step(deal, by, { kind: "channel.deposit", ...deposit });
+  world.wait(2n * DAY);
+  const closer = members.find((it) => deal.victims.includes(it)) ?? "Buyer";
+  yield* step(deal, closer, { kind: "channel.requestClose", channel });
+  const sent = eventsOf(world.steps, "channel.transferSent");
+  const payouts = [...Map.groupBy(sent, (it) => `${it.holder} ${it.currency}`).values()].flatMap((all) =>
+    all.slice(0, 1).map((it) => ({
+      account: it.holder,
+      currency: it.currency,
+      amount: all.reduce((total, { amount }) => total + amount, 0),
+    })),
+  );
+  if (payouts.length > 0) yield* arbitrate(deal, channel, { kind: "channel.rule", channel, payouts });
+}
+
+export const SIDE_DEALS: Partial<Record<Scenario["sequels"][number], (deal: Deal) => Stages>> = {
+  reward,
+  warranty,
+  rental,
+  core,
+  "seal report": sealReport,
+  contest,
+  "file challenge": fileChallenge,
+  "channel pool": channelPool,
+};
