@@ -48,7 +48,7 @@ const AREAS: readonly (readonly [RegExp, number])[] = [
 
 export const KINDS = Object.keys(SHAPES).filter((kind) => AREAS.some(([area]) => area.test(kind)));
 
-const RULINGS = /\.rule$|^seal\.clear|^design\.resolve/;
+export const RULINGS = /\.rule$|^seal\.clear|^design\.resolve/;
 
 /** The operations of offices that belong to no party. They act on request, but never rule on the deal's own records. */
 const OFFICES: readonly (readonly [RegExp, readonly string[]])[] = [
@@ -425,7 +425,8 @@ export class Attacker {
       const [name, shape] = this.prng.pick(Object.entries(shapes));
       op[name] = draw.value(name, shape.kind === "optional" ? shape.of : shape);
     }
-    return isWellFormed(op) && !(RULINGS.test(kind) && !textsIn(op).isDisjointFrom(draw.deal.records))
+    return isWellFormed(op) &&
+      !(RULINGS.test(kind) && [...textsIn(op)].some((it) => draw.deal.records.has(it)))
       ? op
       : undefined;
   }

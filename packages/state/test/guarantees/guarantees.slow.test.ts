@@ -4,8 +4,9 @@ import { budgetOf, chargeBudget } from "../../src/engine/limits/budgets.ts";
 import type { Context } from "../../src/engine/module.ts";
 import { Refusal } from "../../src/engine/refusal.ts";
 import { balances, type Lot, lots, registry } from "../../src/index.ts";
+import { RULINGS } from "./attacker.ts";
 import type { Deal } from "./deal.ts";
-import { check, type Move, play, replay } from "./episode.ts";
+import { check, GUARANTEES, type Move, play, replay } from "./episode.ts";
 import { currency } from "./network.ts";
 import { describeFinding } from "./report.ts";
 import type { Scenario } from "./scenario.ts";
@@ -21,6 +22,18 @@ const SALE: Scenario = {
   isMachineSigned: false,
   sequels: [],
   hostile: ["Rival"],
+};
+const UNIT_DISPUTES: Partial<Scenario> = {
+  form: "units",
+  deal: "direct sale",
+  sequels: ["warranty", "rental", "seal report", "core", "reward"],
+};
+const TENDER_DISPUTES: Partial<Scenario> = {
+  form: "units",
+  deal: "escrow",
+  product: "design",
+  isCertified: false,
+  sequels: ["file challenge", "contest", "channel pool"],
 };
 const BUYER = toId("acct", bytesOf("Buyer"));
 /** A harmless operation, in whose handler the tests plant their faults. */
@@ -56,15 +69,15 @@ function takeMoney(ctx: Context): void {
   ctx.put(balances, key, { ...balance, free: Amount.of(balance.free - 1) });
 }
 
-function refusing(kind: string): Fault {
+function refusing(kind: string): () => void {
   return () =>
     replaceHandler(kind, () => {
       throw new Refusal("OVERFLOW", {});
     });
 }
 
-function stopSpreading(): void {
-  const spy = vi.spyOn(registry.timer("recall.spread"), "run").mockImplementation(() => undefined);
+function stopTimer(kind: string): void {
+  const spy = vi.spyOn(registry.timer(kind), "run").mockImplementation(() => undefined);
   onTestFinished(() => spy.mockRestore());
 }
 
@@ -81,17 +94,50 @@ describe("the oracles", () => {
     { form: "assembly", deal: "escrow", hasCarrier: true, product: "design", sequels: ["recall"] },
     { form: "units", deal: "escrow", product: "design", hostile: ["Rival", "Maker"], hasOldStock: true },
     { form: "units", deal: "rate card", product: "design" },
-    { form: "units", deal: "direct sale", sequels: ["build"] },
+    { form: "units", deal: "direct sale", sequels: ["warranty", "rental", "core", "reward", "build"] },
   ])("a deal without attacks completes and breaks no guarantee: %j", (changes) => {
     const deal = replay({ ...SALE, ...changes }, []);
     expect(deal.refused).toEqual([]);
     expect(check(deal)).toEqual([]);
   });
 
+  test.each<[Partial<Scenario>, string]>([
+    [{ ...UNIT_DISPUTES, disputes: "upheld" }, "warranty.rule contract.rule seal.clear core.rule"],
+    [{ ...UNIT_DISPUTES, disputes: "undecided" }, ""],
+    [
+      { ...TENDER_DISPUTES, bidding: "sealed", disputes: "dismissed" },
+      "order.rule file.rule design.resolve design.resolve channel.rule",
+    ],
+    [{ ...TENDER_DISPUTES, bidding: "open", disputes: "undecided" }, ""],
+  ])("a deal with disputes gets its rulings and breaks no guarantee: %j", (changes, rulings) => {
+    const deal = replay({ ...SALE, ...changes }, []);
+    const kinds = deal.world.steps.flatMap((it) => it.accepted).map((it) => it.kind);
+    expect(deal.refused).toEqual([]);
+    expect(kinds.filter((it) => RULINGS.test(it)).join(" ")).toBe(rulings);
+    expect(check(deal, GUARANTEES, [1, 2])).toEqual([]);
+  });
+
+  test.each<[string, string]>([
+    ["contract.return", "a company ends a side deal with less than it agreed to"],
+    ["contract.returnEnds", "a deposit stays on hold"],
+  ])("the money oracle reports a rental in which %s does nothing", (kind, outcome) => {
+    const isTimer = kind === "contract.returnEnds";
+    if (isTimer) stopTimer(kind);
+    else refusing(kind)();
+    const hostile = isTimer ? ["Buyer"] : ["Maker"];
+    const changes = { form: "units", sequels: ["rental"], disputes: "undecided", isStalling: true } as const;
+    const deal = replay({ ...SALE, ...changes, hostile }, []);
+    expect(check(deal, [], [1]).map((it) => it.outcome)).toContain(outcome);
+  });
+
   test.each<[number, string, Fault]>([
     [1, "the buyer is charged for goods that it does not have", takeMoney],
     [2, "another company takes or destroys goods", changeBoughtLot({ left: Quantity.of(1) })],
-    [3, "a recall of the material is missing from a lot that contains the goods", stopSpreading],
+    [
+      3,
+      "a recall of the material is missing from a lot that contains the goods",
+      () => stopTimer("recall.spread"),
+    ],
     [4, "goods cannot be sold (OVERFLOW)", refusing("shipment.despatch")],
     [5, "a certificate covers more than earned it", changeBoughtLot({ left: Quantity.of(5) })],
     [6, "a recall of the output is refused (OVERFLOW)", refusing("recall.open")],

@@ -168,6 +168,16 @@ function* checkRefunds(deal: Deal): Iterable<Violation> {
       };
 }
 
+/** Whether the company took over goods that already showed the warning, such as the inputs of a reversed batch. */
+function hasAccepted(steps: readonly Step[], company: string | undefined, warning: string): boolean {
+  return steps.some(({ before, after }) =>
+    after
+      .stock(company)
+      .filter(({ id }) => before.goods.get(id)?.owner !== company)
+      .some(({ id }) => before.warningsOn(id).some((it) => it.id === warning)),
+  );
+}
+
 function* checkRecallRights(deal: Deal): Iterable<Violation> {
   const { steps, view } = deal.world;
   const lineage = new Lineage(steps);
@@ -193,10 +203,15 @@ function* checkRecallRights(deal: Deal): Iterable<Violation> {
       const shown = [it.id, ...world.view.labels(it).map((label) => label.lot)].flatMap((id) =>
         world.view.warningsOn(id),
       );
-      for (const { author, cause } of shown.filter((warning) => !isTrueBreach(deal, warning)))
-        if (author === company && (cause === "recall" || !touched.has(it.id)))
+      for (const warning of shown)
+        if (
+          warning.author === company &&
+          (warning.cause === "recall" || !touched.has(it.id)) &&
+          !isTrueBreach(deal, warning) &&
+          !hasAccepted(steps, it.owner, warning.id)
+        )
           yield {
-            outcome: `a ${cause} marks goods that contain nothing of its author's`,
+            outcome: `a ${warning.cause} marks goods that contain nothing of its author's`,
             details: `${company} marks ${it.id} of ${it.owner}`,
           };
     }
