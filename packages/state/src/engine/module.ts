@@ -320,6 +320,8 @@ export interface Lease {
   /** The contract has started, and a meter sets its charges. */
   readonly isMetered: boolean;
   readonly hasOutage: boolean;
+  /** The term has started and has not ended. */
+  readonly isRunning: boolean;
 }
 
 /** The kinds of network that founders can choose instead of listing domains. */

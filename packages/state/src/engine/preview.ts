@@ -25,7 +25,7 @@ import {
   spreadTurns,
   waitingIndexes,
 } from "../records/recalls.ts";
-import { unitEvents, unitRepayments } from "../records/units.ts";
+import { unitDepartures, unitEvents, unitRepayments } from "../records/units.ts";
 import { numberOfKey, SINGLETON_KEY } from "../store/keyspace.ts";
 import { Overlay } from "../store/overlay.ts";
 import { type Reader, viewOf } from "../store/store.ts";
@@ -105,6 +105,7 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
     registry.timerSpace,
     unitEvents,
     unitRepayments,
+    unitDepartures,
     lotDepths,
     linkCounts,
     budgetUsage,

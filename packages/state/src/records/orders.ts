@@ -243,6 +243,8 @@ const order = tuple({
   hadStoppedJob: trailing(boolean),
   /** set once the maker has taken back a unit that was received or reported as delivered. */
   hadReturn: trailing(boolean),
+  /** set if the inspector acted on the last day before the final deadline. */
+  wasInspectorLate: trailing(boolean),
 });
 export type Order = ValueOf<typeof order>;
 export const orders = entity(

@@ -341,6 +341,16 @@ export const unitRepayments = keyspace(
   "blinded",
 );
 
+/** RT-2: when a company last sold or installed a unit. */
+export const unitDepartures = keyspace(
+  "unitDepartures",
+  3804,
+  tuple({ unit: unitId, owner: acct }),
+  Nanos.schema,
+  "operator",
+  "blinded",
+);
+
 const UNIT_EVENT_BYTES_MAX = 8_192;
 
 const unitEvent = tuple({
@@ -375,6 +385,7 @@ export const unitsManifest = {
     hiddenParts,
     unitEvents,
     unitRepayments,
+    unitDepartures,
     assemblyFlags,
     namingConsents,
   ],

@@ -237,7 +237,7 @@ describe("an order of certified material", () => {
     const [plain, late] = [it.giveLot("Mia", 10), it.giveLot("Mia", 10)];
     it.recall("Sue", ofLot(recalled));
     it.ledger.wait(2n * DAY);
-    expect(fill(expired).shipped).toBe("RELEASE_UNMET");
+    expect(() => fill(expired)).toThrow("job.produce by Mia was refused with WRONG_STATUS");
     const { amend, shipped, unit } = fill(valid);
     it.issue(late);
     for (const lot of [expired, recalled, plain, late]) expect(amend(lot)).toBe("LOTS_MISMATCH");

@@ -12,7 +12,7 @@ import { free } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
 
 /** Mia has delivered 100 pieces to Cy for 1,000, due in 60 days. Ben is a financier. */
-function invoiced() {
+function invoiced(paymentTerms = ON_TERMS.payment.terms) {
   const it = new ReturnFixture();
   const { ledger } = it;
   plantRole(ledger, "Ben", "financier");
@@ -20,7 +20,7 @@ function invoiced() {
   const hidden = new Map<string, number>();
   const wealth = () => ["Cy", "Mia", "Ben"].map((name) => free(ledger, name) + (hidden.get(name) ?? 0));
   const before = wealth();
-  const { shipment } = it.delivery(ON_TERMS);
+  const { shipment } = it.delivery({ payment: { kind: "invoice", terms: paymentTerms } });
   const {
     id: invoice,
     receivables: [receivable],
@@ -87,6 +87,26 @@ test.each(["Mia", "Ben"])("RT-7 a debt that %s waived is not refunded", (holder)
   expect(gains("Cy")[0]).toBe(0);
 });
 
+test.each([0, 40, 100])(
+  "FI-10 after late interest and a return of %i, recourse costs only the face value",
+  (count) => {
+    const lateInterest = { bpsPerYear: 10_000, capBps: 10_000 };
+    const { it, shipment, finance, hide, gains } = invoiced({ ...ON_TERMS.payment.terms, lateInterest });
+    finance();
+    hide("Cy");
+    for (const days of [61n, 50n]) it.ledger.wait(days * DAY);
+    if (count > 0) it.creditNote(it.adjustment(shipment, count));
+    expect(gains("Cy")).toEqual([0, 0, 0]);
+  },
+);
+
+function sellUnit(it: ReturnFixture, unit: Id<"unit">, price: number): Id<"ship"> {
+  const order = it.confirmed({ lines: [{ ...it.line(1, price, 1), version: it.version }] });
+  const shipment = it.despatched(unit, { order });
+  it.mustSend("Cy", it.receiveOp(shipment));
+  return shipment;
+}
+
 /** Cy has paid Mia 2,000 for a unit with a part. Both are recalled, and the unit has a warranty. */
 function soldAssembly() {
   const it = new ReturnFixture();
@@ -95,9 +115,7 @@ function soldAssembly() {
   const [unit, part, before] = [it.liveUnit(), it.liveUnit(), free(it.ledger, "Cy")];
   const install = { kind: "unit.install", unit: part, into: unit, slot: "motor" };
   it.mustSend("Mia", install);
-  const order = it.confirmed({ lines: [{ ...it.line(1, 2_000, 1), version: it.version }] });
-  const shipment = it.despatched(unit, { order });
-  it.mustSend("Cy", it.receiveOp(shipment));
+  const shipment = sellUnit(it, unit, 2_000);
   const open = {
     kind: "recall.open",
     source: { kind: "units", ids: [unit, part] },
@@ -188,6 +206,40 @@ test.each(["return", "lower"] as const)(
     expect([accept(back), accept(back, true)]).toEqual(["PARTS_CHANGED", "ok"]);
   },
 );
+
+test("RT-2 a unit that the supplier bought back and sold again cannot be returned at its first price", () => {
+  const it = new ReturnFixture();
+  const [unit, price] = [it.liveUnit(), { currency: "EUR", amount: 2_000 }];
+  const first = sellUnit(it, unit, 2_000);
+  it.mustSend("Cy", it.offerOp(unit, { to: it.ledger.id("Mia"), price }));
+  it.mustSend("Mia", it.acceptOp(unit, { price }));
+  const second = sellUnit(it, unit, 300);
+  expect(it.trySend("Cy", it.adjustOp(first, 1))).toBe("RECEIPT_MISMATCH");
+  it.sell(unit, "Cy", "Max");
+  it.sell(unit, "Max", "Cy");
+  expect(it.creditNote(it.adjustment(second, 1)).amount).toBe(300);
+});
+
+test.each([
+  ["kept", "ok"],
+  ["returned", "ALREADY_REPAID"],
+])("RM-13 a warranty refund for a part that is removed from a %s assembly gives %s", (state, code) => {
+  const it = new ReturnFixture();
+  const plan = { meters: [], unmeteredMax: DAY, conditions: [], warranty: 100n * DAY };
+  it.mustSend("Ada", { kind: "service.plan", version: it.version, ...plan });
+  const [unit, part, digest] = [it.liveUnit(), it.liveUnit(), digestOf("claim")];
+  // The first sale starts the part's warranty.
+  it.sell(part, "Mia", "Max");
+  it.sell(part, "Max", "Mia");
+  it.mustSend("Mia", { kind: "unit.install", unit: part, into: unit, slot: "motor" });
+  const shipment = sellUnit(it, unit, 2_000);
+  const claimed = it.send("Cy", { kind: "warranty.claim", unit: part, warranty: 1, digest });
+  if (state === "returned") it.creditNote(it.adjustment(shipment, 1));
+  it.mustSend(state === "returned" ? "Mia" : "Cy", { kind: "unit.remove", unit: part });
+  const answer = { remedy: "refund", refund: { currency: "EUR", amount: 500 }, digest };
+  const claim = idIn(claimed, "warranty.claimed", "wclm", "claim");
+  expect(it.trySend("Mia", { kind: "warranty.answer", claim, ...answer })).toBe(code);
+});
 
 function serialised(it: BatchFixture, prefix: string, quantity: number) {
   const [seed, serials] = [

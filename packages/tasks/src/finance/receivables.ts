@@ -278,7 +278,7 @@ export const claimRecourse = task({
   async execute(client, input, run) {
     const receipt = await run.submitOnly(async () => {
       const { receivable, invoice } = await readWithInvoice(client, input.receivable);
-      const { seller, amount } = firstClaim(receivable);
+      const { seller, guaranteed } = firstClaim(receivable);
       if (seller === undefined)
         throw new InputError(
           "you have no recourse for this receivable",
@@ -289,7 +289,7 @@ export const claimRecourse = task({
       const term = durationInWords(await client.parameter("repaymentTerm"));
       await client.confirm({
         title: `Claim recourse from ${name} for ${await describeInvoice(client, invoice)}`,
-        lines: [await moneyLine(client, `${name} owes you in ${term}`, amount, invoice.currency)],
+        lines: [await moneyLine(client, `${name} owes you in ${term}`, guaranteed, invoice.currency)],
         notes: [
           `Whatever the debtor pays from now on goes to ${name}.`,
           await describeCredit(client, seller),

@@ -183,7 +183,7 @@ async function warnOfUncertified(
     const missing = required.find((id) => !issued.some((it) => equalBytes(it.standard, id) && !it.revokedBy));
     const code = missing && (await client.require(standards, missing)).code;
     if (code !== undefined)
-      client.warn(`The order cannot ship until lot ${shortId("lot", lot)} has a ${code} certificate.`);
+      client.warn(`The job cannot use lot ${shortId("lot", lot)} until it has a ${code} certificate.`);
   }
 }
 

@@ -22,6 +22,7 @@ function leaseOf(ctx: Context, unit: Unit): Lease | undefined {
     customer: terms.customer,
     isMetered: terms.meter !== undefined && status !== "OFFERED",
     hasOutage: account?.outageSince !== undefined,
+    isRunning: status === "ACTIVE" || status === "SUSPENDED",
   };
 }
 

@@ -202,7 +202,7 @@ export const claimRecourse = operation({
   who: "The participant that bought the receivable, or lent against it, with recourse",
   rights: { staff: ["finance", "integration"], session: "scoped", essential: true },
   description:
-    "After a default, and within the `recourseTerm` parameter, return the receivable to the participant that sold or pledged it to you. You receive an invoice against that participant for the unpaid amount or the rest of the repayment, due after the `repaymentTerm` parameter.",
+    "After a default, and within the `recourseTerm` parameter, return the receivable to the participant that sold or pledged it to you. You receive an invoice against that participant for the face value less all payments, or the rest of the repayment, due after the `repaymentTerm` parameter.",
   codes: ["NO_RECOURSE", "RECEIVABLE_PLEDGED"],
   events: [invoiceIssued, receivableReturned],
   alwaysAllowed: true,
@@ -215,7 +215,12 @@ export const claimRecourse = operation({
     const pledgor = pledge?.hasRecourse === true ? holder : undefined;
     const seller = pledge === undefined ? receivable.recourse : pledgor;
     if (seller === undefined || recourseUntil === undefined || ctx.now > recourseUntil) refuse("NO_RECOURSE");
-    const [by, amount] = [ctx.acting, pledge?.owed ?? receivable.unpaid];
+    // FI-10: a payment covers interest first, so a seller's credit (RT-7) leaves part of the face value unpaid.
+    const [by, amount] = [
+      ctx.acting,
+      pledge?.owed ?? Amount.of(Math.max(0, receivable.amount - receivable.paid)),
+    ];
+    check(amount > 0, "NO_RECOURSE");
     const debt = {
       debtor: seller,
       creditor: by,

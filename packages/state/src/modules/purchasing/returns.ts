@@ -18,7 +18,7 @@ import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
-import { units } from "../../records/units.ts";
+import { unitDepartures, units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
@@ -188,13 +188,18 @@ function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: rea
 
 /** RT-2: the units among these items of a charged delivery. Refuses one that has earned a refund since then. */
 function requireCreditableUnits(ctx: Context, shipment: Id<"ship">, returned: readonly ItemQuantity[]) {
-  const [{ items, endedAt }, charge] = [ctx.require(shipments, shipment), ctx.get(receiptCharges, shipment)];
+  const { items, endedAt, sender } = ctx.require(shipments, shipment);
+  const charge = ctx.get(receiptCharges, shipment);
   return returned.flatMap(({ item, quantity }, at) => {
     const [goods, line] = [items[item]?.goods, charge?.lines[item]];
     if (goods?.kind !== "unit" || line === undefined || quantity === 0) return [];
     // Ownership comes first, so that a former owner cannot probe for a refund.
     const { partChanges } = requireOwnUnit(ctx, goods.id);
-    requireNoRefundSince(ctx, goods.id, must(endedAt, "the time of the receipt"));
+    const receivedAt = must(endedAt, "the time of the receipt");
+    requireNoRefundSince(ctx, goods.id, receivedAt);
+    // A unit that the supplier has sold again belongs to that later sale.
+    const soldAt = ctx.get(unitDepartures, { unit: goods.id, owner: sender }) ?? receivedAt;
+    check(soldAt <= receivedAt, "RECEIPT_MISMATCH", { item });
     return [{ unit: goods.id, at, hasChanged: partChanges !== line.partChanges }];
   });
 }

@@ -1,4 +1,5 @@
 /** SC-12: a unit under a service contract stays whole, and stays its provider's, until the contract ends. */
+import type { Id } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -13,4 +14,10 @@ export function requireContractAllowsRepair(ctx: Context, unit: Unit): void {
   const lease = ctx.leaseOf(unit);
   if (lease === undefined) return;
   check(lease.hasOutage && !isSameId(unit.custodian, lease.customer), "UNIT_UNDER_CONTRACT");
+}
+
+/** SC-7: a provider could otherwise leave the unit with a friend, end the outage, and bill the rest of the term. */
+export function requireContractAllowsHandover(ctx: Context, unit: Unit, to: Id<"acct">): void {
+  const lease = isSameId(unit.owner, ctx.acting) ? ctx.leaseOf(unit) : undefined;
+  check(lease?.isRunning !== true || isSameId(to, lease.customer), "UNIT_UNDER_CONTRACT");
 }

@@ -3,13 +3,17 @@
  * that names the unit, from any module, in receipt order, and that the engine can derive the effects (I-32).
  */
 import { encode, type Fields, type Id, type TupleOf } from "@touchmark/core";
+import { isSameId } from "../../engine/checks.ts";
 import { extendThread } from "../../engine/digital-thread.ts";
 import type { Context, EventDefinition } from "../../engine/module.ts";
+import { certificates } from "../../records/certificates.ts";
+import { unitCertificates } from "../../records/certification.ts";
 import {
   hiddenParts,
   type InstalledPart,
   PART_PROBLEMS,
   type Unit,
+  unitDepartures,
   unitEvents,
   units,
 } from "../../records/units.ts";
@@ -72,12 +76,24 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   ctx.reportGoods({ kind: "unit", id, before });
   ctx.put(units, id, after);
   updateDependents(ctx, before, after);
+  if (before.status === "LIVE" && before.owner !== undefined && !isSameId(before.owner, after.owner))
+    ctx.put(unitDepartures, { unit: id, owner: before.owner }, ctx.now);
   const hasOtherParts = after.children.length !== before.children.length;
   if (hasOtherParts) compareWithBill(ctx, id);
   if ("quality" in change && after.parent !== undefined) compareWithBill(ctx, after.parent);
   if (hasOtherParts || (after.children.length > 0 && ("flag" in change || "parent" in change)))
     publishAssembly(ctx, id);
   if (["flag", "children", "quality", "compromisedSeal"].some((it) => it in change)) reportProblems(ctx, id);
+}
+
+/** one good part could otherwise earn certificates for many assemblies. A revocation stays visible. */
+export function dropCertificates(ctx: Context, id: Id<"unit">): void {
+  const listed = ctx.get(unitCertificates, id) ?? [];
+  const revoked = listed.filter((it) => ctx.require(certificates, it).revokedBy !== undefined);
+  if (revoked.length === listed.length) return;
+  if (revoked.length > 0) ctx.put(unitCertificates, id, revoked);
+  else ctx.remove(unitCertificates, id);
+  ctx.reportGoods({ kind: "effect", effect: "downgrade", id, size: { quantity: 1, unit: "pcs" } });
 }
 
 /** Replaces the unit's parts. U-25: its record gets only the ids of those that are shown. */

@@ -26,6 +26,14 @@ export function recordReturn(ctx: Context, unit: Id<"unit">): void {
   ctx.put(unitRepayments, unit, { ...ctx.get(unitRepayments, unit), returnedAt: ctx.now });
 }
 
+/** Call when a part leaves its assembly, whose credit has paid for it. */
+export function passReturnToPart(ctx: Context, assembly: Id<"unit">, part: Id<"unit">): void {
+  const returnedAt = ctx.get(unitRepayments, assembly)?.returnedAt;
+  if (returnedAt === undefined) return;
+  const before = ctx.get(unitRepayments, part);
+  if ((before?.returnedAt ?? 0n) < returnedAt) ctx.put(unitRepayments, part, { ...before, returnedAt });
+}
+
 export function requireNoRefundSince(ctx: Context, unit: Id<"unit">, time: Nanos): void {
   check((ctx.get(unitRepayments, unit)?.refundedAt ?? 0n) < time, "ALREADY_REPAID", { unit });
 }

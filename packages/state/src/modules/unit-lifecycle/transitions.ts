@@ -30,6 +30,7 @@ import {
   scrapped,
   sealRetired,
 } from "./events.ts";
+import { passReturnToPart } from "./repayments.ts";
 import { endAccrual } from "./usage.ts";
 
 export const offerExpires = timer({
@@ -160,6 +161,7 @@ export function releasePart(ctx: Context, from: Id<"unit">, id: Id<"unit">): voi
   const slot = must(part.slot, "the slot of an installed part");
   const holders = holdersOf(ctx, part);
   endAccrual(ctx, id, from);
+  passReturnToPart(ctx, from, id);
   const noAssembly = { parent: undefined, slot: undefined, flagHandle: undefined, counterHandle: undefined };
   changeUnit(ctx, id, { ...noAssembly, acknowledgedAt: undefined, status: "LIVE", ...holders });
   emitUnitEvent(ctx, removed, { unit: id, from, slot, ...holders });

@@ -30,6 +30,7 @@ import {
   coreChargeField,
   FINGERPRINTS_MAX,
   holdersOf,
+  type InstalledPart,
   installedParts,
   MADE_CHILDREN_MAX,
   namingConsents,
@@ -59,9 +60,18 @@ import {
 } from "../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../trade/orders/lifecycle.ts";
 import { requireCompletePart } from "../unit-lifecycle/bills.ts";
-import { requireContractAllowsRepair, requireNoContract } from "../unit-lifecycle/contract-lock.ts";
+import {
+  requireContractAllowsHandover,
+  requireContractAllowsRepair,
+  requireNoContract,
+} from "../unit-lifecycle/contract-lock.ts";
 import { checkCoreCharge, holdCoreDeposit, isSameCoreCharge } from "../unit-lifecycle/core-deposits.ts";
-import { changeParts, changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import {
+  changeParts,
+  changeUnit,
+  dropCertificates,
+  emitUnitEvent,
+} from "../unit-lifecycle/digital-thread.ts";
 import {
   accepted,
   conceded,
@@ -159,6 +169,7 @@ const offer = operation({
     else
       check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS", { expected: "MADE or LIVE" });
     checkTransferOffer(ctx, to, price, until);
+    requireContractAllowsHandover(ctx, unit, to);
     checkCoreCharge(ctx, what, coreCharge);
     ctx.setTimer(offerExpires, until, { unit: id });
     changeUnit(ctx, id, { offer: { what, to, price, until, coreCharge } });
@@ -269,9 +280,12 @@ function requireModifiableAssembly(ctx: Context, id: Id<"unit">, owner: Id<"acct
   return assembly;
 }
 
-/** Modifying a unit before it is sold resets its inspection result, unless that result is FAIL. */
-function qualityAfterChange({ status, quality, owner, maker }: Unit): Unit["quality"] {
-  return (status === "MADE" || isSameId(owner, maker)) && quality !== "FAIL" ? "NONE" : quality;
+/** Other parts end a unit's certificates. Before its sale they also reset its inspection result, unless that is FAIL. */
+function modifyAssembly(ctx: Context, id: Id<"unit">, parts: readonly InstalledPart[], height: number): void {
+  const { status, quality, owner, maker } = ctx.require(units, id);
+  const isReset = (status === "MADE" || isSameId(owner, maker)) && quality !== "FAIL";
+  changeParts(ctx, id, parts, { height, quality: isReset ? "NONE" : quality });
+  dropCertificates(ctx, id);
 }
 
 const installFields = {
@@ -336,7 +350,7 @@ export function installUnit(
     isShown: showsPart(ctx, assembly, part),
     problems: problemsOf(ctx, id, part),
   };
-  changeParts(ctx, into, [...children, child], { height, quality: qualityAfterChange(assembly) });
+  modifyAssembly(ctx, into, [...children, child], height);
   const noHolders = { owner: undefined, custodian: undefined };
   changeUnit(ctx, id, {
     parent: into,
@@ -374,12 +388,9 @@ export function removeUnit(ctx: Context, owner: Id<"acct">, id: Id<"unit">): voi
   check(equalBytes(holdersOf(ctx, part).owner, owner), "NOT_YOURS");
   const { parent } = part;
   if (parent === undefined) return refuse("WRONG_STATUS", { reason: "the unit is not installed" });
-  const assembly = requireModifiableAssembly(ctx, parent, owner);
+  requireModifiableAssembly(ctx, parent, owner);
   const children = installedParts(ctx, parent).filter((it) => !equalBytes(it.unit, id));
-  changeParts(ctx, parent, children, {
-    height: heightOf(ctx, children),
-    quality: qualityAfterChange(assembly),
-  });
+  modifyAssembly(ctx, parent, children, heightOf(ctx, children));
   releasePart(ctx, parent, id);
   recheckAssembly(ctx, parent, id, owner);
 }

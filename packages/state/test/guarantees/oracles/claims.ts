@@ -123,6 +123,17 @@ function* checkPassports({ world: { steps, view } }: Deal): Iterable<Violation> 
         };
 }
 
+function* checkAssemblies({ world: { steps, view } }: Deal): Iterable<Violation> {
+  const partsOf = (at: View, id: string) =>
+    at.stock().flatMap((it) => (it.assembly === id ? [it.id] : []));
+  for (const step of steps)
+    for (const { certificate, subject } of eventsOf([step], "certificate.issued")) {
+      const unit = view.stock().find((it) => it.id === subject.id && it.claims.includes(certificate));
+      if (unit !== undefined && partsOf(step.after, unit.id).join() !== partsOf(view, unit.id).join())
+        yield { outcome: "a certificate covers an assembly with other parts", details: unit.id };
+    }
+}
+
 /** The certified material that a buyer has paid for stays used up, unless the buyer is warned. */
 function* checkCertifiedOrder(deal: Deal): Iterable<Violation> {
   const { steps, view } = deal.world;
@@ -221,6 +232,7 @@ function* checkRecallRights(deal: Deal): Iterable<Violation> {
 export function* claims(deal: Deal): Iterable<Violation> {
   yield* checkQuantities(deal);
   yield* checkPassports(deal);
+  yield* checkAssemblies(deal);
   yield* checkCertifiedOrder(deal);
   yield* checkRefunds(deal);
   yield* checkRecallRights(deal);

@@ -43,6 +43,7 @@ import { requireUsableLot } from "../../warnings/usable-lots.ts";
 import { deviated, recordDeviation } from "./deviations.ts";
 import { checkMass } from "./mass-balance.ts";
 import { hasConsentForOrder } from "./plans.ts";
+import { meetsLotStandards } from "./replacements.ts";
 
 const partMade = event(
   "part.made",
@@ -91,9 +92,19 @@ export function recordProduction(ctx: Context, id: Id<"job">, job: Job, output: 
   if (part !== undefined && job.licence === undefined) requireConsent(ctx, job);
   if (job.licence !== undefined) requireBindingLicence(ctx, job, job.licence);
   for (const name of requiredSteps) check(job.stepsDone.includes(name), "STEPS_MISSING");
+  requireCertifiedLots(ctx, job, consumed);
   const isStrict = output.deviation === undefined;
   if (isStrict) checkMass(ctx, job, consumed, total);
   recordOutput(ctx, id, isStrict ? job : reserveExcess(ctx, job, consumed), output);
+}
+
+/** a later certificate covers only what is left of the lot. */
+function requireCertifiedLots(ctx: Context, { order }: Job, consumed: LotQuantities): void {
+  for (const { lot } of consumed)
+    check(meetsLotStandards(ctx, { madeAt: ctx.now, order }, lot), "WRONG_STATUS", {
+      lot,
+      reason: "the order requires a certificate that the lot does not have",
+    });
 }
 
 /** DV-1: nobody knew of the excess when the job reserved its lots. */

@@ -58,17 +58,22 @@ export function surplusOf(
   return these.filter((it) => (totals.get(kindOf(ctx, original, it.lot)) ?? 0n) > 0n);
 }
 
-/** Whether the output's escrow order, if any, allowed the lot. */
-export function suitsOrder(ctx: Context, { madeAt, order }: Original, id: Id<"lot">): boolean {
-  if (order === undefined) return true;
-  const valid = ctx
-    .require(lots, id)
-    .certificates.filter((it) => certificateStatus(ctx, it, madeAt) === "VALID");
+export function meetsLotStandards(ctx: Context, { madeAt, order }: Original, id: Id<"lot">): boolean {
   const isMet = (standard: Id<"stnd">) =>
-    valid.some((it) => equalBytes(ctx.require(certificates, it).standard, standard));
-  return (
-    isFitForEscrow(ctx, { kind: "lot", id }) && ctx.require(orders, order).terms.lotStandards.every(isMet)
-  );
+    ctx
+      .require(lots, id)
+      .certificates.some(
+        (it) =>
+          equalBytes(ctx.require(certificates, it).standard, standard) &&
+          certificateStatus(ctx, it, madeAt) === "VALID",
+      );
+  return order === undefined || ctx.require(orders, order).terms.lotStandards.every(isMet);
+}
+
+/** Whether the output's escrow order, if any, allowed the lot. */
+export function suitsOrder(ctx: Context, original: Original, id: Id<"lot">): boolean {
+  if (original.order === undefined) return true;
+  return isFitForEscrow(ctx, { kind: "lot", id }) && meetsLotStandards(ctx, original, id);
 }
 
 /** Whether the job could have used the lot at the time, without a warning. */

@@ -4,22 +4,32 @@
  * ended.
  */
 
-import { equalBytes, type Id } from "@touchmark/core";
+import { DAY, equalBytes, type Id } from "@touchmark/core";
 import { includesId, isSameId, requireActing, withoutId } from "../../../engine/checks.ts";
 import type { Context } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
 import { jobs } from "../../../records/fabrication.ts";
 import { licences } from "../../../records/licences.ts";
-import { ORDER_JOBS_MAX, orders } from "../../../records/orders.ts";
+import { ORDER_JOBS_MAX, orderProposals, orders } from "../../../records/orders.ts";
 import { units } from "../../../records/units.ts";
 import type { StateView } from "../../../store/keyspace.ts";
 import { clearReceiptProofs } from "../../unit-lifecycle/transitions.ts";
-import { changeOrder, isOrderEnded, payThirdParty, requireOrder, unplannedUnits } from "./lifecycle.ts";
+import {
+  changeOrder,
+  isOrderEnded,
+  payThirdParty,
+  replaceOrder,
+  requireOrder,
+  unplannedUnits,
+} from "./lifecycle.ts";
 import { raisePartQuota } from "./part-licences.ts";
 import { openDispute } from "./settlement.ts";
 import { advanceDelivery, recordTender } from "./shipping.ts";
 
 type OptionalOrderId = Id<"ordr"> | undefined;
+
+/** the time that a maker needs to ship after the inspector's last step. */
+const SHIPPING_TIME_MIN = DAY;
 
 export function isOrderOpen(state: StateView, id: OptionalOrderId): boolean {
   const order = id === undefined ? undefined : state.get(orders, id);
@@ -103,7 +113,17 @@ function payInspection(ctx: Context, id: Id<"ordr">): void {
 export function unitsInspected(ctx: Context, id: OptionalOrderId, inspector: Id<"acct">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
   const named = requireOrder(ctx, id, "MAKING", "READY").terms.inspector;
-  if (isSameId(named, inspector)) payInspection(ctx, id);
+  if (!isSameId(named, inspector)) return;
+  payInspection(ctx, id);
+  inspectorActed(ctx, id);
+}
+
+/** an inspector could otherwise give the bond to the buyer by finishing just before the deadline. */
+export function inspectorActed(ctx: Context, id: OptionalOrderId): void {
+  if (id === undefined || !isOrderOpen(ctx, id)) return;
+  const { terms, status, until } = ctx.require(orders, id);
+  const isLate = status === "READY" && until !== undefined && ctx.now + SHIPPING_TIME_MIN > until;
+  if (isLate && isSameId(terms.inspector, ctx.acting)) changeOrder(ctx, id, { wasInspectorLate: true });
 }
 
 /**
@@ -113,6 +133,13 @@ export function unitsInspected(ctx: Context, id: OptionalOrderId, inspector: Id<
 export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, to: Id<"acct">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
   const { terms, purchase, status, received } = ctx.require(orders, id);
+  if (isSameId(terms.inspector, ctx.acting) && !isInDelivery(ctx, id)) {
+    // any other holder could keep the unit from shipping, and the maker would lose its bond.
+    check(equalBytes(to, terms.maker), "WRONG_STATUS", {
+      reason: "an inspector can only hand the unit back",
+    });
+    inspectorActed(ctx, id);
+  }
   if (!equalBytes(to, terms.buyer)) return;
   if (equalBytes(ctx.acting, terms.carrier ?? terms.maker)) recordTender(ctx, id, [unit]);
   // shipping made the first offer, so the buyer has refused or returned the unit. It must not count as silent.
@@ -135,6 +162,9 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
     const isReturn = status === "DELIVERED" || (status === "SHIPPED" && includesId(received, unit));
     changeOrder(ctx, id, { received: withoutId(received, unit), ...(isReturn && { hadReturn: true }) });
     clearReceiptProofs(ctx, unit);
+    // the maker could otherwise approve a payment that the buyer proposed for goods that it then returned.
+    if (ctx.get(orderProposals, id)?.kind === "settle")
+      replaceOrder(ctx, id, { ...ctx.require(orders, id), proposal: undefined });
   }
   if (!isNewReceipt) return;
   changeOrder(ctx, id, { received: [...received, unit] });

@@ -392,7 +392,7 @@ export const productionEnds = timer({
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
-    const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
+    const isBlocked = order.status === "READY" && isBlockedByThirdParty(ctx, order);
     if (isPresumedDelivered(ctx, order) && !hasWarnings(ctx, order)) releaseEscrow(ctx, id);
     else if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
     else if ([mayBeDeniedParts, mayBeDeniedKey, wasRestricted, hasLostConsent].some((it) => it(ctx, order))) {
@@ -593,8 +593,10 @@ function sealObstacle(ctx: Reader, unit: Id<"unit">, terms: Terms): Obstacle | u
 }
 
 /** whether shipping is blocked only for reasons outside the maker's control. */
-function isBlockedByThirdParty(obstacles: ReadonlySet<Obstacle>): boolean {
-  return obstacles.size > 0 && [...obstacles].every((it) => THIRD_PARTY_OBSTACLES.has(it));
+function isBlockedByThirdParty(ctx: Reader, order: Order): boolean {
+  const obstacles = [...shippingObstacles(ctx, order)];
+  const isBlocked = obstacles.length > 0 || order.wasInspectorLate === true;
+  return isBlocked && obstacles.every((it) => THIRD_PARTY_OBSTACLES.has(it));
 }
 
 /** Whether the order has release conditions, all of them are met, and the buyer has received every unit. */

@@ -59,7 +59,7 @@ import {
   requireVerified,
 } from "../../identity/guards.ts";
 import { fundAccount, HOLDING_CODES, takeHold } from "../../payments/money.ts";
-import { isOrderOpen, sealProven, sealSuspected } from "../../trade/orders/hooks.ts";
+import { inspectorActed, isOrderOpen, sealProven, sealSuspected } from "../../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS, payFromHold, refundHold } from "../../trade/orders/lifecycle.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import {
@@ -221,6 +221,7 @@ function applyPurpose(ctx: Context, { seal: id, height, purpose }: ChallengeRequ
     requireActivator(ctx, seal, by);
     activateSeal(ctx, id, seal);
     emitUnitEvent(ctx, activated, { seal: id, unit, by });
+    inspectorActed(ctx, ctx.require(units, unit).order);
     return;
   }
   check(seal.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });

@@ -291,13 +291,13 @@ function accept(execution: Execution, id: string): void {
 
 function claimRecourse(execution: Execution, id: string): void {
   const { ctx } = execution;
-  const { invoice, holder, unpaid, pledge, recourse } = receivableOf(ctx, id);
+  const { invoice, holder, amount, paid, pledge, recourse } = receivableOf(ctx, id);
   const { currency, order, lateInterest, isDefaulted } = invoiceOf(ctx, invoice);
   const pledgor = pledge?.hasRecourse === true ? holder : undefined;
   const [debtor, creditor] = pledge === undefined ? [recourse, holder] : [pledgor, pledge.financier];
   if (debtor === undefined || !isDefaulted || creditor !== ctx.acting)
     return expect(execution, false, `FI-10 receivable ${id} had no recourse`);
-  const debt = { debtor, creditor, order, currency, amount: pledge?.owed ?? unpaid, lateInterest };
+  const debt = { debtor, creditor, order, currency, amount: pledge?.owed ?? amount - paid, lateInterest };
   issue(execution, debt, ctx.parameter("repaymentTerm"));
   setReceivable(
     ctx,

@@ -1,0 +1,106 @@
+import { DAY, HOUR, type Id, must, Nanos } from "@touchmark/core";
+import { describe, expect, test } from "vitest";
+import { PAY_IN_FULL } from "../../src/modules/trade/orders/settlement.ts";
+import type { Terms } from "../../src/records/orders.ts";
+import { idIn } from "../modules/certification/world.ts";
+import { ContractFixture, op, RENTAL } from "../modules/contracts/contract-fixture.ts";
+import type { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
+import { RecallFixture } from "../modules/recalls/recall-fixture.ts";
+import { amount } from "../support/money.ts";
+
+function offerCustody(it: FabricationFixture, unit: Id<"unit">, from: string, to: string): string {
+  return it.trySend(from, it.offerOp(unit, { what: "custody", to: it.ledger.id(to) }));
+}
+
+function handOver(it: FabricationFixture, unit: Id<"unit">, from: string, to: string): void {
+  expect(offerCustody(it, unit, from, to)).toBe("ok");
+  it.mustSend(to, it.acceptOp(unit, { what: "custody" }));
+}
+
+/** Mia has accepted Cy's order of two units, with a bond. Ivo is its inspector. */
+function ordered(changes: Partial<Terms> = {}, certified?: "lotStandards" | "unitStandards") {
+  const it = new RecallFixture();
+  const standards = certified && { releaseCertificates: true, [certified]: [it.standard] };
+  const agreement = { ...it.terms(), bond: amount(300), releaseInspection: false, ...standards, ...changes };
+  const placed = it.mustSend("Cy", { ...agreement, kind: "order.place", agreement });
+  const order = idIn(placed, "order.placed", "ordr", "order");
+  it.mustSend("Mia", { kind: "order.accept", order });
+  return { it, order, ship: () => it.trySend("Mia", { kind: "order.ship", order }) };
+}
+
+test("SC-7 a provider cannot leave the unit with a friend to end an outage and bill the whole term", () => {
+  const it = new ContractFixture();
+  const id = it.started(RENTAL);
+  handOver(it, it.engine, "Cy", "Mia");
+  expect(offerCustody(it, it.engine, "Mia", "Max")).toBe("UNIT_UNDER_CONTRACT");
+  it.mustSend("Cy", op("reportOutage", id));
+  expect(offerCustody(it, it.engine, "Mia", "Max")).toBe("UNIT_UNDER_CONTRACT");
+  handOver(it, it.engine, "Mia", "Cy");
+  expect(it.trySend("Mia", op("restore", id))).toBe("ok");
+});
+
+test.each([
+  ["keeps", "ok"],
+  ["has returned", "TERMS_CHANGED"],
+])("A-8 if the buyer %s the units, approving its earlier proposal to pay gives %s", (action, code) => {
+  const { it, order, ship } = ordered();
+  const units = it.orderUnits(order);
+  expect(ship()).toBe("ok");
+  for (const unit of units) it.mustSend("Cy", it.acceptOp(unit, { what: "custody" }));
+  const proposal = { kind: "settle", ruling: { ...PAY_IN_FULL, buyerBps: 500 } };
+  it.mustSend("Cy", { kind: "order.propose", order, proposal });
+  if (action === "has returned") for (const unit of units) handOver(it, unit, "Cy", "Mia");
+  expect(it.trySend("Mia", { kind: "order.approve", order, proposal })).toBe(code);
+});
+
+describe("A-10 an inspector cannot give the maker's bond to the buyer", () => {
+  test.each(["Max", "Cy"])("by passing a unit to %s", (friend) => {
+    const { it, order, ship } = ordered();
+    const unit = must(it.orderUnits(order)[0], "a unit");
+    handOver(it, unit, "Mia", "Ivo");
+    expect(offerCustody(it, unit, "Ivo", friend)).toBe("WRONG_STATUS");
+    handOver(it, unit, "Ivo", "Mia");
+    expect(ship()).toBe("ok");
+  });
+
+  describe.each(["offering a unit back", "passing the units"])("by %s", (step) => {
+    test.each([
+      ["an hour", "DISPUTED", HOUR],
+      ["two days", "CANCELLED", 2n * DAY],
+    ])("with %s left, an unshipped order becomes %s", (_, status, left) => {
+      const isVerdict = step === "passing the units";
+      const { it, order } = ordered({ releaseInspection: isVerdict });
+      const units = it.orderUnits(order);
+      const [unit, until] = [must(units[0], "a unit"), must(it.order(order).until, "a deadline")];
+      if (!isVerdict) handOver(it, unit, "Mia", "Ivo");
+      it.ledger.block([], Nanos.of(until - left));
+      const offer = it.offerOp(unit, { what: "custody", to: it.ledger.id("Mia"), until: until + DAY });
+      it.mustSend("Ivo", ...(isVerdict ? units.map((id) => it.inspectOp(id, 100, it.gauge)) : [offer]));
+      it.ledger.block([], until);
+      expect(it.order(order).status).toBe(status);
+    });
+  });
+});
+
+test("A-5 a certificate for the rest of a lot cannot cover material that an order has already used", () => {
+  const { it, order, ship } = ordered({}, "lotStandards");
+  const lot = it.giveLot("Mia", 13);
+  const job = it.running({ kind: "order", order }, { lot });
+  expect(it.trySend("printer", it.produceOp(job, 2))).toBe("WRONG_STATUS");
+  it.certify("Otto", { kind: "lot", id: lot });
+  it.produce(job, 2);
+  expect(ship()).toBe("ok");
+});
+
+test("U-3 one good part cannot earn certificates for several assemblies", () => {
+  const { it, order, ship } = ordered({}, "unitStandards");
+  const [units, good] = [it.orderUnits(order), it.liveUnit()];
+  for (const id of units) {
+    it.mustSend("Mia", it.installOp(good, id));
+    it.certify("Otto", { kind: "unit", id });
+    it.mustSend("Mia", { kind: "unit.remove", unit: good }, it.installOp(it.liveUnit(), id));
+  }
+  expect(ship()).toBe("RELEASE_UNMET");
+  for (const id of units) it.certify("Otto", { kind: "unit", id });
+  expect(ship()).toBe("ok");
+});
