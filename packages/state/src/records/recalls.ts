@@ -125,7 +125,7 @@ export const recallSubject = variant({
 export type RecallSubject = ValueOf<typeof recallSubject>;
 
 /** As many as the items of a shipment. */
-const QUALITY_SUBJECTS_MAX = 256;
+export const QUALITY_SUBJECTS_MAX = 256;
 
 const qualitySource = tuple({
   originator: acct,
@@ -136,6 +136,8 @@ const qualitySource = tuple({
   inspected: trailing(tuple({ lot: lotId, links: countSchema, since: trailing(Nanos.schema) })),
   /** SE-6: the seal that was opened or cloned. */
   seal: trailing(idSchema("seal")),
+  /** RC-15: the certifier whose block started this notice. */
+  blocker: trailing(acct),
 });
 export type QualitySource = ValueOf<typeof qualitySource>;
 
@@ -324,7 +326,7 @@ const spreadQueue = tuple({
   /** How many of the participant's recalls are spreading, and when it last opened one. */
   spreading: countSchema,
   openedAt: optional(Nanos.schema),
-  /** CO-11: the steps of other issuers' notices that the participant has been charged for. */
+  /** CO-11, RC-15: the steps of other authors' notices that the participant has been charged for. */
   amendedSteps: countSchema,
   /** The number of the participant's entries in `issuedRecalls`. */
   issued: countSchema,

@@ -1,7 +1,7 @@
 /** Attacks that queue unpaid work, or that use up something which another company needs. */
 import { DAY, HOUR, type Id } from "@touchmark/core";
 import { beforeEach, describe, expect, test } from "vitest";
-import { budgetUsage } from "../../src/engine/limits/budgets.ts";
+import { budgetLevel, budgetUsage } from "../../src/engine/limits/budgets.ts";
 import { companyBudgetOf } from "../../src/engine/limits/queued-work.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
@@ -90,6 +90,24 @@ test("RC-12 an issuer in debt cannot withdraw and open a recall every hour witho
   plantNoticeDebt(it.ledger, "Mia");
   it.ledger.wait(HOUR);
   expect(it.trySend("Mia", it.recallOp(lot))).toBe("ok");
+});
+
+test("RC-12 RC-15 a certifier pays for the warnings that its blocks start, however often it lifts them", () => {
+  const { lot } = it.certifiedLot();
+  const found = idIn(it.mustSend("Mia", it.countOp(lot, 600)), "lot.found", "lot", "into");
+  const sold = it.pass(it.split(found, 400), "Mia", "Max");
+  it.fanOut("Max", sold, 200);
+  shrinkBudgets();
+  for (const kind of ["lot.block", "lot.unblock", "lot.block", "lot.unblock"]) {
+    it.mustSend("Cert", { kind, lot, reason: digestOf("report") });
+    it.spread();
+  }
+  expect(it.marksAdded(sold)).toBe(2);
+  const debtOf = (name: string, by: "queue" | "notices") =>
+    budgetLevel(it.view, companyBudgetOf(it.view, it.ledger.id(name), by), it.ledger.now);
+  expect([debtOf("Mia", "queue"), debtOf("Mia", "notices")]).toEqual([0n, 0n]);
+  // An hour of this budget pays for about 700 steps.
+  expect(debtOf("Cert", "notices")).toBeGreaterThan(HOUR);
 });
 
 describe("a full queue", () => {

@@ -10,7 +10,8 @@ import { idIn, plantRole } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { BOUNDS, Company } from "../modules/identity/staff-world.ts";
 import { ADD_PARTNER } from "../modules/purchasing/outside-fixture.ts";
-import { PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
+import { LOGGED, PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
+import { LaterLifeFixture } from "../modules/remanufacture/later-life-fixture.ts";
 import { digestOf } from "../support/parties.ts";
 
 const CAP = { kind: "pay.cap", cost: { currency: "EUR", amount: 100 } };
@@ -202,6 +203,10 @@ describe.each(SIGNERS)("assemblies and orders: $role", ({ role, cap, refused }) 
     const lot = idIn(mia.send("insider", [deliver, ...cap]), "delivery.sent", "lot", "lot");
     expect(send({ kind: "delivery.takeBack", reason: "Bent", items: [{ lot, quantity: 1 }] })).toBe("ok");
     expect(send(it.despatchOp(1))).toBe(refused);
+    allow(grant("outsideDelivery"), grant("transfer"));
+    const mixed = { items: [it.portion(100), it.portion(1, lot)] };
+    const codes = [LOGGED, {}].map((terms) => send(it.despatchOp(1, { ...mixed, ...terms })));
+    expect(codes, "an outside delivery does not permit a logger").toEqual([refused, "ok"]);
   });
 });
 
@@ -258,6 +263,30 @@ describe.each(SIGNERS)("material: $role", ({ role, cap, refused }) => {
     expect(codes).toEqual(["ok", refused]);
   });
 
+  test("CO-5 reversing a batch cannot discard its pass, or exchange it for expired inputs", () => {
+    const [fresh, expiring] = [it.imported(), it.imported({ bestBefore: it.after(DAY) })];
+    const reversals = [fresh, fresh, expiring].map((lot, at) => {
+      const batch = it.make(useOp(it.part(), lot, 1));
+      if (at === 1) it.mustSend("Mia", it.sampleOp(batch));
+      return it.reverseOp(batch, 1, [{ lot, quantity: 1 }]);
+    });
+    it.ledger.wait(DAY);
+    expect(reversals.map(send)).toEqual(["ok", refused, refused]);
+  });
+
+  test("DV-4 a grant to return one input does not cover a deviation of the whole batch", () => {
+    const [blank, washer] = [it.part(), it.part()];
+    const lot = it.imported({ version: blank });
+    it.mustSend("Mia", billOp(washer, partLine(blank, 1)));
+    const batch = it.make(useOp(washer, lot, 100, { quantity: 100 }));
+    const codes = [99, 100].map((pieces) => {
+      const grants = [grant("consumption", 1), grant("downgrade", pieces)];
+      it.mustSend("Mia", { ...mia.updateOp("insider", role), grants });
+      return send(it.reverseOp(batch, 0, [{ lot, quantity: 1 }]));
+    });
+    expect(codes).toEqual([refused, "ok"]);
+  });
+
   test("I-33 mapping valuable goods to a cheap part does not bring them within its bill", () => {
     const [blank, washer, valuable] = [it.part(), it.part(), it.make()];
     it.mustSend("Mia", billOp(washer, partLine(blank, 1)));
@@ -285,6 +314,27 @@ describe.each(SIGNERS)("material: $role", ({ role, cap, refused }) => {
     const stock = it.giveLot("Mia", 100);
     expect(send(it.mergeOp(stock, it.giveLot("Mia", 1)))).toBe(refused);
     expect(send(it.mergeOp(it.split(it.split(stock, 10), 5), stock))).toBe("ok");
+  });
+
+  test("I-32 a merge cannot let a reseller's laboratory fail the stock later", () => {
+    const batch = it.make(it.importOp({ version: it.part("Max"), quantity: 1_000 }), "Max");
+    const sold = (to: string) => it.pass(it.split(batch, 100, "Max"), "Max", to);
+    const [stock, planted] = [it.merge(sold("Mia"), sold("Mia")), it.pass(sold("Cy"), "Cy", "Mia")];
+    expect(send(it.mergeOp(stock, it.split(planted, 1)))).toBe(refused);
+    expect(send(it.mergeOp(stock, sold("Mia")))).toBe("ok");
+  });
+
+  test("I-32 a company's own material is not merged with any that was sold, found or recycled", () => {
+    plantRole(it.ledger, "Mia", "supplier");
+    const own = () => idIn(it.mustSend("Mia", it.registerOp(100)), "lot.registered", "lot", "lot");
+    const others = [
+      it.pass(it.pass(own(), "Mia", "Cy"), "Cy", "Mia"),
+      idIn(it.mustSend("Mia", it.countOp(it.giveLot("Mia", 1), 2)), "lot.found", "lot", "into"),
+      idIn(it.mustSend("Mia", it.recycleOp(it.liveUnit())), "lot.registered", "lot", "lot"),
+      own(),
+    ];
+    it.mustSend("Mia", { ...mia.updateOp("insider", role), grants: [grant("downgrade", 10, "mg")] });
+    expect(others.map((lot) => send(it.mergeOp(own(), lot)))).toEqual([refused, refused, refused, "ok"]);
   });
 
   test("CO-12 an equal exchange of inputs cannot let another supplier recall the products later", () => {
@@ -315,6 +365,13 @@ test("I-32 a capped key cannot recall, flag, scrap or retire goods, although its
   ];
   for (const op of ops)
     expect([mia.code("server", op, CAP), mia.code("server", op)], op.kind).toEqual(["COST_UNKNOWN", "ok"]);
+});
+
+test("I-32 a capped key cannot label a new unit as repaired, although its server can", () => {
+  const it = new LaterLifeFixture();
+  mia = new Company(it.ledger, "Mia").appoint("Mia", "server", "integration");
+  const op = it.repairOp();
+  expect([mia.code("server", op, CAP), mia.code("server", op)]).toEqual(["COST_UNKNOWN", "ok"]);
 });
 
 test("I-34 an administrator's appointees together stay within its own grants", () => {

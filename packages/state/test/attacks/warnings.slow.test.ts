@@ -281,6 +281,42 @@ describe("a service plan that is declared after a sale", () => {
   });
 });
 
+describe("a unit that travels inside another", () => {
+  function crated() {
+    const world = new PurchasingFixture();
+    const [crate, unit] = [world.liveUnit(), world.liveUnit()];
+    world.mustSend("Mia", { kind: "unit.install", unit, into: crate, slot: "a" });
+    return { world, crate, unit };
+  }
+
+  test.each(["before", "after"])("SH-5 keeps a breach that is reported %s its removal", (when) => {
+    const { world, crate, unit } = crated();
+    const shipment = world.despatched(crate, LOGGED);
+    const [reading, other] = [world.breachOp(shipment), world.liveUnit()];
+    if (when === "before") world.mustSend("Cy", reading);
+    world.mustSend(
+      "Mia",
+      { kind: "shipment.takeBack", shipment, reason: "Wrong customer" },
+      { kind: "unit.remove", unit },
+      { kind: "unit.install", unit: other, into: crate, slot: "a" },
+    );
+    if (when === "after") world.mustSend("Cy", reading);
+    world.ledger.wait(3n * DAY);
+    const counts = [crate, unit, other].map((id) => marksOf(world.view, { kind: "unit", id }).length);
+    expect(counts).toEqual([1, 1, 0]);
+  });
+
+  test("SH-5 counts against the goods that one logger can cover", () => {
+    const { world, crate } = crated();
+    const items = [
+      { kind: "unit", unit: crate, line: undefined } as const,
+      ...Array.from({ length: 255 }, () => world.portion(1)),
+    ];
+    const codes = [LOGGED, {}].map((terms) => world.trySend("Mia", world.despatchOp(1, { items, ...terms })));
+    expect(codes).toEqual(["LIST_FULL", "ok"]);
+  });
+});
+
 describe("keys that a former owner has kept", () => {
   /** Cy has bought a unit with its maker's seal. */
   function sealedUnit() {

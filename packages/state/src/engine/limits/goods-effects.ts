@@ -4,7 +4,7 @@
  */
 import { bytesToKey, type Id } from "@touchmark/core";
 import type { GoodsEffectName } from "../../records/identity.ts";
-import { type Lot, lotProducers, lots } from "../../records/materials.ts";
+import { batches, foundStock, type Lot, lotProducers, lots } from "../../records/materials.ts";
 import { recallCounts } from "../../records/recalls.ts";
 import { holdersOf, installedParts, type Unit, units } from "../../records/units.ts";
 import { includesId, isSameId } from "../checks.ts";
@@ -14,6 +14,8 @@ import type { Context } from "../module.ts";
 export const EXAMINED_PARTS_MAX = 4_096;
 /** The splits that are followed to find that merged lots have one origin. */
 const ORIGIN_SPLITS_MAX = 16;
+/** The earlier lots that are examined to find who sent one of the merged lots. */
+const SOURCE_LOTS_MAX = 32;
 
 type GoodsId = Id<"lot"> | Id<"unit">;
 
@@ -126,12 +128,12 @@ function downgrades(ctx: Context, changes: readonly LotChange[]): readonly Goods
     const { after } = target;
     const sources = target.before ? [target] : after.parents.flatMap((it) => byId.get(bytesToKey(it)) ?? []);
     const isMixture = sources.length > 1;
-    const gainsProducer = isMixture && !hasOneProducer(ctx, after);
+    const gainsSource = isMixture && !hasSameSources(ctx, after);
     return sources.flatMap(({ id, before, after: rest }) => {
       if (before === undefined || !isSameId(before.owner, ctx.acting)) return [];
       const quantity = target.before ? after.left : Math.min(after.registered, before.left - rest.left);
       const isDowngraded =
-        gainsProducer || isWorse(ctx, before, after) || (isMixture && gainsMarks(ctx, id, target.id));
+        gainsSource || isWorse(ctx, before, after) || (isMixture && gainsMarks(ctx, id, target.id));
       return isDowngraded ? [{ effect: "downgrade", id, size: { quantity, unit: after.unit } } as const] : [];
     });
   });
@@ -158,13 +160,35 @@ function gainsMarks(ctx: Context, source: Id<"lot">, mixture: Id<"lot">): boolea
 }
 
 /**
- * Each producer can later recall the whole mixture. Comparing other companies' ids would tell a buyer who supplies its
- * sellers (L-95), so this uses only what the owner knows.
+ * Each producer can later recall the whole mixture, and each former holder's laboratory can fail it. Comparing their
+ * ids would tell a buyer who supplies its sellers (L-95), so this uses only what the owner knows.
  */
-function hasOneProducer(ctx: Context, { batch, programme, parents }: Lot): boolean {
-  if (batch !== undefined || programme !== undefined) return true;
+function hasSameSources(ctx: Context, { batch, programme, parents, transferred }: Lot): boolean {
+  if (batch && !transferred && isSameId(ctx.require(batches, batch).maker, ctx.acting)) return true;
   if (new Set(parents.map((it) => bytesToKey(originOf(ctx, it)))).size === 1) return true;
-  return parents.every((id) => ctx.require(lotProducers, id).every((it) => isSameId(it, ctx.acting)));
+  const isOwn = (id: Id<"lot">) => ctx.require(lotProducers, id).every((it) => isSameId(it, ctx.acting));
+  if (batch === undefined && programme === undefined && !parents.every(isOwn)) return false;
+  const sources = parents.map((it) => sourcesOf(ctx, it));
+  const all = new Set(sources.flatMap((it) => [...it]));
+  return sources.every((it) => it.size === all.size);
+}
+
+/** The companies that sent the lot's goods or, for new goods, the owner. A lot of unknown origin stands for itself. */
+function sourcesOf(ctx: Context, id: Id<"lot">): ReadonlySet<string> {
+  const [sources, ids] = [new Set<string>(), [id]];
+  // The loop also visits the entries that it adds.
+  for (const it of ids) {
+    const lot = ctx.get(lots, it);
+    // A preview cannot read a sender's lot.
+    if (lot === undefined) continue;
+    const { owner, parents, recycledFrom } = lot;
+    if (!isSameId(owner, ctx.acting)) sources.add(bytesToKey(owner));
+    else if (parents.length === 0)
+      sources.add(bytesToKey(recycledFrom || ctx.get(foundStock, it) ? it : owner));
+    else if (ids.length + parents.length > SOURCE_LOTS_MAX) sources.add(bytesToKey(it));
+    else ids.push(...parents);
+  }
+  return sources;
 }
 
 /** The lot that the company received or created, and from which it split this one. */

@@ -174,8 +174,6 @@ export function reduceDelivery(
   openObject(ctx, company);
   const into = splitOff(ctx, id, { quantity });
   putLot(ctx, id, lot);
-  // I-33: the warning is only on goods that the company no longer had.
-  ctx.reportGoods({ kind: "permit", effect: "warning" });
   openQualityNotice(ctx, "return", "owner", [{ kind: "lot", id: into }]);
 
   const { note, ...delivery } = ctx.require(outsideDeliveries, { company, index });

@@ -2,8 +2,16 @@
 import { addNanos, equalBytes, type Id } from "@touchmark/core";
 import { type Context, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { linkCounts, type Recall, recallId, recalls } from "../../records/recalls.ts";
-import { holdersOf, units } from "../../records/units.ts";
+import {
+  linkCounts,
+  QUALITY_SUBJECTS_MAX,
+  qualitySources,
+  type Recall,
+  type RecallSubject,
+  recallId,
+  recalls,
+} from "../../records/recalls.ts";
+import { holdersOf, installedParts, units } from "../../records/units.ts";
 import { MARK_EVENTS, recallWithdrawn } from "../warnings/events.ts";
 import { endRecall, openQualityNotice } from "../warnings/notices.ts";
 import { LATE_READING_PERIOD, type Shipment, type ShipmentItem, takeBackTime } from "./records.ts";
@@ -21,14 +29,37 @@ export const readingsEnd = timer({
   },
 });
 
+/** A mark on an assembly does not stay on a part that is removed. Stops once there are more than one notice can mark. */
+function withParts(ctx: Context, goods: readonly Goods[]): readonly Goods[] {
+  const all = [...goods];
+  // The loop also visits the entries that it adds.
+  for (const { kind, id } of all)
+    if (kind === "unit" && all.length <= QUALITY_SUBJECTS_MAX)
+      all.push(...installedParts(ctx, id).map((it) => ({ kind, id: it.unit })));
+  return all;
+}
+
+function shippedGoods(ctx: Context, { items }: Shipment): readonly Goods[] {
+  return withParts(
+    ctx,
+    items.map((it) => it.goods),
+  );
+}
+
+/** An assembly cannot change in transit, so a logger can then mark all the goods. */
+export function requireMarkable(ctx: Context, shipment: Shipment): void {
+  check(shippedGoods(ctx, shipment).length <= QUALITY_SUBJECTS_MAX, "LIST_FULL", {
+    max: QUALITY_SUBJECTS_MAX,
+  });
+}
+
 /** A sender could otherwise hide a breach by reversing the despatch. Returns the notice, if one is needed. */
 export function markPendingReadings(ctx: Context, shipment: Shipment): Id<"rcll"> | undefined {
-  const { logger, breach, items } = shipment;
+  const { logger, breach } = shipment;
   if (logger === undefined || breach !== undefined || ctx.now > takeBackTime(shipment)) return undefined;
-  const goods = items.map((it) => it.goods);
   // I-33: this warning ends by itself.
   ctx.reportGoods({ kind: "permit", effect: "warning" });
-  const notice = openQualityNotice(ctx, "readings", "owner", goods);
+  const notice = openQualityNotice(ctx, "readings", "owner", shippedGoods(ctx, shipment));
   ctx.setTimer(readingsEnd, addNanos(ctx.now, LATE_READING_PERIOD), { notice });
   return notice;
 }
@@ -50,16 +81,24 @@ function roleIn({ sender, receiver, endedAt }: Shipment, party: Id<"acct">): Rec
 }
 
 /** Refuses if the mark would reach a buyer that was not warned of it. */
-export function markBreach(ctx: Context, shipment: Shipment): void {
+function breachedGoods(ctx: Context, shipment: Shipment): readonly RecallSubject[] {
   const { status, items, pendingReadings } = shipment;
-  const goods = status === "RECEIVED" ? items.flatMap(acceptedGoods) : items.map((it) => it.goods);
-  if (status === "RECEIVED")
+  if (status === "RECEIVED") {
+    const goods = items.flatMap(acceptedGoods);
     check(goods.length > 0 && goods.every((it) => isUnusedAndHeld(ctx, it)), "WRONG_STATUS", {
       reason: "the goods were rejected, split, used or passed on, so inspect those that you hold instead",
     });
-  if (pendingReadings !== undefined)
-    check(ctx.require(recalls, pendingReadings).status === "OPEN", "WRONG_STATUS", {
-      reason: "a vote has ended the period for readings",
-    });
+    return withParts(ctx, goods).slice(0, QUALITY_SUBJECTS_MAX);
+  }
+  if (pendingReadings === undefined) return shippedGoods(ctx, shipment);
+  check(ctx.require(recalls, pendingReadings).status === "OPEN", "WRONG_STATUS", {
+    reason: "a vote has ended the period for readings",
+  });
+  // The sender may have exchanged parts since the reversal. A preview cannot read the source.
+  return ctx.get(qualitySources, pendingReadings)?.subjects ?? items.map((it) => it.goods);
+}
+
+export function markBreach(ctx: Context, shipment: Shipment): void {
+  const goods = breachedGoods(ctx, shipment);
   openQualityNotice(ctx, "breach", roleIn(shipment, ctx.acting), goods, { labelPayer: shipment.sender });
 }

@@ -51,7 +51,7 @@ import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecyc
 import { markAdded } from "../warnings/events.ts";
 import { STEP_BYTES } from "../warnings/spread-queue.ts";
 import { deliveryReduced, reduceDelivery } from "./deliveries.ts";
-import { markBreach, markPendingReadings } from "./late-readings.ts";
+import { markBreach, markPendingReadings, requireMarkable } from "./late-readings.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
 import { recordPrice } from "./prices.ts";
 import {
@@ -319,6 +319,7 @@ export function sendShipment(
     endedAt: undefined,
     status: "IN_TRANSIT",
   };
+  if (logger !== undefined) requireMarkable(ctx, shipment);
   bookDespatch(ctx, shipment);
   if (fields.price !== undefined) recordPrice(ctx, id, shipment, fields.price);
   // This also keeps the sender's account open for its payment.

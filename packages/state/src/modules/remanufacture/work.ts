@@ -11,7 +11,7 @@ import {
   integer,
   Nanos,
 } from "@touchmark/core";
-import { includesId, requireActing } from "../../engine/checks.ts";
+import { includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { designs, designVersions, versionId } from "../../records/designs.ts";
@@ -22,7 +22,7 @@ import { licenceId, licences, remanufactureQuotaAt } from "../../records/licence
 import { faultsOf, servicePlanOf, usageChainOf } from "../../records/meters.ts";
 import { currencies } from "../../records/payments.ts";
 import { type UnitCondition, unitConditions } from "../../records/remanufacture.ts";
-import { type Unit, unitId } from "../../records/units.ts";
+import { type Unit, unitId, units } from "../../records/units.ts";
 import { type WarrantyTerms, warrantyTermRange, warrantyTerms } from "../../records/warranties.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { readersOf } from "../../store/visibility.ts";
@@ -159,6 +159,9 @@ function completeWork(
     ctx.require(currencies, fee.currency);
   }
   recordCondition(ctx, id, basis);
+  // I-32: the label is permanent.
+  if (isSameId(ctx.require(units, id).owner, warrantor))
+    ctx.reportGoods({ kind: "effect", effect: "downgrade", id, size: { quantity: 1, unit: "pcs" } });
   startWarranty(ctx, id, term, { basis, warrantor, arbiters, fee });
 }
 

@@ -86,10 +86,17 @@ function mustWait(ctx: Context, copy: Copy): boolean {
   return assemblyOf(copy) === undefined && countsOf(ctx, copy.from).isPending;
 }
 
-function warnOfBlock(ctx: Context, block: Id<"rcll">, subject: RecallSubject, author: Id<"acct">): void {
+function warnOfBlock(
+  ctx: Context,
+  block: Id<"rcll">,
+  subject: RecallSubject,
+  author: Id<"acct">,
+  payer: Id<"acct"> | undefined,
+): void {
   const key = { block, subject };
-  if (!isMarked(ctx, block, subject) && ctx.get(blockWarnings, key) === undefined)
-    ctx.put(blockWarnings, key, openCorrectionNotice(ctx, "blocked", author, subject));
+  if (isMarked(ctx, block, subject) || ctx.get(blockWarnings, key) !== undefined) return;
+  const blocker = ctx.require(recalls, block).issuer;
+  ctx.put(blockWarnings, key, openCorrectionNotice(ctx, "blocked", author, subject, { blocker, payer }));
 }
 
 function isOwnFailure(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSubject): boolean {
@@ -97,17 +104,21 @@ function isOwnFailure(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSubj
   return batch !== undefined && isSameId(ctx.require(batches, batch).failure, recall);
 }
 
-/** RC-3, RC-15: takes a notice across one link. Returns whether the records made from its target need an update. */
+/**
+ * RC-3, RC-15: takes a notice across one link. Returns whether the records made from its target need an update. The
+ * author of a link that is newer than the notice is the `payer`.
+ */
 export function passRecall(
   ctx: Context,
   recall: Id<"rcll">,
   source: RecallMark | undefined,
   { to, author }: ForwardLink,
+  payer?: Id<"acct">,
 ): boolean {
   const { status, cause } = ctx.require(recalls, recall);
   if (status !== "OPEN") return applyRecall(ctx, recall, to);
   if (cause === "block" && author !== undefined) {
-    warnOfBlock(ctx, recall, to, author);
+    warnOfBlock(ctx, recall, to, author, payer);
     return false;
   }
   const mayContain = author !== undefined || source?.mayContain === true;
@@ -127,7 +138,7 @@ function copyMark(ctx: Context, copy: Copy, mark: RecallMark): void {
   const assembly = assemblyOf(copy);
   if (assembly !== undefined) return updateUnitMark(ctx, recall, assembly);
   const { to, author } = copy.link;
-  if (isInPart || !passRecall(ctx, recall, mark, copy.link)) return;
+  if (isInPart || !passRecall(ctx, recall, mark, copy.link, author)) return;
   // Unlike a new record, an amended job already has products.
   if (to.kind === "job" && author !== undefined) followLater(ctx, recall, to, author);
 }

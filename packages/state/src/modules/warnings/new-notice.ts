@@ -18,8 +18,8 @@ export function addNotice(
   notice: Omit<Recall, "openedAt" | "isSpreading" | "status">,
 ): Id<"rcll"> {
   const recall = ctx.newId("rcll");
-  // I-32: a timer adds most of its marks.
-  ctx.reportGoods({ kind: "effect", effect: "warning" });
+  // I-32: a timer adds most of its marks. I-33: a return marks only goods that the company no longer had.
+  if (notice.cause !== "return") ctx.reportGoods({ kind: "effect", effect: "warning" });
   const { issued } = queueOf(ctx, originator);
   changeQueue(ctx, originator, { issued: issued + 1 });
   ctx.put(issuedRecalls, { issuer: originator, index: issued }, recall);
@@ -32,12 +32,16 @@ const CORRECTION_REASONS = {
   unsuitable: "A correction shows that these goods may contain material that their order did not allow",
 } as const;
 
-/** RC-15, CO-10: the correction's author answers for this notice, and a vote can withdraw it. */
+/**
+ * RC-15, CO-10: the correction's author answers for this notice, and a vote can withdraw it. A `payer` pays for its
+ * spreading as for an amendment. Otherwise the `blocker` pays.
+ */
 export function openCorrectionNotice(
   ctx: Context,
   reason: keyof typeof CORRECTION_REASONS,
   author: Id<"acct">,
   subject: RecallSubject,
+  { blocker, payer }: { readonly blocker?: Id<"acct">; readonly payer: Id<"acct"> | undefined },
 ): Id<"rcll"> {
   const recall = addNotice(ctx, author, {
     issuer: fundAccount(ctx),
@@ -47,10 +51,9 @@ export function openCorrectionNotice(
     reason: CORRECTION_REASONS[reason],
     notice: undefined,
   });
-  ctx.put(qualitySources, recall, { originator: author, subjects: [subject] });
+  ctx.put(qualitySources, recall, { originator: author, subjects: [subject], blocker });
   applyRecall(ctx, recall, subject);
   setMayContain(ctx, recall, subject, true);
-  // The author pays as for an amendment, so that a certifier's blocks cannot use up its limit of recalls.
-  followLater(ctx, recall, subject, author);
+  followLater(ctx, recall, subject, payer);
   return recall;
 }

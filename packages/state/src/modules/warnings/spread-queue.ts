@@ -1,5 +1,6 @@
 /** RC-12, CN-3: the work that waits for the spreading timer. Each participant has a queue, and the queues take turns. */
 import { addNanos, Duration, type Id, MILLISECOND } from "@touchmark/core";
+import { isSameId } from "../../engine/checks.ts";
 import { chargeBudget } from "../../engine/limits/budgets.ts";
 import { chargeAcceptedWork, companyBudgetOf } from "../../engine/limits/queued-work.ts";
 import type { Context, TimerName } from "../../engine/module.ts";
@@ -60,6 +61,11 @@ export function originatorOf(ctx: Context, id: Id<"rcll">): Id<"acct"> {
   const { issuer, cause } = ctx.require(recalls, id);
   // A preview cannot read the source.
   return isQualityCause(cause) ? (ctx.get(qualitySources, id)?.originator ?? issuer) : issuer;
+}
+
+/** RC-15: a certifier can block and unblock without end, so the warnings that it starts use its queue and budget. */
+function blockerOf(ctx: Context, id: Id<"rcll">): Id<"acct"> | undefined {
+  return ctx.require(recalls, id).cause === "correction" ? ctx.get(qualitySources, id)?.blocker : undefined;
 }
 
 export function queueOf(ctx: Context, account: Id<"acct">): SpreadQueue {
@@ -140,12 +146,13 @@ function chargeRecallTask(ctx: Context, issuer: Id<"acct">, task: RecallTask): v
   const payer = payerOfTask(task);
   if (payer === undefined)
     return chargeInBulk(ctx, issuer, "notices", ctx.get(spreadProgress, task.recall)?.steps ?? 0, task.left);
-  if (ctx.via !== "timer")
+  const by = isSameId(payer, blockerOf(ctx, task.recall)) ? "notices" : "queue";
+  if (by === "queue" && ctx.via !== "timer")
     return ctx.chargeLaterWork(payer, Math.max(task.left, TURN_STEPS_MAX) * STEP_BYTES);
   // Later holders decide the number of these steps, so they must not use up the payer's reserve.
   const { amendedSteps } = queueOf(ctx, payer);
   changeQueue(ctx, payer, { amendedSteps: amendedSteps + task.left });
-  chargeInBulk(ctx, payer, "queue", amendedSteps, task.left);
+  chargeInBulk(ctx, payer, by, amendedSteps, task.left);
 }
 
 function chargeLabels(
@@ -198,11 +205,12 @@ export function queueWork(ctx: Context, account: Id<"acct">, task: SpreadTask): 
 
 /** The recall is spreading until the task ends. */
 export function spreadLater(ctx: Context, task: RecallTask): void {
-  queueWork(ctx, originatorOf(ctx, task.recall), task);
+  queueWork(ctx, blockerOf(ctx, task.recall) ?? originatorOf(ctx, task.recall), task);
 }
 
 /** Later links need no step, because their targets inherit (RC-13). */
 export function followLater(ctx: Context, recall: Id<"rcll">, from: RecallSubject, payer?: Id<"acct">): void {
   const left = ctx.get(linkCounts, from);
-  if (left !== undefined) spreadLater(ctx, { kind: "follow", recall, from, left, payer });
+  if (left !== undefined)
+    spreadLater(ctx, { kind: "follow", recall, from, left, payer: payer ?? blockerOf(ctx, recall) });
 }

@@ -238,7 +238,7 @@ export const amendJob = operation({
     // CO-8: the returned inputs never met the true lots, so they get their copy first.
     linkTrueLots(ctx, job, trueLots, consumed);
     if (added.some((it) => !suitsOrder(ctx, original, it.lot)))
-      openCorrectionNotice(ctx, "unsuitable", ctx.acting, { kind: "job", id: job });
+      openCorrectionNotice(ctx, "unsuitable", ctx.acting, { kind: "job", id: job }, { payer: ctx.acting });
 
     const record = ctx.require(jobs, job);
     const bounds = boundsOf(ctx, output);

@@ -3,7 +3,13 @@ import { type Id, must, optional, Quantity } from "@touchmark/core";
 import { isSameId, requireActing, requireWithin } from "../../../engine/checks.ts";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
-import { designVersions, mayMakePart, ownerOfVersion, versionId } from "../../../records/designs.ts";
+import {
+  designVersions,
+  mayMakePart,
+  ownerOfVersion,
+  unitOfVersion,
+  versionId,
+} from "../../../records/designs.ts";
 import {
   certifiedOutputs,
   deviationApprovalFields,
@@ -107,6 +113,9 @@ function record(ctx: Context, { job, batch, quantity, reason }: Deviation): void
   if (batch === undefined) flagUnits(ctx, job);
   ctx.put(deviations, outputKeyOf(job, batch), { by, reason, at: ctx.now });
   if (batch !== undefined) ctx.put(batches, batch, { ...ctx.require(batches, batch), hasDeviation: true });
+  // DV-5: the output shows the deviation for ever, and can no longer be certified.
+  const unit = unitOfVersion(ctx.require(designVersions, version));
+  ctx.reportGoods({ kind: "effect", effect: "downgrade", size: { quantity, unit } });
   ctx.emit(deviated, { version, owner, maker, job, lot: batch, by, reason });
 }
 

@@ -10,7 +10,6 @@ import {
   ownerOfVersion,
   PART_MAKERS_MAX,
   partOutputs,
-  unitOfVersion,
   versionId,
 } from "../../../records/designs.ts";
 import { type Job, jobs, type LotQuantities } from "../../../records/fabrication.ts";
@@ -125,9 +124,6 @@ export function recordStatedDeviation(ctx: Context, job: Id<"job">, output: Outp
   const { quantity, scrap, deviation: reason } = output;
   if (reason === undefined) return;
   recordDeviation(ctx, { job, batch, quantity: quantity + scrap, reason });
-  // DV-5: the output shows the deviation for ever, and can no longer be certified.
-  const unit = unitOfVersion(ctx.require(designVersions, ctx.require(jobs, job).version));
-  ctx.reportGoods({ kind: "effect", effect: "downgrade", size: { quantity: quantity + scrap, unit } });
 }
 
 /** PT-3: a licence states its quantity. A consent does not, so it must still be in force. */

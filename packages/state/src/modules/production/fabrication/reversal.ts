@@ -127,9 +127,18 @@ function returnsEachShare(consumed: LotQuantities, returned: LotQuantities, shar
 }
 
 /** Whether making the batch again would take more royalties, licence quota, programme capacity or tests. */
-function hasSunkCost(lot: Lot, job: Job | undefined): boolean {
+function hasSunkCost(ctx: Context, lot: Lot, batch: Id<"lot">): boolean {
+  const job = jobOf(ctx, batch);
   const dues = job === undefined ? 0 : royaltyPerUnit(job.table) + job.fee;
-  return isCertifiedLot(lot) || job?.licence !== undefined || dues > 0;
+  const hasPassed = ctx.require(batches, batch).verdict === "PASS";
+  return isCertifiedLot(lot) || hasPassed || job?.licence !== undefined || dues > 0;
+}
+
+function hasExpiredSinceUse(ctx: Context, input: Id<"lot">, batch: Id<"lot">): boolean {
+  const { bestBefore } = ctx.require(lots, input);
+  return (
+    bestBefore !== undefined && ctx.require(lots, batch).registeredAt < bestBefore && bestBefore <= ctx.now
+  );
 }
 
 export const reverseBatch = operation({
@@ -144,7 +153,7 @@ export const reverseBatch = operation({
     essential: false,
   },
   description:
-    "Reverse unreserved goods of a batch that no machine signed, if they never had another owner. Their labels become invalid. Each input in `returned` becomes a new lot, with the marks of its source and of `lot`. A `quantity` of zero only returns inputs. Royalties, licence quota and programme capacity do not return. It is a write-off if it loses any of those, returns nothing, or does not return each input in proportion.",
+    "Reverse unreserved goods of a batch that no machine signed, if they never had another owner. Their labels become invalid. Each input in `returned` becomes a new lot, with the marks of its source and of `lot`. A `quantity` of zero only returns inputs. Royalties, licence quota and programme capacity do not return. It is a write-off if it loses any of those or a pass, returns nothing or expired inputs, or does not return each input in proportion.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "MASS_OUT_OF_BOUNDS"],
   events: [batchReversed, deviated, lotRestored, markAdded, purchaseChanged],
   objects: ({ lot, returned }) => [lot, ...returned.map((it) => it.lot)],
@@ -179,7 +188,11 @@ export const reverseBatch = operation({
       quantity > 0 && returned.length > 0 && returnsEachShare(consumedBy(ctx, batch), returned, shareOf);
     // CO-5: the company loses nothing.
     if (isUndone) ctx.reportGoods({ kind: "permit", effect: "consumption" });
-    if (isUndone && !hasSunkCost(lot, jobOf(ctx, batch)))
+    if (
+      isUndone &&
+      !hasSunkCost(ctx, lot, batch) &&
+      !returned.some((it) => hasExpiredSinceUse(ctx, it.lot, batch))
+    )
       ctx.reportGoods({ kind: "permit", effect: "writeOff" });
     for (const it of returned) inheritPresentMarks(ctx, wholeLot ?? id, returnInput(ctx, batch, it, shareOf));
 
