@@ -31,6 +31,7 @@ function ordered(changes: Partial<Terms> = {}, certified?: "lotStandards" | "uni
 test("SC-7 a provider cannot leave the unit with a friend to end an outage and bill the whole term", () => {
   const it = new ContractFixture();
   const id = it.started(RENTAL);
+  expect(offerCustody(it, it.engine, "Cy", "Max")).toBe("UNIT_UNDER_CONTRACT");
   handOver(it, it.engine, "Cy", "Mia");
   expect(offerCustody(it, it.engine, "Mia", "Max")).toBe("UNIT_UNDER_CONTRACT");
   it.mustSend("Cy", op("reportOutage", id));

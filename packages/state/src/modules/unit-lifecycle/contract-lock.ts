@@ -16,8 +16,9 @@ export function requireContractAllowsRepair(ctx: Context, unit: Unit): void {
   check(lease.hasOutage && !isSameId(unit.custodian, lease.customer), "UNIT_UNDER_CONTRACT");
 }
 
-/** SC-7: a provider could otherwise leave the unit with a friend, end the outage, and bill the rest of the term. */
+/** SC-7: while a provider's friend has the unit, the provider could end each outage and bill the rest of the term. */
 export function requireContractAllowsHandover(ctx: Context, unit: Unit, to: Id<"acct">): void {
-  const lease = isSameId(unit.owner, ctx.acting) ? ctx.leaseOf(unit) : undefined;
-  check(lease?.isRunning !== true || isSameId(to, lease.customer), "UNIT_UNDER_CONTRACT");
+  const lease = ctx.leaseOf(unit);
+  if (lease?.isRunning !== true) return;
+  check(isSameId(unit.owner, to) || isSameId(lease.customer, to), "UNIT_UNDER_CONTRACT");
 }

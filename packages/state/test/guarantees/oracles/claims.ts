@@ -124,8 +124,7 @@ function* checkPassports({ world: { steps, view } }: Deal): Iterable<Violation> 
 }
 
 function* checkAssemblies({ world: { steps, view } }: Deal): Iterable<Violation> {
-  const partsOf = (at: View, id: string) =>
-    at.stock().flatMap((it) => (it.assembly === id ? [it.id] : []));
+  const partsOf = (at: View, id: string) => at.stock().flatMap((it) => (it.assembly === id ? [it.id] : []));
   for (const step of steps)
     for (const { certificate, subject } of eventsOf([step], "certificate.issued")) {
       const unit = view.stock().find((it) => it.id === subject.id && it.claims.includes(certificate));
@@ -142,6 +141,10 @@ function* checkCertifiedOrder(deal: Deal): Iterable<Violation> {
     return;
   if (order.units.some((id) => view.goods.get(id)?.defects.includes("a deviation"))) return;
   for (const step of steps) {
+    const made = eventsOf([step], "unit.made").filter((it) => order.units.includes(it.unit));
+    for (const { lot, job } of eventsOf([step], "lot.consumed"))
+      if (made.some((it) => it.job === job) && !step.after.hasUnexpiredCertificate(lot, step.before.now))
+        yield { outcome: "the maker is paid for material that had no certificate", details: lot };
     if (!eventsOf([step], "job.amended").some((it) => it.job === deal.output.id)) continue;
     const certified = (at: View) =>
       sum(at.stock("Maker"), (it) =>
