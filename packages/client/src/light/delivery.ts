@@ -19,7 +19,7 @@ import type { PassportSource } from "./passport-source.ts";
 import { type OpenRecall, openRecallsOn } from "./recalls.ts";
 import { DELIVERY_PREFIX, pageUrl } from "./unit-label.ts";
 
-/** Far above the limit of one issuer (RC-18), so that a sender cannot hide a recall behind its own notices. */
+/** Far above the usual limit of one issuer (RC-18). The reader is warned of any further recalls. */
 const RECALLS_SHOWN_MAX = 256;
 
 export function deliveryUrl(base: string, token: Digest): string {

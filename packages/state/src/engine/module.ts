@@ -240,7 +240,7 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   /** The keys that may sign the operation. Defaults to DEFAULT_VIA. */
   readonly by?: Versioned<readonly Via[]>;
   readonly rights: Versioned<Rights>;
-  /** I-21: it promises goods or gives away a right to them, so it never runs under a cost cap. */
+  /** I-21, I-32: it promises goods or gives away a right to them. That is a transfer, and never runs under a cost cap. */
   readonly isDisposal?: Versioned<boolean>;
   /** I-23: it costs nothing, and many requests or sign-ins must not push payments out of the staff log. */
   readonly isUnlogged?: Versioned<boolean>;

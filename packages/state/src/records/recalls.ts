@@ -33,7 +33,7 @@ export const RECALL_JOBS_MAX = 1_024;
 export const RECALL_REASON_BYTES_MAX = 200;
 /** RC-13: an operation reads at most this many marks of one record, and copies at most this many from each input. */
 export const INHERITED_MARKS_MAX = 16;
-/** RC-18: how many recalls of one issuer can mark one record. Each cause counts separately. */
+/** RC-18: how many recalls of one issuer can mark one record without a surcharge. Each cause counts separately. */
 export const ISSUER_MARKS_MAX = 16;
 /** RC-13: how many marks a new unit gets from its version. */
 export const VERSION_MARKS_MAX = 4;
@@ -393,7 +393,15 @@ export const blockWarnings = keyspace(
 );
 
 /** A spreading recall's waiting tasks, those of them that its issuer pays for, and the steps charged to the issuer. */
-const progress = tuple({ tasks: countSchema, ownTasks: countSchema, steps: countSchema });
+const progress = tuple({
+  tasks: countSchema,
+  ownTasks: countSchema,
+  steps: countSchema,
+  /** CO-2: it has had tasks without a pause since this time. */
+  since: Nanos.schema,
+  /** RC-18: its marks can exceed the limit of its issuer. */
+  hasPaidSurcharge: trailing(boolean),
+});
 export const spreadProgress = keyspace("spreadProgress", 708, recallId, progress, "operator", "blinded");
 
 const JOB_READERS: Parties<Entry<Id<"job">, unknown>> = {

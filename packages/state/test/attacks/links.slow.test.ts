@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Named } from "../../src/engine/registry.ts";
 import { marksOf } from "../../src/modules/warnings/marks.ts";
 import { publicJobs } from "../../src/records/fabrication.ts";
+import { batchDetails } from "../../src/records/materials.ts";
 import { type RecallSubject, recalls } from "../../src/records/recalls.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
@@ -59,14 +60,20 @@ describe("inputs that a reversal returned", () => {
   );
 
   test.each([
-    ["untouched", ["recall"]],
-    ["split", []],
-  ])("CO-2 a reseller's own recall is still on its way, and they are %s", (state, expected) => {
+    ["a fellow input", false],
+    ["a fellow input that also returns", true],
+    ["their job", false],
+  ])("CO-2 using them at once does not outrun a recall of %s", (what, returnsAll) => {
     const [bought, own] = [it.giveLot("Mia", 10), it.imported()];
-    const dummy = batchOf([...of(bought), ...of(own)]);
-    const back = restoredBy(it.recallOp(ofLot(own)), it.reverseOp(dummy, 10, of(bought)));
-    if (state === "split") it.sendAtOnce("Mia", it.splitOp(back, 5));
-    expect(warningsOn(ofLot(back))).toEqual(expected);
+    const inputs = [...of(bought), ...of(it.split(own, 10))];
+    const batch = batchOf(inputs);
+    const jobs = { kind: "jobs", ids: [must(it.view.get(batchDetails, batch)?.job, "a job")] } as const;
+    const recall = it.recallOp(what === "their job" ? jobs : ofLot(own));
+    const back = restoredBy(recall, it.reverseOp(batch, 10, returnsAll ? inputs : of(bought)));
+    it.sendAtOnce("Mia", it.splitOp(back, 5));
+    expect(warningsOn(ofLot(back))).toEqual(["recall"]);
+    it.mustSend("Mia", it.recallOp(ofLot(own)));
+    expect(warningsOn(ofLot(back))).toEqual(["recall"]);
   });
 
   test("CO-2 they cannot outrun the failure of their batch", () => {

@@ -185,15 +185,16 @@ test("RT-2 a part cannot be removed for its refund, installed again and returned
   expect(it.trySend("Cy", it.adjustOp(shipment, 1))).toBe("ALREADY_REPAID");
 });
 
-test("RT-2 an earlier owner's refund does not prevent a return", () => {
+test.each(["before", "after"])("RT-2 an earlier owner's refund %s the sale prevents no return", (when) => {
   const { it, unit, repay, accept } = soldAssembly();
-  expect(repay.refund()).toBe("ok");
+  if (when === "before") expect(repay.refund()).toBe("ok");
   it.mustSend("Cy", it.offerOp(unit, { to: it.ledger.id("Mia") }));
   it.mustSend("Mia", it.acceptOp(unit, { acknowledged: 1 }));
   const again = it.despatched(unit, {
     order: it.confirmed({ lines: [{ ...it.line(1, 9, 1), version: it.version }] }),
   });
   it.mustSend("Cy", it.receiveOp(again, { ...difference({}), acknowledged: 1 }));
+  if (when === "after") expect(repay["warranty refund"]()).toBe("ok");
   expect(accept(it.adjustment(again, 1))).toBe("ok");
 });
 

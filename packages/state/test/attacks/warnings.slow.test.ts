@@ -142,6 +142,19 @@ describe("lots", () => {
     expect(causesOn(kept.lot)).toEqual(["breach"]);
   });
 
+  test.each([4, 9])("SH-5 a late breach reaches %i rejected pieces, whose buyer was warned", (rejected) => {
+    const { shipment, lot, reading } = despatch(bought, 9, "Cy", "Max", LOGGED);
+    const receive = { kind: "shipment.receive", shipment, differences: [difference({ rejected })] };
+    const receipt = it.mustSend("Max", receive);
+    const accepted = rejected < 9 ? [idIn(receipt, "lot.split", "lot", "part")] : [];
+    expect(accepted.flatMap(causesOn)).toEqual([]);
+    const resale = despatch(lot, rejected, "Cy", "Ben");
+    expect([resale.receive(), resale.receive(1)]).toEqual(["WARNING_UNACKNOWLEDGED", "ok"]);
+    it.mustSend("Max", reading);
+    it.ledger.wait(3n * DAY);
+    for (const id of [resale.lot, ...accepted]) expect(causesOn(id)).toEqual(["breach"]);
+  });
+
   test("Q-4 a false affiliation by two registrars prevents a pass, but no failure", () => {
     const [goods, inspection] = [it.split(batch, 100), batchFailure("Otto")];
     const link = {

@@ -452,7 +452,8 @@ export class Deal {
   private *makeToOrder(): Stages {
     if (this.scenario.bidding === undefined) {
       this.order = this.act("Buyer", "order", this.escrowOrder()).last("order.placed")?.order ?? MISSING;
-      this.act("Maker", "confirm", { kind: "order.accept", order: this.order });
+      const accept = { kind: "order.accept", order: this.order };
+      if (!this.delegate("Maker", "confirm", accept)) this.act("Maker", "confirm", accept);
     } else this.order = (yield* tender(this, this.agreement(), PRICE)) ?? MISSING;
     const { order } = this;
     this.records.add(order);

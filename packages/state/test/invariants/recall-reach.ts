@@ -1,5 +1,7 @@
 /** RC-3, RC-5: compares the marks with a search of the records' own references. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
+import { isSameId } from "../../src/engine/checks.ts";
+import { shipments } from "../../src/modules/purchasing/records.ts";
 import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
 import { batchDetails, batches, batchPredecessors, foundStock, lots } from "../../src/records/materials.ts";
 import {
@@ -89,6 +91,13 @@ function withInspection(reader: Reader, edges: Edges, recall: Id<"rcll">): Edges
   return new Map(edges).set(failed, [...later, ...reached.map((it) => ({ to: hex(it.id) }))]);
 }
 
+/** SH-5: pending readings concern only the goods that the receiver did not accept. */
+function acceptedLots(reader: Reader, recall: Id<"rcll">): readonly string[] {
+  return [...readAll(reader, shipments)]
+    .filter(([, it]) => isSameId(it.pendingReadings, recall))
+    .flatMap(([, it]) => it.items.flatMap(({ receipt }) => (receipt?.lot ? [hex(receipt.lot)] : [])));
+}
+
 function search(edges: Edges, starts: Iterable<string>, excluded: readonly string[]): ReadonlySet<string> {
   const found = new Set([...starts].filter((it) => !excluded.includes(it)));
   for (const from of found)
@@ -160,7 +169,7 @@ export function* reachFaults(reader: Reader): Iterable<string> {
     const own = search(
       withInspection(reader, withCorrections(reader, madeInto, id, marked), id),
       startsOf(reader, id, recall, marked),
-      [...repaired, ...waiting],
+      [...repaired, ...waiting, ...(recall.cause === "readings" ? acceptedLots(reader, id) : [])],
     );
     const affected = search(installedIn, own, []);
     const uncopied = uncopiedUnits(reader, id);

@@ -22,8 +22,6 @@ function parseGrant(text: string): readonly StaffGrant[] {
   if (effect === undefined || rest.length > 0)
     throw new InputError(`invalid effect ${JSON.stringify(text)}`, `Expected ${CHOICES}.`);
   if (limit === undefined) return [{ effect, daily: undefined }];
-  if (effect === "warning")
-    throw new InputError("a warning can spread to any quantity of goods", "Allow it without a quantity.");
   const measurement = parseMeasurement(limit);
   const unit = partUnitOf(measurement.unit);
   return [{ effect, daily: { quantity: quantityIn(measurement, unit), unit } }];

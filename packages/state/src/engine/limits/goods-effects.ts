@@ -198,7 +198,7 @@ function originOf(ctx: Context, id: Id<"lot">, splits = 0): Id<"lot"> {
   return isSameId(ctx.get(lots, parent)?.owner, ctx.acting) ? originOf(ctx, parent, splits + 1) : id;
 }
 
-const ONE_PIECE = { quantity: 1, unit: "pcs" } as const;
+export const ONE_PIECE = { quantity: 1, unit: "pcs" } as const;
 
 /** What happens to an assembly also happens to the parts that it still has. */
 function effectsOnUnits(ctx: Context, writes: readonly Write<Id<"unit">, Unit>[]): readonly GoodsEffect[] {

@@ -39,7 +39,7 @@ function withParts(ctx: Context, goods: readonly Goods[]): readonly Goods[] {
   return all;
 }
 
-function shippedGoods(ctx: Context, { items }: Shipment): readonly Goods[] {
+function goodsOf(ctx: Context, items: readonly ShipmentItem[]): readonly Goods[] {
   return withParts(
     ctx,
     items.map((it) => it.goods),
@@ -48,18 +48,29 @@ function shippedGoods(ctx: Context, { items }: Shipment): readonly Goods[] {
 
 /** An assembly cannot change in transit, so a logger can then mark all the goods. */
 export function requireMarkable(ctx: Context, shipment: Shipment): void {
-  check(shippedGoods(ctx, shipment).length <= QUALITY_SUBJECTS_MAX, "LIST_FULL", {
+  check(goodsOf(ctx, shipment.items).length <= QUALITY_SUBJECTS_MAX, "LIST_FULL", {
     max: QUALITY_SUBJECTS_MAX,
   });
 }
 
-/** A sender could otherwise hide a breach by reversing the despatch. Returns the notice, if one is needed. */
+function isAcceptedInFull({ quantity, receipt }: ShipmentItem): boolean {
+  return receipt?.accepted === quantity;
+}
+
+/**
+ * When a shipment ends, its sender could otherwise hide a breach by selling the goods that it keeps.
+ * Returns the notice, if one is needed.
+ */
 export function markPendingReadings(ctx: Context, shipment: Shipment): Id<"rcll"> | undefined {
-  const { logger, breach } = shipment;
-  if (logger === undefined || breach !== undefined || ctx.now > takeBackTime(shipment)) return undefined;
+  const { logger, breach, items, status, sender } = shipment;
+  const kept = items.filter((it) => !isAcceptedInFull(it));
+  const isReceived = status === "RECEIVED";
+  if (logger === undefined || breach !== undefined || kept.length === 0) return undefined;
+  if (!isReceived && ctx.now > takeBackTime(shipment)) return undefined;
   // I-33: this warning ends by itself.
   ctx.reportGoods({ kind: "permit", effect: "warning" });
-  const notice = openQualityNotice(ctx, "readings", "owner", shippedGoods(ctx, shipment));
+  const as = isReceived ? "receiver" : "owner";
+  const notice = openQualityNotice(ctx, "readings", as, goodsOf(ctx, kept), { labelPayer: sender });
   ctx.setTimer(readingsEnd, addNanos(ctx.now, LATE_READING_PERIOD), { notice });
   return notice;
 }
@@ -81,24 +92,27 @@ function roleIn({ sender, receiver, endedAt }: Shipment, party: Id<"acct">): Rec
 }
 
 /** Refuses if the mark would reach a buyer that was not warned of it. */
-function breachedGoods(ctx: Context, shipment: Shipment): readonly RecallSubject[] {
-  const { status, items, pendingReadings } = shipment;
-  if (status === "RECEIVED") {
-    const goods = items.flatMap(acceptedGoods);
-    check(goods.length > 0 && goods.every((it) => isUnusedAndHeld(ctx, it)), "WRONG_STATUS", {
-      reason: "the goods were rejected, split, used or passed on, so inspect those that you hold instead",
-    });
-    return withParts(ctx, goods).slice(0, QUALITY_SUBJECTS_MAX);
-  }
-  if (pendingReadings === undefined) return shippedGoods(ctx, shipment);
-  check(ctx.require(recalls, pendingReadings).status === "OPEN", "WRONG_STATUS", {
-    reason: "a vote has ended the period for readings",
-  });
-  // The sender may have exchanged parts since the reversal. A preview cannot read the source.
-  return ctx.get(qualitySources, pendingReadings)?.subjects ?? items.map((it) => it.goods);
+function breachedGoods(
+  ctx: Context,
+  { endedAt, items, pendingReadings }: Shipment,
+): readonly RecallSubject[] {
+  if (endedAt === undefined) return goodsOf(ctx, items);
+  const accepted = items.flatMap(acceptedGoods);
+  check(
+    accepted.every((it) => isUnusedAndHeld(ctx, it)),
+    "WRONG_STATUS",
+    { reason: "the goods were split, used or passed on, so inspect those that you hold instead" },
+  );
+  if (pendingReadings === undefined || ctx.require(recalls, pendingReadings).status !== "OPEN")
+    return withParts(ctx, accepted);
+  // The sender may have exchanged parts since the shipment ended. A preview cannot read the source.
+  const kept = ctx.get(qualitySources, pendingReadings)?.subjects ?? items.map((it) => it.goods);
+  // A lot that was accepted in part was split off a kept one, so the mark spreads to it.
+  return [...kept, ...goodsOf(ctx, items.filter(isAcceptedInFull))];
 }
 
 export function markBreach(ctx: Context, shipment: Shipment): void {
-  const goods = breachedGoods(ctx, shipment);
+  const goods = breachedGoods(ctx, shipment).slice(0, QUALITY_SUBJECTS_MAX);
+  check(goods.length > 0, "WRONG_STATUS", { reason: "a vote has ended the period for readings" });
   openQualityNotice(ctx, "breach", roleIn(shipment, ctx.acting), goods, { labelPayer: shipment.sender });
 }

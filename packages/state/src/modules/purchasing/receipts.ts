@@ -40,6 +40,7 @@ import { requireAcknowledged } from "../unit-lifecycle/unit-warnings.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { CHARGE_EVENTS } from "./accounts.ts";
 import { chargeReceipt } from "./credits.ts";
+import { markPendingReadings } from "./late-readings.ts";
 import { purchaseEnded, putLoweredPurchase, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
 import { payAskingPrice } from "./prices.ts";
 import {
@@ -205,7 +206,8 @@ export const receive = operation({
       ...it,
       receipt: receiveItem(ctx, shipment, it, byItem.get(item) ?? NO_DIFFERENCE),
     }));
-    ctx.put(shipments, id, { ...shipment, items, endedAt: ctx.now, status: "RECEIVED" });
+    const ended: Shipment = { ...shipment, items, endedAt: ctx.now, status: "RECEIVED" };
+    ctx.put(shipments, id, ended);
     for (const [item, { receipt, ...sent }] of items.entries())
       ctx.emit(itemReceived, { ...eventOf(id, shipment), item, ...sent, ...receipt });
     ctx.emit(received, { ...eventOf(id, shipment), purchase: order });
@@ -217,9 +219,12 @@ export const receive = operation({
         { item },
       );
     if (shipment.adjusts !== undefined) acceptAdjustment(ctx, id, shipment.adjusts);
-    if (order === undefined) return;
-    chargeReceipt(ctx, id, order, items);
-    putPurchase(ctx, order, withShipmentEnded(ctx.require(purchaseOrders, order), items));
+    if (order !== undefined) {
+      chargeReceipt(ctx, id, order, items);
+      putPurchase(ctx, order, withShipmentEnded(ctx.require(purchaseOrders, order), items));
+    }
+    const pendingReadings = markPendingReadings(ctx, ended);
+    if (pendingReadings !== undefined) ctx.put(shipments, id, { ...ended, pendingReadings });
   },
 });
 

@@ -395,8 +395,8 @@ export const reportBreach = operation({
     const isOutside = limits.some((it) => it.measure === measure && (value < it.min || value > it.max));
     check(isOutside && at >= shipment.despatchedAt && at <= (endedAt ?? at), "NOT_A_BREACH");
     requireWithin(ctx, at, "skew");
-    // I-33: the warning is the logger's statement.
-    ctx.reportGoods({ kind: "permit", effect: "warning" });
+    // I-33: until the receipt, the goods belong to the company that chose the logger.
+    if (status !== "RECEIVED") ctx.reportGoods({ kind: "permit", effect: "warning" });
     const breach = { measure, value, at };
     ctx.put(shipments, id, { ...shipment, breach, status: endedAt === undefined ? "QUARANTINED" : status });
     ctx.emit(breached, { ...eventOf(id, shipment), ...breach });

@@ -1,7 +1,7 @@
 /** Links goods to the records that they were made from. See docs/spec/modules/recalls.md. */
 
 import { bytesToKey, equalBytes, type Id, must } from "@touchmark/core";
-import { includesId, isSameId } from "../../engine/checks.ts";
+import { includesId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { jobCorrections, jobs } from "../../records/fabrication.ts";
 import { lots } from "../../records/materials.ts";
@@ -13,11 +13,12 @@ import {
   type MarkDecision,
   type RecallMark,
   type RecallSubject,
+  spreadProgress,
   VERSION_MARKS_MAX,
 } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
-import { copyMarks, isAfterReturn, updatePending } from "./mark-copies.ts";
-import { applyRecall, countsOf, markOf, marksOf, setDecision, updateUnitMark } from "./marks.ts";
+import { copyMarks, updatePending } from "./mark-copies.ts";
+import { applyRecall, countsOf, marksOf, setDecision, updateUnitMark } from "./marks.ts";
 import { recheckAssemblyLater } from "./spread-queue.ts";
 import { acknowledgeMarks, requireUsableLot } from "./usable-lots.ts";
 
@@ -66,20 +67,19 @@ export function currentLink(ctx: Context, from: RecallSubject, index: number): F
 }
 
 /**
- * CO-2: a notice that was on its way can complete a final copy, but only while nothing has happened to the goods.
- * The link's author can delay its own notices, and add old ones by an amendment.
+ * CO-2: only a notice that has been spreading ever since the return completes a final copy. An amendment can start an
+ * old notice again, and could otherwise mark the goods long after their sale.
  */
 export function isClosedTo(
   ctx: Context,
   recall: Id<"rcll">,
-  from: RecallSubject,
-  across: ForwardLink,
+  { kind, to }: ForwardLink,
+  isFromAmendment: boolean,
 ): boolean {
-  const { kind, to, author } = across;
   if (kind !== "mayContainNow" || to.kind !== "lot") return false;
-  const isUntouched =
-    isSameId(author, ctx.require(lots, to.id).owner) && ctx.get(linkCounts, to) === undefined;
-  return !isUntouched || isAfterReturn(ctx, recall, across) || markOf(ctx, recall, from)?.mayContain === true;
+  const [{ since }, { registeredAt }] = [ctx.require(spreadProgress, recall), ctx.require(lots, to.id)];
+  // CO-8: the inputs that an amendment returns never met the lots that it adds.
+  return isFromAmendment ? since >= registeredAt : since > registeredAt;
 }
 
 /** QU-6: a mixture is only as good as its worst input. */

@@ -105,24 +105,25 @@ function isOwnFailure(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSubj
 }
 
 /**
- * RC-3, RC-15: takes a notice across one link. Returns whether the records made from its target need an update. The
- * author of a link that is newer than the notice is the `payer`.
+ * RC-3, RC-15: takes a notice across one link. Returns whether the records made from its target need an update. A
+ * copy crosses a link that is newer than the notice, so the link's author pays.
  */
 export function passRecall(
   ctx: Context,
   recall: Id<"rcll">,
   source: RecallMark | undefined,
   { to, author }: ForwardLink,
-  payer?: Id<"acct">,
+  by: "copy" | "spread",
 ): boolean {
   const { status, cause } = ctx.require(recalls, recall);
   if (status !== "OPEN") return applyRecall(ctx, recall, to);
   if (cause === "block" && author !== undefined) {
-    warnOfBlock(ctx, recall, to, author, payer);
+    warnOfBlock(ctx, recall, to, author, by === "copy" ? author : undefined);
     return false;
   }
   const mayContain = author !== undefined || source?.mayContain === true;
-  if (applyRecall(ctx, recall, to)) {
+  const isHoldersCopy = by === "copy" && author === undefined;
+  if (applyRecall(ctx, recall, to, isHoldersCopy ? "holder" : mayContain ? "nobody" : "issuer")) {
     if (mayContain) setMayContain(ctx, recall, to, true);
     return true;
   }
@@ -138,7 +139,7 @@ function copyMark(ctx: Context, copy: Copy, mark: RecallMark): void {
   const assembly = assemblyOf(copy);
   if (assembly !== undefined) return updateUnitMark(ctx, recall, assembly);
   const { to, author } = copy.link;
-  if (isInPart || !passRecall(ctx, recall, mark, copy.link, author)) return;
+  if (isInPart || !passRecall(ctx, recall, mark, copy.link, "copy")) return;
   // Unlike a new record, an amended job already has products.
   if (to.kind === "job" && author !== undefined) followLater(ctx, recall, to, author);
 }
@@ -159,7 +160,7 @@ export function copyMarks(ctx: Context, from: RecallSubject, link: ForwardLink):
 }
 
 /** CO-2: whether the link is a final copy that is older than the notice. */
-export function isAfterReturn(ctx: Context, recall: Id<"rcll">, { kind, to }: ForwardLink): boolean {
+function isAfterReturn(ctx: Context, recall: Id<"rcll">, { kind, to }: ForwardLink): boolean {
   if (kind !== "mayContainNow" || to.kind !== "lot") return false;
   return ctx.require(recalls, recall).openedAt > ctx.require(lots, to.id).registeredAt;
 }

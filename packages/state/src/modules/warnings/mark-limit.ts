@@ -1,19 +1,31 @@
 /**
- * RC-18: limits the marks of one issuer on one record. A recall above the limit waits there and spreads no further.
- * Dropping it instead would let the issuer clear the record by withdrawing its other recalls.
+ * RC-18: limits the marks of one issuer on one record. A notice above the limit needs a payer. Otherwise it waits there
+ * and spreads no further. Dropping it instead would let the issuer clear the record by withdrawing its other notices.
  */
 
-import type { Id } from "@touchmark/core";
+import { DAY, HOUR, type Id } from "@touchmark/core";
+import { budgetLevel, chargeBudget } from "../../engine/limits/budgets.ts";
+import { companyBudgetOf } from "../../engine/limits/queued-work.ts";
 import type { Context } from "../../engine/module.ts";
 import {
   ISSUER_MARKS_MAX,
   issuerMarks,
   type RecallSubject,
   recalls,
+  spreadProgress,
   waitingIndexes,
   waitingRecalls,
 } from "../../records/recalls.ts";
 import { originatorOf } from "./spread-queue.ts";
+
+/** What one notice above the limit takes from its issuer's budget, and the level up to which the issuer can pay that. */
+const SURCHARGE = { price: HOUR, levelMax: DAY } as const;
+
+/**
+ * Who pays if a mark exceeds the limit. A holder pays for the copies that it makes (RC-13). Nobody can pay for a mere
+ * statement, or a maker could bring any number of old notices to goods that it has sold.
+ */
+export type ExcessPayer = "holder" | "issuer" | "nobody";
 
 function usageOf(ctx: Context, recall: Id<"rcll">, subject: RecallSubject) {
   const key = { subject, issuer: originatorOf(ctx, recall), cause: ctx.require(recalls, recall).cause };
@@ -29,11 +41,35 @@ export function isAtMarkLimit(ctx: Context, recall: Id<"rcll">, subject: RecallS
   return usageOf(ctx, recall, subject).marks >= ISSUER_MARKS_MAX;
 }
 
-/** Counts a new mark. At the limit, makes the recall wait and returns false. */
-export function reserveMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject): boolean {
+/** Charges once for all the records that the notice reaches, so that a holder cannot multiply the price. */
+function paySurcharge(ctx: Context, recall: Id<"rcll">): boolean {
+  const progress = ctx.get(spreadProgress, recall);
+  if (progress?.hasPaidSurcharge) return true;
+  const budget = companyBudgetOf(ctx, originatorOf(ctx, recall), "notices");
+  if (budgetLevel(ctx, budget, ctx.now) + SURCHARGE.price > SURCHARGE.levelMax) return false;
+  chargeBudget(ctx, budget, Number((BigInt(budget.bytesPerDay) * SURCHARGE.price) / DAY), ctx.now);
+  if (progress !== undefined) ctx.put(spreadProgress, recall, { ...progress, hasPaidSurcharge: true });
+  return true;
+}
+
+function mayExceedLimit(ctx: Context, recall: Id<"rcll">, payer: ExcessPayer): boolean {
+  const { cause } = ctx.require(recalls, recall);
+  // A further notice of any other cause only repeats the earlier ones.
+  if (cause !== "recall" && cause !== "block" && cause !== "failure") return false;
+  return payer === "holder" || (payer === "issuer" && paySurcharge(ctx, recall));
+}
+
+/** Counts a new mark. If it cannot exceed the limit, makes the recall wait and returns false. */
+export function reserveMark(
+  ctx: Context,
+  recall: Id<"rcll">,
+  subject: RecallSubject,
+  payer: ExcessPayer,
+): boolean {
   const { key, marks, waiting } = usageOf(ctx, recall, subject);
-  if (marks < ISSUER_MARKS_MAX) {
+  if (marks < ISSUER_MARKS_MAX || mayExceedLimit(ctx, recall, payer)) {
     ctx.put(issuerMarks, key, { marks: marks + 1, waiting });
+    if (waiting > 0) stopWaiting(ctx, recall, subject);
     return true;
   }
   if (isWaiting(ctx, recall, subject)) return false;

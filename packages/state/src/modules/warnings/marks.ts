@@ -20,7 +20,7 @@ import {
 import { holdersOf, installedParts, units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { markAdded, markCleared } from "./events.ts";
-import { releaseMark, reserveMark, stopWaiting } from "./mark-limit.ts";
+import { type ExcessPayer, releaseMark, reserveMark, stopWaiting } from "./mark-limit.ts";
 import { followLater, originatorOf } from "./spread-queue.ts";
 
 export function countsOf(state: StateView, subject: RecallSubject): MarkCounts {
@@ -179,14 +179,17 @@ function hasMarkedPart(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSub
   );
 }
 
-/** Recomputes one recall's mark on a subject and on the assemblies above it. Returns whether the subject's changed. */
-function updateMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, isReached: boolean): boolean {
+/**
+ * Recomputes one recall's mark on a subject and on the assemblies above it. Returns whether the subject's changed.
+ * `payer` is present if the recall has just reached the subject.
+ */
+function updateMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, payer?: ExcessPayer): boolean {
   const { status, cause } = ctx.require(recalls, recall);
   const isOpen = status === "OPEN";
   if (!isOpen && cause === "failure") setDecision(ctx, recall, subject, undefined);
   const canApply = isOpen && !(subject.kind === "unit" && isRepaired(ctx, recall, subject.id));
   const wasOwn = markOf(ctx, recall, subject)?.isInPart === false;
-  const isOwn = canApply && (wasOwn || (isReached && reserveMark(ctx, recall, subject)));
+  const isOwn = canApply && (wasOwn || (payer !== undefined && reserveMark(ctx, recall, subject, payer)));
   const applies = isOwn || (isOpen && hasMarkedPart(ctx, recall, subject));
   const isChanged = applies ? addMark(ctx, recall, subject, !isOwn) : removeMark(ctx, recall, subject);
   if (isChanged) updateParent(ctx, recall, subject);
@@ -197,10 +200,15 @@ function updateMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, is
 
 /** Call this after a repair of the unit, or after a change of its parts or of their marks. */
 export function updateUnitMark(ctx: Context, recall: Id<"rcll">, id: Id<"unit">): void {
-  updateMark(ctx, recall, { kind: "unit", id }, false);
+  updateMark(ctx, recall, { kind: "unit", id });
 }
 
 /** Marks the subject if the recall is open, and clears it otherwise. Returns whether its mark changed. */
-export function applyRecall(ctx: Context, recall: Id<"rcll">, subject: RecallSubject): boolean {
-  return updateMark(ctx, recall, subject, true);
+export function applyRecall(
+  ctx: Context,
+  recall: Id<"rcll">,
+  subject: RecallSubject,
+  payer: ExcessPayer = "nobody",
+): boolean {
+  return updateMark(ctx, recall, subject, payer);
 }

@@ -81,12 +81,14 @@ function spreadFrom(
   labelPayer?: Id<"acct">,
 ): void {
   for (const subject of [...subjects, ...firstDeliveries(ctx, recall, subjects)]) {
-    if (subject.kind !== "machine") applyRecall(ctx, recall, subject);
+    if (subject.kind !== "machine") applyRecall(ctx, recall, subject, "issuer");
     // A machine has no marks, but its recalls have the same limit.
-    else if (ctx.require(recalls, recall).status === "OPEN") reserveMark(ctx, recall, subject);
+    else if (ctx.require(recalls, recall).status === "OPEN") reserveMark(ctx, recall, subject, "nobody");
     else releaseMark(ctx, recall, subject);
-    followLater(ctx, recall, subject);
-    if (subject.kind !== "lot" || ctx.require(recalls, recall).status !== "OPEN") continue;
+    const { status, cause } = ctx.require(recalls, recall);
+    // SH-5: the only earlier link of a shipped lot leads to its accepted goods, which only their owner can mark.
+    if (status !== "OPEN" || cause !== "readings") followLater(ctx, recall, subject);
+    if (subject.kind !== "lot" || status !== "OPEN") continue;
     recordWarnedLot(ctx, subject.id);
     showLotOnLabels(ctx, subject.id, labelPayer ?? originatorOf(ctx, recall), recall);
   }
@@ -173,7 +175,7 @@ const QUALITY_REASONS = {
   return:
     "These goods, or their material, left the network, and only their sender states that they came back",
   readings:
-    "A despatch of these goods, or of their material, was reversed, and its logger can still report a breach",
+    "A despatch of these goods, or of their material, was reversed or not accepted, and its logger can still report a breach",
 } as const;
 
 /**
@@ -274,7 +276,7 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   const { status, cause } = ctx.require(recalls, recall);
   const isOpen = status === "OPEN";
   if (isOpen && cause === "failure" && isOutsideInspection(ctx, { recall, from }, index)) return;
-  if (isOpen && isClosedTo(ctx, recall, from, link)) return;
+  if (isOpen && isClosedTo(ctx, recall, link, payer !== undefined)) return;
   if (!isOpen && cause === "block") endBlockWarning(ctx, recall, to);
   if (isOpen && to.kind === "unit" && isRepaired(ctx, recall, to.id)) return;
   if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id))
@@ -282,7 +284,7 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   // A version's marks apply to new units without a copy (RC-4), so its recall only passes through its jobs.
   const isNew =
     (from.kind === "version" && to.kind === "job") ||
-    passRecall(ctx, recall, markOf(ctx, recall, from), link);
+    passRecall(ctx, recall, markOf(ctx, recall, from), link, "spread");
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
   if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
 }
@@ -301,7 +303,7 @@ function advanceJobs(ctx: Context, task: Extract<SpreadTask, { kind: "jobs" }>):
   assert(source.kind === "jobs", "the task belongs to a recall of jobs");
   for (const id of source.ids.slice(left, task.left)) {
     const job = { kind: "job", id } as const;
-    if (applyRecall(ctx, recall, job)) followLater(ctx, recall, job);
+    if (applyRecall(ctx, recall, job, "issuer")) followLater(ctx, recall, job);
     markOwnProduct(ctx, recall, id);
   }
   if (left === 0) countRecallTask(ctx, task, -1);

@@ -129,11 +129,11 @@ function payerOfTask(task: RecallTask): Id<"acct"> | undefined {
 /** Counts a task that starts or ends. Another company's amendment must not use up the issuer's limit of recalls. */
 export function countRecallTask(ctx: Context, task: RecallTask, by: 1 | -1): void {
   const { recall } = task;
-  const before = ctx.get(spreadProgress, recall) ?? { tasks: 0, ownTasks: 0, steps: 0 };
+  const before = ctx.get(spreadProgress, recall) ?? { tasks: 0, ownTasks: 0, steps: 0, since: ctx.now };
   const ownChange = payerOfTask(task) === undefined ? by : 0;
   const [tasks, ownTasks] = [before.tasks + by, before.ownTasks + ownChange];
   const steps = before.steps + (ownChange > 0 ? task.left : 0);
-  if (tasks > 0) ctx.put(spreadProgress, recall, { tasks, ownTasks, steps });
+  if (tasks > 0) ctx.put(spreadProgress, recall, { ...before, tasks, ownTasks, steps });
   else ctx.remove(spreadProgress, recall);
   if (before.tasks === 0 || tasks === 0)
     ctx.put(recalls, recall, { ...ctx.require(recalls, recall), isSpreading: tasks > 0 });

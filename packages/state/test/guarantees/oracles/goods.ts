@@ -188,11 +188,22 @@ function* checkDeliveries({ world: { steps }, product }: Deal, company: string):
   }
 }
 
+/** A promise binds the company at any price, and an accomplice chooses the price. */
+function* checkPromises({ world: { steps } }: Deal, company: string): Iterable<Violation> {
+  const own = steps.filter((it) => it.request?.by === STAFF);
+  const accepted = eventsOf(own, "order.statusChanged").filter(
+    (it) => it.status === "ACCEPTED" && it.maker === company,
+  );
+  if (accepted.length > 0 || eventsOf(own, "rfq.quoted").length > 0)
+    yield { outcome: "staff promise goods at a price that the company has not approved", details: company };
+}
+
 export function* authority(deal: Deal): Iterable<Violation> {
   const { staff } = deal.scenario;
   if (staff !== undefined && !deal.isOver) {
     yield* checkStaff(deal, staff.of);
     yield* checkDeliveries(deal, staff.of);
+    yield* checkPromises(deal, staff.of);
   }
   for (const { request, before, after } of deal.world.steps) {
     if (request !== undefined && !deal.isHostile(companyOf(request.by))) continue;

@@ -1,6 +1,8 @@
 /** Attacks on recalls and batches by members that hold a valid role. */
-import { DAY, type Id, Nanos } from "@touchmark/core";
+import { DAY, type Id, MINUTE, must, Nanos } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { budgetUsage } from "../../../src/engine/limits/budgets.ts";
+import { companyBudgetOf } from "../../../src/engine/limits/queued-work.ts";
 import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { recalls, spreadQueues } from "../../../src/records/recalls.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -19,6 +21,12 @@ afterEach(() => it.expectInvariants());
 const ofLot = (id: Id<"lot">) => ({ kind: "lot", id }) as const;
 const openMarks = (id: Id<"lot">) => countsOf(it.view, ofLot(id)).open;
 const withdrawOp = (recall: Id<"rcll">) => ({ kind: "recall.withdraw", recall });
+
+/** RC-18: the issuer can still open notices, but cannot pay a surcharge. */
+function useUpNoticeBudget(name: string): void {
+  const { id, bytesPerDay: rate } = companyBudgetOf(it.view, it.ledger.id(name), "notices");
+  it.ledger.plant(budgetUsage, id, { level: DAY - 30n * MINUTE, at: it.ledger.now, rate });
+}
 
 function mergeAs(by: string, ...lots: readonly Id<"lot">[]): Id<"lot"> {
   return idIn(it.mustSend(by, it.mergeOp(...lots)), "lot.merged", "lot", "lot");
@@ -134,20 +142,42 @@ test("RC-18 an issuer cannot open a seventeenth recall of one source", () => {
   }
 });
 
-test("RC-18 a record has 16 marks of one issuer, and loses neither its further recalls nor another issuer's", () => {
+test("RC-18 harmless recalls do not keep their issuer's next recall from the goods", () => {
   const { root, lot } = it.certifiedLot();
   const child = it.split(lot, 10);
-  const junk = Array.from({ length: 16 }, () => it.recall("Sue", ofLot(lot)));
+  it.flood("Sue", ofLot(lot));
   const real = it.recall("Sue", ofLot(root));
-  junk.push(it.recall("Sue", ofLot(root)));
+  it.spread();
+  expect([lot, child].map((id) => it.isMarked(real, ofLot(id)))).toEqual([true, true]);
+});
+
+test("RC-18 a merge with harmless recalls of the same issuer does not remove a recall", () => {
+  const [harmless, bad] = [it.giveLot("Mia", 1), it.giveLot("Mia", 100)];
+  it.flood("Sue", ofLot(harmless));
+  const real = it.recall("Sue", ofLot(bad));
+  const merged = it.merge(harmless, bad);
+  it.spread();
+  expect(it.isMarked(real, ofLot(merged))).toBe(true);
+});
+
+test("RC-18 an issuer's budget limits its marks above 16, and no recall is lost", () => {
+  const { root, lot } = it.certifiedLot();
+  const [middle, leaf] = [it.split(lot, 10), it.split(lot, 10)];
+  const child = it.split(it.merge(middle, leaf), 5);
+  const recalled = [middle, leaf, lot, root].flatMap((id) =>
+    Array.from({ length: 16 }, () => it.recall("Sue", ofLot(id))),
+  );
   it.recall("Cert", ofLot(root));
   it.spread();
-  expect([lot, child].map(openMarks)).toEqual([17, 17]);
+  expect(openMarks(child)).toBeLessThanOrEqual(16 + 24 + 1);
   it.expectInvariants();
-  it.mustSend("Sue", ...junk.toReversed().map(withdrawOp));
-  expect(it.isMarked(real, ofLot(lot))).toBe(true);
+  const waiting = must(
+    recalled.find((id) => !it.isMarked(id, ofLot(child))),
+    "a waiting recall",
+  );
+  it.mustSend("Sue", ...recalled.filter((id) => id !== waiting).map(withdrawOp));
   it.spread();
-  expect([lot, child].map(openMarks)).toEqual([2, 2]);
+  expect([it.isMarked(waiting, ofLot(child)), openMarks(child)]).toEqual([true, 2]);
 });
 
 test("RC-18 a certifier's own recalls do not keep its block out", () => {
@@ -163,6 +193,7 @@ test("RC-18 a repair gives its mark to a waiting recall, also in the assembly", 
   it.mustSend("Mia", it.installOp(unit, assembly));
   const first = it.recalled(unit);
   it.flood("Mia", { kind: "units", ids: [unit] }, 15);
+  useUpNoticeBudget("Mia");
   const waiting = it.recall("Mia", { kind: "job", id: job });
   it.spread();
   const marked = () => [unit, assembly].map((id) => it.isMarked(waiting, { kind: "unit", id }));
@@ -191,6 +222,7 @@ test("RC-18 repairs do not clear a unit while a recall waits at its job", () => 
     unit,
     recall: it.recall("Mia", { kind: "job", id: job }),
   }));
+  useUpNoticeBudget("Mia");
   it.recall("Mia", { kind: "machine", id: it.printer, from: Nanos.of(0n), to: it.ledger.now });
   const codes = keys.map((key) =>
     it.trySend("Mia", it.offerRemedyOp(key, REPAIR), it.acceptRemedyOp(key, REPAIR)),

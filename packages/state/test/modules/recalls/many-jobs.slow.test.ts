@@ -65,11 +65,11 @@ test("RC-30 only the units of the listed jobs get a refund without an offer", ()
   expect(claims).toEqual(["REMEDY_NOT_OFFERED", "ok"]);
 });
 
-test("RC-30 recalls that open before the timer runs still leave at most 16 marks", () => {
+test("RC-30 recalls that open before the timer runs all arrive, and a further one is refused", () => {
   const made = [it.make(), it.make()];
   const source = ofJobs(...made.map(jobOf));
   it.flood("Mia", source, 20);
   it.spread();
-  expect(made.map(openMarks)).toEqual([16, 16]);
+  expect(made.map(openMarks)).toEqual([20, 20]);
   expect(it.trySend("Mia", it.recallOp(source))).toBe("RECALL_LIMIT");
 });

@@ -180,7 +180,7 @@ export const meterActions: ActionTable<keyof (typeof metersModule)["operations"]
     2,
     (world) => {
       const isRepair = world.chance(0.5);
-      const found = unitInService(world, (it, id) => !isRepair || hasFault(world, id));
+      const found = unitInService(world, (_, id) => !isRepair || hasFault(world, id));
       const totals = [{ meter: "hours", value: world.pick([0, 4, 50]) }] as const;
       return (
         found &&

@@ -132,8 +132,10 @@ function advance(last: DeviceMeter, value: number, elapsed: Duration, { amount, 
 /** MT-3: a former owner may have kept the device's key, and could use up the unit's life with it. */
 function requireSubmitter(ctx: Context, id: Id<"unit">, unit: Unit): void {
   const { owner, custodian } = holdersOf(ctx, unit);
-  if (includesId([owner, custodian], ctx.acting) || isSameId(ctx.leaseOf(unit)?.customer, ctx.acting)) return;
-  if (!isSameId(ctx.get(deviceOwners, id), owner)) requireAuthorised(ctx, id);
+  if (isSameId(ctx.get(deviceOwners, id), owner)) return;
+  ctx.reportGoods({ kind: "effect", effect: "downgrade" });
+  if (!includesId([owner, custodian], ctx.acting) && !isSameId(ctx.leaseOf(unit)?.customer, ctx.acting))
+    requireAuthorised(ctx, id);
 }
 
 export const submit = operation({

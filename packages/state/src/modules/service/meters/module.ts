@@ -209,6 +209,7 @@ const reportDamage = operation({
   run(ctx, { unit, reason, evidence, needsInspection }) {
     const { custodian } = holdersOf(ctx, requireInService(ctx, unit));
     if (!equalBytes(custodian, ctx.acting)) requireAuthorised(ctx, unit);
+    ctx.reportGoods({ kind: "effect", effect: "warning" });
     emitUnitEvent(ctx, damageReported, { unit, by: ctx.acting, reason, evidence });
     if (needsInspection) requireInspection(ctx, unit, reason);
   },

@@ -11,6 +11,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { requireActing } from "../../../engine/checks.ts";
+import { ONE_PIECE } from "../../../engine/limits/goods-effects.ts";
 import {
   type ChainHasher,
   type Context,
@@ -179,6 +180,8 @@ export const bind = operation({
     const { counter } = reading ?? seal;
     const counterState = { counter, counterHeight: ctx.height, signature: verified?.signature };
     ctx.put(seals, id, { ...seal, ...counterState, unit: targetId, slot, boundBy: by, status: "BOUND" });
+    // I-32: the holder of the chip's key can mark the unit later.
+    ctx.reportGoods({ kind: "effect", effect: "warning", size: ONE_PIECE });
     emitUnitEvent(ctx, attached, { seal: id, unit: targetId, slot, by });
   },
 });
