@@ -37,7 +37,7 @@ const AREAS: readonly (readonly [RegExp, number])[] = [
     0,
   ],
   [
-    /^(seal\.(?!prove|reportClone)|core\.|warranty\.|contract\.|service\.|arbiter\.|code\.register|unit\.(offer|accept|refurbish))/,
+    /^(seal\.|meter\.(bind|certify|refresh)|core\.|warranty\.|contract\.|service\.|arbiter\.|code\.register|unit\.(offer|accept|refurbish))/,
     2,
   ],
   [
@@ -71,7 +71,7 @@ const ALWAYS_POSSIBLE =
   /^(pay|part|machine|assessor|rateCard)\.|\.(note|fingerprint|provision|import|register|create|place|quarantine|assignMarket)$/;
 
 /** Any of the attackers can be a side in these. */
-const SIDE_KINDS = /^(rfq|offer|reward|contract|warranty|core|file|design|arbiter)\./;
+const SIDE_KINDS = /^(rfq|offer|reward|contract|meter|warranty|core|file|design|arbiter)\.|^seal\.prove/;
 
 const KINDS_TRIED_MAX = 14;
 const CANDIDATES = 4;
@@ -249,7 +249,8 @@ export class Attacker {
     const focus = focusOn([...deal.records, ...textsIn([latest?.accepted, latest?.events])], FOCUS.named);
     if (deal.world.last("arbiter.drawn") !== undefined)
       yield* this.send(stage, deal, "arbiter.reject", focus);
-    const own = KINDS.filter((it) => it.startsWith(`${module}.`) && !RULINGS.test(it));
+    const modules = module === "contract" && deal.scenario.isMetered ? [module, "meter", "service"] : [module];
+    const own = KINDS.filter((it) => modules.includes(it.split(".")[0]) && !RULINGS.test(it));
     const others = KINDS.filter((it) => /^(unit\.|shipment\.adjust|recall\.accept|participant\.)/.test(it));
     const kinds = [
       ...(prng.chance(CHANCE.interfere) ? prng.shuffle(own).slice(0, INTERFERENCES_MAX) : []),

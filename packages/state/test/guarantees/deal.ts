@@ -332,7 +332,7 @@ export class Deal {
     return left?.id ?? this.ownUnit(company, "spare");
   }
 
-  private ownUnit(company: string, number = "1"): string {
+  ownUnit(company: string, number = "1"): string {
     const version = workshopOf(company).part;
     this.runJob(
       company,

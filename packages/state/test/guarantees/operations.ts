@@ -1,7 +1,7 @@
 /** Builds the operations that the deal, the attackers and the oracles share, including all that produce goods. */
 import { Amount, DAY, Nanos, toId } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
-import { bidCommitment, bids, loggerReadingDigest, PieceTree } from "../../src/index.ts";
+import { bidCommitment, bids, loggerReadingDigest, meterReadingDigest, PieceTree } from "../../src/index.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";
 import { currency, DOCUMENT, NETWORK, SIDE_CURRENCY, workshopOf } from "./network.ts";
 import type { Goods } from "./observe.ts";
@@ -170,6 +170,23 @@ export function reportBreach(world: World, shipment: string, at: bigint): Named 
   };
   const signature = signerOf("logger").sign(loggerReadingDigest(world.chain, reading));
   return { kind: "shipment.reportBreach", ...toPlain({ ...reading, signature }) };
+}
+
+export function readMeter(world: World, unit: string, hours: number): Named {
+  const values = [{ meter: "hours", value: hours }] as const;
+  const reading = { unit: toId("unit", bytesOf(unit)), at: Nanos.of(world.now), values };
+  const signature = signerOf("meter").sign(meterReadingDigest(world.chain, reading));
+  return { kind: "meter.submit", ...toPlain({ ...reading, signature }) };
+}
+
+export function remanufacture(company: string): Named {
+  return {
+    kind: "unit.remanufacture",
+    instrument: workshopOf(company).instrument,
+    values: [],
+    digest: DOCUMENT,
+    warranty: { term: 730n * DAY, arbiter: "Arb", backupArbiter: "Backup" },
+  };
 }
 
 export function recall(kind: string, id: string): Named {

@@ -4,11 +4,12 @@ import { jobs, receivables, stockSurpluses } from "../../src/index.ts";
 import { keyOf } from "../support/parties.ts";
 import type { Arguments } from "./arguments.ts";
 import { MISSING, PRICE, REFUND } from "./deal.ts";
-import { currency, DOCUMENT, MATERIAL, MATERIAL_PER_PIECE, NETWORK, workshopOf } from "./network.ts";
+import { currency, DOCUMENT, MATERIAL, MATERIAL_PER_PIECE, NETWORK, SIDE_CURRENCY, workshopOf } from "./network.ts";
 import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
+import { SEALS } from "./seals.ts";
 import { TERMS } from "./side-deals.ts";
-import { digest, type Fields, hex } from "./values.ts";
+import { digest, type Fields, hex, sum } from "./values.ts";
 import { eventsOf, type World } from "./world.ts";
 
 /** Returns undefined if the company has nothing to apply the operation to. */
@@ -286,11 +287,7 @@ const SERVICE: Readonly<Record<string, Draw>> = {
           price: { currency, amount: PRICE },
           coreCharge: { currency, amount: PRICE, term: 30n * DAY },
         },
-  "unit.remanufacture": (draw) => ({
-    instrument: workshopOf(draw.company).instrument,
-    values: [],
-    warranty: { term: 365n * DAY, arbiter: "Arb", backupArbiter: "Backup" },
-  }),
+  "unit.remanufacture": (draw) => ops.remanufacture(draw.company),
   "recall.open": (draw) => {
     const kind = draw.prng.pick(["lot", "lot", "unit", "job", "version"]);
     return ops.recall(kind, draw.id(kind === "version" ? "vers" : kind));
@@ -307,8 +304,6 @@ const SERVICE: Readonly<Record<string, Draw>> = {
       : {},
   "code.register": () => ({ key: hex(keyOf("code")) }),
   "service.plan": () => ({ meters: [], conditions: [], standard: NETWORK.standard }),
-  "seal.provision": (draw) => ops.provisionSeal(draw.party(), draw.text()),
-  "seal.attest": (draw, world) => ops.activateSeal(world, draw.id("seal"), "Cert"),
   "contract.offer": () => ({
     usagePrice: 0,
     periodPrice: 10,
@@ -326,6 +321,17 @@ const SERVICE: Readonly<Record<string, Draw>> = {
   }),
   "design.contest": (draw) => ({ version: draw.deal.product, bond: TERMS.contestBond }),
   "licence.grantRemanufacture": (draw) => ({ version: draw.deal.product, quota: 2, period: 30n * DAY }),
+  "channel.settle": (draw, { steps }) => ({
+    payouts: [
+      {
+        account: draw.company,
+        currency: SIDE_CURRENCY,
+        amount: sum(eventsOf(steps, "channel.transferSent"), (it) => (it.currency === SIDE_CURRENCY ? it.amount : 0)),
+      },
+    ],
+  }),
+  "meter.bind": () => ({ key: hex(keyOf("another meter")), values: [{ meter: "hours", value: 0 }] }),
+  "meter.certify": (draw) => ({ totals: [{ meter: "hours", value: draw.prng.pick([0, PRICE]) }] }),
   "arbiter.reject": (_, world) => {
     const drawn = eventsOf(world.steps, "arbiter.drawn").at(-1);
     return drawn && { case: drawn.case };
@@ -338,4 +344,5 @@ export const PLAUSIBLE: Readonly<Record<string, Draw>> = {
   ...PURCHASING,
   ...TRADE,
   ...SERVICE,
+  ...SEALS,
 };

@@ -29,6 +29,7 @@ export const ROUTINES: readonly (readonly [weight: number, ...kinds: string[]])[
     "seal.report",
     "seal.retire",
   ],
+  [2, "seal.provision", "seal.bind", "seal.prove", "seal.reportClone"],
   [1, "contract.offer", "contract.accept", "contract.terminate"],
   [1, "unit.refurbish", "reward.claim"],
   [1, "service.authorise", "service.record", "service.revoke"],

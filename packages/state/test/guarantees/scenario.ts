@@ -47,6 +47,8 @@ export interface Scenario {
   readonly disputes?: (typeof DISPUTES)[number] | undefined;
   /** Hostile parties do not answer, reveal, choose or give back what they should. */
   readonly isStalling?: boolean;
+  /** The price of a rental depends on its meter. */
+  readonly isMetered?: boolean;
   readonly hostile: readonly string[];
   /** A hostile employee of an honest company. The role `integration` stands for an API key with a cost cap. */
   readonly staff?: { readonly of: string; readonly role: (typeof STAFF_ROLES)[number] };
@@ -90,6 +92,7 @@ export function drawScenario(prng: Prng): Scenario {
     sequels: prng.shuffle(sequels),
     bidding: deal.startsWith("escrow") ? prng.pick([undefined, "open", "sealed"] as const) : undefined,
     disputes: prng.chance(0.6) ? prng.pick(DISPUTES) : undefined,
+    isMetered: sequels.includes("rental") && prng.chance(0.4),
     isStalling: prng.chance(0.2),
   } as const;
   const party = prng.pick([seller, seller, "Maker", "Buyer", "Buyer"]);

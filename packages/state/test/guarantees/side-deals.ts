@@ -8,10 +8,10 @@ import { channelJoinDigest } from "../../src/index.ts";
 import { validatorSetOf } from "../support/foreign-chain.ts";
 import { keyOf, signerOf } from "../support/parties.ts";
 import type { Deal } from "./deal.ts";
-import { currency, DOCUMENT, NETWORK, SIDE_CURRENCY } from "./network.ts";
+import { currency, DOCUMENT, NETWORK, SIDE_CURRENCY, workshopOf } from "./network.ts";
 import * as ops from "./operations.ts";
 import type { Scenario } from "./scenario.ts";
-import { bytesOf, digest, type Fields, hex, textsIn } from "./values.ts";
+import { bytesOf, digest, type Fields, hex, sum, textsIn } from "./values.ts";
 import { eventsOf, OK } from "./world.ts";
 
 /** The amounts that the parties agree on. */
@@ -24,6 +24,7 @@ export const TERMS = {
   rent: 10,
   outageCredit: 4,
   periods: 2,
+  hoursUsed: 6,
   deposit: 60,
   award: 25,
   accessFee: 20,
@@ -67,9 +68,13 @@ function* arbitrate(deal: Deal, round: string, ...ruling: readonly Named[]): Sta
     const label = `${ruling.at(-1)?.kind} ${round} ${visit}`;
     const hasRuled = ARBITERS.some((by) => world.submit({ by, label: `${label} ${by}`, ops: ruling }) === OK);
     if (!hasRuled) world.wait(ARBITER_INTERVAL);
-    if (hasRuled || world.last("arbiter.drawn") !== undefined) yield SIDE_STAGE + label;
+    if (hasRuled || (world.last("arbiter.drawn") ?? world.last("channel.closed")) !== undefined) yield SIDE_STAGE + label;
     if (hasRuled) return;
   }
+}
+
+function productOwner({ scenario }: Deal): string {
+  return scenario.product === "part" ? "Maker" : "Designer";
 }
 
 function verdict({ scenario }: Deal) {
@@ -123,8 +128,7 @@ export function* prepareSideDeals(deal: Deal): Stages {
   const { world, product, scenario } = deal;
   if (scenario.sequels.includes("warranty")) {
     const plan = { version: product, meters: [], unmeteredMax: DAY, conditions: [], warranty: 365n * DAY };
-    const owner = scenario.product === "part" ? "Maker" : "Designer";
-    yield* step(deal, owner, { kind: "service.plan", ...plan });
+    yield* step(deal, productOwner(deal), { kind: "service.plan", ...plan });
   }
   if (scenario.sequels.includes("reward")) {
     const op = ops.openRewards(world, ATTESTOR, TERMS.reward, TERMS.rewardCap);
@@ -132,11 +136,13 @@ export function* prepareSideDeals(deal: Deal): Stages {
   }
 }
 
-/** The attestor approves every claim that the ledger has accepted. */
+/** The attestor decides all claims alike, and leaves the checks to the ledger. */
 function* reward(deal: Deal): Stages {
   const { steps } = deal.world;
   const programme = eventsOf(steps, "reward.opened").find((it) => deal.records.has(it.reward))?.reward;
   if (programme === undefined) return;
+  const decision =
+    deal.scenario.disputes === "dismissed" ? { kind: "reward.reject", reason: ops.reason } : { kind: "reward.approve" };
   for (const { unit } of eventsOf(steps, "unit.made")
     .filter((it) => it.job === deal.output.id)
     .slice(0, 2))
@@ -147,7 +153,7 @@ function* reward(deal: Deal): Stages {
     });
   for (const { claim } of eventsOf(steps, "reward.claimed").filter((it) => it.reward === programme))
     if (deal.scenario.disputes !== "undecided")
-      yield* step(deal, ATTESTOR, { kind: "reward.approve", claim });
+      yield* step(deal, ATTESTOR, { ...decision, claim });
 }
 
 function* warranty(deal: Deal): Stages {
@@ -170,19 +176,36 @@ function* warranty(deal: Deal): Stages {
   yield* arbitrate(deal, claim, { kind: "warranty.rule", claim, ...verdict(deal) });
 }
 
-/** The seller rents a further unit to the buyer. */
+function* fitMeter(deal: Deal, owner: string): Stages<string> {
+  const unit = deal.ownUnit(owner, "metered");
+  const meters = [{ meter: "hours", maxRate: { amount: 1, per: HOUR } }];
+  const plan = { version: workshopOf(owner).part, meters, unmeteredMax: DAY, conditions: [] };
+  deal.act(owner, "plan the meter", { kind: "service.plan", ...plan });
+  const until = deal.world.inDays(100);
+  deal.act(owner, "authorise", { kind: "service.authorise", unit, organisation: "Cert", until });
+  const values = [{ meter: "hours", value: 0 }];
+  yield* step(deal, "Cert", { kind: "meter.bind", unit, key: hex(keyOf("meter")), values });
+  return unit;
+}
+
+/** The seller rents a further unit to the buyer. With a meter, each hour of use costs 1 more. */
 function* rental(deal: Deal): Stages {
   const { world, scenario } = deal;
-  const { seller } = scenario;
+  const { seller, isMetered } = scenario;
+  const unit = isMetered ? yield* fitMeter(deal, seller) : deal.spareUnit(seller);
+  const prices = isMetered
+    ? { meter: "hours", usagePrice: 1, cap: 2 * TERMS.rent }
+    : { usagePrice: 0, cap: TERMS.rent };
+  const read = (hours: number) =>
+    !isMetered || deal.act("Buyer", `read ${hours}`, ops.readMeter(world, unit, hours)).last("meter.read");
   const offer = {
     kind: "contract.offer",
-    unit: deal.spareUnit(seller),
+    unit,
     customer: "Buyer",
     currency: SIDE_CURRENCY,
-    usagePrice: 0,
+    ...prices,
     periodPrice: TERMS.rent,
     minimum: TERMS.rent,
-    cap: TERMS.rent,
     availabilityCredit: TERMS.outageCredit,
     deposit: TERMS.deposit,
     period: DAY,
@@ -194,10 +217,12 @@ function* rental(deal: Deal): Stages {
   };
   const contract = yield* step(deal, seller, offer, "contract");
   if (contract === undefined) return;
-  yield* step(deal, "Buyer", { kind: "contract.accept", contract, funds: TERMS.rent });
-  yield* step(deal, "Buyer", { kind: "contract.fund", contract, amount: TERMS.periods * TERMS.rent });
+  const acceptance = { kind: "contract.accept", contract, funds: prices.cap, reading: isMetered ? 0 : undefined };
+  if (!read(0) || (yield* step(deal, "Buyer", acceptance, "contract")) === undefined) return world.wait(DAY);
+  yield* step(deal, "Buyer", { kind: "contract.fund", contract, amount: TERMS.periods * prices.cap });
   yield* step(deal, "Buyer", { kind: "contract.reportOutage", contract });
   world.wait(BigInt(TERMS.periods) * DAY + HOUR);
+  read(TERMS.hoursUsed);
   yield* step(deal, "Buyer", { kind: "contract.return", contract });
   if (scenario.disputes === undefined) {
     yield* step(deal, seller, { kind: "contract.acceptReturn", contract });
@@ -216,6 +241,14 @@ function* rental(deal: Deal): Stages {
   });
 }
 
+function* remanufacture(deal: Deal, by: string, unit: string): Stages {
+  deal.act(by, "take the core", { kind: "unit.accept", unit, what: "custody" });
+  const terms = { grantee: by, quota: 1, period: DAY, royalty: 0, until: deal.world.inDays(100) };
+  const grant = { kind: "licence.grantRemanufacture", version: deal.product, ...terms };
+  const licence = yield* step(deal, productOwner(deal), grant, "licence");
+  if (licence !== undefined) yield* step(deal, by, { ...ops.remanufacture(by), unit, licence });
+}
+
 function* core(deal: Deal): Stages {
   const held = eventsOf(deal.world.steps, "core.depositHeld").find((it) => it.currency === SIDE_CURRENCY);
   if (held === undefined) return;
@@ -224,7 +257,7 @@ function* core(deal: Deal): Stages {
   yield* step(deal, buyer, { kind: "core.return", deposit, unit });
   if (deal.scenario.disputes === undefined) {
     yield* step(deal, seller, { kind: "core.refund", deposit });
-    return;
+    return yield* remanufacture(deal, seller, unit);
   }
   yield* step(deal, seller, { kind: "core.dispute", deposit, digest: DOCUMENT });
   yield* arbitrate(deal, deposit, { kind: "core.rule", deposit, ...verdict(deal) });
@@ -331,7 +364,7 @@ function* channelPool(deal: Deal): Stages {
     all.slice(0, 1).map((it) => ({
       account: it.holder,
       currency: it.currency,
-      amount: all.reduce((total, { amount }) => total + amount, 0),
+      amount: sum(all, ({ amount }) => amount),
     })),
   );
   if (payouts.length > 0) yield* arbitrate(deal, channel, { kind: "channel.rule", channel, payouts });

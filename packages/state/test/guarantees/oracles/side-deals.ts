@@ -43,7 +43,7 @@ export function agreedCosts(deal: Deal, company: string): number {
 function* rentals(deal: Deal): Iterable<Due> {
   for (const { contract, provider, customer } of eventsOf(deal.world.steps, "contract.offered")) {
     if (!deal.records.has(contract) || sent(deal, "contract.accept", contract) === undefined) continue;
-    yield [customer, -TERMS.periods * TERMS.rent];
+    yield [customer, -TERMS.periods * TERMS.rent - (deal.scenario.isMetered ? TERMS.hoursUsed : 0)];
     yield [provider, TERMS.rent - TERMS.outageCredit];
     const ruling = sent(deal, "contract.rule", contract);
     const isReturned = ["contract.return", "contract.acceptReturn"].some((it) => sent(deal, it, contract));
