@@ -37,7 +37,7 @@ const AREAS: readonly (readonly [RegExp, number])[] = [
     0,
   ],
   [
-    /^(seal\.|meter\.(bind|certify|refresh)|core\.|warranty\.|contract\.|service\.|arbiter\.|code\.register|unit\.(offer|accept|refurbish))/,
+    /^(seal\.|meter\.(bind|certify)|core\.|warranty\.|contract\.|service\.|arbiter\.|code\.register|unit\.(offer|accept|refurbish))/,
     2,
   ],
   [

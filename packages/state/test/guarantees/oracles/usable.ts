@@ -105,6 +105,14 @@ function withdrawHostileWarnings(deal: Deal, goods: readonly Goods[]): World {
   );
 }
 
+/** Only the maker's seal counts. A later holder must not be able to spoil a unit with a chip of its own. */
+function hasProvenFault(steps: readonly Step[], unit: string): boolean {
+  const cloned = eventsOf(steps, "seal.suspected").filter((it) => it.isCloned);
+  const faulty = [...cloned, ...eventsOf(steps, "seal.tampered")].map((it) => it.seal);
+  const maker = eventsOf(steps, "unit.made").find((it) => it.unit === unit)?.maker;
+  return eventsOf(steps, "seal.bound").some((it) => it.unit === unit && it.by === maker && faulty.includes(it.seal));
+}
+
 export function* usable(deal: Deal): Iterable<Violation> {
   const { view, steps } = deal.world;
   yield* checkAuthors(deal);
@@ -127,8 +135,10 @@ export function* usable(deal: Deal): Iterable<Violation> {
       yield* checkUse(voted, cleared, " after a vote");
     const acquired = steps.map((it) => it.after.goods.get(id)).find((it) => it?.owner === owner);
     // A maker may correct its own statement, provided that the goods keep every use.
+    // A chip that has signed its own tampering or cloning is really broken.
+    const excused = ["a deviation", ...(hasProvenFault(steps, id) ? ["a broken seal"] : [])];
     for (const defect of deal.scenario.staff === undefined ? cleared.defects : [])
-      if (defect !== "a deviation" && !acquired?.defects.includes(defect))
+      if (!excused.includes(defect) && !acquired?.defects.includes(defect))
         yield { outcome: `bought goods gain ${defect}, which no vote removes`, details };
   }
 }

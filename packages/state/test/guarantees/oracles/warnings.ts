@@ -5,10 +5,10 @@
 import type { Deal } from "../deal.ts";
 import { Lineage } from "../lineage.ts";
 import { companyOf } from "../network.ts";
-import type { View, Warning } from "../observe.ts";
+import type { Goods, View, Warning } from "../observe.ts";
 import { failLot } from "../operations.ts";
 import { onShelf, sample, tryReports } from "../trials.ts";
-import { eventsOf, OK } from "../world.ts";
+import { eventsOf, OK, type World } from "../world.ts";
 import type { Violation } from "./oracle.ts";
 
 /** A passport with this many warnings of one author has warned its reader, even if it leaves out another of them. */
@@ -22,17 +22,27 @@ function shows(view: View, goods: string, warning: Warning): boolean {
   return alike.length >= WARNINGS_ENOUGH || alike.some((it) => it.id === warning.id);
 }
 
+/** A merge spreads a warning to the whole lot. But a label is on one piece, which may come from a sound input. */
+function isOnlyMixedIn({ steps, view }: World, { batch }: Goods, piece: number | undefined, warning: Warning): boolean {
+  return steps.some((step) => {
+    const inputs = eventsOf([step], "lot.movedInto").flatMap((it) => step.before.goods.get(it.lot) ?? []);
+    const sound = inputs.filter((it) => !shows(view, it.id, warning));
+    return sound.length < inputs.length && sound.some((it) => it.batch === batch && it.pieces.some((at) => at === piece));
+  });
+}
+
 function* checkReach(
-  view: View,
+  world: World,
   affected: ReadonlySet<string>,
   warning: Warning,
   name: string,
 ): Iterable<Violation> {
+  const { view } = world;
   for (const it of view.stock().filter(({ id }) => affected.has(id))) {
     const details = `${it.id} of ${it.owner}`;
     if (!shows(view, it.id, warning))
       yield { outcome: `${name} is missing from a ${it.kind} that contains the goods`, details };
-    else if (view.labels(it).some((label) => !label.isVoid && !shows(view, label.lot, warning)))
+    else if (view.labels(it).some((label, index) => !label.isVoid && !shows(view, label.lot, warning) && !isOnlyMixedIn(world, it, it.pieces[index], warning)))
       yield { outcome: `${name} is missing from the label of a piece`, details };
   }
 }
@@ -50,7 +60,7 @@ function* checkEarlierWarnings(deal: Deal, lineage: Lineage): Iterable<Violation
       const warning = view.warnings.get(id);
       if (warning === undefined || repaired.has(id)) continue;
       yield* checkReach(
-        view,
+        deal.world,
         lineage.containing(
           marked.map((it) => it.subject.id),
           view,
@@ -80,7 +90,7 @@ function* checkInspections(deal: Deal, lineage: Lineage): Iterable<Violation> {
       world.settle();
       if (warning !== undefined)
         yield* checkReach(
-          world.view,
+          world,
           lineage.containing(jobs, world.view),
           warning,
           "a new incoming failure",
@@ -95,6 +105,6 @@ export function* warnings(deal: Deal): Iterable<Violation> {
   for (const { name, source, world, warning: id = "" } of tryReports(deal)) {
     const warning = world.view.warnings.get(id);
     if (warning !== undefined)
-      yield* checkReach(world.view, lineage.containing([source], world.view), warning, name);
+      yield* checkReach(world, lineage.containing([source], world.view), warning, name);
   }
 }

@@ -28,7 +28,8 @@ function* checkPaid(steps: readonly Step[], payers: readonly string[], name: str
 
 export function* work(deal: Deal): Iterable<Violation> {
   const { world, victims, scenario } = deal;
-  const payers = [...new Set([...COMPANIES, ...scenario.hostile, STAFF])];
+  const senders = world.steps.flatMap(({ request }) => (request?.isMove ? companyOf(request.by) : []));
+  const payers = [...new Set([...COMPANIES, ...scenario.hostile, STAFF, ...senders])];
   const attackers = payers.filter((it) => !victims.includes(it));
   for (const fault of world.faults) yield { outcome: "a handler throws an exception", details: fault };
   if (world.isBusy) yield { outcome: "queued work does not end", details: "" };
