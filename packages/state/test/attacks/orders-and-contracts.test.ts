@@ -7,6 +7,7 @@ import { ContractFixture, op, RENTAL } from "../modules/contracts/contract-fixtu
 import type { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import { RecallFixture } from "../modules/recalls/recall-fixture.ts";
 import { amount } from "../support/money.ts";
+import { digestOf } from "../support/parties.ts";
 
 function offerCustody(it: FabricationFixture, unit: Id<"unit">, from: string, to: string): string {
   return it.trySend(from, it.offerOp(unit, { what: "custody", to: it.ledger.id(to) }));
@@ -104,4 +105,19 @@ test("U-3 one good part cannot earn certificates for several assemblies", () => 
   expect(ship()).toBe("RELEASE_UNMET");
   for (const id of units) it.certify("Otto", { kind: "unit", id });
   expect(ship()).toBe("ok");
+});
+
+test.each([
+  ["revokes its certificate", "DISPUTED"],
+  ["was never asked for a certificate", "CANCELLED"],
+])("A-10 if the laboratory %s, an unshipped order becomes %s", (action, status) => {
+  const { it, order, ship } = ordered({}, "unitStandards");
+  const units = it.orderUnits(order);
+  for (const id of action === "revokes its certificate" ? units : []) {
+    const certificate = it.certify("Otto", { kind: "unit", id });
+    it.mustSend("Otto", { kind: "certificate.revoke", certificate, reason: digestOf("a favour") });
+  }
+  expect(ship()).toBe("RELEASE_UNMET");
+  it.ledger.block([], must(it.order(order).until, "a deadline"));
+  expect(it.order(order).status).toBe(status);
 });

@@ -1,6 +1,7 @@
 /** 6. Nobody else can prevent a rightful recall, failure report, refund claim or despatch. */
 import { type Deal, REFUND } from "../deal.ts";
 import { certify, despatch, failLot, NEXT_NUMBERS, reason, reportBreach } from "../operations.ts";
+import { requiresCertificate } from "../scenario.ts";
 import { isExcepted, onShelf, sample, tryReports, tryToConvert, tryToSell } from "../trials.ts";
 import { eventsOf, OK, type World } from "../world.ts";
 import type { Violation } from "./oracle.ts";
@@ -77,7 +78,10 @@ function* duringDeal(deal: Deal, original: World): Iterable<Attempt> {
       ];
   if (view.isSuspended("Buyer") || !deal.victims.includes(seller)) return;
   const order = view.order(deal.order);
-  if (order?.status === "READY" && !order.units.some((id) => isExcepted(view, seller, id)))
+  // The maker has promised certified goods, and an issuer may revoke its certificate.
+  const isRevoked =
+    requiresCertificate(deal.scenario) && eventsOf(world.steps, "certificate.revoked").length > 0;
+  if (order?.status === "READY" && !isRevoked && !order.units.some((id) => isExcepted(view, seller, id)))
     yield [
       "the shipping of an order",
       seller,

@@ -50,7 +50,7 @@ import type { Side } from "../../../records/reputation.ts";
 import { units } from "../../../records/units.ts";
 import type { StateView } from "../../../store/keyspace.ts";
 import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../../arbitration/disputes.ts";
-import { certificateStatus } from "../../certification/standing.ts";
+import { type CertificateStatus, certificateStatus } from "../../certification/standing.ts";
 import { postKitFee } from "../../designs/kits/module.ts";
 import { isLicenceFree } from "../../designs/licences/module.ts";
 import { postRoyalties } from "../../designs/royalty-split.ts";
@@ -596,7 +596,10 @@ function sealObstacle(ctx: Reader, unit: Id<"unit">, terms: Terms): Obstacle | u
 function isBlockedByThirdParty(ctx: Reader, order: Order): boolean {
   const obstacles = [...shippingObstacles(ctx, order)];
   const isBlocked = obstacles.length > 0 || order.wasInspectorLate === true;
-  return isBlocked && obstacles.every((it) => THIRD_PARTY_OBSTACLES.has(it));
+  // A certificate's issuer could otherwise give the maker's bond to the buyer by revoking it.
+  const isRevocation = (it: Obstacle) =>
+    it === "certificates" && areCertified(ctx, order.units, order.terms, ["VALID", "REVOKED"]);
+  return isBlocked && obstacles.every((it) => THIRD_PARTY_OBSTACLES.has(it) || isRevocation(it));
 }
 
 /** Whether the order has release conditions, all of them are met, and the buyer has received every unit. */
@@ -611,7 +614,12 @@ export function isEvidenceComplete(ctx: Context, id: Id<"ordr">, order: Order): 
 }
 
 /** Whether every unit, and every lot that their jobs used, is certified to the required standards. */
-function areCertified(ctx: Reader, ids: readonly Id<"unit">[], terms: Terms): boolean {
+function areCertified(
+  ctx: Reader,
+  ids: readonly Id<"unit">[],
+  terms: Terms,
+  statuses: readonly CertificateStatus[] = ["VALID"],
+): boolean {
   const jobIds = distinct(ids.map((id) => ctx.require(units, id).job));
   const inputs = jobIds.map((job) => ctx.require(jobs, job).lots);
   // A job that consumed nothing would meet every standard.
@@ -622,7 +630,7 @@ function areCertified(ctx: Reader, ids: readonly Id<"unit">[], terms: Terms): bo
   const cache = new Map<string, string | undefined>();
   const standardOf = (id: Id<"cert">) => {
     const key = bytesToKey(id);
-    if (!cache.has(key)) cache.set(key, certifiedStandard(ctx, id));
+    if (!cache.has(key)) cache.set(key, certifiedStandard(ctx, id, statuses));
     return cache.get(key);
   };
   const covers = (issued: readonly Id<"cert">[], standards: Terms["lotStandards"]) => {
@@ -640,8 +648,14 @@ function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
   return [...new Map(ids.map((id) => [bytesToKey(id), id])).values()];
 }
 
-/** The certificate's standard, or undefined if the certificate is not valid now. */
-function certifiedStandard(ctx: Reader, id: Id<"cert">): string | undefined {
-  const isValid = certificateStatus(ctx, id, ctx.now) === "VALID";
-  return isValid ? bytesToKey(ctx.require(certificates, id).standard) : undefined;
+/** The certificate's standard, or undefined if the certificate has another status now. */
+function certifiedStandard(
+  ctx: Reader,
+  id: Id<"cert">,
+  statuses: readonly CertificateStatus[],
+): string | undefined {
+  const status = certificateStatus(ctx, id, ctx.now);
+  return statuses.some((it) => it === status)
+    ? bytesToKey(ctx.require(certificates, id).standard)
+    : undefined;
 }
