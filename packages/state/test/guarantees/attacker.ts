@@ -249,7 +249,8 @@ export class Attacker {
     const focus = focusOn([...deal.records, ...textsIn([latest?.accepted, latest?.events])], FOCUS.named);
     if (deal.world.last("arbiter.drawn") !== undefined)
       yield* this.send(stage, deal, "arbiter.reject", focus);
-    const modules = module === "contract" && deal.scenario.isMetered ? [module, "meter", "service"] : [module];
+    const modules =
+      module === "contract" && deal.scenario.isMetered ? [module, "meter", "service"] : [module];
     const own = KINDS.filter((it) => modules.includes(it.split(".")[0]) && !RULINGS.test(it));
     const others = KINDS.filter((it) => /^(unit\.|shipment\.adjust|recall\.accept|participant\.)/.test(it));
     const kinds = [

@@ -102,7 +102,10 @@ describe("the oracles", () => {
   });
 
   test.each<[Partial<Scenario>, string]>([
-    [{ ...UNIT_DISPUTES, isMetered: true, disputes: "upheld" }, "warranty.rule contract.rule seal.clear core.rule"],
+    [
+      { ...UNIT_DISPUTES, isMetered: true, disputes: "upheld" },
+      "warranty.rule contract.rule seal.clear core.rule",
+    ],
     [{ ...UNIT_DISPUTES, disputes: "undecided" }, ""],
     [
       { ...TENDER_DISPUTES, bidding: "sealed", disputes: "dismissed" },

@@ -4,7 +4,15 @@ import { jobs, receivables, stockSurpluses } from "../../src/index.ts";
 import { keyOf } from "../support/parties.ts";
 import type { Arguments } from "./arguments.ts";
 import { MISSING, PRICE, REFUND } from "./deal.ts";
-import { currency, DOCUMENT, MATERIAL, MATERIAL_PER_PIECE, NETWORK, SIDE_CURRENCY, workshopOf } from "./network.ts";
+import {
+  currency,
+  DOCUMENT,
+  MATERIAL,
+  MATERIAL_PER_PIECE,
+  NETWORK,
+  SIDE_CURRENCY,
+  workshopOf,
+} from "./network.ts";
 import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
 import { SEALS } from "./seals.ts";
@@ -326,7 +334,9 @@ const SERVICE: Readonly<Record<string, Draw>> = {
       {
         account: draw.company,
         currency: SIDE_CURRENCY,
-        amount: sum(eventsOf(steps, "channel.transferSent"), (it) => (it.currency === SIDE_CURRENCY ? it.amount : 0)),
+        amount: sum(eventsOf(steps, "channel.transferSent"), (it) =>
+          it.currency === SIDE_CURRENCY ? it.amount : 0,
+        ),
       },
     ],
   }),

@@ -20,7 +20,11 @@ const SALT = new Uint8Array(16);
 /** A chip's key is named after its UID. Its counter is the height of the chain. */
 function respond({ chain, height }: World, uid: string, message: Uint8Array, tampered = false): Fields {
   const reading = { counter: height, tampered };
-  return { kind: "counter", ...reading, signature: hex(signerOf(uid).sign(counterDigest(chain, message, reading))) };
+  return {
+    kind: "counter",
+    ...reading,
+    signature: hex(signerOf(uid).sign(counterDigest(chain, message, reading))),
+  };
 }
 
 function drawSeal(draw: Arguments, { view }: World) {
@@ -31,7 +35,10 @@ function drawSeal(draw: Arguments, { view }: World) {
 
 export const SEALS: Readonly<Record<string, (draw: Arguments, world: World) => Fields | undefined>> = {
   "seal.provision": (draw, world) => {
-    const attested = ops.provisionSeal(draw.prng.pick([draw.deal.party ?? "Rival", draw.party()]), draw.text());
+    const attested = ops.provisionSeal(
+      draw.prng.pick([draw.deal.party ?? "Rival", draw.party()]),
+      draw.text(),
+    );
     if (draw.prng.chance(0.4)) return attested;
     const uid = String(attested["uid"]);
     const context = deviceAttestationContext(toId("acct", bytesOf("SealIss")), bytesOf(uid));

@@ -68,7 +68,8 @@ function* arbitrate(deal: Deal, round: string, ...ruling: readonly Named[]): Sta
     const label = `${ruling.at(-1)?.kind} ${round} ${visit}`;
     const hasRuled = ARBITERS.some((by) => world.submit({ by, label: `${label} ${by}`, ops: ruling }) === OK);
     if (!hasRuled) world.wait(ARBITER_INTERVAL);
-    if (hasRuled || (world.last("arbiter.drawn") ?? world.last("channel.closed")) !== undefined) yield SIDE_STAGE + label;
+    if (hasRuled || (world.last("arbiter.drawn") ?? world.last("channel.closed")) !== undefined)
+      yield SIDE_STAGE + label;
     if (hasRuled) return;
   }
 }
@@ -142,7 +143,9 @@ function* reward(deal: Deal): Stages {
   const programme = eventsOf(steps, "reward.opened").find((it) => deal.records.has(it.reward))?.reward;
   if (programme === undefined) return;
   const decision =
-    deal.scenario.disputes === "dismissed" ? { kind: "reward.reject", reason: ops.reason } : { kind: "reward.approve" };
+    deal.scenario.disputes === "dismissed"
+      ? { kind: "reward.reject", reason: ops.reason }
+      : { kind: "reward.approve" };
   for (const { unit } of eventsOf(steps, "unit.made")
     .filter((it) => it.job === deal.output.id)
     .slice(0, 2))
@@ -152,8 +155,7 @@ function* reward(deal: Deal): Stages {
       work: { kind: "production", id: unit },
     });
   for (const { claim } of eventsOf(steps, "reward.claimed").filter((it) => it.reward === programme))
-    if (deal.scenario.disputes !== "undecided")
-      yield* step(deal, ATTESTOR, { ...decision, claim });
+    if (deal.scenario.disputes !== "undecided") yield* step(deal, ATTESTOR, { ...decision, claim });
 }
 
 function* warranty(deal: Deal): Stages {
@@ -217,7 +219,12 @@ function* rental(deal: Deal): Stages {
   };
   const contract = yield* step(deal, seller, offer, "contract");
   if (contract === undefined) return;
-  const acceptance = { kind: "contract.accept", contract, funds: prices.cap, reading: isMetered ? 0 : undefined };
+  const acceptance = {
+    kind: "contract.accept",
+    contract,
+    funds: prices.cap,
+    reading: isMetered ? 0 : undefined,
+  };
   if (!read(0) || (yield* step(deal, "Buyer", acceptance, "contract")) === undefined) return world.wait(DAY);
   yield* step(deal, "Buyer", { kind: "contract.fund", contract, amount: TERMS.periods * prices.cap });
   yield* step(deal, "Buyer", { kind: "contract.reportOutage", contract });

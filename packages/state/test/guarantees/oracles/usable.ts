@@ -16,7 +16,7 @@ import {
   tryToService,
   tryToUse,
 } from "../trials.ts";
-import { eventsOf, OK, type World } from "../world.ts";
+import { eventsOf, OK, type Step, type World } from "../world.ts";
 import { isTrueBreach } from "./goods.ts";
 import type { Violation } from "./oracle.ts";
 
@@ -110,7 +110,9 @@ function hasProvenFault(steps: readonly Step[], unit: string): boolean {
   const cloned = eventsOf(steps, "seal.suspected").filter((it) => it.isCloned);
   const faulty = [...cloned, ...eventsOf(steps, "seal.tampered")].map((it) => it.seal);
   const maker = eventsOf(steps, "unit.made").find((it) => it.unit === unit)?.maker;
-  return eventsOf(steps, "seal.bound").some((it) => it.unit === unit && it.by === maker && faulty.includes(it.seal));
+  return eventsOf(steps, "seal.bound").some(
+    (it) => it.unit === unit && it.by === maker && faulty.includes(it.seal),
+  );
 }
 
 export function* usable(deal: Deal): Iterable<Violation> {

@@ -23,11 +23,19 @@ function shows(view: View, goods: string, warning: Warning): boolean {
 }
 
 /** A merge spreads a warning to the whole lot. But a label is on one piece, which may come from a sound input. */
-function isOnlyMixedIn({ steps, view }: World, { batch }: Goods, piece: number | undefined, warning: Warning): boolean {
+function isOnlyMixedIn(
+  { steps, view }: World,
+  { batch }: Goods,
+  piece: number | undefined,
+  warning: Warning,
+): boolean {
   return steps.some((step) => {
     const inputs = eventsOf([step], "lot.movedInto").flatMap((it) => step.before.goods.get(it.lot) ?? []);
     const sound = inputs.filter((it) => !shows(view, it.id, warning));
-    return sound.length < inputs.length && sound.some((it) => it.batch === batch && it.pieces.some((at) => at === piece));
+    return (
+      sound.length < inputs.length &&
+      sound.some((it) => it.batch === batch && it.pieces.some((at) => at === piece))
+    );
   });
 }
 
@@ -42,7 +50,16 @@ function* checkReach(
     const details = `${it.id} of ${it.owner}`;
     if (!shows(view, it.id, warning))
       yield { outcome: `${name} is missing from a ${it.kind} that contains the goods`, details };
-    else if (view.labels(it).some((label, index) => !label.isVoid && !shows(view, label.lot, warning) && !isOnlyMixedIn(world, it, it.pieces[index], warning)))
+    else if (
+      view
+        .labels(it)
+        .some(
+          (label, index) =>
+            !label.isVoid &&
+            !shows(view, label.lot, warning) &&
+            !isOnlyMixedIn(world, it, it.pieces[index], warning),
+        )
+    )
       yield { outcome: `${name} is missing from the label of a piece`, details };
   }
 }
@@ -89,12 +106,7 @@ function* checkInspections(deal: Deal, lineage: Lineage): Iterable<Violation> {
       const warning = world.view.warnings.get(world.last("lot.inspected")?.failure ?? "");
       world.settle();
       if (warning !== undefined)
-        yield* checkReach(
-          world,
-          lineage.containing(jobs, world.view),
-          warning,
-          "a new incoming failure",
-        );
+        yield* checkReach(world, lineage.containing(jobs, world.view), warning, "a new incoming failure");
     }
 }
 
