@@ -243,8 +243,8 @@ const order = tuple({
   hadStoppedJob: trailing(boolean),
   /** set once the maker has taken back a unit that was received or reported as delivered. */
   hadReturn: trailing(boolean),
-  /** set if the inspector acted on the last day before the final deadline. */
-  wasInspectorLate: trailing(boolean),
+  /** set if the inspector acted, or a seal's report ended, on the last day before the final deadline. */
+  wasUnblockedLate: trailing(boolean),
 });
 export type Order = ValueOf<typeof order>;
 export const orders = entity(

@@ -2,10 +2,12 @@ import { DAY, HOUR, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/settlement.ts";
 import type { Terms } from "../../src/records/orders.ts";
+import { sealCases } from "../../src/records/seals.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { ContractFixture, op, RENTAL } from "../modules/contracts/contract-fixture.ts";
 import type { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import { RecallFixture } from "../modules/recalls/recall-fixture.ts";
+import { reportOp, SealFixture } from "../modules/seals/seal-fixture.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
 
@@ -55,6 +57,39 @@ test.each([
   expect(it.trySend("Mia", { kind: "order.approve", order, proposal })).toBe(code);
 });
 
+describe("A-8 a proposal to settle does not outlast the situation in which it was made", () => {
+  test.each([
+    ["has not taken", "ok"],
+    ["has since taken", "TERMS_CHANGED"],
+  ])("if the buyer %s a unit, approving the maker's refund gives %s", (action, code) => {
+    const { it, order, ship } = ordered();
+    const voidUnits = it.orderUnits(order);
+    const unit = must(voidUnits[0], "a unit");
+    expect(ship()).toBe("ok");
+    const proposal = { kind: "settle", ruling: { ...PAY_IN_FULL, voidUnits } };
+    it.mustSend("Mia", { kind: "order.propose", order, proposal });
+    if (action === "has since taken") it.mustSend("Cy", it.acceptOp(unit, { what: "custody" }));
+    const approval = it.trySend("Cy", { kind: "order.approve", order, proposal });
+    expect([approval, it.unit(unit).status]).toEqual([code, "MADE"]);
+  });
+
+  test.each(["refused", "offered back"])("the maker cannot be paid for a unit that was since %s", (how) => {
+    const { it, order, ship } = ordered();
+    const unit = must(it.orderUnits(order)[0], "a unit");
+    expect(ship()).toBe("ok");
+    if (how === "offered back") it.mustSend("Cy", it.acceptOp(unit, { what: "custody" }));
+    const proposal = { kind: "settle", ruling: PAY_IN_FULL };
+    const propose = { kind: "order.propose", order, proposal };
+    const approve = () => it.trySend("Mia", { ...propose, kind: "order.approve" });
+    it.mustSend("Cy", propose);
+    if (how === "refused") it.mustSend("Cy", { kind: "unit.rescind", unit });
+    else expect(offerCustody(it, unit, "Cy", "Mia")).toBe("ok");
+    expect(approve()).toBe("TERMS_CHANGED");
+    it.mustSend("Cy", propose);
+    expect(approve()).toBe("ok");
+  });
+});
+
 describe("A-10 an inspector cannot give the maker's bond to the buyer", () => {
   test.each(["Max", "Cy"])("by passing a unit to %s", (friend) => {
     const { it, order, ship } = ordered();
@@ -63,6 +98,28 @@ describe("A-10 an inspector cannot give the maker's bond to the buyer", () => {
     expect(offerCustody(it, unit, "Ivo", friend)).toBe("WRONG_STATUS");
     handOver(it, unit, "Ivo", "Mia");
     expect(ship()).toBe("ok");
+  });
+
+  test.each([
+    ["an hour", "DISPUTED", HOUR],
+    ["two days", "CANCELLED", 2n * DAY],
+  ])("by a seal report that ends with %s left: the order becomes %s", (_, status, left) => {
+    const it = new SealFixture();
+    const { order, unit, seal } = it.sealedOrder();
+    const until = must(it.order(order).until, "a deadline");
+    const pass = (from: string, to: string) => {
+      const terms = { unit, what: "custody", price: undefined } as const;
+      it.mustSend(from, { kind: "unit.offer", ...terms, to: it.ledger.id(to), until });
+      it.mustSend(to, { kind: "unit.accept", ...terms, acknowledged: undefined });
+    };
+    pass("Mia", "Ivo");
+    it.ledger.block([], Nanos.of(until - left - 14n * DAY));
+    it.mustSend("Ivo", reportOp(seal));
+    pass("Ivo", "Mia");
+    const end = must(it.ledger.view.get(sealCases, seal), "a case").until;
+    expect(it.code("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
+    for (const time of [end, until]) it.ledger.block([], time);
+    expect([it.seal(seal).status, it.order(order).status]).toEqual(["ACTIVE", status]);
   });
 
   describe.each(["offering a unit back", "passing the units"])("by %s", (step) => {

@@ -54,6 +54,7 @@ import { transferred } from "../payments/transfers.ts";
 import {
   custodyOffered,
   custodyTaken,
+  dropSettlementProposal,
   isInDelivery,
   isOrderOpen,
   unitScrapped,
@@ -249,7 +250,8 @@ const rescind = operation({
     const { offer: terms } = unit;
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     const by = ctx.acting;
-    if (!equalBytes(terms.to, by)) {
+    if (equalBytes(terms.to, by)) dropSettlementProposal(ctx, unit.order);
+    else {
       // The owner may rescind too. Otherwise a custodian could block a sale by keeping an offer pending.
       check(isSameId(unit.owner, by) || equalBytes(transferorOf(unit, terms.what), by), "NOT_YOURS");
       check(!isDeliveryOffer(ctx, unit, terms.to), "WRONG_STATUS", {

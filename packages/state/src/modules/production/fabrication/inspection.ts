@@ -20,7 +20,7 @@ import { type Characteristic, designVersions, perCharacteristic } from "../../..
 import { jobs } from "../../../records/fabrication.ts";
 import { choice, countSchema, measureSchema } from "../../../records/fields.ts";
 import { acct, machines } from "../../../records/identity.ts";
-import { batches, lotId, lots } from "../../../records/materials.ts";
+import { batches, lotId, lots, writeOffs } from "../../../records/materials.ts";
 import { orders } from "../../../records/orders.ts";
 import { defectText, type Unit, unitId, units } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
@@ -214,7 +214,11 @@ export const inspectBatch = operation({
     if (batch.failure !== undefined)
       check(role === "lab" && verdict === "FAIL", "WRONG_STATUS", { reason: "the batch has already failed" });
     if (role === "lab") requireLaboratory(ctx, batch, verdict);
-    if (verdict === "PASS") requireWholeBatch(ctx, id, sampled);
+    if (verdict === "PASS") {
+      requireWholeBatch(ctx, id, sampled);
+      // CO-14: the sample could not include these goods, so they must not return with its verdict.
+      ctx.remove(writeOffs, { owner: maker, lot: id });
+    }
     if (role === "lab" && verdict === "FAIL") countOpening(ctx, ctx.acting);
     const finding = role === "lab" ? { standard } : {};
     const failure =

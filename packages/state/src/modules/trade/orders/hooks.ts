@@ -28,7 +28,7 @@ import { advanceDelivery, recordTender } from "./shipping.ts";
 
 type OptionalOrderId = Id<"ordr"> | undefined;
 
-/** A-10: the time that a maker needs to ship after the inspector's last step. */
+/** A-10: the time that a maker needs to ship once a third party no longer prevents it. */
 const SHIPPING_TIME_MIN = DAY;
 
 export function isOrderOpen(state: StateView, id: OptionalOrderId): boolean {
@@ -118,12 +118,29 @@ export function unitsInspected(ctx: Context, id: OptionalOrderId, inspector: Id<
   inspectorActed(ctx, id);
 }
 
-/** A-10: an inspector could otherwise give the bond to the buyer by finishing just before the deadline. */
+/** A-10: a third party could otherwise give the bond to the buyer by blocking shipping until just before the deadline. */
+export function obstacleEnded(ctx: Context, id: OptionalOrderId): void {
+  if (id === undefined || !isOrderOpen(ctx, id)) return;
+  const { status, until } = ctx.require(orders, id);
+  if (status === "READY" && until !== undefined && ctx.now + SHIPPING_TIME_MIN > until)
+    changeOrder(ctx, id, { wasUnblockedLate: true });
+}
+
 export function inspectorActed(ctx: Context, id: OptionalOrderId): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
-  const { terms, status, until } = ctx.require(orders, id);
-  const isLate = status === "READY" && until !== undefined && ctx.now + SHIPPING_TIME_MIN > until;
-  if (isLate && isSameId(terms.inspector, ctx.acting)) changeOrder(ctx, id, { wasInspectorLate: true });
+  if (isSameId(ctx.require(orders, id).terms.inspector, ctx.acting)) obstacleEnded(ctx, id);
+}
+
+/**
+ * A-8: call when a unit is taken, refused or given up. One side could otherwise approve a payment for goods that the
+ * buyer has since given up, or a refund for goods that it has since taken. Third parties cannot end a proposal.
+ */
+export function dropSettlementProposal(ctx: Context, id: OptionalOrderId): void {
+  if (id === undefined || !isOrderOpen(ctx, id)) return;
+  const order = ctx.require(orders, id);
+  const isParty = includesId([order.terms.buyer, order.terms.maker], ctx.acting);
+  if (isParty && ctx.get(orderProposals, id)?.kind === "settle")
+    replaceOrder(ctx, id, { ...order, proposal: undefined });
 }
 
 /**
@@ -140,6 +157,7 @@ export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit
     });
     inspectorActed(ctx, id);
   }
+  if (equalBytes(ctx.acting, terms.buyer)) dropSettlementProposal(ctx, id);
   if (!equalBytes(to, terms.buyer)) return;
   if (equalBytes(ctx.acting, terms.carrier ?? terms.maker)) recordTender(ctx, id, [unit]);
   // A-20: shipping made the first offer, so the buyer has refused or returned the unit. It must not count as silent.
@@ -162,10 +180,8 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
     const isReturn = status === "DELIVERED" || (status === "SHIPPED" && includesId(received, unit));
     changeOrder(ctx, id, { received: withoutId(received, unit), ...(isReturn && { hadReturn: true }) });
     clearReceiptProofs(ctx, unit);
-    // A-8: the maker could otherwise approve a payment that the buyer proposed for goods that it then returned.
-    if (ctx.get(orderProposals, id)?.kind === "settle")
-      replaceOrder(ctx, id, { ...ctx.require(orders, id), proposal: undefined });
   }
+  dropSettlementProposal(ctx, id);
   if (!isNewReceipt) return;
   changeOrder(ctx, id, { received: [...received, unit] });
   recordTender(ctx, id, [unit]);

@@ -595,7 +595,7 @@ function sealObstacle(ctx: Reader, unit: Id<"unit">, terms: Terms): Obstacle | u
 /** whether shipping is blocked only for reasons outside the maker's control. */
 function isBlockedByThirdParty(ctx: Reader, order: Order): boolean {
   const obstacles = [...shippingObstacles(ctx, order)];
-  const isBlocked = obstacles.length > 0 || order.wasInspectorLate === true;
+  const isBlocked = obstacles.length > 0 || order.wasUnblockedLate === true;
   // A certificate's issuer could otherwise give the maker's bond to the buyer by revoking it.
   const isRevocation = (it: Obstacle) =>
     it === "certificates" && areCertified(ctx, order.units, order.terms, ["VALID", "REVOKED"]);

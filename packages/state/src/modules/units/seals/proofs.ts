@@ -59,7 +59,13 @@ import {
   requireVerified,
 } from "../../identity/guards.ts";
 import { fundAccount, HOLDING_CODES, takeHold } from "../../payments/money.ts";
-import { inspectorActed, isOrderOpen, sealProven, sealSuspected } from "../../trade/orders/hooks.ts";
+import {
+  inspectorActed,
+  isOrderOpen,
+  obstacleEnded,
+  sealProven,
+  sealSuspected,
+} from "../../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS, payFromHold, refundHold } from "../../trade/orders/lifecycle.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import {
@@ -452,6 +458,7 @@ function restore(ctx: Context, id: Id<"seal">, seal: Seal, by: Id<"acct"> | unde
   if (unit === undefined) return refuse("WRONG_STATUS", { reason: "the seal is not attached to a unit" });
   activateSeal(ctx, id, { ...seal, unit });
   emitUnitEvent(ctx, cleared, { seal: id, unit, by });
+  obstacleEnded(ctx, ctx.require(units, unit).order);
 }
 
 const evidenceSchema = tuple({ digest: digestSchema, response: chipResponseSchema });

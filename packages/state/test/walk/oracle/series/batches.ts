@@ -226,6 +226,7 @@ export function inspect(ctx: OracleContext, op: OpOf<"batch.inspect">): void {
   const isFinal = batch.verdict === "FAIL" && (verdict === "PASS" || lot.owner === ctx.acting);
   ctx.check((hasSample || verdict === "FAIL") && !isFinal, "WRONG_STATUS");
   series.batches.set(id, { ...batch, verdict });
+  if (verdict === "PASS") series.writeOffs.delete(`${lot.owner} ${id}`);
   if (verdict === "FAIL") ctx.newId("rcll");
   if (verdict === "FAIL" && lot.left > 0n && lot.status !== "QUARANTINED") putInQuarantine(ctx, id);
 }
