@@ -105,10 +105,14 @@ function withdrawHostileWarnings(deal: Deal, goods: readonly Goods[]): World {
   );
 }
 
-/** Only the maker's seal counts. A later holder must not be able to spoil a unit with a chip of its own. */
-function hasProvenFault(steps: readonly Step[], unit: string): boolean {
+/** After the sale only the maker's seal counts, because a former holder must not spoil a unit with its own chip. */
+function hasProvenFault(steps: readonly Step[], { id: unit, owner }: Goods): boolean {
   const cloned = eventsOf(steps, "seal.suspected").filter((it) => it.isCloned);
   const faulty = [...cloned, ...eventsOf(steps, "seal.tampered")].map((it) => it.seal);
+  const boughtAt = steps.findIndex((it) => it.after.goods.get(unit)?.owner === owner);
+  const known = steps.slice(0, boughtAt).flatMap((it) => it.events);
+  if (known.some((it) => (it.kind === "seal.suspected" || it.kind === "seal.tampered") && it.unit === unit))
+    return true;
   const maker = eventsOf(steps, "unit.made").find((it) => it.unit === unit)?.maker;
   return eventsOf(steps, "seal.bound").some(
     (it) => it.unit === unit && it.by === maker && faulty.includes(it.seal),
@@ -138,7 +142,7 @@ export function* usable(deal: Deal): Iterable<Violation> {
     const acquired = steps.map((it) => it.after.goods.get(id)).find((it) => it?.owner === owner);
     // A maker may correct its own statement, provided that the goods keep every use.
     // A chip that has signed its own tampering or cloning is really broken.
-    const excused = ["a deviation", ...(hasProvenFault(steps, id) ? ["a broken seal"] : [])];
+    const excused = ["a deviation", ...(hasProvenFault(steps, goods) ? ["a broken seal"] : [])];
     for (const defect of deal.scenario.staff === undefined ? cleared.defects : [])
       if (!excused.includes(defect) && !acquired?.defects.includes(defect))
         yield { outcome: `bought goods gain ${defect}, which no vote removes`, details };
