@@ -43,6 +43,23 @@ export function release(world: World, { id: lot, kind, owner = "", status }: Goo
   if (status === "QUARANTINED") world.send(owner, { kind: "lot.release", lot });
 }
 
+/** Like `release`. An owner that has passed on some of a lot's pieces has to split off the rest first. */
+function releaseOrSplit(world: World, goods: Goods): Goods {
+  const { id: lot, owner = "", quantity, pieces } = goods;
+  const start = world.steps.length;
+  release(world, goods);
+  const isRefused = world.steps
+    .slice(start)
+    .some((it) => it.request?.ops[0]?.kind === "lot.decide" && it.accepted.length === 0);
+  if (!isRefused || pieces.length === 0) return goods;
+  world.send(owner, { kind: "lot.split", lot, quantities: [quantity] });
+  const part = world.last("lot.split")?.part ?? lot;
+  world.settle();
+  const rest = world.view.goods.get(part) ?? goods;
+  release(world, rest);
+  return rest;
+}
+
 export function tryToSell(original: World, goods: Goods): string {
   const world = original.fork();
   const { id: unit, owner = "" } = goods;
@@ -59,8 +76,7 @@ export function tryToSell(original: World, goods: Goods): string {
 
 export function tryToUse(original: World, goods: Goods): string {
   const world = original.fork();
-  const { id: lot, quantity, owner = "" } = goods;
-  release(world, goods);
+  const { id: lot, quantity, owner = "" } = releaseOrSplit(world, goods);
   return world.send(
     owner,
     ops.declareBatch(world, {
@@ -86,8 +102,8 @@ export function tryToCertify(original: World, { kind, id, owner = "" }: Goods): 
 
 export function tryToConvert(original: World, goods: Goods) {
   const world = original.fork();
-  release(world, goods);
-  const code = world.send(goods.owner ?? "", ops.convertPiece(goods, goods.pieces[0]));
+  const lot = releaseOrSplit(world, goods);
+  const code = world.send(lot.owner ?? "", ops.convertPiece(lot, lot.pieces[0]));
   const unit = world.last("piece.converted")?.into;
   world.settle();
   return { world, code, unit };
