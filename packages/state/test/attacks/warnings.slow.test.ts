@@ -1,6 +1,7 @@
 /** Attempts to harm goods after selling them, to hide a warning, and to prevent a failure report. */
 import { DAY, HOUR, type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import type { Named } from "../../src/engine/registry.ts";
 import { marksOf } from "../../src/modules/warnings/marks.ts";
 import { batches, pieceLabels } from "../../src/records/materials.ts";
 import { qualitySources, type RecallSubject, recalls } from "../../src/records/recalls.ts";
@@ -369,6 +370,31 @@ describe("keys that a former owner has kept", () => {
       "NOT_YOURS",
       "ok",
     ]);
+  });
+
+  test("SE-7 U-2 a seller cannot retire a seal between the buyer's check and its acceptance", () => {
+    const { world, unit, seal } = sealedUnit();
+    const terms = { unit, what: "both" };
+    const offer = { kind: "unit.offer", ...terms, to: world.ledger.id("Max"), until: world.after(DAY) };
+    const send = (by: "Cy" | "Max", ...ops: Named[]) => codeOf(world.ledger.sendAny({ by, ops }));
+    expect(send("Cy", offer)).toBe("ok");
+    expect(send("Cy", { kind: "unit.rescind", unit }, { kind: "seal.retire", seal }, offer)).toBe("ok");
+    expect(send("Max", { kind: "unit.accept", ...terms, partChanges: 0 })).toBe("TERMS_CHANGED");
+    expect(send("Max", { kind: "unit.accept", ...terms, partChanges: 1 })).toBe("ok");
+  });
+
+  test("SE-7 SH-1 a sender cannot retire the seal of a unit that is in a shipment", () => {
+    const { world, unit, seal } = sealedUnit();
+    const op = {
+      kind: "shipment.despatch",
+      reference: "DN-1",
+      receiver: world.ledger.id("Max"),
+      ssccs: [],
+      until: world.after(DAY),
+      items: [{ kind: "unit", unit }],
+    };
+    expect(codeOf(world.ledger.sendAny({ by: "Cy", ops: [op] }))).toBe("ok");
+    expect(world.code("Cy", { kind: "seal.retire", seal })).toBe("WRONG_STATUS");
   });
 
   test("SE-7 after a sale, a seal's issuer can only add a warning, which a vote withdraws", () => {

@@ -244,7 +244,9 @@ function changedPartNotes(
   { shipment, acknowledgeWarnings }: Values<typeof RECEIPT_FIELDS>,
   items: readonly number[],
 ) {
-  const notes = items.map((it) => `Parts of item ${it + 1} were removed or installed after its delivery.`);
+  const notes = items.map(
+    (it) => `Parts or seals of item ${it + 1} were removed or installed after its delivery.`,
+  );
   if (notes.length === 0 || acknowledgeWarnings) return notes;
   throw new InputError(
     "the parts of a returned unit have changed",

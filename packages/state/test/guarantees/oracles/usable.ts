@@ -119,6 +119,14 @@ function hasProvenFault(steps: readonly Step[], { id: unit, owner }: Goods): boo
   );
 }
 
+/** The goods as their owner saw them when it last acquired them. A receiver checks a unit while it travels. */
+function asAcquired(steps: readonly Step[], { id, owner }: Goods): Goods | undefined {
+  const states = steps.map((it) => it.after.goods.get(id));
+  const isEarlier = (it: Goods | undefined) =>
+    it === undefined || (it.owner !== owner && (it.kind === "lot" || it.status !== "IN_TRANSIT"));
+  return states[states.findLastIndex(isEarlier) + 1];
+}
+
 export function* usable(deal: Deal): Iterable<Violation> {
   const { view, steps } = deal.world;
   yield* checkAuthors(deal);
@@ -139,7 +147,7 @@ export function* usable(deal: Deal): Iterable<Violation> {
     yield* problems;
     if (problems.length === 0 && view.warningsOn(id).length > 0)
       yield* checkUse(voted, cleared, " after a vote");
-    const acquired = steps.map((it) => it.after.goods.get(id)).find((it) => it?.owner === owner);
+    const acquired = asAcquired(steps, goods);
     // A maker may correct its own statement, provided that the goods keep every use.
     // A chip that has signed its own tampering or cloning is really broken.
     const excused = ["a deviation", ...(hasProvenFault(steps, goods) ? ["a broken seal"] : [])];

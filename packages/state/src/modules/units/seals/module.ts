@@ -36,7 +36,7 @@ import { holdersOf, slotName, UNIT_SEALS_MAX, type Unit, unitId, units } from ".
 import { requireIndependent, requireRole } from "../../identity/guards.ts";
 import { addKey, possessionDigest } from "../../identity/key-registry.ts";
 import { isInDelivery } from "../../trade/orders/hooks.ts";
-import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
+import { changeUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import {
   attached,
   discarded,
@@ -45,7 +45,7 @@ import {
   sealRetired,
   suspended,
 } from "../../unit-lifecycle/events.ts";
-import { retireSeal } from "../../unit-lifecycle/transitions.ts";
+import { requireNotInTransit, retireSeal } from "../../unit-lifecycle/transitions.ts";
 import { chipResponseSchema, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
 import { attest, attestationEnds, caseEnds, clear, prove, report, reportClone } from "./proofs.ts";
 
@@ -233,6 +233,15 @@ const resume = operation({
   },
 });
 
+/** SE-7: a receiver that has checked the seal must not get the unit without it. */
+function countAsPartChange(ctx: Context, id: Id<"unit">): void {
+  const unit = ctx.require(units, id);
+  requireNotInTransit(unit);
+  requireNotInDelivery(ctx, unit);
+  if (unit.parent !== undefined) countAsPartChange(ctx, unit.parent);
+  else changeUnit(ctx, id, { partChanges: (unit.partChanges ?? 0) + 1 });
+}
+
 const retire = operation({
   name: "seal.retire",
   number: 909,
@@ -240,7 +249,7 @@ const retire = operation({
   who: "The unit's owner or, until the seal is bound, its issuer",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Retire a seal and free its slot. A SUSPECT or TAMPERED seal keeps its warning on the unit. Not allowed while a `seal.report` is undecided or the unit is in delivery.",
+    "Retire a seal and free its slot. A SUSPECT or TAMPERED seal keeps its warning on the unit. Not allowed while a `seal.report` is undecided or the unit is in delivery or in a shipment.",
   codes: ["UNIT_IN_DELIVERY"],
   events: [sealRetired, discarded],
   objects: (fields) => [fields.seal],
@@ -249,7 +258,7 @@ const retire = operation({
     if (seal.unit === undefined) {
       requireActing(ctx, seal.issuer);
       ctx.emit(discarded, { seal: id, by: ctx.acting });
-    } else requireOwnSeal(ctx, id);
+    } else countAsPartChange(ctx, requireOwnSeal(ctx, id).unit);
     check(seal.status !== "RETIRED" && ctx.get(sealCases, id) === undefined, "WRONG_STATUS", {
       reason: "the seal is retired or has an open case",
     });
