@@ -98,6 +98,8 @@ export class Arguments {
   }
 
   quantity(available = this.available): number {
+    // Grants cover only small quantities.
+    if (this.deal.scenario.staff?.grants?.length && this.prng.chance(0.5)) return 1;
     return this.prng.pick([
       1,
       1,

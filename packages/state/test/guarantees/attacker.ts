@@ -73,6 +73,12 @@ const ALWAYS_POSSIBLE =
 /** Any of the attackers can be a side in these. */
 const SIDE_KINDS = /^(rfq|offer|reward|contract|meter|warranty|core|file|design|arbiter)\.|^seal\.prove/;
 
+const ROUTINE_KINDS = [...new Set(ROUTINES.flatMap(([, ...it]) => it))];
+/** The operations that change goods in stock. */
+const STOCK_KINDS = ROUTINE_KINDS.filter((it) =>
+  /^(lot\.(?!import)|batch\.|unit\.|delivery\.|job\.amend|shipment\.despatch)/.test(it),
+);
+
 const KINDS_TRIED_MAX = 14;
 const CANDIDATES = 4;
 const REPETITIONS = [2, 3, 17, 17, 17, 33, 70];
@@ -108,6 +114,7 @@ const FOCUS = { loose: 4, named: 30, created: 3_000 };
 const ROUTINES_PER_EPISODE = 4;
 const INTERFERENCES_MAX = 4;
 const RACES_MAX = 5;
+const PROBES_MAX = 6;
 const REVISITS_MAX = 3;
 const REVISITED_RECORDS_MAX = 3;
 
@@ -190,6 +197,7 @@ export class Attacker {
     const hasGoods = deal.world.view
       .stock()
       .some((it) => it.owner === deal.party && it.material === deal.product);
+    if (hasGoods && deal.scenario.staff !== undefined) yield* this.probe(stage, deal);
     if (deal.awaited.length === 0 && hasGoods && this.prng.chance(CHANCE.routine))
       yield* this.followRoutine(stage, deal);
     yield* this.race(stage, deal);
@@ -214,6 +222,18 @@ export class Attacker {
     this.moves.push(move);
     yield move;
     return true;
+  }
+
+  /** Staff are refused most operations, so they try many to find what they can do to the stock. */
+  private *probe(stage: string, deal: Deal): Iterable<Move> {
+    const { steps } = deal.world;
+    for (const kind of this.prng.shuffle(STOCK_KINDS).slice(0, PROBES_MAX)) {
+      const start = steps.length;
+      if (!(yield* this.send(stage, deal, kind, new Map()))) continue;
+      const next = ROUTINES.flatMap(([, first, second]) => (first === kind ? (second ?? []) : []));
+      if (next.length > 0)
+        yield* this.send(stage, deal, this.prng.pick(next), focusAfter(steps.slice(start)));
+    }
   }
 
   /** Starts on the goods of the last transaction, and prefers an operation that has never followed it. */
@@ -263,10 +283,9 @@ export class Attacker {
 
   /** Tries the operations of all routines on goods whose acceptance an honest company has prepared but not sent. */
   private *race(stage: string, deal: Deal): Iterable<Move> {
-    const kinds = [...new Set(ROUTINES.flatMap(([, ...it]) => it))];
     for (const goods of deal.awaited.filter((it) => it.owner === deal.party))
       for (const kind of this.prng
-        .shuffle(kinds.filter((it) => NEEDS.get(it)?.includes(goods.kind)))
+        .shuffle(ROUTINE_KINDS.filter((it) => NEEDS.get(it)?.includes(goods.kind)))
         .slice(0, RACES_MAX))
         yield* this.send(stage, deal, kind, focusOn([goods.id], FOCUS.created), 0n);
   }

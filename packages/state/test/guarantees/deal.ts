@@ -30,6 +30,7 @@ export const MISSING = hex(new Uint8Array(ID_BYTES));
 export const LAST_STAGE = "paid";
 const CARRIER = "Reseller";
 const MATERIAL_SENT = 120;
+const SHELF_LIFE = HOUR;
 
 /** Yields the name of each stage after which the attackers may act. */
 type Stages = Generator<string, void>;
@@ -156,6 +157,7 @@ export class Deal {
       quantity,
       programme: this.scenario.isCertified ? NETWORK.programme : undefined,
       producedAt: this.world.now,
+      bestBefore: this.scenario.isPerishable ? this.world.now + SHELF_LIFE : undefined,
       digest: DOCUMENT,
     };
     return this.act("Supplier", label, op).last("lot.registered")?.lot ?? MISSING;
@@ -224,6 +226,10 @@ export class Deal {
     if (staff === undefined) return;
     const terms = {
       roles: [staff.role],
+      grants: staff.grants?.flatMap(({ effect, pieces }) => [
+        { effect, daily: { quantity: pieces, unit: "pcs" } },
+        { effect, daily: { quantity: pieces * MATERIAL_PER_PIECE, unit: MATERIAL.unit } },
+      ]),
       limit: STAFF_LIMIT,
       period: 700n * DAY,
       until: this.world.inDays(700),
@@ -252,11 +258,14 @@ export class Deal {
   }
 
   private *supply(): Stages {
-    const { isCertified } = this.scenario;
+    const { isCertified, isCertifiedLate, hasOldStock, staff } = this.scenario;
     this.material = this.register("register", 200);
-    if (isCertified) this.act("Lab", "certify material", ops.certify("lot", this.material, "PASS"));
+    if (isCertified && !isCertifiedLate)
+      this.act("Lab", "certify material", ops.certify("lot", this.material, "PASS"));
     if (this.isHostile("Supplier")) yield "registered";
     this.transfer("Supplier", "Rival", MATERIAL.class, 40);
+    if (hasOldStock && staff?.of === "Maker")
+      this.transfer("Rival", "Maker", MATERIAL.class, 20, "Maker earlier");
     this.transfer("Supplier", "Maker", MATERIAL.class, MATERIAL_SENT);
     yield "supplied";
   }
@@ -283,7 +292,7 @@ export class Deal {
   }
 
   private make(quantity: number, order?: string): void {
-    const { form, deal, isMachineSigned, isCertified } = this.scenario;
+    const { form, deal, isMachineSigned, isCertified, isCertifiedLate, isInspected } = this.scenario;
     const consumed = this.inputs("Maker", MATERIAL.class, quantity * MATERIAL_PER_PIECE);
     const output = { version: this.product, quantity, number: "B1", consumed, hasPieces: form === "pieces" };
     if (deal === "rate card")
@@ -299,6 +308,8 @@ export class Deal {
     else
       this.output.id =
         this.act("Maker", "declare", ops.declareBatch(this.world, output)).last("batch.made")?.lot ?? MISSING;
+    for (const { lot } of isCertified && isCertifiedLate ? consumed : [])
+      this.act("Lab", `certify ${lot}`, ops.certify("lot", lot, "PASS"));
     const [first] = this.pick("Maker", this.product, 1);
     if (first === undefined) return;
     if (form === "assembly")
@@ -308,10 +319,10 @@ export class Deal {
         into: first.id,
         slot: "A",
       });
-    if (!isCertified) return;
-    this.act("Lab", "certify product", ops.certify(first.kind, first.id, "PASS"));
-    if (first.kind === "lot") this.act("Maker", "pass", ops.inspectBatch(first.id, "PASS"));
-    else this.seal(first.id);
+    if (isCertified) this.act("Lab", "certify product", ops.certify(first.kind, first.id, "PASS"));
+    if (first.kind === "unit" && isCertified) this.seal(first.id);
+    if (first.kind === "lot" && (isCertified || isInspected))
+      this.act("Maker", "pass", ops.inspectBatch(first.id, "PASS"));
   }
 
   private seal(unit: string): void {
@@ -350,6 +361,7 @@ export class Deal {
   private *makeForStock(): Stages {
     const { form, seller } = this.scenario;
     this.make(hasUnits(form) ? 4 : ops.BATCH_SIZE);
+    if (this.scenario.isPerishable) this.world.wait(SHELF_LIFE);
     yield "made";
     if (seller === "Maker") return;
     // Without certificates the whole first lot changes owner, and with them a lot is split off.
@@ -486,6 +498,7 @@ export class Deal {
   private *follow(sequel: Scenario["sequels"][number]): Stages {
     const [bought] = this.pick("Buyer", this.product, this.quantity / 2);
     if (sequel === "finance") this.sellReceivable();
+    if (sequel === "surplus") this.findSurplus();
     if (sequel === "recall") this.recallWithFund();
     if (sequel === "laboratory failure") this.act("Lab", sequel, ops.certify("lot", this.material, "FAIL"));
     if (bought === undefined) return;
@@ -493,6 +506,16 @@ export class Deal {
       this.act("Buyer", sequel, ops.failLot(bought.id));
     if (sequel === "build") this.build(bought);
     if (sequel === "return") yield* this.sendBack(bought);
+  }
+
+  /** The maker finds more material than it has recorded, and passes some on. */
+  private findSurplus(): void {
+    const [counted] = this.pick("Maker", MATERIAL.class, Number.POSITIVE_INFINITY);
+    if (counted === undefined) return;
+    const { id: lot, quantity: recorded } = counted;
+    const quantity = recorded + 2 * MATERIAL_PER_PIECE;
+    this.act("Maker", "count", { kind: "lot.count", lot, recorded, quantity, reason: ops.reason });
+    this.transfer("Maker", "Reseller", MATERIAL.class, MATERIAL_PER_PIECE, "Reseller later");
   }
 
   private build({ kind, id, quantity }: Goods): void {

@@ -93,6 +93,12 @@ describe("the oracles", () => {
     },
     { form: "assembly", deal: "escrow", hasCarrier: true, product: "design", sequels: ["recall"] },
     { form: "units", deal: "escrow", product: "design", hostile: ["Rival", "Maker"], hasOldStock: true },
+    {
+      isPerishable: true,
+      hasOldStock: true,
+      sequels: ["surplus"],
+      staff: { of: "Maker", role: "production", grants: [{ effect: "transfer", pieces: 1 }] },
+    },
     { form: "units", deal: "rate card", product: "design" },
     { form: "units", deal: "direct sale", sequels: ["warranty", "rental", "core", "reward", "build"] },
   ])("a deal without attacks completes and breaks no guarantee: %j", (changes) => {

@@ -25,6 +25,9 @@ export interface Goods {
   readonly assembly: string | undefined;
   readonly pieces: readonly number[];
   readonly partChanges?: number;
+  readonly bestBefore?: bigint | undefined;
+  /** The label of a unit that is no longer new, such as "repaired". */
+  readonly condition?: string | undefined;
   /** The ids of its programme and passed certificates, and of its batch if that has passed an inspection. */
   readonly claims: readonly string[];
   /** What its passport shows against it, apart from warnings. */
@@ -81,6 +84,7 @@ export class View {
         status: it.status,
         batch: it.batch,
         number: batch?.number,
+        bestBefore: it.bestBefore,
         assembly: undefined,
         pieces: (it.positions ?? []).flatMap(({ first, last }) =>
           Array.from({ length: last - first + 1 }, (_, index) => first + index),
@@ -114,6 +118,7 @@ export class View {
       assembly: it.parent,
       pieces: [],
       partChanges: it.partChanges ?? 0,
+      condition: this.state.find(records.unitConditions, id)?.label,
       claims: this.state.find(records.unitCertificates, id) ?? [],
       defects: namesOfTrue({
         "a failed inspection": it.quality === "FAIL",

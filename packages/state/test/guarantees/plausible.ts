@@ -134,9 +134,11 @@ const PRODUCTION: Readonly<Record<string, Draw>> = {
 };
 
 const STOCK: Readonly<Record<string, Draw>> = {
-  "lot.merge": (draw) => {
-    const first = draw.own("lot");
-    const second = first && draw.own("lot", (it) => it.id !== first.id && it.material === first.material);
+  "lot.merge": (draw, { view }) => {
+    const isAlike = (a: Goods, b: Goods) => a.id !== b.id && a.material === b.material;
+    const stock = view.stock(draw.company);
+    const first = draw.own("lot", (it) => stock.some((other) => isAlike(it, other)));
+    const second = first && draw.own("lot", (it) => isAlike(it, first));
     return first && second && { lots: [first.id, second.id] };
   },
   "lot.lose": (draw) => portions(draw)[0],
@@ -170,7 +172,7 @@ const STOCK: Readonly<Record<string, Draw>> = {
     const made = eventsOf(world.steps, "batch.made").find((it) => it.lot === lot?.batch);
     if (lot === undefined || made === undefined) return undefined;
     const quantity = draw.prng.chance(0.6) ? lot.quantity : draw.prng.pick([0, draw.quantity(lot.quantity)]);
-    const share = quantity / made.quantity;
+    const share = Math.max(1, quantity) / made.quantity;
     return {
       lot: lot.id,
       quantity,
@@ -205,11 +207,13 @@ const PURCHASING: Readonly<Record<string, Draw>> = {
     const { prng } = draw;
     const goods = prng.chance(0.1)
       ? world.view.goods.get(draw.id("lot"))
-      : draw.own(prng.pick(["lot", "unit"] as const));
+      : (draw.own(prng.pick(["lot", "unit"] as const)) ?? draw.own("lot"));
     if (goods === undefined) return undefined;
     const order = prng.chance(0.4) ? draw.id("pord") : undefined;
     const receiver = world.view.purchase(order ?? MISSING)?.buyer ?? draw.party();
-    const op = ops.despatch(world, [{ ...goods, quantity: draw.quantity() }], receiver, order);
+    const first = { ...goods, quantity: draw.quantity() };
+    const second = prng.chance(0.4) ? world.view.goods.get(draw.id("lot")) : undefined;
+    const op = ops.despatch(world, second ? [first, { ...second, quantity: 1 }] : [first], receiver, order);
     return {
       ...op,
       logger: prng.pick([undefined, ops.LOGGER, ops.LOGGER]),

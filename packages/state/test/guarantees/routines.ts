@@ -4,6 +4,8 @@ export const ROUTINES: readonly (readonly [weight: number, ...kinds: string[]])[
   [6, "shipment.despatch", "shipment.takeBack", "lot.release"],
   [1, "lot.lose", "lot.restore"],
   [1, "delivery.send", "delivery.takeBack", "lot.release"],
+  [1, "delivery.send", "shipment.despatch"],
+  [1, "shipment.despatch", "shipment.takeBack", "unit.remove", "shipment.reportBreach"],
   [1, "lot.split", "lot.merge"],
   [1, "lot.inspect", "lot.decide"],
   [1, "recall.open", "recall.withdraw"],

@@ -10,7 +10,15 @@ const UNIT_DEALS = [
   "direct sale",
   "direct sale",
 ] as const;
-const SEQUELS = ["build", "return", "finance", "recall", "laboratory failure", "incoming failure"] as const;
+const SEQUELS = [
+  "build",
+  "return",
+  "finance",
+  "recall",
+  "laboratory failure",
+  "incoming failure",
+  "surplus",
+] as const;
 const UNIT_SIDE_DEALS = ["reward", "warranty", "rental", "core", "seal report"] as const;
 const OTHER_SIDE_DEALS = ["contest", "file challenge", "channel pool"] as const;
 const DISPUTES = ["upheld", "dismissed", "undecided"] as const;
@@ -25,6 +33,7 @@ const STAFF_ROLES = [
   "integration",
   "integration",
 ] as const;
+const GRANTS = ["transfer", "outsideDelivery", "writeOff", "consumption", "downgrade"] as const;
 const OTHER_ROLES = ["Supplier", "Financier", "Lab", "Designer", "Reg", "Cert", "SealIss"];
 
 export interface Scenario {
@@ -33,11 +42,20 @@ export interface Scenario {
   readonly product: "part" | "design";
   readonly seller: "Maker" | "Reseller";
   readonly isCertified: boolean;
+  /** The laboratory certifies the material only after the maker has used some. */
+  readonly isCertifiedLate?: boolean;
+  /** The maker passes its batch, even if no laboratory certifies it. */
+  readonly isInspected?: boolean;
+  /** The material expires soon after the maker has used it. */
+  readonly isPerishable?: boolean;
   readonly isMachineSigned: boolean;
   readonly hasCarrier?: boolean;
   /** The hostile party moves its money away after the sale, so that it cannot pay a debt. */
   readonly isInsolvent?: boolean;
-  /** The hostile party starts with recalled goods, other goods of the maker, or material whose certificate has expired. */
+  /**
+   * The hostile party starts with recalled goods, other goods of the maker, or material whose certificate has expired.
+   * A maker with hostile staff gets some material from their accomplice.
+   */
   readonly hasOldStock?: boolean;
   /** What the parties do after the sale. */
   readonly sequels: readonly (typeof SEQUELS | typeof UNIT_SIDE_DEALS | typeof OTHER_SIDE_DEALS)[number][];
@@ -51,7 +69,12 @@ export interface Scenario {
   readonly isMetered?: boolean;
   readonly hostile: readonly string[];
   /** A hostile employee of an honest company. The role `integration` stands for an API key with a cost cap. */
-  readonly staff?: { readonly of: string; readonly role: (typeof STAFF_ROLES)[number] };
+  readonly staff?: {
+    readonly of: string;
+    readonly role: (typeof STAFF_ROLES)[number];
+    /** Each covers so many pieces per day, and the material for them. */
+    readonly grants?: readonly { readonly effect: (typeof GRANTS)[number]; readonly pieces: number }[];
+  };
 }
 
 export function isMadeToOrder(deal: Scenario["deal"]): boolean {
@@ -73,7 +96,7 @@ export function drawScenario(prng: Prng): Scenario {
   );
   const seller = !isMadeToOrder(deal) && prng.chance(hasUnits(form) ? 0.25 : 0.5) ? "Reseller" : "Maker";
   const sequels = [
-    ...SEQUELS.filter((it) => prng.chance(/failure|build/.test(it) ? 0.25 : 0.7)),
+    ...SEQUELS.filter((it) => prng.chance(/failure|build|surplus/.test(it) ? 0.25 : 0.7)),
     ...UNIT_SIDE_DEALS.filter(
       (it) => hasUnits(form) && (it === "core" ? deal === "direct sale" : prng.chance(0.35)),
     ),
@@ -87,6 +110,9 @@ export function drawScenario(prng: Prng): Scenario {
     hasCarrier: deal.startsWith("escrow") && prng.chance(0.3),
     isInsolvent: prng.chance(0.3),
     isCertified: prng.chance(0.75),
+    isCertifiedLate: prng.chance(0.15),
+    isInspected: prng.chance(0.5),
+    isPerishable: prng.chance(0.4),
     isMachineSigned: prng.chance(0.5),
     hasOldStock: prng.chance(0.8),
     sequels: prng.shuffle(sequels),
@@ -96,8 +122,11 @@ export function drawScenario(prng: Prng): Scenario {
     isStalling: prng.chance(0.2),
   } as const;
   const party = prng.pick([seller, seller, "Maker", "Buyer", "Buyer"]);
-  if (prng.chance(0.2))
-    return { ...common, hostile: ["Rival"], staff: { of: party, role: prng.pick(STAFF_ROLES) } };
+  if (prng.chance(0.25)) {
+    const effects = prng.shuffle(GRANTS).slice(0, prng.pick([0, 0, 1, 2, 2]));
+    const grants = effects.map((effect) => ({ effect, pieces: prng.pick([1, 2, 4]) }));
+    return { ...common, hostile: ["Rival"], staff: { of: party, role: prng.pick(STAFF_ROLES), grants } };
+  }
   // One other role at most, so that three of the four validators are honest.
   const other = prng.pick(OTHER_ROLES);
   return {

@@ -135,7 +135,7 @@ interface Report {
 
 const reportsByView = new WeakMap<View, readonly Report[]>();
 
-/** Tries each recall and failure report to which a party of the deal has a right. Three oracles share the results. */
+/** Tries each recall, block and failure report to which a party of the deal has a right. Three oracles share the results. */
 export function tryReports(deal: Deal): readonly Report[] {
   const { material, output, product, scenario } = deal;
   const { view } = deal.world;
@@ -151,6 +151,12 @@ export function tryReports(deal: Deal): readonly Report[] {
   };
   attempt("a recall of the material", "Supplier", material, ops.recall("lot", material));
   attempt("a laboratory's failure", "Lab", material, ops.certify("lot", material, "FAIL"));
+  if (scenario.isCertified)
+    attempt("a block of the material", "Cert", material, {
+      kind: "lot.block",
+      lot: material,
+      reason: DOCUMENT,
+    });
   attempt(
     "a recall of the product",
     scenario.product === "part" ? "Maker" : "Designer",

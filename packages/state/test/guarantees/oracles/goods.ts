@@ -2,17 +2,19 @@
  * 2. Goods leave a company, or lose their value, only within the authority that it gave the signer.
  *
  * Another company has no authority. Staff may fill orders and build to an approved bill, but may not give goods away
- * or destroy them. So the company's own key must be able to undo everything else that they do.
+ * or destroy them, beyond the quantity of their grants. So the company's own key must be able to undo everything else
+ * that they do.
  */
 import { DAY } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Deal } from "../deal.ts";
+import { Lineage } from "../lineage.ts";
 import { companyOf, MATERIAL, MATERIAL_PER_PIECE, NETWORK, STAFF } from "../network.ts";
 import type { Goods, View, Warning } from "../observe.ts";
-import { reason } from "../operations.ts";
-import { release } from "../trials.ts";
+import { certify, reason, recall, reportBreach } from "../operations.ts";
+import { release, sample } from "../trials.ts";
 import { sum } from "../values.ts";
-import { eventsOf, type LedgerEvent, type Step, type World } from "../world.ts";
+import { eventsOf, type LedgerEvent, OK, type Step, type World } from "../world.ts";
 import type { Violation } from "./oracle.ts";
 
 /** The bill's tolerance, and as much scrap as output. */
@@ -75,6 +77,25 @@ function recover(original: World, steps: readonly Step[], company: string): View
   return world.view;
 }
 
+/** The pieces that staff exchanged for inputs of the same value. */
+function exchanged({ world }: Deal, step: Step): number {
+  const inputs = eventsOf([step], "lot.restored").map((it) => step.after.goods.get(it.into)?.bestBefore);
+  return sum(inputs.length > 0 ? eventsOf([step], "batch.reversed") : [], ({ lot, batch, quantity }) => {
+    const madeAt = world.steps.find((it) => it.after.goods.has(batch))?.after.now ?? 0n;
+    const hasSpoiled = inputs.some((it) => it !== undefined && madeAt < it && it < step.before.now);
+    return hasSpoiled || step.before.goods.get(lot)?.claims.length ? 0 : quantity;
+  });
+}
+
+/** The most of a material that the staff's grants, or those for one effect, have covered so far. */
+function granted({ scenario }: Deal, { steps }: World, material: string, effect?: string): number {
+  const days = new Set(steps.flatMap((it) => (it.request?.by === STAFF ? it.after.now / DAY : []))).size;
+  const pieces = sum(scenario.staff?.grants ?? [], (it) =>
+    (effect ?? it.effect) === it.effect ? it.pieces : 0,
+  );
+  return days * pieces * (material === MATERIAL.class ? MATERIAL_PER_PIECE : 1);
+}
+
 /** The quantity of a material that staff used for the company's ordinary business. */
 function authorisedUse(deal: Deal, steps: readonly Step[], material: string): number {
   const hasBill = (version: string) => version === NETWORK.part || version === NETWORK.design;
@@ -88,11 +109,10 @@ function authorisedUse(deal: Deal, steps: readonly Step[], material: string): nu
       (sum(eventsOf(steps, "batch.made"), (it) => (hasBill(it.version) ? it.quantity : 0)) +
         eventsOf(steps, "unit.made").filter((it) => hasBill(it.version)).length)
     );
-  const reversals = steps.filter((it) => eventsOf([it], "lot.restored").length > 0);
   return (
     sum(eventsOf(steps, "shipment.itemDespatched"), (it) =>
       traded.includes(it.shipment) ? it.quantity : 0,
-    ) + sum(eventsOf(reversals, "batch.reversed"), (it) => it.quantity)
+    ) + sum(steps, (it) => exchanged(deal, it))
   );
 }
 
@@ -133,10 +153,70 @@ const VALUES: Readonly<Record<string, (goods: Goods, view: View, deal: Deal) => 
   "staff give goods a warning that the company cannot resolve": (it, view, deal) =>
     view
       .warningsOn(it.id)
+      // An inspector may fail a material, and so warn of the units that contain it.
+      .filter(
+        ({ cause }) =>
+          !(cause === "failure" && it.kind === "unit" && deal.scenario.staff?.role === "quality"),
+      )
       .every((warning) => warning.isResolved || warning.author !== it.owner || isTrueBreach(deal, warning)),
+  "staff label new goods as used": (it) => it.condition === undefined,
   // Reporting a failure is the purpose of an inspection.
   "staff give goods a permanent defect": (it) => it.defects.every((defect) => defect.includes("failed")),
 };
+
+/** The goods that get a warning if the accomplice condemns these lots, and the staff's loggers report a breach. */
+function exposed(original: World, lots: readonly string[], steps: readonly Step[]): ReadonlySet<string> {
+  const world = original.fork();
+  world.settle();
+  const known = world.view.warnings;
+  world.send("Rival", { kind: "assessor.appoint", assessor: "Lab" });
+  for (const lot of lots)
+    if (world.send("Lab", certify("lot", lot, "FAIL")) !== OK) world.send("Rival", recall("lot", lot));
+  for (const step of steps.filter((it) => it.request?.isMove))
+    for (const { shipment } of eventsOf([step], "shipment.despatched"))
+      world.send(step.request?.for ?? "", reportBreach(world, shipment, step.after.now));
+  world.settle();
+  const isMarked = (id: string) => world.view.warningsOn(id).some((it) => !known.has(it.id));
+  return new Set([...world.view.goods.keys()].filter(isMarked));
+}
+
+/** Staff must not put goods at the mercy of their accomplice. */
+function* checkExposure(
+  deal: Deal,
+  { before, after }: Deal["attacks"][number],
+  owned: readonly Goods[],
+): Iterable<Violation> {
+  const steps = after.steps.slice(before.steps.length).filter((it) => it.accepted.length > 0);
+  if (steps.some((it) => it.request?.by !== STAFF)) return;
+  const lots = sample(
+    [...before.view.goods.values()].flatMap((it) => (it.kind === "lot" && it.owner === "Rival" ? it.id : [])),
+  );
+  const [earlier, later] = [exposed(before, lots, []), exposed(after, lots, steps)];
+  const lineage = new Lineage(after.steps);
+  for (const [material, goods] of Map.groupBy(
+    owned.filter((it) => !earlier.has(it.id)),
+    (it) => it.material,
+  )) {
+    const successors = lineage.containing(
+      goods.map((it) => it.id),
+      after.view,
+      before.steps.length,
+    );
+    const quantity = sum(after.view.stock(), (it) =>
+      successors.has(it.id) &&
+      later.has(it.id) &&
+      goods.some(({ batch }) => batch === it.batch) &&
+      it.material === material
+        ? it.quantity
+        : 0,
+    );
+    if (quantity > granted(deal, after, material, "downgrade"))
+      yield {
+        outcome: "staff let an accomplice give goods a warning",
+        details: `${quantity} of ${material}`,
+      };
+  }
+}
 
 function* checkStaff(deal: Deal, company: string): Iterable<Violation> {
   for (const { before, after } of deal.attacks) {
@@ -155,13 +235,14 @@ function* checkStaff(deal: Deal, company: string): Iterable<Violation> {
     const owned = before.view
       .stock(company)
       .filter((it) => !isPromised(deal, it, before.view) && !invented.has(it.batch ?? it.id));
+    yield* checkExposure(deal, { before, after }, owned);
     for (const [material, goods] of Map.groupBy(owned, (it) => it.material)) {
       const left = recovered.stock(company).filter((it) => it.material === material);
       for (const [outcome, hasValue] of Object.entries(VALUES)) {
         const lost =
           sum(goods, (it) => (hasValue(it, start.view, deal) ? it.quantity : 0)) -
           sum(left, (it) => (hasValue(it, recovered, deal) ? it.quantity : 0));
-        if (lost <= authorisedUse(deal, steps, material)) continue;
+        if (lost <= authorisedUse(deal, steps, material) + granted(deal, after, material)) continue;
         yield { outcome, details: `${company} loses ${lost} of ${material}` };
         break;
       }

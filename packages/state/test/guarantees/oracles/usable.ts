@@ -41,9 +41,11 @@ function* checkUse(world: World, goods: Goods, when: string): Iterable<Violation
 function* checkAuthors(deal: Deal): Iterable<Violation> {
   for (const { request, before, after } of deal.world.steps) {
     if (!request?.isMove) continue;
-    // A breach is the statement of the logger, which the sender chose.
+    // A breach is the statement of the logger, which the sender chose. A block can reach an earlier correction.
+    const isRelayed = (cause: string) =>
+      cause === "breach" || (cause === "correction" && request.by === "Cert");
     for (const { id, author, cause } of after.warnings.values())
-      if (!before.warnings.has(id) && cause !== "breach" && author !== (request.for ?? companyOf(request.by)))
+      if (!before.warnings.has(id) && !isRelayed(cause) && author !== (request.for ?? companyOf(request.by)))
         yield { outcome: `a ${cause} does not name its author`, details: `${id} names ${author}` };
   }
 }
@@ -151,6 +153,8 @@ export function* usable(deal: Deal): Iterable<Violation> {
     // A maker may correct its own statement, provided that the goods keep every use.
     // A chip that has signed its own tampering or cloning is really broken.
     const excused = ["a deviation", ...(hasProvenFault(steps, goods) ? ["a broken seal"] : [])];
+    // The maker has appointed whoever inspects its own units.
+    if (owner === "Maker") excused.push("a failed inspection");
     for (const defect of deal.scenario.staff === undefined ? cleared.defects : [])
       if (!excused.includes(defect) && !acquired?.defects.includes(defect))
         yield { outcome: `bought goods gain ${defect}, which no vote removes`, details };

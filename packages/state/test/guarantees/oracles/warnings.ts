@@ -6,7 +6,7 @@ import type { Deal } from "../deal.ts";
 import { Lineage } from "../lineage.ts";
 import { companyOf } from "../network.ts";
 import type { Goods, View, Warning } from "../observe.ts";
-import { failLot } from "../operations.ts";
+import { despatch, failLot, LOGGER, reportBreach } from "../operations.ts";
 import { onShelf, sample, tryReports } from "../trials.ts";
 import { eventsOf, OK, type World } from "../world.ts";
 import type { Violation } from "./oracle.ts";
@@ -110,10 +110,44 @@ function* checkInspections(deal: Deal, lineage: Lineage): Iterable<Violation> {
     }
 }
 
+/** A breach in transit affects all that was in the shipment, including installed parts. */
+function* checkBreaches(world: World): Iterable<Violation> {
+  const { steps, view } = world;
+  for (const { before, after, accepted } of steps) {
+    const [report, ...others] = accepted.filter((it) => it.kind === "shipment.reportBreach");
+    const shipment = before.shipments.find(
+      (it) => it.id === report?.["shipment"] && it.status !== "RECEIVED",
+    );
+    if (shipment === undefined || others.length > 0) continue;
+    const warning = [...after.warnings.values()].find(
+      (it) => it.cause === "breach" && !before.warnings.has(it.id),
+    );
+    const loaded = steps.find((it) => it.after.shipments.some(({ id }) => id === shipment.id))?.after.stock();
+    const carried = new Set(shipment.items.map((it) => it.goods.id));
+    for (const id of carried) for (const it of loaded ?? []) if (it.assembly === id) carried.add(it.id);
+    if (warning !== undefined && view.warnings.has(warning.id))
+      yield* checkReach(world, carried, warning, "a breach");
+  }
+}
+
+/** The world after the owner of an assembly has shipped it with a logger that reports a breach. */
+function withBreach({ world: original, victims }: Deal): World {
+  const world = original.fork();
+  const assemblies = world.view.stock().map((it) => it.assembly);
+  const goods = victims.flatMap((it) => onShelf(world.view, it)).find((it) => assemblies.includes(it.id));
+  if (goods?.owner === undefined) return world;
+  world.send(goods.owner, { ...despatch(world, [goods], "Customer"), logger: LOGGER });
+  const shipment = world.last("shipment.despatched")?.shipment;
+  if (shipment !== undefined) world.send(goods.owner, reportBreach(world, shipment, world.now));
+  world.settle();
+  return world;
+}
+
 export function* warnings(deal: Deal): Iterable<Violation> {
   const lineage = new Lineage(deal.world.steps);
   yield* checkEarlierWarnings(deal, lineage);
   yield* checkInspections(deal, lineage);
+  yield* checkBreaches(withBreach(deal));
   for (const { name, source, world, warning: id = "" } of tryReports(deal)) {
     const warning = world.view.warnings.get(id);
     if (warning !== undefined)

@@ -55,7 +55,7 @@ export function* work(deal: Deal): Iterable<Violation> {
   for (const { name, by, warning, world: copy } of tryReports(deal)) {
     if (warning === undefined) continue;
     const steps = copy.steps.slice(world.steps.length);
-    yield* checkPaid(steps, payers, name);
+    yield* checkPaid(steps, [...new Set([...payers, by])], name);
     if (copy.isBusy) yield { outcome: `${name} does not finish spreading`, details: by };
     const cost = charged(steps, victims);
     if (cost > (victims.includes(by) ? ORDINARY_BYTES + invested : 0))
