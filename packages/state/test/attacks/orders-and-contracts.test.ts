@@ -1,6 +1,7 @@
 import { DAY, HOUR, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/settlement.ts";
+import { certificates } from "../../src/records/certificates.ts";
 import type { Terms } from "../../src/records/orders.ts";
 import { sealCases } from "../../src/records/seals.ts";
 import { idIn } from "../modules/certification/world.ts";
@@ -176,5 +177,27 @@ test.each([
   }
   expect(ship()).toBe("RELEASE_UNMET");
   it.ledger.block([], must(it.order(order).until, "a deadline"));
+  expect(it.order(order).status).toBe(status);
+});
+
+test.each([
+  ["issues it again with an hour left", "DISPUTED"],
+  ["issues it again with two days left", "CANCELLED"],
+  ["is suspended instead", "DISPUTED"],
+])("A-10 if a laboratory that could revoke its certificate %s, the order becomes %s", (action, status) => {
+  const { it, order, ship } = ordered({}, "unitStandards");
+  const [units, until] = [it.orderUnits(order), must(it.order(order).until, "a deadline")];
+  const certify = () => units.map((id) => it.certify("Otto", { kind: "unit", id }));
+  const [issued, reason] = [certify(), digestOf("a favour")];
+  const isSuspended = action === "is suspended instead";
+  const { accreditation } = must(it.view.get(certificates, must(issued[0], "an id")), "a certificate");
+  if (isSuspended) it.mustSend("Std", { kind: "accreditation.suspend", accreditation, reason });
+  else
+    for (const certificate of issued)
+      it.mustSend("Otto", { kind: "certificate.revoke", certificate, reason });
+  expect(ship()).toBe("RELEASE_UNMET");
+  it.ledger.block([], Nanos.of(until - (action.includes("an hour") ? HOUR : 2n * DAY)));
+  if (!isSuspended) certify();
+  it.ledger.block([], until);
   expect(it.order(order).status).toBe(status);
 });

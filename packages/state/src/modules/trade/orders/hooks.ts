@@ -4,7 +4,7 @@
  * ended.
  */
 
-import { DAY, equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id } from "@touchmark/core";
 import { includesId, isSameId, requireActing, withoutId } from "../../../engine/checks.ts";
 import type { Context } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
@@ -23,13 +23,10 @@ import {
   unplannedUnits,
 } from "./lifecycle.ts";
 import { raisePartQuota } from "./part-licences.ts";
-import { openDispute } from "./settlement.ts";
+import { openDispute, SHIPPING_TIME_MIN } from "./settlement.ts";
 import { advanceDelivery, recordTender } from "./shipping.ts";
 
 type OptionalOrderId = Id<"ordr"> | undefined;
-
-/** the time that a maker needs to ship once a third party no longer prevents it. */
-const SHIPPING_TIME_MIN = DAY;
 
 export function isOrderOpen(state: StateView, id: OptionalOrderId): boolean {
   const order = id === undefined ? undefined : state.get(orders, id);

@@ -7,6 +7,7 @@
 import {
   Amount,
   bytesToKey,
+  DAY,
   type Digest,
   digestSchema,
   equalBytes,
@@ -50,7 +51,7 @@ import type { Side } from "../../../records/reputation.ts";
 import { units } from "../../../records/units.ts";
 import type { StateView } from "../../../store/keyspace.ts";
 import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../../arbitration/disputes.ts";
-import { type CertificateStatus, certificateStatus } from "../../certification/standing.ts";
+import { certificateStatus } from "../../certification/standing.ts";
 import { postKitFee } from "../../designs/kits/module.ts";
 import { isLicenceFree } from "../../designs/licences/module.ts";
 import { postRoyalties } from "../../designs/royalty-split.ts";
@@ -592,14 +593,20 @@ function sealObstacle(ctx: Reader, unit: Id<"unit">, terms: Terms): Obstacle | u
   return awaitsInspector ? "activation" : "seal";
 }
 
-/** whether shipping is blocked only for reasons outside the maker's control. */
+/** the time that a maker needs to ship once a third party no longer prevents it. */
+export const SHIPPING_TIME_MIN = DAY;
+
+/** whether shipping is blocked only for reasons outside the maker's control, or was until the last day. */
 function isBlockedByThirdParty(ctx: Reader, order: Order): boolean {
-  const obstacles = [...shippingObstacles(ctx, order)];
-  const isBlocked = obstacles.length > 0 || order.wasUnblockedLate === true;
-  // A certificate's issuer could otherwise give the maker's bond to the buyer by revoking it.
-  const isRevocation = (it: Obstacle) =>
-    it === "certificates" && areCertified(ctx, order.units, order.terms, ["VALID", "REVOKED"]);
-  return isBlocked && obstacles.every((it) => THIRD_PARTY_OBSTACLES.has(it) || isRevocation(it));
+  const obstacles = [...shippingObstacles(ctx, order)].filter((it) => it !== "certificates");
+  const isCovered = (counts: CertificateTest) =>
+    !order.terms.releaseCertificates || areCertified(ctx, order.units, order.terms, counts);
+  // An issuer or its overseer could otherwise give the bond to the buyer by ending a certificate, or by replacing it late.
+  const wasCertified = isCovered((id) => certificateStatus(ctx, id, ctx.now) !== "EXPIRED");
+  const isTimely = (id: Id<"cert">) => ctx.require(certificates, id).issuedAt + SHIPPING_TIME_MIN <= ctx.now;
+  const hadTime = order.wasUnblockedLate !== true && isCovered((id) => isValid(ctx, id) && isTimely(id));
+  const isBlocked = obstacles.length > 0 || !hadTime;
+  return isBlocked && wasCertified && obstacles.every((it) => THIRD_PARTY_OBSTACLES.has(it));
 }
 
 /** Whether the order has release conditions, all of them are met, and the buyer has received every unit. */
@@ -613,12 +620,14 @@ export function isEvidenceComplete(ctx: Context, id: Id<"ordr">, order: Order): 
   return !(obstacles.has("inspection") || obstacles.has("quality") || obstacles.has("certificates"));
 }
 
+type CertificateTest = (id: Id<"cert">) => boolean;
+
 /** Whether every unit, and every lot that their jobs used, is certified to the required standards. */
 function areCertified(
   ctx: Reader,
   ids: readonly Id<"unit">[],
   terms: Terms,
-  statuses: readonly CertificateStatus[] = ["VALID"],
+  counts: CertificateTest = (id) => isValid(ctx, id),
 ): boolean {
   const jobIds = distinct(ids.map((id) => ctx.require(units, id).job));
   const inputs = jobIds.map((job) => ctx.require(jobs, job).lots);
@@ -630,7 +639,8 @@ function areCertified(
   const cache = new Map<string, string | undefined>();
   const standardOf = (id: Id<"cert">) => {
     const key = bytesToKey(id);
-    if (!cache.has(key)) cache.set(key, certifiedStandard(ctx, id, statuses));
+    if (!cache.has(key))
+      cache.set(key, counts(id) ? bytesToKey(ctx.require(certificates, id).standard) : undefined);
     return cache.get(key);
   };
   const covers = (issued: readonly Id<"cert">[], standards: Terms["lotStandards"]) => {
@@ -648,14 +658,6 @@ function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
   return [...new Map(ids.map((id) => [bytesToKey(id), id])).values()];
 }
 
-/** The certificate's standard, or undefined if the certificate has another status now. */
-function certifiedStandard(
-  ctx: Reader,
-  id: Id<"cert">,
-  statuses: readonly CertificateStatus[],
-): string | undefined {
-  const status = certificateStatus(ctx, id, ctx.now);
-  return statuses.some((it) => it === status)
-    ? bytesToKey(ctx.require(certificates, id).standard)
-    : undefined;
+function isValid(ctx: Reader, id: Id<"cert">): boolean {
+  return certificateStatus(ctx, id, ctx.now) === "VALID";
 }
