@@ -201,3 +201,22 @@ test.each([
   it.ledger.block([], until);
   expect(it.order(order).status).toBe(status);
 });
+
+test.each([
+  ["revokes", "DISPUTED"],
+  ["keeps", "CANCELLED"],
+])(
+  "A-10 if the laboratory %s the certificate of a running job's lot, the order becomes %s",
+  (action, status) => {
+    const { it, order } = ordered({}, "lotStandards");
+    const lot = it.giveLot("Mia", 13);
+    const certificate = it.certify("Otto", { kind: "lot", id: lot });
+    const job = it.running({ kind: "order", order }, { lot });
+    if (action === "revokes") {
+      it.mustSend("Otto", { kind: "certificate.revoke", certificate, reason: digestOf("a favour") });
+      expect(it.trySend("printer", it.produceOp(job, 2))).toBe("WRONG_STATUS");
+    }
+    it.ledger.block([], must(it.order(order).until, "a deadline"));
+    expect(it.order(order).status).toBe(status);
+  },
+);

@@ -393,10 +393,11 @@ export const productionEnds = timer({
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
+    const excuses = [mayBeDeniedParts, mayBeDeniedKey, wasRestricted, hasLostConsent, hasLostLotCertificate];
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(ctx, order);
     if (isPresumedDelivered(ctx, order) && !hasWarnings(ctx, order)) releaseEscrow(ctx, id);
     else if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
-    else if ([mayBeDeniedParts, mayBeDeniedKey, wasRestricted, hasLostConsent].some((it) => it(ctx, order))) {
+    else if (excuses.some((it) => it(ctx, order))) {
       stopProduction(ctx, id, order);
       openDispute(ctx, id);
     } else cancelForDefault(ctx, id);
@@ -404,6 +405,18 @@ export const productionEnds = timer({
   postpone: postponeOrder,
   refund: refundOrder,
 });
+
+/** a job cannot use a lot whose required certificate someone else has ended. */
+function hasLostLotCertificate(ctx: Context, { terms, jobs: open, status }: Order): boolean {
+  if (status !== "MAKING" || terms.lotStandards.length === 0) return false;
+  const reserved = distinct(open.flatMap((job) => ctx.require(jobs, job).lots.map((it) => it.lot)));
+  const issued = distinct(reserved.flatMap((lot) => ctx.require(lots, lot).certificates));
+  return issued.some((id) => {
+    const standing = certificateStatus(ctx, id, ctx.now);
+    const isRequired = includesId(terms.lotStandards, ctx.require(certificates, id).standard);
+    return isRequired && (standing === "REVOKED" || standing === "FLAGGED");
+  });
+}
 
 /** a registrar could otherwise stop the work, and so give the late penalty or the bond to the buyer. */
 function wasRestricted(ctx: Context, order: Order): boolean {
