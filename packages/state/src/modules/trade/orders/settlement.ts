@@ -611,15 +611,15 @@ export const SHIPPING_TIME_MIN = DAY;
 
 /** whether shipping is blocked only for reasons outside the maker's control, or was until the last day. */
 function isBlockedByThirdParty(ctx: Reader, order: Order): boolean {
-  const obstacles = [...shippingObstacles(ctx, order)].filter((it) => it !== "certificates");
-  const isCovered = (counts: CertificateTest) =>
-    !order.terms.releaseCertificates || areCertified(ctx, order.units, order.terms, counts);
+  const obstacles = shippingObstacles(ctx, order);
+  if ([...obstacles].some((it) => it !== "certificates" && !THIRD_PARTY_OBSTACLES.has(it))) return false;
+  const isCovered = (counts: CertificateTest) => areCertified(ctx, order.units, order.terms, counts);
   // An issuer or its overseer could otherwise give the bond to the buyer by ending a certificate, or by replacing it late.
-  const wasCertified = isCovered((id) => certificateStatus(ctx, id, ctx.now) !== "EXPIRED");
+  if (obstacles.has("certificates"))
+    return isCovered((id) => certificateStatus(ctx, id, ctx.now) !== "EXPIRED");
+  if (obstacles.size > 0 || order.wasUnblockedLate === true) return true;
   const isTimely = (id: Id<"cert">) => ctx.require(certificates, id).issuedAt + SHIPPING_TIME_MIN <= ctx.now;
-  const hadTime = order.wasUnblockedLate !== true && isCovered((id) => isValid(ctx, id) && isTimely(id));
-  const isBlocked = obstacles.length > 0 || !hadTime;
-  return isBlocked && wasCertified && obstacles.every((it) => THIRD_PARTY_OBSTACLES.has(it));
+  return order.terms.releaseCertificates && !isCovered((id) => isValid(ctx, id) && isTimely(id));
 }
 
 /** Whether the order has release conditions, all of them are met, and the buyer has received every unit. */
