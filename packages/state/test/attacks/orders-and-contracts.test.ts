@@ -165,6 +165,16 @@ test("U-3 one good part cannot earn certificates for several assemblies", () => 
   expect(ship()).toBe("ok");
 });
 
+test("U-3 a later owner cannot take the good part from an assembly and keep its pass", () => {
+  const it = new RecallFixture();
+  const [assembly, good] = [it.liveUnit(), it.liveUnit()];
+  it.mustSend("Mia", it.installOp(good, assembly), it.inspectOp(assembly));
+  it.sell(assembly, "Mia", "Max");
+  expect(it.unit(assembly).quality).toBe("PASS");
+  it.mustSend("Max", { kind: "unit.remove", unit: good });
+  expect(it.unit(assembly).quality).toBe("NONE");
+});
+
 test.each([
   ["revokes its certificate", "DISPUTED"],
   ["was never asked for a certificate", "CANCELLED"],
@@ -184,12 +194,13 @@ test.each([
   ["issues it again with an hour left", "DISPUTED"],
   ["issues it again with two days left", "CANCELLED"],
   ["is suspended instead", "DISPUTED"],
+  ["is suspended until an hour is left", "DISPUTED"],
 ])("A-10 if a laboratory that could revoke its certificate %s, the order becomes %s", (action, status) => {
   const { it, order, ship } = ordered({}, "unitStandards");
   const [units, until] = [it.orderUnits(order), must(it.order(order).until, "a deadline")];
   const certify = () => units.map((id) => it.certify("Otto", { kind: "unit", id }));
   const [issued, reason] = [certify(), digestOf("a favour")];
-  const isSuspended = action === "is suspended instead";
+  const isSuspended = action.startsWith("is suspended");
   const { accreditation } = must(it.view.get(certificates, must(issued[0], "an id")), "a certificate");
   if (isSuspended) it.mustSend("Std", { kind: "accreditation.suspend", accreditation, reason });
   else
@@ -198,6 +209,7 @@ test.each([
   expect(ship()).toBe("RELEASE_UNMET");
   it.ledger.block([], Nanos.of(until - (action.includes("an hour") ? HOUR : 2n * DAY)));
   if (!isSuspended) certify();
+  else if (action.includes("until")) it.mustSend("Std", { kind: "accreditation.reinstate", accreditation });
   it.ledger.block([], until);
   expect(it.order(order).status).toBe(status);
 });

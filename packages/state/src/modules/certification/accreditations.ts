@@ -267,7 +267,7 @@ export const reinstate = operation({
     });
     // If it has expired and the timer is still pending, the timer will mark it EXPIRED.
     const status = record.status === "SUSPENDED" ? "ACTIVE" : record.status;
-    ctx.put(accreditations, id, { ...record, suspendedAt: undefined, status });
+    ctx.put(accreditations, id, { ...record, suspendedAt: undefined, reinstatedAt: ctx.now, status });
     ctx.emit(accreditationReinstated, { accreditation: id });
   },
 });

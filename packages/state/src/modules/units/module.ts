@@ -15,6 +15,7 @@ import {
   text,
 } from "@touchmark/core";
 import { fromNow, includesId, isSameId, requireActing } from "../../engine/checks.ts";
+import { ONE_PIECE } from "../../engine/limits/goods-effects.ts";
 import { type Context, event, type Module, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { designs, designVersions } from "../../records/designs.ts";
@@ -282,10 +283,13 @@ function requireModifiableAssembly(ctx: Context, id: Id<"unit">, owner: Id<"acct
   return assembly;
 }
 
-/** Other parts end a unit's certificates. Before its sale they also reset its inspection result, unless that is FAIL. */
+/** Other parts end a unit's certificates and its pass. Before its sale they also end a concession. */
 function modifyAssembly(ctx: Context, id: Id<"unit">, parts: readonly InstalledPart[], height: number): void {
   const { status, quality, owner, maker } = ctx.require(units, id);
-  const isReset = (status === "MADE" || isSameId(owner, maker)) && quality !== "FAIL";
+  const isUnsold = status === "MADE" || isSameId(owner, maker);
+  const isReset = quality === "PASS" || (isUnsold && quality === "CONCESSION");
+  // Only a unit that its maker owns can be inspected again.
+  if (isReset && !isUnsold) ctx.reportGoods({ kind: "effect", effect: "downgrade", id, size: ONE_PIECE });
   changeParts(ctx, id, parts, { height, quality: isReset ? "NONE" : quality });
   dropCertificates(ctx, id);
 }

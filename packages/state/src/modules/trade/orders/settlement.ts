@@ -21,7 +21,7 @@ import { check } from "../../../engine/refusal.ts";
 import { bpsOf } from "../../../engine/split.ts";
 import { postponeUntil } from "../../../engine/timers/outages.ts";
 import { certificates } from "../../../records/certificates.ts";
-import { unitCertificates } from "../../../records/certification.ts";
+import { accreditations, unitCertificates } from "../../../records/certification.ts";
 import { BPS, designs, designVersions, ownerOfVersion, partShares } from "../../../records/designs.ts";
 import { jobs } from "../../../records/fabrication.ts";
 import {
@@ -407,15 +407,23 @@ export const productionEnds = timer({
 });
 
 /** a job cannot use a lot whose required certificate someone else has ended. */
-function hasLostLotCertificate(ctx: Context, { terms, jobs: open, status }: Order): boolean {
+function hasLostLotCertificate(ctx: Context, order: Order): boolean {
+  const { terms, jobs: open, status } = order;
   if (status !== "MAKING" || terms.lotStandards.length === 0) return false;
   const reserved = distinct(open.flatMap((job) => ctx.require(jobs, job).lots.map((it) => it.lot)));
   const issued = distinct(reserved.flatMap((lot) => ctx.require(lots, lot).certificates));
   return issued.some((id) => {
     const standing = certificateStatus(ctx, id, ctx.now);
     const isRequired = includesId(terms.lotStandards, ctx.require(certificates, id).standard);
-    return isRequired && (standing === "REVOKED" || standing === "FLAGGED");
+    return isRequired && (standing === "REVOKED" || standing === "FLAGGED" || wasFlagged(ctx, order, id));
   });
+}
+
+/** whether the certificate's accreditation or issuer has been suspended since the maker committed. */
+function wasFlagged(ctx: Reader, order: Order, id: Id<"cert">): boolean {
+  const { holder, reinstatedAt } = ctx.require(accreditations, ctx.require(certificates, id).accreditation);
+  const { restrictedAt } = ctx.require(participants, holder);
+  return [reinstatedAt, restrictedAt].some((it) => it !== undefined && it >= commitTime(order));
 }
 
 /** a registrar could otherwise stop the work, and so give the late penalty or the bond to the buyer. */
@@ -619,7 +627,8 @@ function isBlockedByThirdParty(ctx: Reader, order: Order): boolean {
     return isCovered((id) => certificateStatus(ctx, id, ctx.now) !== "EXPIRED");
   if (obstacles.size > 0 || order.wasUnblockedLate === true) return true;
   const isTimely = (id: Id<"cert">) => ctx.require(certificates, id).issuedAt + SHIPPING_TIME_MIN <= ctx.now;
-  return order.terms.releaseCertificates && !isCovered((id) => isValid(ctx, id) && isTimely(id));
+  const wasUsable = (id: Id<"cert">) => isValid(ctx, id) && isTimely(id) && !wasFlagged(ctx, order, id);
+  return order.terms.releaseCertificates && !isCovered(wasUsable);
 }
 
 /** Whether the order has release conditions, all of them are met, and the buyer has received every unit. */
