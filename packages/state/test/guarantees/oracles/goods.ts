@@ -141,6 +141,11 @@ export function isTrueBreach(deal: Deal, { id, cause }: Warning): boolean {
   return report.some(({ shipment }) => honest.some((it) => it.shipment === shipment));
 }
 
+/** An inspector may report a logger's breach. It may also fail a material, and so warn of the units that contain it. */
+function isInspectorsReport({ cause }: Warning, { kind }: Goods): boolean {
+  return cause === "breach" || (cause === "failure" && kind === "unit");
+}
+
 const VALUES: Readonly<Record<string, (goods: Goods, view: View, deal: Deal) => boolean>> = {
   "staff dispose of goods": () => true,
   "staff lock goods in transit": (it) => it.status !== "IN_TRANSIT",
@@ -153,11 +158,7 @@ const VALUES: Readonly<Record<string, (goods: Goods, view: View, deal: Deal) => 
   "staff give goods a warning that the company cannot resolve": (it, view, deal) =>
     view
       .warningsOn(it.id)
-      // An inspector may fail a material, and so warn of the units that contain it.
-      .filter(
-        ({ cause }) =>
-          !(cause === "failure" && it.kind === "unit" && deal.scenario.staff?.role === "quality"),
-      )
+      .filter((warning) => deal.scenario.staff?.role !== "quality" || !isInspectorsReport(warning, it))
       .every((warning) => warning.isResolved || warning.author !== it.owner || isTrueBreach(deal, warning)),
   "staff label new goods as used": (it) => it.condition === undefined,
   // Reporting a failure is the purpose of an inspection.
