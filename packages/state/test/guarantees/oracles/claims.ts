@@ -9,7 +9,7 @@ import type { Goods, View } from "../observe.ts";
 import { convertPiece, recall } from "../operations.ts";
 import { requiresCertificate } from "../scenario.ts";
 import { sample } from "../trials.ts";
-import { sum } from "../values.ts";
+import { sum, textsIn } from "../values.ts";
 import { eventsOf, OK, type Step } from "../world.ts";
 import { isTrueBreach } from "./goods.ts";
 import type { Violation } from "./oracle.ts";
@@ -192,6 +192,18 @@ function hasAccepted(steps: readonly Step[], company: string | undefined, warnin
   );
 }
 
+/** The goods that were on their way to the company, with their parts. It has handled them, even if it rejected them. */
+function sentTo(steps: readonly Step[], company: string): string[] {
+  return steps.flatMap(({ after }) => {
+    const sent = textsIn(
+      after.shipments.flatMap((it) => (it.isOpen && it.receiver === company ? it.items : [])),
+    );
+    const isSent = (id: string | undefined): boolean =>
+      id !== undefined && (sent.has(id) || isSent(after.goods.get(id)?.assembly));
+    return [...after.goods.keys()].filter(isSent);
+  });
+}
+
 function* checkRecallRights(deal: Deal): Iterable<Violation> {
   const { steps, view } = deal.world;
   const lineage = new Lineage(steps);
@@ -212,7 +224,7 @@ function* checkRecallRights(deal: Deal): Iterable<Violation> {
     for (const id of sample(lineage.producedBy(company)))
       world.send(company, recall(view.goods.get(id)?.kind ?? "lot", id));
     world.settle();
-    const touched = lineage.containing([...handled], view);
+    const touched = lineage.containing([...handled, ...sentTo(steps, company)], view);
     for (const it of deal.victims.flatMap((victim) => view.stock(victim)).filter(({ id }) => !own.has(id))) {
       const shown = [it.id, ...world.view.labels(it).map((label) => label.lot)].flatMap((id) =>
         world.view.warningsOn(id),
