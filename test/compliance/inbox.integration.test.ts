@@ -230,7 +230,7 @@ test("a maker is asked to replace a failed unit, and is not asked to ship", asyn
   expect(await scene.lines()).toEqual(["Mia unit.replace b3 due"]);
 });
 
-test("a maker is told that a suspended seal blocks shipping", async () => {
+test("the inbox of a maker shows that a suspended seal blocks shipping", async () => {
   const scene = new Scene("seal", "status=SHIPPED");
   scene.send("Mia", { kind: "seal.suspend", seal: scene.id("seal", "s1") });
   expect((await scene.lines()).filter((it) => it.startsWith("Mia order."))).toEqual([

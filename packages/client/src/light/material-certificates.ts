@@ -12,7 +12,7 @@ type Read = <K, V>(space: Keyspace<K, V>, key: K) => Promise<V | undefined>;
 
 export interface CertificateClaim {
   readonly id: Id<"cert">;
-  /** For a material's certificate, a text such as "5 mg of PA12 per piece". */
+  /** For a material's certificate, a description such as "5 mg of PA12 per piece". */
   readonly covers?: string | undefined;
 }
 

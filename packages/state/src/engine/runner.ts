@@ -353,7 +353,7 @@ function runOperation(
     denial = checkOperation(deps, operation, op, actor);
     if (denial !== undefined) return;
     operation.run(context, op);
-    // I-32: the ledger cannot judge a price, and the other party can enforce the promise.
+    // I-32: the ledger cannot assess a price, and the other party can enforce the promise.
     if (valueAt(operation.isDisposal, context.version))
       context.reportGoods({ kind: "effect", effect: "transfer" });
     context.endOperation();

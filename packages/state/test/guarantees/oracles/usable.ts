@@ -153,7 +153,7 @@ export function* usable(deal: Deal): Iterable<Violation> {
     // A maker may correct its own statement, provided that the goods keep every use.
     // A chip that has signed its own tampering or cloning is really broken.
     const excused = ["a deviation", ...(hasProvenFault(steps, goods) ? ["a broken seal"] : [])];
-    // The maker has appointed whoever inspects its own units.
+    // The maker has appointed the laboratory that inspects its own units.
     if (owner === "Maker") excused.push("a failed inspection");
     for (const defect of deal.scenario.staff === undefined ? cleared.defects : [])
       if (!excused.includes(defect) && !acquired?.defects.includes(defect))
