@@ -42,6 +42,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "It has a counter and no signature.",
   ],
   ["QUANTITY_ZERO QUANTITY_EXCEEDED PIECES_MISMATCH", "lot.merge", "It takes all of each open lot."],
+  ["RECEIPT_MISMATCH", "shipment.receive", "A supplier cannot sell a unit again while it is being returned."],
   ["KIT_MISMATCH AMOUNT_ZERO", "job.declare lot.import", "It has no kit, and skips zero."],
   ["QUANTITY_ZERO QUANTITY_EXCEEDED", "piece.convert", "It takes one piece from an open, unreserved lot."],
   ["KIT_MISMATCH AMOUNT_ZERO QUANTITY_ZERO", "lot.count", "It has no kit, and skips zero."],
