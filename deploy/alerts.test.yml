@@ -144,7 +144,7 @@ tests:
         exp_alerts:
           - exp_labels: { instance: "a", severity: "warning" }
             exp_annotations:
-              summary: "A service thread failed and was restarted on a. Run `touchmark doctor`."
+              summary: "A service thread failed and was restarted on a. Run `touchmark node doctor`."
               runbook: docs/guide/runbook.md#touchmarkservicerestarted
   - name: TouchmarkHandlerFault
     interval: 1m

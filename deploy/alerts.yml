@@ -63,7 +63,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A service thread failed and was restarted on {{ $labels.instance }}. Run `touchmark doctor`."
+          summary: "A service thread failed and was restarted on {{ $labels.instance }}. Run `touchmark node doctor`."
           runbook: docs/guide/runbook.md#touchmarkservicerestarted
       - alert: TouchmarkHandlerFault
         expr: increase(touchmark_handler_faults_total[1h]) > 0

@@ -165,7 +165,7 @@ export class FactoryRun {
 
   private async printLabels(lot: Id<"lot">, serial: string): Promise<void> {
     const { devnet, signal } = this.actors;
-    const command = [join(ROOT, "scripts/touchmark.ts"), "label", "print", idToText("lot", lot)];
+    const command = [join(ROOT, "scripts/touchmark.ts"), "production", "label", idToText("lot", lot)];
     command.push("--out", LABELS_FILE, "--as", BUYER, "--home", devnet.directory);
     command.push("--node", apiUrl(devnet, 0));
     const print = async (...flags: readonly string[]) => {

@@ -1,4 +1,4 @@
-/** The manufacturing workload of `touchmark load` on a benchmark network. */
+/** The manufacturing workload of `touchmark node load` on a benchmark network. */
 
 import { DEFAULT_ORDER, Manufacturing, setUpManufacturing } from "@touchmark/cli/load";
 import { op, TransactionBuilder } from "@touchmark/client";

@@ -1,4 +1,4 @@
-// A custom workload for a devnet: touchmark load examples/load/holds.ts --rate 20 --seconds 10
+// A custom workload for a devnet: touchmark node load examples/load/holds.ts --rate 20 --seconds 10
 import { defineWorkload, flows, step } from "@touchmark/cli/workload";
 import { createdId, op } from "@touchmark/client";
 import { Amount, type Id, MILLISECOND, MINUTE, Nanos } from "@touchmark/core";

@@ -1,4 +1,4 @@
-# A load test for a devnet: touchmark load examples/load/manufacturing.yaml --html report.html
+# A load test for a devnet: touchmark node load examples/load/manufacturing.yaml --html report.html
 # docs/guide/load-testing.md describes every key.
 workload: manufacturing
 currency: EUR

@@ -1,4 +1,4 @@
-# Series production on a devnet: touchmark load examples/load/series.yaml
+# Series production on a devnet: touchmark node load examples/load/series.yaml
 # docs/guide/load-testing.md describes every key.
 workload: series
 currency: EUR

@@ -75,7 +75,7 @@ test.each([
 });
 
 test("a saved network of the withdrawn format is listed, and --trust overrides it", async () => {
-  const list = await user.run(...wordsOf("network list --home @client"));
+  const list = await user.run(...wordsOf("config network list --home @client"));
   expect(list.out).toMatch(/old +unsupported format/);
   const verify = "chain proof verify @proof.json --home @client --network old --trust @current.json";
   expect(await user.run(...wordsOf(verify))).toMatchObject({ code: EXIT.unproven });

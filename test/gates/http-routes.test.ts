@@ -43,7 +43,7 @@ test("no task with a route needs a local value, or a chip or a key that the comp
 const UNDATED = {
   "the present state":
     "balances warnings records/currencies reads/inbox reads/service/due reads/purchase/partner/list reads/participant/auditor/list reads/governance/follower/list reads/governance/parameter/list reads/governance/timer/list reads/production/machine/conditions",
-  "a search": "catalogue reads/search reads/trade/makers reads/trade/rfq/match",
+  "a search": "catalogue reads/design/search reads/trade/makers reads/trade/rfq/match",
   "the reach of a trace or a recall":
     "trace reads/service/recall/lots reads/service/recall/units reads/shipment/delivery/recalled",
 };

@@ -57,7 +57,8 @@ taskStories("contracts", {
     await returnBike(story);
     const changes = await story.watchBalances("mia", "cy");
     await story.example(contracts.disputeContract);
-    const ruling = "trade contract rule BIKE-1 --winner provider --award 101 --reason Repair --as arbiter";
+    const ruling =
+      "dispute rule --kind contract BIKE-1 --winner provider --award 101 --reason Repair --as arbiter";
     expect(await story.failure(ruling)).toMatch(/AWARD_TOO_HIGH.*max: 100.00 EUR.*not signed/s);
     await story.example(contracts.ruleOnContract);
     expect(await changes()).toEqual({ mia: 6_000, cy: 4_000 });

@@ -18,7 +18,7 @@ taskStories("designs", {
     expect(await story.read(designs.showDesign)).toContain("3.00 EUR");
     const { searchCatalogue, showInbox } = await loadSharedReads();
     expect(await story.read(searchCatalogue)).toContain("Wheel hub");
-    expect((await story.attempt("search hub --json")).err).toContain('{"list":{"isProven":false}}');
+    expect((await story.attempt("design search hub --json")).err).toContain('{"list":{"isProven":false}}');
     await story.example(designs.assignShare);
     await story.example(designs.retireDesign);
 

@@ -126,11 +126,15 @@ taskStories("files", {
       op("file.accept", { request: id }),
       op("file.release", { request: id, encrypted: new Uint8Array(64) }),
     ]);
-    expect(await story.failure(`${DOWNLOAD} mia`)).toMatch(/ada released an invalid key.*file challenge/s);
+    expect(await story.failure(`${DOWNLOAD} mia`)).toMatch(
+      /ada released an invalid key.*dispute create --kind file/s,
+    );
     const { request = "" } = await story.example(files.challengeFile);
     const arbiter = await drawnArbiter(story, request);
     const rule = (answer: string) =>
-      story.attempt(`file rule ${request} --uphold --reason Wrong --as ${arbiter}`, { typed: [answer] });
+      story.attempt(`dispute rule --kind file ${request} --uphold --reason Wrong --as ${arbiter}`, {
+        typed: [answer],
+      });
     expect((await rule("n")).err).toContain("Allow the owner time");
     expect(await story.run("production agent --until-idle --as ada")).toContain("only you can release");
     await story.run(`file release ${await waitingRequest(story, "ada")} --as ada`);

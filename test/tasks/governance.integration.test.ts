@@ -50,7 +50,7 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     await story.run("order ship Hub --as mia");
     await story.run("order receive Hub --custody-only --as cy");
     await suspend("cy");
-    const dispute = "order dispute Hub --reason Cracked --evidence photo.png --as cy";
+    const dispute = "dispute create Hub --reason Cracked --evidence photo.png --as cy";
     const { executed } = await story.runUntilExecuted(dispute);
     const readAsArbiter = async (file: string | undefined) => {
       await story.run(`file download ${file} --out ${file}.bin --as arbiter`);
@@ -213,7 +213,7 @@ const STORIES: Parameters<typeof taskStories>[1] = {
 
   async "the owner of a contested design rejects the drawn arbiter"(story) {
     await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy open --as ada');
-    await story.run('design contest create "Wheel hub" --evidence drawings.pdf --as ben');
+    await story.run('dispute create --kind design "Wheel hub" --evidence drawings.pdf --as ben');
     story.advance("2s");
     expect(await story.run("inbox --as ada")).toContain("governance arbiter reject vers1");
     await story.example(governance.rejectArbiter);

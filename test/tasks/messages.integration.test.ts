@@ -38,7 +38,7 @@ const SALT = new Uint8Array(32).fill(7);
 
 async function openShop(story: Story): Promise<void> {
   await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
-  await story.run("shop card set --town Munich --country DE --shipping DE=4.90:2d --tax 0% --as mia");
+  await story.run("trade card set --town Munich --country DE --shipping DE=4.90:2d --tax 0% --as mia");
 }
 
 /** Places an order with Mia, and sends no address. */
@@ -135,12 +135,12 @@ async function texts(client: TaskClient, order: Id<"ordr">): Promise<readonly st
 
 async function say(story: Story, line: string): Promise<void> {
   story.advance("1s");
-  await story.run(`message send ${line}`);
+  await story.run(`participant message send ${line}`);
 }
 
 const STORIES: Parameters<typeof taskStories>[1] = {
   async "a customer asks a maker, who answers and blocks it"(story) {
-    expect(await story.failure("message send Hello --to otto --as cy")).toContain(
+    expect(await story.failure("participant message send Hello --to otto --as cy")).toContain(
       "otto cannot receive messages yet",
     );
     await story.example(messages.setUpMessages, { dana: "otto" });
@@ -153,9 +153,9 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     expect(shown).not.toContain("\u001b[2J");
     await story.example(messages.blockSender);
     expect(await story.read(messages.showConversations)).toMatch(/cy +enquiry +2 .*blocked +cy/s);
-    expect(await story.failure("message send Hello --to mia --as cy")).toContain("blocked");
+    expect(await story.failure("participant message send Hello --to mia --as cy")).toContain("blocked");
     await story.example(messages.unblockSender);
-    await story.interrupted("message send Hello --to mia --as alice");
+    await story.interrupted("participant message send Hello --to mia --as alice");
     expect(await story.read(messages.showConversations)).toMatch(/alice +enquiry +1 /);
   },
 
@@ -165,7 +165,7 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     await openShop(story);
     const [cy, mia, order] = [await story.as("cy"), await story.as("mia"), await place(story)];
     expect(await messages.readAddress(mia, order.id)).toEqual({ status: "missing" });
-    await story.run("message block cy --as mia");
+    await story.run("participant message block cy --as mia");
     for (let attempt = 0; attempt < 3; attempt++) await messages.sendAddress(cy, order.id, HOME, SALT);
     expect(await messages.readAddress(mia, order.id)).toEqual({
       status: "withheld",
@@ -281,12 +281,12 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     await story.run(`production job start ${order.text} --machine mia-printer --as mia`);
     await story.run('production job finish "Wheel hub" --as mia');
     await story.run(`order ship ${order.text} --as mia`);
-    await story.run(`order dispute ${order.text} --reason "It is white" --as cy`);
+    await story.run(`dispute create ${order.text} --reason "It is white" --as cy`);
     await story.run("participant rotate --as mia");
     await story.example(messages.showToArbiter);
-    await story.run(`message disclose ${order.text} --as cy`);
+    await story.run(`participant message disclose ${order.text} --as cy`);
     expect(await readMessages(arbiter, { kinds: ["order"] })).toHaveLength(1);
-    const shown = await story.run(`message show --order ${order.text} --as ${arbiterName}`);
+    const shown = await story.run(`participant message show --order ${order.text} --as ${arbiterName}`);
     expect(shown).toMatch(
       /verified signatures: 3\..*as in the order.*Torstr\. 1.*mia to cy\n.*It will be black\./s,
     );
@@ -313,12 +313,14 @@ const STORIES: Parameters<typeof taskStories>[1] = {
       rejected: 2,
     });
 
-    await story.run(`order rule ${order.text} --refund 25% --reason "Wrong colour" --as ${arbiterName}`);
+    await story.run(`dispute rule ${order.text} --refund 25% --reason "Wrong colour" --as ${arbiterName}`);
     story.advance("1h");
     story.advance("179d");
     await say(story, `Thanks --order ${order.text} --as cy`);
     story.advance("1d");
-    expect(await story.failure(`message send Late --order ${order.text} --as cy`)).toContain("it has ended");
+    expect(await story.failure(`participant message send Late --order ${order.text} --as cy`)).toContain(
+      "it has ended",
+    );
   },
 
   async "MS-11 secrets and messages survive a new device and a rotation"(story) {
@@ -359,25 +361,26 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     await story.run("participant staff appoint clerk --role buyer --limit 500 --as admin --for cy");
     await story.run("participant staff appoint server --role integration --limit 500 --as mia");
     const [cy, mia] = [await story.as("cy"), await story.as("mia")];
-    const buy = 'shop buy --name "Cy Young" --street "Torstr. 1" --postcode 10119 --town Berlin --country DE';
+    const buy =
+      'order buy --name "Cy Young" --street "Torstr. 1" --postcode 10119 --town Berlin --country DE';
     const advice = "Ask the holder of the company's key";
     expect(await story.failure(`${buy} --file hub.stl --as clerk --for cy`)).toContain(advice);
     await story.interrupted(`${buy} "Wheel hub" --as clerk --for cy`);
     const { id } = await resolve(cy, orders, "Wheel hub");
     const byServer = `${idToText("ordr", id)} --as server --for mia`;
     expect(await messages.readAddress(mia, id)).toMatchObject({ status: "withheld", town: "Berlin" });
-    await story.run("message share --as mia");
+    await story.run("participant message share --as mia");
     expect(await story.run(`order address ${byServer}`)).not.toContain(HOME.street);
-    await story.run(`shop accept ${byServer}`);
+    await story.run(`order accept ${byServer}`);
     expect(await story.json(`order address ${byServer}`)).toMatchObject(HOME);
     expect(await story.read(messages.showAddress)).toContain(HOME.street);
     await expectOnlyAddresses(story, id);
     for (const party of [cy, mia])
       expect(await messages.readAddress(party, id)).toMatchObject({ status: "complete", address: HOME });
-    await story.run(`shop made ${byServer}`);
-    expect(await story.failure(`shop ship ${byServer} --carrier DHL`)).toContain(advice);
+    await story.run(`order mark-made ${byServer}`);
+    expect(await story.failure(`order ship ${byServer} --carrier DHL`)).toContain(advice);
     expect((await cy.require(orders, id)).shippedAt).toBeUndefined();
-    await story.run(`shop ship ${byServer}`);
+    await story.run(`order ship ${byServer}`);
 
     const sent = await listEnvelopes(cy, { kinds: ["address"], id }, true);
     expect(sent).toHaveLength(2);
@@ -396,9 +399,9 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     await expect(signedBy("clerk")).rejects.toMatchObject({ code: "MESSAGE_DENIED" });
 
     const own = await story.json(`${buy} --file hub.stl --as cy`);
-    expect(await story.failure(`shop accept ${own["order"]} --as server --for mia`)).toContain(advice);
+    expect(await story.failure(`order accept ${own["order"]} --as server --for mia`)).toContain(advice);
 
-    await story.run(`shop receive ${idToText("ordr", id)} --as cy`);
+    await story.run(`order receive ${idToText("ordr", id)} --as cy`);
     await expect(queryAs(story, "server", "mia", { id })).rejects.toMatchObject(DENIED);
     expect(await story.failure(`order address ${byServer}`)).toContain("has ended");
     const open = { id: (await resolve(cy, orders, `${own["order"]}`)).id };
@@ -421,12 +424,12 @@ const STORIES: Parameters<typeof taskStories>[1] = {
       await story.run(`participant staff invite ${name} --role ${role} --as mia`);
       await story.run(`participant staff accept mia --as ${name}`);
     }
-    const show = `message show --order ${order.text} --for mia`;
+    const show = `participant message show --order ${order.text} --for mia`;
     expect(await story.run(`${show} --as ben`)).toContain("When do you ship?");
     expect(await story.failure(`${show} --as sue`)).toContain("not a party");
-    expect(await story.failure("message show --for mia --as ben")).toContain("not a party");
+    expect(await story.failure("participant message show --for mia --as ben")).toContain("not a party");
     await say(story, `Tomorrow --order ${order.text} --for mia --as ben`);
-    expect(await story.run(`message show --order ${order.text} --as cy`)).toContain(
+    expect(await story.run(`participant message show --order ${order.text} --as cy`)).toContain(
       "mia (written by ben) to cy",
     );
     await story.example(messages.shareOrderMessages);

@@ -117,10 +117,10 @@ taskStories("recalls", {
       "shipment receive SALE-2 --as max",
       "shipment despatch SALE-3 --lot PVDF=100g --to mia --as max",
       "shipment receive SALE-3 --as mia",
-      "shop card set --town Munich --country DE --material PVDF=0.1:black --as mia",
-      'shop buy "Hose clamp" --material PVDF --name Cy --street Torstr --town Berlin --country DE --as cy',
-      ...["accept", "made", "ship"].map((it) => `shop ${it} "Hose clamp" --as mia`),
-      'shop receive "Hose clamp" --as cy',
+      "trade card set --town Munich --country DE --material PVDF=0.1:black --as mia",
+      'order buy "Hose clamp" --material PVDF --name Cy --street Torstr --town Berlin --country DE --as cy',
+      ...["accept", "mark-made", "ship"].map((it) => `order ${it} "Hose clamp" --as mia`),
+      'order receive "Hose clamp" --as cy',
       `service recall create --lot ${lot} --reason Brittle --as sue`,
       "shipment despatch SALE-4 --lot PVDF=100g --to otto --as max",
       "shipment receive SALE-4 --acknowledge-warnings --as otto",
@@ -387,7 +387,7 @@ taskStories("recalls", {
     const issue = (verdict: string) =>
       story.json(`certification certificate create design "Wheel hub" --verdict ${verdict} --as certifier`);
     const issued = [await issue("fail"), await issue("pass")];
-    expect(await story.run("search Wheel")).toContain("Failed inspection");
+    expect(await story.run("design search Wheel")).toContain("Failed inspection");
     for (const { certificate } of issued)
       await story.run(`certification certificate revoke ${certificate} --reason Mistake --as certifier`);
     expect(await story.json('design show "Wheel hub"')).toMatchObject({

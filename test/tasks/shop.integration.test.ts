@@ -7,6 +7,7 @@ import { resolve } from "@touchmark/tasks";
 import { registerPart } from "@touchmark/tasks/internal/designs";
 import { readTracking, sendPartDetails } from "@touchmark/tasks/internal/messages";
 import * as shop from "@touchmark/tasks/internal/shop";
+import * as trade from "@touchmark/tasks/trade";
 import { expect } from "vitest";
 import { pdfText } from "../support/pdf.ts";
 import { BUYING_STORIES } from "./support/buying-stories.ts";
@@ -68,33 +69,33 @@ taskStories("shop", {
   async "a maker publishes a card, and accepts, makes and ships an order that the buyer receives"(story) {
     await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy licensed --as ada');
     await story.example(shop.setRateCard);
-    expect(await story.failure("shop card set --town Munich --country DE --as mia")).toContain(
+    expect(await story.failure("trade card set --town Munich --country DE --as mia")).toContain(
       "already have",
     );
     const changes = await story.watchBalances("ada");
     const spent = await story.watchBalances("cy");
-    const { order = "" } = await story.json(`shop buy "Wheel hub" --quantity 2 ${ADDRESS} --as cy`);
+    const { order = "" } = await story.json(`order buy "Wheel hub" --quantity 2 ${ADDRESS} --as cy`);
     await story.example(shop.withdrawRateCard);
-    expect(await story.failure(`shop packing-slip ${order} --as mia`)).toContain("after accepting");
-    expect(await printed(story, `shop receipt ${order} --out early.pdf --as mia`)).not.toContain("Torstr");
+    expect(await story.failure(`order packing-slip ${order} --as mia`)).toContain("after accepting");
+    expect(await printed(story, `order receipt ${order} --out early.pdf --as mia`)).not.toContain("Torstr");
 
-    await story.example(shop.acceptPurchase);
+    await story.example(trade.acceptOrder);
     expect(await story.example(shop.checkPurchaseFile)).toMatchObject({ isPriceCovered: true });
     await story.example(shop.markPurchaseMade);
-    expect(await story.failure('shop ship "Wheel hub" --tracking 1 --as mia')).toContain("no carrier");
-    expect(await story.failure('shop ship "Wheel hub" --carrier DHL --link dhl.de/1 --as mia')).toContain(
+    expect(await story.failure('order ship "Wheel hub" --tracking 1 --as mia')).toContain("no carrier");
+    expect(await story.failure('order ship "Wheel hub" --carrier DHL --link dhl.de/1 --as mia')).toContain(
       "starting with https://",
     );
-    await story.example(shop.shipPurchase);
+    await story.example(trade.shipOrder, { "--as": "--carrier DHL --tracking 00340434161094042557 --as" });
     const cy = await story.as("cy");
     const { id } = await resolve(cy, orders, order);
     expect(await readTracking(cy, id)).toMatchObject({ carrier: "DHL", number: "00340434161094042557" });
-    expect(await story.example(shop.receivePurchase)).toMatchObject({ status: "SETTLED" });
+    expect(await story.example(trade.receiveOrder)).toMatchObject({ status: "SETTLED" });
     expect(await changes()).toEqual({ ada: 200 });
-    expect(await printed(story, 'shop receipt "Wheel hub" --as cy')).toContain(
+    expect(await printed(story, 'order receipt "Wheel hub" --as cy')).toContain(
       `Total paid ${(-Number((await spent())["cy"]) / 100).toFixed(2)} EUR`,
     );
-    const slip = await printed(story, 'shop packing-slip "Wheel hub" --as mia');
+    const slip = await printed(story, 'order packing-slip "Wheel hub" --as mia');
     expect(slip).toMatch(/DHL.*Torstr\. 1.*WHEEL-HUB-2/);
     expect(slip).not.toContain("EUR");
     expect(await story.run("unit thread WHEEL-HUB-2 --as cy")).toContain("by its own declaration");
@@ -104,26 +105,26 @@ taskStories("shop", {
     story,
   ) {
     await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
-    await story.run("shop card set --town Munich --country DE --material PLA=50:black --as mia");
+    await story.run("trade card set --town Munich --country DE --material PLA=50:black --as mia");
     const changes = await story.watchBalances("cy", "mia");
     const order = await orderUnderstatedPart(story);
-    await story.run('shop card set "FDM printing" --setup-fee 9 --as mia');
-    const { err } = await story.attempt(`shop accept ${order} --as mia`);
+    await story.run('trade card set "FDM printing" --setup-fee 9 --as mia');
+    const { err } = await story.attempt(`order accept ${order} --as mia`);
     expect(err).toMatch(/less than your rate card asks.*has not sent a delivery address/s);
-    await story.run('shop card set "FDM printing" --setup-fee 3 --as mia');
-    expect(await story.json(`shop check-file ${order} --as mia`)).toMatchObject({ isPriceCovered: false });
-    await story.example(shop.leavePurchase, { '"Wheel hub"': order });
+    await story.run('trade card set "FDM printing" --setup-fee 3 --as mia');
+    expect(await story.json(`order check-file ${order} --as mia`)).toMatchObject({ isPriceCovered: false });
+    await story.example(trade.leaveOrder, { '"Wheel hub"': order });
     expect(await changes()).toEqual({ cy: 0, mia: 0 });
-    expect(await printed(story, `shop receipt ${order} --as cy`)).toMatch(
+    expect(await printed(story, `order receipt ${order} --as cy`)).toMatch(
       /Cancelled.*Refunded.*Total paid 0.00/,
     );
 
-    await story.run('shop card set "FDM printing" --material PLA=0.1:black --lead-time 2d --as mia');
-    const { order: second = "" } = await story.json(`shop buy "Wheel hub" ${ADDRESS} --as cy`);
+    await story.run('trade card set "FDM printing" --material PLA=0.1:black --lead-time 2d --as mia');
+    const { order: second = "" } = await story.json(`order buy "Wheel hub" ${ADDRESS} --as cy`);
     const { terms } = (await resolve(await story.as("cy"), orders, second)).record;
     expect(terms.dueAt - terms.acceptBy).toBe(DAY);
-    for (const verb of ["accept", "made", "ship"]) await story.run(`shop ${verb} "Wheel hub" --as mia`);
-    expect(await story.example(shop.reportPurchaseProblem)).toMatchObject({ status: "DISPUTED" });
+    for (const verb of ["accept", "mark-made", "ship"]) await story.run(`order ${verb} "Wheel hub" --as mia`);
+    expect(await story.example(trade.disputeOrder)).toMatchObject({ status: "DISPUTED" });
   },
 
   ...BUYING_STORIES,
@@ -136,7 +137,7 @@ taskStories("shop", {
     );
     const ids = { "ordr1…": order };
     await story.run(`order accept ${order} --as mia`);
-    expect(await story.failure(`shop review create ${order} --stars 1 --text Early --as cy`)).toContain(
+    expect(await story.failure(`order review create ${order} --stars 1 --text Early --as cy`)).toContain(
       "SETTLED",
     );
     await story.run(`production job start ${order} --machine mia-printer --as mia`);
@@ -145,7 +146,7 @@ taskStories("shop", {
     await story.run(`order receive ${order} --as cy`);
 
     await story.example(shop.createReview, ids);
-    await story.run(`shop review reply ${order} --text "First draft" --as mia`);
+    await story.run(`order review reply ${order} --text "First draft" --as mia`);
     await story.example(shop.replyToReview, ids);
     const list = () => story.read(shop.listReviews);
     expect(await list()).toMatch(/5\.0 of 5 from 1 buyer.*Fits perfectly.*Thank you/s);

@@ -97,6 +97,7 @@ taskStories("trade", {
     await story.example(trade.proposeOrderChange);
     await story.example(trade.approveOrderChange);
     await make(story);
+    expect(await story.failure('order ship "Wheel hub" --carrier DHL --as mia')).toContain("on a rate card");
     await story.example(trade.shipOrder);
     expect(await story.example(trade.receiveOrder)).toMatchObject({ status: "SETTLED" });
     expect(await changes()).toEqual({ cy: -6_000, mia: 5_410, ada: 500 });
@@ -112,6 +113,11 @@ taskStories("trade", {
     await story.run('order ship "Wheel hub" --as mia');
     await story.example(trade.deliverOrder);
     await story.interrupted('order receive "Wheel hub" --custody-only --as cy');
+    const failure = (line: string) => story.failure(`dispute ${line} --as cy`);
+    expect(await failure('create "No such part" --reason Wrong')).toContain("add --kind order|");
+    expect(await failure('rule "Wheel hub" --uphold --reason Wrong')).toContain('--uphold does not apply to the kind "order"');
+    expect(await failure('rule "Wheel hub" --winner provider --reason Wrong')).toContain("buyer, maker");
+    expect(await failure("create vers1qqqqqqqq --reason Wrong")).toMatch(/--kind appeal or --kind design/);
     expect(await story.example(trade.disputeOrder)).toMatchObject({ status: "DISPUTED" });
     await story.example(trade.noteOrder);
     await story.example(trade.ruleOnOrder, { "--as": "--waive-penalty 100% --as" });
@@ -200,9 +206,11 @@ taskStories("trade", {
     await story.run('order accept "Wheel hub" --as mia');
     expect(await story.failure('order leave "Wheel hub" --as mia')).toContain("NO_RULING");
     await story.run('file download "Wheel hub" --out copy.stl --as mia');
-    const { request = "" } = await story.json('file challenge "Wheel hub" --reason Broken --as mia');
+    const { request = "" } = await story.json(
+      'dispute create --kind file "Wheel hub" --reason Broken --as mia',
+    );
     await story.run(
-      `file rule ${request} --uphold --reason Broken --as ${await drawnArbiter(story, request)}`,
+      `dispute rule ${request} --uphold --reason Broken --as ${await drawnArbiter(story, request)}`,
     );
     expect(await story.example(trade.leaveOrder)).toMatchObject({ status: "CANCELLED" });
     expect(await changes()).toEqual({ cy: 0 });

@@ -26,6 +26,7 @@ interface Host {
 const SHARED_GROUPS = {
   "chain proof": "Export and verify state proofs",
   "chain tx": "Sign, send and inspect transactions",
+  "config network": "Your saved networks",
   "integrations bank": "Import bank statements and review their entries, as an issuer",
   "integrations key": "Manage the API keys of the integration server",
   "integrations webhook": "Send ledger events to other systems",
@@ -40,15 +41,18 @@ const SHARED_GROUPS = {
 
 type Add = (program: Command, host: Host) => Promise<void>;
 
-const OTHER_COMMANDS: Readonly<Record<SharedCommandName, Add>> = {
+const OTHER_COMMANDS: Readonly<Record<SharedCommandName | "design" | "production", Add>> = {
   inbox: async (program, { sessionOf }) => {
     (await import("./views/inbox.ts")).addInboxCommands(program, sessionOf);
   },
-  search: async (program, { sessionOf }) => {
+  dispute: async (program, { sessionOf, disabled }) => {
+    await (await import("./views/disputes.ts")).addDisputeCommands(program, sessionOf, disabled);
+  },
+  design: async (program, { sessionOf }) => {
     const { loadSharedReads } = await import("@touchmark/tasks/internal/views");
     readCommand((await loadSharedReads()).searchCatalogue)(program, sessionOf);
   },
-  label: async (program, { sessionOf }) => {
+  production: async (program, { sessionOf }) => {
     (await import("./views/labels.ts")).addLabelCommand(program, sessionOf);
   },
   integrations: async (program, { sessionOf }) => {
@@ -59,17 +63,12 @@ const OTHER_COMMANDS: Readonly<Record<SharedCommandName, Add>> = {
     (await import("./settings/key.ts")).addKeyCommands(program, sessionOf);
     (await import("./settings/auth.ts")).addAuthCommands(program, sessionOf);
   },
-  network: async (program, { sessionOf }) => {
+  config: async (program, { sessionOf }) => {
+    (await import("./completion.ts")).addCompletionCommand(program, sessionOf);
     (await import("./settings/network.ts")).addNetworkCommands(program, sessionOf);
   },
   devnet: async (program, { sessionOf, setExit }) => {
     (await import("./devnet/command.ts")).addDevnetCommand(program, sessionOf, setExit);
-  },
-  load: async (program, { sessionOf, setExit }) => {
-    (await import("./load/command.ts")).addLoadCommand(program, sessionOf, setExit);
-  },
-  completion: async (program, { sessionOf }) => {
-    (await import("./completion.ts")).addCompletionCommand(program, sessionOf);
   },
   node: async (program, { sessionOf, setExit }) => {
     (await import("./node/node.ts")).addNodeCommands(program, sessionOf, setExit);
@@ -81,14 +80,11 @@ const OTHER_COMMANDS: Readonly<Record<SharedCommandName, Add>> = {
     (await import("./node/validator.ts")).addValidatorCommands(program, sessionOf);
     (await import("./node/validator-request.ts")).addValidatorRequestCommand(program, sessionOf);
     (await import("./node/custodian.ts")).addCustodianCommands(program, sessionOf);
-  },
-  doctor: async (program, { sessionOf, setExit }) => {
     (await import("./monitoring/doctor.ts")).addDoctorCommand(program, sessionOf, setExit);
-  },
-  top: async (program, { sessionOf }) => {
-    (await import("./monitoring/top.ts")).addTopCommand(program, sessionOf);
+    (await import("./load/command.ts")).addLoadCommand(program, sessionOf, setExit);
   },
   chain: async (program, { disabled, needsVerbs, sessionOf }) => {
+    (await import("./monitoring/top.ts")).addTopCommand(program, sessionOf);
     (await import("./chain/queries.ts")).addQueryCommands(program, sessionOf);
     (await import("./chain/queries.ts")).addEventsCommand(program, sessionOf);
     (await import("./chain/proof.ts")).addProofCommands(program, sessionOf);
@@ -98,15 +94,7 @@ const OTHER_COMMANDS: Readonly<Record<SharedCommandName, Add>> = {
 };
 
 /** These commands do not read from a node. */
-const LOCAL_COMMANDS: readonly string[] = [
-  "completion",
-  "devnet",
-  "doctor",
-  "key",
-  "load",
-  "network",
-  "node",
-];
+const LOCAL_COMMANDS: readonly string[] = ["config", "devnet", "key", "node"];
 
 /** Adds these top-level commands with all their subcommands. */
 export async function addTopLevelCommands(
@@ -136,9 +124,14 @@ export async function addTopLevelCommands(
 
 /** A domain's commands are its tasks, its reads, and everything in its groups. */
 function markCommands(program: Command, domain: string, declared: readonly { name: string }[]): void {
-  const { topLevel = [], nouns = [], groups = {} } = DOMAINS.find((it) => it.name === domain) ?? {};
+  const {
+    topLevel = [],
+    nouns = [],
+    groups = {},
+    commands = [],
+  } = DOMAINS.find((it) => it.name === domain) ?? {};
   const names = [...topLevel, ...declared].map((it) => commandOf(it.name));
-  for (const path of [...names, ...nouns, ...Object.keys(groups)]) {
+  for (const path of [...names, ...nouns, ...commands, ...Object.keys(groups)]) {
     const { command, rest } = findCommand(program, path.split(" "));
     if (rest.length === 0) inDomain(domain, command);
   }

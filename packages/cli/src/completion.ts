@@ -1,6 +1,7 @@
 import { Argument, type Command } from "commander";
 import type { SessionOf } from "./session/session.ts";
 import { withExample } from "./terminal/flags.ts";
+import { group } from "./terminal/groups.ts";
 import { isOffered } from "./terminal/hidden.ts";
 
 /** The words that can follow a command path such as `pay transfer`. */
@@ -135,7 +136,7 @@ const SHELLS = { bash, zsh, fish } as const;
 
 /** Prints a self-contained completion script, so that completing a word starts no process. */
 export function addCompletionCommand(program: Command, sessionOf: SessionOf): void {
-  const command = program
+  const command = group(program, "config")
     .command("completion")
     .addArgument(new Argument("<shell>", "Target shell").choices(Object.keys(SHELLS)))
     .description("Generate a completion script for bash, zsh or fish")
@@ -146,5 +147,5 @@ export function addCompletionCommand(program: Command, sessionOf: SessionOf): vo
         .join(" ");
       sessionOf(self).io.out(SHELLS[shell]({ table: buildTable(program), globalFlags }));
     });
-  withExample(command, "completion bash > ~/.touchmark-completion   # then source it from ~/.bashrc");
+  withExample(command, "config completion bash > ~/.touchmark-completion   # then source it from ~/.bashrc");
 }

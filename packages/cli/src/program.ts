@@ -43,7 +43,7 @@ function parseGlobalFlags(argv: readonly string[]) {
   }
 }
 
-/** Builds the part of the command tree that `argv` needs. Only `completion` needs all of it. */
+/** Builds the part of the command tree that `argv` needs. Only `config completion` needs all of it. */
 export async function createProgram(argv: readonly string[], io: Io, hooks: ProgramHooks): Promise<Command> {
   const { err, setExit } = hooks;
   const program = rootCommand(io.out, err);
@@ -58,10 +58,10 @@ export async function createProgram(argv: readonly string[], io: Io, hooks: Prog
     hooks.onSession?.(session);
     return session;
   };
-  const [name = ""] = parseGlobalFlags(argv)?.words ?? [];
+  const [name = "", verb] = parseGlobalFlags(argv)?.words ?? [];
   if (TOP_LEVEL_NAMES.includes(name)) {
     program.configureHelp({ sortSubcommands: true });
-    const isComplete = name === "completion";
+    const isComplete = name === "config" && verb === "completion";
     const needsVerbs = (noun: string) => isComplete || (argv.includes("op") && argv.includes(noun));
     const names = isComplete ? TOP_LEVEL_NAMES : [name];
     await addTopLevelCommands(program, names, { sessionOf, setExit, needsVerbs, disabled });
@@ -162,9 +162,8 @@ export async function runCommand(argv: readonly string[], io: Io): Promise<numbe
       session === undefined ? explained : withChannelAdvice(explained, error, session),
       argv.includes("--json"),
     );
-    return parseGlobalFlags(argv)?.words[0] === "doctor" || argv[0] === "doctor"
-      ? DOCTOR_UNKNOWN
-      : cliError.exit;
+    const [group, verb] = parseGlobalFlags(argv)?.words ?? argv;
+    return group === "node" && verb === "doctor" ? DOCTOR_UNKNOWN : cliError.exit;
   }
 }
 
@@ -186,7 +185,9 @@ async function misplacedCommand(
   if (code !== "commander.unknownCommand" || name === undefined || TOP_LEVEL_NAMES.includes(name))
     return undefined;
   const ignore = () => undefined;
-  const paths = pathsUnder(await createProgram(["completion", ...argv], io, { err: ignore, setExit: ignore }))
+  const paths = pathsUnder(
+    await createProgram(["config", "completion", ...argv], io, { err: ignore, setExit: ignore }),
+  )
     .filter((it) => it.endsWith(` ${name}`))
     .toSorted((a, b) => a.length - b.length)
     .slice(0, SUGGESTIONS_MAX);

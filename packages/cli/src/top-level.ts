@@ -5,18 +5,13 @@ import type { TopLevelCommand } from "./session/domain.ts";
 /** The commands that belong to no domain. */
 const SHARED_COMMANDS = [
   { name: "inbox", position: 100, summary: "Show what waits for you" },
-  { name: "search", position: 105, summary: "Find designs" },
-  { name: "label", position: 220, summary: "Labels for pieces, units and pallets" },
+  { name: "dispute", position: 160, summary: "Open and decide disputes" },
   { name: "integrations", position: 235, summary: "EPCIS, Digital Link, passports and webhooks" },
   { name: "key", position: 315, summary: "Your signing keys" },
-  { name: "network", position: 320, summary: "Your saved networks" },
+  { name: "config", position: 320, summary: "Your saved networks, and shell completion" },
   { name: "devnet", position: 325, summary: "Run a local test network" },
-  { name: "node", position: 330, summary: "Set up, run, back up and recover a node" },
-  { name: "doctor", position: 335, summary: "Check a node, and print each problem with its fix" },
-  { name: "top", position: 340, summary: "Watch the network live" },
-  { name: "chain", position: 345, summary: "Status, blocks, events, proofs and raw transactions" },
-  { name: "load", position: 350, summary: "Run a load test" },
-  { name: "completion", position: 355, summary: "Print a completion script for bash, zsh or fish" },
+  { name: "node", position: 330, summary: "Set up, run, check, load-test and recover a node" },
+  { name: "chain", position: 345, summary: "Status, a live view, blocks, proofs and raw transactions" },
 ] as const satisfies readonly TopLevelCommand[];
 
 export type SharedCommandName = (typeof SHARED_COMMANDS)[number]["name"];

@@ -27,7 +27,7 @@ const program = await parser();
 const ALL_COMMANDS = terminalCommands(program).filter((it) => it.name() !== "help");
 /** These commands get their help from the node binary. */
 const FORWARDED = [
-  "doctor",
+  "node doctor",
   "node config",
   "node init",
   "node start",
@@ -137,7 +137,7 @@ const QUERIES = [
     "chain validators",
     "chain peers",
     "chain clocks",
-    "top",
+    "chain top",
     "chain events",
     "chain proof get EUR",
   ],

@@ -104,6 +104,7 @@ test("N-120 four organisations build a genesis that a client can trust", async (
   const json = JSON.parse((await user.run("node", "genesis", "show", file, "--json")).out);
   expect(json.signatures).toHaveLength(13);
   const added = await user.run(
+    "config",
     "network",
     "add",
     "mint",
@@ -180,12 +181,13 @@ test("N-120 invalid input is rejected and leaves the genesis file unchanged", as
 });
 
 test("networks are saved by name, and --network overrides the current one", async () => {
-  const add = (name: string, url: string) => user.run("network", "add", name, "--node", url, "--unverified");
-  expect((await user.run("network", "list")).out).toContain("touchmark network add");
+  const add = (name: string, url: string) =>
+    user.run("config", "network", "add", name, "--node", url, "--unverified");
+  expect((await user.run("config", "network", "list")).out).toContain("touchmark config network add");
   await add("mint", "http://127.0.0.1:1");
   await add("test", "http://127.0.0.1:2");
   const inUse = async () =>
-    (await user.run("network", "list")).out.split("\n").find((it) => it.startsWith("*"));
+    (await user.run("config", "network", "list")).out.split("\n").find((it) => it.startsWith("*"));
   expect(await inUse()).toContain("mint");
   // Unset the variable, which would override the saved network.
   const none = { TOUCHMARK_NODE: undefined };
@@ -196,18 +198,20 @@ test("networks are saved by name, and --network overrides the current one", asyn
   expect(
     (await user.runIn({ env: { ...none, TOUCHMARK_NETWORK: "test" } }, "chain", "status")).err,
   ).toContain("127.0.0.1:2");
-  await user.run("network", "use", "test");
+  await user.run("config", "network", "use", "test");
   expect(await inUse()).toContain("test");
-  expect((await user.run("network", "use", "tset")).err).toContain("did you mean test?");
-  await user.run("network", "remove", "test");
-  expect((await user.run("network", "list")).out).not.toContain("test");
-  expect((await user.run("network", "add", "bare", "--node", "http://127.0.0.1:1")).err).toContain("--trust");
-  expect(await user.run("network", "add", "none")).toMatchObject({ code: EXIT.usage });
+  expect((await user.run("config", "network", "use", "tset")).err).toContain("did you mean test?");
+  await user.run("config", "network", "remove", "test");
+  expect((await user.run("config", "network", "list")).out).not.toContain("test");
+  expect((await user.run("config", "network", "add", "bare", "--node", "http://127.0.0.1:1")).err).toContain(
+    "--trust",
+  );
+  expect(await user.run("config", "network", "add", "none")).toMatchObject({ code: EXIT.usage });
 });
 
 test("the completion script completes nouns, verbs, flags and choices", async () => {
   const file = join(user.directory, "completion");
-  writeFileSync(file, (await user.run("completion", "bash")).out);
+  writeFileSync(file, (await user.run("config", "completion", "bash")).out);
   const complete = (...words: readonly string[]) => {
     const script = `. "$0"; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _touchmark; echo "\${COMPREPLY[*]}"`;
     return spawnSync("bash", ["-c", script, file, "touchmark", ...words], { encoding: "utf8" }).stdout.trim();
@@ -216,11 +220,11 @@ test("the completion script completes nouns, verbs, flags and choices", async ()
   expect(complete("pay", "tr")).toBe("transfer");
   expect(complete("chain", "op", "pay", "transfer", "--am")).toBe("--amount");
   expect(complete("--json", "chain", "op", "pay", "transfer", "--wait", "")).toBe("received final");
-  expect(complete("completion", "")).toContain("bash zsh fish");
+  expect(complete("config", "completion", "")).toContain("bash zsh fish");
   for (const shell of ["zsh", "fish"]) {
-    const { code, out } = await user.run("completion", shell);
+    const { code, out } = await user.run("config", "completion", shell);
     expect(code).toBe(EXIT.ok);
     expect(out).toContain('" pay transfer"');
   }
-  expect((await user.run("completion", "tcsh")).code).toBe(EXIT.usage);
+  expect((await user.run("config", "completion", "tcsh")).code).toBe(EXIT.usage);
 });

@@ -24,7 +24,7 @@ import { TestUser } from "./support/test-io.ts";
 const user = new TestUser();
 /** The port after the stub's may belong to another test. */
 const AS = ["--as", "alice,bob", "--metrics", "none"] as const;
-const LOAD = ["load", ...AS, "--currency", "EUR", "--seconds", "1"] as const;
+const LOAD = ["node", "load", ...AS, "--currency", "EUR", "--seconds", "1"] as const;
 const EXAMPLE = readFileSync(join(import.meta.dirname, "../../../examples/load/manufacturing.yaml"), "utf8");
 
 interface Plan {
@@ -130,7 +130,7 @@ test("a load test reports its results per action", async () => {
 });
 
 test("a missed target exits with 10", async () => {
-  const load = ["load", ...AS, "--currency", "FEW", "--seconds", "1", "--rate", "10"];
+  const load = ["node", "load", ...AS, "--currency", "FEW", "--seconds", "1", "--rate", "10"];
   const { code, out } = await user.run(...load, "--json");
   expect(code).toBe(EXIT.missed);
   expect(JSON.parse(out)).toMatchObject({
@@ -141,17 +141,19 @@ test("a missed target exits with 10", async () => {
 });
 
 test("the preflight catches a setup error before the test starts", async () => {
-  const { code, out, err } = await user.run("load", ...AS, "--currency", "NONE", "--seconds", "60");
+  const { code, out, err } = await user.run("node", "load", ...AS, "--currency", "NONE", "--seconds", "60");
   expect([code, out]).toEqual([EXIT.refused, ""]);
   expect(err).toContain("BAD_SIGNATURE");
-  expect((await user.run("load", ...AS, "--currency", "eur", "--seconds", "60")).code).toBe(EXIT.usage);
+  expect((await user.run("node", "load", ...AS, "--currency", "eur", "--seconds", "60")).code).toBe(
+    EXIT.usage,
+  );
 });
 
 test("keys without an account or a balance are skipped, and --as rejects a key without an account", async () => {
   const file = join(user.directory, "unregistered.txt");
   writeFileSync(file, UNREGISTERED_SEED);
   expect((await user.run("key", "import", "unregistered", file, "--insecure-plain-keys")).code).toBe(EXIT.ok);
-  const { code, err } = await user.run("load", "--currency", "USD");
+  const { code, err } = await user.run("node", "load", "--currency", "USD");
   expect(code).toBe(EXIT.usage);
   expect(err).toContain("Keys with a balance in USD: none.");
   expect(err).toContain("Skipping key unregistered");
@@ -181,7 +183,7 @@ test("an interrupted run prints a partial report and does not pass", async () =>
   });
   expect(run.results).toEqual(new Map([["ok", 5]]));
 
-  const load = ["load", ...AS, "--currency", "EUR", "--seconds", "60", "--rate", "10", "--json"];
+  const load = ["node", "load", ...AS, "--currency", "EUR", "--seconds", "60", "--rate", "10", "--json"];
   const { code, out } = await interruptWhileRunning(...load);
   expect(code).toBe(EXIT.missed);
   expect(JSON.parse(out)).toMatchObject({ missed: [expect.stringContaining("interrupted")] });
@@ -220,7 +222,7 @@ test("the mix is interleaved, and every key performs every action through every 
 });
 
 test.each([
-  [["load"], "--currency"],
+  [["node", "load"], "--currency"],
   [[...LOAD, "--as", "alice"], "two"],
   [[...LOAD, "--as", "alice,nobody"], "nobody"],
   [[...LOAD, "--mix", "steal=3"], "pay=8"],
@@ -229,7 +231,7 @@ test.each([
   [[...LOAD, "--rate", "1,1", "--seconds", "604800"], "7 days"],
   [[...LOAD, "--html", "missing/report.html"], "cannot write"],
   [[...LOAD, "--metrics", "node:7703"], "http://"],
-  [["load", "missing.ts"], "no workload file"],
+  [["node", "load", "missing.ts"], "no workload file"],
   [[...LOAD, "--failed", "200"], "--failed"],
   [[...LOAD, "--html", "alice.json"], ".html"],
 ])("%j is rejected with a hint before anything is sent", async (argv, hint) => {
@@ -288,7 +290,7 @@ test("if a generator process is killed, the results so far are reported and the 
 });
 
 test("an unknown currency is rejected before the setup creates any record", async () => {
-  const { code, err } = await user.runIn({ input: EXAMPLE }, "load", "-", "--currency", "USD");
+  const { code, err } = await user.runIn({ input: EXAMPLE }, "node", "load", "-", "--currency", "USD");
   expect(code).toBe(EXIT.notFound);
   expect(err).toContain("Choose one of: EUR.");
 });
@@ -396,7 +398,7 @@ test.each([
     const file = join(user.directory, "bad.yaml");
     writeFileSync(file, EXAMPLE.replace(from, to));
     const line = EXAMPLE.split("\n").findIndex((it) => it.includes(from)) + 1;
-    const { code, err } = await user.run("load", file);
+    const { code, err } = await user.run("node", "load", file);
     expect([EXIT.usage, EXIT.notFound]).toContain(code);
     for (const text of [`bad.yaml:${line}: `, error, fix]) expect(err).toContain(text);
   },
@@ -409,7 +411,7 @@ function workloadCommand(fields: string): readonly string[] {
   const file = join(user.directory, `workload-${workloadCount++}.ts`);
   const imports = 'import { defineWorkload, flows, step } from "@touchmark/cli/workload";';
   writeFileSync(file, `${imports}\nexport default defineWorkload({ keys: ["alice"], ${fields} });`);
-  return ["load", file, "--rate", "10", "--seconds", "1", "--metrics", "none"];
+  return ["node", "load", file, "--rate", "10", "--seconds", "1", "--metrics", "none"];
 }
 
 function runWorkload(fields: string, ...flags: readonly string[]) {

@@ -13,7 +13,7 @@ import { TestUser } from "./support/test-io.ts";
 
 const tasks = await loadAllTasks();
 const HELP_LINES_MAX = 55;
-const TOP_LEVEL_MAX = 32;
+const TOP_LEVEL_MAX = 25;
 
 test("the help fits on one screen", async () => {
   const user = new TestUser();

@@ -1,4 +1,4 @@
-/** Series production through the public tasks. The demo, `touchmark load` and the factory benchmark share it. */
+/** Series production through the public tasks. The demo, `touchmark node load` and the factory benchmark share it. */
 import { randomBytes } from "node:crypto";
 import { isOnlyUnsealed, NodePassportSource, readPassport } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";

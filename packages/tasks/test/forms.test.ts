@@ -56,10 +56,10 @@ test("an error about a quantity belongs to the field that has it, and a refusal 
 });
 
 test.each<[string, StaffRole | undefined, string, string]>([
-  ["participant", undefined, "shop.buy", "shop.card.set"],
+  ["participant", undefined, "order.buy", "trade.card.set"],
   ["verified certifier", undefined, "certification.certificate.revoke", "shipment.despatch"],
   ["verified registrar", undefined, "participant.application.approve", "pay.currency.mint"],
-  ["verified maker", undefined, "production.job.start", "order.rule"],
+  ["verified maker", undefined, "production.job.start", "dispute.rule.order"],
   ["verified maker", "quality", "service.recall.create", "order.accept"],
   ["verified maker", "warehouse", "shipment.hand-over", "production.lot.release"],
 ])("a %s with the staff role %s is offered %s, but not %s", (traits, role, ...names) => {
@@ -93,7 +93,7 @@ test.each([
 });
 
 test("I-5 a suspended company is offered the tasks that end its deals, but none that start one", () => {
-  const allowed = ["order.ship", "order.dispute", "order.note", "order.receive"];
+  const allowed = ["order.ship", "dispute.create.order", "order.note", "order.receive"];
   const names = [...allowed, "order.accept", "production.lot.split", "finance.advance.create"];
   expect(names.filter((it) => isTaskForSuspended(taskNamed(it), SUPPORTED_VERSION))).toEqual(allowed);
 });

@@ -134,9 +134,13 @@ function newHome() {
 test("N-157 a retired key cannot make a unit genuine after a read, a checkpoint or a witness", async () => {
   const honest = await startSuccessorNode(home, url, devnet.actors.trusted.chainId);
   const verify = `unit verify ${hinge(0).unit}`;
-  const [{ fingerprint }] = rowsOf(await newHome()(honest, "network trust --own-node --json"));
-  expect((await newHome()(url, `network trust ${fingerprint}`)).code).toBe(EXIT.unproven);
-  for (const first of [verify, `network trust ${fingerprint}`, `network add mint --witness ${honest}`]) {
+  const [{ fingerprint }] = rowsOf(await newHome()(honest, "config network trust --own-node --json"));
+  expect((await newHome()(url, `config network trust ${fingerprint}`)).code).toBe(EXIT.unproven);
+  for (const first of [
+    verify,
+    `config network trust ${fingerprint}`,
+    `config network add mint --witness ${honest}`,
+  ]) {
     const run = newHome();
     expect(await run(honest, first), first).toMatchObject({ code: EXIT.ok });
     expect(await run(url, verify), first).toMatchObject({
@@ -149,22 +153,22 @@ test("N-157 a retired key cannot make a unit genuine after a read, a checkpoint 
 test("N-157 after the trust period, nothing verifies until the user enters a fingerprint", async () => {
   const [run, file] = [newHome(), join(scratchDirectory(), "currency.proof")];
   writeFileSync(file, (await run(url, "chain proof get EUR")).out);
-  const [{ fingerprint }] = rowsOf(await run(url, "network trust --json"));
+  const [{ fingerprint }] = rowsOf(await run(url, "config network trust --json"));
   const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() + ELEVEN_YEARS_MS);
   onTestFinished(() => clock.mockRestore());
   for (const client of [run, newHome()])
     expect(await client(url, `unit verify ${hinge(0).unit}`)).toMatchObject({
       code: EXIT.notGenuine,
       out: expect.stringMatching(/^UNVERIFIED.*has expired/s),
-      err: expect.stringContaining("touchmark network trust"),
+      err: expect.stringContaining("touchmark config network trust"),
     });
-  for (const line of ["network trust", `chain proof verify ${file}`])
+  for (const line of ["config network trust", `chain proof verify ${file}`])
     expect(await run(url, line)).toMatchObject({
       code: EXIT.unproven,
       out: expect.not.stringContaining(fingerprint),
       err: expect.stringContaining("TRUST_EXPIRED"),
     });
-  expect((await run(url, `network trust ${fingerprint}`)).code).toBe(EXIT.ok);
+  expect((await run(url, `config network trust ${fingerprint}`)).code).toBe(EXIT.ok);
   expect(rowsOf(await run(url, `chain proof verify ${file} --json`))).toMatchObject([
     { asOf: expect.any(String) },
   ]);

@@ -229,7 +229,7 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
     "while it is offered to ada",
   );
   await as("ada", "design", "sale", "reject", "Sheave");
-  await as("ada", "design", "contest", "create", "Sheave", "--evidence", save("sketch.txt", "My sketch"));
+  await as("ada", "dispute", "create", "--kind", "design", "Sheave", "--evidence", save("sketch.txt", "My sketch"));
   const arbiterOf = async () =>
     /and (\w+) decides/.exec((await tryAs("ada", "design", "show", "Sheave")).out)?.[1];
   const draw = { timeout: 120_000, interval: 1_000 };
@@ -242,12 +242,13 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
   await as(arbiter, "file", "download", file, "--out", copy);
   expect(readFileSync(copy, "utf8")).toBe("My sketch");
   const decision = [
-    "design",
-    "contest",
+    "dispute",
     "rule",
+    "--kind",
+    "design",
     "Sheave",
     "--uphold",
-    "--reasons",
+    "--evidence",
     save("decision.txt", "Copied"),
   ];
   expect(await errorAs("ben", ...decision)).toMatch(/NOT_YOURS.*The contest's arbiter.*design show vers1/s);

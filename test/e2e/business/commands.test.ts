@@ -39,7 +39,7 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["chain events --from 0.0 --limit 60", "currency.minted"],
   ["key list", "alice"],
   ["chain tx sign - --as alice", "not valid JSON"],
-  ["network list", "devnet-"],
+  ["config network list", "devnet-"],
   [`node genesis show ${genesis}`, "Complete. Chain id: devnet-"],
   ["chain proof get EUR", '"chainId":"devnet-'],
   ["participant show bob", "VERIFIED"],
@@ -148,7 +148,7 @@ test("a payment with an idempotency key is made once, however often the command 
   expect(await devnet.failure(`${pay} ${accounts.alice}`)).toContain("a different request");
 });
 
-test.each(["search hinge", "design show 'Twisted vase'"])(
+test.each(["design search hinge", "design show 'Twisted vase'"])(
   "%s needs no key and gives no warning",
   async (line) => {
     expect(await devnet.attempt(line)).toMatchObject({ code: 0, err: "" });

@@ -115,7 +115,7 @@ test("activating a cloned chip fails, although the ledger records its response",
   expect(await errorOf(`unit seal activate ${unit} --chip ${path("clone/chip.json")} --as ivo`)).toContain(
     "suspected clone",
   );
-  await run(`unit seal rule ${unit} --finding genuine --as arbiter`);
+  await run(`dispute rule --kind seal ${unit} --finding genuine --as arbiter`);
   expect(await run(`unit seal scan --chip ${chip} --as cy`)).toMatch(/^GENUINE/);
 });
 

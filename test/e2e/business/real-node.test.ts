@@ -17,7 +17,7 @@ const EXAMPLE = join(import.meta.dirname, "../../../examples/load/manufacturing.
 
 test("the example workload completes its orders and retires its machines on a node in members mode", async () => {
   // The preflight takes every step. The run is too short for that, so its orders are completed afterwards.
-  const output = await devnet.run(`load ${EXAMPLE} --rate 4 --seconds 1 --p99 10m --json`);
+  const output = await devnet.run(`node load ${EXAMPLE} --rate 4 --seconds 1 --p99 10m --json`);
   const report: unknown = JSON.parse(output.trim().split("\n").at(-1) ?? "");
   expect(report).toMatchObject({ results: { ok: 4 }, missed: [], latencies: { "order.place": {} } });
   expect(report).toMatchObject({ ordersPerSecond: 0, nodeVersion: expect.stringMatching(/^\d+\./) });
@@ -26,7 +26,7 @@ test("the example workload completes its orders and retires its machines on a no
 
 test("the series workload delivers its batches from two processes, and closes its purchase order", async () => {
   const output = await devnet.run(
-    `load ${join(EXAMPLE, "../series.yaml")} --rate 2 --seconds 1 --processes 2`,
+    `node load ${join(EXAMPLE, "../series.yaml")} --rate 2 --seconds 1 --processes 2`,
   );
   expect(output).toContain("ok: 2");
   expect(output).not.toMatch(/not completed|not retired/);
@@ -37,7 +37,7 @@ test("the series workload delivers its batches from two processes, and closes it
 
 test("the TypeScript example runs in two processes, and the report has the node's resources", async () => {
   const output = await devnet.run(
-    `load ${join(EXAMPLE, "../holds.ts")} --rate 2 --seconds 3 --processes 2 --json`,
+    `node load ${join(EXAMPLE, "../holds.ts")} --rate 2 --seconds 3 --processes 2 --json`,
   );
   expect(JSON.parse(output.trim().split("\n").at(-1) ?? "")).toMatchObject({
     results: { ok: 6 },
@@ -48,18 +48,19 @@ test("the TypeScript example runs in two processes, and the report has the node'
 });
 
 test("without --as, payments use only the keys that have a balance", async () => {
-  expect(await devnet.run("load --currency EUR --rate 4 --seconds 1")).toContain("ok: 4");
+  expect(await devnet.run("node load --currency EUR --rate 4 --seconds 1")).toContain("ok: 4");
 });
 
 test("a key that cannot act is rejected before its transactions time out", async () => {
   await devnet.run("key create unregistered --insecure-plain-keys");
-  expect(await devnet.failure("load --as cy,unregistered --currency EUR")).toMatch(
+  expect(await devnet.failure("node load --as cy,unregistered --currency EUR")).toMatch(
     /unregistered.*no account/,
   );
 });
 
 test("every payment and read of a load test succeeds on a node in members mode", async () => {
-  const load = "load --as sue,financier --currency EUR --seconds 1 --concurrency 2 --mix pay,read --failed 0";
+  const load =
+    "node load --as sue,financier --currency EUR --seconds 1 --concurrency 2 --mix pay,read --failed 0";
   const report = await devnet.json<{ results: object; latencies: object }>(load);
   expect(Object.keys(report.results)).toEqual(["ok"]);
   expect(Object.keys(report.latencies).sort()).toEqual(["pay", "read"]);

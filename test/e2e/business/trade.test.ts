@@ -104,7 +104,7 @@ test("a tampered seal stops the payment, and only the parties can read the evide
   expect(existsSync(out)).toBe(false);
   await devnet.run(`file download ${documents[0].file} --out ${out} --as arbiter`);
   expect(readFileSync(out, "utf8")).toMatch(/^The loop was cut\n\nReference: [0-9a-f]{32}\n$/);
-  await devnet.run(`order rule ${order} --winner buyer --reason Tampered --as arbiter`);
+  await devnet.run(`dispute rule ${order} --winner buyer --reason Tampered --as arbiter`);
   await devnet.run(`order propose ${order} --settle --as mia`);
   expect(await devnet.failure(`order approve ${order} --as cy`)).toContain(
     "choose the ruling or the proposal",
@@ -120,7 +120,7 @@ test("order show lists the amounts of a ruling, then those of the settlement tha
   await make(order);
   await devnet.run(`order ship ${order} --as mia`);
   await devnet.run(`order receive ${order} --custody-only --as cy`);
-  await devnet.run(`order dispute ${order} --reason Scratched --as cy`);
+  await devnet.run(`dispute create ${order} --reason Scratched --as cy`);
   const expectShown = async (maker: number, refund: number) => {
     const text = await devnet.run(`order show ${order} --as cy`);
     const makersLines = [...text.matchAll(/to mia \(maker\) +(\S+)/g)].map(([, amount]) => amount);
@@ -131,7 +131,7 @@ test("order show lists the amounts of a ruling, then those of the settlement tha
     const amountOf = (purpose: string) => payouts.find((it) => it.purpose === purpose)?.amount ?? 0;
     expect([amountOf("maker"), amountOf("refund")]).toEqual([maker, refund]);
   };
-  await devnet.run(`order rule ${order} --winner maker --refund 20% --reason Scratched --as arbiter`);
+  await devnet.run(`dispute rule ${order} --winner maker --refund 20% --reason Scratched --as arbiter`);
   await expectShown(708, 177);
   await devnet.run(`order propose ${order} --refund 40% --as mia`);
   await devnet.run(`order approve ${order} --proposal --as cy`);

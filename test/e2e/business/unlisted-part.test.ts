@@ -29,7 +29,7 @@ test("D-12 A-15 A-18 only the accepting maker gets a buyer's file, and is paid s
   const [cy, mia] = await Promise.all([clientOf("cy"), clientOf("mia")]);
   const prices = "--material PLA=0.10:red --setup-fee 1 --min-price 0 --shipping DE=5.00:2d --tax 19%";
   const published = await devnet.json(
-    `shop card set --process "Parts test" --town Munich --country DE ${prices} --as mia`,
+    `trade card set --process "Parts test" --town Munich --country DE ${prices} --as mia`,
   );
   const parsed = idFromText("card", published["card"] ?? "");
   const card = must(isRejection(parsed) ? undefined : parsed, "the card's id");

@@ -45,7 +45,7 @@ async function install(organisation: Organisation): Promise<void> {
   mkdirSync(join(home, "keys"), { recursive: true });
   copyFileSync(join(devnet, "keys", `${name}.json`), join(home, "keys", `${name}.json`));
   const flags = `--node http://127.0.0.1:${portBase + 2} --trust ${join(devnet, "genesis.json")}`;
-  await organisation.run(`touchmark network add main ${flags}`);
+  await organisation.run(`touchmark config network add main ${flags}`);
   organisation.commands.length = 0;
 }
 

@@ -131,7 +131,7 @@ test("a deposit and a withdrawal arrive without a relayer", async () => {
 });
 
 test("N-157 the main chain's anchor renews the expired trust in a channel", async () => {
-  const { chainId } = JSON.parse(await succeeds("network trust --channel supply --as mia --json"));
+  const { chainId } = JSON.parse(await succeeds("config network trust --channel supply --as mia --json"));
   const file = join(network.home, "trust", `${chainId}.json`);
   const stored = () => JSON.parse(readFileSync(file, "utf8"));
   // A time far in the future also counts as expired. A past time would make the CLI use the recent genesis.

@@ -68,5 +68,5 @@ test("L-54 after four days down, the buyer can dispute an order with a three-day
   const runLater = async (line: string) =>
     (await promisify(execFile)(process.execPath, [CLI, ...line.split(" ")], { env })).stdout;
   expect(await vi.waitFor(() => runLater(`order show ${order} --as cy`), POLLING)).toContain("DELIVERED");
-  expect(await runLater(`order dispute ${order} --reason cracked --yes --as cy`)).toContain("DISPUTED");
+  expect(await runLater(`dispute create ${order} --reason cracked --yes --as cy`)).toContain("DISPUTED");
 });

@@ -129,19 +129,19 @@ test("N-530 the doctor names each mistake in a stopped node's home, changes noth
 
   await operator.pasteFixes(problems, "KEY_EXPOSED", "TLS_KEY_EXPOSED", "TLS_EXPIRING");
   appendFileSync(join(home, "config", "config.toml"), "[storage]\nsnyc = true\n");
-  const { code, out } = await operator.run(`touchmark doctor --home ${home}`);
+  const { code, out } = await operator.run(`touchmark node doctor --home ${home}`);
   expect(code).toBe(2);
   expect(out).toContain("unknown setting storage.snyc (did you mean storage.sync?)");
   expect(out).toMatch(/^UNKNOWN +services, peers, lag, .*needs a running node/m);
   expect(out).not.toContain("permissions");
-  expect(await operator.run(`touchmark doctor --home ${home} --verbos`)).toMatchObject({ code: 3 });
+  expect(await operator.run(`touchmark node doctor --home ${home} --verbos`)).toMatchObject({ code: 3 });
 });
 
 test("N-532 the doctor names each mistake in a running network, and is silent on a healthy node", async () => {
   const network = await prepareNetwork({ validators: 4 });
   const operator = new Operator(network);
   const [healthy, careless, early] = [0, 1, 2];
-  const top = (args: string) => operator.run(`touchmark top ${args}`);
+  const top = (args: string) => operator.run(`touchmark chain top ${args}`);
 
   // The others know only the careless node's announced address, so it connects but cannot be dialled.
   for (const node of [0, 2, 3]) {

@@ -6,7 +6,7 @@ import { privateDevnet } from "../../support/devnet.ts";
 
 test("verify finds changed earnings in a node's search index, and rebuilds the index on request", async () => {
   const devnet = await privateDevnet("manufacturing");
-  await devnet.run("search hinge --as cy");
+  await devnet.run("design search hinge --as cy");
   await devnet.stop();
   const home = join(devnet.home, "node-0");
   const verify = (...flags: readonly string[]) => run("verify", "--home", home, ...flags);

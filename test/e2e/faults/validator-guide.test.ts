@@ -146,7 +146,7 @@ async function buyAsNewCustomer(): Promise<void> {
   await run("visitor", "touchmark pay add-money", "Acme GmbH");
   await run("acme", `touchmark pay currency mint ${account} 50 EUR`);
   const address = "--name Dana --street Torstr. --town Berlin --country DE";
-  await run("visitor", `touchmark shop buy "Wheel hub" ${address}`, "Placed the order");
+  await run("visitor", `touchmark order buy "Wheel hub" ${address}`, "Placed the order");
 }
 
 test("N-514 N-516 the guides lead from founding to a verified unit, a shop and a fifth validator, with default parameters", async () => {
@@ -159,7 +159,7 @@ test("N-514 N-516 the guides lead from founding to a verified unit, a shop and a
   await buyAsNewCustomer();
   // The certificate lasts 30 days, so the exit code does not depend on the host.
   const doctor =
-    "touchmark doctor --verbose --doctor-timeout-seconds 120 --doctor-certificate-days 60 # fails";
+    "touchmark node doctor --verbose --doctor-timeout-seconds 120 --doctor-certificate-days 60 # fails";
   expect((await run("acme", doctor)).match(/^\w+ +trade:/gm)).toEqual(["OK       trade:"]);
 
   for (const { actors, script } of blocksOf(readGuide("validator-set.md")))

@@ -358,13 +358,15 @@ test("F-7 a file with a wrong key leaves no output, and the arbiter's ruling ref
   };
   const before = await free();
   const failed = await tryCli("max", "file", "download", TITLE, "--out", pathOf("broken.stl"));
-  expect(failed.err).toMatch(/does not decrypt[\s\S]*touchmark file challenge/);
+  expect(failed.err).toMatch(/does not decrypt[\s\S]*touchmark dispute create --kind file/);
   expect(readdirSync(user.directory).filter((it) => it.startsWith("broken"))).toEqual([]);
   expect(await free()).toBe(before - FEE);
   const challenged = await cli(
     "max",
+    "dispute",
+    "create",
+    "--kind",
     "file",
-    "challenge",
     TITLE,
     "--reason",
     "It does not decrypt",
@@ -378,7 +380,7 @@ test("F-7 a file with a wrong key leaves no output, and the arbiter's ruling ref
   const isFirst = equalBytes(await (await clientOf("arbiter")).me(), must(await arbiterOf(), "an arbiter"));
   const name = isFirst ? "arbiter" : "backup";
   expect((await cli(name, "file", "log", TITLE)).out).toContain(statement?.slice(0, 13));
-  const ruled = await cli(name, "file", "rule", `${request}`, "--uphold", "--reason", "Confirmed");
+  const ruled = await cli(name, "dispute", "rule", `${request}`, "--uphold", "--reason", "Confirmed");
   expect(ruled.err).toContain("Fetching the file failed");
   expect(await free()).toBe(before);
 });

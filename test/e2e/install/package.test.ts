@@ -222,7 +222,7 @@ describe("the archive", () => {
     const cwd = scratchDirectory();
     cpSync(join(archive, "examples/load/holds.ts"), join(cwd, "holds.ts"));
     writeFileSync(join(cwd, "package.json"), '{ "type": "commonjs" }');
-    const args = ["load", "holds.ts", "--rate", "2", "--seconds", "1", "--home", home];
+    const args = ["node", "load", "holds.ts", "--rate", "2", "--seconds", "1", "--home", home];
     const runs = [
       run(join(archive, "bin/touchmark"), args, { cwd }),
       run(process.execPath, [TOUCHMARK, ...args], { cwd }),

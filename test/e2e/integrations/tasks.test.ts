@@ -166,12 +166,12 @@ test("a design is found in the catalogue and ordered", async () => {
   });
   await expectRead(`/v1/records/orders/${order}`, { record: { status: "PLACED" } });
 
-  await devnet.run("shop card set --town Munich --country DE --shipping DE=4.90:2d --tax 0% --as mia");
+  await devnet.run("trade card set --town Munich --country DE --shipping DE=4.90:2d --tax 0% --as mia");
   await expectRead("/v1/records/rate-cards", { items: [{}] });
   const address = { name: "Max", street: "Torstr. 1", town: "Berlin", country: "DE" };
   const bought = await max.task(
-    "shop/buy",
-    await withTerms("shop/buy", { version: items[0].version, ...address }),
+    "order/buy",
+    await withTerms("order/buy", { version: items[0].version, ...address }),
   );
   const mia = await devnet.actors.as("mia");
   const { id } = await eventually(() => resolve(mia, orders, bought.order));

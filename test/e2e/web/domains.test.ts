@@ -18,10 +18,10 @@ test("a factory network offers the shop only after a vote, which needs no restar
   const cli = (line: string) => () => devnet.run(line);
   // Each text, with its words for the shop and for the domains that stay disabled.
   const texts = [
-    [cli("--help"), ["  shop "], ["advances", "rewards"]],
+    [cli("--help"), ["rate cards"], ["advances", "rewards"]],
     [
-      cli("completion bash"),
-      ['" shop buy"', '" chain op order buy"'],
+      cli("config completion bash"),
+      ['" order buy"', '" chain op order buy"'],
       ["--core-deposit", "grant-remanufacture"],
     ],
     [cli("chain op --help"), ["rateCard"], ["  advance "]],
@@ -34,7 +34,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
     ],
     [
       () => fromServer("openapi.json"),
-      ["/v1/tasks/shop/", "/records/rate-cards", "/v1/reads/shop/"],
+      ["/v1/tasks/order/buy", "/records/rate-cards", "/v1/reads/order/quote"],
       ['"coreTerm"'],
     ],
   ] as const;
@@ -46,7 +46,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
   };
 
   await expectShop(false);
-  for (const line of ["shop accept missing", "chain op rateCard withdraw"])
+  for (const line of ["order mark-made missing", "chain op rateCard withdraw"])
     expect(await devnet.failure(`${line} --as mia`)).toMatch(/^DOMAIN_DISABLED.*enable-domain shop/s);
   expect(await fromNode("rate-cards")).toMatch(DISABLED);
   expect(await fromServer("records/rate-cards")).toMatch(DISABLED);
@@ -61,7 +61,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
   await page.getByText(DISABLED).waitFor();
   await menu.getByRole("link", { name: "All tasks" }).click();
   await page.locator('a[href="/tasks/order.accept"]').waitFor({ state: "attached" });
-  expect(await page.locator('a[href^="/tasks/shop."]').count()).toBe(0);
+  expect(await page.locator('a[href^="/tasks/trade.card."]').count()).toBe(0);
   await menu.getByRole("link", { name: "Catalogue" }).click();
   await page.getByRole("link", { name: "Spacer" }).waitFor();
   expect(await page.getByText(/Upload for a price|Rate card|Price on request/).count()).toBe(0);
@@ -72,6 +72,6 @@ test("a factory network offers the shop only after a vote, which needs no restar
   await menu.getByRole("link", { name: "Rate card" }).waitFor();
   await menu.getByRole("link", { name: "Shop", exact: true }).click();
   await page.getByRole("list", { name: "Designs" }).getByText("Price on request").waitFor();
-  await devnet.run("shop review list mia --as mia");
+  await devnet.run("order review list mia --as mia");
   await expectShop(true);
 });

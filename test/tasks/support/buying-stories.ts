@@ -13,7 +13,7 @@ const ADDRESS_FLAGS = '--name "Cy Young" --street "Torstr. 1" --town Berlin --co
 /** Max makes parts for less, but Mia has the lower total in Germany. */
 async function openShop(story: Story): Promise<void> {
   await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --as ada');
-  const card = "shop card set --country DE --material PLA=0.10:black --tax 0% --min-price 0";
+  const card = "trade card set --country DE --material PLA=0.10:black --tax 0% --min-price 0";
   await story.run(`${card} --town Munich --setup-fee 4.00 --shipping DE=3.00:2d --as mia`);
   await story.run(`${card} --town Hamburg --setup-fee 1.00 --shipping DE,FR=9.00:2d --as max`);
 }
@@ -34,11 +34,11 @@ export const BUYING_STORIES: Readonly<Record<string, (story: Story) => Promise<v
     await story.run(`order accept ${order} --as mia`);
     expect(await readAddress(await story.as("mia"), orderId(order))).toMatchObject({ address: ADDRESS });
 
-    expect(await story.failure('shop quote "Wheel hub" --country US')).toContain(
+    expect(await story.failure('order quote "Wheel hub" --country US')).toContain(
       "deliver this part to United States",
     );
     expect(
-      await story.failure(`shop buy "Wheel hub" ${ADDRESS_FLAGS} --maker max --colour red --as cy`),
+      await story.failure(`order buy "Wheel hub" ${ADDRESS_FLAGS} --maker max --colour red --as cy`),
     ).toContain("max cannot make this part in red");
   },
 
@@ -46,7 +46,7 @@ export const BUYING_STORIES: Readonly<Record<string, (story: Story) => Promise<v
     story,
   ) {
     await openShop(story);
-    const buy = `shop buy --file spare.stl --unit cm ${ADDRESS_FLAGS}`;
+    const buy = `order buy --file spare.stl --unit cm ${ADDRESS_FLAGS}`;
     const small = buy.replace("cm", "mm");
     expect(await story.failure(`${buy} --as cy`)).toContain("no maker can make a part of this size");
     expect(await story.failure(`${small} --as alice`)).toContain("you have 0.00 EUR free");
@@ -69,7 +69,7 @@ export const BUYING_STORIES: Readonly<Record<string, (story: Story) => Promise<v
     const changes = await story.watchBalances("cy");
     const entries = { version: "Wheel hub", maker: "mia", ...ADDRESS };
     for (const line of [
-      'shop card set "FDM printing" --setup-fee 5.00 --as mia',
+      'trade card set "FDM printing" --setup-fee 5.00 --as mia',
       'design reprice "Wheel hub" --price 2 --as ada',
     ]) {
       const client = new TaskClient({ ...options, review: async () => void (await story.run(line)) });

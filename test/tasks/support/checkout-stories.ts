@@ -14,7 +14,7 @@ const ADDRESS = { name: "Cy Young", street: "Torstr. 1", postcode: "10119", town
 
 async function openShop(story: Story) {
   await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --as ada');
-  await story.run("shop card set --country DE --town Munich --material PLA=0.10:black --as mia");
+  await story.run("trade card set --country DE --town Munich --material PLA=0.10:black --as mia");
   const { id: card } = must((await shop.ownRateCards(await story.as("mia")))[0], "a card");
   const { id: version } = await resolveVersion(await story.as("cy"), "Wheel hub");
   const choice = { card, material: "PLA", colour: "black", quantity: 1 };

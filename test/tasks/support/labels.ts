@@ -15,7 +15,7 @@ const GTIN = "09529999000019";
 export async function checkLabels(story: Story, pallets: readonly string[]): Promise<string> {
   const directory = dirname(scratchFile("labels.txt", ""));
   const print = async (name: string, goods: string) => {
-    await story.run(`label print ${goods} --out ${join(directory, name)} --as max`);
+    await story.run(`production label ${goods} --out ${join(directory, name)} --as max`);
     return join(directory, name);
   };
   const { roots, nodes } = await traceGoods(await story.as("max"), "B200", { direction: "forward" });
@@ -41,6 +41,6 @@ export async function checkLabels(story: Story, pallets: readonly string[]): Pro
   expect(logistic).toHaveLength(4);
   expect(logistic).toContainEqual(expect.objectContaining({ symbology: "]C1", "00": pallets[0] }));
   expect(readFileSync(await print("pallets.zpl", "DN-1"), "utf8")).toContain(`^FD>;>800${pallets[2]}^FS`);
-  expect(await story.failure("label print B200 --serial PIN-9 --as max")).toContain('no piece "PIN-9"');
+  expect(await story.failure("production label B200 --serial PIN-9 --as max")).toContain('no piece "PIN-9"');
   return matrix.text.replaceAll("\x1d", "");
 }

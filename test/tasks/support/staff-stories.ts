@@ -50,9 +50,9 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
     await quality("production lot release B1");
 
     await story.run("unit gtin confirm-prefix 9529999 max --as registrar");
-    await packer("label print B1 --serial P001 --out piece.zpl");
+    await packer("production label B1 --serial P001 --out piece.zpl");
     await packer("shipment despatch DN1 --purchase PO1 --per-pallet 30 --prefix 9529999");
-    await packer("label print DN1 --out pallets.zpl");
+    await packer("production label DN1 --out pallets.zpl");
     expect(await dock("shipment show DN1")).toMatch(/pallet +30pcs/);
     await dock("shipment receive DN1");
     const { id } = await story.json("finance invoice list --of mia --as buyer");

@@ -17,6 +17,7 @@ import {
 } from "@touchmark/tasks/internal/reads";
 import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { commandOf } from "../../../packages/cli/src/session/suggestions.ts";
 import type { RunOptions, RunResult } from "../../../packages/cli/test/support/test-io.ts";
 import { violationsOf } from "../../../packages/standards/test/json-schema.ts";
 import { scratchDirectory, storyHome, TestDevnet, wordsOf } from "../../support/devnet.ts";
@@ -49,7 +50,7 @@ function exampleLine(task: AnyTask | AnyRead, replacements: Readonly<Fields>): s
     expect(args, `the example of ${task.name}`).toContain(placeholder);
     args = args.replaceAll(placeholder, () => value);
   }
-  return `${task.name.replaceAll(".", " ")} ${args}`;
+  return `${commandOf(task.name)} ${args}`;
 }
 
 /** The command line writes amounts and records as the ledger does. */

@@ -33,7 +33,7 @@ export function saveNetwork({ root, networks }: Session, devnet: Devnet): string
   if (root === directory || isNameTaken || existsSync(join(root, "genesis.json")))
     return `export TOUCHMARK_HOME=${directory}`;
   networks.put(NETWORK, { nodes, genesis, home: directory });
-  return networks.inUse === NETWORK ? undefined : `touchmark network use ${NETWORK}`;
+  return networks.inUse === NETWORK ? undefined : `touchmark config network use ${NETWORK}`;
 }
 
 interface Welcome {

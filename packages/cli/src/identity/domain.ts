@@ -3,7 +3,7 @@ import type { Domain } from "../session/domain.ts";
 export const identityDomain: Domain = {
   name: "identity",
   topLevel: [
-    { name: "participant", position: 300, summary: "Participants, roles, sessions and delegations" },
+    { name: "participant", position: 300, summary: "Participants, roles, staff, sessions and messages" },
   ],
   nouns: [
     "participant",

@@ -8,6 +8,7 @@ import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
 import { type Flag, withExample, withFlags } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
 import { bottleneckOf, METRICS_ADVICE } from "./bottleneck.ts";
 import { tearDownCustom } from "./custom.ts";
 import { generate, randomOf, type WorkloadPlan, workloadOf } from "./generator.ts";
@@ -186,7 +187,7 @@ export function addLoadCommand(
   setExit: (code: number) => void,
 ): void {
   const load = withCsv(
-    withFlags(program.command("load"), FLAGS),
+    withFlags(group(program, "node").command("load"), FLAGS),
     "actions",
     "stages",
     "times",
@@ -247,9 +248,9 @@ export function addLoadCommand(
     });
   withExample(
     load,
-    "load examples/load/manufacturing.yaml --html report.html",
-    "load examples/load/manufacturing.yaml --rate 10..400 --seconds 300 --processes 2",
-    "load examples/load/holds.ts --rate 20 --seconds 10",
-    "load --as alice,bob --currency EUR --rate 200 --seconds 60 --mix pay=8,read=2 --p99 250ms",
+    "node load examples/load/manufacturing.yaml --html report.html",
+    "node load examples/load/manufacturing.yaml --rate 10..400 --seconds 300 --processes 2",
+    "node load examples/load/holds.ts --rate 20 --seconds 10",
+    "node load --as alice,bob --currency EUR --rate 200 --seconds 60 --mix pay=8,read=2 --p99 250ms",
   );
 }

@@ -1,4 +1,4 @@
-/** The parts of `touchmark load` that the benchmarks share. */
+/** The parts of `touchmark node load` that the benchmarks share. */
 export { type Request, runLoad, type Sample, sendOnSchedule } from "./load-run.ts";
 export { Manufacturing } from "./manufacturing.ts";
 export { DEFAULT_ORDER, PART_ROLES, type Part, setUpManufacturing } from "./manufacturing-setup.ts";

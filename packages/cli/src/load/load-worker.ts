@@ -1,4 +1,4 @@
-/** A generator process of `touchmark load --processes`. Its parent ends it. */
+/** A generator process of `touchmark node load --processes`. Its parent ends it. */
 import { type ChildMessage, type ParentMessage, prepareGenerator } from "./generator.ts";
 import type { Sample } from "./load-run.ts";
 

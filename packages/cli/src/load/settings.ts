@@ -207,7 +207,7 @@ function readWorkload(file: ConfigSection, flags: LoadFlags, name: string | unde
   if (!hasFile && flags.currency === undefined)
     throw usageError(
       "a load test needs a workload file or --currency",
-      "Run `touchmark load FILE` for manufacturing orders, or `touchmark load --currency EUR` for payments.",
+      "Run `touchmark node load FILE` for manufacturing orders, or `touchmark node load --currency EUR` for payments.",
     );
   const currency =
     flags.currency ?? written ?? file.missing("currency", 'Add a line such as "currency: EUR".');

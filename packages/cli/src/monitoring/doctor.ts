@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { runNodeBinary } from "../node/node.ts";
 import type { SessionOf } from "../session/session.ts";
 import { DOCTOR_UNKNOWN } from "../terminal/errors.ts";
+import { group } from "../terminal/groups.ts";
 import type { Io } from "../terminal/io.ts";
 import { objectOf, rowsOf, textOf } from "../terminal/output.ts";
 
@@ -11,7 +12,7 @@ export function addDoctorCommand(
   sessionOf: SessionOf,
   setExit: (code: number) => void,
 ): void {
-  program
+  group(program, "node")
     .command("doctor [options...]")
     .description("Check a node, and print each problem with its fix")
     .allowUnknownOption()

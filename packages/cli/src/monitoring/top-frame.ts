@@ -1,4 +1,4 @@
-/** Lays out one picture of `touchmark top`. All text passes through `printable`, because others choose it. */
+/** Lays out one picture of `touchmark chain top`. All text passes through `printable`, because others choose it. */
 import { type ActivityInterval, type Overview, type OverviewValidator, scheduleToText } from "@touchmark/api";
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { printable } from "../terminal/output.ts";
@@ -196,7 +196,7 @@ function footerOf({ reading, checks }: TopState, hasWarnings: boolean, isLive: b
     isLive && "q quits.",
     reading !== undefined && "* marks the leader.",
     isPublic && "For all columns, pass --api-key-file.",
-    checks !== undefined && (hasWarnings ? "`touchmark doctor` has the fixes." : "All checks pass."),
+    checks !== undefined && (hasWarnings ? "`touchmark node doctor` has the fixes." : "All checks pass."),
   ];
   return [[hints.filter(Boolean).join(" "), "dim"]];
 }

@@ -1,4 +1,4 @@
-/** Where `touchmark top` reads: the local node's admin socket, or the API of a network's nodes. */
+/** Where `touchmark chain top` reads: the local node's admin socket, or the API of a network's nodes. */
 import { getOverview, type Overview, overviewResponse } from "@touchmark/api";
 import { Api } from "@touchmark/client";
 import { findNodeHome, isNodeHome, nodeFetch, sendAdminRequest } from "@touchmark/client/native";
@@ -40,7 +40,7 @@ async function readLocal(home: string, signal: AbortSignal): Promise<Reading> {
     "NODE_STOPPED",
     EXIT.unreachable,
     message,
-    "Run `touchmark doctor` with the same --home.",
+    "Run `touchmark node doctor` with the same --home.",
   );
 }
 

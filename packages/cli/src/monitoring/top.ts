@@ -123,11 +123,11 @@ interface TopFlags {
   readonly interval: string;
 }
 
-export const addTopCommand = command("top", {
+export const addTopCommand = command("chain top", {
   summary: "Watch the network live: height, throughput, finality and each validator",
   details:
-    "Reads the local node if there is one, and then also shows its disk and the warnings of `touchmark doctor`. Otherwise it reads the saved network. The figures are one node's view, and are not verified. Press q to quit.",
-  examples: ["top", "top --node http://127.0.0.1:7702 --once"],
+    "Reads the local node if there is one, and then also shows its disk and the warnings of `touchmark node doctor`. Otherwise it reads the saved network. The figures are one node's view, and are not verified. Press q to quit.",
+  examples: ["chain top", "chain top --node http://127.0.0.1:7702 --once"],
   flags: [
     ["--once", "Print one picture and exit. This is implied by --json, and without a terminal"],
     ["--interval <duration>", "Time between updates", "1s"],

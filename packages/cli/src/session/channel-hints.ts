@@ -5,7 +5,7 @@ import { CliError, toCliError } from "../terminal/errors.ts";
 import type { Channels } from "./channels.ts";
 
 /** These commands name their channel themselves, or use no chain. TOUCHMARK_CHANNEL does not apply to them. */
-const MAIN_CHAIN_COMMANDS = ["channel", "completion", "devnet", "key", "network"];
+const MAIN_CHAIN_COMMANDS = ["channel", "config", "devnet", "key"];
 
 /** `command` is given without "touchmark". */
 export function runsInChannel(command: string): boolean {
@@ -18,7 +18,7 @@ export function runsInChannel(command: string): boolean {
 
 /** Adds --channel to a command, before any redirection or comment. */
 export function withChannelFlag(command: string, channel: string | undefined): string {
-  const takesFlag = runsInChannel(command) || command.startsWith("network trust");
+  const takesFlag = runsInChannel(command) || command.startsWith("config network trust");
   if (channel === undefined || !takesFlag || /--channel |--help/.test(command)) return command;
   const end = command.search(/ +(?:>|# )[^"']*$|$/);
   return `${command.slice(0, end)} --channel ${channel}${command.slice(end)}`;

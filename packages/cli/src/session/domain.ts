@@ -21,6 +21,8 @@ export interface Domain {
   readonly nouns?: readonly string[];
   /** The summaries of the groups that are not named after a noun. */
   readonly groups?: Readonly<Record<string, string>>;
+  /** The commands that `load` adds to the groups of other domains. */
+  readonly commands?: readonly string[];
   /** The commands that are not tasks: those that only read, and those that need a local process. */
   load?(): Promise<{ readonly addCommands: AddCommands }>;
 }

@@ -58,7 +58,7 @@ export class Networks {
       };
     }
     const hint = didYouMean(name, Object.keys(saved));
-    throw usageError(`unknown network ${name}${hint}`, "See `touchmark network list`.");
+    throw usageError(`unknown network ${name}${hint}`, "See `touchmark config network list`.");
   }
 
   put(name: string, { nodes, genesis, witnesses, home }: Network): void {

@@ -256,7 +256,7 @@ export class Session {
     if (expected === undefined || actual === undefined || expected === actual) return;
     throw usageError(
       `the channel ${this.channel} belongs to the main chain ${expected}, but the network in use is ${actual}`,
-      "Choose its network with --network. See `touchmark network list`.",
+      "Choose its network with --network. See `touchmark config network list`.",
     );
   }
 
@@ -265,7 +265,7 @@ export class Session {
     if (trusted !== undefined) return trusted;
     throw usageError(
       "no genesis to verify against",
-      "Start a local network with `touchmark devnet`, save a network with `touchmark network add`, or pass --trust GENESIS.",
+      "Start a local network with `touchmark devnet`, save a network with `touchmark config network add`, or pass --trust GENESIS.",
     );
   }
 

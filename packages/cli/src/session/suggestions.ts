@@ -12,8 +12,13 @@ export function shellComment(text: string): string {
   return `# ${text.replaceAll(/[^\p{L}\p{M}\p{N} .,_-]/gu, "")}`;
 }
 
+export const DEFAULT_DISPUTE_KIND = "order";
+
+/** The tasks `dispute.VERB.KIND` share one command for each verb. */
 export function commandOf(taskName: string): string {
-  return taskName.replaceAll(".", " ");
+  const [group, verb, kind] = taskName.split(".");
+  if (group !== "dispute") return taskName.replaceAll(".", " ");
+  return kind === DEFAULT_DISPUTE_KIND ? `dispute ${verb}` : `dispute ${verb} --kind ${kind}`;
 }
 
 export function flagOf(name: string, field: AnyField | undefined): string {

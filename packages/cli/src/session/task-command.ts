@@ -141,6 +141,24 @@ interface LocalSteps<Flags> extends Pick<CommandDeclaration, "argument" | "flags
   run(cli: Invocation, entries: Entries, flags: Flags, command: Command): Promise<void>;
 }
 
+/** Adds the flags that every task has, and the action. */
+export function onTask(
+  command: Command,
+  sessionOf: SessionOf,
+  perform: (cli: Invocation) => Promise<void>,
+): void {
+  withFlags(command, WRITE_FLAGS).action(() =>
+    withInvocation(sessionOf(command), command.opts<SigningFlags>(), async (cli) => {
+      try {
+        await perform(cli);
+      } catch (error) {
+        if (!(error instanceof DryRunStop)) throw error;
+        return reportDryRun(cli.out, cli.session.isJson, error, cli.terms);
+      }
+    }),
+  );
+}
+
 /** A task's command. A domain calls this itself only to pass `local`. */
 export function taskCommand<Flags extends object>(task: AnyTask, local?: LocalSteps<Flags>): AddCommands {
   return (program, sessionOf) => {
@@ -152,17 +170,13 @@ export function taskCommand<Flags extends object>(task: AnyTask, local?: LocalSt
       csv: local?.csv ?? outputsIn(outputsOf(task), "csv").some((it) => it.isTable),
     });
     const withEntries = addFields(added, task, local?.omit);
-    withFlags(added, [...(task.usesChips ? [chipOption()] : []), ...(local?.flags ?? []), ...WRITE_FLAGS]);
-    const perform = (cli: Invocation) =>
-      withEntries(cli, async (entries) => {
-        try {
-          await (local?.run(cli, entries, added.opts<Flags>(), added) ?? runTask(cli, task, entries));
-        } catch (error) {
-          if (!(error instanceof DryRunStop)) throw error;
-          return reportDryRun(cli.out, cli.session.isJson, error, cli.terms);
-        }
-      });
-    added.action(() => withInvocation(sessionOf(added), added.opts<SigningFlags>(), perform));
+    withFlags(added, [...(task.usesChips ? [chipOption()] : []), ...(local?.flags ?? [])]);
+    onTask(added, sessionOf, (cli) =>
+      withEntries(
+        cli,
+        (entries) => local?.run(cli, entries, added.opts<Flags>(), added) ?? runTask(cli, task, entries),
+      ),
+    );
   };
 }
 
@@ -189,6 +203,8 @@ export async function printReport(
 export function addTaskCommands(program: Command, tasks: readonly AnyTask[], sessionOf: SessionOf): void {
   for (const task of tasks) {
     const words = task.name.split(".");
+    // views/disputes.ts adds these.
+    if (words[0] === "dispute") continue;
     const parent = group(program, words.slice(0, -1).join(" "));
     if (!parent.commands.some((it) => it.name() === words.at(-1))) taskCommand(task)(program, sessionOf);
   }

@@ -82,9 +82,9 @@ function printTrust(session: Session, light: LightClient, status: "trusted" | "n
   });
 }
 
-const addCommand = command("network add <name>", {
+const addCommand = command("config network add <name>", {
   summary: "Save a network's nodes (--node) and genesis (--trust) under a name",
-  examples: ["network add mint --node http://10.0.0.1:7702 --trust genesis.json"],
+  examples: ["config network add mint --node http://10.0.0.1:7702 --trust genesis.json"],
   flags: [
     ["--unverified", "Save the network without a genesis, and so believe whatever its nodes report"],
     [
@@ -112,10 +112,10 @@ const addCommand = command("network add <name>", {
   session.out.record({ name, nodes: session.out.items(nodes, " "), chainId });
 });
 
-const trustCommand = command("network trust [fingerprint]", {
+const trustCommand = command("config network trust [fingerprint]", {
   summary: "Show which validators are trusted, or trust those with this fingerprint",
   details: TRUST_DETAILS,
-  examples: ["network trust"],
+  examples: ["config network trust"],
   flags: [
     ["--own-node", "Trust the validators that the node reports. Use it only for a node that you run"],
     ["--as <name>", "Key to sign in with, which a channel's node requires"],
@@ -129,9 +129,9 @@ function listedChainId(genesis: unknown): string {
     : "unsupported format";
 }
 
-const listCommand = command("network list", {
+const listCommand = command("config network list", {
   summary: "List saved networks; * marks the current one",
-  examples: ["network list"],
+  examples: ["config network list"],
   csv: true,
 }).onSession(({ networks, out, isJson }) => {
   const { inUse } = networks;
@@ -144,21 +144,21 @@ const listCommand = command("network list", {
   out.list(
     ["inUse", "name", "chainId", "nodes"],
     rows,
-    "No networks yet. Save one with `touchmark network add`.",
+    "No networks yet. Save one with `touchmark config network add`.",
   );
 });
 
-const useCommand = command("network use <name>", {
+const useCommand = command("config network use <name>", {
   summary: "Select the current network",
-  examples: ["network use mint"],
+  examples: ["config network use mint"],
 }).onSession(({ networks, out }, name: string) => {
   networks.use(name);
   out.record({ inUse: name });
 });
 
-const removeCommand = command("network remove <name>", {
+const removeCommand = command("config network remove <name>", {
   summary: "Remove a saved network",
-  examples: ["network remove mint"],
+  examples: ["config network remove mint"],
 }).onSession(({ networks, out }, name: string) => {
   networks.remove(name);
   out.record({ removed: name });

@@ -30,7 +30,7 @@ export class OperatorDirectory {
     if (session.channel !== undefined || session.home !== session.root)
       throw usageError(
         `a channel or a devnet is selected in ${session.root}`,
-        "Omit --channel, and remove the devnet with `touchmark network remove`, or use another --home.",
+        "Omit --channel, and remove the devnet with `touchmark config network remove`, or use another --home.",
       );
     this.session = session;
     this.path = join(session.root, "operator");

@@ -87,7 +87,7 @@ async function install(session: Session, extra: readonly string[], flags: Instal
   if (session.isJson) out.record({ steps: steps.map((it) => it.description), unit });
   if (isDryRun) return out.note("", ...unit.split("\n"), "Dry run: nothing was changed.");
   out.note("", `Started ${service.name}. Read its log with: journalctl -u ${service.name} -f`);
-  if (service === NODE) out.note("Check it with: sudo touchmark doctor");
+  if (service === NODE) out.note("Check it with: sudo touchmark node doctor");
 }
 
 export const addServiceCommand = command("node service install [flags...]", {

@@ -7,16 +7,16 @@ const argument = "The order's id, or its design's title";
 
 export const addDocumentCommands = commands(
   documentCommand(
-    "shop receipt <order>",
-    { summary: "Save an order's receipt as PDF", argument, examples: ['shop receipt "Wheel hub" --as cy'] },
+    "order receipt <order>",
+    { summary: "Save an order's receipt as PDF", argument, examples: ['order receipt "Wheel hub" --as cy'] },
     async ({ orderReceipt }, client, name) => orderReceipt(client, (await resolve(client, orders, name)).id),
   ),
   documentCommand(
-    "shop packing-slip <order>",
+    "order packing-slip <order>",
     {
       summary: "Save an order's packing slip as PDF",
       argument,
-      examples: ['shop packing-slip "Wheel hub" --as mia'],
+      examples: ['order packing-slip "Wheel hub" --as mia'],
     },
     async ({ orderPackingSlip }, client, name) =>
       orderPackingSlip(client, (await resolve(client, orders, name)).id),

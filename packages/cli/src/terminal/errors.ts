@@ -31,7 +31,7 @@ export const EXIT = {
   denied: 12,
 } as const;
 
-/** `touchmark doctor` uses the exit codes of monitoring plug-ins instead, where this means "could not check". */
+/** `touchmark node doctor` uses the exit codes of monitoring plug-ins instead, where this means "could not check". */
 export const DOCTOR_UNKNOWN = 3;
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
@@ -115,12 +115,12 @@ const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
   FILE_UNDER_REPLICATED:
     "Repeat this exact command. It waits for the copies, runs any remaining steps, and signs nothing twice. If the node is a follower with no connection to a validator, choose another with --node URL.",
   TRUST_EXPIRED:
-    "Get the current fingerprint from a validator's operator, and run `touchmark network trust FINGERPRINT`. To renew the trust automatically, save the network with --witness.",
+    "Get the current fingerprint from a validator's operator, and run `touchmark config network trust FINGERPRINT`. To renew the trust automatically, save the network with --witness.",
   WITNESSES_DISAGREE:
-    "Try again later. Otherwise get the current fingerprint from a validator's operator, and run `touchmark network trust FINGERPRINT`.",
+    "Try again later. Otherwise get the current fingerprint from a validator's operator, and run `touchmark config network trust FINGERPRINT`.",
   TRUST_CONFLICT:
-    "Rely on nothing from this chain. Send the output of `touchmark network trust --json` to the validators' operators. Once they have explained it, continue with `touchmark network trust FINGERPRINT`.",
-  TRUST_STORE_DAMAGED: "Delete it, and run `touchmark network trust FINGERPRINT`.",
+    "Rely on nothing from this chain. Send the output of `touchmark config network trust --json` to the validators' operators. Once they have explained it, continue with `touchmark config network trust FINGERPRINT`.",
+  TRUST_STORE_DAMAGED: "Delete it, and run `touchmark config network trust FINGERPRINT`.",
   IDEMPOTENCY_KEY_REUSED: "Use a new --once value for a new request.",
   EVENTS_WITHHELD: "Sign in as a reader who may see them, use another node, or leave out --complete.",
 };

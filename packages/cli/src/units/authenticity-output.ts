@@ -226,7 +226,7 @@ const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], s
     "The order's inspector or buyer, or an independent participant, must run `touchmark unit seal activate`, or `touchmark unit ntag activate` for an NFC tag.",
   NO_GENESIS: "Pass the network's genesis file with --trust GENESIS.",
   NOT_PROVEN:
-    "Run `touchmark network trust`, which checks the trusted validators and says how to renew them. Otherwise check the genesis file, or choose another node with --node URL.",
+    "Run `touchmark config network trust`, which checks the trusted validators and says how to renew them. Otherwise check the genesis file, or choose another node with --node URL.",
   NOT_FOUND: "Check the id, and that you are using the right network.",
 };
 

@@ -10,14 +10,14 @@ interface PrintFlags extends Pick<LabelRequest, "format" | "barcode" | "url"> {
   readonly out?: string;
 }
 
-export const addLabelCommand = command("label print <goods...>", {
+export const addLabelCommand = command("production label <goods...>", {
   summary: "Write the labels of batches, lots, units or shipments",
   details:
     "Each piece and unit gets a label of 70 × 36 mm that opens its passport. With a GTIN, its barcode has GS1 data. Each pallet and case of a shipment gets an A6 label with its SSCC in GS1-128.",
   examples: [
-    "label print WHEEL-HUB-1 --as mia",
-    "label print B200 --serial PIN-001..PIN-100 --barcode datamatrix --as mia",
-    "label print DN-1 --out pallets.zpl --as max",
+    "production label WHEEL-HUB-1 --as mia",
+    "production label B200 --serial PIN-001..PIN-100 --barcode datamatrix --as mia",
+    "production label DN-1 --out pallets.zpl --as max",
   ],
   flags: [
     ["--serial <serial>", "Only this piece, or a range such as SN-001..SN-500 (repeatable)", collect],

@@ -5,12 +5,12 @@ const ignore = () => undefined;
 const noInput = () => Promise.reject(new Error("unexpected prompt"));
 
 /** The real command tree, with actions that do nothing. With a top-level command, only the part that it loads. */
-export async function parser(topLevel = "completion"): Promise<Command> {
+export async function parser(topLevel = "config completion"): Promise<Command> {
   const host = { env: {}, homeDirectory: "", isTerminal: false, nodeBinary: "" };
   const streams = { out: ignore, err: ignore, flush: () => Promise.resolve(undefined) };
   const input = { readInput: noInput, promptHidden: noInput, confirm: noInput };
   const io = { ...host, ...streams, ...input, interrupted: new AbortController().signal };
-  const program = await createProgram([topLevel], io, { err: ignore, setExit: ignore });
+  const program = await createProgram(topLevel.split(" "), io, { err: ignore, setExit: ignore });
   const commands = [program];
   for (const command of commands) {
     commands.push(...command.commands);

@@ -159,7 +159,7 @@ async function claim({ actors, out }: Demo, unit: Id<"unit">): Promise<void> {
   const { claim: id } = await createWarrantyClaim(carol, { unit, note: "A vane broke after a week." });
   await answerWarrantyClaim(otto, { claim: id, answer: "reject", note: "The pump ran dry." });
   await disputeWarrantyAnswer(carol, { claim: id });
-  await ruleOnWarrantyClaim(arbiter, { claim: id, decision: "uphold", note: "The vane had an old crack." });
+  await ruleOnWarrantyClaim(arbiter, { claim: id, decision: "uphold", reason: "The vane had an old crack." });
   const [warranty] = (await laterLifeOf(arbiter, unit)).warranties;
   expectEqual("Otto's count of unhonoured warranties", warranty?.warrantorUnhonoured, before + 1);
   out.note(

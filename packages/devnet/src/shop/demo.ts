@@ -12,6 +12,7 @@ import {
 import { readAddress, readConversation, readTracking, sendMessage } from "@touchmark/tasks/internal/messages";
 import { readBankActivity, readPayInInstructions, withdrawMoney } from "@touchmark/tasks/internal/payments";
 import * as shop from "@touchmark/tasks/internal/shop";
+import { acceptOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import { watchBalances } from "../demos/balances.ts";
 import { type Demo, expectEqual, formatCents, mismatchError, POLL_MS } from "../demos/demo.ts";
 import { publishOrRevise } from "../demos/designs.ts";
@@ -51,7 +52,7 @@ export async function runShopDemo(demo: Demo): Promise<void> {
   out.note("Dana orders from Mia, and sends her a message.");
   await fulfil(demo, order);
   expectEqual("the tracking number", (await readTracking(dana, order))?.number, TRACKING.number);
-  await shop.receivePurchase(dana, { order });
+  await receiveOrder(dana, { order });
   await shop.createReview(dana, { order, stars: 5, text: "Strong, and they fit perfectly." });
   expectEqual("the review", (await shop.readOrderReview(dana, order)) !== undefined, true);
   out.note("Dana confirms receipt and gives five stars. The payment is split as her price showed:");
@@ -140,7 +141,7 @@ async function payIn({ out }: Demo, dana: TaskClient, due: Amount): Promise<void
 async function fulfil({ actors, out }: Demo, order: Id<"ordr">): Promise<void> {
   const mia = await actors.as("mia");
   expectEqual("the address before acceptance", (await readAddress(mia, order)).status, "withheld");
-  await shop.acceptPurchase(mia, { order });
+  await acceptOrder(mia, { order });
   expectEqual("the address after acceptance", (await readAddress(mia, order)).status, "complete");
   const messages = await readConversation(mia, { kind: "order", id: order });
   expectEqual(
@@ -152,7 +153,7 @@ async function fulfil({ actors, out }: Demo, order: Id<"ordr">): Promise<void> {
   const record = await mia.require(orders, order);
   const [stock] = shop.isPurchase(record) ? await shop.lotsForPurchase(mia, record) : [];
   const { units } = await shop.markPurchaseMade(mia, { order, lot: stock?.id });
-  await shop.shipPurchase(mia, { order, ...TRACKING });
+  await shipOrder(mia, { order, ...TRACKING });
   out.note(
     `Mia accepts, which shows her the address. She makes ${units.map((it) => it.serial).join(" and ")}, and ships them.`,
   );

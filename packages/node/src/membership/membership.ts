@@ -65,7 +65,7 @@ const CHANGES_TIMEOUT_MS = 2_000;
 const CHANGES_FAILURES_MAX = 3;
 const SLOW_CHECK_MS = 60_000;
 const STILL_WAITING =
-  "this validator is not signing yet: too few validators have reported how much of its lane they know. Run `touchmark doctor` to see which ones it cannot reach";
+  "this validator is not signing yet: too few validators have reported how much of its lane they know. Run `touchmark node doctor` to see which ones it cannot reach";
 
 export interface MembershipOptions extends Pick<FollowerSetOptions, "isBanned" | "fault" | "isCutOff"> {
   readonly home: OpenedHome;

@@ -1,4 +1,4 @@
-/** N-531: what a running node tells `touchmark doctor` in addition to its overview. */
+/** N-531: what a running node tells `touchmark node doctor` in addition to its overview. */
 import { type PeerKey, validatorKey } from "@touchmark/consensus";
 import {
   boolean,

@@ -1,4 +1,4 @@
-/** The command line and the output of `touchmark doctor`. */
+/** The command line and the output of `touchmark node doctor`. */
 import { printable } from "@touchmark/client/text";
 import { flagOf, SETTING_NAMES, SETTINGS } from "@touchmark/node/config/settings";
 import { NodeError } from "@touchmark/node/runtime/errors";
@@ -55,7 +55,7 @@ export function formatResults(results: readonly Result[], isVerbose: boolean): s
 }
 
 function commandOf({ out, err }: DoctorOptions): Command {
-  const command = new Command("touchmark doctor")
+  const command = new Command("touchmark node doctor")
     .description(
       "Check a node, and print each problem with its fix. Prints nothing if the node is healthy.\n\nExit codes: 0 healthy, 1 warning, 2 critical, 3 unknown.",
     )
@@ -64,7 +64,7 @@ function commandOf({ out, err }: DoctorOptions): Command {
     .option("--json", "print every result as JSON")
     .addHelpText(
       "after",
-      "\nThe --doctor flags override the [doctor] section of config.toml.\n\nExample:\n  sudo touchmark doctor --verbose",
+      "\nThe --doctor flags override the [doctor] section of config.toml.\n\nExample:\n  sudo touchmark node doctor --verbose",
     )
     .configureOutput({ writeOut: out, writeErr: err })
     .exitOverride();

@@ -1,4 +1,4 @@
-/** N-530: runs every check of `touchmark doctor`. */
+/** N-530: runs every check of `touchmark node doctor`. */
 import { accessSync, constants } from "node:fs";
 import { dirname } from "node:path";
 import { hasCode } from "@touchmark/client/native";
@@ -57,7 +57,7 @@ function accessProblem(home: string): Finding | undefined {
       accessSync(path, constants.R_OK | constants.X_OK);
     } catch (error) {
       if (hasCode(error, "EACCES")) {
-        const sudo = fix("Run the doctor as root.", `sudo touchmark doctor --home ${shellQuote(home)}`);
+        const sudo = fix("Run the doctor as root.", `sudo touchmark node doctor --home ${shellQuote(home)}`);
         return unknown("HOME_DENIED", `This user cannot read ${path}.`, sudo);
       }
       // A missing data directory is a finding of the config check.

@@ -158,7 +158,7 @@ function compareClocks(
     warning(
       "PEER_CLOCK_SKEW",
       `The clock of ${labelOf(validator)} is ${offsetText(ms)}.`,
-      fix("Ask its operator to run `touchmark doctor`."),
+      fix("Ask its operator to run `touchmark node doctor`."),
     ),
   );
   return orOk(findings, `The clock is within ${limit} ms of ${countOf(samples.length, "validator")}.`);

@@ -19,7 +19,7 @@ import {
 import { type Check, type RunningNode, type Subject, withNode } from "./subject.ts";
 import { labelOf, labelOfKey, otherValidators, ownValidator } from "./validators.ts";
 
-const ASK_OPERATOR = "Ask its operator to run `touchmark doctor`.";
+const ASK_OPERATOR = "Ask its operator to run `touchmark node doctor`.";
 const UPGRADE = "See docs/guide/upgrading.md.";
 
 export const checkNode: Check = ({ node, absence, shell }) => {
@@ -199,7 +199,7 @@ export const checkLag = withNode(({ overview, report }, { limits, shell }) => {
         message,
         fix(
           "Watch it catch up. If the gap grows, give it a faster CPU, disk or network.",
-          shell.withAccess(shell.touchmark("top")),
+          shell.withAccess(shell.touchmark("chain top")),
         ),
       ),
     ];
@@ -214,7 +214,7 @@ export const checkLag = withNode(({ overview, report }, { limits, shell }) => {
       critical(
         "CHAIN_STALLED",
         `The node has had no new block for ${roughly(ageMs)}.`,
-        fix(advice, shell.withAccess(shell.touchmark("top --once"))),
+        fix(advice, shell.withAccess(shell.touchmark("chain top --once"))),
       ),
     ];
   }

@@ -42,7 +42,7 @@ function rotate(run: Run): void {
     `Added a new ledger secret to ${file}. Its digest is ${digest}.`,
     `1. ${RESTART}`,
     "2. Send the file, encrypted, to the operator of every validator and follower. Each runs `touchmark node secret install`.",
-    "The secret changes when every validator has prepared its state for it. `touchmark doctor` shows the progress.",
+    "The secret changes when every validator has prepared its state for it. `touchmark node doctor` shows the progress.",
   ];
   run.print({ file, digest }, lines.join("\n"));
 }

@@ -518,7 +518,7 @@ class RecoveryRun {
     addRecoveredPeers(paths.config, changes);
     if (this.pinIfFork(manifest)) {
       const fingerprint = setFingerprint(node.start.chain, Epoch.of(manifest.epoch + 1), keys);
-      const command = `touchmark network trust ${bytesToHex(fingerprint)}`;
+      const command = `touchmark config network trust ${bytesToHex(fingerprint)}`;
       report.risks.push(
         `This is a fork. Every client refuses it until its user runs \`${command}\`. Channels cannot follow it.`,
       );

@@ -89,7 +89,7 @@ export async function overviewOf(service: Service, isOperator: boolean): Promise
 
 const RECORDS_SEARCHED_MAX = 2_048;
 
-/** What the network lacks before it can take an order, for `touchmark doctor`. */
+/** What the network lacks before it can take an order, for `touchmark node doctor`. */
 export async function tradeGapsOf({ chain, link }: Service): Promise<readonly TradeGap[]> {
   const query = { after: undefined, limit: RECORDS_SEARCHED_MAX };
   const { items, next } = await entryPage(chain, participants, query);

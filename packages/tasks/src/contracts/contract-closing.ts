@@ -127,7 +127,7 @@ function disputant({ status }: Contract): ContractParty {
 }
 
 export const disputeContract = task({
-  name: "trade.contract.dispute",
+  name: "dispute.create.contract",
   localReason: "severalSteps",
   operations: ["contract.dispute"],
   title: "Open a dispute",
@@ -163,7 +163,7 @@ export const disputeContract = task({
 });
 
 export const ruleOnContract = task({
-  name: "trade.contract.rule",
+  name: "dispute.rule.contract",
   localReason: "severalSteps",
   operations: ["contract.rule"],
   audience: ["arbiter"],

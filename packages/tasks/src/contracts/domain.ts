@@ -3,7 +3,7 @@ import type { Domain, InboxTexts } from "../runtime/domain.ts";
 export const contractsDomain: Domain = {
   name: "contracts",
   title: "Contracts",
-  prefixes: ["trade"],
+  prefixes: ["trade", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["contracts"],

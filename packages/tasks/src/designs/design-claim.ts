@@ -61,6 +61,6 @@ async function requireUnpublished(client: TaskClient, { name, digest }: ClaimedF
     `${name} is already published as ${await quotedTitle(client, id)} by ${await participantName(client, owner)}`,
     isOwn ? "A file can be published only once." : "If it is your work, you can contest the design.",
     "DUPLICATE",
-    { fix: suggest(isOwn ? "design.show" : "design.contest.create", idToText("vers", id)) },
+    { fix: suggest(isOwn ? "design.show" : "dispute.create.design", idToText("vers", id)) },
   );
 }

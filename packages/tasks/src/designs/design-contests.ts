@@ -11,8 +11,8 @@ import {
   lapsedContests,
   minContestBond,
 } from "@touchmark/state";
-import { field } from "../fields/field.ts";
-import { submitWithDocument, textDocument } from "../files/documents.ts";
+import { submitWithDocument } from "../files/documents.ts";
+import { REASON_FIELDS, reasonDocument, rulingFields } from "../files/notes.ts";
 import { task } from "../reads/task.ts";
 import { ownerOf, quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
@@ -24,7 +24,7 @@ import { suggest } from "../runtime/task.ts";
 import { designField, isOwner, versionReport } from "./design-fields.ts";
 
 export const createContest = task({
-  name: "design.contest.create",
+  name: "dispute.create.design",
   operations: ["design.contest"],
   audience: ["designer", "maker"],
   title: "Contest the authorship",
@@ -33,10 +33,10 @@ export const createContest = task({
   examples: ['"Wheel hub" --evidence drawings.pdf --as ben'],
   input: {
     version: designField(async (it, viewer) => it.status !== "CONTESTED" && !(await isOwner(it, viewer))),
-    evidence: field.file("Evidence", "Your evidence, which the arbiter and the owner can read"),
+    ...REASON_FIELDS,
   },
-  async execute(client, { version, evidence }, run) {
-    const { file } = await submitWithDocument(client, run, evidence, async (reason) => {
+  async execute(client, { version, ...reasons }, run) {
+    const { file } = await submitWithDocument(client, run, reasonDocument(reasons), async (reason) => {
       const owner = await ownerOf(client, version);
       const bond = await confirmContest(client, version, owner);
       // AR-3: the ledger shares the evidence with the arbiter.
@@ -86,29 +86,23 @@ function contestedField(
 }
 
 export const ruleOnContest = task({
-  name: "design.contest.rule",
+  name: "dispute.rule.design",
   operations: ["design.resolve"],
   audience: ["arbiter"],
   title: "Rule on the contest",
   summary: "Decide a contest, as its arbiter",
   details:
     "The design's page names the evidence, which you can download. Ask the owner for a grant of the design file. You may rule against an owner who refuses.",
-  examples: ['"Wheel hub" --dismiss --reasons decision.pdf --as arbiter'],
+  examples: ['"Wheel hub" --dismiss --evidence decision.pdf --as arbiter'],
   input: {
     version: contestedField((it, { isMe }) => isMe(it.arbiter)),
-    ruling: field.choice(
-      "Ruling",
-      "Uphold the contest if the contester is the real author",
-      ["uphold", "dismiss"],
-      { isFlags: true },
-    ),
-    reasons: field.file("Reasons", "Your reasons, which both sides can read"),
+    ...rulingFields("the contester is the real author", "the owner keeps the design"),
   },
   inbox: ["contest.resolve"],
   fixes: { NOT_YOURS: "design.show" },
-  async execute(client, { version, ruling, reasons }, run) {
-    const upheld = ruling === "uphold";
-    const { file } = await submitWithDocument(client, run, reasons, async (reason) => {
+  async execute(client, { version, decision, ...reasons }, run) {
+    const upheld = decision === "uphold";
+    const { file } = await submitWithDocument(client, run, reasonDocument(reasons), async (reason) => {
       const contest = await requireContest(client, version);
       await confirmDecision(client, version, contest, upheld);
       return {
@@ -121,7 +115,7 @@ export const ruleOnContest = task({
   report: ({ input, shown }) => ({
     ...versionReport(
       input.version,
-      `${input.ruling === "uphold" ? "Upheld" : "Dismissed"} the contest of ${shown.version}.`,
+      `${input.decision === "uphold" ? "Upheld" : "Dismissed"} the contest of ${shown.version}.`,
     ),
   }),
   output: (out) => ({ reasons: out.id("Reasons", "file", (it) => it.result.reasons) }),
@@ -181,30 +175,25 @@ async function losersOf(client: TaskClient, id: Id<"vers">, { ruling, contester 
 }
 
 export const appealContest = task({
-  name: "design.contest.appeal",
+  name: "dispute.create.appeal",
   operations: ["design.appeal"],
   audience: ["designer", "maker"],
   title: "Appeal",
   summary: "Take the ruling on a contest to a second arbiter",
   details:
     "The side that lost can appeal once, before the ruling takes effect. If no second arbiter decides, the first ruling stands. Leave out the reasons if you cannot store a file, for example while you are suspended.",
-  examples: ['"Wheel hub" --reasons appeal.pdf --as ada'],
+  examples: ['"Wheel hub" --evidence appeal.pdf --as ada'],
   input: {
     version: contestedField(
       async (it, { client, isMe }, id) =>
         it.appeal === undefined && (await losersOf(client, id, it)).some(isMe),
     ),
-    statement: field
-      .text("Reasons", "Your reasons, which the other side and the arbiter can read", { isLong: true })
-      .optional(),
-    reasons: field.file("Document", "A document with your reasons, instead of the text").optional(),
+    ...REASON_FIELDS,
   },
   inbox: ["contest.appeal"],
   fixes: { NOT_YOURS: "design.show", WRONG_STATUS: "design.show" },
-  async execute(client, { version, statement, reasons }, run) {
-    if (statement !== undefined && reasons !== undefined)
-      throw new InputError("the reasons are given twice", "Either write them, or attach a document.");
-    const document = statement === undefined ? reasons : textDocument(statement);
+  async execute(client, { version, ...reasons }, run) {
+    const document = (reasons.reason ?? reasons.evidence) === undefined ? undefined : reasonDocument(reasons);
     const { file } = await submitWithDocument(client, run, document, async (reason) => {
       const { contester } = await requireContest(client, version);
       return {

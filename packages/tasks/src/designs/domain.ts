@@ -3,7 +3,7 @@ import type { Domain, InboxTexts } from "../runtime/domain.ts";
 export const designsDomain: Domain = {
   name: "designs",
   title: "Designs",
-  prefixes: ["design"],
+  prefixes: ["design", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["designs", "kits", "licences"],

@@ -3,7 +3,7 @@ import type { Domain, InboxTexts } from "../runtime/domain.ts";
 export const filesDomain: Domain = {
   name: "files",
   title: "Files",
-  prefixes: ["file"],
+  prefixes: ["file", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["files", "requests"],

@@ -1,7 +1,7 @@
 /** F-7: a licence holder challenges a file, and an arbiter examines it and rules. */
 
 import { InputError, op } from "@touchmark/client";
-import { encryptReleasedKey, type FileInput } from "@touchmark/client/files";
+import { encryptReleasedKey } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { type FileRecord, type FileRequest, fileRequests, firstRequests } from "@touchmark/state";
@@ -9,29 +9,17 @@ import { field } from "../fields/field.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Values, Viewer } from "../runtime/field.ts";
+import type { Viewer } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 import { KEY_PENDING } from "./direct-key.ts";
-import { documentDigest, submitWithDocument, textDocument } from "./documents.ts";
+import { documentDigest, submitWithDocument } from "./documents.ts";
 import { discardBytes, fetchFile, liveFile } from "./fetch-file.ts";
 import { fileOwnerOf, mayReadFile } from "./file-access.ts";
 import { fileFields } from "./file-field.ts";
 import { bindingOf, isFileFault } from "./file-key.ts";
+import { REASON_FIELDS, reasonDocument, rulingFields } from "./notes.ts";
 import { storeFile } from "./store-file.ts";
-
-const STATEMENT = {
-  reason: field
-    .text("Reasons", "Your reasons, which are stored encrypted for the other parties", { isLong: true })
-    .optional(),
-  report: field.file("Report", "A document to store instead of the reasons").optional(),
-};
-
-function statementOf({ reason, report }: Values<typeof STATEMENT>): FileInput {
-  if (report !== undefined && reason === undefined) return report;
-  if (report === undefined && reason !== undefined) return textDocument(`${reason}\n`);
-  throw new InputError("give your reasons", "Either write them, or attach a report.");
-}
 
 async function isChallengeable(_: FileRecord, { client }: Viewer, file: Id<"file">): Promise<boolean> {
   const request = await client.get(firstRequests, { file, requester: await client.me() });
@@ -39,17 +27,17 @@ async function isChallengeable(_: FileRecord, { client }: Viewer, file: Id<"file
 }
 
 export const challengeFile = task({
-  name: "file.challenge",
+  name: "dispute.create.file",
   operations: ["file.challenge"],
   audience: ["verified"],
   title: "Challenge the file",
   summary: "Ask an arbiter to confirm that a licensed file is unavailable or wrong",
   details: "If the arbiter agrees, you get the access fee back and may leave your order without penalty.",
   examples: ['"Wheel hub" --reason "It does not decrypt" --as mia'],
-  input: { ...fileFields({ where: isChallengeable, isLicensed: true }), ...STATEMENT },
+  input: { ...fileFields({ where: isChallengeable, isLicensed: true }), ...REASON_FIELDS },
   inbox: ["file.check"],
   async execute(client, { file, ...statement }, run) {
-    const stored = await submitWithDocument(client, run, statementOf(statement), async (digest) => {
+    const stored = await submitWithDocument(client, run, reasonDocument(statement), async (digest) => {
       const request = await challengeableRequest(client, file);
       const owner = await fileOwnerOf(client, (await liveFile(client, file)).record);
       return { readers: [owner], ops: op("file.challenge", { request, digest }) };
@@ -96,7 +84,7 @@ async function challengeableRequest(client: TaskClient, file: Id<"file">): Promi
 }
 
 export const ruleOnFile = task({
-  name: "file.rule",
+  name: "dispute.rule.file",
   localReason: "severalSteps",
   operations: ["file.rule"],
   audience: ["arbiter"],
@@ -110,17 +98,11 @@ export const ruleOnFile = task({
         where: (it, { isMe }) => it.status === "CHALLENGED" && isMe(it.challenge?.arbiter),
       })
       .positional(),
-    ruling: field.choice(
-      "Ruling",
-      "Upholding refunds the fee, and dismissing pays it to the file's owner",
-      ["uphold", "dismiss"],
-      { isFlags: true },
-    ),
-    ...STATEMENT,
+    ...rulingFields("the access fee is refunded", "the file's owner gets the fee"),
   },
   inbox: ["file.rule"],
-  async execute(client, { request, ruling, ...reasons }, run) {
-    const [isUpheld, statement] = [ruling === "uphold", statementOf(reasons)];
+  async execute(client, { request, decision, ...reasons }, run) {
+    const [isUpheld, statement] = [decision === "uphold", reasonDocument(reasons)];
     const digest = await documentDigest(statement);
     const record = await client.require(fileRequests, request);
     const owner = await fileOwnerOf(client, (await liveFile(client, record.file)).record);
@@ -151,7 +133,7 @@ export const ruleOnFile = task({
     return { statement: stored.id };
   },
   report: ({ input }) => ({
-    message: `${input.ruling === "uphold" ? "Upheld" : "Dismissed"} the challenge.`,
+    message: `${input.decision === "uphold" ? "Upheld" : "Dismissed"} the challenge.`,
     next: [suggest("inbox")],
   }),
   output: (out) => ({ statement: out.id("Statement", "file", (it) => it.result.statement) }),

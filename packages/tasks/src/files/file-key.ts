@@ -178,7 +178,7 @@ export function faultError({ id, record }: FileRef, message: string, code: strin
   if (record.attachedTo === undefined)
     return new InputError(message, `${advice}Ask the file's owner to store it again.`, code);
   return new InputError(message, `${advice}A licence holder can ask an arbiter to check the file.`, code, {
-    fix: suggest("file.challenge", idToText("file", id)),
+    fix: suggest("dispute.create.file", idToText("file", id)),
   });
 }
 

@@ -32,7 +32,7 @@ async function setBlocked(client: TaskClient, run: Run, id: Id<"acct">, isBlocke
 }
 
 export const blockSender = task({
-  name: "message.block",
+  name: "participant.message.block",
   localReason: "messages",
   operations: [],
   audience: ["participant"],
@@ -46,7 +46,7 @@ export const blockSender = task({
 });
 
 export const unblockSender = task({
-  name: "message.unblock",
+  name: "participant.message.unblock",
   localReason: "messages",
   operations: [],
   audience: ["participant"],

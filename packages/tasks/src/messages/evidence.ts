@@ -38,7 +38,7 @@ export function inParts(items: readonly SignedPlaintext[]): readonly (readonly S
 }
 
 export const showToArbiter = task({
-  name: "message.disclose",
+  name: "participant.message.disclose",
   localReason: "messages",
   operations: [],
   audience: ["participant"],

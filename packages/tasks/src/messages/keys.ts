@@ -182,7 +182,7 @@ export async function requireKeyring(client: TaskClient): Promise<Keyring> {
     "messages are not set up for this key",
     "Sign in to the web app again, or set them up with your participant key. A session key cannot read messages.",
     "NO_MESSAGE_KEY",
-    { fix: suggest("message.set-up") },
+    { fix: suggest("participant.message.set-up") },
   );
 }
 

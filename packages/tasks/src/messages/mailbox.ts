@@ -176,7 +176,7 @@ async function keysOf(
       "the company has not shared its order messages with you yet",
       "Ask the holder of the company's key to sign in to the web app, or to share them on the command line.",
       "NO_MESSAGE_KEY",
-      { fix: { ...suggest("message.share"), by: "The company" } },
+      { fix: { ...suggest("participant.message.share"), by: "The company" } },
     );
   const pairs = body.secrets.map((it) => encryptionKeyPairOf(it));
   return kind === "address" && !isServer ? pairs.map((it) => addressKeyOf(client, it)) : pairs;

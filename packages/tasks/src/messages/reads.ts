@@ -24,7 +24,7 @@ function recordOf({ subject }: ConversationSummary): string | undefined {
 }
 
 export const showConversations = read({
-  name: "message.list",
+  name: "participant.message.list",
   summary: "List your conversations, newest first",
   examples: ["--as mia"],
   isLocal: true,
@@ -80,7 +80,7 @@ async function entryLines(client: TaskClient, entry: ListedEntry): Promise<reado
 }
 
 export const showConversation = read({
-  name: "message.show",
+  name: "participant.message.show",
   summary: "Show a conversation, with every signature verified",
   details: "Without an order, an RFQ or an application, it shows enquiries.",
   examples: ["--with mia --as cy", '--order "Wheel hub" --as cy'],

@@ -11,7 +11,7 @@ import { sealOnce, storeEnvelope } from "./mailbox.ts";
 const SUBJECT = "Subject";
 
 export const sendMessage = task({
-  name: "message.send",
+  name: "participant.message.send",
   localReason: "messages",
   operations: [],
   offeredWith: "order.note",

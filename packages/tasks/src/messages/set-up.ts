@@ -2,7 +2,7 @@ import { task } from "../reads/task.ts";
 import { ensureUsableMessageKey } from "./keys.ts";
 
 export const setUpMessages = task({
-  name: "message.set-up",
+  name: "participant.message.set-up",
   localReason: "messages",
   operations: ["participant.setMessageKey"],
   audience: ["participant"],

@@ -59,7 +59,7 @@ export async function shareOrderKeys(
 }
 
 export const shareOrderMessages = task({
-  name: "message.share",
+  name: "participant.message.share",
   localReason: "messages",
   operations: [],
   audience: ["verified"],

@@ -86,7 +86,7 @@ export async function resolve<Kind extends IdKind, V>(
       ? `Check the spelling, or ${isDesign ? "search the catalogue. A part of another company must be shared with you, and is written COMPANY/NUMBER@REVISION" : `list the ${entity.path}`}.`
       : `These match the name, but do not fit this task:\n${await listChoices(client, entity, matches)}`,
     "NOT_FOUND",
-    { fix: matches.length === 0 && isDesign ? { task: "search", record: text } : undefined },
+    { fix: matches.length === 0 && isDesign ? { task: "design.search", record: text } : undefined },
   );
 }
 

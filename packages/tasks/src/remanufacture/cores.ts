@@ -7,7 +7,7 @@ import { type CoreDeposit, coreDeposits, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitField } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
-import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
+import { fileOutput, REASON_FIELDS, reasonDocument, rulingFields } from "../files/notes.ts";
 import { task } from "../reads/task.ts";
 import { requireLive } from "../records/live-units.ts";
 import { type Found, participantName } from "../records/names.ts";
@@ -16,7 +16,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
-import { resolveByUnit, rulingFields } from "../service/unit-cases.ts";
+import { resolveByUnit } from "../service/unit-cases.ts";
 
 const fixes = { WRONG_STATUS: "service.core.show" };
 
@@ -128,19 +128,19 @@ export const refundCoreDeposit = task({
 });
 
 export const disputeCore = task({
-  name: "service.core.dispute",
+  name: "dispute.create.core",
   operations: ["core.dispute"],
   title: "Dispute the core",
   summary: "Claim the deposit, because the core did not arrive or is unusable",
   details: "Your description is stored encrypted, for the buyer and the arbiter.",
-  examples: ['WHEEL-HUB-2 --note "The box was empty" --as mia'],
+  examples: ['WHEEL-HUB-2 --reason "The box was empty" --as mia'],
   input: {
     deposit: depositField((it, { isMe }) => it.status === "RETURNED" && isMe(it.seller)),
-    ...noteFields("What is wrong"),
+    ...REASON_FIELDS,
   },
   inbox: ["core.review"],
   execute: (client, input, run) =>
-    submitWithDocument(client, run, noteDocument(input), async (digest) => {
+    submitWithDocument(client, run, reasonDocument(input), async (digest) => {
       const { buyer } = await client.require(coreDeposits, input.deposit);
       return { readers: [buyer], ops: op("core.dispute", { deposit: input.deposit, digest }) };
     }),
@@ -153,19 +153,19 @@ export const disputeCore = task({
 });
 
 export const ruleOnCore = task({
-  name: "service.core.rule",
+  name: "dispute.rule.core",
   operations: ["core.rule"],
   audience: ["arbiter"],
   title: "Rule on the core",
   summary: "Decide a dispute about a core",
-  examples: ['WHEEL-HUB-2 --uphold --note "The carrier confirms it" --as arbiter'],
+  examples: ['WHEEL-HUB-2 --uphold --reason "The carrier confirms it" --as arbiter'],
   input: {
     deposit: depositField((it, { isMe }) => it.status === "DISPUTED" && isMe(it.dispute?.arbiter)),
     ...rulingFields("the seller receives the deposit", "the buyer is refunded"),
   },
   inbox: ["core.rule"],
   execute: (client, input, run) =>
-    submitWithDocument(client, run, noteDocument(input), async (digest) => {
+    submitWithDocument(client, run, reasonDocument(input), async (digest) => {
       const [deposit, upheld] = [input.deposit, input.decision === "uphold"];
       const { buyer, seller, amount, currency } = await client.require(coreDeposits, input.deposit);
       const label = `${await participantName(client, upheld ? seller : buyer)} receives`;

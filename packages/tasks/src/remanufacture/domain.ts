@@ -3,7 +3,7 @@ import type { Domain, InboxTexts } from "../runtime/domain.ts";
 export const remanufactureDomain: Domain = {
   name: "remanufacture",
   title: "Remanufacture",
-  prefixes: ["design", "service", "unit"],
+  prefixes: ["design", "service", "unit", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["core-deposits"],

@@ -3,7 +3,7 @@ import type { Domain, InboxTexts } from "../runtime/domain.ts";
 export const serviceDomain: Domain = {
   name: "service",
   title: "Service",
-  prefixes: ["service"],
+  prefixes: ["service", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["services", "warranty-claims"],

@@ -3,8 +3,6 @@
 import { InputError } from "@touchmark/client";
 import { type Digest, equalBytes, type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
 import { fileDigests, type ListedEntity, publicUnits } from "@touchmark/state";
-import { field } from "../fields/field.ts";
-import { noteFields } from "../files/notes.ts";
 import { type Found, resolve } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
@@ -66,13 +64,4 @@ export function caseDocument(
 
 export function downloadHints(...files: readonly (Id<"file"> | undefined)[]) {
   return files.flatMap((it) => (it ? suggest("file.download", idToText("file", it)) : []));
-}
-
-/** `upheld` and `dismissed` say what each decision does. */
-export function rulingFields(upheld: string, dismissed: string) {
-  const hint = `If you uphold it, ${upheld}. If you dismiss it, ${dismissed}`;
-  return {
-    decision: field.choice("Decision", hint, ["uphold", "dismiss"], { isFlags: true }),
-    ...noteFields("Your reasons"),
-  };
 }

@@ -15,13 +15,13 @@ import { field } from "../fields/field.ts";
 import { priceField } from "../fields/transfer.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
-import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
+import { fileOutput, noteDocument, noteFields, reasonDocument, rulingFields } from "../files/notes.ts";
 import { task } from "../reads/task.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
-import { resolveByUnit, rulingFields } from "./unit-cases.ts";
+import { resolveByUnit } from "./unit-cases.ts";
 
 const fixes = { WRONG_STATUS: "service.warranty.show" };
 
@@ -193,7 +193,7 @@ export const closeWarrantyClaim = task({
 });
 
 export const disputeWarrantyAnswer = task({
-  name: "service.warranty.dispute",
+  name: "dispute.create.warranty",
   operations: ["warranty.dispute"],
   audience: ["participant"],
   title: "Dispute the answer",
@@ -222,19 +222,19 @@ export const disputeWarrantyAnswer = task({
 });
 
 export const ruleOnWarrantyClaim = task({
-  name: "service.warranty.rule",
+  name: "dispute.rule.warranty",
   operations: ["warranty.rule"],
   audience: ["arbiter"],
   title: "Rule on the claim",
   summary: "Decide a disputed warranty claim",
-  examples: ['WHEEL-HUB-1 --uphold --note "A casting defect" --as arbiter'],
+  examples: ['WHEEL-HUB-1 --uphold --reason "A casting defect" --as arbiter'],
   input: {
     claim: claimField((it, { isMe }) => it.status === "DISPUTED" && isMe(it.arbiters[0])),
     ...rulingFields("the warranty is publicly recorded as not honoured", "the answer stands"),
   },
   inbox: ["warranty.rule"],
   execute: (client, input, run) =>
-    submitWithDocument(client, run, noteDocument(input), async (digest) => {
+    submitWithDocument(client, run, reasonDocument(input), async (digest) => {
       const [claim, upheld] = [input.claim, input.decision === "uphold"];
       const { claimant, warrantor, fee } = await client.require(warrantyClaims, input.claim);
       const loser = await participantName(client, upheld ? warrantor : claimant);

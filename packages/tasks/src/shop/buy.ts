@@ -24,6 +24,7 @@ import {
   sendPartDetails,
 } from "../messages/order-details.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { arrivalTime, priceLines } from "../pricing/quote.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -34,7 +35,6 @@ import { termsDigest } from "../runtime/terms.ts";
 import { orderOutput, orderReport } from "../trade/order-checks.ts";
 import { describeOwnGoods, designGoods, type Goods, type OwnGoods, ownGoods } from "./goods.ts";
 import { type MakerQuote, Market, noQuoteError } from "./market.ts";
-import { arrivalTime, priceLines } from "./quote.ts";
 import { parseCountry } from "./rate-card-text.ts";
 import { forgetCheckout, ticketRemoval } from "./shared-checkout.ts";
 
@@ -77,7 +77,7 @@ type BuyInput = Values<typeof buyFields>;
 type Source = { readonly own: OwnGoods } | { readonly own?: undefined; readonly version: Id<"vers"> };
 
 export const buyPart = task({
-  name: "shop.buy",
+  name: "order.buy",
   operations: ["order.buy", "file.remove", "design.registerPart"],
   audience: ["participant"],
   title: "Buy a part",

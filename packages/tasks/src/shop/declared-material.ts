@@ -5,6 +5,7 @@ import { Quantity } from "@touchmark/core";
 import { designVersions, type Lot, lots, materialLine } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
+import { type PurchaseOrder, readOrderedPart } from "../pricing/price-check.ts";
 import { type StockLot, stockLots } from "../production/job-lots.ts";
 import { acknowledgeLotField } from "../production/lot-recalls.ts";
 import { ownLotField } from "../production/lots.ts";
@@ -12,7 +13,6 @@ import type { Found } from "../records/names.ts";
 import { onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
-import { type PurchaseOrder, readOrderedPart } from "./price-check.ts";
 
 /** About the density of a printed plastic part. */
 const ESTIMATED_MG_PER_MM3 = 1;

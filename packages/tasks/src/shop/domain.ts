@@ -3,7 +3,7 @@ import type { Domain, InboxTexts } from "../runtime/domain.ts";
 export const shopDomain: Domain = {
   name: "shop",
   title: "Shop",
-  prefixes: ["shop"],
+  prefixes: ["order", "trade"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["rate-cards"],

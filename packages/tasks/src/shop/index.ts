@@ -1,13 +1,5 @@
 export { buyPart } from "./buy.ts";
-export {
-  acceptPurchase,
-  checkPurchaseFile,
-  leavePurchase,
-  markPurchaseMade,
-  receivePurchase,
-  reportPurchaseProblem,
-  shipPurchase,
-} from "./fulfilment.ts";
+export { checkPurchaseFile, markPurchaseMade } from "./fulfilment.ts";
 export { setRateCard, withdrawRateCard } from "./rate-cards.ts";
 export * from "./reads.ts";
 export { createReview, replyToReview, type ShownReview, withdrawReviewText } from "./reviews.ts";

@@ -1,10 +1,4 @@
-export * from "./buy.ts";
-export { lotsForPurchase } from "./declared-material.ts";
-export * from "./fulfilment.ts";
-export * from "./goods.ts";
-export * from "./index.ts";
-export * from "./market.ts";
-export * from "./price-check.ts";
+export * from "../pricing/price-check.ts";
 export {
   arrivalTime,
   type Choice,
@@ -14,9 +8,16 @@ export {
   priceLines,
   type Quote,
   quote,
-} from "./quote.ts";
+} from "../pricing/quote.ts";
+export { findTown, type Position, type Town, townsOf } from "../pricing/towns.ts";
+export * from "../trade/rate-card-orders.ts";
+export * from "./buy.ts";
+export { lotsForPurchase } from "./declared-material.ts";
+export * from "./fulfilment.ts";
+export * from "./goods.ts";
+export * from "./index.ts";
+export * from "./market.ts";
 export * from "./rate-card-text.ts";
 export * from "./rate-cards.ts";
 export * from "./reviews.ts";
 export * from "./shared-checkout.ts";
-export { findTown, type Position, type Town, townsOf } from "./towns.ts";

@@ -10,9 +10,17 @@ import {
   type RateCard,
   rateCards,
 } from "@touchmark/state";
+import {
+  type Choice,
+  isSameName,
+  OBSTACLES,
+  type Obstacle,
+  type Part,
+  type Quote,
+  quote,
+} from "../pricing/quote.ts";
 import type { Found } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { type Choice, isSameName, OBSTACLES, type Obstacle, type Part, type Quote, quote } from "./quote.ts";
 
 /** A comparison shows this many of the cheapest cards. Each needs three proofs. */
 const QUOTES_MAX = 20;

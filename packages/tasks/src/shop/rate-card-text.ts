@@ -100,7 +100,7 @@ function placesOf({ countries }: ShippingZone, earlier: readonly ShippingZone[])
   return ["EU", ...countries.filter((it) => !EU.includes(it))].join(", ");
 }
 
-/** The entries with which `shop.card.set` would publish this card again. */
+/** The entries with which `trade.card.set` would publish this card again. */
 export function rateCardEntries(card: RateCard, { decimals }: CurrencyFormat) {
   const { buildVolume: size, location, zones } = card;
   const amount = (it: number) => formatDecimal(it, decimals);

@@ -9,6 +9,7 @@ import { field } from "../fields/field.ts";
 import { ROWS } from "../fields/rows.ts";
 import { CARD_MATERIAL, SHIPPING_ZONE } from "../fields/structures.ts";
 import { ensureMessageKey } from "../messages/keys.ts";
+import { findTown, townsOf } from "../pricing/towns.ts";
 import { task } from "../reads/task.ts";
 import { requireOwnRole } from "../records/checks.ts";
 import { type Found, resolve } from "../records/names.ts";
@@ -27,7 +28,6 @@ import {
   rateCardEntries,
   withoutOverlaps,
 } from "./rate-card-text.ts";
-import { findTown, townsOf } from "./towns.ts";
 
 const MORE = "More prices and terms";
 export const NO_DISCOUNTS = "none";
@@ -171,7 +171,7 @@ async function locate(country: string | undefined, name: string | undefined): Pr
   return { town: town.name, country, latitude: scaled(town.latitude), longitude: scaled(town.longitude) };
 }
 
-/** The card that `shop.card.set` publishes. A value that is left out keeps its current value, or its default. */
+/** The card that `trade.card.set` publishes. A value that is left out keeps its current value, or its default. */
 export async function draftRateCard(
   client: TaskClient,
   input: Values<typeof CARD_FIELDS>,
@@ -223,7 +223,7 @@ async function requireNewProcess(client: TaskClient, process: string): Promise<v
     `you already have a rate card for ${process}`,
     "Change that card, or give the new one another process.",
     "DUPLICATE",
-    { fix: suggest("shop.card.set", idToText("card", same.id)) },
+    { fix: suggest("trade.card.set", idToText("card", same.id)) },
   );
 }
 
@@ -249,7 +249,7 @@ async function confirmCard(client: TaskClient, card: RateCard): Promise<void> {
 }
 
 export const setRateCard = task({
-  name: "shop.card.set",
+  name: "trade.card.set",
   operations: ["rateCard.set"],
   audience: ["maker"],
   title: "Publish your prices",
@@ -279,7 +279,7 @@ export const setRateCard = task({
 });
 
 export const withdrawRateCard = task({
-  name: "shop.card.withdraw",
+  name: "trade.card.withdraw",
   operations: ["rateCard.withdraw"],
   audience: ["maker"],
   title: "Stop taking orders",

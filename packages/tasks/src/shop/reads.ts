@@ -2,6 +2,8 @@ import { type FileInput, LENGTH_UNITS, type LengthUnit, MODEL_FORMATS } from "@t
 import { idToText, must } from "@touchmark/core";
 import { ORDER_UNITS_MAX, ratings } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { arrivalTime } from "../pricing/quote.ts";
+import { findTown } from "../pricing/towns.ts";
 import { read } from "../reads/read.ts";
 import { limitField, PERIOD_FIELDS } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
@@ -10,17 +12,15 @@ import { Field } from "../runtime/field.ts";
 import { formatDay } from "../runtime/summary.ts";
 import { describeOwnGoods, designGoods, ownGoods } from "./goods.ts";
 import { Market, noQuoteError } from "./market.ts";
-import { arrivalTime } from "./quote.ts";
 import { parseCountry } from "./rate-card-text.ts";
 import { loadRatings, REVIEWS_PER_PAGE, ratingText, readReviews } from "./reviews.ts";
-import { findTown } from "./towns.ts";
 
 const PAGE_MAX = 1_000_000;
 /** Each review takes a proof and up to two downloads. */
 const LIMIT_MAX = 100;
 
 export const listReviews = read({
-  name: "shop.review.list",
+  name: "order.review.list",
   summary: "Show a maker's rating and reviews, newest first",
   examples: ["mia"],
   input: {
@@ -72,7 +72,7 @@ async function goodsOf(client: TaskClient, part: string | FileInput, unit: Lengt
 }
 
 export const showQuotes = read({
-  name: "shop.quote",
+  name: "order.quote",
   summary: "Compare makers' delivered prices for a design or your own file",
   details: "The prices are computed on this computer, so your file does not leave it.",
   examples: [

@@ -166,7 +166,7 @@ async function hasReview(client: TaskClient, order: Id<"ordr">): Promise<boolean
 }
 
 export const createReview = task({
-  name: "shop.review.create",
+  name: "order.review.create",
   operations: ["review.create"],
   audience: ["participant"],
   title: "Publish review",
@@ -211,7 +211,7 @@ async function ownText(client: TaskClient, order: Id<"ordr">): Promise<Id<"file"
 }
 
 export const replyToReview = task({
-  name: "shop.review.reply",
+  name: "order.review.reply",
   operations: ["review.reply", "file.remove"],
   audience: ["maker"],
   title: "Reply",
@@ -243,7 +243,7 @@ export const replyToReview = task({
 });
 
 export const withdrawReviewText = task({
-  name: "shop.review.withdraw",
+  name: "order.review.withdraw",
   operations: ["file.remove"],
   audience: ["participant"],
   title: "Withdraw your text",

@@ -27,8 +27,8 @@ import { addressFields } from "../messages/content.ts";
 import { ensureMessageKey } from "../messages/keys.ts";
 import type { DeliveryAddress } from "../messages/order-details.ts";
 import { canSaveSecrets, listSecrets, loadSecret, saveSecret } from "../messages/secrets.ts";
+import type { Quote } from "../pricing/quote.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Quote } from "./quote.ts";
 
 const SECRET_PREFIX = "checkout ";
 const TICKET_BYTES = 32;

@@ -3,7 +3,7 @@ import type { Domain, InboxTexts } from "../runtime/domain.ts";
 export const tradeDomain: Domain = {
   name: "trade",
   title: "Orders and quotes",
-  prefixes: ["order", "trade"],
+  prefixes: ["order", "trade", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["orders", "offers", "rfqs", "bids"],

@@ -148,13 +148,11 @@ export interface OrderStep {
 
 /** The shop's shorter path for a rate-card order. Undefined where the order follows the usual steps. */
 function purchaseStep({ status, jobs }: Order): OrderStep | undefined {
-  const otherwise = "the order fails";
-  if (status === "PLACED") return { by: "maker", task: "shop.accept", otherwise: "the buyer is refunded" };
   if (status === "ACCEPTED" || (status === "MAKING" && jobs.length === 0))
-    return { by: "maker", task: "shop.made", otherwise };
-  if (status === "READY") return { by: "maker", task: "shop.ship", otherwise };
-  const isSent = status === "SHIPPED" || status === "DELIVERED";
-  return isSent ? { by: "buyer", task: "shop.receive", otherwise: "the payment is released" } : undefined;
+    return { by: "maker", task: "order.mark-made", otherwise: "the order fails" };
+  return status === "SHIPPED"
+    ? { by: "buyer", task: "order.receive", otherwise: "the payment is released" }
+    : undefined;
 }
 
 /** The usual next step. Undefined once the order has ended. */
@@ -179,7 +177,7 @@ export function nextOrderStep(order: Order): OrderStep | undefined {
     DELIVERED: { by: "buyer", task: "order.receive", otherwise: "the payment is released" },
     DISPUTED: {
       by: isBackup ? "backupArbiter" : "arbiter",
-      task: "order.rule",
+      task: "dispute.rule.order",
       otherwise: isBackup
         ? "the buyer pays for the acceptable units that it has"
         : "the backup arbiter takes over",

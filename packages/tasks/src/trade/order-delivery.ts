@@ -17,6 +17,8 @@ import {
 import { chipOf, scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
+import { refuseManagedAccount } from "../messages/keys.ts";
+import { sendTracking, trackingBody } from "../messages/order-details.ts";
 import { task } from "../reads/task.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
@@ -29,6 +31,7 @@ import { termsDigest } from "../runtime/terms.ts";
 import { requireAssembled } from "./bills.ts";
 import {
   ORDER_ACTIONS,
+  type OrderAction,
   orderField,
   orderOutput,
   orderReport,
@@ -44,6 +47,12 @@ async function outcomeOf(client: TaskClient, id: Id<"ordr">): Promise<Pick<Order
   return { status: (await client.require(orders, id)).status };
 }
 
+const SHIP_OR_TRACK: OrderAction = { by: ["maker"], in: ["READY", "SHIPPED"] };
+
+function trackingField(label: string, hint: string | undefined, options?: { readonly bytesMax: number }) {
+  return field.text(label, hint, options).optional().inDomain("shop");
+}
+
 /** Offers custody of the units to the carrier or, without one, to the buyer. */
 export const shipOrder = task({
   name: "order.ship",
@@ -51,27 +60,64 @@ export const shipOrder = task({
   audience: ["maker"],
   title: "Ship the order",
   summary: "Ship a finished order, as its maker",
-  details: "The inspections, certificates and seals that the terms require must be in place.",
-  examples: ['"Wheel hub" --as mia'],
-  inbox: ["order.ship"],
-  input: { order: orderField(ORDER_ACTIONS.ship).positional() },
-  execute: (client, { order: id }, run) =>
-    run.submitOnly(async () => {
-      const order = await requireOrderFor(client, id, ORDER_ACTIONS.ship);
-      await requireAssembled(client, id, order);
-      for (const unit of order.units) await checkShippable(client, id, order.terms, unit);
-      await confirmLines(client, "Ship", order.terms, "shipped");
-      if (order.purchase !== undefined)
-        await client.confirm({
-          title: `Mark ${await describeGoods(client, order.terms)} as shipped`,
-          lines: [],
-          notes: ["You are paid when the buyer confirms receipt, or if it reports no problem in time."],
-        });
-      return op("order.ship", { order: id });
-    }),
-  report: ({ client, input }) => orderReport(client, input.order, "Shipped the order."),
+  details:
+    "The inspections, certificates and seals that the terms require must be in place.\n\nAn order on your rate card can have tracking details. They go to the buyer in an encrypted message, and are not on the ledger. For an order that has shipped, this only corrects them.",
+  examples: ['"Wheel hub" --as mia', '"Wheel hub" --carrier DHL --tracking 00340434161094042557 --as mia'],
+  inbox: ["order.ship", "shop.ship"],
+  input: {
+    order: orderField(SHIP_OR_TRACK, {
+      where: (it) => it.status === "READY" || it.purchase !== undefined,
+    }).positional(),
+    carrier: trackingField("Carrier", "Such as DHL", { bytesMax: 64 }),
+    number: trackingField("Tracking number", undefined, { bytesMax: 64 }).flag("tracking"),
+    link: trackingField("Tracking link", "It starts with https://"),
+  },
+  async execute(client, { order: id, carrier, number = "", link }, run) {
+    if (carrier === undefined && (number !== "" || link !== undefined))
+      throw new InputError("the tracking details have no carrier", "Name the carrier, such as DHL.");
+    const tracking = carrier === undefined ? undefined : trackingBody({ carrier, number, link });
+    const isCorrection =
+      tracking !== undefined && (await checkTracking(client, id)) && !(await run.hasEffects());
+    if (isCorrection) {
+      await requireOrderFor(client, id, SHIP_OR_TRACK);
+      client.stopDryRunBefore("sending the tracking details");
+    } else await run.submitOnly(() => shipmentOf(client, id));
+    if (tracking !== undefined) await sendTracking(client, id, tracking);
+    return { isCorrection };
+  },
+  report: ({ client, input, result }) =>
+    orderReport(
+      client,
+      input.order,
+      result.isCorrection ? "Sent the tracking details." : "Shipped the order.",
+    ),
   output: (out) => orderOutput(out),
 });
+
+/** Throws unless the caller can send tracking details. Returns whether the order has already shipped. */
+async function checkTracking(client: TaskClient, id: Id<"ordr">): Promise<boolean> {
+  await refuseManagedAccount(client, "send tracking details");
+  const { purchase, shippedAt } = await client.require(orders, id);
+  if (purchase !== undefined) return shippedAt !== undefined;
+  throw new InputError(
+    "only an order on a rate card has tracking details",
+    "Leave them out, and send them to the buyer in a message.",
+  );
+}
+
+async function shipmentOf(client: TaskClient, id: Id<"ordr">): Promise<Op> {
+  const order = await requireOrderFor(client, id, ORDER_ACTIONS.ship);
+  await requireAssembled(client, id, order);
+  for (const unit of order.units) await checkShippable(client, id, order.terms, unit);
+  await confirmLines(client, "Ship", order.terms, "shipped");
+  if (order.purchase !== undefined)
+    await client.confirm({
+      title: `Mark ${await describeGoods(client, order.terms)} as shipped`,
+      lines: [],
+      notes: ["You are paid when the buyer confirms receipt, or if it reports no problem in time."],
+    });
+  return op("order.ship", { order: id });
+}
 
 /** The ledger checks the same, and the certificates, but names neither the unit nor the fix. */
 async function checkShippable(
@@ -226,11 +272,12 @@ export const receiveOrder = task({
   name: "order.receive",
   usesChips: true,
   operations: ["seal.prove", "unit.accept", "order.confirm"],
+  audience: ["participant"],
   title: "Receive the order",
   summary: "Accept the units of your order and release the payment",
   details: "Every seal is scanned first. A cloned or tampered seal stops the payment.",
   examples: ['"Wheel hub" --as cy', '"Wheel hub" --custody-only --as cy'],
-  inbox: ["order.receive", "order.confirm"],
+  inbox: ["order.receive", "order.confirm", "shop.receive"],
   input: {
     order: orderField(ORDER_ACTIONS.receive).positional(),
     isCustodyOnly: field

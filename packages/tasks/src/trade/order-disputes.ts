@@ -141,15 +141,18 @@ export const noteOrder = task({
 });
 
 export const disputeOrder = task({
-  name: "order.dispute",
+  name: "dispute.create.order",
   operations: ["order.dispute", "order.note", "file.registerEvidence"],
+  audience: ["participant"],
   title: "Open a dispute",
-  summary: "Ask the arbiter to decide on a delivered order, as its buyer",
-  details: `First take custody of the units without releasing the payment. ${PRIVACY}`,
+  summary: "Stop the payment for an order that is lost, damaged or wrong, and let its arbiter decide",
+  details: `First take custody of the units without releasing the payment, unless you ordered on a rate card. ${PRIVACY}`,
   examples: ['"Wheel hub" --reason "Two hubs are cracked" --evidence photo.png --as cy'],
-  inbox: ["order.confirm"],
+  inbox: ["order.confirm", "shop.receive"],
   input: {
-    order: orderField(ORDER_ACTIONS.dispute).positional(),
+    order: orderField(ORDER_ACTIONS.receive, {
+      where: (it) => it.status === "DELIVERED" || it.purchase !== undefined,
+    }).positional(),
     text: statementField("What is wrong?").flag("reason"),
     documents: evidenceField,
   },
@@ -266,7 +269,7 @@ const disputedOrder = orderField(ORDER_ACTIONS.rule, {
 }).positional();
 
 export const ruleOnOrder = task({
-  name: "order.rule",
+  name: "dispute.rule.order",
   localReason: "severalSteps",
   operations: ["order.rule", "order.note"],
   audience: ["arbiter"],

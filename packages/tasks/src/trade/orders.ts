@@ -25,7 +25,9 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { storeDocuments } from "../files/order-documents.ts";
+import { ensureMessageKey } from "../messages/keys.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { isPurchase } from "../pricing/price-check.ts";
 import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
@@ -71,6 +73,7 @@ import {
 } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { type OrderPayout, plannedPayouts } from "./payouts.ts";
+import { confirmPurchaseAcceptance, mayLeavePurchase } from "./rate-card-orders.ts";
 import { chosenTerms } from "./term-fields.ts";
 import { termsFields } from "./terms-file.ts";
 
@@ -294,9 +297,7 @@ async function confirmPlacement(
   });
 }
 
-const placedOrder = orderField(ORDER_ACTIONS.accept, {
-  where: (it) => it.purchase === undefined,
-}).positional();
+const placedOrder = orderField(ORDER_ACTIONS.accept).positional();
 
 export const acceptOrder = task({
   name: "order.accept",
@@ -305,9 +306,9 @@ export const acceptOrder = task({
   title: "Accept the order",
   summary: "Accept an order, as its maker",
   details:
-    "Your bond is held until the order ends. If the design needs a licence, one of yours is used or a new one is taken. For an order that is already accepted, this only attaches the licence.",
+    "Your bond is held until the order ends. If the design needs a licence, one of yours is used or a new one is taken. For an order that is already accepted, this only attaches the licence.\n\nFor an order on your rate card, you first see the price that the card gives. Afterwards you can read the delivery address and download the file.",
   examples: ['"Wheel hub" --as mia'],
-  inbox: ["order.accept"],
+  inbox: ["order.accept", "shop.accept"],
   input: {
     order: placedOrder,
     licence: dealLicenceField(
@@ -323,7 +324,12 @@ export const acceptOrder = task({
       await run.submit("accept", async () => {
         const order = await requireOrderFor(client, id, ORDER_ACTIONS.accept);
         const licence = input.licence ?? (await usableLicence(client, id, order.terms, order.terms.quantity));
-        await confirmAcceptance(client, id, order.terms, licence !== undefined);
+        const notes = licence === undefined ? await licenceNotes(client, order.terms.version) : [];
+        if (isPurchase(order)) {
+          await requireFunds(client, order.terms.bond, order.terms.currency);
+          await ensureMessageKey(client, run);
+          await confirmPurchaseAcceptance(client, id, order, notes);
+        } else await confirmAcceptance(client, id, order.terms, notes);
         return op("order.accept", { order: id, licence });
       });
     return { licence: await licenseOrder(client, run, id, input.licence) };
@@ -339,7 +345,7 @@ async function confirmAcceptance(
   client: TaskClient,
   id: Id<"ordr">,
   terms: Terms,
-  hasLicence: boolean,
+  notes: readonly string[],
 ): Promise<void> {
   const { currency, bond } = terms;
   await client.confirm({
@@ -351,13 +357,10 @@ async function confirmAcceptance(
       await moneyLine(client, "Your bond, held until the order ends", bond, currency),
     ],
     notes: [
-      ...(terms.charges === undefined
-        ? []
-        : ["The buyer stated this price. Accept it in the shop to compare it with your rate card."]),
       describeDueDate(terms),
       ...(await describeTerms(client, terms)),
       ...(terms.paymentTerms === undefined ? [] : [await describeCredit(client, terms.buyer)]),
-      ...(hasLicence ? [] : await licenceNotes(client, terms.version)),
+      ...notes,
     ],
   });
 }
@@ -446,28 +449,30 @@ async function findReleasingRequest(client: TaskClient, order: Order): Promise<I
   return undefined;
 }
 
-/** F-7: the maker cancels without penalty, because an arbiter upheld its challenge of the design's or kit's file. */
+/** F-7, A-17: the maker cancels without penalty, because of the design's or kit's file. */
 export const leaveOrder = task({
   name: "order.leave",
-  operations: ["order.leave"],
+  operations: ["order.leave", "order.leaveAfterCheck"],
   audience: ["maker"],
-  title: "Leave without penalty",
-  summary: "Cancel an accepted order whose design file is unusable, as its maker",
+  title: "Cancel without penalty",
+  summary: "Cancel an accepted order whose file is unusable or not as stated, as its maker",
   details:
-    "An arbiter must have upheld your challenge of the file, or its owner must have left your first request for the key unanswered. You get your bond back.",
+    "The buyer is refunded, and you get your bond back. An arbiter must have upheld your challenge of the file, or its owner must have left your first request for the key unanswered. An order on your rate card needs neither soon after you accept it, but your public record then counts it.",
   examples: ['"Wheel hub" --as mia'],
   inbox: ["order.leave"],
   input: {
     order: orderField(ORDER_ACTIONS.leave, {
-      where: async (it, { client }) => (await findReleasingRequest(client, it)) !== undefined,
+      where: async (it, { client }) =>
+        mayLeavePurchase(it, client) || (await findReleasingRequest(client, it)) !== undefined,
     }).positional(),
   },
+  fixes: { DEADLINE_PASSED: "order.propose" },
   execute: (client, { order: id }, run) =>
     run.submitOnly(async () => {
       const order = await requireOrderFor(client, id, ORDER_ACTIONS.leave);
       const { terms } = order;
       const request = await findReleasingRequest(client, order);
-      if (request === undefined)
+      if (request === undefined && !isPurchase(order))
         throw new InputError(
           "no arbiter has upheld a challenge of this order's files since you accepted it",
           "If a file is missing or wrong, challenge it. Otherwise propose to cancel the order.",
@@ -475,7 +480,7 @@ export const leaveOrder = task({
           { fix: suggest("order.propose", idToText("ordr", id), { isCancellation: "true" }) },
         );
       await client.confirm({
-        title: `Leave the order for ${await describeGoods(client, terms)}`,
+        title: `Cancel the order for ${await describeGoods(client, terms)}`,
         lines: [
           await moneyLine(
             client,
@@ -485,11 +490,23 @@ export const leaveOrder = task({
           ),
           await moneyLine(client, "Your bond, returned", terms.bond, terms.currency),
         ],
+        notes:
+          request === undefined
+            ? [
+                "Anyone can see how many orders you have cancelled in this way. An access fee is not refunded.",
+              ]
+            : [],
       });
-      return op("order.leave", { order: id, request });
+      return request === undefined
+        ? op("order.leaveAfterCheck", { order: id })
+        : op("order.leave", { order: id, request });
     }),
   report: ({ client, input }) =>
-    orderReport(client, input.order, "Left the order. The buyer was refunded, and your bond was returned."),
+    orderReport(
+      client,
+      input.order,
+      "Cancelled the order. The buyer was refunded, and your bond was returned.",
+    ),
   output: (out) => orderOutput(out),
 });
 

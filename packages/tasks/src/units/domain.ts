@@ -3,7 +3,7 @@ import type { Domain, InboxTexts } from "../runtime/domain.ts";
 export const unitsDomain: Domain = {
   name: "units",
   title: "Products and seals",
-  prefixes: ["unit"],
+  prefixes: ["unit", "dispute"],
   load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["units", "seals"],

@@ -35,7 +35,7 @@ async function holdsOrBuys(client: TaskClient, id: Id<"unit">): Promise<boolean>
 }
 
 export const reportSeal = task({
-  name: "unit.seal.report",
+  name: "dispute.create.seal",
   operations: ["seal.report"],
   title: "Report the seal",
   summary: "Report a unit's seal as suspect, against a bond",
@@ -68,13 +68,13 @@ export const reportSeal = task({
   fixes: SHOW_SEAL,
   report: ({ input }) => ({
     message: "Reported the seal. If you deposited a bond, an arbiter must now decide.",
-    next: [{ ...suggest("unit.seal.rule", idToText("seal", input.seal)), by: "an arbiter" }],
+    next: [{ ...suggest("dispute.rule.seal", idToText("seal", input.seal)), by: "an arbiter" }],
   }),
   output: (out) => fileOutput(out),
 });
 
 export const ruleOnSeal = task({
-  name: "unit.seal.rule",
+  name: "dispute.rule.seal",
   operations: ["seal.clear"],
   audience: ["arbiter"],
   title: "Rule on the seal",

@@ -18,7 +18,7 @@ function takesRecord(task: AnyTask, record: string): boolean {
   return first?.kind.control.kind === "text" && first.options.isPositional === true && !recordFieldOf(task);
 }
 
-const REFUSING_VERBS = ["reject", "cancel", "dispute", "report"];
+const REFUSING_VERBS = ["reject", "cancel", "dispute.create", "report"];
 
 /** What the user can do about an item. Tasks that refuse something come last. */
 export async function inboxSuggestions({
@@ -27,7 +27,7 @@ export async function inboxSuggestions({
 }: Pick<InboxItem, "action" | "record">): Promise<readonly Suggestion[]> {
   const { commands = [] } = inboxText(action);
   const rank = ({ name }: AnyTask) =>
-    REFUSING_VERBS.findIndex((it) => name.split(".").at(-1)?.startsWith(it));
+    REFUSING_VERBS.findIndex((it) => name.startsWith(`${it}.`) || name.split(".").at(-1)?.startsWith(it));
   const tasks = (await loadAllTasks())
     .filter((it) => it.inbox?.includes(action))
     .toSorted((a, b) => rank(a) - rank(b));

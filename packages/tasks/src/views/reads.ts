@@ -62,7 +62,7 @@ export const showInbox = read({
 });
 
 export const searchCatalogue = read({
-  name: "search",
+  name: "design.search",
   summary: "Search the catalogue of designs",
   details:
     "A design matches if every word is in its title, description, tags or designer's name. Prefixes and small typos match too. Without words, the newest designs are listed.",

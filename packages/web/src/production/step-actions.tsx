@@ -53,7 +53,13 @@ export function StepActions({ order, production, step }: OrderProps & { readonly
     case "activateSeals":
       return <ActivateSeals units={step.units} />;
     case "ship":
-      return <TaskButton variant="primary" task={shipOrder} fixed={{ order: idToText("ordr", order) }} />;
+      return (
+        <TaskButton
+          variant="primary"
+          task={shipOrder}
+          fixed={{ order: idToText("ordr", order), carrier: [], number: [], link: [] }}
+        />
+      );
     case "deliver":
       return <TaskButton variant={variant} task={deliverOrder} fixed={{ order: idToText("ordr", order) }} />;
     case "receive":

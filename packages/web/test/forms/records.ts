@@ -57,9 +57,10 @@ export async function prepareRecords(devnet: TestDevnet) {
   await devnet.run(`production job finish ${job} --quantity 2 --as mia`);
   await devnet.run("trade offer create Gear --price 5 --lead-time 7d --machine mia-printer --as mia");
   const purchase = async (last: string) => {
-    const order = await create("order", `shop buy ${PURCHASE} --as cy`);
-    for (const step of ["accept", "made", "ship"]) await devnet.run(`shop ${step} ${order} --as mia`);
-    await devnet.run(`shop ${last} ${order} --as cy`);
+    const order = await create("order", `order buy ${PURCHASE} --as cy`);
+    for (const step of ["accept", "mark-made", "ship"])
+      await devnet.run(`order ${step} ${order} --as mia`);
+    await devnet.run(`${last} ${order} --as cy`);
     return order;
   };
   const mia = await devnet.actors.as("mia");
@@ -86,8 +87,8 @@ export async function prepareRecords(devnet: TestDevnet) {
     ...records,
     machine: idToText("mach", (await resolve(mia, machines, "mia-printer")).id),
     unit: await create("unit", "service meter bind STOCK-1 --device counter --as certifier"),
-    received: await purchase("receive"),
-    disputed: await purchase("report --reason Cracked"),
+    received: await purchase("order receive"),
+    disputed: await purchase("dispute create --reason Cracked"),
   };
   const { out: reading } = await devnet.attempt(`service meter sign ${ids["unit"]} hours=0 --device counter`);
   const [planter] = (await resolve(mia, orders, `${ids["disputed"]}`)).record.units;

@@ -4,7 +4,17 @@ import { idToText } from "@touchmark/core";
 import type { CancellationReason } from "@touchmark/state";
 import type { AnyTask, Entries, TaskClient, TaskResult } from "@touchmark/tasks";
 import * as shop from "@touchmark/tasks/internal/shop";
-import { cancelOrder, noteOrder, proposeOrderChange, rejectOrder } from "@touchmark/tasks/trade";
+import {
+  acceptOrder,
+  cancelOrder,
+  disputeOrder,
+  leaveOrder,
+  noteOrder,
+  proposeOrderChange,
+  receiveOrder,
+  rejectOrder,
+  shipOrder,
+} from "@touchmark/tasks/trade";
 import { Download } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
@@ -162,11 +172,15 @@ function BuyerStage({ view }: ActionProps) {
       {/* The confirmation lists each warning. */}
       <OrderTask
         view={view}
-        task={shop.receivePurchase}
-        fixed={{ acknowledgeWarnings: "true" }}
+        task={receiveOrder}
+        fixed={{ acknowledgeWarnings: "true", isCustodyOnly: [] }}
         variant="primary"
-      />
-      <OrderTask view={view} task={shop.reportPurchaseProblem} />
+      >
+        I received it
+      </OrderTask>
+      <OrderTask view={view} task={disputeOrder}>
+        Report a problem
+      </OrderTask>
     </>
   );
   return (
@@ -185,7 +199,7 @@ function NewOrder({ view, delivery }: ActionProps) {
   const warnings = [delivery?.price?.warning, delivery && shop.addressWarning(delivery.address)];
   const actions = (
     <>
-      <OrderTask view={view} task={shop.acceptPurchase} variant="primary" />
+      <OrderTask view={view} task={acceptOrder} fixed={{ licence: [] }} variant="primary" />
       <OrderTask view={view} task={rejectOrder} />
     </>
   );
@@ -221,7 +235,7 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
         Download the file
       </ActionButton>
       <OrderTask view={view} task={shop.checkPurchaseFile} onDone={setFileCheck} />
-      {mayLeave && <OrderTask view={view} task={shop.leavePurchase} variant="quiet" />}
+      {mayLeave && <OrderTask view={view} task={leaveOrder} variant="quiet" />}
     </>
   );
   return (
@@ -260,13 +274,17 @@ function MakerStage(props: ActionProps) {
     return (
       <Stage
         title="Ship the order"
-        actions={<OrderTask view={view} task={shop.shipPurchase} variant="primary" />}
+        actions={
+          <OrderTask view={view} task={shipOrder} variant="primary">
+            Mark as shipped
+          </OrderTask>
+        }
       >
         Send the parcel to the delivery address by <Time value={terms.dueAt} />.
       </Stage>
     );
   const correction = status === "SHIPPED" && (
-    <OrderTask view={view} task={shop.shipPurchase}>
+    <OrderTask view={view} task={shipOrder}>
       {delivery?.tracking ? "Correct the tracking details" : "Add tracking details"}
     </OrderTask>
   );
