@@ -115,7 +115,9 @@ taskStories("trade", {
     await story.interrupted('order receive "Wheel hub" --custody-only --as cy');
     const failure = (line: string) => story.failure(`dispute ${line} --as cy`);
     expect(await failure('create "No such part" --reason Wrong')).toContain("add --kind order|");
-    expect(await failure('rule "Wheel hub" --uphold --reason Wrong')).toContain('--uphold does not apply to the kind "order"');
+    expect(await failure('rule "Wheel hub" --uphold --reason Wrong')).toContain(
+      '--uphold does not apply to the kind "order"',
+    );
     expect(await failure('rule "Wheel hub" --winner provider --reason Wrong')).toContain("buyer, maker");
     expect(await failure("create vers1qqqqqqqq --reason Wrong")).toMatch(/--kind appeal or --kind design/);
     expect(await story.example(trade.disputeOrder)).toMatchObject({ status: "DISPUTED" });

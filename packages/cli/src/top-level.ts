@@ -11,7 +11,7 @@ const SHARED_COMMANDS = [
   { name: "config", position: 320, summary: "Your saved networks, and shell completion" },
   { name: "devnet", position: 325, summary: "Run a local test network" },
   { name: "node", position: 330, summary: "Set up, run, check, load-test and recover a node" },
-  { name: "chain", position: 345, summary: "Status, a live view, blocks, proofs and raw transactions" },
+  { name: "chain", position: 345, summary: "Status, blocks, events, proofs and raw transactions" },
 ] as const satisfies readonly TopLevelCommand[];
 
 export type SharedCommandName = (typeof SHARED_COMMANDS)[number]["name"];

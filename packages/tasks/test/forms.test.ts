@@ -1,12 +1,24 @@
 import { ClientError, InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import { registry, roleCovers, STAFF_ROLES, type StaffRole, SUPPORTED_VERSION } from "@touchmark/state";
+import {
+  ROLES,
+  registry,
+  roleCovers,
+  STAFF_ROLES,
+  type StaffRole,
+  SUPPORTED_VERSION,
+} from "@touchmark/state";
 import { expect, test } from "vitest";
 import { loadAllTasks } from "../src/domains.ts";
 import { ROWS } from "../src/fields/rows.ts";
 import {
   bestMatches,
+  COMMON_TASKS,
+  DAILY_TASKS,
   editorOf,
+  exactFirst,
+  findTasks,
+  groupTasks,
   fieldErrorOf,
   formHint,
   isTaskFor,
@@ -96,4 +108,60 @@ test("I-5 a suspended company is offered the tasks that end its deals, but none 
   const allowed = ["order.ship", "dispute.create.order", "order.note", "order.receive"];
   const names = [...allowed, "order.accept", "production.lot.split", "finance.advance.create"];
   expect(names.filter((it) => isTaskForSuspended(taskNamed(it), SUPPORTED_VERSION))).toEqual(allowed);
+});
+
+function offeredTo(traits: readonly string[], staff?: readonly StaffRole[]) {
+  return tasks.filter((it) => isTaskFor(it, traits) && isTaskForStaff(it, staff, SUPPORTED_VERSION));
+}
+
+function shownTo(roles: readonly string[], staff?: readonly StaffRole[]) {
+  const traits = ["participant", "verified", ...roles];
+  return groupTasks(COMMON_TASKS, offeredTo(traits, staff), traits);
+}
+
+test("every common task exists", () => {
+  const names = COMMON_TASKS.flatMap((it) => it.tasks);
+  expect(names.filter((name) => !tasks.some((it) => it.name === name))).toEqual([]);
+});
+
+test.each([[], ...ROLES.map((it) => [it]), ["operator"], [...ROLES, "operator"]].map((it) => [it]))(
+  "a company with the roles %j, and its staff with any roles, see at most 25 tasks",
+  (roles) => {
+    const countOf = (staff?: readonly StaffRole[]) => shownTo(roles, staff).flatMap((it) => it.tasks).length;
+    expect(countOf()).toBeGreaterThan(0);
+    for (const staff of [undefined, STAFF_ROLES, ...STAFF_ROLES.map((it) => [it])])
+      expect(countOf(staff), `${staff}`).toBeLessThanOrEqual(25);
+  },
+);
+
+test.each<[readonly string[], readonly StaffRole[] | undefined, string]>([
+  [["maker"], undefined, "Import Buy Receive Make Despatch Correct Recall"],
+  [ROLES, STAFF_ROLES, "Import Buy Receive Make Despatch Correct Recall"],
+  [["supplier"], ["warehouse"], "Import Receive Despatch Correct Recall"],
+  [["certifier"], undefined, ""],
+])("the roles %j with the staff roles %j see these steps of a factory's day: %s", (roles, staff, steps) => {
+  const titles = shownTo(roles, staff).map((it) => it.title);
+  expect(titles.filter((title) => DAILY_TASKS.some((it) => it.title === title)).join(" ")).toBe(steps);
+});
+
+test.each([
+  ["BOM", "part.bill.set"],
+  ["import BOMs", "import.bills"],
+  ["bill of materials", "part.bill.set"],
+  ["ship", "shipment.despatch"],
+  ["ship", "order.ship"],
+  ["sales order", "shipment.despatch"],
+  ["sales order", "purchase.confirm"],
+  ["goods in", "shipment.receive"],
+  ["work order", "production.batch.create"],
+  ["stocktake", "production.lot.count"],
+  ["undo", "shipment.reverse"],
+  ["vendor", "purchase.partner.set"],
+])("a maker's search for %j has %s among its first five tasks", (query, name) => {
+  const found = findTasks(offeredTo(["participant", "verified", "maker"]), query);
+  expect(found.slice(0, 5).map((it) => it.name)).toContain(name);
+});
+
+test("an exact number comes first, in any case and with any revision", () => {
+  expect(exactFirst(["A-B1", "B10", "B1@C", "b1"], " B1", (it) => it)).toEqual(["B1@C", "b1", "A-B1", "B10"]);
 });

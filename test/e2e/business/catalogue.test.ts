@@ -229,7 +229,16 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
     "while it is offered to ada",
   );
   await as("ada", "design", "sale", "reject", "Sheave");
-  await as("ada", "dispute", "create", "--kind", "design", "Sheave", "--evidence", save("sketch.txt", "My sketch"));
+  await as(
+    "ada",
+    "dispute",
+    "create",
+    "--kind",
+    "design",
+    "Sheave",
+    "--evidence",
+    save("sketch.txt", "My sketch"),
+  );
   const arbiterOf = async () =>
     /and (\w+) decides/.exec((await tryAs("ada", "design", "show", "Sheave")).out)?.[1];
   const draw = { timeout: 120_000, interval: 1_000 };

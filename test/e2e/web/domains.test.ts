@@ -59,10 +59,35 @@ test("a factory network offers the shop only after a vote, which needs no restar
   await goTo(page, "/upload");
   const menu = page.getByRole("navigation", { name: "Main" });
   await page.getByText(DISABLED).waitFor();
-  await menu.getByRole("link", { name: "All tasks" }).click();
-  await page.locator('a[href="/tasks/order.accept"]').waitFor({ state: "attached" });
-  expect(await page.locator('a[href^="/tasks/trade.card."]').count()).toBe(0);
-  await menu.getByRole("link", { name: "Catalogue" }).click();
+  await menu.getByRole("link", { name: "Home" }).click();
+  const day = page.getByRole("navigation", { name: "Daily tasks" }).getByRole("link");
+  await expect
+    .poll(() => day.allInnerTexts())
+    .toEqual(["Import", "Buy", "Receive", "Make", "Despatch", "Correct", "Recall", "More tasks"]);
+  await checkLayout(page, "factory home");
+  expect(await menu.getByText(/^(?:Catalogue|Requests for quotes|Earnings|Orders)$/).count()).toBe(0);
+  await day.getByText("Correct").click();
+  await page.getByRole("link", { name: "Count the stock" }).waitFor();
+  await menu.getByRole("link", { name: "Tasks" }).click();
+  await page.getByRole("link", { name: "Open a recall" }).waitFor();
+  expect(await page.locator("main .items a").count()).toBeLessThanOrEqual(25);
+  await checkLayout(page, "factory tasks");
+  await page.getByLabel("Search tasks").fill("card");
+  await page.getByText("No task matches").waitFor();
+  await page.getByLabel("Search tasks").fill("BOM");
+  await page.getByRole("link", { name: "Set the bill" }).waitFor();
+  await checkLayout(page, "factory task search");
+
+  // The longer numbers fill a page of the search, and sort before the exact one.
+  const numbers = [...Array.from({ length: 45 }, (_, at) => `A-PIN-${at}`), "PIN"];
+  await devnet.run(`import parts ${scratchFile("parts.csv", ["number", ...numbers].join("\n"))} --as mia`);
+  await page.keyboard.press("Control+k");
+  await page.getByLabel("Tasks, records and pages").fill("pin");
+  await page.getByRole("option", { name: /^pin Part/i, selected: true }).waitFor();
+  await checkLayout(page, "factory search");
+  await page.keyboard.press("Escape");
+
+  await goTo(page, "/");
   await page.getByRole("link", { name: "Spacer" }).waitFor();
   expect(await page.getByText(/Upload for a price|Rate card|Price on request/).count()).toBe(0);
   await page.getByRole("link", { name: "Spacer" }).click();
@@ -70,6 +95,9 @@ test("a factory network offers the shop only after a vote, which needs no restar
 
   await devnet.run("governance proposal create enable-domain shop --as operator-0");
   await menu.getByRole("link", { name: "Rate card" }).waitFor();
+  await devnet.run("order create Spacer --maker mia --price 5 --as cy");
+  await menu.getByRole("link", { name: "Rate card" }).click();
+  await menu.getByRole("link", { name: "Earnings" }).waitFor();
   await menu.getByRole("link", { name: "Shop", exact: true }).click();
   await page.getByRole("list", { name: "Designs" }).getByText("Price on request").waitFor();
   await devnet.run("order review list mia --as mia");

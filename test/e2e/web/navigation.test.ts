@@ -32,11 +32,11 @@ test("the menu has the pages of a participant's roles and records, and the foote
   await expectMenu("ivo", expect.arrayContaining(["Workshop"]));
   await expectMenu("operator-0", expect.arrayContaining(["Governance"]));
   // Other tests give this customer contracts and invoices, which add their pages.
-  await expectMenu("cy", expect.not.arrayContaining(["Rate card", "Governance", "All tasks"]));
+  await expectMenu("cy", expect.not.arrayContaining(["Rate card", "Governance", "Tasks"]));
   expect((await menuOf(page)).slice(0, CUSTOMER.length)).toEqual(CUSTOMER);
 
   const footer = page.getByRole("contentinfo");
   await footer.getByText("More").click();
-  await footer.getByRole("link", { name: "All tasks" }).click();
-  await page.getByRole("heading", { name: "All tasks" }).waitFor();
+  await footer.getByRole("link", { name: "Tasks" }).click();
+  await page.getByRole("heading", { name: "Tasks" }).waitFor();
 });

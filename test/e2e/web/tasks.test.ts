@@ -16,10 +16,11 @@ test("a certifier finds a task with Ctrl-K, picks a design, and reviews the cert
   const { title } = await newDesign();
   const page = await visit("/tasks", "certifier");
   const links = page.locator("main .items a");
-  await links.getByText("Issue a certificate").waitFor({ state: "attached" });
-  expect(await links.allTextContents()).not.toContain("Mint money");
+  await links.getByText("Issue a certificate").waitFor();
+  await page.getByLabel("Search tasks").fill("mint");
+  await page.getByText("No task matches").waitFor();
   await page.getByLabel("Include the tasks of other roles").check();
-  await expect.poll(() => links.count()).toBe(tasks.length);
+  await links.getByText("Mint money").waitFor();
 
   await page.keyboard.press("Control+k");
   await page.getByLabel("Tasks, records and pages").fill(title);

@@ -3,7 +3,7 @@ import type { Domain } from "../session/domain.ts";
 export const productionDomain: Domain = {
   name: "production",
   topLevel: [
-    { name: "production", position: 210, summary: "Machines, lots, jobs, labels, the agent and the gateway" },
+    { name: "production", position: 210, summary: "Machines, batches, jobs, labels, agent and gateway" },
   ],
   nouns: [
     "production batch",

@@ -28,6 +28,12 @@ function kindOf(task: AnyTask, domain: string) {
 
 type Kind = ReturnType<typeof kindOf>;
 
+/** The confirmation explains what a decision means for its kind, so a flag without a value gets one sentence. */
+function helpOf({ description, required, argChoices }: Option): string {
+  if (!required) return description.split(". ", 1).join("");
+  return argChoices === undefined ? description : `${argChoices.join(" or ")}. ${description}`;
+}
+
 /** Adds each flag once. Where the kinds describe it differently, its help has each description. */
 function addSharedFlags(
   command: Command,
@@ -37,11 +43,7 @@ function addSharedFlags(
   const uses = kinds.flatMap((kind) => kind.parser.options.map((option) => ({ kind, option })));
   return [...Map.groupBy(uses, (it) => it.option.long).values()].flatMap((all) => {
     const shown = all.filter((it) => offered.includes(it.kind));
-    const help = [
-      ...Map.groupBy(shown, ({ option }) =>
-        [option.description, option.argChoices?.join(" or ") ?? []].flat().join(": "),
-      ),
-    ]
+    const help = [...Map.groupBy(shown, (it) => helpOf(it.option))]
       .map(([text, same]) => `${same.map((it) => it.kind.name).join(", ")}: ${text}`)
       .join("\n");
     return all.slice(0, 1).map(({ kind, option: { flags, required } }) => {

@@ -15,7 +15,7 @@ const OVERSEERS: readonly Role[] = [
 ];
 
 /** `traits` are the company's roles, and the other words of an `audience` that apply to it. */
-export function isTaskFor({ audience }: AnyTask, traits: readonly string[]): boolean {
+export function isTaskFor({ audience }: Pick<AnyTask, "audience">, traits: readonly string[]): boolean {
   if (audience !== undefined) return audience.some((it) => traits.includes(it));
   const roles = ROLES.filter((it) => traits.includes(it));
   return traits.includes("verified") && (roles.length === 0 || roles.some((it) => !OVERSEERS.includes(it)));

@@ -4,7 +4,7 @@ import { closestMatch } from "@touchmark/core";
 /** One edit turns a shorter word into too many others. */
 const TYPO_CHARACTERS_MIN = 4;
 
-function wordsOf(text: string): readonly string[] {
+export function wordsOf(text: string): readonly string[] {
   return text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
 }
 
@@ -23,12 +23,13 @@ export function bestMatches<T>(
   items: readonly T[],
   query: string,
   textsOf: (item: T) => readonly string[],
+  { acceptsTypos = true } = {},
 ): readonly T[] {
   const ranked = items.map((item) => ({ item, texts: textsOf(item).map(wordsOf), rank: 0 }));
   for (const typed of wordsOf(query)) {
     const isPrefixOf = (word: string) => word.startsWith(typed);
     const isKnown = ranked.some((it) => it.texts.flat().some(isPrefixOf));
-    const matches = isKnown ? isPrefixOf : (word: string) => isTypoOf(typed, word);
+    const matches = isKnown || !acceptsTypos ? isPrefixOf : (word: string) => isTypoOf(typed, word);
     for (const it of ranked) {
       const at = it.texts.findIndex((words) => words.some(matches));
       it.rank += at < 0 ? Number.POSITIVE_INFINITY : at;
@@ -38,4 +39,20 @@ export function bestMatches<T>(
     .filter((it) => Number.isFinite(it.rank))
     .sort((a, b) => a.rank - b.rank)
     .map((it) => it.item);
+}
+
+/** Whether the text is the whole name. A part's number also matches without its revision. */
+export function isExactName(name: string | undefined, text: string): boolean {
+  const [whole, typed] = [name?.toLowerCase(), text.trim().toLowerCase()];
+  return typed !== "" && (whole === typed || whole?.startsWith(`${typed}@`) === true);
+}
+
+/** Moves the items with exactly this name or number to the front. */
+export function exactFirst<T>(
+  items: readonly T[],
+  text: string,
+  nameOf: (item: T) => string | undefined,
+): readonly T[] {
+  const rank = (item: T) => (isExactName(nameOf(item), text) ? 0 : 1);
+  return items.toSorted((a, b) => rank(a) - rank(b));
 }

@@ -6,6 +6,7 @@ import {
   NAME_CHARACTERS_MAX,
   type RecordSearch,
   searchDesigns,
+  searchNames,
   searchRecords,
 } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
@@ -14,6 +15,7 @@ import { type IdKind, idToText, MILLISECOND, toId } from "@touchmark/core";
 import { designs, designVersions, hasRole, participants, type Role } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
 import { candidates, kindOf, participantName } from "../records/names.ts";
+import { findPart } from "../records/part-lookup.ts";
 import { namedLots, namedUnits } from "../records/production-names.ts";
 import { isNamedKind, recordName } from "../records/record-names.ts";
 import { readWarnings, WARNING_LABELS, warningsOf } from "../records/warnings.ts";
@@ -23,7 +25,7 @@ import type { ControlOption, RecordControl } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
 import { dealFacts } from "../views/inbox-text.ts";
 import { recordTitle } from "../views/record-text.ts";
-import { bestMatches } from "./matching.ts";
+import { bestMatches, exactFirst, isExactName } from "./matching.ts";
 
 export interface PickerOption extends ControlOption {
   /** Tells apart options that have the same label. */
@@ -76,6 +78,19 @@ async function linkedParts(client: TaskClient, text: string): Promise<readonly R
   return bestMatches(rows, text, (it) => [it.name, it.title ?? ""]);
 }
 
+/** The part with exactly this number. The search has a part's number only as the start of its title. */
+async function exactPart(client: TaskClient, text: string): Promise<readonly Row[]> {
+  const id = text === "" ? undefined : await findPart(client, text).catch(ignoreDenial);
+  const part = id && (await client.get(designVersions, id))?.part;
+  return id && part ? [{ id: idToText("vers", id), name: partLabel(part), title: part.name }] : [];
+}
+
+/** The first row of each record. An exact name or number comes first. */
+function distinctRows(rows: readonly Row[], text: string): readonly Row[] {
+  const distinct = [...Map.groupBy(rows, (it) => it.id).values()].flatMap((it) => it.slice(0, 1));
+  return exactFirst(distinct, text, (it) => it.name);
+}
+
 async function findRows(
   client: TaskClient,
   kind: IdKind,
@@ -90,10 +105,10 @@ async function findRows(
     return items.map((it) => ({ id: idToText("vers", it.version), title: it.title }));
   };
   const first = prefersDesigns ? [search({ roles: ["designer"] }), listed()] : [search({})];
-  const rows = (
-    await Promise.all([...first, kind === "vers" ? linkedParts(client, text) : [], search({ scope: "all" })])
-  ).flat();
-  return [...new Map(rows.map((it) => [it.id, it])).values()].slice(0, CANDIDATES_MAX);
+  const [exact, linked] =
+    kind === "vers" ? [exactPart(client, text.trim()), linkedParts(client, text)] : [[], []];
+  const rows = (await Promise.all([exact, ...first, linked, search({ scope: "all" })])).flat();
+  return distinctRows(rows, text).slice(0, CANDIDATES_MAX);
 }
 
 /** The records that match the text and fit the field. The caller's own come first. */
@@ -175,20 +190,31 @@ export async function searchOptions(client: TaskClient, text: string): Promise<r
   const q = queryOf(text);
   if (q === undefined) return [];
   if (entityOfId(q) !== undefined) return [{ value: q, label: await withRecordNames(client, q) }];
-  const party = await client.me();
-  const { items } = await client.api.call(searchRecords, {
-    kinds: searchedKinds(),
-    party,
-    scope: "all",
-    sort: "name",
-    q,
-    limit: CANDIDATES_MAX,
-  });
+  const query = { kinds: searchedKinds(), party: await client.me(), q, limit: CANDIDATES_MAX };
+  const [part, { items, next }] = await Promise.all([
+    exactPart(client, q),
+    client.api.call(searchRecords, { ...query, scope: "all", sort: "name" }),
+  ]);
+  const isCutOff = next !== undefined && !items.some((it) => isExactName(it.name, q));
+  const rows = distinctRows([...part, ...items, ...(isCutOff ? await numberedRows(client, q) : [])], q);
   // Otherwise the many units of a design would hide the design and its orders.
-  const kinds = [...Map.groupBy(items, (it) => entityOfId(it.id)?.kind).values()];
+  const kinds = [...Map.groupBy(rows, (it) => entityOfId(it.id)?.kind).values()];
   return kinds
     .flatMap((it) => it.slice(0, Math.ceil(OPTIONS_MAX / kinds.length)))
     .map((it) => optionOf(it, []));
+}
+
+/** The kinds of record, other than parts, that people know by a number. */
+const NUMBERED_KINDS: readonly IdKind[] = ["lot", "pord", "ship"];
+
+/** The newest record of each kind with exactly this number. A page that is sorted by name can end before it. */
+async function numberedRows(client: TaskClient, q: string): Promise<readonly Row[]> {
+  const found = NUMBERED_KINDS.map(async (kind) => {
+    const [first] = (await client.api.call(searchNames, { kind, q })).items;
+    const name = first && (await nameOf(client, kind, first.id));
+    return first && isExactName(name, q) ? [{ id: first.id, name }] : [];
+  });
+  return (await Promise.all(found)).flat();
 }
 
 const ID_OR_PREFIX = /\b([a-z]{3,4})1(?:[02-9ac-hj-np-z]{8}|[02-9ac-hj-np-z]{38})\b/g;

@@ -62,9 +62,7 @@ export async function confirmPurchaseAcceptance(
   const [{ size }, address, jobReason] = await Promise.all([
     readOrderedPart(client, id, order),
     readAddress(client, id).catch((error: unknown) =>
-      error instanceof InputError && error.code === "NO_MESSAGE_KEY"
-        ? undefined
-        : Promise.reject(error),
+      error instanceof InputError && error.code === "NO_MESSAGE_KEY" ? undefined : Promise.reject(error),
     ),
     whyJobIsRequired(client, order),
   ]);

@@ -1,4 +1,4 @@
-import type { Role, StaffRole } from "@touchmark/state";
+import type { ListedEntity, Role, StaffRole } from "@touchmark/state";
 import type { LucideIcon } from "lucide-preact";
 
 /** Staff who have only these roles get the menus of their departments. Other staff get the company's menu. */
@@ -14,11 +14,12 @@ export const DEPARTMENTS = [
 /** The first group has no heading. */
 export const MENU_GROUPS = ["Main", "Certification", "Work", "Service", "Finance", "Network"] as const;
 
-/** A role or another property of the viewer. "business" is any role. */
+/** A role or another property of the viewer. "business" is any role. A "factory" makes or supplies goods, and is no designer. */
 export type Trait =
   | Role
   | `department ${string}`
   | `party ${string}`
+  | `uses ${string}`
   | "department"
   | "home"
   | "visitor"
@@ -26,6 +27,7 @@ export type Trait =
   | "verified"
   | "staff"
   | "business"
+  | "factory"
   | "operator"
   | "channels";
 
@@ -41,6 +43,8 @@ export interface Destination {
   /** The navigation shows it to anyone with one of these traits. Others find it in the footer. */
   readonly shownTo: readonly Trait[];
   readonly departments?: "all" | readonly (typeof DEPARTMENTS)[number][];
+  /** A factory's navigation omits it until a record of one of these entities mentions the factory. */
+  readonly usedWith?: readonly ListedEntity<unknown, unknown>[];
   /** A visitor can open it. */
   readonly isPublic?: boolean;
   /** The footer shows it directly, instead of under "More". */

@@ -1,3 +1,4 @@
+import { offers, orders } from "@touchmark/state";
 import { Factory, PencilRuler, Store } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
 import { PARTICIPANT_WORK } from "../identity/slots.ts";
@@ -24,6 +25,7 @@ export const designsDomain: Domain = {
       menu: ["Main", 20],
       shownTo: ["visitor", "participant"],
       departments: ["buyer"],
+      usedWith: [orders, offers],
       isPublic: true,
     },
     {

@@ -13,6 +13,7 @@ import { Loaded } from "../ui/states.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { usePolling } from "../ui/use-polling.ts";
 import { InboxSummary } from "../views/inbox-page.tsx";
+import { DailyTasks } from "./daily-tasks.tsx";
 import { DASHBOARDS, type DashboardView } from "./dashboards.tsx";
 import "./home.css";
 
@@ -70,6 +71,7 @@ export function HomePage() {
   return (
     <Page title="Home" actions={action}>
       {me && canChoose && <Employers me={me} />}
+      {me?.roles.some((it) => it === "maker" || it === "supplier") && <DailyTasks />}
       {tabs.length > 1 && <Tabs label="Dashboards" tabs={tabs} />}
       <SignedIn to="see your home page">
         {() =>

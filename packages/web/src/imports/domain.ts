@@ -12,7 +12,7 @@ export const importsDomain: Domain = {
       icon: FileUp,
       menu: ["Work", 95],
       shownTo: ["maker", "supplier"],
-      departments: ["buyer", "production"],
+      departments: ["buyer", "production", "warehouse"],
     },
   ],
   taskPages: Object.fromEntries(Object.keys(KINDS).map((it) => [`import.${it}`, `/import?kind=${it}`])),

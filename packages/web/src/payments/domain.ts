@@ -1,3 +1,4 @@
+import { invoices, orders } from "@touchmark/state";
 import { TrendingUp, Wallet } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
 import { kind } from "../records/record-kind.ts";
@@ -17,6 +18,7 @@ export const paymentsDomain: Domain = {
       menu: ["Finance", 10],
       shownTo: ["designer", "maker", "supplier"],
       departments: ["finance"],
+      usedWith: [orders, invoices],
     },
   ],
   kinds: [kind("hold", { list: ["/balances", "Balances"], tasksOf: ["payments"] })],

@@ -21,9 +21,9 @@ const SHARED: readonly Destination[] = [
   },
   {
     href: "/tasks",
-    label: "All tasks",
+    label: "Tasks",
     icon: ListChecks,
-    menu: ["Work", 130],
+    menu: ["Main", 15],
     shownTo: ["business", "operator"],
     departments: "all",
   },
@@ -66,7 +66,8 @@ export function menuPages(): readonly Destination[] {
 }
 
 export function isShownTo(traits: readonly Trait[], destination: Destination): boolean {
-  const { href, menu, shownTo, departments = [] } = destination;
+  const { href, menu, shownTo, departments = [], usedWith } = destination;
+  if (usedWith !== undefined && traits.includes("factory") && !traits.includes(`uses ${href}`)) return false;
   if (traits.includes("department") && menu[0] !== "Account")
     return departments === "all" || departments.some((it) => traits.includes(`department ${it}`));
   return traits.includes(`party ${href}`) || shownTo.some((it) => traits.includes(it));
@@ -79,6 +80,10 @@ export function currentOf(destinations: readonly Destination[], path: string): D
     .sort((a, b) => b.href.length - a.href.length)[0];
 }
 
+function isFactory({ roles }: Me): boolean {
+  return !roles.includes("designer") && roles.some((it) => it === "maker" || it === "supplier");
+}
+
 /** The traits that are known without a request. */
 export function traitsOf(
   me: Me | undefined,
@@ -88,6 +93,7 @@ export function traitsOf(
   const traits: Trait[] = ["participant", ...me.roles];
   if (me.isVerified) traits.push("verified");
   if (me.roles.length > 0) traits.push("business");
+  if (isFactory(me)) traits.push("factory");
   if (me.roles.length > 0 || staffRoles !== undefined) traits.push("home");
   if (staffRoles?.every((role) => DEPARTMENTS.some((it) => it === role)))
     traits.push("department", ...staffRoles.map((it) => `department ${it}` as const));
@@ -98,12 +104,21 @@ export function traitsOf(
 /** The lists have no proofs. A node that omits a record only moves a link to the footer. */
 export async function readTraits(client: TaskClient, me: Me | undefined): Promise<readonly Trait[]> {
   if (me === undefined) return [];
-  const holds = async (entity: ListedEntity<unknown, unknown>) =>
-    (await client.api.list(entity, { of: me.idText, limit: 1 })).items.length > 0;
+  const answers = new Map<string, Promise<boolean>>();
+  const holds = (entity: ListedEntity<unknown, unknown>) => {
+    const answer =
+      answers.get(entity.name) ??
+      client.api.list(entity, { of: me.idText, limit: 1 }).then((it) => it.items.length > 0);
+    answers.set(entity.name, answer);
+    return answer;
+  };
   const isOperator = async () => (await import("@touchmark/tasks/internal/overview")).isVoter(client);
   const checks: readonly (readonly [readonly Trait[], Promise<boolean> | boolean])[] = [
     ...allDeclared((it) => it.partyPages).map(
       ({ entity, pages }) => [pages.map((it) => `party ${it}` as const), holds(entity)] as const,
+    ),
+    ...(isFactory(me) ? menuPages() : []).flatMap(({ href, usedWith = [] }) =>
+      usedWith.map((entity) => [[`uses ${href}` as const], holds(entity)] as const),
     ),
     [["staff"], !me.isVerified && client.get(employers, me.id).then((it) => it !== undefined)],
     [["operator"], me.isVerified && cached(client, "is operator", isOperator)],

@@ -1,7 +1,7 @@
 /** Finds the pages, tasks and records of this user. */
 
 import type { TaskClient } from "@touchmark/tasks/internal";
-import { bestMatches, type PickerOption } from "@touchmark/tasks/internal/forms";
+import { exactFirst, findByWords, findTasks, type PickerOption } from "@touchmark/tasks/internal/forms";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import type { Trait } from "../declarations/destination.ts";
@@ -11,7 +11,7 @@ import { useOptions } from "../records/pickers.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Combobox } from "../ui/forms/combobox.tsx";
-import { findTasks, taskPath, useDomainTasks, useTaskFilter } from "../views/task-pages.ts";
+import { taskPath, useTaskFilter, useTasks } from "../views/task-pages.ts";
 import { accountPages, isShownTo, menuPages } from "./destinations.ts";
 
 const TASKS_MAX = 5;
@@ -28,16 +28,13 @@ export function SearchDialog({
   readonly traits: readonly Trait[];
   readonly onClose: () => void;
 }) {
-  const [[text, setText], { route }, isMine] = [useState(""), useLocation(), useTaskFilter()];
-  const [tasks, records] = [useDomainTasks(), useOptions(findRecords, text)];
+  const [[text, setText], { route }, { isMine }] = [useState(""), useLocation(), useTaskFilter()];
+  const [tasks, records] = [useTasks(), useOptions(findRecords, text)];
   const pages = [...menuPages(), ...accountPages()].filter((it) => text !== "" || isShownTo(traits, it));
-  const found =
-    text.trim() === ""
-      ? []
-      : findTasks(valueOfLoad(tasks)?.flatMap((it) => it.tasks.filter(isMine)) ?? [], text);
-  // Records arrive last, so they come last. Otherwise the options would move while the user chooses one.
-  const options = [
-    ...bestMatches(pages, text, (it) => [it.label]).map((it) => ({
+  const found = text.trim() === "" ? [] : findTasks(valueOfLoad(tasks)?.filter(isMine) ?? [], text);
+  // Records arrive last, so only an exact number moves before the options that the user is already reading.
+  const listed = [
+    ...findByWords(pages, text, (it) => [it.label]).map((it) => ({
       value: it.href,
       label: it.label,
       detail: "Page",
@@ -47,6 +44,7 @@ export function SearchDialog({
       .map((it) => ({ value: taskPath(it), label: it.title, detail: `Task · ${it.summary}` })),
     ...records.options,
   ].filter((it, at, all) => all.findIndex(({ value }) => value === it.value) === at);
+  const options = exactFirst(listed, text, (it) => it.label);
   const open = ({ value }: PickerOption): void => {
     onClose();
     // The passport is a separate document.

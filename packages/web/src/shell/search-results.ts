@@ -50,6 +50,6 @@ export async function findRecords(client: TaskClient, typed: string): Promise<re
         label,
         detail: [capitalize(recordKindOf(value)), detail].filter(Boolean).join(" · "),
       })),
-    ...(isComplete ? [] : [{ value: serialPath(text), label: text, detail: "Search all serial numbers" }]),
+    ...(isComplete ? [] : [{ value: serialPath(text), label: `Search all serial numbers for ${text}` }]),
   ];
 }

@@ -1,4 +1,4 @@
-import { rfqs } from "@touchmark/state";
+import { bids, offers, orders, rfqs } from "@touchmark/state";
 import { Boxes, ClipboardList, MessageSquareQuote } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
 import { kind } from "../records/record-kind.ts";
@@ -24,6 +24,7 @@ export const tradeDomain: Domain = {
       menu: ["Main", 50],
       shownTo: ["participant"],
       departments: ["buyer", "production", "finance", "warehouse"],
+      usedWith: [orders, offers],
     },
     {
       href: "/rfqs",
@@ -32,6 +33,7 @@ export const tradeDomain: Domain = {
       menu: ["Work", 60],
       shownTo: ["maker"],
       departments: ["buyer", "production"],
+      usedWith: [rfqs, bids, offers],
       isPublic: true,
     },
     { href: "/assemblies", label: "Assemblies", icon: Boxes, menu: ["Work", 90], shownTo: [] },

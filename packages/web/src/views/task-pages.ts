@@ -1,6 +1,6 @@
 import type { AnyTask } from "@touchmark/tasks";
 import { DOMAINS, loadTasks } from "@touchmark/tasks/internal/domains";
-import { bestMatches, isTaskFor } from "@touchmark/tasks/internal/forms";
+import { isTaskFor } from "@touchmark/tasks/internal/forms";
 import { useMe } from "../account/account.ts";
 import { findDeclared, isEnabled } from "../declarations/registry.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
@@ -16,12 +16,8 @@ export function taskPath({ name }: AnyTask): string {
   return ownPageOf(name) ?? `/tasks/${name}`;
 }
 
-export function findTasks(tasks: readonly AnyTask[], text: string): readonly AnyTask[] {
-  return bestMatches(tasks, text, (it) => [it.title, it.name, it.summary]);
-}
-
-/** Whether a task suits the roles of the company and, for staff, the person's own. */
-export function useTaskFilter(): (task: AnyTask) => boolean {
+/** The user's traits, and whether a task suits the roles of the company and, for staff, the person's own. */
+export function useTaskFilter() {
   const [me, isPermitted] = [useMe(), useIsPermitted()];
   const voter = useCached(
     "is operator",
@@ -31,13 +27,11 @@ export function useTaskFilter(): (task: AnyTask) => boolean {
   const traits: string[] = ["participant", ...(me?.roles ?? [])];
   if (me?.isVerified) traits.push("verified");
   if (valueOfLoad(voter)) traits.push("operator");
-  return (task) => isTaskFor(task, traits) && isPermitted(task);
+  return { traits, isMine: (task: AnyTask) => isTaskFor(task, traits) && isPermitted(task) };
 }
 
-/** The tasks of each enabled domain. */
-export function useDomainTasks() {
-  const domains = Object.values(DOMAINS).filter((it) => isEnabled(it.name));
-  const read = () =>
-    Promise.all(domains.map(async (it) => ({ title: it.title, tasks: await loadTasks(it) })));
-  return useLoad(read, [domains.length]);
+/** The tasks of the enabled domains among these. */
+export function useTasks(among: readonly string[] = Object.values(DOMAINS).map((it) => it.name)) {
+  const domains = Object.values(DOMAINS).filter((it) => isEnabled(it.name) && among.includes(it.name));
+  return useLoad(async () => (await Promise.all(domains.map(loadTasks))).flat(), [domains.length]);
 }

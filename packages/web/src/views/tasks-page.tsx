@@ -1,9 +1,15 @@
-/** Every task, with its default form. */
+/** The user's common tasks, a search of all others, and the default form of each. */
 
 import { InputError } from "@touchmark/client";
 import type { AnyTask, TaskResult } from "@touchmark/tasks";
 import { domainsOf, loadTasks } from "@touchmark/tasks/internal/domains";
-import { withRecordNames } from "@touchmark/tasks/internal/forms";
+import {
+  COMMON_TASKS,
+  findTasks,
+  groupTasks,
+  TASKS_SHOWN_MAX,
+  withRecordNames,
+} from "@touchmark/tasks/internal/forms";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRoute } from "preact-iso";
@@ -23,9 +29,10 @@ import { Page, PendingPage } from "../ui/page.tsx";
 import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { humanize } from "../ui/text.ts";
 import { DisabledPage } from "./disabled-page.tsx";
-import { findTasks, ownPageOf, taskPath, useDomainTasks, useTaskFilter } from "./task-pages.ts";
+import { ownPageOf, taskPath, useTaskFilter, useTasks } from "./task-pages.ts";
+import "./tasks-page.css";
 
-const BACK = { href: "/tasks", label: "All tasks" };
+const BACK = { href: "/tasks", label: "Tasks" };
 
 /** For example "receivable" for "finance.receivable.sell". It tells apart tasks that have the same title. */
 function nounOf({ name }: AnyTask): string {
@@ -33,50 +40,73 @@ function nounOf({ name }: AnyTask): string {
   return words.findLast((it) => it !== "create") ?? "";
 }
 
-function TaskItem({ task }: { readonly task: AnyTask }) {
+function TaskList({ tasks, hasNouns }: { readonly tasks: readonly AnyTask[]; readonly hasNouns?: boolean }) {
   return (
-    <li>
-      <a href={taskPath(task)}>{task.title}</a> <Badge>{nounOf(task)}</Badge>
-      <p class="muted small">{task.summary}.</p>
-    </li>
+    <ul class="items">
+      {tasks.map((task) => (
+        <li key={task.name}>
+          <a href={taskPath(task)}>{task.title}</a> {hasNouns && <Badge>{nounOf(task)}</Badge>}
+          <p class="muted small">{task.summary}.</p>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function FoundTasks({ tasks }: { readonly tasks: readonly AnyTask[] }) {
+  if (tasks.length === 0) return <EmptyCard icon={SearchX} title="No task matches your search" />;
+  return (
+    <Card>
+      <TaskList tasks={tasks.slice(0, TASKS_SHOWN_MAX)} hasNouns />
+      {tasks.length > TASKS_SHOWN_MAX && (
+        <p class="muted small">More tasks match. Add a word to find them.</p>
+      )}
+    </Card>
   );
 }
 
 export function TasksPage() {
-  const [[search, setSearch], load] = [useState(""), useDomainTasks()];
-  const isSearching = search !== "";
-  const [[showsAll, setShowsAll], isMine] = [useState(false), useTaskFilter()];
+  const [[search, setSearch], [showsAll, setShowsAll]] = [useState(""), useState(false)];
+  const [load, { traits, isMine }, only] = [useTasks(), useTaskFilter(), useRoute().query["show"]];
+  const isSearching = search.trim() !== "";
+  const common = (tasks: readonly AnyTask[]) => {
+    const groups = groupTasks(COMMON_TASKS, tasks.filter(isMine), traits);
+    const chosen = groups.filter((it) => it.title === only);
+    if (groups.length === 0) return <EmptyCard icon={SearchX} title="Your roles have no common tasks" />;
+    return (
+      <div class="task-groups">
+        {(chosen.length > 0 ? chosen : groups).map((it) => (
+          <Card key={it.title} title={it.title}>
+            <TaskList tasks={it.tasks} />
+          </Card>
+        ))}
+      </div>
+    );
+  };
   return (
-    <Page title="All tasks" description="What you can do with your roles." narrow>
-      <TextField label="Search tasks" type="search" value={search} onChange={setSearch} />
-      <Checkbox label="Include the tasks of other roles" value={showsAll} onChange={setShowsAll} />
+    <Page
+      title="Tasks"
+      description="The common tasks of your roles. Search for any other, or open the record that it is about."
+      {...(only !== undefined && { back: BACK })}
+    >
+      <TextField
+        label="Search tasks"
+        type="search"
+        example="Such as BOM, ship or stocktake"
+        value={search}
+        onChange={setSearch}
+      />
+      {isSearching && (
+        <Checkbox label="Include the tasks of other roles" value={showsAll} onChange={setShowsAll} />
+      )}
       <Loaded load={load}>
-        {(domains) => {
-          const offered = domains.flatMap((it) => it.tasks).filter((it) => showsAll || isMine(it));
-          const matches = findTasks(offered, search);
-          const found = domains
-            .map((it) => ({ ...it, tasks: matches.filter((task) => it.tasks.includes(task)) }))
-            .filter((it) => it.tasks.length > 0);
-          if (found.length === 0) return <EmptyCard icon={SearchX} title="No task matches your search" />;
-          return (
-            <Card>
-              {found.map(({ title, tasks }) => (
-                <Disclosure
-                  key={`${title} ${isSearching}`}
-                  summary={`${title} (${tasks.length})`}
-                  startsOpen={isSearching}
-                  keepsContent
-                >
-                  <ul class="items disclosed">
-                    {tasks.map((it) => (
-                      <TaskItem key={it.name} task={it} />
-                    ))}
-                  </ul>
-                </Disclosure>
-              ))}
-            </Card>
-          );
-        }}
+        {(tasks) =>
+          isSearching ? (
+            <FoundTasks tasks={findTasks(showsAll ? tasks : tasks.filter(isMine), search)} />
+          ) : (
+            common(tasks)
+          )
+        }
       </Loaded>
     </Page>
   );

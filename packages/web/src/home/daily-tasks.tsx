@@ -1,0 +1,31 @@
+import { DAILY_TASKS, groupTasks } from "@touchmark/tasks/internal/forms";
+import { valueOfLoad } from "../network/use-load.ts";
+import { ButtonLink } from "../ui/button.tsx";
+import { taskPath, useTaskFilter, useTasks } from "../views/task-pages.ts";
+
+const DAILY_DOMAINS = ["imports", "purchasing", "production", "recalls"];
+
+/** Its tasks are equally likely, so its button lists them instead of starting the first. */
+const CHOICE = "Correct";
+
+/** One button for each step of a factory's day that the user's roles allow. */
+export function DailyTasks() {
+  const [tasks = [], { traits, isMine }] = [valueOfLoad(useTasks(DAILY_DOMAINS)), useTaskFilter()];
+  const groups = groupTasks(DAILY_TASKS, tasks.filter(isMine), traits);
+  if (groups.length === 0) return null;
+  return (
+    <nav class="row" aria-label="Daily tasks">
+      {groups.map(({ title, tasks: [first] }) => {
+        const isUsual = title !== CHOICE && DAILY_TASKS.some((it) => it.tasks[0] === first?.name);
+        return (
+          <ButtonLink key={title} href={first && isUsual ? taskPath(first) : `/tasks?show=${title}`}>
+            {title}
+          </ButtonLink>
+        );
+      })}
+      <ButtonLink variant="quiet" href="/tasks">
+        More tasks
+      </ButtonLink>
+    </nav>
+  );
+}
