@@ -94,7 +94,7 @@ test("names are in camel case, and use no synonym of the vocabulary", () => {
 
 test.each([
   ["batch", "a batch's id", /\.record\.batch$|^productionBatch(?:Amend|Inspect)\.|^readProductionDeviation/],
-  ["number", "a part's, a timer's or a tracking number", /part|Timer|^shopShip/i],
+  ["number", "a part's, a timer's or a tracking number", /part|Timer|^orderShip/i],
   ["credit", "money", /^payCurrency|Contract/],
   ["order", "an order with escrow", /^(?!\w*(?:Shipment|Purchase|CreditNote))/i],
 ])("`%s` is only %s", (name, _, allowed) => {

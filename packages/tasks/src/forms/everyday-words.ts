@@ -6,6 +6,7 @@ import { bestMatches, wordsOf } from "./matching.ts";
 /** By the words of a title, what people say instead. A word in several lists finds the earlier title first. */
 const EVERYDAY_WORDS: Readonly<Record<string, readonly string[]>> = {
   bill: ["bom", "bill of material", "recipe", "parts list"],
+  "confirm purchase order": ["sales order", "customer order"],
   despatch: ["ship", "shipping", "dispatch", "deliver", "delivery note", "goods out", "sell", "sales order"],
   "purchase order": ["po", "buy", "sales order", "customer order"],
   receive: ["goods in", "goods receipt", "grn", "receiving", "book in"],
