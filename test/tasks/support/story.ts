@@ -17,8 +17,7 @@ import {
 } from "@touchmark/tasks/internal/reads";
 import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { commandOf } from "../../../packages/cli/src/session/suggestions.ts";
-import type { RunOptions, RunResult } from "../../../packages/cli/test/support/test-io.ts";
+import { commandOf, type RunOptions, type RunResult } from "../../../packages/cli/test/support/test-io.ts";
 import { violationsOf } from "../../../packages/standards/test/json-schema.ts";
 import { scratchDirectory, storyHome, TestDevnet, wordsOf } from "../../support/devnet.ts";
 import { createSampleFiles } from "../../support/guides/sample-files.ts";

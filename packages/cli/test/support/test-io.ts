@@ -7,6 +7,7 @@ import { type Io, run } from "../../src/index.ts";
 import { stubApi } from "./stub-api.ts";
 
 export { EXIT } from "../../src/index.ts";
+export { commandOf } from "../../src/session/suggestions.ts";
 
 /** `run-directory.ts` sets the variable. The bundle starts faster, because the script checks every source file. */
 const REAL_NODE =
