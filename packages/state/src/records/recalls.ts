@@ -330,8 +330,8 @@ const spreadQueue = tuple({
   amendedSteps: countSchema,
   /** The number of the participant's entries in `issuedRecalls`. */
   issued: countSchema,
-  /** RC-12: how many of its notices were withdrawn during its present debt. */
-  withdrawnInDebt: trailing(countSchema),
+  /** RC-12: how many of its notices were withdrawn, or had to wait at their source, during its present debt. */
+  wastedInDebt: trailing(countSchema),
 });
 export type SpreadQueue = ValueOf<typeof spreadQueue>;
 export const spreadQueues = keyspace("spreadQueues", 706, acct, spreadQueue, "operator", "blinded");

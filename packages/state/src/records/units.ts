@@ -49,7 +49,7 @@ const coreCharge = tuple({ currency: currencyCode, amount: Amount.schema, term: 
 export type CoreCharge = ValueOf<typeof coreCharge>;
 export const coreChargeField = { coreCharge: trailing(coreCharge) } as const;
 
-/** U-2: how often a unit's parts have changed. A receiver repeats the number, because it cannot see hidden parts. */
+/** U-2: how often a unit's parts have changed. A receiver or assessor repeats it, because it cannot see hidden parts. */
 export const partChangesField = { partChanges: trailing(countSchema) } as const;
 
 export const PASSPORT_KINDS = ["open", "restricted"] as const;
@@ -142,6 +142,7 @@ const details = tuple({
   partName: recordedPartName,
   ...deviationField,
   ...planField,
+  ...partChangesField,
 });
 export type UnitDetails = ValueOf<typeof details>;
 export const unitDetails = keyspace("unitDetails", 734, unitId, details, passportReaders);

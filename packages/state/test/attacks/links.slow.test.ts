@@ -76,6 +76,21 @@ describe("inputs that a reversal returned", () => {
     expect(warningsOn(ofLot(back))).toEqual(["recall"]);
   });
 
+  test.each([
+    ["is still spreading", ["correction"]],
+    ["comes later", []],
+  ])("CO-2 RC-15 if the block of a fellow input that also returns %s, they get %j", (when, expected) => {
+    const [bought, { root, lot }] = [it.giveLot("Mia", 10), it.certifiedLot()];
+    const inputs = [...of(bought), ...of(lot)];
+    const batch = batchOf(inputs);
+    if (when === "is still spreading") block(root);
+    const back = idIn(it.sendAtOnce("Mia", it.reverseOp(batch, 10, inputs)), "lot.restored", "lot", "into");
+    if (when === "comes later") block(root);
+    expect(warningsOn(ofLot(back))).toEqual(expected);
+    it.mustSend("Cert", { kind: "lot.unblock", lot: root });
+    expect(warningsOn(ofLot(back))).toEqual([]);
+  });
+
   test("CO-2 they cannot outrun the failure of their batch", () => {
     const bought = it.giveLot("Mia", 10);
     const batch = batchOf(of(bought));

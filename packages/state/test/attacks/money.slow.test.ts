@@ -326,6 +326,28 @@ test("RC-9 a flood of other recalls, which keeps the mark from a unit, does not 
   it.expectInvariants();
 });
 
+test("RC-8 RC-9 each fund pays once for a unit, in the order of the claims", () => {
+  const it = new BatchFixture();
+  const [sold, stock] = [it.liveUnit(), it.liveUnit()];
+  it.sell(sold, "Mia", "Cy");
+  const funded = () => {
+    const recall = it.recall("Mia", { kind: "units", ids: [sold, stock] });
+    it.mustSend("Mia", it.fundOp(recall, { units: 1 }));
+    return recall;
+  };
+  const [emptied, first, second] = [funded(), funded(), funded()];
+  const claim = (recall: Id<"rcll">) => it.trySend("Cy", it.acceptRemedyOp({ recall, unit: sold }, REFUND));
+  it.mustSend("Mia", it.offerOp(stock, { to: it.ledger.id("Max") }));
+  it.mustSend("Max", it.acceptOp(stock, { acknowledged: 3 }));
+  it.mustSend("Max", it.acceptRemedyOp({ recall: emptied, unit: stock }, REFUND));
+  expect([emptied, first, second, second].map(claim)).toEqual([
+    "REMEDY_NOT_OFFERED",
+    "ok",
+    "ok",
+    "ALREADY_REMEDIED",
+  ]);
+});
+
 test("RC-9 an issuer cannot take its fund back by claiming for its own stock", () => {
   const it = new BatchFixture();
   const own = it.recalled();

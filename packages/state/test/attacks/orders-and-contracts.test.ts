@@ -4,6 +4,7 @@ import { PAY_IN_FULL } from "../../src/modules/trade/orders/settlement.ts";
 import { certificates } from "../../src/records/certificates.ts";
 import type { Terms } from "../../src/records/orders.ts";
 import { sealCases } from "../../src/records/seals.ts";
+import { unitDetails } from "../../src/records/units.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { ContractFixture, op, RENTAL } from "../modules/contracts/contract-fixture.ts";
 import type { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
@@ -165,6 +166,27 @@ test("U-3 one good part cannot earn certificates for several assemblies", () => 
   expect(ship()).toBe("ok");
 });
 
+test.each(["a certificate", "an inspection"])(
+  "Q-4 J-5 swapping parts after %s was signed voids a pass, but no failure",
+  (kind) => {
+    const it = new RecallFixture();
+    const [id, good, bad] = [it.liveUnit(), it.liveUnit(), it.liveUnit()];
+    const [instrument, { standard }] = [it.calibrated("Otto", "scale"), it];
+    const certificate = it.certificateOp(it.register(1));
+    const report = (verdict: string, partChanges: number) =>
+      it.trySend("Otto", {
+        ...(kind === "a certificate"
+          ? { ...certificate, subject: { kind: "unit", id }, verdict }
+          : { ...it.inspectOp(id, verdict === "PASS" ? 100 : 0, instrument), standard }),
+        partChanges,
+      });
+    it.mustSend("Mia", it.installOp(good, id));
+    expect(it.view.get(unitDetails, id)?.partChanges).toBe(1);
+    it.mustSend("Mia", { kind: "unit.remove", unit: good }, it.installOp(bad, id));
+    expect([report("PASS", 1), report("PASS", 3), report("FAIL", 1)]).toEqual(["TERMS_CHANGED", "ok", "ok"]);
+  },
+);
+
 test("U-3 a later owner cannot take the good part from an assembly and keep its pass", () => {
   const it = new RecallFixture();
   const [assembly, good] = [it.liveUnit(), it.liveUnit()];
@@ -210,6 +232,25 @@ test.each([
   it.ledger.block([], Nanos.of(until - (action.includes("an hour") ? HOUR : 2n * DAY)));
   if (!isSuspended) certify();
   else if (action.includes("until")) it.mustSend("Std", { kind: "accreditation.reinstate", accreditation });
+  it.ledger.block([], until);
+  expect(it.order(order).status).toBe(status);
+});
+
+test.each([
+  ["was suspended until it expired", "DISPUTED"],
+  ["only expired", "CANCELLED"],
+])("A-10 if a required certificate %s, an unshipped order becomes %s", (action, status) => {
+  const { it, order } = ordered({}, "unitStandards");
+  const until = must(it.order(order).until, "a deadline");
+  const pass = it.certificateOp(it.register(1), "PASS", Nanos.of(until - HOUR));
+  const issued = it.mustSend(
+    "Otto",
+    ...it.orderUnits(order).map((id) => ({ ...pass, subject: { kind: "unit", id } })),
+  );
+  const first = idIn(issued, "certificate.issued", "cert", "certificate");
+  const { accreditation } = must(it.view.get(certificates, first), "a certificate");
+  if (action !== "only expired")
+    it.mustSend("Std", { kind: "accreditation.suspend", accreditation, reason: digestOf("a favour") });
   it.ledger.block([], until);
   expect(it.order(order).status).toBe(status);
 });

@@ -92,6 +92,18 @@ test("RC-12 an issuer in debt cannot withdraw and open a recall every hour witho
   expect(it.trySend("Mia", it.recallOp(lot))).toBe("ok");
 });
 
+test("RC-12 RC-18 a laboratory in debt cannot fail one lot every hour without end", () => {
+  const lot = it.giveLot("Mia", 100);
+  it.split(lot, 1);
+  const codes = Array.from({ length: 33 }, () => {
+    plantNoticeDebt(it.ledger, "Otto");
+    it.ledger.wait(HOUR);
+    return it.trySend("Otto", it.certificateOp(lot, "FAIL"));
+  });
+  // The first 16 mark the lot, and the next 16 wait there.
+  expect([codes.lastIndexOf("ok"), codes.at(-1)]).toEqual([31, "RECALL_LIMIT"]);
+});
+
 test("RC-12 RC-15 a certifier pays for the warnings that its blocks start, however often it lifts them", () => {
   const { lot } = it.certifiedLot();
   const found = idIn(it.mustSend("Mia", it.countOp(lot, 600)), "lot.found", "lot", "into");

@@ -391,3 +391,21 @@ test("I-34 an administrator's appointees together stay within its own grants", (
   });
   expect(codes).toEqual(["ok", "APPROVAL_NEEDED"]);
 });
+
+test.each([
+  ["its own", "COST_UNKNOWN"],
+  ["a customer's", "ok"],
+])("I-32 U-3 a workshop's capped key that ends the pass of %s assembly gets %s", (whose, code) => {
+  const it = new BatchFixture();
+  const [unit, part] = [it.liveUnit(), it.liveUnit()];
+  it.mustSend("Mia", installOp(part, unit), it.inspectOp(unit));
+  it.certify("Otto", { kind: "unit", id: unit });
+  it.sell(unit, "Mia", whose === "its own" ? "Max" : "Cy");
+  const organisation = it.ledger.id("Max");
+  if (whose !== "its own")
+    it.mustSend("Cy", { kind: "service.authorise", unit, organisation, until: it.after(DAY) });
+  const workshop = new Company(it.ledger, "Max").appoint("Max", "server", "integration");
+  const work = { work: "repair", summary: "", report: digestOf("report"), certificates: [] };
+  const op = { kind: "service.record", unit, removed: [part], installed: [], ...work };
+  expect(workshop.code("server", op, CAP)).toBe(code);
+});

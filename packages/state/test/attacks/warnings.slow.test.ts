@@ -383,6 +383,30 @@ describe("keys that a former owner has kept", () => {
     expect(send("Max", { kind: "unit.accept", ...terms, partChanges: 1 })).toBe("ok");
   });
 
+  test("SE-7 U-2 a seller cannot hide a seal's retirement by installing the unit meanwhile", () => {
+    const world = new SealFixture();
+    const [sold, dummy] = ["one", "two"].map((name) => {
+      const { order, unit, chip, seal } = world.shippedSealedOrder(new TestChip(name));
+      world.mustSend("Cy", { kind: "stub.take", order, unit });
+      world.prove(chip, seal, { purpose: { kind: "receive", order } });
+      return { id: unit, seal };
+    });
+    const { id, seal: checked } = must(sold, "a unit");
+    const terms = { unit: id, what: "both" };
+    const send = (by: "Cy" | "Max", ...ops: Named[]) => codeOf(world.ledger.sendAny({ by, ops }));
+    const code = send(
+      "Cy",
+      installOp(id, must(dummy, "a unit").id),
+      { kind: "seal.retire", seal: checked },
+      { kind: "unit.remove", unit: id },
+      { kind: "unit.offer", ...terms, to: world.ledger.id("Max"), until: world.after(DAY) },
+    );
+    expect([code, send("Max", { kind: "unit.accept", ...terms, partChanges: 0 })]).toEqual([
+      "ok",
+      "TERMS_CHANGED",
+    ]);
+  });
+
   test("SE-7 SH-1 a sender cannot retire the seal of a unit that is in a shipment", () => {
     const { world, unit, seal } = sealedUnit();
     const op = {

@@ -170,6 +170,7 @@ const PRODUCTION = casesOf(setUp, {
     },
     NOT_CALIBRATED: (it) => inspect(it, { instrument: it.printer }),
     MEASUREMENTS_MISMATCH: (it) => inspect(it, { values: [] }),
+    TERMS_CHANGED: (it) => inspect(it, { partChanges: 1 }),
   },
   "job.close": {
     ok: (it) => [it.made()],

@@ -92,6 +92,10 @@ const RECALLS = casesOf(setUp, {
   },
   "certificate.issue": {
     RECALL_LIMIT: (it) => exceedLimit(it, (lot) => it.certificateOp(lot, "FAIL")),
+    TERMS_CHANGED: (it) => {
+      const subject = { kind: "unit", id: it.liveUnit() };
+      it.trySend("Otto", { ...it.certificateOp(it.register(1)), subject, partChanges: 1 });
+    },
   },
   "lot.block": {
     RECALL_LIMIT: (it) => exceedLimit(it, (lot) => ({ kind: "lot.block", lot, reason: REASON })),

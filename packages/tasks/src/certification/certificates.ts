@@ -21,7 +21,7 @@ import { fileOutput } from "../files/notes.ts";
 import { task } from "../reads/task.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
-import { namedLots, namedUnits, resolveAnyLot } from "../records/production-names.ts";
+import { namedLots, namedUnits, partChangesOf, resolveAnyLot } from "../records/production-names.ts";
 import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
@@ -69,7 +69,12 @@ export async function issueCertificate(
   const { receipt, file } = await submitWithDocument(client, run, input.report, async (digest) => {
     const standard = await accreditedStandard(client, ["certifier", "lab"], input.standard);
     const until = input.validFor === undefined ? undefined : client.after(input.validFor);
-    return { readers: "public", ops: op("certificate.issue", { ...finding, standard, digest, until }) };
+    const { subject } = finding;
+    const partChanges = subject.kind === "unit" ? await partChangesOf(client, subject.id) : undefined;
+    return {
+      readers: "public",
+      ops: op("certificate.issue", { ...finding, standard, digest, until, partChanges }),
+    };
   });
   return { certificate: receipt.event("certificate.issued").certificate, file };
 }

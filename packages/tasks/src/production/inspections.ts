@@ -4,7 +4,7 @@ import { ApiError, InputError, ignoreDenial, op } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
 import { NodePassportSource, threadEvents, unlessRestricted } from "@touchmark/client/light";
 import { formatMeasurement, measurementIn, type NamedMeasurement } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   type Characteristic,
   designVersions,
@@ -24,7 +24,7 @@ import { type DocumentResult, documentDigest, storeDocument } from "../files/doc
 import { fileOutput } from "../files/notes.ts";
 import { task } from "../reads/task.ts";
 import { requireActingAs } from "../records/checks.ts";
-import { namedUnits } from "../records/production-names.ts";
+import { namedUnits, partChangesOf } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import { batchesOf, STEP_OPS_MAX } from "../runtime/batches.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
@@ -299,9 +299,11 @@ async function recordInspections(
   const prepare = async (remaining: readonly UnitInspection[]) => {
     const found: InspectedUnit[] = [];
     const described = new Map<string, string>();
+    const changes = new Map<string, number | undefined>();
     for (const { unit, results } of remaining) {
       const record = await readUnit(client, unit);
       found.push(record);
+      changes.set(bytesToKey(unit), await partChangesOf(client, unit));
       described.set(record.serial, describeResults(results, defect));
     }
     const { readers, standard } = await checkInspector(client, found, input);
@@ -311,19 +313,24 @@ async function recordInspections(
     const parties = readers.filter((it) => it !== undefined);
     const hidden =
       isConfidential && (await storeConfidential(client, run, Object.fromEntries(described), parties));
-    return { instrument, digest: await documentDigest(document), standard, hidden };
+    return { instrument, digest: await documentDigest(document), standard, hidden, changes };
   };
   const batches = inspectionBatches(inspections);
   let prepared: ReturnType<typeof prepare> | undefined;
   for (const [at, batch] of batches.entries())
     await run.submit(`inspect ${storageName(batch.map((it) => it.unit))}`, async () => {
       prepared ??= prepare(batches.slice(at).flat());
-      const { hidden, ...fields } = await prepared;
+      const { hidden, changes, ...fields } = await prepared;
       return batch.map(({ unit, results }) => {
         const findings = hidden
           ? { values: [], stated: { verdict: verdictOf(results, defect), digest: hidden.digest } }
           : { values: results.map(({ code, value }) => ({ code, value })), defect };
-        return op("job.inspect", { unit, ...fields, ...findings });
+        return op("job.inspect", {
+          unit,
+          ...fields,
+          ...findings,
+          partChanges: changes.get(bytesToKey(unit)),
+        });
       });
     });
   return { file: await storeDocument(client, run, document, []) };

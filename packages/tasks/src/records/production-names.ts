@@ -32,6 +32,7 @@ import {
   unitSerials,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
 import { findSerials } from "./serial-lookup.ts";
@@ -59,6 +60,12 @@ export const namedUnits: Entity<Id<"unit">, PublicUnit> = { ...publicUnits, ...U
 
 /** Like `namedUnits`, for a caller that is a party to the unit. */
 export const detailedUnits: Entity<Id<"unit">, UnitDetails> = { ...unitDetails, ...UNIT_NOUN };
+
+/** U-2: a pass repeats this number. Undefined if a restricted passport hides the unit's parts from the caller. */
+export async function partChangesOf(client: TaskClient, unit: Id<"unit">): Promise<number | undefined> {
+  const details = await getIfReadable(client, unitDetails, unit);
+  return details && (details.partChanges ?? 0);
+}
 
 function needsFullId(noun: string) {
   return (error: unknown): never => {

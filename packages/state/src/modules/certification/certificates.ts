@@ -27,13 +27,14 @@ import { kits } from "../../records/kits.ts";
 import { CERTIFICATES_MAX, lotProducers, lots } from "../../records/materials.ts";
 import { orders } from "../../records/orders.ts";
 import { linkCounts, recalls } from "../../records/recalls.ts";
-import { holdersOf, units } from "../../records/units.ts";
+import { holdersOf, partChangesField, units } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { recordCertification } from "../bills/strict-output.ts";
 import { isImpartial, requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { putLot } from "../lot-lifecycle/lot-writer.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
+import { requireSameParts } from "../unit-lifecycle/transitions.ts";
 import { requireServiceable, SERVICEABLE_CODES } from "../unit-lifecycle/usage.ts";
 import { MARK_EVENTS, markAdded, recallWithdrawn } from "../warnings/events.ts";
 import { makersOfLot } from "../warnings/lot-makers.ts";
@@ -73,22 +74,24 @@ export const issue = operation({
     digest: digestSchema,
     until: optional(Nanos.schema),
     encryptionKey: optional(encryptionKeySchema),
+    ...partChangesField,
   },
   who: "An accredited certifier or laboratory that the subject's owner or producer has appointed",
   rights: { staff: ["quality"], session: "scoped", essential: false },
   description:
-    "Certify that a part, design, kit, lot, unit or machine passed or failed a standard. For a pass, you must be independent of its owner, makers and authors. The standard must not be withdrawn. The failure of a part, design, lot or unit marks everything that came from it. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
+    "Certify that a part, design, kit, lot, unit or machine passed or failed a standard. For a pass, you must be independent of its owner, makers and authors. The standard must not be withdrawn. For the pass of a unit, `partChanges` must match if it is set. The failure of a part, design, lot or unit marks everything that came from it. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
   codes: [
     "NOT_ACCREDITED",
     "NOT_APPOINTED",
     "RECALL_LIMIT",
     "STANDARD_NOT_CURRENT",
     "LIST_FULL",
+    "TERMS_CHANGED",
     ...SERVICEABLE_CODES,
   ],
   events: [certificateIssued, certified, markAdded],
   objects: (fields) => [fields.subject.id],
-  run(ctx, { subject, standard, verdict: result, values, digest, until, encryptionKey }) {
+  run(ctx, { subject, standard, verdict: result, values, digest, until, encryptionKey, partChanges }) {
     check(ctx.require(standards, standard).status !== "WITHDRAWN", "STANDARD_NOT_CURRENT");
     const accreditation = requireAccredited(ctx, standard, "certifier", "lab");
     const issuer = ctx.acting;
@@ -103,6 +106,8 @@ export const issue = operation({
       check(ctx.require(lots, subject.id).status !== "WITHDRAWN", "WRONG_STATUS", {
         reason: "the lot is withdrawn",
       });
+    if (subject.kind === "unit" && result === "PASS")
+      requireSameParts(ctx.require(units, subject.id), partChanges);
     requireDistinct(values.map((it) => it.code));
     check(until === undefined || until > ctx.now, "DEADLINE_PASSED");
     if (encryptionKey !== undefined)

@@ -86,14 +86,17 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   if (["flag", "children", "quality", "compromisedSeal"].some((it) => it in change)) reportProblems(ctx, id);
 }
 
-/** one good part could otherwise earn certificates for many assemblies. A revocation stays visible. */
-export function dropCertificates(ctx: Context, id: Id<"unit">): void {
+/**
+ * Q-4: one good part could otherwise earn certificates for many assemblies. A revocation stays visible. Returns
+ * whether the unit lost a certificate.
+ */
+export function dropCertificates(ctx: Context, id: Id<"unit">): boolean {
   const listed = ctx.get(unitCertificates, id) ?? [];
   const revoked = listed.filter((it) => ctx.require(certificates, it).revokedBy !== undefined);
-  if (revoked.length === listed.length) return;
+  if (revoked.length === listed.length) return false;
   if (revoked.length > 0) ctx.put(unitCertificates, id, revoked);
   else ctx.remove(unitCertificates, id);
-  ctx.reportGoods({ kind: "effect", effect: "downgrade", id, size: { quantity: 1, unit: "pcs" } });
+  return true;
 }
 
 /** Replaces the unit's parts. U-25: its record gets only the ids of those that are shown. */

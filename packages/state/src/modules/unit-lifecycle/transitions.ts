@@ -124,8 +124,8 @@ export function offerCustody(ctx: Context, id: Id<"unit">, to: Id<"acct">, until
   emitUnitEvent(ctx, offered, { unit: id, by, ...terms });
 }
 
-/** U-2: a seller could otherwise remove parts after the receiver has signed, and make the same offer again. */
-export function requireSameParts({ partChanges = 0 }: Unit, expected: number): void {
+/** U-2: an owner could otherwise exchange parts after a receiver has signed its acceptance, or an assessor its pass. */
+export function requireSameParts({ partChanges = 0 }: Unit, expected = partChanges): void {
   check(partChanges === expected, "TERMS_CHANGED", { reason: "the unit's parts have changed" });
 }
 

@@ -217,7 +217,7 @@ export const accept = operation({
     requireActing(ctx, terms.to);
     check(isSamePrice(price, terms.price) && what === terms.what, "TERMS_CHANGED");
     check(isSameCoreCharge(coreCharge, terms.coreCharge), "TERMS_CHANGED");
-    if (partChanges !== undefined) requireSameParts(unit, partChanges);
+    requireSameParts(unit, partChanges);
     // The unit may have been flagged or pledged since the offer.
     if (what !== "custody" || price !== undefined) requireSellable(unit);
     if (what !== "custody") requireAcknowledged(ctx, id, acknowledged);
@@ -285,13 +285,15 @@ function requireModifiableAssembly(ctx: Context, id: Id<"unit">, owner: Id<"acct
 
 /** Other parts end a unit's certificates and its pass. Before its sale they also end a concession. */
 function modifyAssembly(ctx: Context, id: Id<"unit">, parts: readonly InstalledPart[], height: number): void {
-  const { status, quality, owner, maker } = ctx.require(units, id);
+  const { status, quality, owner, custodian, maker } = ctx.require(units, id);
   const isUnsold = status === "MADE" || isSameId(owner, maker);
   const isReset = quality === "PASS" || (isUnsold && quality === "CONCESSION");
-  // Only a unit that its maker owns can be inspected again.
-  if (isReset && !isUnsold) ctx.reportGoods({ kind: "effect", effect: "downgrade", id, size: ONE_PIECE });
   changeParts(ctx, id, parts, { height, quality: isReset ? "NONE" : quality });
-  dropCertificates(ctx, id);
+  // Only a unit that its maker owns can be inspected again.
+  const isDowngrade = dropCertificates(ctx, id) || (isReset && !isUnsold);
+  // I-32 protects the goods that a company owns or holds. A service organisation can work on others.
+  if (isDowngrade && [owner, custodian].some((it) => isSameId(it, ctx.acting)))
+    ctx.reportGoods({ kind: "effect", effect: "downgrade", id, size: ONE_PIECE });
 }
 
 const installFields = {
@@ -308,7 +310,7 @@ export const install = operation({
   who: "The owner of both units",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
-    "Install a LIVE unit in a free slot of another unit with the same custodian. Neither may be offered or pledged. A recalled part needs `acknowledged`. An unsold assembly must then be inspected again.",
+    "Install a LIVE unit in a free slot of another unit with the same custodian. Neither may be offered or pledged. A recalled part needs `acknowledged`. The assembly loses its pass and its certificates.",
   codes: [
     ...SELLABLE_CODES,
     "CUSTODY_MISMATCH",
@@ -380,7 +382,7 @@ export const remove = operation({
   who: "The unit's owner",
   rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
-    "Remove a part from a top-level assembly that is not offered, pledged or in delivery. An unsold assembly must then be inspected again.",
+    "Remove a part from a top-level assembly that is not offered, pledged or in delivery. The assembly loses its pass and its certificates.",
   codes: ["UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"],
   events: [removed, partRemoved, ...MARK_EVENTS, offerLapsed],
   objects: (fields) => [fields.unit],

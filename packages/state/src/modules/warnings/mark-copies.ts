@@ -14,6 +14,7 @@ import {
   recallMarks,
   recalls,
   type SpreadTask,
+  spreadProgress,
   waitingCopies,
   waitingCopyCounts,
 } from "../../records/recalls.ts";
@@ -96,7 +97,12 @@ function warnOfBlock(
   const key = { block, subject };
   if (isMarked(ctx, block, subject) || ctx.get(blockWarnings, key) !== undefined) return;
   const blocker = ctx.require(recalls, block).issuer;
-  ctx.put(blockWarnings, key, openCorrectionNotice(ctx, "blocked", author, subject, { blocker, payer }));
+  const warning = openCorrectionNotice(ctx, "blocked", author, subject, { blocker, payer });
+  ctx.put(blockWarnings, key, warning);
+  // CO-2: the warning continues the block's spreading, so it must reach the inputs that have returned meanwhile.
+  const progress = payer === undefined ? ctx.get(spreadProgress, warning) : undefined;
+  if (progress !== undefined)
+    ctx.put(spreadProgress, warning, { ...progress, since: ctx.require(spreadProgress, block).since });
 }
 
 function isOwnFailure(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSubject): boolean {

@@ -37,6 +37,7 @@ import { applyRecall, countsOf, isRepaired, markOf, updateUnitMark } from "./mar
 import { addNotice } from "./new-notice.ts";
 import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";
 import {
+  blockerOf,
   changeQueue,
   countRecallTask,
   followLater,
@@ -48,7 +49,7 @@ import {
 
 const SPREADING_RECALLS_MAX = 64;
 /** Opening is essential (L-57), so without this limit an issuer could add debt without end. */
-const DEBT_LIMIT = { level: DAY, interval: HOUR, withdrawals: 16 } as const;
+const DEBT_LIMIT = { level: DAY, interval: HOUR, wasted: 16 } as const;
 
 /** CO-2: the maker could otherwise return a marked lot's inputs through an unmarked lot of the same batch. */
 function recordWarnedLot(ctx: Context, lot: Id<"lot">): void {
@@ -85,6 +86,7 @@ function spreadFrom(
     // A machine has no marks, but its recalls have the same limit.
     else if (ctx.require(recalls, recall).status === "OPEN") reserveMark(ctx, recall, subject, "nobody");
     else releaseMark(ctx, recall, subject);
+    if (isWaiting(ctx, recall, subject)) countWastedNotice(ctx, recall);
     const { status, cause } = ctx.require(recalls, recall);
     // SH-5: the only earlier link of a shipped lot leads to its accepted goods, which only their owner can mark.
     if (status !== "OPEN" || cause !== "readings") followLater(ctx, recall, subject);
@@ -106,14 +108,14 @@ function isInDebt(ctx: Context, issuer: Id<"acct">): boolean {
 
 /**
  * RC-12: slows an issuer that is at a limit. Rivals add to its work, so it can still open one notice per hour. RC-18
- * limits its open notices on each record, but withdrawing and opening them again would add debt without end.
+ * limits its open notices on each record, but notices that are withdrawn, or that wait there, could add debt without end.
  */
 export function countOpening(ctx: Context, issuer: Id<"acct">): void {
-  const { spreading, openedAt, withdrawnInDebt = 0 } = queueOf(ctx, issuer);
+  const { spreading, openedAt, wastedInDebt = 0 } = queueOf(ctx, issuer);
   const hasDebt = isInDebt(ctx, issuer);
-  changeQueue(ctx, issuer, { openedAt: ctx.now, ...(!hasDebt && { withdrawnInDebt: undefined }) });
-  check(!hasDebt || withdrawnInDebt < DEBT_LIMIT.withdrawals, "RECALL_LIMIT", {
-    reason: `${withdrawnInDebt} of your notices were withdrawn during your debt for spreading them, so wait until it falls`,
+  changeQueue(ctx, issuer, { openedAt: ctx.now, ...(!hasDebt && { wastedInDebt: undefined }) });
+  check(!hasDebt || wastedInDebt < DEBT_LIMIT.wasted, "RECALL_LIMIT", {
+    reason: `${wastedInDebt} of your notices were withdrawn or had no place during your debt, so wait until it falls`,
   });
   if (openedAt === undefined || ctx.now - openedAt >= DEBT_LIMIT.interval) return;
   check(spreading < SPREADING_RECALLS_MAX, "RECALL_LIMIT", {
@@ -122,11 +124,11 @@ export function countOpening(ctx: Context, issuer: Id<"acct">): void {
   check(!hasDebt, "RECALL_LIMIT", { reason: "your debt for spreading notices allows one per hour" });
 }
 
-/** RC-12: other parties decide when the notices of the remaining causes end. */
-function countWithdrawal(ctx: Context, recall: Id<"rcll">): void {
+/** RC-12: counts a notice that is withdrawn, or waits at its source. Other parties control the remaining causes. */
+function countWastedNotice(ctx: Context, recall: Id<"rcll">): void {
   const [{ cause }, issuer] = [ctx.require(recalls, recall), originatorOf(ctx, recall)];
   if ((cause === "recall" || cause === "block" || cause === "failure") && isInDebt(ctx, issuer))
-    changeQueue(ctx, issuer, { withdrawnInDebt: (queueOf(ctx, issuer).withdrawnInDebt ?? 0) + 1 });
+    changeQueue(ctx, issuer, { wastedInDebt: (queueOf(ctx, issuer).wastedInDebt ?? 0) + 1 });
 }
 
 /** QU-2: the owner's earlier jobs are linked from the inspected lot, even if its goods have moved to a new one. */
@@ -230,7 +232,7 @@ export function openRecall(
 export function endRecall(ctx: Context, recall: Id<"rcll">, by: Id<"acct"> | undefined): void {
   ctx.put(recalls, recall, { ...ctx.require(recalls, recall), status: "WITHDRAWN" });
   ctx.emit(recallWithdrawn, { recall, by });
-  countWithdrawal(ctx, recall);
+  countWastedNotice(ctx, recall);
   if (!isQualityCause(ctx.require(recalls, recall).cause))
     return spreadFromSource(ctx, recall, ctx.require(recallSources, recall));
   // A preview cannot read the source.
@@ -276,7 +278,8 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   const { status, cause } = ctx.require(recalls, recall);
   const isOpen = status === "OPEN";
   if (isOpen && cause === "failure" && isOutsideInspection(ctx, { recall, from }, index)) return;
-  if (isOpen && isClosedTo(ctx, recall, link, payer !== undefined)) return;
+  const isFromAmendment = payer !== undefined && !isSameId(payer, blockerOf(ctx, recall));
+  if (isOpen && isClosedTo(ctx, recall, link, isFromAmendment)) return;
   if (!isOpen && cause === "block") endBlockWarning(ctx, recall, to);
   if (isOpen && to.kind === "unit" && isRepaired(ctx, recall, to.id)) return;
   if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id))

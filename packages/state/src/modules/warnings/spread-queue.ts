@@ -64,7 +64,7 @@ export function originatorOf(ctx: Context, id: Id<"rcll">): Id<"acct"> {
 }
 
 /** RC-15: a certifier can block and unblock without end, so the warnings that it starts use its queue and budget. */
-function blockerOf(ctx: Context, id: Id<"rcll">): Id<"acct"> | undefined {
+export function blockerOf(ctx: Context, id: Id<"rcll">): Id<"acct"> | undefined {
   return ctx.require(recalls, id).cause === "correction" ? ctx.get(qualitySources, id)?.blocker : undefined;
 }
 

@@ -22,7 +22,7 @@ import { choice, countSchema, measureSchema } from "../../../records/fields.ts";
 import { acct, machines } from "../../../records/identity.ts";
 import { batches, lotId, lots, writeOffs } from "../../../records/materials.ts";
 import { orders } from "../../../records/orders.ts";
-import { defectText, type Unit, unitId, units } from "../../../records/units.ts";
+import { defectText, partChangesField, type Unit, unitId, units } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
 import { requireAppointed } from "../../certification/assessors.ts";
 import { requireAccredited, requireIndependent } from "../../identity/guards.ts";
@@ -33,7 +33,7 @@ import { isInDelivery, unitsInspected } from "../../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../trade/orders/lifecycle.ts";
 import { changeUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { inspected } from "../../unit-lifecycle/events.ts";
-import { requireNotInTransit } from "../../unit-lifecycle/transitions.ts";
+import { requireNotInTransit, requireSameParts } from "../../unit-lifecycle/transitions.ts";
 import { markAdded } from "../../warnings/events.ts";
 import { countOpening, openQualityNotice } from "../../warnings/notices.ts";
 
@@ -57,15 +57,16 @@ export const inspect = operation({
     defect: trailing(defectText),
     /** F-15: replaces `values` and `defect` with a verdict, and the salted digest of a document that has them. */
     stated: trailing(tuple({ verdict: choice(["PASS", "FAIL"]), digest: digestSchema })),
+    ...partChangesField,
   },
   who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory that it has appointed",
   rights: { staff: ["production", "quality", "integration"], session: "daily", essential: "basic" },
   description:
-    "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance and you report no `defect`, which is a public description. To keep both off the ledger, give the verdict in `stated` instead. The maker must still own the unit and must not have shipped it.",
-  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "MEASUREMENTS_MISMATCH"],
+    "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance and you report no `defect`, which is a public description. To keep both off the ledger, give the verdict in `stated` instead. The maker must still own the unit and must not have shipped it. For a pass, `partChanges` must match if it is set.",
+  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "MEASUREMENTS_MISMATCH", "TERMS_CHANGED"],
   events: [inspected, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.unit],
-  run(ctx, { unit: id, instrument, values, digest, standard, defect, stated }) {
+  run(ctx, { unit: id, instrument, values, digest, standard, defect, stated, partChanges }) {
     const unit = ctx.require(units, id);
     const inspector = ctx.acting;
     const role = requireInspector(ctx, unit, standard);
@@ -77,6 +78,7 @@ export const inspect = operation({
     check(stated === undefined || defect === undefined, "MEASUREMENTS_MISMATCH");
     const verdict = stated?.verdict ?? (defect === undefined ? byTolerances : "FAIL");
     if (role === "lab") requireLaboratory(ctx, unit, verdict);
+    if (verdict === "PASS") requireSameParts(unit, partChanges);
     changeUnit(ctx, id, { quality: verdict, isVerdictStated: stated !== undefined });
     const job = ctx.require(jobs, unit.job);
     changeJob(ctx, unit.job, verdict === "PASS" ? { passed: job.passed + 1 } : { failed: job.failed + 1 });

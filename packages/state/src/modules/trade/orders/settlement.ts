@@ -51,7 +51,7 @@ import type { Side } from "../../../records/reputation.ts";
 import { units } from "../../../records/units.ts";
 import type { StateView } from "../../../store/keyspace.ts";
 import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../../arbitration/disputes.ts";
-import { certificateStatus } from "../../certification/standing.ts";
+import { certificateStatus, isInGoodStanding } from "../../certification/standing.ts";
 import { postKitFee } from "../../designs/kits/module.ts";
 import { isLicenceFree } from "../../designs/licences/module.ts";
 import { postRoyalties } from "../../designs/royalty-split.ts";
@@ -413,15 +413,18 @@ function hasLostLotCertificate(ctx: Context, order: Order): boolean {
   const reserved = distinct(open.flatMap((job) => ctx.require(jobs, job).lots.map((it) => it.lot)));
   const issued = distinct(reserved.flatMap((lot) => ctx.require(lots, lot).certificates));
   return issued.some((id) => {
-    const standing = certificateStatus(ctx, id, ctx.now);
-    const isRequired = includesId(terms.lotStandards, ctx.require(certificates, id).standard);
-    return isRequired && (standing === "REVOKED" || standing === "FLAGGED" || wasFlagged(ctx, order, id));
+    const { standard, revokedBy } = ctx.require(certificates, id);
+    return (
+      includesId(terms.lotStandards, standard) && (revokedBy !== undefined || wasFlagged(ctx, order, id))
+    );
   });
 }
 
-/** whether the certificate's accreditation or issuer has been suspended since the maker committed. */
+/** whether the certificate's accreditation or issuer is out of good standing, or was after the commitment. */
 function wasFlagged(ctx: Reader, order: Order, id: Id<"cert">): boolean {
-  const { holder, reinstatedAt } = ctx.require(accreditations, ctx.require(certificates, id).accreditation);
+  const { accreditation } = ctx.require(certificates, id);
+  if (!isInGoodStanding(ctx, accreditation)) return true;
+  const { holder, reinstatedAt } = ctx.require(accreditations, accreditation);
   const { restrictedAt } = ctx.require(participants, holder);
   return [reinstatedAt, restrictedAt].some((it) => it !== undefined && it >= commitTime(order));
 }
@@ -624,7 +627,7 @@ function isBlockedByThirdParty(ctx: Reader, order: Order): boolean {
   const isCovered = (counts: CertificateTest) => areCertified(ctx, order.units, order.terms, counts);
   // An issuer or its overseer could otherwise give the bond to the buyer by ending a certificate, or by replacing it late.
   if (obstacles.has("certificates"))
-    return isCovered((id) => certificateStatus(ctx, id, ctx.now) !== "EXPIRED");
+    return isCovered((id) => certificateStatus(ctx, id, ctx.now) !== "EXPIRED" || wasFlagged(ctx, order, id));
   if (obstacles.size > 0 || order.wasUnblockedLate === true) return true;
   const isTimely = (id: Id<"cert">) => ctx.require(certificates, id).issuedAt + SHIPPING_TIME_MIN <= ctx.now;
   const wasUsable = (id: Id<"cert">) => isValid(ctx, id) && isTimely(id) && !wasFlagged(ctx, order, id);

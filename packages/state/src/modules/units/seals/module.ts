@@ -233,13 +233,13 @@ const resume = operation({
   },
 });
 
-/** SE-7: a receiver that has checked the seal must not get the unit without it. */
+/** SE-7: a receiver that has checked the seal must not get the unit, or any assembly above it, without it. */
 function countAsPartChange(ctx: Context, id: Id<"unit">): void {
   const unit = ctx.require(units, id);
   requireNotInTransit(unit);
   requireNotInDelivery(ctx, unit);
+  changeUnit(ctx, id, { partChanges: (unit.partChanges ?? 0) + 1 });
   if (unit.parent !== undefined) countAsPartChange(ctx, unit.parent);
-  else changeUnit(ctx, id, { partChanges: (unit.partChanges ?? 0) + 1 });
 }
 
 const retire = operation({
