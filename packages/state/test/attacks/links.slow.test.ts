@@ -4,11 +4,12 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Named } from "../../src/engine/registry.ts";
 import { marksOf } from "../../src/modules/warnings/marks.ts";
 import { publicJobs } from "../../src/records/fabrication.ts";
-import { batchDetails } from "../../src/records/materials.ts";
+import { batchDetails, pieceLabels } from "../../src/records/materials.ts";
 import { type RecallSubject, recalls } from "../../src/records/recalls.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { enact } from "../modules/governance/support.ts";
+import { TestBatch } from "../modules/materials/piece-fixture.ts";
 import { digestOf } from "../support/parties.ts";
 
 let it: BatchFixture;
@@ -89,6 +90,15 @@ describe("inputs that a reversal returned", () => {
     expect(warningsOn(ofLot(back))).toEqual(expected);
     it.mustSend("Cert", { kind: "lot.unblock", lot: root });
     expect(warningsOn(ofLot(back))).toEqual([]);
+  });
+
+  test("CO-2 PC-9 their labels show a recall that was still spreading", () => {
+    const [pieces, own] = [new TestBatch(it).id, it.imported()];
+    const batch = batchOf([...of(pieces, 1), ...of(it.split(own, 10))]);
+    const back = restoredBy(it.recallOp(ofLot(own)), it.reverseOp(batch, 10, of(pieces, 1)));
+    expect(warningsOn(ofLot(back))).toEqual(["recall"]);
+    const labels = it.view.get(pieceLabels, { batch: pieces, first: 0 });
+    expect(labels?.map((label) => warningsOn(ofLot(label.lot)))).toEqual([["recall"], []]);
   });
 
   test("CO-2 they cannot outrun the failure of their batch", () => {

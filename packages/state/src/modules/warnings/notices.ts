@@ -1,6 +1,6 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
 
-import { assert, DAY, equalBytes, HOUR, type Id, type Nanos } from "@touchmark/core";
+import { assert, DAY, equalBytes, HOUR, type Id, must, type Nanos } from "@touchmark/core";
 import { isSameId, withoutId } from "../../engine/checks.ts";
 import { budgetLevel } from "../../engine/limits/budgets.ts";
 import { companyBudgetOf } from "../../engine/limits/queued-work.ts";
@@ -288,6 +288,9 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   const isNew =
     (from.kind === "version" && to.kind === "job") ||
     passRecall(ctx, recall, markOf(ctx, recall, from), link, "spread");
+  // PC-9: none of the earlier lots of returned pieces gets this mark.
+  if (isOpen && isNew && link.kind === "mayContainNow" && to.kind === "lot")
+    showLotOnLabels(ctx, to.id, must(link.author, "the author of a correction"));
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
   if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
 }
