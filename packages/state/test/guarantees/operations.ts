@@ -26,6 +26,7 @@ export const BATCH_SIZE = 8;
 export const reason = "Defect";
 export const NEXT_NUMBERS = { reference: "DN-NEXT", ssccs: ["106141411234567897"] };
 export const CREDIT_TERMS = { period: 60n * DAY, lateInterest: { bpsPerYear: 0, capBps: 0 } };
+export const CHOICE_TIME = 5n * DAY;
 export const LOGGER = { key: hex(keyOf("logger")), limits: [{ measure: "temperature", min: 0, max: 1 }] };
 
 /** The number of a batch from before the deal. All other batches compete for one series of serial numbers. */
@@ -264,7 +265,7 @@ export function requestQuotes(world: World, terms: Fields, maxUnitPrice: number,
     },
     bidding: isSealed ? { kind: "sealed", revealsBy: world.inDays(2) } : { kind: "open", tick: 1 },
     closesAt: world.inDays(1),
-    chooseBy: world.inDays(5),
+    chooseBy: world.now + CHOICE_TIME,
     dueAt: world.inDays(40),
   };
 }

@@ -104,7 +104,13 @@ export function* tender(deal: Deal, agreement: Fields, price: number): Stages<st
   world.wait(DAY);
   const bid = world.view.bidOf("Maker", rfq);
   if (bid !== undefined) yield* step(deal, "Buyer", { kind: "rfq.choose", bid });
-  return eventsOf(world.steps, "rfq.bidEnded").find((it) => it.bid === bid)?.order;
+  const won = () =>
+    eventsOf(world.steps, "rfq.bidEnded").find(
+      (it) => it.rfq === rfq && it.bidder === "Maker" && it.order !== undefined,
+    )?.order;
+  // Until the time to choose has passed, the maker must expect an order.
+  if (won() === undefined) world.wait(ops.CHOICE_TIME);
+  return won();
 }
 
 /** If the arbiter upholds the buyer's complaint, the first unit is void. The loser pays the arbiter. */

@@ -125,8 +125,11 @@ function* checkPassports({ world: { steps, view } }: Deal): Iterable<Violation> 
 
 function* checkAssemblies({ world: { steps, view } }: Deal): Iterable<Violation> {
   const partsOf = (at: View, id: string) => at.stock().flatMap((it) => (it.assembly === id ? [it.id] : []));
+  // A passport still lists these, as revoked.
+  const revoked = eventsOf(steps, "certificate.revoked").map((it) => it.certificate);
   for (const step of steps)
     for (const { certificate, subject } of eventsOf([step], "certificate.issued")) {
+      if (revoked.includes(certificate)) continue;
       const unit = view.stock().find((it) => it.id === subject.id && it.claims.includes(certificate));
       if (unit !== undefined && partsOf(step.after, unit.id).join() !== partsOf(view, unit.id).join())
         yield { outcome: "a certificate covers an assembly with other parts", details: unit.id };
