@@ -72,8 +72,9 @@ test("a factory network offers the shop only after a vote, which needs no restar
   await page.getByRole("link", { name: "Open a recall" }).waitFor();
   expect(await page.locator("main .items a").count()).toBeLessThanOrEqual(25);
   await checkLayout(page, "factory tasks");
-  await page.getByLabel("Search tasks").fill("card");
-  await page.getByText("No task matches").waitFor();
+  await page.getByLabel("Search tasks").fill("publish");
+  await page.getByRole("link", { name: "Publish the offer" }).waitFor();
+  expect(await page.getByRole("link", { name: "Publish your prices" }).count()).toBe(0);
   await page.getByLabel("Search tasks").fill("BOM");
   await page.getByRole("link", { name: "Set the bill" }).waitFor();
   await checkLayout(page, "factory task search");

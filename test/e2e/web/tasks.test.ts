@@ -17,8 +17,9 @@ test("a certifier finds a task with Ctrl-K, picks a design, and reviews the cert
   const page = await visit("/tasks", "certifier");
   const links = page.locator("main .items a");
   await links.getByText("Issue a certificate").waitFor();
-  await page.getByLabel("Search tasks").fill("mint");
-  await page.getByText("No task matches").waitFor();
+  await page.getByLabel("Search tasks").fill("money");
+  await links.getByText("Issue a certificate").waitFor({ state: "detached" });
+  expect(await links.allTextContents()).not.toContain("Mint money");
   await page.getByLabel("Include the tasks of other roles").check();
   await links.getByText("Mint money").waitFor();
 

@@ -71,8 +71,11 @@ export const COMMON_TASKS: readonly TaskGroup<string>[] = [
     title: "Money",
     tasks: ["finance.advance.accept", "finance.invoice.pay", "purchase.credit.create", "pay.transfer"],
   },
-  { title: "Staff", tasks: ["participant.approval.approve", "participant.staff.appoint"] },
-  { title: "Orders", tasks: ["order.buy", "trade.rfq.create", "service.warranty.create"] },
+  {
+    title: "Staff",
+    tasks: ["participant.approval.approve", "participant.staff.invite", "participant.staff.appoint"],
+  },
+  { title: "Orders", tasks: ["order.buy", "service.warranty.create"] },
 ];
 
 /** The groups with the `offered` tasks of a user who has these traits, up to the limit. */

@@ -24,7 +24,7 @@ export interface DashboardView {
   readonly roles: readonly Role[];
   /** Staff with one of these roles start here, whatever the company's roles. */
   readonly staff?: readonly StaffRole[];
-  readonly action: readonly [label: string, href: string];
+  readonly action?: readonly [label: string, href: string];
   readonly stats: readonly Panel[];
   readonly cards: readonly Panel[];
   /** A card of the page's full width. */
@@ -57,7 +57,6 @@ export const DASHBOARDS: readonly DashboardView[] = [
     label: "Production and sales",
     roles: ["maker"],
     staff: ["production", "finance"],
-    action: ["See orders", "/orders"],
     stats: [ordersDueStat, totalStat("Output", "made"), yieldStat, totalStat("Sales", "sales")],
     cards: [
       ordersDue,

@@ -63,7 +63,7 @@ export function HomePage() {
     isCurrent: it === view,
   }));
   // An auditor shares the certifier's dashboard, but cannot certify.
-  const action = view && (view.name !== "certifier" || me?.roles.includes("certifier")) && (
+  const action = view?.action && (view.name !== "certifier" || me?.roles.includes("certifier")) && (
     <ButtonLink variant="primary" href={view.action[1]}>
       {view.action[0]}
     </ButtonLink>
