@@ -32,14 +32,14 @@ taskStories("parts", {
     await story.run("purchase create PUR-7 --from sue --line sue/SK4012=300 --as mia");
     await story.run("purchase confirm PUR-7 --as sue");
     await story.run("shipment despatch DN-7 --purchase PUR-7 --part SK4012=100 --as sue");
-    await story.run("shipment receive DN-7 --as mia");
+    await story.run("shipment receive PUR-7 --line SCREW-M4@A=100 --as mia");
     const { lots } = await story.json<{ lots: string[] }>(
       "production lot quarantine S-1 --quantity 30 --as mia",
     );
     expect(await story.run(`production lot show ${lots[0]} --as mia`)).toMatch(/sue +PUR-7 +DN-7/);
     expect(await story.run(`production lot show ${lots[0]} --as max`)).not.toContain("PUR-7");
-    await story.run("purchase create PUR-8 --outside-supplier Acme --line SCREW-M4=50 --as mia");
-    await story.run("purchase receive PUR-8 --line SCREW-M4=20 --batch A-1 --delivery-note LS-8 --as mia");
+    await story.run("purchase create PUR-8 --from Acme --line SCREW-M4=50 --as mia");
+    await story.run("shipment receive PUR-8 --line SCREW-M4=20 --batch A-1 --delivery-note LS-8 --as mia");
     await story.run("production batch inspect A-1 --sample 5 --defective 5 --as mia");
     await story.run("production lot release A-1 --as mia");
     expect(await story.run("production lot show A-1 --as mia")).toMatch(

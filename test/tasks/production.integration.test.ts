@@ -140,8 +140,8 @@ taskStories("production", {
   async "a history shows an outside delivery and its return, but not their splits"(story) {
     await story.run("part create CAP-9 --as mia");
     const { lot } = await story.json("production lot import CAP-9 9 --number HEAT-9 --as mia");
-    await story.run(`shipment delivery create DN-9 --to Ems --lot ${lot}=4 --as mia`);
-    await story.run("shipment delivery take-back DN-9 --reason Unwanted --as mia");
+    await story.run(`shipment despatch DN-9 --to Ems --lot ${lot}=4 --as mia`);
+    await story.run("shipment receive DN-9 --reason Unwanted --as mia");
     const mia = await story.as("mia");
     const titlesOf = async (id: string) => {
       const { items } = await mia.api.call(listHistory, { id });
@@ -393,7 +393,7 @@ taskStories("production", {
     expect(await mia("production trace BEARING")).toContain("K-1");
     await mia("shipment despatch KN-3 --to sue --part BEARING=1");
     expect(await where("KSN-001", "mia")).toMatch(/IN_TRANSIT.*sue.*KN-3/s);
-    await mia("shipment delivery create KN-4 --to Weser --serial KSN-010..KSN-011");
+    await mia("shipment despatch KN-4 --to Weser --serial KSN-010..KSN-011");
     expect(await mia("production trace KSN-011")).toMatch(/Delivered to Weser.*delivery note KN-4, \d{4}-/);
     expect(await mia("production trace KN-4")).toContain("Weser");
     expect(await where("KSN-011", "max")).toBe(known);

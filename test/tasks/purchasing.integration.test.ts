@@ -27,11 +27,16 @@ taskStories("purchasing", {
     await story.example(purchasing.rejectPurchaseChange);
     await story.example(purchasing.closePurchase);
 
-    await story.run(
-      'purchase create PO1002 --outside-supplier Acme --line "R100K=800 at 0.01" --currency USD --as mia',
+    await story.run('purchase create PO1002 --from Acme --line "R100K=800 at 0.01" --currency USD --as mia');
+    await story.interrupted('shipment receive PO1002 --line "R100K=300 batch A077" --as mia');
+    expect(await story.failure("shipment receive PO1002 --line BOLT=1 --as mia")).toContain(
+      "line 1: 500pcs of R100K",
     );
-    await story.example(purchasing.receivePurchase);
-    await story.run("purchase receive PO1002 --as mia");
+    await story.interrupted("shipment receive --from Acme --line R100K=50 --batch A078 --as mia");
+    expect(await story.read(purchasing.listShipments)).toMatch(
+      /Batch A078 +RECEIVED +Incoming +Acme.*50pcs of R100K.*Batch A077.*300pcs/s,
+    );
+    await story.run("shipment receive PO1002 --as mia");
     expect(await story.run("purchase list --as mia")).toMatch(/PO1002 +COMPLETED/);
 
     await story.run('purchase create PO1003 --from sue --line "R100K=10 at 7.77" --hide-prices --as mia');
@@ -58,18 +63,23 @@ taskStories("purchasing", {
     const run = (line: string) => story.run(`${line} --as mia`);
     await story.example(purchasing.setPartner);
     for (const part of ["BRASS --unit kg", "STEM", "VALVE"]) await run(`part create ${part}`);
-    await run('purchase create PO71 --outside-supplier "Acme Metals" --line BRASS=20kg');
+    await run('purchase create PO71 --from "Acme Metals" --line BRASS=20kg');
     for (const heat of [1, 2]) {
-      await run(`purchase receive PO71 --line BRASS=10kg --batch HEAT-${heat}`);
+      await run(`shipment receive PO71 --line BRASS=10kg --batch HEAT-${heat}`);
       await run(`production batch create STEM 30 --number ST-${heat} --consumed HEAT-${heat}=3kg`);
       await run(`production batch create VALVE 30 --number VA-${heat} --consumed ST-${heat}=30`);
     }
-    const { link: replaced } = await story.example<{ link: string }>(purchasing.createDelivery);
+    const { link: replaced } = await story.json<{ link: string }>(
+      'shipment despatch DN-71 --to "Nord Pumps" --part VALVE=10 --customer-order 4500017 --as mia',
+    );
     await story.example(purchasing.replaceDeliveryLink);
-    await run("shipment delivery create DN-72 --to Weser --part VALVE=12");
+    await story.interrupted("shipment despatch DN-72 --to Weser --part VALVE=12 --as mia");
     // This outside customer has the name of a member.
-    await run("shipment delivery create DN-73 --to sue --part VALVE=8");
-    await run("shipment delivery create DN-74 --to Spared --lot VA-2=5");
+    await run('shipment despatch DN-73 --to "sue (outside the network)" --part VALVE=8');
+    expect(await story.failure("shipment despatch DN-75 --to sue --part VALVE=1 --as mia")).toContain(
+      "are both named",
+    );
+    await run("shipment despatch DN-74 --to Spared --lot VA-2=5");
     await run('service recall create --lot HEAT-1 --reason "Cracks under load"');
 
     const customers = await story.read(purchasing.listRecalledDeliveries);
@@ -86,7 +96,7 @@ taskStories("purchasing", {
     const mia = await story.as("mia");
     const open = (link: string) => readDelivery(new NodePassportSource(mia.api, mia.light), link);
     const seenWith = async (delivery: string) =>
-      await open((await purchasing.showDelivery(mia, { delivery })).link);
+      await open((await story.json<{ link: string }>(`shipment show ${delivery} --as mia`)).link);
     for (const delivery of ["DN-71", "DN-72", "DN-73"])
       expect(await seenWith(delivery)).toMatchObject({
         items: [{ recalls: [{ record: { reason: "Cracks under load" } }] }],
@@ -97,18 +107,43 @@ taskStories("purchasing", {
       items: [{ recalls: [{ record: { reason: "Cracks under load" } }] }],
     });
 
-    await story.example(purchasing.takeBackDelivery);
-    await run("shipment delivery take-back DN-72 --quantity 12 --reason Plated");
+    expect(await story.failure("shipment receive DN-71 --as mia")).toContain("give the reason");
+    expect(await run('shipment receive DN-71 --line VALVE=2 --reason "Wrong size"')).toContain(
+      "in quarantine",
+    );
+    await run("shipment receive DN-72 --reason Recalled");
     const { deliveries } = await readSupplyChain(mia, "HEAT-1");
     expect(
       Object.fromEntries(deliveries.map((it) => [it.goods.record?.delivery?.reference, it.quantity])),
     ).toEqual({ "DN-71": 8, "DN-73": 8 });
     await story.example(purchasing.offerDelivery);
-    expect(await story.read(purchasing.showDelivery)).toMatch(/10pcs +2pcs +8pcs/);
-    expect(await story.read(purchasing.listDeliveries)).toContain("Spared");
-    await run("participant staff invite cy --role warehouse");
+    expect(await run("shipment show DN-71")).toMatch(/10pcs +2pcs +8pcs/);
+    const listed: string[] = [];
+    for (let cursor: string | undefined = ""; cursor !== undefined; ) {
+      const page = await purchasing.listShipments(mia, { limit: 2, cursor: cursor || undefined });
+      listed.push(...page.items.map((it) => `${it.reference} ${it.status}`));
+      cursor = page.next;
+    }
+    expect(listed.slice(0, 7)).toEqual([
+      "DN-71 IN_TRANSIT",
+      "DN-74 DELIVERED",
+      "DN-73 DELIVERED",
+      "DN-72 CAME_BACK",
+      "DN-71 DELIVERED",
+      "Batch HEAT-2 RECEIVED",
+      "Batch HEAT-1 RECEIVED",
+    ]);
+    await story.interrupted("shipment reverse DN-74 --reason Early --as mia");
+    await run("shipment despatch ZN-1 --to Galvano --subcontract Plating --part VALVE=30");
+    expect(await run("shipment list --search galvano")).toMatch(/ZN-1 +AT_SUBCONTRACTOR/);
+    expect(await run("shipment receive ZN-1")).toContain("in your stock again");
+    await run("shipment despatch DN-76 --to Spared --part VALVE=30");
+    await run("participant staff invite cy --role warehouse --allow outside-delivery");
     await story.run("participant staff accept mia --as cy");
     expect(await story.run("purchase partner list --as cy --for mia")).toContain("Nord Pumps");
+    expect(await story.run("shipment reverse DN-76 --reason Early --as cy --for mia")).toContain(
+      "in quarantine",
+    );
     await story.example(purchasing.sharePartners);
     expect(await story.read(purchasing.listPartners)).toContain("quality@nord.example");
   },
@@ -154,8 +189,7 @@ taskStories("purchasing", {
     const { pallets } = await story.example<{ pallets: string[] }>(purchasing.despatchShipment);
     const scan = await checkLabels(story, pallets);
     await story.example(purchasing.handOverShipment);
-    expect(await story.run("shipment list --status IN_TRANSIT --of mia --as mia")).toContain("DN-1");
-    expect(await story.run("shipment list --status in_transit --as mia")).toContain("DN-1");
+    expect(await story.run("shipment list --status IN_TRANSIT --as mia")).toContain("DN-1");
     expect(await story.failure("purchase list --status BOGUS --as mia")).toContain("PLACED, CONFIRMED");
     expect(await story.failure("part list --after junk --as mia")).toContain("Invalid page cursor");
     expect(await story.failure("part show NOPE --as mia")).toContain("no part or design matches");

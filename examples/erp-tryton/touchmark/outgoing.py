@@ -147,13 +147,17 @@ def confirmation(sale):
 def despatch(shipment):
     moves = part_moves(shipment.outgoing_moves)
     purchase = only({it.sale and it.sale.touchmark_id for it in moves}, "purchase order")
-    if not purchase and not shipment.customer.touchmark_id:
-        body = {"delivery": shipment.number, "to": shipment.customer.name, "lots": used_lots(moves)}
+    body = {"reference": shipment.number, "lots": used_lots(moves)}
+    if purchase:
+        body["purchase"] = purchase
+    elif shipment.customer.touchmark_id:
+        body["to"] = shipment.customer.touchmark_id
+    else:
+        # The suffix keeps the goods from a member that has the customer's name.
+        body["to"] = f"{shipment.customer.name} (outside the network)"
         if orders := sorted({it.sale.reference for it in moves if it.sale and it.sale.reference}):
             body["customerOrder"] = ", ".join(orders)
-        return "shipment/delivery/create", body, shipment
-    receiver = {"purchase": purchase} if purchase else {"to": shipment.customer.touchmark_id}
-    return "shipment/despatch", {"reference": shipment.number, "lots": used_lots(moves), **receiver}, shipment
+    return "shipment/despatch", body, shipment
 
 
 def customer_return(move):
@@ -167,8 +171,9 @@ def customer_return(move):
     named = [it for it in sent if it.number == move.shipment.reference]
     delivery = only(named or sent, f"delivery of lot {lot.number} (enter its number as the return's reference)")
     item = [it for it, _ in totals_by_lot(delivery.outgoing_moves)].index(lot) + 1
-    body = {"delivery": delivery.number, "item": item, "quantity": total, "reason": f"Return {move.shipment.number}"}
-    return "shipment/delivery/take-back", body, move
+    body = {"shipment": delivery.number, "lines": [{"part": f"line {item}", "quantity": total}],
+            "reason": f"Return {move.shipment.number}"}
+    return "shipment/receive", body, move
 
 
 def supplier_return(move):

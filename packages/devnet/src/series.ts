@@ -95,13 +95,15 @@ export async function makeBatch(
   return lot;
 }
 
-export function despatchLot(
+export async function despatchLot(
   seller: TaskClient,
   { purchase }: Supply,
   lot: Id<"lot">,
   options?: Omit<Input<typeof despatchShipment.input>, "reference">,
 ) {
-  return despatchShipment(seller, { reference: uniqueName("DN"), purchase, lots: [{ id: lot }], ...options });
+  const input = { reference: uniqueName("DN"), purchase, lots: [{ id: lot }], ...options };
+  const { id, ssccs } = await despatchShipment(seller, input);
+  return { id: must(id, "the member's shipment"), ssccs };
 }
 
 /** Receives a shipment of one lot, and returns the customer's lot. */

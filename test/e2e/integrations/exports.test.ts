@@ -84,7 +84,6 @@ const NOT_RUN = [
   "part usage",
   "purchase show",
   "shipment show",
-  "shipment delivery show",
   "shipment delivery recalled",
   "purchase credit show",
   ...csvCommandPaths().filter((it) => it.startsWith("import ")),

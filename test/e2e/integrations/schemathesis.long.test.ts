@@ -56,7 +56,7 @@ async function knownValues() {
   await mia.task("part/create", { number: "NUT" });
   const { lot } = await mia.task("production/lot/import", { part: "NUT", quantity: "90" });
   const lines = [{ part: "NUT", quantity: "5" }];
-  await mia.task("purchase/create", { reference: "P1", outsideSupplier: "Acme", lines });
+  await mia.task("purchase/create", { reference: "P1", supplier: "Acme", lines });
   await mia.task("shipment/despatch", { reference: "D1", to: "sue", lots: [{ lot, quantity: "5" }] });
   const byArgument: Record<string, unknown> = { part: "NUT", lot, quantity: "2", "part=quantity": lines[0] };
   const known: Record<string, object> = {};

@@ -299,10 +299,8 @@ test("an outside customer gets a delivery link, and returns some of the goods", 
   });
   await tryton.press("stock.shipment.out", id, "wait");
   const number = await ship("P1");
-  const delivery = await devnet.json<{ customer: string; link: string }>(
-    `shipment delivery show ${number} --as mia`,
-  );
-  expect(delivery.customer).toContain("Nord Pumps");
+  const delivery = await devnet.json<{ receiver: string; link: string }>(`shipment show ${number} --as mia`);
+  expect(delivery.receiver).toContain("Nord Pumps");
   expect(await tryton.read("stock.shipment.out", { id }, ["touchmark_link"])).toMatchObject([
     { touchmark_link: expect.stringContaining(delivery.link.replace(new URL(delivery.link).origin, "")) },
   ]);

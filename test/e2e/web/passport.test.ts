@@ -16,7 +16,7 @@ import { scratchDirectory } from "../../support/devnet.ts";
 import { startSuccessorNode } from "../../support/successor-node.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { alterResponses, expectVisible, openBrowser, openTab, settled } from "./support/browser.ts";
-import { button, press, savedText, upload } from "./support/controls.ts";
+import { button, savedText, upload } from "./support/controls.ts";
 import { clientOf, memoryChip, uniqueName, webDevnet } from "./support/devnet.ts";
 
 const PAGE_BYTES_MAX = 150_000;
@@ -237,19 +237,18 @@ test("a visitor sees the passports of a piece and of its batch", async () => {
   expect(await page.locator("main").innerText()).toMatch(/B-Pin.*Declared by the maker/s);
 });
 
-test("a seller unlocks the name of the outside customer that received a serial number", async () => {
+test("a seller sees the name of the outside customer that received a serial number", async () => {
   await devnet.run("part create OUTSIDE-PUMP --as max");
   await devnet.run("production lot import OUTSIDE-PUMP 1 --serials OPU-001 --as max");
-  await devnet.run("shipment delivery create DN-70 --to Westwerk --serial OPU-001 --as max");
+  await devnet.run("shipment despatch DN-70 --to Westwerk --serial OPU-001 --as max");
   const page = await openBrowser(devnet.url, "/serials?q=OPU-001", "max");
-  await press(page, "Show names");
   await expectVisible(page.getByRole("heading", { name: "Delivered to Westwerk" }));
 });
 
 test("an outside customer sees a recall through its delivery link, without an account", async () => {
   await devnet.run("part create OUTSIDE-VALVE --as max");
   const { lot } = await devnet.json("production lot import OUTSIDE-VALVE 9 --as max");
-  const { link } = await devnet.json(`shipment delivery create DN-71 --to Nord --lot ${lot}=4 --as max`);
+  const { link } = await devnet.json(`shipment despatch DN-71 --to Nord --lot ${lot}=4 --as max`);
   await devnet.run(`service recall create --lot ${lot} --reason "The valve leaks" --as max`);
   const page = await openTab(new URL(must(link, "the link")).pathname);
   expect(await resultOf(page)).toBe("This delivery has recalled goods");

@@ -146,9 +146,10 @@ test("a supplier registers a lot and sells a part of it, which the maker receive
     lots: goods,
     price,
   });
-  await goTo(page, `/shipments/${idToText("ship", id)}`, "max");
+  await goTo(page, `/shipments/${idToText("ship", id ?? expect.unreachable())}`, "max");
   await page.getByText(/9\.00/).first().waitFor();
-  await submitForm(page, "Receive the shipment");
+  await page.getByRole("link", { name: "Receive goods" }).click();
+  await press(page, "Receive goods");
   await goTo(page, "/workshop/materials", "max");
   expect(await row.filter({ hasText: "In stock" }).innerText()).toMatch(/1\.5\skg/);
   await page.getByLabel("Search this list").fill("unobtainium");

@@ -1,5 +1,5 @@
 import { creditNotes, recalls, shipments } from "@touchmark/state";
-import { resolve, resolvePreferred } from "@touchmark/tasks/internal";
+import { findOutsideDelivery, resolve, resolvePreferred } from "@touchmark/tasks/internal";
 import { readCreditCharge, readReceiptCharge } from "@touchmark/tasks/internal/invoices";
 import { findShipment } from "@touchmark/tasks/internal/purchasing";
 import { exportCommand } from "../invoices/invoice-export.ts";
@@ -9,22 +9,14 @@ import { documentCommand } from "../session/document-command.ts";
 const packingSlip = documentCommand(
   "shipment packing-slip <shipment>",
   {
-    summary: "Save a shipment's packing slip as PDF",
+    summary: "Save a shipment's packing slip or delivery note as PDF",
     argument: "The shipment's reference or id",
     examples: ["shipment packing-slip DN-1 --as max"],
   },
-  async ({ shipmentPackingSlip }, client, name) =>
-    shipmentPackingSlip(client, (await findShipment(client, name)).id),
-);
-
-const deliveryNote = documentCommand(
-  "shipment delivery note <delivery>",
-  {
-    summary: "Save an outside customer's delivery note as PDF",
-    argument: "Your number for the delivery",
-    examples: ["shipment delivery note DN-71 --as mia"],
-  },
-  ({ deliveryNoteDocument }, client, reference) => deliveryNoteDocument(client, reference),
+  async ({ deliveryNoteDocument, shipmentPackingSlip }, client, name) =>
+    (await findOutsideDelivery(client, name))
+      ? deliveryNoteDocument(client, name)
+      : shipmentPackingSlip(client, (await findShipment(client, name)).id),
 );
 
 const notices = documentCommand(
@@ -61,4 +53,4 @@ const creditExport = exportCommand(
   async ({ client }, name) => readCreditCharge(client, (await resolve(client, creditNotes, name)).id),
 );
 
-export const addCommands = commands(packingSlip, deliveryNote, notices, receiptExport, creditExport);
+export const addCommands = commands(packingSlip, notices, receiptExport, creditExport);

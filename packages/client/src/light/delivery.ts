@@ -5,6 +5,7 @@ import {
   batches,
   type DeliveredGoods,
   type DeliveryItem,
+  type DeliveryNote,
   deliveryLinks,
   designVersions,
   type Keyspace,
@@ -24,6 +25,15 @@ const RECALLS_SHOWN_MAX = 256;
 
 export function deliveryUrl(base: string, token: Digest): string {
   return pageUrl(base, DELIVERY_PREFIX + bytesToHex(token));
+}
+
+/** A delivery to a subcontractor names its step instead of a customer's order. */
+export const SUBCONTRACT_PREFIX = "Subcontracted: ";
+
+export function subcontractOf({ customerOrder }: Pick<DeliveryNote, "customerOrder">): string | undefined {
+  return customerOrder?.startsWith(SUBCONTRACT_PREFIX)
+    ? customerOrder.slice(SUBCONTRACT_PREFIX.length)
+    : undefined;
 }
 
 async function titleOf(source: PassportSource, { version: id }: DeliveredGoods): Promise<string | undefined> {

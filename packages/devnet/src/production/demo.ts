@@ -56,7 +56,7 @@ async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): P
   out.note("Mia rejects it. Max releases it from quarantine, and sends it to Cy.");
   const attempt = sendUnchecked(
     await actors.as("cy"),
-    op("shipment.receive", { shipment: resale.id, differences: [] }),
+    op("shipment.receive", { shipment: must(resale.id, "the shipment"), differences: [] }),
   );
   await expectRefusal(
     demo,

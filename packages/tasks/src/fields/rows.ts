@@ -78,6 +78,13 @@ export const ROWS = {
     optional(" at ", "Unit price", MONEY),
     optional(" by ", "Due", { kind: "date" }),
   ),
+  receiptLine: row(
+    "line",
+    PART,
+    AMOUNT,
+    optional(" batch ", "Supplier's batch"),
+    optional(" best before ", "Best before", { kind: "date" }),
+  ),
   billLine: row("part", PART, optional("|", "Substitute", PART.editor), AMOUNT, UPPER_AMOUNT),
   coAuthor: row("co-author", column("", "Co-author", PARTICIPANT), column("=", "Share", PERCENT)),
   original: row("design", DESIGN, optional("=", "Share", PERCENT)),

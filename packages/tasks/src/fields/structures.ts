@@ -23,6 +23,16 @@ export const PURCHASE_LINE: Structure = {
   },
 };
 
+export const RECEIPT_LINE: Structure = {
+  name: "ReceiptLine",
+  members: {
+    part: { hint: `${PART.hint}. "line 2" names an expected line` },
+    quantity: OPTIONAL_QUANTITY,
+    batchNumber: { prefix: " batch ", hint: "An outside supplier's batch number", isOptional: true },
+    bestBefore: { prefix: " best before ", hint: "A date such as 2027-02-01", isOptional: true },
+  },
+};
+
 export const BILL_LINE: Structure = {
   name: "BillLine",
   members: {

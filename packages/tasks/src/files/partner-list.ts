@@ -3,6 +3,7 @@ import { InputError, ignoreDenial } from "@touchmark/client";
 import {
   decryptReleasedKey,
   type EncryptionKeyPair,
+  encryptionKeyPairOf,
   encryptReleasedKey,
   newEncryptionKeyPair,
   recipientOfSigningKey,
@@ -13,6 +14,7 @@ import {
   type Digest,
   equalBytes,
   type Id,
+  idToText,
   portableHasher,
   utf8ToBytes,
 } from "@touchmark/core";
@@ -23,18 +25,20 @@ import {
   PARTNER_KEY_COPIES_MAX,
   PARTNERS_PER_OPERATION_MAX,
   participants,
+  partnerIndexes,
   partnerKeys,
   partnerLists,
 } from "@touchmark/state";
-import { listStaff } from "../records/staff.ts";
+import { listEmployers, listStaff } from "../records/staff.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { TaskClient } from "../runtime/client.ts";
+import { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { type Run, storageName } from "../runtime/run.ts";
 import { decryptionKeyOf, unlockKey } from "./file-key.ts";
 
 export const PARTNER_NAME_BYTES_MAX = 100;
 export const PARTNER_CONTACT_BYTES_MAX = 600;
+export const OUTSIDE_SUFFIX = " (outside the network)";
 /** Validators see the size, which must not reveal the length of a name. */
 const PADDING_BYTES = 128;
 const SPACE = 0x20;
@@ -49,7 +53,7 @@ export interface Partner {
   readonly contact: string;
 }
 
-/** By signing key and list. A browser would otherwise ask for the passphrase on every page. */
+/** By signing key and list, for a host that does not keep them with a session. */
 const unlockedKeys = new Map<string, EncryptionKeyPair>();
 
 function derive({ secret }: EncryptionKeyPair, purpose: string): Digest {
@@ -89,10 +93,18 @@ async function decryptPartner(key: EncryptionKeyPair, reference: Digest, details
   return { name, contact: contact.join("\n") };
 }
 
+async function keepKey(client: TaskClient, { secret }: EncryptionKeyPair): Promise<void> {
+  const [kept, company] = [client.options.keptPartnerKeys, idToText("acct", await client.me())];
+  if (!equalBytes(kept?.get(company) ?? new Uint8Array(), secret)) await kept?.set(company, secret);
+}
+
 /** Also tries the company's previous signing key, which this computer may still have. */
 async function unlockList(client: TaskClient, fingerprint: Digest, companyKey: Uint8Array | undefined) {
   const company = await client.me();
   const binding = { chainId: client.chainId, registrant: company, digest: fingerprint };
+  const kept = client.options.keptPartnerKeys?.get(idToText("acct", company));
+  const keptKey = kept && encryptionKeyPairOf(kept);
+  if (keptKey && equalBytes(derive(keptKey, "fingerprint"), fingerprint)) return keptKey;
   const previous = companyKey && client.options.for === undefined ? [companyKey] : [];
   for (const signingKey of [await client.publicKey(), ...previous]) {
     const copy = await client.get(partnerKeys, { company, key: signingKey });
@@ -100,13 +112,27 @@ async function unlockList(client: TaskClient, fingerprint: Digest, companyKey: U
     const name = bytesToHex(concatBytes(signingKey, fingerprint, copy));
     if (unlockedKeys.has(name)) return unlockedKeys.get(name);
     // A client that only reads cannot unlock a key.
-    const own = decryptionKeyOf(await unlockKey(client, signingKey).catch(() => undefined));
+    const own = decryptionKeyOf(
+      client.options.readingKey ?? (await unlockKey(client, signingKey).catch(() => undefined)),
+    );
     const key = own && decryptReleasedKey(own, binding, copy);
     if (key === undefined || !equalBytes(derive(key, "fingerprint"), fingerprint)) continue;
     unlockedKeys.set(name, key);
     return key;
   }
   return undefined;
+}
+
+/** Keeps the keys of the caller's list and of its employers' lists. Call it while the caller's key is unlocked. */
+export async function keepPartnerKeys(client: TaskClient): Promise<void> {
+  const employers = (await listEmployers(client)).map(
+    (it) => new TaskClient({ ...client.options, for: it.company }),
+  );
+  for (const reader of [client, ...employers]) {
+    const head = await getIfReadable(reader, partnerLists, { company: await reader.me() });
+    const key = head && (await unlockList(reader, head.fingerprint, undefined));
+    if (key !== undefined) await keepKey(reader, key);
+  }
 }
 
 /** A browser's sign-on key can only sign, so the server encrypts the list's key to a temporary one. */
@@ -166,17 +192,22 @@ export class PartnerList {
     this.key = key;
   }
 
-  /** Proven and complete. A caller without the key gets numbers instead of names. */
-  static async read(client: TaskClient): Promise<PartnerList> {
+  /** Proven, and complete unless it is read for `only` one partner. A caller without the key gets numbers instead of names. */
+  static async read(client: TaskClient, only?: Digest): Promise<PartnerList> {
     const company = await client.me().catch(() => undefined);
     const head = company && (await getIfReadable(client, partnerLists, { company }));
     if (company === undefined || head === undefined) return new PartnerList(client, newEncryptionKeyPair());
     const key = client.options.partnerKey
       ? await unlockThroughServer(client, head.fingerprint)
       : await unlockList(client, head.fingerprint, head.companyKey);
+    if (key !== undefined) await keepKey(client, key);
     const list = new PartnerList(client, key);
-    const indexes = Array.from({ length: head.count }, (_, index) => ({ company, index }));
-    for (const [index, entry] of (await client.getMany(outsidePartners, indexes)).entries()) {
+    const indexes = only
+      ? [(await client.get(partnerIndexes, { company, reference: only })) ?? []].flat()
+      : Array.from({ length: head.count }, (_, index) => index);
+    const entries = await client.getMany(outsidePartners, indexes.map((index) => ({ company, index })));
+    for (const [at, index] of indexes.entries()) {
+      const entry = entries[at];
       if (entry === undefined) continue;
       const [{ reference, details }, number] = [entry, index + 1];
       const known = key && (await decryptPartner(key, reference, details));
@@ -213,7 +244,7 @@ export class PartnerList {
 
   /** OP-1: a company chooses these names freely, so they never appear without this suffix. */
   describe(reference: Digest | string): string {
-    return `${this.get(reference)?.name ?? "A partner"} (outside the network)`;
+    return `${this.get(reference)?.name ?? "A partner"}${OUTSIDE_SUFFIX}`;
   }
 
   /** Finds a partner by its number, its name or the name with which it was created. */
@@ -221,6 +252,11 @@ export class PartnerList {
     const number = NUMBERED.exec(name)?.[1];
     if (number !== undefined) return this.all[Number(number) - 1];
     return this.byName.get(tidyName(name).toLowerCase()) ?? this.get(this.referenceOf(name));
+  }
+
+  /** Unlike `find`, it also answers without the key. */
+  has(name: string): boolean {
+    return !this.isLocked && this.find(name) !== undefined;
   }
 
   resolve(name: string): Partner {
@@ -274,6 +310,8 @@ export class PartnerList {
     const [client, listKey] = [this.client, this.requireKey()];
     const [company, fingerprint] = [await client.me(), derive(listKey, "fingerprint")];
     const binding = { chainId: client.chainId, registrant: company, digest: fingerprint };
+    // The key of a new list is not on the ledger yet.
+    await keepKey(client, listKey);
     // A sign-on user reads through the server, and may be unable to list it as a colleague.
     const server = await client.options.partnerKey?.(newEncryptionKeyPair().publicKey);
     const found: Uint8Array[] = [server?.serverKey ?? (await client.publicKey())];
@@ -315,13 +353,15 @@ export class PartnerList {
 
 /** Finds or creates a partner. Submit `ops` before the operation that names it. */
 export async function partnerNamed(client: TaskClient, name: string | undefined) {
-  if (name === undefined) return { reference: undefined, ops: [] };
+  if (name === undefined) return { reference: undefined, name: "", notes: [], ops: [] };
   const list = await PartnerList.read(client);
-  return { reference: list.findOrAdd(name).reference, ops: await list.changes() };
+  const notes = list.find(name) ? [] : [`This adds ${name} to your partners outside the network.`];
+  const { reference } = list.findOrAdd(name);
+  return { reference, name: list.describe(reference), notes, ops: await list.changes() };
 }
 
 export async function describePartner(client: TaskClient, reference: Digest): Promise<string> {
-  return (await PartnerList.read(client)).describe(reference);
+  return (await PartnerList.read(client, reference)).describe(reference);
 }
 
 /** Gives new staff the key, if the company has a list and appoints them itself. */

@@ -14,6 +14,7 @@ const BY_NOTATION: Readonly<Record<string, Editor>> = {
   ImportColumn: ROWS.importColumn,
   ItemQuantity: ROWS.item,
   PurchaseLine: ROWS.purchaseLine,
+  ReceiptLine: ROWS.receiptLine,
   ShippingZone: ROWS.shippingZone,
   "design=count": ROWS.partCount,
   "lot=quantity": ROWS.lot,

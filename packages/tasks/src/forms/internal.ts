@@ -1,3 +1,4 @@
+export { ROWS } from "../fields/rows.ts";
 export type { Column, Editor, RowEditor } from "../runtime/field.ts";
 export * from "./audience.ts";
 export * from "./common-tasks.ts";

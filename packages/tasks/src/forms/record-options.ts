@@ -14,6 +14,8 @@ import { entityOfId, entityOfKind, partLabel, quantityText, shortIdText } from "
 import { type IdKind, idToText, MILLISECOND, toId } from "@touchmark/core";
 import { designs, designVersions, hasRole, participants, type Role } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
+import { MEMBER_SUFFIX } from "../files/partner-field.ts";
+import { OUTSIDE_SUFFIX, PartnerList } from "../files/partner-list.ts";
 import { candidates, kindOf, participantName } from "../records/names.ts";
 import { findPart } from "../records/part-lookup.ts";
 import { namedLots, namedUnits } from "../records/production-names.ts";
@@ -177,6 +179,32 @@ export async function participantOptions(
         ? []
         : [{ value: name, label: name, detail: [...words, country].join(" · ") }];
     });
+}
+
+/** The caller's outside partners come first. The last option adds the typed name as a new one. */
+export async function partnerOptions(client: TaskClient, typed: string): Promise<readonly PickerOption[]> {
+  const text = typed.replace(OUTSIDE_SUFFIX, "").replace(MEMBER_SUFFIX, "").trim();
+  const [list, members] = await Promise.all([
+    PartnerList.read(client),
+    participantOptions(client, undefined, text),
+  ]);
+  const isMember = (name: string) => members.some((it) => it.label.toLowerCase() === name.toLowerCase());
+  const outside = (name: string, label: string) => ({
+    value: isMember(name) ? name + OUTSIDE_SUFFIX : name,
+    label,
+    detail: "Outside the network",
+  });
+  const known = bestMatches(list.all, text, (it) => [it.name]).slice(0, OPTIONS_MAX);
+  const isNew = text !== "" && !list.isLocked && !list.has(text) && !isMember(text);
+  return [
+    ...known.map((it) => outside(it.name, it.name)),
+    ...members.map(({ value, label, detail }) => ({
+      value: list.has(value) ? value + MEMBER_SUFFIX : value,
+      label,
+      detail: `Member · ${detail}`,
+    })),
+    ...(isNew ? [{ ...outside(text, `Add “${text}”`), value: text + OUTSIDE_SUFFIX }] : []),
+  ];
 }
 
 function searchedKinds(): readonly IdKind[] {

@@ -74,7 +74,7 @@ const numberField = field
   .text("Batch number", "For example LOT-2031", { bytesMax: BATCH_NUMBER_BYTES_MAX })
   .flag("number");
 
-async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
+export async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
   const unit = unitOfVersion(await client.require(designVersions, input.part));
   const quantity = quantityIn(input.quantity, unit);
   const isSerialised = input.serials !== undefined || input.serialsFile !== undefined;
@@ -263,9 +263,10 @@ export const importLot = task({
   name: "production.lot.import",
   operations: ["lot.import", "licence.take"],
   audience: ["designer", "maker", "supplier"],
-  title: "Import stock",
-  summary: "Record opening stock, or goods from outside the network",
-  details: "Another company's part needs its consent, and a published design needs a licence.",
+  title: "Add opening stock",
+  summary: "Record stock that you already have",
+  details:
+    "For goods that arrive now, record a receipt instead. Another company's part needs its consent, and a published design needs a licence.",
   examples: ['SPACER-8 2000 --number ACME-77 --supplier "Acme Fasteners" --reference STOCK-1 --as mia'],
   input: {
     ...GOODS_FIELDS,

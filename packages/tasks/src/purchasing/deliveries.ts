@@ -1,41 +1,53 @@
 /** OP-3 to OP-6: deliveries to customers outside the network. */
-import { InputError, op } from "@touchmark/client";
-import { deliveryUrl } from "@touchmark/client/light";
-import { formatMeasurement, quantityIn } from "@touchmark/client/text";
-import { DIGEST_BYTES, type Digest, equalBytes, idToText, Quantity, toDigest } from "@touchmark/core";
+import { InputError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
+import { deliveryUrl, SUBCONTRACT_PREFIX, subcontractOf } from "@touchmark/client/light";
+import { formatMeasurement } from "@touchmark/client/text";
 import {
-  CORRECTION_REASON_BYTES_MAX,
+  DIGEST_BYTES,
+  type Digest,
+  equalBytes,
+  type Id,
+  idToText,
+  must,
+  Quantity,
+  toDigest,
+} from "@touchmark/core";
+import {
   countPositions,
   DELIVERY_ITEMS_MAX,
   DELIVERY_REFERENCE_BYTES_MAX,
   type DeliveryItem,
   deliveredLots,
   listPositions,
+  type OutsideDelivery,
   type Positions,
   patternSerial,
   pieceSeeds,
   quantityOutside,
+  shipmentReferences,
   toPositions,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { measurementField, wantedField } from "../fields/production.ts";
-import { LOT_QUANTITY, PART_QUANTITY } from "../fields/structures.ts";
-import { partField } from "../fields/version.ts";
-import { describePartner, PARTNER_NAME_BYTES_MAX, PartnerList } from "../files/partner-list.ts";
-import { serialsField } from "../production/pieces.ts";
-import { batchStockField, isOpenLot } from "../production/stock-changes.ts";
+import { describePartner, partnerNamed } from "../files/partner-list.ts";
+import { hasWarningBesidesReturn } from "../production/lot-recalls.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { resolveBatchLabel } from "../records/production-names.ts";
 import { warningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest } from "../runtime/task.ts";
+import type { Run } from "../runtime/run.ts";
 import { findDelivery, nameItem } from "./delivery-lookup.ts";
+import {
+  arrivalsOf,
+  describeExpected,
+  expectedBack,
+  type ReceiptLine,
+  requireAtMostSent,
+} from "./expected.ts";
 import { describeContent } from "./packing.ts";
 import { contentsOf } from "./packing-list.ts";
-import { pickGoods } from "./picking.ts";
+import { pickGoods, type Selection } from "./picking.ts";
 
 const REFERENCE = { bytesMax: DELIVERY_REFERENCE_BYTES_MAX };
 const DELIVERY = field.text("Delivery note", "Your number for the delivery", REFERENCE).positional();
@@ -48,76 +60,66 @@ async function linkOf(client: TaskClient, reference: string) {
   return { link: deliveryUrl(client.api.url, (await findDelivery(client, reference)).token) };
 }
 
-export const createDelivery = task({
-  name: "shipment.delivery.create",
-  operations: ["delivery.send"],
-  audience: ["designer", "maker", "supplier"],
-  title: "Deliver to an outside customer",
-  summary: "Send parts or lots to a customer that is not a member",
-  details:
-    "The goods leave your stock. With the delivery's link, the customer sees their certificates and recalls without an account.",
-  examples: ['DN-71 --to "Nord Pumps" --part VALVE=10 --customer-order 4500017 --as mia'],
-  input: {
-    delivery: DELIVERY,
-    to: field.text("Outside customer", "A new name adds a partner", { bytesMax: PARTNER_NAME_BYTES_MAX }),
-    customerOrder: field.text("Customer's order number", "The delivery note shows it", REFERENCE).optional(),
-    parts: wantedField("Parts", "For example PIN-8=500", partField()).structured(PART_QUANTITY),
-    lots: wantedField(
-      "Lots",
-      "A batch number or lot id, with or without a quantity, as in B200=500",
-      batchStockField(isOpenLot),
-    )
-      .structured(LOT_QUANTITY)
-      .under("Specific goods"),
-    serials: serialsField("Items of one batch, such as SN-001..SN-500").optional().under("Specific goods"),
-  },
-  async execute(client, input, run) {
-    const { delivery: reference, to, customerOrder } = input;
-    await run.submitOnly(async () => {
-      const { items: picked, goods } = await pickGoods(client, { ...input, units: undefined }, undefined);
-      const items = picked.flatMap((it) =>
-        it.kind === "lot" ? [{ lot: it.lot, quantity: it.quantity, positions: it.positions }] : [],
+export const SUBCONTRACT_BYTES_MAX = DELIVERY_REFERENCE_BYTES_MAX - SUBCONTRACT_PREFIX.length;
+
+interface DeliveryInput extends Selection {
+  readonly reference: string;
+  readonly customerOrder: string | undefined;
+  readonly subcontract: string | undefined;
+}
+
+export async function despatchOutside(client: TaskClient, run: Run, to: string, input: DeliveryInput) {
+  const { reference, subcontract } = input;
+  if (subcontract !== undefined && input.customerOrder !== undefined)
+    throw new InputError("a subcontracted step has no customer's order", "Give only one of them.");
+  const customerOrder = subcontract === undefined ? input.customerOrder : SUBCONTRACT_PREFIX + subcontract;
+  await run.submitOnly(async () => {
+    if (await getIfReadable(client, shipmentReferences, { sender: await client.me(), reference }))
+      throw referenceUsedError(reference);
+    const { items: picked, goods } = await pickGoods(client, input, undefined);
+    const items = picked.flatMap((it) =>
+      it.kind === "lot" ? [{ lot: it.lot, quantity: it.quantity, positions: it.positions }] : [],
+    );
+    if (items.length < picked.length)
+      throw new InputError(
+        "an item that has its own record cannot be delivered outside the network",
+        "Transfer it to a participant instead.",
       );
-      if (items.length < picked.length)
-        throw new InputError(
-          "an item that has its own record cannot be delivered outside the network",
-          "Transfer it to a participant instead.",
-        );
-      if (items.length > DELIVERY_ITEMS_MAX)
-        throw new InputError(
-          `the goods are in ${items.length} lots`,
-          `Send at most ${DELIVERY_ITEMS_MAX} lots in one delivery.`,
-        );
-      const partners = await PartnerList.read(client);
-      const isNew = partners.find(to) === undefined;
-      const partner = partners.findOrAdd(to).reference;
-      await client.confirm({
-        title: `Deliver ${reference} to ${partners.describe(partner)}`,
-        lines: contentsOf(goods).map((it) => ({
-          label: `Item ${it.item + 1}`,
-          value: describeContent(goods, it),
-        })),
-        notes: [
-          ...(isNew ? ["This adds a new partner to your list."] : []),
-          ...(await warningLines(
-            client.api,
-            items.map((it) => idToText("lot", it.lot)),
-          )),
-        ],
-      });
-      return [
-        ...(await partners.changes()),
-        op("delivery.send", { reference, partner, customerOrder, token: newToken(), items }),
-      ];
+    if (items.length > DELIVERY_ITEMS_MAX)
+      throw new InputError(
+        `the goods are in ${items.length} lots`,
+        `Send at most ${DELIVERY_ITEMS_MAX} lots in one delivery.`,
+      );
+    const partner = await partnerNamed(client, to);
+    await client.confirm({
+      title: `Despatch ${reference} to ${partner.name}`,
+      lines: contentsOf(goods).map((it) => ({
+        label: `Item ${it.item + 1}`,
+        value: describeContent(goods, it),
+      })),
+      notes: [
+        ...(subcontract === undefined ? [] : [`You expect the goods back after this step: ${subcontract}.`]),
+        ...partner.notes,
+        ...(await warningLines(
+          client.api,
+          items.map((it) => idToText("lot", it.lot)),
+        )),
+      ],
     });
-    return await linkOf(client, reference);
-  },
-  report: ({ input }) => ({
-    message: `Delivered ${input.delivery}. Give the customer this link.`,
-    next: [suggest("shipment.delivery.show", input.delivery)],
-  }),
-  output: (out) => ({ link: out.text("Link", (it) => it.result.link) }),
-});
+    const delivery = { reference, partner: must(partner.reference, "the partner"), customerOrder, items };
+    return [...partner.ops, op("delivery.send", { ...delivery, token: newToken() })];
+  });
+  return await linkOf(client, reference);
+}
+
+/** The ledger keeps the references of members' shipments apart, but a reference must name one despatch. */
+export function referenceUsedError(reference: string): InputError {
+  return new InputError(
+    `you have already despatched ${reference}`,
+    "Use another reference.",
+    "REFERENCE_USED",
+  );
+}
 
 export const replaceDeliveryLink = task({
   name: "shipment.delivery.replace-link",
@@ -179,64 +181,93 @@ async function deliveredPieces(
   return toPositions(positions);
 }
 
-const RETURN_FIELDS = {
-  delivery: DELIVERY,
-  reason: field.text("Reason", "Why the goods came back", { bytesMax: CORRECTION_REASON_BYTES_MAX }),
-  item: field
-    .integer("Item", "Its number on the delivery note. Default: all items", 1, DELIVERY_ITEMS_MAX)
-    .optional(),
-  quantity: measurementField("Quantity", "Default: all that the customer has").optional(),
-  serials: serialsField("The pieces that came back, instead of a quantity").optional(),
-};
+interface ReturnInput {
+  readonly reason: string | undefined;
+  readonly lines?: readonly ReceiptLine[] | undefined;
+  readonly serials?: readonly string[] | undefined;
+  readonly isReversal?: boolean;
+}
 
-async function returnedGoods(client: TaskClient, item: DeliveryItem, input: Values<typeof RETURN_FIELDS>) {
-  const { lot, unit } = item;
+async function returnedGoods(client: TaskClient, item: DeliveryItem, stated: Quantity, input: ReturnInput) {
+  const { lot } = item;
   const pieces = (await client.get(deliveredLots, { company: await client.me(), lot }))?.positions;
   const positions = input.serials && (await deliveredPieces(client, item, pieces ?? [], input.serials));
-  const stated = input.quantity && quantityIn(input.quantity, unit);
-  const quantity = stated ?? (positions ? Quantity.of(countPositions(positions)) : quantityOutside(item));
+  const quantity = positions && !input.lines?.[0]?.quantity ? Quantity.of(countPositions(positions)) : stated;
   if (pieces && !positions && quantity < quantityOutside(item))
     throw new InputError(
       "the goods have serial numbers",
       "Name the pieces that came back.",
       "PIECES_MISMATCH",
     );
-  return { goods: { lot, quantity, positions }, line: await lineOf(client, item, quantity) };
+  return { lot, quantity, positions };
 }
 
-export const takeBackDelivery = task({
-  name: "shipment.delivery.take-back",
-  operations: ["delivery.takeBack"],
-  audience: ["designer", "maker", "supplier"],
-  title: "Take back delivered goods",
-  summary: "Record goods that an outside customer has sent back",
-  examples: ['DN-71 --quantity 2 --reason "Wrong size" --as mia'],
-  input: RETURN_FIELDS,
-  async execute(client, input, run) {
-    const receipt = await run.submitOnly(async () => {
-      const { note } = await findDelivery(client, input.delivery);
-      const items = requireOutside(
-        note.items.filter((_, at) => input.item === undefined || input.item === at + 1),
-      );
-      if (items.length > 1 && (input.quantity ?? input.serials) !== undefined)
-        throw new InputError(
-          `the delivery has ${items.length} items`,
-          "Name the item that came back.",
-          "AMBIGUOUS",
-        );
-      const returned = await Promise.all(items.map((it) => returnedGoods(client, it, input)));
-      await client.confirm({
-        title: `Take back goods of ${note.reference}`,
-        lines: returned.map((it) => it.line),
-        notes: ["They enter quarantine, and later customers see an unconfirmed return."],
-      });
-      return op("delivery.takeBack", { items: returned.map((it) => it.goods), reason: input.reason });
-    });
-    return { lots: receipt.eventsOf("delivery.reduced").map((it) => it.into) };
-  },
-  report: "The goods are back, in quarantine.",
-  output: (out) => ({ lots: out.ids("Lots", "lot", (it) => it.result.lots) }),
-});
+async function buildReturn(client: TaskClient, { note, partner }: OutsideDelivery, input: ReturnInput) {
+  const step = subcontractOf(note);
+  const reason = input.reason ?? (step && `Back from the subcontractor: ${step}`);
+  const name = await describePartner(client, partner);
+  // A supplier's delivery note can have the number of an own despatch, which must not come back by mistake.
+  if (reason === undefined)
+    throw new InputError(
+      `${note.reference} is your despatch to ${name}`,
+      "If these goods have come back, give the reason.",
+      "REASON_MISSING",
+    );
+  requireOutside(note.items);
+  const expected = await expectedBack(client, note);
+  const arrivals = await arrivalsOf(client, expected, input.lines);
+  requireAtMostSent(expected, arrivals);
+  if (arrivals.length > 1 && input.serials !== undefined)
+    throw new InputError(
+      `the delivery has ${arrivals.length} lines`,
+      "Name the line that came back.",
+      "AMBIGUOUS",
+    );
+  const rows = await Promise.all(
+    arrivals.map(async ({ expected: it, quantity }) => {
+      const goods = await returnedGoods(client, must(note.items[it.line], "the item"), quantity, input);
+      return { goods, line: { label: `Line ${it.line + 1}`, value: describeExpected(it, goods.quantity) } };
+    }),
+  );
+  await client.confirm({
+    title: input.isReversal
+      ? `Reverse ${note.reference} to ${name}`
+      : `Receive ${note.reference} back from ${name}`,
+    lines: rows.map((it) => it.line),
+    notes: [
+      ...(input.isReversal || step ? [] : ["The goods enter quarantine."]),
+      "Later customers see that the goods left the network and came back.",
+    ],
+  });
+  return op("delivery.takeBack", { items: rows.map((it) => it.goods), reason });
+}
+
+/** False if the goods have another warning, or if the caller may not release goods, as a warehouse role may not. */
+async function release(client: TaskClient, run: Run, lots: readonly Id<"lot">[]): Promise<boolean> {
+  for (const lot of lots) if (await hasWarningBesidesReturn(client, lot)) return false;
+  try {
+    await run.submit("release", () => lots.map((lot) => op("lot.release", { lot })));
+    return true;
+  } catch (error) {
+    if (error instanceof TransactionError && isSafeToSignAgain(error.outcome)) return false;
+    throw error;
+  }
+}
+
+/** OP-5 puts all goods that come back in quarantine. Only a customer's return needs to stay there. */
+export async function receiveBack(client: TaskClient, run: Run, reference: string, input: ReturnInput) {
+  const delivery = await findDelivery(client, reference);
+  const receipt = await run.submit("take back", () => buildReturn(client, delivery, input));
+  const lots = receipt.eventsOf("delivery.reduced").map((it) => it.into);
+  const isExpected = input.isReversal === true || subcontractOf(delivery.note) !== undefined;
+  return { lots, isReleased: isExpected && (await release(client, run, lots)) };
+}
+
+export function describeReturn({ isReleased }: { readonly isReleased: boolean }): string {
+  return isReleased
+    ? "The goods are in your stock again."
+    : "The goods are in quarantine, until production or quality staff release them.";
+}
 
 export const offerDelivery = task({
   name: "shipment.delivery.offer",

@@ -2,11 +2,12 @@
 
 import type { Period } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
-import { deliveryUrl } from "@touchmark/client/light";
-import { bytesToKey, type Id, must } from "@touchmark/core";
+import { deliveryUrl, subcontractOf } from "@touchmark/client/light";
+import { bytesToKey, type Id, idToText, must } from "@touchmark/core";
 import {
   batches,
   type DeliveryItem,
+  type DeliveryNote,
   deliveryCounts,
   ISSUER_MARKS_MAX,
   type OutsideDelivery,
@@ -21,9 +22,10 @@ import { PartnerList } from "../files/partner-list.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { indexesInPeriod } from "../records/pages.ts";
 import { findOutsideDelivery } from "../records/production-names.ts";
+import { checkedWarningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 
-export const DELIVERIES_READ_MAX = 100_000;
+const DELIVERIES_READ_MAX = 100_000;
 const MARKS_PENDING = "The ledger is still copying warnings to some deliveries. Check again shortly.";
 const RECALL_MAY_WAIT =
   "This list may be incomplete: some other deliveries have so many warnings that this recall may be waiting behind them. Trace the recalled goods to find those customers.";
@@ -38,13 +40,18 @@ export async function findDelivery(client: TaskClient, reference: string): Promi
   );
 }
 
-/** Newest first. */
-export async function latestDeliveries(client: TaskClient, limit: number, period: Period = {}) {
+/** Newest first. `before` is the `next` of an earlier call. */
+export async function latestDeliveries(
+  client: TaskClient,
+  limit: number,
+  period: Period = {},
+  before = Number.POSITIVE_INFINITY,
+) {
   const company = await client.me();
   const total = (await client.get(deliveryCounts, { company })) ?? 0;
   const sentAt = async (index: number) =>
     must(await client.get(outsideDeliveries, { company, index }), "a counted delivery").note.sentAt;
-  const { start, end } = await indexesInPeriod(total, sentAt, period);
+  const { start, end } = await indexesInPeriod(before < total ? before : total, sentAt, period);
   const count = end - start;
   const keys = Array.from({ length: Math.min(count, limit) }, (_, at) => ({
     company,
@@ -52,6 +59,7 @@ export async function latestDeliveries(client: TaskClient, limit: number, period
   }));
   return {
     deliveries: (await client.getMany(outsideDeliveries, keys)).filter((it) => it !== undefined),
+    next: count > limit ? end - limit : undefined,
     gap: count > limit ? `Only the latest ${limit} of ${count} deliveries were read.` : undefined,
   };
 }
@@ -126,3 +134,29 @@ export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">)
     rows: await deliveryRows(client, deliveries, (it) => marked.has(bytesToKey(it.lot))),
   };
 }
+
+export type DeliveryStatus = "DELIVERED" | "AT_SUBCONTRACTOR" | "CAME_BACK";
+
+export function deliveryStatus(note: DeliveryNote): DeliveryStatus {
+  if (note.items.every((it) => it.returned === it.quantity)) return "CAME_BACK";
+  return subcontractOf(note) === undefined ? "DELIVERED" : "AT_SUBCONTRACTOR";
+}
+
+export async function readDeliveryPage(client: TaskClient, delivery: OutsideDelivery) {
+  const { note, token, partner } = delivery;
+  const [partners, subcontract] = [await PartnerList.read(client), subcontractOf(note)];
+  return {
+    note,
+    subcontract,
+    customerOrder: subcontract === undefined ? note.customerOrder : undefined,
+    receiver: partners.describe(partner),
+    isNameLocked: partners.isLocked,
+    link: deliveryUrl(client.api.url, token),
+    items: await Promise.all(note.items.map((it) => nameItem(client, it))),
+    warnings: await checkedWarningLines(
+      client,
+      note.items.map((it) => idToText("lot", it.lot)),
+    ),
+  };
+}
+export type DeliveryPage = Awaited<ReturnType<typeof readDeliveryPage>>;

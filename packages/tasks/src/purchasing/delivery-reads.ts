@@ -1,23 +1,11 @@
-import { deliveryUrl } from "@touchmark/client/light";
-import { bytesToHex, idToText } from "@touchmark/core";
-import { DELIVERY_REFERENCE_BYTES_MAX, recalls } from "@touchmark/state";
-import { field } from "../fields/field.ts";
+import { bytesToHex } from "@touchmark/core";
+import { recalls } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { limitField, PERIOD_FIELDS, subjectField } from "../reads/read-fields.ts";
+import { subjectField } from "../reads/read-fields.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
-import { checkedWarningLines } from "../records/warnings.ts";
-import {
-  DELIVERIES_READ_MAX,
-  type DeliveryRow,
-  deliveryRows,
-  findDelivery,
-  latestDeliveries,
-  recalledDeliveries,
-} from "./delivery-lookup.ts";
-
-const DELIVERIES_SHOWN = 50;
+import { type DeliveryRow, recalledDeliveries } from "./delivery-lookup.ts";
 
 export const listPartners = read({
   name: "purchase.partner.list",
@@ -63,66 +51,6 @@ const GOODS_COLUMNS = tableColumns<DeliveryRow>((out) => ({
   offered: out.quantity("Offered", (it) => (it.offered > 0 ? [it.offered, it.unit] : undefined)).optional(),
   lot: out.reference("Lot", "lot", (it) => it.lot).only("csv", "json"),
 }));
-
-export const listDeliveries = read({
-  name: "shipment.delivery.list",
-  summary: "List your deliveries to outside customers, newest first",
-  examples: ["--as mia"],
-  input: { ...PERIOD_FIELDS, limit: limitField("deliveries", DELIVERIES_SHOWN, DELIVERIES_READ_MAX) },
-  async load(client, { limit, ...period }) {
-    const { deliveries, gap } = await latestDeliveries(client, limit, period);
-    return { gap, rows: await deliveryRows(client, deliveries) };
-  },
-  isProven: true,
-  output: (out) => ({
-    items: out.table(
-      "Outside deliveries",
-      (it) => it.rows,
-      () => ({ ...CUSTOMER_COLUMNS, ...GOODS_COLUMNS }),
-      "You have no outside deliveries.",
-    ),
-    warnings: out.warnings((it) => [it.gap]),
-  }),
-});
-
-export const showDelivery = read({
-  name: "shipment.delivery.show",
-  summary: "Show a delivery to an outside customer, with its link",
-  examples: ["DN-71 --as mia"],
-  input: {
-    delivery: field
-      .text("Delivery note", "Your number for the delivery", { bytesMax: DELIVERY_REFERENCE_BYTES_MAX })
-      .positional(),
-  },
-  async load(client, { delivery: reference }) {
-    const delivery = await findDelivery(client, reference);
-    const { note, token } = delivery;
-    const warnings = await checkedWarningLines(
-      client,
-      note.items.map((it) => idToText("lot", it.lot)),
-    );
-    return {
-      note,
-      warnings,
-      link: deliveryUrl(client.api.url, token),
-      rows: await deliveryRows(client, [delivery]),
-    };
-  },
-  isProven: true,
-  output: (out) => ({
-    reference: out.text("Delivery note", (it) => it.note.reference),
-    customer: out.text("Customer", (it) => it.rows[0]?.customer),
-    customerOrder: out.text("Customer's order", (it) => it.note.customerOrder),
-    despatchedAt: out.time("Sent", (it) => it.note.sentAt),
-    link: out.text("Link", (it) => it.link),
-    warnings: out.warnings((it) => it.warnings),
-    goods: out.table(
-      "Items",
-      (it) => it.rows.map((row, at) => ({ ...row, item: at + 1 })),
-      (row) => ({ item: row.integer("Item", (it) => it.item), ...GOODS_COLUMNS }),
-    ),
-  }),
-});
 
 export const listRecalledDeliveries = read({
   name: "shipment.delivery.recalled",

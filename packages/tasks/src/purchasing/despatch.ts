@@ -19,6 +19,7 @@ import {
 } from "@touchmark/core";
 import {
   askingPrice,
+  DELIVERY_REFERENCE_BYTES_MAX,
   despatchItem,
   LOGGER_DECIMALS,
   type PurchaseOrder,
@@ -34,16 +35,19 @@ import { priceField } from "../fields/transfer.ts";
 import { unitField } from "../fields/units.ts";
 import { partField } from "../fields/version.ts";
 import { storeDocument } from "../files/documents.ts";
+import { partnerField } from "../files/partner-field.ts";
 import { serialsField } from "../production/pieces.ts";
 import { batchStockField, isOpenLot } from "../production/stock-changes.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
+import { findOutsideDelivery } from "../records/production-names.ts";
 import { warningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Values } from "../runtime/field.ts";
+import { refuseFields, type Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 import { dividePrice } from "./asking-price.ts";
+import { despatchOutside, referenceUsedError, SUBCONTRACT_BYTES_MAX } from "./deliveries.ts";
 import { describeContent, type Goods, packByRows, packBySize, parsePackingFile } from "./packing.ts";
 import {
   checkPackingList,
@@ -80,13 +84,28 @@ const FIELDS = {
   reference: field
     .text("Reference", "Your number for the shipment, such as that of the delivery note")
     .positional(),
-  purchase: purchaseField((it, { isMe }) => isMe(it.supplier) && it.status === "CONFIRMED").optional(),
-  to: field.participant("Receiver", "Needed only without a purchase order").optional().hiddenBy("purchase"),
+  to: partnerField("Receiver").optional().hiddenBy("purchase"),
+  purchase: purchaseField((it, { isMe }) => isMe(it.supplier) && it.status === "CONFIRMED", {
+    label: "Member's order",
+    hint: "A member's purchase order that you fill. It replaces the receiver",
+  }).optional(),
   parts: wantedField(
     "Parts",
     "For example PIN-8=500. Leave out all goods to fill the order from stock",
     partField(),
   ).structured(PART_QUANTITY),
+  customerOrder: field
+    .text("Customer's order number", "For an outside customer's delivery note", {
+      bytesMax: DELIVERY_REFERENCE_BYTES_MAX,
+    })
+    .optional()
+    .hiddenBy("purchase"),
+  subcontract: field
+    .text("Subcontracted step", "If an outside subcontractor will send the goods back, such as Plating", {
+      bytesMax: SUBCONTRACT_BYTES_MAX,
+    })
+    .optional()
+    .hiddenBy("purchase"),
   lots: wantedField(
     "Lots",
     "A batch number or lot id, with or without a quantity, as in B200=500",
@@ -98,9 +117,12 @@ const FIELDS = {
   units: unitField({ label: "Units" }).list().optional().flag("unit").under("Specific goods"),
   price: priceField("Price", "What the receiver pays for all the goods, if there is no purchase order")
     .hiddenBy("purchase")
-    .under("Sale"),
-  currency: field.currency().optional().hiddenBy("purchase").under("Sale"),
-  until: field.deadline("Deadline", "If nobody has received it by then, you can take it back").default("30d"),
+    .under("Sale to a member"),
+  currency: field.currency().optional().hiddenBy("purchase").under("Sale to a member"),
+  until: field
+    .deadline("Deadline", "If the member has not received it by then, you can take it back")
+    .default("30d")
+    .under("Sale to a member"),
   perPallet: measurementField("Quantity per pallet", "For example 1000 or 500kg").optional().under("Packing"),
   perCase: measurementField("Quantity per case", "For example 50").optional().under("Packing"),
   packing: field
@@ -227,14 +249,15 @@ async function planDespatch(
 
 const STEP = "despatch";
 
-async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run) {
+async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run, to: Id<"acct"> | undefined) {
   const { reference, purchase, logger, limits } = input;
   const order = purchase && (await client.require(purchaseOrders, purchase));
-  const receiver = input.to ?? order?.buyer;
+  const receiver = to ?? order?.buyer;
   if (receiver === undefined)
     throw new InputError("the shipment has no receiver", "Name a purchase order or a receiver.");
   if ((logger === undefined) !== (limits === undefined))
     throw new InputError("a logger needs a key and limits", "Give both, or neither.");
+  if (await findOutsideDelivery(client, reference)) throw referenceUsedError(reference);
   const saved = await run.remember("plan", async () =>
     encode(planSchema, await planDespatch(client, input, order, receiver)),
   );
@@ -264,23 +287,56 @@ async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run)
   return () => despatch(file);
 }
 
+const FOR_MEMBERS = [
+  "purchase",
+  "price",
+  "units",
+  "perPallet",
+  "perCase",
+  "packing",
+  "prefix",
+  "ssccs",
+  "logger",
+  "limits",
+] as const;
+
+/** A member's shipment has an id. An outside partner's delivery has a link. */
+interface Despatched {
+  readonly id?: Id<"ship">;
+  readonly ssccs: readonly string[];
+  readonly link?: string;
+}
+
 export const despatchShipment = task({
   name: "shipment.despatch",
-  operations: ["shipment.despatch"],
+  operations: ["shipment.despatch", "delivery.send"],
   title: "Despatch goods",
-  summary: "Send or sell parts, lots or units to another participant",
+  summary: "Ship goods to a customer or a subcontractor",
   details:
-    "Parts come from the lots that expire first, and then from the oldest. The goods stay yours until they are received, but cannot be used.",
+    "Parts come from the lots that expire first, and then from the oldest. Goods for a member stay yours until they are received, but cannot be used. An outside partner gets a link that shows their certificates and recalls.",
   examples: [
     "DN-1 --purchase PO1001 --per-pallet 400 --per-case 100 --prefix 9529999 --as max",
     "DN-2 --to mia --lot B200=50 --as max",
+    'DN-71 --to "Nord Pumps" --part VALVE=10 --customer-order 4500017 --as mia',
     "DN-3 --to max --lot ABS=5kg --price 9.00 --as sue",
   ],
   input: FIELDS,
   inbox: ["purchase.despatch"],
-  async execute(client, input, run) {
+  async execute(client, input, run): Promise<Despatched> {
+    const { to } = input;
+    if (typeof to === "string") {
+      refuseFields(
+        FIELDS,
+        input,
+        FOR_MEMBERS,
+        `${to}, which is not a member`,
+        "Check the name, or leave it out.",
+      );
+      return { ssccs: [], ...(await despatchOutside(client, run, to, input)) };
+    }
+    refuseFields(FIELDS, input, ["customerOrder", "subcontract"], "a member");
     const receipt = await run
-      .submit(STEP, () => buildDespatch(client, input, run))
+      .submit(STEP, () => buildDespatch(client, input, run, to))
       .catch((error: unknown) => {
         // The stock may have changed since the plan was saved, so a repeat must make a new plan.
         throw error instanceof TransactionError && isSafeToSignAgain(error.outcome)
@@ -290,16 +346,14 @@ export const despatchShipment = task({
     const id = receipt.event("shipment.despatched").shipment;
     return { id, ssccs: (await client.require(shipments, id)).ssccs };
   },
-  report({ input, result: { id } }) {
-    const shipment = idToText("ship", id);
-    return {
-      message: `Despatched ${input.reference}.`,
-      next: [suggest("shipment.show", shipment)],
-    };
-  },
+  report: ({ input: { reference }, shown, result: { id } }) => ({
+    message: id ? `Despatched ${reference}.` : `Despatched ${reference} to ${shown.to}, outside the network.`,
+    next: [suggest("shipment.show", id ? idToText("ship", id) : reference)],
+  }),
   output: (out) => ({
-    shipment: out.id("Shipment", "ship", (it) => it.result.id),
-    palletCount: out.integer("Pallets", (it) => it.result.ssccs.length).only("text"),
+    shipment: out.optional.id("Shipment", "ship", (it) => it.result.id),
+    link: out.optional.text("Link", (it) => it.result.link),
+    palletCount: out.optional.integer("Pallets", (it) => it.result.ssccs.length || undefined).only("text"),
     pallets: out.texts("Pallets", (it) => it.result.ssccs).only("json"),
   }),
 });

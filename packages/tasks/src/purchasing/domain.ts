@@ -1,6 +1,7 @@
 import { ignoreDenial } from "@touchmark/client";
+import { subcontractOf } from "@touchmark/client/light";
 import { type Id, idToText } from "@touchmark/core";
-import { deliveredLots, isEvent, type Named } from "@touchmark/state";
+import { deliveredLots, isEvent, type Named, outsideDeliveries } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
@@ -10,6 +11,13 @@ const DELIVERED = "Delivered outside the network";
 async function deliveryTitle(client: TaskClient, event: Named, of: string) {
   if (isEvent(event, "delivery.reduced") && event.isOffered)
     return "Offered to the customer, who has joined the network";
+  if (isEvent(event, "delivery.sent") || isEvent(event, "delivery.reduced")) {
+    const company = event.sender;
+    const lot = await client.get(deliveredLots, { company, lot: event.lot }).catch(ignoreDenial);
+    const delivery = lot && (await client.get(outsideDeliveries, { company, index: lot.index }));
+    const step = delivery && subcontractOf(delivery.note);
+    if (step) return `${event.kind === "delivery.sent" ? "Sent to" : "Back from"} the subcontractor: ${step}`;
+  }
   if (!isEvent(event, "lot.split")) return undefined;
   const deliveryOf = (lot: Id<"lot">) =>
     client.get(deliveredLots, { company: event.owner, lot }).catch(ignoreDenial);
@@ -22,7 +30,11 @@ export const purchasingDomain: Domain = {
   title: "Purchase orders and shipments",
   prefixes: ["purchase", "shipment"],
   load: () => import("./index.ts"),
-  reads: async () => ({ ...(await import("./reads.ts")), ...(await import("./delivery-reads.ts")) }),
+  reads: async () => ({
+    ...(await import("./reads.ts")),
+    ...(await import("./delivery-reads.ts")),
+    ...(await import("./shipment-list.ts")),
+  }),
   entities: ["purchases", "shipments", "credits"],
   records: { pord: { isSearched: true }, ship: { isSearched: true }, crdn: { isSearched: true } },
   eventTitle: deliveryTitle,

@@ -19,10 +19,14 @@ import type { FieldContext, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { parseUnitPrice, purchaseCurrency } from "./prices.ts";
 
-export function purchaseField(where: (order: PurchaseOrder, viewer: Viewer) => boolean | Promise<boolean>) {
+export function purchaseField(
+  where: (order: PurchaseOrder, viewer: Viewer) => boolean | Promise<boolean>,
+  texts: { readonly label?: string; readonly hint?: string } = {},
+) {
   return field.record(purchaseOrders, {
     label: "Purchase order",
     hint: "The buyer's reference, or the order's id",
+    ...texts,
     where,
     display: async (id, { client }) => (await client.require(purchaseOrders, id)).reference,
   });

@@ -1,30 +1,22 @@
 /** Placing, confirming, changing and ending purchase orders. */
-import { InputError, op } from "@touchmark/client";
-import { formatMeasurement } from "@touchmark/client/text";
+import { op } from "@touchmark/client";
 import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
 import {
-  BATCH_NUMBER_BYTES_MAX,
-  batchNumbers,
-  designVersions,
   isPurchaseOpen,
   type LineTerms,
-  maxDelivery,
   type Op,
   type PurchaseChange,
   type PurchaseOrder,
   purchaseOrders,
   TRADE_REFERENCE_BYTES_MAX,
-  unitOfVersion,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { PARTNER_NAME_BYTES_MAX, partnerNamed } from "../files/partner-list.ts";
+import { partnerField } from "../files/partner-field.ts";
+import { partnerNamed } from "../files/partner-list.ts";
 import { task } from "../reads/task.ts";
-import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
-import { hasPartConsent } from "../records/part-lookup.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Field, Viewer } from "../runtime/field.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
@@ -47,17 +39,18 @@ function isParty({ buyer, supplier }: PurchaseOrder, { isMe }: Viewer): boolean 
 interface Draft extends Pick<PurchaseOrder, "currency" | "payment"> {
   readonly title: string;
   readonly lines: readonly LineTerms[];
+  readonly notes?: readonly string[];
 }
 
 async function summaryOf(
   client: TaskClient,
-  { title, lines, currency, payment }: Draft,
+  { title, lines, currency, payment, notes: own = [] }: Draft,
   ...notes: string[]
 ): Promise<Summary> {
   return {
     title,
     lines: await summaryOfLines(client, lines, currency),
-    notes: [describePurchasePayment(payment), ...notes],
+    notes: [describePurchasePayment(payment), ...own, ...notes],
   };
 }
 
@@ -80,7 +73,7 @@ async function submitDraft(
   return await run.submit("order", async () => build(terms));
 }
 
-const supplierField = field.participant("Supplier", "A member of the network").optional().flag("from");
+const supplierField = partnerField("Supplier").flag("from");
 const currencyField = field
   .text("Currency", "Needed if the network has several. Any code, such as EUR, for payment outside")
   .optional();
@@ -98,7 +91,7 @@ export const createPurchase = task({
     "A price is for one piece, kilogram, metre or litre. Your own part number orders the supplier's part that you have mapped it to.",
   examples: [
     'PO1001 --from sue --line "R100K=5000 at 0.0042" --payment invoice --as mia',
-    'PO1002 --outside-supplier "Acme Ltd" --line "R100K=800 at 0.01 by 14d" --currency USD --as mia',
+    'PO1002 --from "Acme Ltd" --line "R100K=800 at 0.01 by 14d" --currency USD --as mia',
   ],
   input: {
     reference: field
@@ -107,11 +100,14 @@ export const createPurchase = task({
       })
       .positional(),
     supplier: supplierField,
-    lines: linesField('PART=QUANTITY, then optionally "at PRICE" and "by DATE"', async (context) => ({
-      supplier: await context.valueOf(supplierField),
-      currency: await context.valueOf(currencyField),
-      lines: [],
-    })),
+    lines: linesField('PART=QUANTITY, then optionally "at PRICE" and "by DATE"', async (context) => {
+      const supplier = await context.valueOf(supplierField);
+      return {
+        supplier: typeof supplier === "string" ? undefined : supplier,
+        currency: await context.valueOf(currencyField),
+        lines: [],
+      };
+    }),
     tolerance: toleranceField,
     due: field.deadline("Due date", "For the lines that have no date").default("30d"),
     payment: field
@@ -125,23 +121,15 @@ export const createPurchase = task({
       .duration("Payment period", "For an invoice, the time from receipt until it is due")
       .default("30d"),
     currency: currencyField,
-    outsideSupplier: field
-      .text("Outside supplier", "The name of a supplier that is not a member", {
-        bytesMax: PARTNER_NAME_BYTES_MAX,
-      })
-      .optional(),
     hidesPrices: field
       .flag("Hide prices", "Keep the prices from validators")
       .flag("hide-prices")
       .onlyIf("payment", "outside"),
   },
   async execute(client, input, run) {
-    const { reference, supplier, outsideSupplier } = input;
-    if ((supplier === undefined) === (outsideSupplier === undefined))
-      throw new InputError(
-        "the order needs exactly one supplier",
-        "Name either a member or an outside supplier.",
-      );
+    const { reference } = input;
+    const [supplier, outsideSupplier] =
+      typeof input.supplier === "string" ? [undefined, input.supplier] : [input.supplier, undefined];
     const terms = { period: input.paymentPeriod, lateInterest: DEFAULT_LATE_INTEREST };
     const payment = input.payment === "invoice" ? { kind: input.payment, terms } : { kind: input.payment };
     const { code: currency } = await (payment.kind === "outside"
@@ -155,10 +143,8 @@ export const createPurchase = task({
       toleranceBps: input.tolerance,
     }));
     const partner = await partnerNamed(client, outsideSupplier);
-    const name = supplier
-      ? await participantName(client, supplier)
-      : `${outsideSupplier} (outside the network)`;
-    const draft = { title: `Order from ${name}`, lines, currency, payment };
+    const name = supplier ? await participantName(client, supplier) : partner.name;
+    const draft = { title: `Order from ${name}`, lines, currency, payment, notes: partner.notes };
     const hiding = input.hidesPrices ? { reader: supplier } : undefined;
     const receipt = await submitDraft(client, run, draft, hiding, (it) => [
       ...partner.ops,
@@ -177,8 +163,8 @@ export const createPurchase = task({
   report({ input, shown, result }) {
     const purchase = idToText("pord", result.purchase);
     const next =
-      input.supplier === undefined
-        ? suggest("purchase.receive", purchase)
+      typeof input.supplier === "string"
+        ? suggest("shipment.receive", purchase)
         : { ...suggest("purchase.confirm", purchase), by: shown.supplier };
     return { message: `Placed purchase order ${input.reference}.`, next: [next] };
   },
@@ -359,113 +345,4 @@ export const closePurchase = task({
   execute: (_, input, run) => run.submitOnly(() => op("purchase.close", input)),
   fixes,
   report: ({ shown }) => `Closed purchase order ${shown.purchase}.`,
-});
-
-const outsidePurchase = purchaseField(async (it, { client, isMe }) => {
-  if (!isMe(it.buyer) || it.supplier !== undefined || !isPurchaseOpen(it)) return false;
-  for (const { version } of it.lines) if (await hasPartConsent(client, version, it.buyer)) return true;
-  return false;
-}).positional();
-
-function deliveriesOf(order: PurchaseOrder, named: readonly LineInput[] | undefined) {
-  if (named === undefined)
-    return order.lines
-      .map((it, line) => ({ line, quantity: Quantity.of(Math.max(0, it.quantity - it.received)) }))
-      .filter((it) => it.quantity > 0);
-  return named.map((it) => {
-    if (it.price !== undefined || it.due !== undefined)
-      throw new InputError("a delivery has no price or date", "Write only PART=QUANTITY.");
-    const line = findLine(order, it);
-    if (line !== undefined) return { line, quantity: it.quantity };
-    throw new InputError(`a delivered part is not on ${order.reference}`, "Add it to the order first.");
-  });
-}
-
-type Deliveries = readonly { readonly line: number; readonly quantity: number }[];
-
-/** The lines that have deliveries, with their quantities as text. */
-async function deliveredLines(client: TaskClient, order: PurchaseOrder, deliveries: Deliveries) {
-  const totals = order.lines.map((line, at) => ({
-    line,
-    total: deliveries.reduce((sum, it) => sum + (it.line === at ? it.quantity : 0), 0),
-  }));
-  return await Promise.all(
-    totals
-      .filter((it) => it.total > 0)
-      .map(async ({ line, total }) => {
-        const unit = unitOfVersion(await client.require(designVersions, line.version));
-        const part = await versionTitle(client, line.version);
-        const open = formatMeasurement(Math.max(0, line.quantity - line.received), unit);
-        return { line, total, part, open, delivered: formatMeasurement(total, unit) };
-      }),
-  );
-}
-
-async function checkDeliveries(
-  client: TaskClient,
-  order: PurchaseOrder,
-  deliveries: Deliveries,
-  number: string,
-): Promise<void> {
-  for (const { line, total, part, open, delivered } of await deliveredLines(client, order, deliveries)) {
-    if (line.received + total > maxDelivery(line))
-      throw new InputError(
-        `the delivery has ${delivered} of ${part}, but ${order.reference} has ${open} open`,
-        "Receive less, or first change the order's quantity or its tolerance for over-delivery.",
-        "LINE_EXCEEDED",
-      );
-    const key = { maker: order.buyer, version: line.version, number };
-    if (number !== "" && (await getIfReadable(client, batchNumbers, key)) !== undefined)
-      client.warn(
-        `Batch ${number} of ${part} was received before. If this is the same delivery, reverse the new lot.`,
-      );
-  }
-}
-
-export const receivePurchase = task({
-  name: "purchase.receive",
-  operations: ["purchase.receive"],
-  title: "Receive the goods",
-  summary: "Add a delivery from a supplier outside the network to your stock",
-  examples: ["PO1002 --line R100K=300 --batch A077 --as mia"],
-  input: {
-    purchase: outsidePurchase,
-    lines: linesOf(outsidePurchase, "PART=QUANTITY. Default: everything that is still open").optional(),
-    batchNumber: field
-      .text("Batch number", "The supplier's batch number", { bytesMax: BATCH_NUMBER_BYTES_MAX })
-      .optional()
-      .flag("batch"),
-    bestBefore: field.deadline("Best before").optional(),
-    deliveryNote: field
-      .text("Delivery note", "The supplier's number for the delivery", {
-        bytesMax: TRADE_REFERENCE_BYTES_MAX,
-      })
-      .optional(),
-  },
-  async execute(client, { purchase, lines, batchNumber = "", bestBefore, deliveryNote }, run) {
-    const receipt = await run.submitOnly(async () => {
-      const order = await client.require(purchaseOrders, purchase);
-      const goods = {
-        number: batchNumber,
-        bestBefore: bestBefore === undefined ? undefined : client.after(bestBefore),
-      };
-      const deliveries = deliveriesOf(order, lines).map((it) => ({ ...it, ...goods }));
-      if (deliveries.length === 0)
-        throw new InputError(`all of ${order.reference} has been received`, "", "WRONG_STATUS");
-      await checkDeliveries(client, order, deliveries, batchNumber);
-      return op("purchase.receive", { purchase, deliveries, deliveryNote });
-    });
-    const events = receipt.eventsOf("purchase.received");
-    const rows = await deliveredLines(client, await client.require(purchaseOrders, purchase), events);
-    return {
-      lots: events.map((it) => it.lot),
-      received: rows.map((it) => `${it.delivered} of ${it.part} (${it.open} still open)`),
-    };
-  },
-  fixes,
-  report: ({ shown }) => `Added the delivery for ${shown.purchase} to your stock.`,
-  output: (out) => ({
-    receipts: out.texts("Received", (it) => it.result.received),
-    lots: out.ids("Lots", "lot", (it) => it.result.lots),
-  }),
 });

@@ -10,18 +10,29 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { entityList } from "../reads/entity-list.ts";
-import type { Badge, Badges } from "../reads/output.ts";
+import type { Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
 import { resolvePreferred } from "../records/names.ts";
+import { findOutsideDelivery } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { ADJUSTMENT_TITLES, readCreditPage } from "./credit-page.ts";
+import { type DeliveryPage, deliveryStatus, findDelivery, readDeliveryPage } from "./delivery-lookup.ts";
 import { findPackage, type Packing } from "./differences.ts";
 import { describeContent } from "./packing.ts";
 import { formatUnitPrice } from "./prices.ts";
 import { describeTotal, type PurchaseRow, readPurchasePage } from "./purchase-page.ts";
-import { findShipment, hasDifferences, itemRows, readPacking, readShipmentPage } from "./shipment-page.ts";
+import {
+  differenceBadge,
+  findShipment,
+  hasDifferences,
+  itemRows,
+  readPacking,
+  readShipmentPage,
+  SHIPMENT_STATUSES,
+  type ShipmentPage,
+} from "./shipment-page.ts";
 import { ssccIn } from "./sscc.ts";
 
 const PURCHASE_STATUSES: Badges<PurchaseOrder["status"]> = {
@@ -31,17 +42,6 @@ const PURCHASE_STATUSES: Badges<PurchaseOrder["status"]> = {
   CLOSED: ["Closed", "neutral"],
   CANCELLED: ["Cancelled", "neutral"],
 };
-
-const SHIPMENT_STATUSES: Badges<Shipment["status"]> = {
-  IN_TRANSIT: ["In transit", "info"],
-  QUARANTINED: ["In quarantine", "danger"],
-  RECEIVED: ["Received", "success"],
-  TAKEN_BACK: ["Taken back", "neutral"],
-};
-
-function differenceBadge(shipment: Shipment): Badge | undefined {
-  return hasDifferences(shipment) ? ["Differences found", "warning"] : undefined;
-}
 
 const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
   line: out.integer("Line", (it) => it.line).wide(),
@@ -159,52 +159,83 @@ function packagesOf({ packing, sscc }: { readonly packing: Packing; readonly ssc
   ].map((it) => ({ ...it, contents: it.contents.map((content) => describeContent(packing.goods, content)) }));
 }
 
-const SCANNED_SHIPMENT = field.parsed<{ readonly id: Id<"ship">; readonly sscc?: string | undefined }>(
-  "Shipment",
-  "The shipment's reference or id, or the SSCC of one of its pallets",
-  { parse: async (text, { client }) => ({ id: (await findShipment(client, text)).id, sscc: ssccIn(text) }) },
-);
+const SCANNED_SHIPMENT = field.parsed<
+  { readonly id: Id<"ship">; readonly sscc?: string | undefined } | string
+>("Shipment", "The shipment's reference or id, or the SSCC of one of its pallets", {
+  parse: async (text, { client }) =>
+    (await findOutsideDelivery(client, text))?.note.reference ?? {
+      id: (await findShipment(client, text)).id,
+      sscc: ssccIn(text),
+    },
+});
+
+/** It has either a member's shipment or a despatch to an outside partner. */
+interface ShownShipment extends Partial<ShipmentPage> {
+  readonly packing?: Packing & { readonly problem: string | undefined };
+  readonly sscc?: string | undefined;
+  readonly outside?: DeliveryPage;
+}
+
+interface ItemRow extends Omit<ReturnType<typeof itemRows>[number], "accepted" | "difference"> {
+  readonly accepted?: number | undefined;
+  readonly difference?: string | undefined;
+  readonly returned?: number;
+  readonly offered?: number;
+}
+
+function itemsOf({ shipment, packing, outside }: ShownShipment): readonly ItemRow[] | undefined {
+  if (shipment && packing) return itemRows(shipment, packing);
+  return outside?.items.map((it, at) => ({ ...it, item: at + 1, batch: it.number, sent: it.quantity }));
+}
 
 export const showShipment = read({
   name: "shipment.show",
   summary: "Show a shipment, or what a scanned pallet should hold",
   examples: ["DN-1 --as mia", '"(00)095299990000000019" --as mia'],
   input: { shipment: SCANNED_SHIPMENT.positional() },
-  async load(client, { shipment: { id, sscc } }) {
-    const page = await readShipmentPage(client, id);
-    return { ...page, sscc, packing: await readPacking(client, page.shipment) };
+  async load(client, { shipment }): Promise<ShownShipment> {
+    if (typeof shipment === "string")
+      return { outside: await readDeliveryPage(client, await findDelivery(client, shipment)) };
+    const page = await readShipmentPage(client, shipment.id);
+    return { ...page, sscc: shipment.sscc, packing: await readPacking(client, page.shipment) };
   },
   isProven: true,
   proofNote: "The contents of pallets are the sender's own statement.",
-  title: (it) => `Shipment ${it.shipment.reference}`,
-  description: (it) => `From ${it.sender} to ${it.receiver}`,
+  title: (it) => `Shipment ${(it.shipment ?? it.outside?.note)?.reference}`,
+  description: (it) => (it.outside ? `To ${it.outside.receiver}` : `From ${it.sender} to ${it.receiver}`),
   output: (out) => ({
-    ...out.record(shipments, ({ id, shipment }) => ({ id, record: shipment })),
-    reference: out.text("Reference", (it) => it.shipment.reference).only("text"),
+    id: out.id("shipment", "ship", (it) => it.id).only("text", "csv", "json"),
+    record: out.raw(shipments.value, (it) => it.shipment),
+    reference: out
+      .text("Reference", (it) => (it.shipment ?? it.outside?.note)?.reference)
+      .only("text", "json"),
     status: out.status(
       SHIPMENT_STATUSES,
-      (it) => it.shipment.status,
-      (it) => differenceBadge(it.shipment),
+      (it) => (it.outside ? deliveryStatus(it.outside.note) : it.shipment?.status),
+      (it) => it.shipment && differenceBadge(it.shipment),
     ),
-    sender: out.participant("Sender", (it) => it.shipment.sender),
-    receiver: out.participant("Receiver", (it) => it.shipment.receiver),
-    purchase: out.reference("Purchase order", "pord", (it) => it.shipment.order),
+    sender: out.participant("Sender", (it) => (it.shipment ?? it.outside?.note)?.sender),
+    receiver: out.participant("Receiver", (it) => (it.shipment ?? it.outside)?.receiver),
+    purchase: out.reference("Purchase order", "pord", (it) => it.shipment?.order),
+    customerOrder: out.text("Customer's order", (it) => it.outside?.customerOrder),
+    subcontract: out.text("Subcontracted step", (it) => it.outside?.subcontract),
+    link: out.text("Link", (it) => it.outside?.link).only("text", "json"),
     price: out.price("Price", (it) => it.price).only("text", "web"),
-    adjusts: out.reference("Original shipment", "ship", (it) => it.shipment.adjusts?.shipment),
-    purpose: out.text(
-      "Purpose",
-      ({ shipment: { adjusts: it } }) => it && `${ADJUSTMENT_TITLES[it.purpose]} that shipment: ${it.reason}`,
-    ),
+    adjusts: out.reference("Original shipment", "ship", (it) => it.shipment?.adjusts?.shipment),
+    purpose: out.text("Purpose", ({ shipment }) => {
+      const it = shipment?.adjusts;
+      return it && `${ADJUSTMENT_TITLES[it.purpose]} that shipment: ${it.reason}`;
+    }),
     adjusted: out.texts("Later changes", (it) => it.adjusted),
-    despatchedAt: out.time("Despatched", (it) => it.shipment.despatchedAt),
-    deadline: out.time("Deadline", ({ shipment: it }) => (it.endedAt ? undefined : it.until)),
-    endedAt: out.time("Ended", (it) => it.shipment.endedAt),
+    despatchedAt: out.time("Despatched", (it) => it.shipment?.despatchedAt ?? it.outside?.note.sentAt),
+    deadline: out.time("Deadline", ({ shipment: it }) => (it?.endedAt ? undefined : it?.until)),
+    endedAt: out.time("Ended", (it) => it.shipment?.endedAt),
     limits: out.texts("Limits", (it) => it.limits),
-    warnings: out.warnings((it) => [...it.warnings, it.packing.problem]),
+    warnings: out.warnings((it) => [...((it.outside ?? it).warnings ?? []), it.packing?.problem]),
     carriers: out
       .table(
         "Carriers",
-        (it) => it.shipment.handovers,
+        (it) => it.shipment?.handovers,
         (row) => ({
           carrier: row.participant("Carrier", (it) => it.carrier),
           since: row.time("From", (it) => it.at),
@@ -213,36 +244,35 @@ export const showShipment = read({
       .only("text", "web", "json")
       .at("aside"),
     goods: out
-      .table(
-        "Items",
-        (it) => itemRows(it.shipment, it.packing),
-        (row) => ({
-          item: row.integer("Item", (it) => it.item).wide(),
-          part: row.text("Part", (it) => it.part),
-          batchNumber: row.text("Batch", (it) => it.batch),
-          sent: row.quantity("Sent", (it) => [it.sent, it.unit]),
-          accepted: row
-            .quantity("Accepted", (it) => (it.accepted === undefined ? undefined : [it.accepted, it.unit]))
-            .optional(),
-          difference: row.text("Difference", (it) => it.difference).optional(),
-        }),
-      )
+      .table("Items", itemsOf, (row) => ({
+        item: row.integer("Item", (it) => it.item).wide(),
+        part: row.text("Part", (it) => it.part),
+        batchNumber: row.text("Batch", (it) => it.batch),
+        sent: row.quantity("Sent", (it) => [it.sent, it.unit]),
+        accepted: row
+          .quantity("Accepted", (it) => (it.accepted === undefined ? undefined : [it.accepted, it.unit]))
+          .optional(),
+        difference: row.text("Difference", (it) => it.difference).optional(),
+        returned: row
+          .quantity("Came back", (it) => (it.returned ? [it.returned, it.unit] : undefined))
+          .optional(),
+        offered: row.quantity("Offered", (it) => (it.offered ? [it.offered, it.unit] : undefined)).optional(),
+      }))
       .note((it) =>
-        it.shipment.status === "RECEIVED"
+        it.shipment?.status === "RECEIVED"
           ? "The sender sees this receipt, and is notified of missing or damaged goods."
           : undefined,
       )
       .at("top"),
     packages: out.table(
       "Pallets as sent",
-      packagesOf,
+      ({ packing, sscc }) => packing && packagesOf({ packing, sscc }),
       (row) => ({
         sscc: row.text("SSCC", (it) => it.sscc),
         kind: row.text("Kind", (it) => it.kind).only("text", "csv", "json"),
         contents: row.texts("Contents", (it) => it.contents),
         cases: row.integer("Cases", (it) => it.cases).wide(),
       }),
-      "No pallets are listed.",
     ),
     arePackagesProven: out.flag("Packages proven", () => false).only("json"),
   }),

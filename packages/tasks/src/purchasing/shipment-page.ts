@@ -1,7 +1,9 @@
 /** Finds a shipment, and describes it for confirmations, the CLI and the web app. */
+
+import { RECORDS_PAGE_MAX } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { formatMeasurement, shortId } from "@touchmark/client/text";
-import { type Id, idToText } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   isSscc,
   LOGGER_DECIMALS,
@@ -14,6 +16,7 @@ import {
   shipments,
   totalPrice,
 } from "@touchmark/state";
+import type { Badge, Badges } from "../reads/output.ts";
 import { findVersionTitle } from "../records/design-metadata.ts";
 import { type Found, participantName, resolvePreferred } from "../records/names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
@@ -22,6 +25,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDeadline } from "../runtime/summary.ts";
 import { readAskingPrice } from "./asking-price.ts";
+import type { DeliveryStatus } from "./delivery-lookup.ts";
 import { type Packing, SHORTFALLS, type Shortfall } from "./differences.ts";
 import type { Goods } from "./packing.ts";
 import { type PackedItem, readPackingList } from "./packing-list.ts";
@@ -33,6 +37,37 @@ export function isUnderway({ endedAt }: Shipment): boolean {
 
 export function hasDifferences({ items }: Shipment): boolean {
   return items.some(({ receipt, quantity }) => receipt !== undefined && receipt.accepted < quantity);
+}
+
+export const SHIPMENT_STATUSES: Badges<Shipment["status"] | DeliveryStatus> = {
+  IN_TRANSIT: ["In transit", "info"],
+  QUARANTINED: ["In quarantine", "danger"],
+  RECEIVED: ["Received", "success"],
+  TAKEN_BACK: ["Taken back", "neutral"],
+  DELIVERED: ["Despatched", "success"],
+  AT_SUBCONTRACTOR: ["At the subcontractor", "info"],
+  CAME_BACK: ["Came back", "neutral"],
+};
+
+export function differenceBadge(shipment: Shipment): Badge | undefined {
+  return hasDifferences(shipment) ? ["Differences found", "warning"] : undefined;
+}
+
+/** The newest shipments that are on their way to the caller, each proven. A node can still omit some. */
+export async function incomingShipments(client: TaskClient): Promise<readonly Found<"ship", Shipment>[]> {
+  const me = await client.me();
+  const query = {
+    party: me,
+    roles: ["receiver"],
+    statuses: ["IN_TRANSIT", "QUARANTINED"],
+    limit: RECORDS_PAGE_MAX,
+  };
+  const ids = (await client.api.search(shipments, query)).items.map((it) => it.id);
+  const records = await client.getMany(shipments, ids);
+  return ids.flatMap((id, at) => {
+    const record = records[at];
+    return record && isUnderway(record) && equalBytes(record.receiver, me) ? [{ id, record }] : [];
+  });
 }
 
 /** Anyone can copy a pallet's code, so several open shipments with one code are an error. */

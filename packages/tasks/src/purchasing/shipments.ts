@@ -1,6 +1,7 @@
 /** The tasks for a shipment after its despatch. */
 
 import { InputError, op } from "@touchmark/client";
+import { formatMeasurement } from "@touchmark/client/text";
 import {
   binary,
   fromJson,
@@ -31,15 +32,26 @@ import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings
 import { acknowledgeReceivedLots } from "../production/lot-recalls.ts";
 import { task } from "../reads/task.ts";
 import { participantName, resolve } from "../records/names.ts";
+import { findOutsideDelivery } from "../records/production-names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
-import type { Values, Viewer } from "../runtime/field.ts";
+import { Field, type Values, type Viewer } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { priceOfReceipt } from "./asking-price.ts";
 import { adjustmentSummary } from "./credit-page.ts";
-import { differencesOf } from "./differences.ts";
-import { describeContent } from "./packing.ts";
+import { describeReturn, receiveBack } from "./deliveries.ts";
+import { differencesOf, type Packing } from "./differences.ts";
+import {
+  arrivalsOf,
+  arrivedOn,
+  expectedInShipment,
+  linesOfOwnPart,
+  type ReceiptLine,
+  requireAtMostSent,
+} from "./expected.ts";
+import { contentsNamed, describeContent } from "./packing.ts";
+import { contentsOf } from "./packing-list.ts";
 import {
   describeShortfall,
   findShipmentByScan,
@@ -49,7 +61,7 @@ import {
 } from "./shipment-page.ts";
 import { parseSscc, ssccIn } from "./sscc.ts";
 
-function shipmentField(
+export function shipmentField(
   where: (shipment: Shipment, viewer: Viewer) => boolean,
   isOpen: typeof isUnderway = isUnderway,
 ) {
@@ -94,20 +106,44 @@ export const takeBackShipment = task({
   report: ({ shown }) => `Took back ${shown.shipment}. Its goods are in your stock again.`,
 });
 
+const REVERSIBLE = shipmentField((it, { isMe, now }) => isMe(it.sender) && isDespatchReversible(it, now));
+
+/** A despatch to an outside partner has no id, so its value is its reference. */
+const despatchField = new Field<Id<"ship"> | string>(
+  {
+    control: REVERSIBLE.kind.control,
+    argument: REVERSIBLE.kind.argument,
+    parse: async ([entry = ""], context) =>
+      (await findOutsideDelivery(context.client, `${entry}`))?.note.reference ??
+      (await REVERSIBLE.kind.parse([entry], context)),
+    display: async (it, context) =>
+      typeof it === "string" ? it : (await context.client.require(shipments, it)).reference,
+  },
+  REVERSIBLE.options,
+);
+
 export const reverseShipment = task({
   name: "shipment.reverse",
-  operations: ["shipment.takeBack"],
+  operations: ["shipment.takeBack", "delivery.takeBack", "lot.release"],
   title: "Reverse the despatch",
-  summary: "Reverse a wrong despatch before it is received",
-  details: "After a handover to a carrier, the receiver must allow it, or the deadline must have passed.",
+  summary: "Undo a wrong despatch, and put its goods back in stock",
+  details:
+    "A member must not have received it yet. After a handover to a carrier, the member must allow it, or the deadline must have passed.",
   examples: ['DN-71 --reason "Wrong customer" --as max'],
-  input: {
-    shipment: shipmentField((it, { isMe, now }) => isMe(it.sender) && isDespatchReversible(it, now)),
-    reason: correctionReasonField,
-  },
+  input: { shipment: despatchField, reason: correctionReasonField },
   corrects: ["shipment.despatched"],
-  execute: (_, input, run) => run.submitOnly(() => op("shipment.takeBack", input)),
-  report: ({ shown }) => `Reversed ${shown.shipment}. Its goods are in your stock again.`,
+  async execute(client, { shipment, reason }, run) {
+    if (typeof shipment === "string")
+      return await receiveBack(client, run, shipment, { reason, isReversal: true });
+    await run.submitOnly(() => op("shipment.takeBack", { shipment, reason }));
+    return { isReleased: true };
+  },
+  report: ({ shown, result }) => `Reversed ${shown.shipment}. ${describeReturn(result)}`,
+  output: (out) => ({
+    shipment: out.optional.id("Shipment", "ship", ({ input: { shipment: it } }) =>
+      typeof it === "string" ? undefined : it,
+    ),
+  }),
 });
 
 export const allowShipmentReversal = task({
@@ -154,19 +190,25 @@ export const reportBreach = task({
     `The goods of ${shown.shipment} now have a warning, which each receiver must acknowledge.`,
 });
 
-const RECEIPT_FIELDS = {
-  shipment: shipmentField((it, { isMe }) => isMe(it.receiver)),
+export const DIFFERENCE_FIELDS = {
   missing: field
     .text("Missing", "An SSCC, a serial number or range, or a quantity such as PIN-8=5")
     .structured(ITEM_QUANTITY)
     .list()
-    .optional(),
-  damaged: field.text("Damaged", "Written like missing goods").structured(ITEM_QUANTITY).list().optional(),
+    .optional()
+    .under("Differences"),
+  damaged: field
+    .text("Damaged", "Written like missing goods")
+    .structured(ITEM_QUANTITY)
+    .list()
+    .optional()
+    .under("Differences"),
   rejected: field
     .text("Rejected", "Goods that you refuse for another reason, such as PIN-8=all")
     .structured(ITEM_QUANTITY)
     .list()
-    .optional(),
+    .optional()
+    .under("Differences"),
   scans: field
     .textFile(
       "Scans",
@@ -181,6 +223,11 @@ const RECEIPT_FIELDS = {
     .under("Advanced"),
   acknowledgeWarnings: acknowledgeWarningsField.under("Advanced"),
 };
+
+interface ReceiptInput extends Values<typeof DIFFERENCE_FIELDS> {
+  readonly shipment: Id<"ship">;
+  readonly lines: readonly ReceiptLine[] | undefined;
+}
 
 const ZERO = Quantity.of(0);
 const NO_DIFFERENCE = { missing: ZERO, damaged: ZERO, rejected: ZERO, positions: undefined } as const;
@@ -220,7 +267,7 @@ async function paymentLines(
 /** RC-6: the `acknowledged` field of each item. */
 async function acknowledgeItems(
   client: TaskClient,
-  { shipment, acknowledgeWarnings }: Values<typeof RECEIPT_FIELDS>,
+  { shipment, acknowledgeWarnings }: ReceiptInput,
   record: Shipment,
   accepted: readonly number[],
 ): Promise<readonly (number | undefined)[]> {
@@ -240,10 +287,7 @@ async function acknowledgeItems(
 }
 
 /** RT-2: a note for each accepted item of a return whose parts have changed. */
-function changedPartNotes(
-  { shipment, acknowledgeWarnings }: Values<typeof RECEIPT_FIELDS>,
-  items: readonly number[],
-) {
+function changedPartNotes({ shipment, acknowledgeWarnings }: ReceiptInput, items: readonly number[]) {
   const notes = items.map(
     (it) => `Parts or seals of item ${it + 1} were removed or installed after its delivery.`,
   );
@@ -256,12 +300,44 @@ function changedPartNotes(
   );
 }
 
-async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIELDS>) {
+/** Adds what the stated lines and scans leave out, and replaces the receiver's own part numbers. */
+async function findingsOf(client: TaskClient, input: ReceiptInput, shipment: Shipment, packing: Packing) {
+  const expected = expectedInShipment(shipment, packing);
+  const inSendersTerms = async (text: string) => {
+    const [, name, amount] = /^(?!https?:|\d{18})(.+)(=.+)$/s.exec(text) ?? [];
+    if (name === undefined || contentsNamed(packing.goods, contentsOf(packing.goods), name).length > 0)
+      return text;
+    const [own] = await linesOfOwnPart(client, expected, name);
+    return own === undefined ? text : own.part + amount;
+  };
+  const translate = async (texts: readonly string[] = []) => {
+    const translated: string[] = [];
+    for (const it of texts) translated.push(await inSendersTerms(it));
+    return translated;
+  };
+  if (input.lines !== undefined && (input.missing ?? input.scans) !== undefined)
+    throw new InputError(
+      "the receipt states both what arrived and what is missing",
+      "Give only one of them.",
+    );
+  const arrivals = await arrivalsOf(client, expected, input.lines);
+  requireAtMostSent(expected, arrivals);
+  const short = expected.flatMap((it) => {
+    const missing = it.open - arrivedOn(it, arrivals);
+    return missing > 0 ? [`${it.line + 1}=${formatMeasurement(missing, it.unit)}`] : [];
+  });
+  return {
+    missing: [...short, ...(await translate(input.missing)), ...unscannedPallets(shipment, input.scans)],
+    damaged: await translate(input.damaged),
+    rejected: await translate(input.rejected),
+  };
+}
+
+export async function buildReceipt(client: TaskClient, input: ReceiptInput) {
   const shipment = await client.require(shipments, input.shipment);
   const packing = await readPacking(client, shipment);
   if (packing.problem !== undefined) client.warn(packing.problem);
-  const missing = [...(input.missing ?? []), ...unscannedPallets(shipment, input.scans)];
-  const found = differencesOf(packing, { ...input, missing });
+  const found = differencesOf(packing, await findingsOf(client, input, shipment, packing));
   const lines: SummaryLine[] = [];
   const accepted: number[] = [];
   for (const [item, { quantity: sent, unit }] of shipment.items.entries()) {
@@ -308,29 +384,3 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
   });
   return op("shipment.receive", { shipment: input.shipment, differences, price: sale?.price });
 }
-
-/** Returns the receiver's new lots. */
-export const receiveShipment = task({
-  name: "shipment.receive",
-  operations: ["shipment.receive"],
-  title: "Receive the shipment",
-  summary: "Accept a shipment, except what is missing, damaged or rejected",
-  details:
-    "Goods that you do not accept stay the sender's. Name serialised pieces by their serial numbers, because a quantity means the lowest ones.",
-  examples: ["DN-1 --damaged PIN-0007 --as mia", "DN-1 --scans scans.txt --missing PIN-8=5 --as mia"],
-  input: RECEIPT_FIELDS,
-  inbox: ["shipment.receive", "shipment.acceptAdjustment"],
-  async execute(client, input, run) {
-    const receipt = await run.submitOnly(() => buildReceipt(client, input));
-    const items = receipt.eventsOf("shipment.itemReceived");
-    return {
-      lots: items.flatMap((it) => (it.lot ? [it.lot] : [])),
-      isComplete: items.every((it) => it.accepted === it.quantity),
-    };
-  },
-  report: ({ input, shown, result }) => ({
-    message: `Received ${shown.shipment}${result.isComplete ? " in full" : ", with differences"}.`,
-    next: [suggest("shipment.show", idToText("ship", input.shipment))],
-  }),
-  output: (out) => ({ lots: out.ids("Lots", "lot", (it) => it.result.lots).only("json") }),
-});

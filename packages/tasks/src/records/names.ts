@@ -241,6 +241,12 @@ async function describeVersion(client: TaskClient, id: Id<"vers">): Promise<read
   return [`by ${owner}`, `royalty ${await client.money(price, currency)}`, `published ${published}`];
 }
 
+/** For `catch`. Other errors, such as an ambiguous name, are thrown again. */
+export function unlessNotFound(error: unknown): undefined {
+  if (error instanceof InputError && error.code === "NOT_FOUND") return undefined;
+  throw error;
+}
+
 /** Uses the fallback if the first lookup finds nothing. If that fails too, the first error is thrown. */
 export async function preferring<T>(first: Promise<T>, fallback: () => Promise<T>): Promise<T> {
   try {

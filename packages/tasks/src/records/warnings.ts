@@ -13,7 +13,7 @@ export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   failureResolved: "Failure resolved",
   transportBreach: "Transport breach",
   unitsRecalled: "Some units recalled",
-  unconfirmedReturn: "Unconfirmed return",
+  unconfirmedReturn: "Back from outside",
   readingsPending: "Readings pending",
   sealCompromised: "Compromised seal",
   suspectMaterial: "Suspect material",

@@ -215,6 +215,15 @@ export interface TaskClientOptions {
         recipient: Uint8Array,
       ) => Promise<{ readonly serverKey: Uint8Array; readonly copy: Uint8Array | undefined }>)
     | undefined;
+  /** OP-2: the keys of lists of partners, by company. A browser keeps them with its session. */
+  readonly keptPartnerKeys?:
+    | {
+        get(company: string): Uint8Array | undefined;
+        set(company: string, secret: Uint8Array): Promise<void>;
+      }
+    | undefined;
+  /** Decrypts without asking the user, in a client that only reads. */
+  readonly readingKey?: AsyncSigner | undefined;
   /** Makes a finished task return its earlier result when it is called again with the same key. */
   readonly idempotencyKey?: string | undefined;
   readonly signal?: AbortSignal | undefined;

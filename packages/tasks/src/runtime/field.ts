@@ -1,4 +1,5 @@
 /** One input of a task. A field parses, resolves, validates and displays its value for every user interface. */
+import { InputError } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
 import type { CurrencyFormat } from "@touchmark/client/text";
 import type { Id, Nanos } from "@touchmark/core";
@@ -39,7 +40,7 @@ export type Control =
       readonly kind: "options";
       load(client: TaskClient): readonly ControlOption[] | Promise<readonly ControlOption[]>;
     }
-  | { readonly kind: "participant"; readonly role: Role | undefined }
+  | { readonly kind: "participant"; readonly role: Role | undefined; readonly acceptsOutside?: boolean }
   | {
       readonly kind: "file";
       readonly accept: string | undefined;
@@ -254,3 +255,20 @@ export type Values<F> = { readonly [Name in keyof F]: ValueOfField<F[Name]> };
 export type Input<F> = Pick<Values<F>, RequiredNames<F>> & {
   readonly [Name in Exclude<keyof F, RequiredNames<F>>]?: ValueOfField<F[Name]> | undefined;
 };
+
+/** Throws if one of these fields has a value, which the task would otherwise ignore for this `subject`. */
+export function refuseFields<F extends Fields>(
+  fields: F,
+  values: Values<F>,
+  names: readonly (keyof F)[],
+  subject: string,
+  advice = "Leave it out.",
+): void {
+  const given = names.find((it) => values[it] !== undefined);
+  if (given !== undefined)
+    throw new InputError(
+      `"${fields[given]?.options.label}" does not apply to ${subject}`,
+      advice,
+      "NOT_APPLICABLE",
+    );
+}

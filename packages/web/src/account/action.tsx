@@ -205,9 +205,16 @@ class Task {
 
   async run<T>(connection: Connection, work: Action<T>["run"], unlocked?: AsyncSigner): Promise<T> {
     const signer = new TaskSigner(keysOf(connection, unlocked), (it) => this.ask(it, connection.chain));
-    const start = (): Promise<T> => {
+    const start = async (): Promise<T> => {
       this.progress({ message: "Preparing" });
-      return work(this.newClient(connection, signer));
+      const client = this.newClient(connection, signer);
+      const result = await work(client);
+      // OP-2: pages read without the participant's key. If this fails, they offer to unlock the names.
+      if (signer.participantKey !== undefined && connection.key.kind === "stored")
+        await import("@touchmark/tasks/internal/files")
+          .then((it) => it.keepPartnerKeys(client))
+          .catch(() => undefined);
+      return result;
     };
     this.progress({ message: "Preparing" });
     try {

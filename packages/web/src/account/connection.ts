@@ -10,7 +10,7 @@ import { type Chain, currentChain } from "../network/chains.ts";
 import { staffNameServer } from "../network/network.ts";
 import { ownerOn, type StoredKey } from "./database.ts";
 import { runStore } from "./run-store.ts";
-import { sessionSigner, signInOf, storedKey } from "./stored-keys.ts";
+import { sessionSigner, signInOf, storedKey, updateSignIn } from "./stored-keys.ts";
 
 export type AccountKey =
   | { readonly kind: "stored"; readonly file: StoredKey["file"] }
@@ -90,6 +90,19 @@ export function readingSigner({ key, chain }: Pick<Connection, "key" | "chain">)
   return key.kind === "stored" ? sessionSigner(key.file.publicKey, chain) : key.signer;
 }
 
+function keptPartnerKeys(publicKey: string, chain: Chain): TaskClient["options"]["keptPartnerKeys"] {
+  return {
+    get: (company) => signInOf(storedKey(publicKey), chain).partnerKeys?.[company],
+    async set(company, secret) {
+      const stored = storedKey(publicKey);
+      const { session, partnerKeys } = signInOf(stored, chain);
+      // A read that ends after the sign-out must not store the key again.
+      if (stored && session)
+        await updateSignIn(stored, chain, { partnerKeys: { ...partnerKeys, [company]: secret } });
+    },
+  };
+}
+
 /** A client that can look up a key. Undefined if a channel's node does not let the key sign in. */
 async function readerOf(chain: Chain, tokens: TokenSource): Promise<TaskClient | undefined> {
   if (chain.channel === undefined) return anonymousClient(chain);
@@ -126,6 +139,8 @@ export async function connect(
     trusted: chain.trusted,
     for: device?.company,
     partnerKey: device?.partnerKey,
+    keptPartnerKeys: key.kind === "stored" ? keptPartnerKeys(key.file.publicKey, chain) : undefined,
+    readingKey: key.kind === "devnet" ? key.signer : undefined,
     staffName:
       server &&
       (async (id) => {

@@ -18,6 +18,8 @@ export interface SignIn {
   readonly session?: WebCryptoKey | undefined;
   /** MS-2: it opens the participant's messages and saved secrets. Signing out deletes it. */
   readonly messageSecret?: Uint8Array | undefined;
+  /** OP-2: by company, the key of its list of partners. The names are not stored. Signing out deletes the keys. */
+  readonly partnerKeys?: Readonly<Record<string, Uint8Array>> | undefined;
 }
 
 /** Its own participant and session are those on the chain of the node that served the app. */

@@ -37,9 +37,13 @@ function signInsOf({
   participant,
   session,
   messageSecret,
+  partnerKeys,
   channels,
 }: StoredKey): Readonly<Record<string, SignIn>> {
-  return { ...channels, [servedChain().trusted.chainId]: { participant, session, messageSecret } };
+  return {
+    ...channels,
+    [servedChain().trusted.chainId]: { participant, session, messageSecret, partnerKeys },
+  };
 }
 
 export function signInOf(stored: StoredKey | undefined, chain: Chain): SignIn {
@@ -82,7 +86,7 @@ export function updateSignIn(key: StoredKey, chain: Chain, changes: SignIn): Pro
   );
 }
 
-/** Deletes every session key and message secret in the browser, on all chains. */
+/** Deletes every session key, message secret and key of a list of partners in the browser, on all chains. */
 export async function deleteSessions(): Promise<void> {
   const withoutSessions = (stored: StoredKey): StoredKey => {
     const channels = Object.entries(stored.channels ?? {}).map(([id, { participant }]) => [
@@ -93,6 +97,7 @@ export async function deleteSessions(): Promise<void> {
       ...stored,
       session: undefined,
       messageSecret: undefined,
+      partnerKeys: undefined,
       channels: Object.fromEntries(channels),
     };
   };

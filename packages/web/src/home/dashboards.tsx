@@ -2,7 +2,6 @@
 import { type DashboardName, EXPIRY_NOTICE_DAYS } from "@touchmark/api";
 import type { Role, StaffRole } from "@touchmark/state";
 import { valueOfLoad } from "../network/use-load.ts";
-import { recordPath } from "../records/record-link.tsx";
 import { Stat } from "../ui/card.tsx";
 import { useInbox } from "../views/use-inbox.ts";
 import { ControlCharts } from "./control-charts.tsx";
@@ -120,14 +119,17 @@ export const DASHBOARDS: readonly DashboardView[] = [
     label: "Warehouse",
     roles: ["maker", "supplier"],
     staff: ["warehouse", "buyer"],
-    action: ["Scan a pallet", "/receive"],
+    action: ["Receive goods", "/receive"],
     stats: [countStat("To receive", "arriving", "overdue"), ordersDueStat],
     cards: [
       listCard("To receive", "arriving", {
         ...DUE,
         empty: "Nothing is on its way to you.",
         links: { Shipments: "/shipments" },
-        action: ["Receive", (id) => (id.startsWith("ship1") ? `/shipments/${id}/receive` : recordPath(id))],
+        action: [
+          "Receive",
+          (id) => (id.startsWith("ship1") ? `/shipments/${id}/receive` : `/receive?order=${id}`),
+        ],
       }),
       ordersDue,
     ],

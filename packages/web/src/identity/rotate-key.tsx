@@ -26,7 +26,11 @@ export function RotateKeyButton({ stored }: { readonly stored: StoredKey }) {
   };
   const signInAgain = (): void => {
     // The browser now looks signed out, and the old secret still opens earlier messages.
-    void updateSignIn(stored, currentChain(), { session: undefined, messageSecret: undefined });
+    void updateSignIn(stored, currentChain(), {
+      session: undefined,
+      messageSecret: undefined,
+      partnerKeys: undefined,
+    });
     switchTo(undefined);
     route("/sign-in");
   };

@@ -6,6 +6,7 @@ import {
   type ProvenDeliveredGoods,
   type ProvenDeliveryItem,
   readDelivery,
+  subcontractOf,
 } from "@touchmark/client/light";
 import { quantityText } from "@touchmark/client/text";
 import { describeMark, quantityOutside } from "@touchmark/state";
@@ -20,15 +21,28 @@ import { useResolved } from "./use-resolved.ts";
 
 const BACKLOG = "A recall is still spreading through the network. Check again shortly.";
 
+/** OP-5: the mark says that goods left the network and came back. It reports no defect. */
+function isReturn({ record }: ProvenDeliveredGoods["recalls"][number]): boolean {
+  return record.cause === "return";
+}
+
 function Warnings({ recalls, warnings }: ProvenDeliveredGoods) {
   return (
     <>
-      {recalls.map(({ record, decision }) => (
-        <Notice tone="danger" title={record.cause === "recall" ? "Recalled" : "Quality warning"}>
-          <bdi>{describeMark(record, decision)}</bdi> (<Time value={record.openedAt} />)
-          {record.cause === "recall" && <p>Stop using these goods, and contact the sender.</p>}
+      {recalls.some(isReturn) && (
+        <Notice title="A step outside the network">
+          These goods, or their material, went to another company, such as a subcontractor, and came back.
+          Only their sender has recorded this.
         </Notice>
-      ))}
+      )}
+      {recalls
+        .filter((it) => !isReturn(it))
+        .map(({ record, decision }) => (
+          <Notice tone="danger" title={record.cause === "recall" ? "Recalled" : "Quality warning"}>
+            <bdi>{describeMark(record, decision)}</bdi> (<Time value={record.openedAt} />)
+            {record.cause === "recall" && <p>Stop using these goods, and contact the sender.</p>}
+          </Notice>
+        ))}
       {warnings.map((it) => (
         <Notice tone="warning" title="Warning">
           {it}
@@ -38,7 +52,7 @@ function Warnings({ recalls, warnings }: ProvenDeliveredGoods) {
   );
 }
 
-function Item({ item }: { readonly item: ProvenDeliveryItem }) {
+function Item({ item, step }: { readonly item: ProvenDeliveryItem; readonly step: string | undefined }) {
   const { title, number, quantity, returned, offered, certificates } = item;
   const amount = (value: number) => quantityText(value, item.unit);
   const left = quantityOutside(item);
@@ -47,7 +61,10 @@ function Item({ item }: { readonly item: ProvenDeliveryItem }) {
       <div class="stack">
         <Warnings {...item} />
         {left < quantity && (
-          <Notice tone="warning" title={`This page now covers ${amount(left)} of the ${amount(quantity)}`}>
+          <Notice
+            tone={step ? "info" : "warning"}
+            title={`This page now covers ${amount(left)} of the ${amount(quantity)}`}
+          >
             {returned > 0 && `The sender states that ${amount(returned)} came back. `}
             {offered > 0 && `The sender has offered ${amount(offered)} to a member of the network. `}
             If you did not agree to this, contact the sender.
@@ -60,13 +77,15 @@ function Item({ item }: { readonly item: ProvenDeliveryItem }) {
   );
 }
 
-function headingOf(items: readonly ProvenDeliveryItem[]): string {
+function headingOf(items: readonly ProvenDeliveryItem[], step: string | undefined): string {
   if (items.some((it) => it.recalls.some(({ record }) => record.cause === "recall")))
     return "This delivery has recalled goods";
   const hasWarning = (it: ProvenDeliveryItem) =>
-    it.recalls.length + it.warnings.length + it.returned + it.offered > 0 ||
+    !it.recalls.every(isReturn) ||
+    it.warnings.length + (step ? 0 : it.returned) + it.offered > 0 ||
     it.certificates.some(({ status }) => status === "REVOKED");
-  return items.some(hasWarning) ? "This delivery has warnings" : "No recall has reached this delivery";
+  if (items.some(hasWarning)) return "This delivery has warnings";
+  return step ? `Sent for a subcontracted step: ${step}` : "No recall has reached this delivery";
 }
 
 export function DeliveryPage({ link }: { readonly link: string }) {
@@ -106,12 +125,13 @@ export function DeliveryPage({ link }: { readonly link: string }) {
       </Card>
     );
   const { note, items, sender, time, hasBacklog } = delivery;
+  const step = subcontractOf(note);
   return (
     <div class="stack passport-page">
-      <h1>{headingOf(items)}</h1>
+      <h1>{headingOf(items, step)}</h1>
       <p>
         <Party party={sender} /> sent delivery <bdi>{note.reference}</bdi> on <Time value={note.sentAt} />.{" "}
-        {note.customerOrder && (
+        {note.customerOrder && !step && (
           <>
             Your order number is <bdi>{note.customerOrder}</bdi>.
           </>
@@ -119,7 +139,7 @@ export function DeliveryPage({ link }: { readonly link: string }) {
       </p>
       {hasBacklog && <p>{BACKLOG}</p>}
       {items.map((item) => (
-        <Item item={item} />
+        <Item item={item} step={step} />
       ))}
       <p class="muted small">
         This browser verified the records against the validators' signatures of <Time value={time} />. It has

@@ -8,16 +8,17 @@ export const purchasingDomain: Domain = {
   routes: {
     "/purchase-orders": async () => (await import("./lists.tsx")).PurchaseOrdersPage,
     "/credit-notes": async () => (await import("./lists.tsx")).CreditNotesPage,
-    "/shipments": async () => (await import("./lists.tsx")).ShipmentsPage,
+    "/shipments": async () => (await import("./shipments-page.tsx")).ShipmentsPage,
     "/shipments/:shipment/receive": async () => (await import("./receive-page.tsx")).ReceivePage,
-    "/outside": async () => (await import("./outside-page.tsx")).OutsidePage,
-    "/receive": async () => (await import("./receive-page.tsx")).ScanPage,
-    "/00/:sscc": async () => (await import("./receive-page.tsx")).ScanPage,
+    "/despatch": async () => (await import("./outside-pages.tsx")).DespatchPage,
+    "/partners": async () => (await import("./outside-pages.tsx")).PartnersPage,
+    "/receive": async () => (await import("./expected-page.tsx")).ExpectedPage,
+    "/00/:sscc": async () => (await import("./expected-page.tsx")).ExpectedPage,
   },
   lists: {
     credits: async () => (await import("./lists.tsx")).CreditNotesPage,
     purchases: async () => (await import("./lists.tsx")).PurchaseOrdersPage,
-    shipments: async () => (await import("./lists.tsx")).ShipmentsPage,
+    shipments: async () => (await import("./shipments-page.tsx")).ShipmentsPage,
   },
   destinations: [
     {
@@ -31,7 +32,7 @@ export const purchasingDomain: Domain = {
     },
     {
       href: "/shipments",
-      alsoAt: ["/receive", "/outside"],
+      alsoAt: ["/receive", "/despatch", "/partners"],
       label: "Shipments",
       icon: Truck,
       menu: ["Work", 80],
@@ -59,6 +60,7 @@ export const purchasingDomain: Domain = {
       view: () => import("./shipment.tsx"),
     }),
   ],
+  taskPages: { "shipment.receive": "/receive" },
   inboxLinks: { "shipment.receive": (id) => `/shipments/${id}/receive` },
   inboxIcons: { shipment: Package, purchase: ClipboardList },
   decidedOnPage: ["shipment.receive"],

@@ -1,4 +1,4 @@
-import { type Id, idToText } from "@touchmark/core";
+import { bytesToHex, type Digest, type Id, idToText } from "@touchmark/core";
 import { shipments } from "@touchmark/state";
 import {
   cancelPurchase,
@@ -6,15 +6,18 @@ import {
   confirmPurchase,
   createPurchase,
   creditNoteList,
-  despatchShipment,
+  describePartner,
   purchaseList,
+  receiveShipment,
   shipmentList,
 } from "@touchmark/tasks/internal/purchasing";
-import { ClipboardList, ReceiptText, ScanLine, Truck } from "lucide-preact";
-import { Read } from "../account/reads.tsx";
+import { ClipboardList, PackageCheck, ReceiptText } from "lucide-preact";
+import { Read, useRead } from "../account/reads.tsx";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
 import { readListing } from "../records/listing.ts";
+import { useIsPermitted } from "../tasks/permission.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -45,20 +48,20 @@ export function ShipmentList({ of }: { readonly of: string }) {
   );
 }
 
-export const ShipmentsPage = listPage({
-  ...SHIPMENTS,
-  actions: () => (
-    <>
-      <ButtonLink variant="primary" icon={ScanLine} href="/receive">
-        Receive by scan
-      </ButtonLink>
-      <TaskButton task={despatchShipment} />
-      <ButtonLink href="/outside">Outside the network</ButtonLink>
-    </>
-  ),
-  searchHint: "Reference",
-  empty: { icon: Truck, title: "No shipments yet" },
-});
+export function ReceiveButton({
+  href = "/receive",
+  isReturn,
+}: {
+  readonly href?: string;
+  readonly isReturn?: boolean;
+}) {
+  if (!useIsPermitted()(receiveShipment)) return null;
+  return (
+    <ButtonLink variant={isReturn ? undefined : "primary"} icon={PackageCheck} href={href}>
+      {isReturn ? "Receive a return" : receiveShipment.title}
+    </ButtonLink>
+  );
+}
 
 export const CreditNotesPage = listPage({
   ...declaredList(creditNoteList),
@@ -66,8 +69,18 @@ export const CreditNotesPage = listPage({
   empty: { icon: ReceiptText, title: "No credit notes yet" },
 });
 
+function OutsideSupplier({ reference }: { readonly reference: Digest }) {
+  const load = useRead((client) => describePartner(client, reference), [bytesToHex(reference)]);
+  return <bdi>{valueOfLoad(load)}</bdi>;
+}
+
 export const PurchaseOrdersPage = listPage({
-  ...declaredList(purchaseList),
+  ...declaredList(purchaseList, {
+    cells: {
+      supplier: ({ record: { outsideSupplier: it } }, declared) =>
+        it ? <OutsideSupplier reference={it} /> : declared,
+    },
+  }),
   actions: () => (
     <>
       <TaskButton task={createPurchase} variant="primary" />

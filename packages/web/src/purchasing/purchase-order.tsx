@@ -1,10 +1,12 @@
 import { type Id, idToText } from "@touchmark/core";
+import { isPurchaseOpen } from "@touchmark/state";
 import * as purchasing from "@touchmark/tasks/purchasing";
 import { useState } from "preact/hooks";
 import { ActionButton } from "../account/action-button.tsx";
 import type { Describe } from "../declarations/record-view.ts";
 import { outputView, recordView } from "../reads/read-view.tsx";
-import { ShipmentList } from "./lists.tsx";
+import { isMe } from "../records/own-records.tsx";
+import { ReceiveButton, ShipmentList } from "./lists.tsx";
 
 type Page = Awaited<ReturnType<typeof purchasing.showPurchase>>;
 
@@ -34,11 +36,14 @@ function Lines({ id, page }: { readonly id: Id<"pord">; readonly page: Page }) {
   );
 }
 
-export const describe: Describe<"pord"> = async (client, id) => {
+export const describe: Describe<"pord"> = async (client, id, me) => {
   const page = await purchasing.showPurchase(client, { purchase: id });
+  const { order } = page;
+  const isExpected = isMe(me, order.buyer) && order.supplier === undefined && isPurchaseOpen(order);
   return {
     ...recordView(purchasing.showPurchase, page),
-    primaryTasks: [purchasing.confirmPurchase, purchasing.despatchShipment, purchasing.receivePurchase],
+    primaryTasks: [purchasing.confirmPurchase, purchasing.despatchShipment],
+    actions: isExpected && <ReceiveButton href={`/receive?order=${idToText("pord", id)}`} />,
     top: <Lines id={id} page={page} />,
     main: page.order.supplier && <ShipmentList of={idToText("pord", id)} />,
   };

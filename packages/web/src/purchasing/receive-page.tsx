@@ -5,8 +5,8 @@ import {
   describeContent,
   describeShortfall,
   differencesOf,
+  expectedInShipment,
   findPackage,
-  findShipmentByScan,
   type Packing,
   type Pallet,
   parseSscc,
@@ -15,14 +15,13 @@ import {
 } from "@touchmark/tasks/internal/purchasing";
 import { useState } from "preact/hooks";
 import { useLocation, useRoute } from "preact-iso";
-import { useClient, useMe } from "../account/account.ts";
-import { Read, useLiveRead } from "../account/reads.tsx";
-import { SignedIn } from "../account/signed-in.tsx";
+import { useMe } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { parseId } from "../records/ids.ts";
 import { Scanner } from "../scanner/scanner.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
-import { Button } from "../ui/button.tsx";
+import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { lines } from "../ui/details.tsx";
 import { Checkbox, TextArea, TextField } from "../ui/forms/fields.tsx";
@@ -32,6 +31,7 @@ import { Page, PendingPage } from "../ui/page.tsx";
 import { Redirect } from "../ui/redirect.ts";
 import { capitalize } from "../ui/text.ts";
 import { shipmentHref } from "./lists.tsx";
+import { ReceiptForm } from "./receipt-form.tsx";
 import { readShipmentView } from "./shipment-view.ts";
 
 const BACK = { href: "/shipments", label: "Shipments" };
@@ -144,7 +144,7 @@ function Receiving({
     if (findPackage(packing, sscc) === undefined)
       throw new InputError(
         `${sscc} is not in this shipment`,
-        "Set it aside, and scan it from the Shipments page.",
+        "Set it aside, and scan it under Receive goods.",
       );
     route(`${path}?sscc=${sscc}`, true);
   };
@@ -171,6 +171,7 @@ function Receiving({
       title={`Receive ${shipment.reference}`}
       description={`From ${sender}`}
       back={{ href: shipmentHref(id), label: "Shipment" }}
+      actions={<ButtonLink href={`${path}?by=lines`}>Receive without scanning</ButtonLink>}
     >
       {warnings.length > 0 && <Notice tone="warning">{lines(warnings)}</Notice>}
       {current && (
@@ -216,24 +217,22 @@ function Receiving({
 }
 
 export function ReceivePage() {
-  const [id, me] = [useRoute().params["shipment"], useMe()];
+  const [{ params, query }, me] = [useRoute(), useMe()];
+  const id = params["shipment"];
   const load = useLiveRead((client) => readShipmentView(client, parseId("ship", id), me));
   if (load.status !== "done") return <PendingPage title="Receive goods" back={BACK} load={load} />;
-  return load.value.canScan ? <Receiving {...load.value} /> : <Redirect to={`/shipments/${id}`} />;
-}
-
-/** Finds the shipment of a scanned pallet. It also resolves the GS1 Digital Link of an SSCC. */
-export function ScanPage() {
-  const [client, { route }, linked] = [useClient(), useLocation(), useRoute().params["sscc"]];
-  const open = async (code: string) => {
-    const { id } = await findShipmentByScan(client, code);
-    route(`${shipmentHref(id)}/receive?sscc=${parseSscc(code)}`, true);
-  };
+  const view = load.value;
+  if (!view.isIncoming) return <Redirect to={`/shipments/${id}`} />;
+  if (view.packing.pallets.length > 0 && query["by"] !== "lines") return <Receiving {...view} />;
   return (
-    <Page narrow title="Receive goods" back={BACK}>
-      <SignedIn to="receive goods">
-        {() => (linked ? <Read read={() => open(linked)}>{() => null}</Read> : <Scanner onScan={open} />)}
-      </SignedIn>
-    </Page>
+    <ReceiptForm
+      kind="shipment"
+      source={idToText("ship", view.id)}
+      reference={view.shipment.reference}
+      partner={view.sender}
+      expected={expectedInShipment(view.shipment, view.packing)}
+      warnings={view.warnings}
+      next={shipmentHref(view.id)}
+    />
   );
 }

@@ -12,6 +12,5 @@ export async function readShipmentView(client: TaskClient, id: Id<"ship">, me: M
   const packing = await cached(client, `packing ${idToText("ship", id)}`, () =>
     readPacking(client, shipment),
   );
-  const canScan = isMe(me, shipment.receiver) && isUnderway(shipment) && packing.pallets.length > 0;
-  return { ...page, packing, canScan };
+  return { ...page, packing, isIncoming: isMe(me, shipment.receiver) && isUnderway(shipment) };
 }

@@ -1,7 +1,7 @@
 import { entityOfId, shortIdText } from "@touchmark/client/text";
 import type { Role } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { type PickerOption, participantOptions } from "@touchmark/tasks/internal/forms";
+import { type PickerOption, participantOptions, partnerOptions } from "@touchmark/tasks/internal/forms";
 import { useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
 import { Combobox } from "../ui/forms/combobox.tsx";
@@ -60,4 +60,9 @@ export function ParticipantField({
   ...props
 }: ValueProps<string> & { readonly withRole?: Role | undefined }) {
   return <Picker {...props} search={(client, text) => participantOptions(client, withRole, text)} />;
+}
+
+/** A member or a partner outside the network. */
+export function PartnerField(props: ValueProps<string>) {
+  return <Picker {...props} search={partnerOptions} />;
 }

@@ -98,3 +98,8 @@ export function NamedLink({ id }: { readonly id: string }) {
 export function serialPath(serial: string): string {
   return `/serials?q=${encodeURIComponent(serial)}`;
 }
+
+/** A despatch to an outside partner has a reference, and no id. */
+export function despatchPath(reference: string): string {
+  return `/despatch?${new URLSearchParams({ reference })}`;
+}

@@ -1,6 +1,5 @@
 /** The records and serial numbers that the search dialog offers. */
 import type { SerialItem } from "@touchmark/api";
-import { idToText } from "@touchmark/core";
 import {
   findOutsideDelivery,
   findSerials,
@@ -10,7 +9,7 @@ import {
 import { type PickerOption, searchOptions } from "@touchmark/tasks/internal/forms";
 import { describeSerialStatus, nameSerials } from "@touchmark/tasks/internal/production";
 import { recordKindOf } from "../records/record-kind.ts";
-import { recordPath, serialPath } from "../records/record-link.tsx";
+import { despatchPath, recordPath, serialPath } from "../records/record-link.tsx";
 import { capitalize } from "../ui/text.ts";
 
 /** The search repeats while the user types. The page of a serial number searches further. */
@@ -38,11 +37,9 @@ export async function findRecords(client: TaskClient, typed: string): Promise<re
   ]);
   return [
     ...(await serialOptions(client, items)),
-    ...(delivery?.note.items ?? []).map((it, at) => ({
-      value: `/trace/${idToText("lot", it.lot)}`,
-      label: text,
-      detail: `Delivery to an outside customer · item ${at + 1}`,
-    })),
+    ...(delivery
+      ? [{ value: despatchPath(text), label: text, detail: "Shipment to an outside partner" }]
+      : []),
     ...records
       .filter(({ value }) => !items.some((it) => it.position === undefined && it.record === value))
       .map(({ value, label, detail }) => ({

@@ -10,7 +10,7 @@ import {
 import { Plus, X } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
-import { ParticipantField, Picker } from "../records/pickers.tsx";
+import { ParticipantField, PartnerField, Picker } from "../records/pickers.tsx";
 import { Button } from "../ui/button.tsx";
 import { DecimalField, Select, TextField, type ValueProps } from "../ui/forms/fields.tsx";
 import { DateField, DurationField, QuantityField, useParts } from "../ui/forms/unit-fields.tsx";
@@ -37,7 +37,11 @@ export function ValueControl({ editor, currency, ...props }: EditorProps<Editor>
       );
     }
     case "participant":
-      return <ParticipantField {...props} withRole={editor.role} />;
+      return editor.acceptsOutside ? (
+        <PartnerField {...props} />
+      ) : (
+        <ParticipantField {...props} withRole={editor.role} />
+      );
     case "record":
       return <Picker {...props} search={(client, text) => recordOptions(client, editor, text)} />;
     case "duration":

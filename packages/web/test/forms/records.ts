@@ -73,13 +73,13 @@ export async function prepareRecords(devnet: TestDevnet) {
     seal: "LONG-CABINET-HINGE-2",
     kit: idToText("kit", must((await mia.api.list(kits)).items[0], "a kit").id),
     lot: "PLA",
-    pord: await create("purchase", "purchase create PO-1 --outside-supplier Acme --line Gear=5 --as mia"),
+    pord: await create("purchase", "purchase create PO-1 --from Acme --line Gear=5 --as mia"),
     rfq: await create("rfq", "trade rfq create Gear --max-price 5 --as cy"),
     file: await create("file", `file create ${scratchFile("notes.txt", "notes")} --as mia`),
   };
   await devnet.run("part create WASHER --as mia");
   await devnet.run("production lot import WASHER 5 --as mia");
-  await devnet.run("shipment delivery create DN-71 --to Acme --part WASHER=5 --as mia");
+  await devnet.run("shipment despatch DN-71 --to Acme --part WASHER=5 --as mia");
   await devnet.run("key create counter --insecure-plain-keys");
   await devnet.run("service authorise STOCK-1 --to certifier --as mia");
   const ids: Readonly<Record<string, string>> = {

@@ -51,7 +51,7 @@ function cellOf(field: AnyField, control: Control, answer: string): string {
 
 /** These tasks need any one of several optional values, which a form cannot mark as required. */
 const NEEDS_ONE_VALUE =
-  /proposal is empty|nothing to (?:record|change)|has no outcome|a note or a report|exactly one supplier|units or their order/;
+  /proposal is empty|nothing to (?:record|change)|has no outcome|a note or a report|units or their order/;
 
 /** A task may refuse because of the ledger's state. It must not reject its input, or fail in any other way. */
 export function expectAccepted(outcome: unknown, description: string): void {

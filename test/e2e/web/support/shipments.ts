@@ -1,5 +1,5 @@
 import { parseMeasurement } from "@touchmark/client/text";
-import { Amount, Quantity } from "@touchmark/core";
+import { Amount, must, Quantity } from "@touchmark/core";
 import type { Actors } from "@touchmark/devnet";
 import { createPart, sharePart } from "@touchmark/tasks/parts";
 import { createBatch } from "@touchmark/tasks/production";
@@ -27,5 +27,6 @@ export async function despatchPallets(actors: Actors, ssccs?: readonly string[])
   const { purchase } = await createPurchase(mia, { reference: name, supplier, lines, currency: "EUR" });
   await confirmPurchase(max, { purchase });
   const packing = { perPallet: parseMeasurement("100"), perCase: parseMeasurement("25"), prefix, ssccs };
-  return { name, purchase, ...(await despatchShipment(max, { reference: name, purchase, ...packing })) };
+  const despatched = await despatchShipment(max, { reference: name, purchase, ...packing });
+  return { name, purchase, ssccs: despatched.ssccs, id: must(despatched.id, "the shipment") };
 }

@@ -1,0 +1,115 @@
+/** PO-6, BA-4: goods from a supplier outside the network, with or without a purchase order. */
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { formatMeasurement } from "@touchmark/client/text";
+import { type Id, must } from "@touchmark/core";
+import { batchNumbers, maxDelivery, purchaseOrders } from "@touchmark/state";
+import { partnerNamed } from "../files/partner-list.ts";
+import { agreeTerms, prepareGoods } from "../production/batches.ts";
+import { resolveVersion } from "../records/design-lookup.ts";
+import { versionTitle } from "../records/design-metadata.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import type { Run } from "../runtime/run.ts";
+import {
+  arrivalsOf,
+  arrivedOn,
+  describeExpected,
+  type ExpectedLine,
+  expectedOnOrder,
+  type ReceiptLine,
+} from "./expected.ts";
+import { supplierName } from "./purchase-page.ts";
+
+/** The batch number and the date apply to the lines that have none. */
+interface Delivery extends Pick<ReceiptLine, "batchNumber" | "bestBefore"> {
+  readonly lines: readonly ReceiptLine[] | undefined;
+  readonly deliveryNote: string | undefined;
+  readonly serials: readonly string[] | undefined;
+}
+
+async function batchOf(
+  client: TaskClient,
+  { version, part }: Pick<ExpectedLine, "version" | "part">,
+  line: Pick<ReceiptLine, "batchNumber" | "bestBefore">,
+  delivery: Delivery,
+) {
+  const { batchNumber: number = delivery.batchNumber ?? "", bestBefore = delivery.bestBefore } = line;
+  const key = { maker: await client.me(), version: must(version, "the part"), number };
+  if (number !== "" && (await getIfReadable(client, batchNumbers, key)) !== undefined)
+    client.warn(
+      `Batch ${number} of ${part} was received before. If this is the same delivery, reverse the new lot.`,
+    );
+  return { number, bestBefore: bestBefore === undefined ? undefined : client.after(bestBefore) };
+}
+
+export async function buildOrderReceipt(client: TaskClient, purchase: Id<"pord">, delivery: Delivery) {
+  const order = await client.require(purchaseOrders, purchase);
+  const expected = await expectedOnOrder(client, order);
+  const arrivals = await arrivalsOf(client, expected, delivery.lines);
+  if (arrivals.length === 0)
+    throw new InputError(`these goods of ${order.reference} have all been received`, "", "WRONG_STATUS");
+  const notes: string[] = [];
+  for (const it of expected) {
+    const [ordered, arrived] = [must(order.lines[it.line], "the line"), arrivedOn(it, arrivals)];
+    if (ordered.received + arrived > maxDelivery(ordered))
+      throw new InputError(
+        `the delivery has ${describeExpected(it, arrived)}, but ${order.reference} has ${formatMeasurement(it.open, it.unit)} open`,
+        "Receive less, or first change the order's quantity or its tolerance for over-delivery.",
+        "LINE_EXCEEDED",
+      );
+    if (arrived < it.open) notes.push(`Still expected: ${describeExpected(it, it.open - arrived)}.`);
+  }
+  const rows = await Promise.all(
+    arrivals.map(async (it) => ({ ...it, batch: await batchOf(client, it.expected, it, delivery) })),
+  );
+  await client.confirm({
+    title: `Receive ${order.reference} from ${await supplierName(client, order)}`,
+    lines: rows.map(({ expected: it, quantity, batch }) => ({
+      label: `Line ${it.line + 1}`,
+      value: describeExpected({ ...it, batch: batch.number }, quantity),
+    })),
+    notes,
+  });
+  const deliveries = rows.map((it) => ({ line: it.expected.line, quantity: it.quantity, ...it.batch }));
+  return op("purchase.receive", { purchase, deliveries, deliveryNote: delivery.deliveryNote });
+}
+
+export async function buildUnorderedReceipt(client: TaskClient, run: Run, from: string, delivery: Delivery) {
+  const { lines = [], serials } = delivery;
+  if (lines.length === 0 || lines.some((it) => it.quantity === undefined))
+    throw new InputError("goods without an order need a part and a quantity", "Enter both on each line.");
+  if (serials !== undefined && lines.length > 1)
+    throw new InputError("serial numbers must be of one part", "Receive each part separately.");
+  const partner = await partnerNamed(client, from);
+  const rows: FieldsOf<"lot.import">["rows"][number][] = [];
+  const received: string[] = [];
+  for (const line of lines) {
+    const { id: version } = await resolveVersion(client, line.part);
+    const goods = {
+      part: version,
+      quantity: must(line.quantity, "a quantity"),
+      serials,
+      serialsFile: undefined,
+    };
+    const { unit, quantity, pieces } = await prepareGoods(client, run, goods);
+    const named = { version, part: await versionTitle(client, version) };
+    const batch = await batchOf(client, named, line, delivery);
+    received.push(describeExpected({ ...named, batch: batch.number, open: quantity, unit }));
+    rows.push({
+      ...(await agreeTerms(client, run, version, quantity)),
+      ...batch,
+      quantity,
+      pieces,
+      supplier: partner.reference,
+      reference: undefined,
+      producedAt: undefined,
+      isQuarantined: false,
+    });
+  }
+  await client.confirm({
+    title: `Receive goods from ${partner.name}`,
+    lines: received.map((value, at) => ({ label: `Line ${at + 1}`, value })),
+    notes: partner.notes,
+  });
+  return [...partner.ops, op("lot.import", { rows })];
+}
