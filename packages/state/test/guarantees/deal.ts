@@ -513,7 +513,8 @@ export class Deal {
     const [counted] = this.pick("Maker", MATERIAL.class, Number.POSITIVE_INFINITY);
     if (counted === undefined) return;
     const { id: lot, quantity: recorded } = counted;
-    const quantity = recorded + 2 * MATERIAL_PER_PIECE;
+    // An attacker may have left the maker with a lot of the largest possible quantity.
+    const quantity = Math.min(recorded + 2 * MATERIAL_PER_PIECE, Number.MAX_SAFE_INTEGER);
     this.act("Maker", "count", { kind: "lot.count", lot, recorded, quantity, reason: ops.reason });
     this.transfer("Maker", "Reseller", MATERIAL.class, MATERIAL_PER_PIECE, "Reseller later");
   }
