@@ -54,7 +54,10 @@ taskStories("certification", {
     await story.attempt(`certification certificate revoke ${certificate} --reason Mistake ${asStaff} --yes`);
     const requests = await pendingApprovals(company, issuer);
     const summaries = await Promise.all(requests.map((it) => describeApproval(company, it.record)));
-    expect(summaries[0]?.lines).toContainEqual({ label: "certificate", value: `"${certificate}"` });
+    expect(summaries[0]?.lines).toContainEqual({
+      label: "Certificate",
+      value: expect.stringMatching(/ certificate for mia-printer \(cert1\w+\)$/),
+    });
   },
 
   async "a programme is audited, certified, amended, suspended and revoked"(story) {

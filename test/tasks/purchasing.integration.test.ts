@@ -54,9 +54,39 @@ taskStories("purchasing", {
     );
     const { id } = await story.json("participant approval list --as mia");
     const { out, err } = await story.attempt(`participant approval approve ${id} --yes --as mia`);
-    expect(out + err).toMatch(/S9 of sue.* 2\.5kg at 8\.00 EUR per kg/i);
+    expect(out + err).toMatch(
+      /2\.5 kg of S9 of sue.* 8\.00 EUR per kg incl\. VAT.*Total incl\. VAT +20\.00 EUR/s,
+    );
     expect((await story.attempt("purchase show PO1004 --csv --as sue")).out).toMatch(/^line,part,.*\r\n1,/);
     expect(await story.run("purchase show PO1004 --as sue")).toContain("20.00 EUR");
+
+    expect(
+      await story.run('purchase create PO1005 --from sue --line "R100K=40 at 12.50" --vat 19% --as mia'),
+    ).toMatch(/14\.875 EUR incl\. VAT.*Total before 19% VAT +500\.00 EUR\n +Total incl\. VAT +595\.00 EUR/s);
+  },
+
+  async "an approver reads a count, and expired goods warn when they are consumed, despatched or received"(
+    story,
+  ) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    for (const part of ["RESIN --unit kg", "CAP"]) await run(`part create ${part}`);
+    await run("production batch create RESIN 45kg --number R7 --shelf-life 2d");
+    await run("participant staff invite ben --role production");
+    await story.run("participant staff accept mia --as ben");
+    await story.attempt("production lot count R7 44.9kg --reason Stocktake --as ben --for mia");
+    const { id } = await story.json("participant approval list --as mia");
+    expect(await run(`participant approval approve ${id}`)).toMatch(
+      /Count 44\.9 kg of RESIN, batch R7\n.*Requested by +ben\n.*On record +45 kg\n/s,
+    );
+
+    const make = (number: string) =>
+      run(`production batch create CAP 10 --number ${number} --consumed R7=1kg`);
+    expect(await make("C1")).not.toContain("Expired");
+    story.advance("3d");
+    const warning = /Warning: Expired on [\d-]+: RESIN/;
+    expect(await make("C2")).toMatch(/10 pcs of CAP, batch C2.*1 kg of RESIN, batch R7.*Warning: Expired/s);
+    expect(await run("shipment despatch DN-9 --to max --lot R7=2kg")).toMatch(warning);
+    expect(await story.run("shipment receive DN-9 --as max")).toMatch(warning);
   },
 
   async "one company alone traces raw material from an outside supplier to its outside customers"(story) {

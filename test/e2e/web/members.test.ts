@@ -123,7 +123,7 @@ test("a certifier opens a private batch by its link, certifies it and revokes th
   await button(page, "Continue").click();
   const review = page.locator(".action-dialog");
   await review.getByText("Wrong sample").waitFor();
-  await review.getByRole("link", { name: "Batch W52" }).waitFor();
+  await review.getByText(/certificate for .*, batch W52/).waitFor();
   await press(review, "Sign");
   await card(page, "History").getByText('reason: "Wrong sample"').waitFor();
   await page.getByRole("link", { name: "Batch W52" }).click();

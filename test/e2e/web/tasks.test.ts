@@ -46,7 +46,7 @@ test("a certifier finds a task with Ctrl-K, picks a design, and reviews the cert
   // The first transaction only stores the report, but the review must show the certificate.
   const review = page.locator(".action-dialog");
   await review.getByText("length: 143 mm").waitFor();
-  await review.getByRole("link", { name: title }).waitFor();
+  await review.getByText(title).waitFor();
   await review.getByText("Anyone can read it").waitFor();
   await checkLayout(page, "certificate review");
   await press(review, "Sign");

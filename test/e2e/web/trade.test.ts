@@ -21,7 +21,7 @@ test("an order holds the amount that its breakdown showed, and reaches the maker
     "Maker max 37.40 EUR",
     "Designer's royalty ada 2.00 EUR",
     "Community fund 0.60 EUR",
-    "Price 40.00 EUR",
+    "Price incl. VAT 40.00 EUR",
     "Refundable deposit returned unless an arbiter rules 2.00 EUR",
     "Held now 42.00 EUR",
   ]);

@@ -23,6 +23,7 @@ import { scratchDirectory, storyHome, TestDevnet, wordsOf } from "../../support/
 import { createSampleFiles } from "../../support/guides/sample-files.ts";
 import { requireBoundTerms } from "./bound-terms.ts";
 import { expectDeclaredOperations } from "./declared-operations.ts";
+import { withReadableConfirmations } from "./readable-confirmations.ts";
 import { type Attempt, repeatUntilFinished } from "./signed-once.ts";
 
 export interface StoryOptions {
@@ -166,14 +167,16 @@ export class Story extends TestDevnet {
 
   /** Runs the first help example of a task that must never be resumed. Returns its output. */
   async uninterruptedExample(task: AnyTask, replacements: Readonly<Fields> = {}): Promise<string> {
-    const out = await this.run(exampleLine(task, replacements));
+    const line = exampleLine(task, replacements);
+    const out = await withReadableConfirmations(line, () => this.run(line));
     this.covered.add(task.name);
     return out;
   }
 
   /**
    * Interrupts a command after each of its transactions has executed, before the command learns the outcome, and
-   * repeats it until it finishes. Fails if a step is signed twice, or accepts terms without their digest.
+   * repeats it until it finishes. Fails if a step is signed twice, accepts terms without their digest,
+   * or has an unreadable confirmation.
    * Returns the result of --json.
    */
   async interrupted<T = Fields>(line: string, beforeRetry: () => void = () => undefined): Promise<T> {
@@ -183,7 +186,7 @@ export class Story extends TestDevnet {
         beforeRetry();
         this.advanceMs(RETRY_DELAY_MS);
       }
-      const attempt = await this.runUntilExecuted(`${line} --json`);
+      const attempt = await withReadableConfirmations(line, () => this.runUntilExecuted(`${line} --json`));
       attempts.push(attempt);
       return attempt;
     });

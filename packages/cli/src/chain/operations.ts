@@ -114,10 +114,11 @@ export async function signAndSubmit(
     );
   if (session.isDryRun) {
     const isResent = (await outbox.get(once ?? fingerprint)) !== undefined;
-    return await withInvocation(session, {}, async ({ client, out }) => {
+    return await withInvocation(session, {}, async (cli) => {
+      const { client } = cli;
       const from = { sender: hexToBytes(sender) ?? new Uint8Array(), for: signing.for };
       const result = isResent ? ALREADY_SIGNED : await preview(client, [op], from);
-      reportDryRun(out, session.isJson, await DryRunStop.after(client, [op], result));
+      await reportDryRun(cli, await DryRunStop.after(client, [op], result));
     });
   }
   const services = { outbox, submitter: await session.submitter() };

@@ -23,6 +23,7 @@ import {
   type TaskClientOptions,
   type TaskResult,
 } from "@touchmark/tasks/internal";
+import { completeSummaries } from "@touchmark/tasks/internal/operations";
 import { type Table, tableText } from "@touchmark/tasks/internal/reads";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, parseDuration } from "../terminal/flags.ts";
@@ -52,6 +53,7 @@ export interface CommandResult {
 }
 
 const ONCE_KEY_MAX = 128;
+const AMOUNT = /^-?[\d.]+ [A-Z]+$/;
 const PERIOD_MAX = Duration.of(3_650n * DAY);
 
 /** Parses a period or a deadline, such as `--due 14d`. */
@@ -110,6 +112,8 @@ export class Invocation {
       readModel: readModelInNode,
       dryRun: session.isDryRun,
       confirm: (summary) => this.confirm(summary),
+      // A dry run prints all of its operations afterwards.
+      completeSummaries: session.isDryRun ? undefined : completeSummaries,
       ask: (prompts) => {
         this.progress.clear();
         return askPrompts(io, prompts, !session.isJson);
@@ -286,6 +290,7 @@ export class Invocation {
     // The question goes to standard error, so its summary must too, in case standard output is redirected.
     if (!isJson) (isAsked ? io.err : io.out)(formatSummary(io, summary));
     else if (isAsked || isDryRun) io.err(`${JSON.stringify({ summary })}\n`);
+    else for (const it of summary.warnings ?? []) this.warn(it);
     const answer = isAsked ? await io.confirm("Continue?") : true;
     if (answer !== undefined) return answer;
     throw new CliError(
@@ -297,13 +302,21 @@ export class Invocation {
   }
 }
 
-function formatSummary(io: Session["io"], { title, lines, notes = [] }: Summary): string {
+function formatSummary(io: Session["io"], { title, lines, notes = [], warnings = [] }: Summary): string {
   const labelWidth = Math.max(0, ...lines.map((it) => it.label.length));
-  const valueWidth = Math.max(0, ...lines.map((it) => it.value.length));
+  // Only amounts are aligned to the right. A long text would push them far from their labels.
+  const widthOf = (value: string) => (AMOUNT.test(value) ? value.length : 0);
+  const amountWidth = Math.max(0, ...lines.map((it) => widthOf(it.value)));
   const rows = lines.map(
-    ({ label, value }) => `  ${label.padEnd(labelWidth)}  ${value.padStart(valueWidth)}`,
+    ({ label, value }) => `  ${label.padEnd(labelWidth)}  ${value.padStart(widthOf(value) && amountWidth)}`,
   );
-  return [paint(io, "bold", printable(title)), ...[...rows, ...notes].map(printable), "", ""].join("\n");
+  return [
+    paint(io, "bold", printable(title)),
+    ...[...rows, ...notes].map(printable),
+    ...warnings.map((it) => `${paint(io, "yellow", "Warning:")} ${printable(it)}`),
+    "",
+    "",
+  ].join("\n");
 }
 
 export async function withInvocation<T>(

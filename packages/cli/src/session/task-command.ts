@@ -153,7 +153,7 @@ export function onTask(
         await perform(cli);
       } catch (error) {
         if (!(error instanceof DryRunStop)) throw error;
-        return reportDryRun(cli.out, cli.session.isJson, error, cli.terms);
+        return await reportDryRun(cli, error);
       }
     }),
   );

@@ -17,6 +17,7 @@ import {
   type TaskClientOptions,
 } from "@touchmark/tasks/internal";
 import { withTaskNames } from "@touchmark/tasks/internal/domains";
+import { completeSummaries } from "@touchmark/tasks/internal/operations";
 import { outputsOf, schemaOf } from "@touchmark/tasks/internal/reads";
 import { HttpError } from "../server/http-error.ts";
 import { ACCEPT_TERMS, inputOf } from "./input.ts";
@@ -158,11 +159,13 @@ export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall
   const client = new TaskClient({
     ...restricted(base),
     onWarning: (it) => warnings.push(it),
+    completeSummaries,
     confirm(it) {
       if (accepted !== undefined || base.options.dryRun !== true)
         requireAcceptedTerms(it, accepted, ACCEPT_TERMS);
       terms = it.terms ?? terms;
-      summary.push(...summaryLines(it));
+      summary.push(...summaryLines({ ...it, warnings: [] }));
+      warnings.push(...(it.warnings ?? []));
       return Promise.resolve(true);
     },
   });

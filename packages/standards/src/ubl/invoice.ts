@@ -116,9 +116,10 @@ function amounts(totals: Totals, vat: Vat, money: Money): readonly XmlChild[] {
     "cac:LegalMonetaryTotal",
     money("cbc:LineExtensionAmount", totals.line),
     money("cbc:TaxExclusiveAmount", totals.net),
-    money("cbc:TaxInclusiveAmount", totals.gross),
+    money("cbc:TaxInclusiveAmount", totals.net + totals.vat),
     allowances.length === 0 ? undefined : money("cbc:AllowanceTotalAmount", totals.allowanceTotal),
     totals.paid === 0n ? undefined : money("cbc:PrepaidAmount", totals.paid),
+    totals.rounding === 0n ? undefined : money("cbc:PayableRoundingAmount", totals.rounding),
     money("cbc:PayableAmount", totals.gross - totals.paid),
   );
   return [...allowances, element("cac:TaxTotal", money("cbc:TaxAmount", totals.vat), subtotal), total];

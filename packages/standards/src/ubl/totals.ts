@@ -8,6 +8,8 @@ const DECIMALS_MAX = 2;
 /** A unit price can have more. */
 const PRICE_EXTRA_DECIMALS = 6;
 const BPS = 10_000n;
+/** In minor units: a partial delivery rounds its gross amount twice, and the invoice its net amount and VAT. */
+const ROUNDING_PER_LINE_MAX = 2;
 
 interface NetLine {
   readonly line: ChargeLine;
@@ -28,6 +30,8 @@ export interface Totals {
   readonly net: bigint;
   readonly vat: bigint;
   readonly gross: bigint;
+  /** BT-114: what the ledger charged above the net amount and its VAT. */
+  readonly rounding: bigint;
   readonly paid: bigint;
 }
 
@@ -70,6 +74,21 @@ function priceOf(
   return { price: decimalText(exact, decimals + PRICE_EXTRA_DECIMALS).replace(/(\.\d{2,}?)0+$/, "$1"), base };
 }
 
+/**
+ * The net amounts of the lines, if every price is a net price plus VAT at this rate. The ledger rounds each line with
+ * its VAT, so taking the VAT out of the total could change an agreed net amount by a cent.
+ */
+function agreedNetAmounts({ lines, allowances }: Charge, rateBps: number, scale: bigint) {
+  if (rateBps === 0 || allowances.length > 0) return undefined;
+  const factor = BPS + BigInt(rateBps);
+  const amounts = lines.map(({ price, quantity }) =>
+    price !== undefined && (BigInt(price.amount) * BPS) % factor === 0n
+      ? divide(BigInt(price.amount) * BPS * BigInt(quantity), factor * BigInt(price.per) * scale)
+      : undefined,
+  );
+  return amounts.every((it) => it !== undefined) ? amounts : undefined;
+}
+
 export function totalsOf(charge: Charge, rateBps: number): Totals {
   const { currency, total, paid, allowances: deductions } = charge;
   checkRate(charge, rateBps);
@@ -84,7 +103,16 @@ export function totalsOf(charge: Charge, rateBps: number): Totals {
     );
   };
   const netOf = (amount: number | bigint) => divide(BigInt(amount) * BPS, (BPS + BigInt(rateBps)) * scale);
-  const [gross, net] = [exact("total", total), netOf(total)];
+  const gross = exact("total", total);
+  const agreed = agreedNetAmounts(charge, rateBps, scale);
+  const agreedNet = agreed?.reduce((sum, it) => sum + it, 0n) ?? 0n;
+  const agreedVat = divide(agreedNet * BigInt(rateBps), BPS);
+  const difference = gross - agreedNet - agreedVat;
+  // A larger difference is not from rounding, so the prices do not explain the total.
+  const isAgreed =
+    agreed !== undefined && Math.abs(Number(difference)) <= ROUNDING_PER_LINE_MAX * agreed.length;
+  const net = isAgreed ? agreedNet : netOf(total);
+  const rounding = isAgreed ? difference : 0n;
   // Rounding the running sum keeps the line equal to the net total plus the allowances.
   let [subtotal, line] = [total, net];
   const allowances = deductions.map(({ reason, amount }) => {
@@ -97,7 +125,7 @@ export function totalsOf(charge: Charge, rateBps: number): Totals {
   const lines = charge.lines.map((it, at) => {
     const before = netOf(charged);
     charged = at === charge.lines.length - 1 ? subtotal : charged + (it.amount ?? 0);
-    const amount = netOf(charged) - before;
+    const amount = (isAgreed ? agreed[at] : undefined) ?? netOf(charged) - before;
     return { line: it, amount, ...priceOf(it, amount, decimals, netOf) };
   });
   return {
@@ -107,13 +135,15 @@ export function totalsOf(charge: Charge, rateBps: number): Totals {
     allowances,
     allowanceTotal: line - net,
     net,
-    vat: gross - net,
+    vat: gross - rounding - net,
     gross,
+    rounding,
     paid: exact("paid amount", paid),
   };
 }
 
 export function decimalText(amount: bigint, decimals: number): string {
+  if (amount < 0n) return `-${decimalText(-amount, decimals)}`;
   const digits = `${amount}`.padStart(decimals + 1, "0");
   return decimals === 0 ? digits : `${digits.slice(0, -decimals)}.${digits.slice(-decimals)}`;
 }

@@ -116,6 +116,42 @@ test.each([
   );
 });
 
+test.each([
+  ["40 at 12.50", [[40, 14_875, 10]], 59_500, ["500.00", "500.00", "95.00", "595.00"]],
+  // The ledger rounds each 0.0357 up to 0.04. Taking the VAT out of 0.12 would give 0.10.
+  [
+    "three lines at 0.03",
+    Array(3).fill([1, 357, 100]),
+    12,
+    ["0.03", "0.03", "0.03", "0.09", "0.02", "0.01", "0.12"],
+  ],
+  [
+    "three lines at 0.02",
+    Array(3).fill([1, 238, 100]),
+    6,
+    ["0.02", "0.02", "0.02", "0.06", "0.01", "-0.01", "0.06"],
+  ],
+])(
+  "net prices stay exact, and the ledger's rounding is stated separately: %s",
+  (_, prices, total, expected) => {
+    const lines = prices.map(([quantity, amount, per]) => ({
+      name: "Hub",
+      version: undefined,
+      quantity,
+      price: { amount, per },
+    }));
+    const xml = invoice({ lines, total });
+    const paths = [
+      "InvoiceLine/LineExtensionAmount",
+      "LegalMonetaryTotal/TaxExclusiveAmount",
+      "TaxTotal/TaxAmount",
+      "LegalMonetaryTotal/PayableRoundingAmount",
+      "LegalMonetaryTotal/PayableAmount",
+    ];
+    expect(paths.flatMap((it) => textsAt(xml, it))).toEqual(expected);
+  },
+);
+
 test("a line states its quantity and net price in the familiar unit", () => {
   const line = { name: "Resin", version: undefined, unit: "mg", price: { amount: 952, per: 1_000_000 } };
   const xml = invoice({ lines: [{ ...line, quantity: 2_500_000 }], total: 2_380 });

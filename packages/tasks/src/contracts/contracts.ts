@@ -122,11 +122,11 @@ const PRICE_FIELDS = {
   meter: field
     .choice("Meter", "The meter that measures usage. Without one, the contract is a rental", METERS)
     .optional(),
-  periodPrice: amountField("Price per period", "The fixed price of a period"),
-  usagePrice: amountField("Price of usage", "The price of one unit of the meter, such as one hour").onlyIf(
-    "meter",
-    ...METERS,
-  ),
+  periodPrice: amountField("Price per period", "The fixed price of a period, including VAT"),
+  usagePrice: amountField(
+    "Price of usage",
+    "The price of one unit of the meter, such as one hour, including VAT",
+  ).onlyIf("meter", ...METERS),
   minimum: amountField(
     "Minimum per period",
     "The lowest charge for a period. The default is the price per period",

@@ -18,7 +18,11 @@ export const PURCHASE_LINE: Structure = {
   members: {
     part: { hint: `${PART.hint}. "line 2" names an existing line` },
     quantity: QUANTITY,
-    price: { prefix: " at ", hint: 'For one piece, kg, m or l, such as "0.0042"', isOptional: true },
+    price: {
+      prefix: " at ",
+      hint: 'For one piece, kg, m or l, such as "0.0042". It includes VAT, unless `vat` is set',
+      isOptional: true,
+    },
     due: { prefix: " by ", hint: "A date such as 2027-02-01", isOptional: true },
   },
 };

@@ -53,6 +53,8 @@ export interface Partner {
   readonly contact: string;
 }
 
+type PartnerChange = Extract<Op, { readonly kind: "partner.record" }>;
+
 /** By signing key and list, for a host that does not keep them with a session. */
 const unlockedKeys = new Map<string, EncryptionKeyPair>();
 
@@ -99,7 +101,12 @@ async function keepKey(client: TaskClient, { secret }: EncryptionKeyPair): Promi
 }
 
 /** Also tries the company's previous signing key, which this computer may still have. */
-async function unlockList(client: TaskClient, fingerprint: Digest, companyKey: Uint8Array | undefined) {
+async function unlockList(
+  client: TaskClient,
+  fingerprint: Digest,
+  companyKey: Uint8Array | undefined,
+  pending: PartnerChange["copies"] = [],
+) {
   const company = await client.me();
   const binding = { chainId: client.chainId, registrant: company, digest: fingerprint };
   const kept = client.options.keptPartnerKeys?.get(idToText("acct", company));
@@ -107,7 +114,9 @@ async function unlockList(client: TaskClient, fingerprint: Digest, companyKey: U
   if (keptKey && equalBytes(derive(keptKey, "fingerprint"), fingerprint)) return keptKey;
   const previous = companyKey && client.options.for === undefined ? [companyKey] : [];
   for (const signingKey of [await client.publicKey(), ...previous]) {
-    const copy = await client.get(partnerKeys, { company, key: signingKey });
+    const copy =
+      (await client.get(partnerKeys, { company, key: signingKey })) ??
+      pending.find((it) => equalBytes(it.key, signingKey))?.encrypted;
     if (copy === undefined) continue;
     const name = bytesToHex(concatBytes(signingKey, fingerprint, copy));
     if (unlockedKeys.has(name)) return unlockedKeys.get(name);
@@ -205,13 +214,32 @@ export class PartnerList {
     const indexes = only
       ? [(await client.get(partnerIndexes, { company, reference: only })) ?? []].flat()
       : Array.from({ length: head.count }, (_, index) => index);
-    const entries = await client.getMany(outsidePartners, indexes.map((index) => ({ company, index })));
+    const entries = await client.getMany(
+      outsidePartners,
+      indexes.map((index) => ({ company, index })),
+    );
     for (const [at, index] of indexes.entries()) {
       const entry = entries[at];
       if (entry === undefined) continue;
       const [{ reference, details }, number] = [entry, index + 1];
       const known = key && (await decryptPartner(key, reference, details));
       list.keep({ reference, number, ...(known ?? { name: `Partner ${number}`, contact: "" }) });
+    }
+    return list;
+  }
+
+  /** The list as it will be after these operations, which have not executed. Only for showing names. */
+  static async after(client: TaskClient, ops: readonly Op[]): Promise<PartnerList> {
+    const changes = ops.filter((it) => it.kind === "partner.record");
+    const [stored, [first]] = [await PartnerList.read(client), changes];
+    const isNew = first !== undefined && stored.all.length === 0 && !client.options.partnerKey;
+    const list = isNew
+      ? new PartnerList(client, await unlockList(client, first.fingerprint, undefined, first.copies))
+      : stored;
+    for (const { reference, details } of changes.flatMap((it) => it.partners)) {
+      const known = list.key && (await decryptPartner(list.key, reference, details));
+      if (known)
+        list.keep({ reference, number: list.get(reference)?.number ?? list.all.length + 1, ...known });
     }
     return list;
   }

@@ -1,4 +1,5 @@
 export { ROWS } from "../fields/rows.ts";
+export * from "../records/field-labels.ts";
 export type { Column, Editor, RowEditor } from "../runtime/field.ts";
 export * from "./audience.ts";
 export * from "./common-tasks.ts";

@@ -1,4 +1,4 @@
-/** The ledger's field names and numbers, as people read them. */
+/** The ledger's numbers, as people read them. */
 
 import { entityOfId, type Units, unitsOf } from "@touchmark/client/text";
 import { toId } from "@touchmark/core";
@@ -6,39 +6,6 @@ import { designVersions, jobs, unitOfVersion } from "@touchmark/state";
 import { namedUnits } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { readRecordDetails } from "../views/record-details.ts";
-
-const LABELS: ReadonlyMap<string, string> = new Map([
-  ["acknowledged", "warnings acknowledged"],
-  ["class", "material"],
-  ["digest", "document fingerprint"],
-  ["maxPerUnit", "highest royalty per unit"],
-  ["mediaType", "file type"],
-  ["ops", "operations"],
-  ["until", "valid until"],
-]);
-
-const WORDS: ReadonlyMap<string, string> = new Map([
-  ["seq", "number"],
-  ["bps", "rate"],
-  ["rfq", "RFQ"],
-  ["gtin", "GTIN"],
-  ["ssccs", "SSCCs"],
-]);
-
-/** The label of a field of a record or an operation, in lowercase. */
-export function fieldLabel(name: string): string {
-  const words = name.split(/(?=[A-Z])/).map((it) => it.toLowerCase());
-  return LABELS.get(name) ?? words.map((it) => WORDS.get(it) ?? it).join(" ");
-}
-
-/** Keys are not listed, because a key gives access. */
-const CRYPTOGRAPHIC =
-  /^(?:proof|salt|signature|siblings|response|encrypted|seed|root|digest)$|(?:Digest|Proof)$/;
-
-/** Whether the field is a proof or a hash, which a person cannot check by reading it. */
-export function isCryptographic(name: string): boolean {
-  return CRYPTOGRAPHIC.test(name);
-}
 
 /** The currency and the unit of the numbers that refer to a record. For a unit, `code` names a characteristic. */
 export async function readUnitsOf(client: TaskClient, idText: string, code?: string): Promise<Units> {

@@ -262,7 +262,7 @@ export const importPurchaseOrders = task({
   summary: "Record your purchase orders from a CSV or XLSX file",
   details: detailsOf(
     ORDERS,
-    "Each row is one line, and names an outside supplier or a member. The orders are paid outside the ledger. Received quantities add no stock.",
+    "Each row is one line, and names an outside supplier or a member. The orders are paid outside the ledger, and their prices count as including VAT. Received quantities add no stock.",
   ),
   examples: ["purchase-orders.csv --as mia"],
   input: { ...IMPORT_INPUT, knownPartsOnly: KNOWN_PARTS_ONLY },

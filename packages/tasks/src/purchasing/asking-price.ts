@@ -50,5 +50,8 @@ export async function priceOfReceipt(
     (sum, it, item) => sum + lineAmount(priceOfItem(asked, shipment, item), it),
     0,
   );
-  return { price: totalPrice(asked), line: await moneyLine(client, "You pay", cost, asked.currency) };
+  return {
+    price: totalPrice(asked),
+    line: await moneyLine(client, "You pay, incl. VAT", cost, asked.currency),
+  };
 }

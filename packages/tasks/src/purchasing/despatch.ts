@@ -115,7 +115,10 @@ const FIELDS = {
     .under("Specific goods"),
   serials: serialsField("Items of one batch, such as SN-001..SN-500").optional().under("Specific goods"),
   units: unitField({ label: "Units" }).list().optional().flag("unit").under("Specific goods"),
-  price: priceField("Price", "What the receiver pays for all the goods, if there is no purchase order")
+  price: priceField(
+    "Price",
+    "What the receiver pays for all the goods, including VAT, if there is no purchase order",
+  )
     .hiddenBy("purchase")
     .under("Sale to a member"),
   currency: field.currency().optional().hiddenBy("purchase").under("Sale to a member"),

@@ -15,6 +15,7 @@ import {
   type LineTerms,
   type PurchaseChange,
   type PurchaseOrder,
+  purchaseTotal,
   type UnitPrice,
 } from "@touchmark/state";
 import { findConfidential, readConfidential, storeConfidential } from "../files/confidential.ts";
@@ -23,6 +24,10 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 
 const OUTSIDE_DECIMALS = 2;
+const BPS = 10_000n;
+
+/** The ledger has no tax rate for a purchase, so its prices are all that the buyer pays. */
+export const WITH_VAT = "incl. VAT";
 
 /** Also accepts a currency that the ledger does not have, for an order that is paid outside it. */
 export async function purchaseCurrency(
@@ -45,6 +50,25 @@ export function parseUnitPrice(text: string, { decimals }: CurrencyFormat, unit:
     `invalid price ${JSON.stringify(text)}`,
     "Write a number such as 12.50 or 0.0042, without a currency.",
   );
+}
+
+/** Adds VAT to a net price without rounding, so that an invoice can state the net price again. */
+export function withVat({ amount, per }: UnitPrice, vatBps: number): UnitPrice {
+  let [gross, scale] = [BigInt(amount) * (BPS + BigInt(vatBps)), BPS];
+  while (scale > 1n && gross % 10n === 0n) [gross, scale] = [gross / 10n, scale / 10n];
+  const [scaledAmount, scaledPer] = [Number(gross), per * Number(scale)];
+  if (Amount.is(scaledAmount) && Number.isSafeInteger(scaledPer))
+    return { amount: scaledAmount, per: scaledPer };
+  throw new InputError("a price has too many digits to add VAT exactly", "Use fewer decimal places.");
+}
+
+/** The sum of the lines' net amounts, each rounded as on an invoice. Every price must come from `withVat`. */
+export function netTotal(lines: readonly LineTerms[], vatBps: number): number {
+  const netOf = ({ amount, per }: UnitPrice) => ({
+    amount: Amount.of(Number((BigInt(amount) * BPS) / (BPS + BigInt(vatBps)))),
+    per,
+  });
+  return purchaseTotal(lines.map((it) => ({ ...it, price: it.price && netOf(it.price) })));
 }
 
 /** For example "0.0042 EUR" or "12.50 EUR per kg". */

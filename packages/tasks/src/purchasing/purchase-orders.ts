@@ -22,7 +22,7 @@ import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { describeCredit } from "../trade/order-summary.ts";
 import { DEFAULT_LATE_INTEREST } from "../trade/order-terms.ts";
-import { hidePrices, pricedLines, purchaseCurrency } from "./prices.ts";
+import { hidePrices, pricedLines, purchaseCurrency, withVat } from "./prices.ts";
 import { findLine, type LineInput, linesField, purchaseField } from "./purchase-fields.ts";
 import { describePurchasePayment, readableLines, summaryOfLines } from "./purchase-page.ts";
 
@@ -40,16 +40,18 @@ interface Draft extends Pick<PurchaseOrder, "currency" | "payment"> {
   readonly title: string;
   readonly lines: readonly LineTerms[];
   readonly notes?: readonly string[];
+  /** The rate that was added to the prices of all lines. */
+  readonly vat?: number | undefined;
 }
 
 async function summaryOf(
   client: TaskClient,
-  { title, lines, currency, payment, notes: own = [] }: Draft,
+  { title, lines, currency, payment, vat, notes: own = [] }: Draft,
   ...notes: string[]
 ): Promise<Summary> {
   return {
     title,
-    lines: await summaryOfLines(client, lines, currency),
+    lines: await summaryOfLines(client, lines, currency, vat),
     notes: [describePurchasePayment(payment), ...own, ...notes],
   };
 }
@@ -82,15 +84,27 @@ const toleranceField = field
   .percent("Over-delivery", "How much more of each of these lines the buyer accepts and pays for")
   .optional();
 
+const vatField = field
+  .percent("Add VAT", "If you enter net prices, the rate to add, such as 19%. Otherwise prices include VAT")
+  .optional();
+
+/** The ledger has only prices that include VAT. */
+function grossLines(lines: readonly LineInput[], vatBps: number | undefined): readonly LineInput[] {
+  return vatBps === undefined
+    ? lines
+    : lines.map((it) => ({ ...it, price: it.price && withVat(it.price, vatBps) }));
+}
+
 export const createPurchase = task({
   name: "purchase.create",
   operations: ["purchase.create"],
   title: "Place a purchase order",
   summary: "Order parts from a supplier, without escrow",
   details:
-    "A price is for one piece, kilogram, metre or litre. Your own part number orders the supplier's part that you have mapped it to.",
+    "A price is for one piece, kilogram, metre or litre, and includes VAT unless you give a rate to add. Your own part number orders the supplier's part that you have mapped it to.",
   examples: [
     'PO1001 --from sue --line "R100K=5000 at 0.0042" --payment invoice --as mia',
+    'PO1005 --from sue --line "R100K=40 at 12.50" --vat 19% --as mia',
     'PO1002 --from "Acme Ltd" --line "R100K=800 at 0.01 by 14d" --currency USD --as mia',
   ],
   input: {
@@ -108,6 +122,7 @@ export const createPurchase = task({
         lines: [],
       };
     }),
+    vat: vatField,
     tolerance: toleranceField,
     due: field.deadline("Due date", "For the lines that have no date").default("30d"),
     payment: field
@@ -135,7 +150,7 @@ export const createPurchase = task({
     const { code: currency } = await (payment.kind === "outside"
       ? purchaseCurrency(client, input.currency)
       : client.currency(input.currency));
-    const lines = input.lines.map(({ version, quantity, price, due = input.due }) => ({
+    const lines = grossLines(input.lines, input.vat).map(({ version, quantity, price, due = input.due }) => ({
       version,
       quantity,
       price,
@@ -144,7 +159,14 @@ export const createPurchase = task({
     }));
     const partner = await partnerNamed(client, outsideSupplier);
     const name = supplier ? await participantName(client, supplier) : partner.name;
-    const draft = { title: `Order from ${name}`, lines, currency, payment, notes: partner.notes };
+    const draft = {
+      title: `Order from ${name}`,
+      lines,
+      currency,
+      payment,
+      vat: input.vat,
+      notes: partner.notes,
+    };
     const hiding = input.hidesPrices ? { reader: supplier } : undefined;
     const receipt = await submitDraft(client, run, draft, hiding, (it) => [
       ...partner.ops,
@@ -247,15 +269,16 @@ export const changePurchase = task({
   input: {
     purchase: openPurchase,
     lines: linesOf(openPurchase, 'PART=QUANTITY, then optionally "at PRICE" and "by DATE"'),
+    vat: vatField,
     tolerance: toleranceField,
   },
-  async execute(client, { purchase, lines, tolerance }, run) {
+  async execute(client, { purchase, lines, vat, tolerance }, run) {
     const order = await client.require(purchaseOrders, purchase);
     const { buyer, supplier, reference, revision } = order;
     const draft = {
       ...order,
       title: `Change ${reference}`,
-      lines: await changedLines(client, run, order, lines, tolerance),
+      lines: await changedLines(client, run, order, grossLines(lines, vat), tolerance),
     };
     const reader = equalBytes(await client.me(), buyer) ? supplier : buyer;
     await submitDraft(client, run, draft, order.hiddenPrices && { reader }, (change) =>

@@ -1,6 +1,7 @@
 /** A purchase order in words, for confirmations, the CLI and the web app. */
 
 import { InputError } from "@touchmark/client";
+import { formatShare } from "@touchmark/client/files";
 import { type CurrencyFormat, durationInWords, formatMeasurement, formatMoney } from "@touchmark/client/text";
 import { equalBytes, type Id, must } from "@touchmark/core";
 import {
@@ -22,7 +23,7 @@ import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { formatDeadline } from "../runtime/summary.ts";
 import { describeLateInterest } from "../trade/order-summary.ts";
-import { formatUnitPrice, pricedLines, purchaseCurrency } from "./prices.ts";
+import { formatUnitPrice, netTotal, pricedLines, purchaseCurrency, WITH_VAT } from "./prices.ts";
 
 async function describeLines(
   client: TaskClient,
@@ -67,19 +68,29 @@ async function ownerSuffix(client: TaskClient, { version }: LineTerms): Promise<
   return equalBytes(owner, await client.me()) ? "" : ` of ${await participantName(client, owner)}`;
 }
 
+/** With `vatBps`, the rate that was added to every price, it also shows the net total. */
 export async function summaryOfLines(
   client: TaskClient,
   lines: readonly LineTerms[],
   currency: string,
+  vatBps?: number,
 ): Promise<readonly SummaryLine[]> {
   const table = await describeLines(client, lines, await purchaseCurrency(client, currency));
   const owners = await Promise.all(lines.map((it) => ownerSuffix(client, it)));
   return [
     ...table.rows.map((it, index) => ({
       label: `${it.line}. ${it.part}${owners[index]}`,
-      value: `${formatMeasurement(it.quantity, it.unit)}${it.max ? ` (up to ${formatMeasurement(it.max, it.unit)})` : ""}${it.price ? ` at ${it.price}` : ""} by ${formatDeadline(it.dueAt).slice(0, "YYYY-MM-DD".length)}`,
+      value: `${formatMeasurement(it.quantity, it.unit)}${it.max ? ` (up to ${formatMeasurement(it.max, it.unit)})` : ""}${it.price ? ` at ${it.price} ${WITH_VAT}` : ""} by ${formatDeadline(it.dueAt).slice(0, "YYYY-MM-DD".length)}`,
     })),
-    { label: "Total", value: describeTotal(table) },
+    ...(vatBps === undefined || table.total === undefined
+      ? []
+      : [
+          {
+            label: `Total before ${formatShare(vatBps)} VAT`,
+            value: formatMoney(netTotal(lines, vatBps), table.currency),
+          },
+        ]),
+    { label: `Total ${WITH_VAT}`, value: describeTotal(table) },
   ];
 }
 

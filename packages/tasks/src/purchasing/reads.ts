@@ -58,7 +58,7 @@ const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
   maxQuantity: out
     .quantity("Up to", (it) => (it.max === undefined ? undefined : [it.max, it.unit]))
     .optional(),
-  price: out.text("Price", (it) => it.price).optional(),
+  price: out.text("Price incl. VAT", (it) => it.price).optional(),
   amount: out
     .outsideMoney(
       "Amount",
@@ -109,7 +109,7 @@ export const showPurchase = read({
     supplier: out.participant("Supplier", (it) => it.order.supplier ?? it.supplier),
     total: out
       .outsideMoney(
-        "Total",
+        "Total incl. VAT",
         (it) => it.total,
         (it) => it.currency,
       )
@@ -126,21 +126,23 @@ export const showPurchase = read({
           ...LINE_COLUMNS,
           // Only four columns fit on a phone.
           price: row
-            .text("Price", (it) => it.price)
+            .text("Price incl. VAT", (it) => it.price)
             .optional()
             .wide(),
           inTransit: row.quantity("In transit", (it) => [it.inTransit, it.unit]).wide(),
           received: row.quantity("Received", (it) => [it.received, it.unit]),
         }),
       )
-      .note((it) => `Total: ${describeTotal(it)}`),
+      .note((it) => `Total incl. VAT: ${describeTotal(it)}`),
     proposal: out
       .table(
         "Proposed lines",
         (it) => it.proposal?.rows,
         () => LINE_COLUMNS,
       )
-      .note(({ proposal: it }) => it && `${it.by} proposes a change. New total: ${describeTotal(it)}`),
+      .note(
+        ({ proposal: it }) => it && `${it.by} proposes a change. New total incl. VAT: ${describeTotal(it)}`,
+      ),
     warnings: out.warnings(({ differing, hasMoreShipments }) => [
       ...differing.map((it) => `Shipment ${it.reference} was received with differences.`),
       hasMoreShipments &&
@@ -220,7 +222,7 @@ export const showShipment = read({
     customerOrder: out.text("Customer's order", (it) => it.outside?.customerOrder),
     subcontract: out.text("Subcontracted step", (it) => it.outside?.subcontract),
     link: out.text("Link", (it) => it.outside?.link).only("text", "json"),
-    price: out.price("Price", (it) => it.price).only("text", "web"),
+    price: out.price("Price incl. VAT", (it) => it.price).only("text", "web"),
     adjusts: out.reference("Original shipment", "ship", (it) => it.shipment?.adjusts?.shipment),
     purpose: out.text("Purpose", ({ shipment }) => {
       const it = shipment?.adjusts;
@@ -296,7 +298,7 @@ export const showCreditNote = read({
     issuedAt: out.time("Issued", (it) => it.note.issuedAt),
     currency: out.currency((it) => it.currency.code),
     total: out.outsideMoney(
-      "Total",
+      "Total incl. VAT",
       (it) => it.total,
       (it) => it.currency,
     ),
@@ -316,7 +318,10 @@ export const showCreditNote = read({
       (row) => ({
         part: row.text("Part", (it) => it.part),
         quantity: row.quantity("Quantity", (it) => [it.quantity, it.unit]),
-        price: row.text("Price", (it) => it.price && formatUnitPrice(it.price, it.currency, it.unit)),
+        price: row.text(
+          "Price incl. VAT",
+          (it) => it.price && formatUnitPrice(it.price, it.currency, it.unit),
+        ),
         amount: row.outsideMoney(
           "Amount",
           (it) => it.amount,

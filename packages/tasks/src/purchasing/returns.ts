@@ -148,7 +148,7 @@ const CREDIT_FIELDS = {
   ...DOCUMENT_FIELDS,
   goods: GOODS.optional(),
   // The order's currency need not be one of the ledger's, so this is not a money field.
-  amount: field.text("Amount", "A price reduction instead of goods, such as 12.50").optional(),
+  amount: field.text("Amount", "A price reduction instead of goods, including VAT, such as 12.50").optional(),
 };
 
 async function creditBasis(

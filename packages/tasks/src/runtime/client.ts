@@ -101,6 +101,8 @@ export interface Summary {
   readonly title: string;
   readonly lines: readonly SummaryLine[];
   readonly notes?: readonly string[];
+  /** For example "Expired on 2027-01-31: RESIN, batch R7." */
+  readonly warnings?: readonly string[];
   /** From `termsDigest`, if the step accepts terms that another party sets. */
   readonly terms?: string | undefined;
 }
@@ -172,6 +174,10 @@ export interface TaskClientOptions {
   readonly readModel?: ModelReader | undefined;
   /** Resolves to false to cancel. The default refuses another party's terms, except those in `acceptTerms`. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
+  /** Returns the summaries that `confirm` gets for a step, from the task's own and the step's operations. */
+  readonly completeSummaries?:
+    | ((client: TaskClient, summaries: readonly Summary[], ops: readonly Op[]) => Promise<readonly Summary[]>)
+    | undefined;
   /** Resolves to one value for each prompt. By default, the task fails and names the options to set. */
   readonly ask?: ((prompts: readonly Prompt[]) => Promise<readonly string[]>) | undefined;
   /** Without `confirm`, the `terms` of a summary that the caller has checked. */
@@ -287,7 +293,10 @@ export class TaskClient {
   readonly submitter: Submitter;
   private knownVersion = 1;
   private readonly formats = new Map<string, CurrencyFormat>();
-  private readonly questions = new Confirmations();
+  private readonly questions = new Confirmations<Summary, readonly Op[]>({
+    show: (summary) => this.show(summary),
+    complete: (summaries, ops) => this.summariesOf(summaries, ops),
+  });
   private readonly storage = new StorageWatch(this);
   private account: Id<"acct"> | undefined;
   /** The height of the last step. Reads never return older state. */
@@ -488,7 +497,7 @@ export class TaskClient {
    */
   async confirm(summary: Summary): Promise<void> {
     this.confirmations++;
-    await this.questions.ask(() => this.show(summary));
+    await this.questions.ask(summary);
   }
 
   /**
@@ -499,6 +508,11 @@ export class TaskClient {
     this.confirmations++;
     await this.questions.flush();
     await this.show(summary);
+  }
+
+  /** What the user confirms for a step with these operations. */
+  async summariesOf(summaries: readonly Summary[], ops: readonly Op[]): Promise<readonly Summary[]> {
+    return (await this.options.completeSummaries?.(this, summaries, ops)) ?? summaries;
   }
 
   private async show(summary: Summary): Promise<void> {
@@ -519,7 +533,7 @@ export class TaskClient {
       if (!needsApproval(error)) throw error;
     });
     this.options.onPlanned?.(ops, notes);
-    await this.questions.flush();
+    await this.questions.flush(ops);
   }
 
   async chips(): Promise<readonly SealChip[]> {

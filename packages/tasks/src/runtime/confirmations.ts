@@ -1,50 +1,76 @@
 /** Holds back the summaries of a step until its preview has passed. */
 
-/** Shows a summary, and throws if the user cancels. */
-type Question = () => Promise<void>;
+interface Hooks<Summary, Operations> {
+  /** Shows a summary, and throws if the user cancels. */
+  show(summary: Summary): Promise<void>;
+  /** Returns the summaries to show, once the step's operations are known. */
+  complete(waiting: readonly Summary[], ops: Operations): Promise<readonly Summary[]>;
+}
 
-interface OpenStep {
+interface OpenStep<Summary> {
   readonly holdsBack: boolean;
-  readonly waiting: Question[];
+  readonly waiting: Summary[];
+  isCompleted: boolean;
   /** Stays rejected after a cancellation, so that the step cannot be signed. */
   answered: Promise<void>;
 }
 
-export class Confirmations {
-  private readonly open = new Set<OpenStep>();
+type Prepare<T> = () => Promise<T>;
 
-  /** Asks at once, unless the question can only belong to the one step that is being prepared. */
-  async ask(question: Question): Promise<void> {
+export class Confirmations<Summary, Operations> {
+  private readonly open = new Set<OpenStep<Summary>>();
+  private readonly hooks: Hooks<Summary, Operations>;
+
+  constructor(hooks: Hooks<Summary, Operations>) {
+    this.hooks = hooks;
+  }
+
+  /** Asks at once, unless the summary can only belong to the one step that is being prepared. */
+  async ask(summary: Summary): Promise<void> {
     const [step, ...others] = this.open;
-    if (!step?.holdsBack || others.length > 0) await question();
-    else step.waiting.push(question);
+    if (!step?.holdsBack || others.length > 0) await this.hooks.show(summary);
+    else step.waiting.push(summary);
   }
 
-  /** Asks all waiting questions now. */
-  async flush(): Promise<void> {
-    for (const step of this.open) await answer(step);
+  /** Shows all waiting summaries now. `planned` are the operations that the open step will return. */
+  async flush(planned?: Operations): Promise<void> {
+    for (const step of this.open) await this.answer(step, this.open.size === 1 ? planned : undefined);
   }
 
-  /** Runs `prepare`, and asks its questions only if it succeeds. */
-  after<T>(prepare: () => Promise<T>): Promise<T> {
+  /** Runs `prepare`, and shows its summaries only if it succeeds. */
+  after<T extends { readonly ops: Operations }>(prepare: Prepare<T>): Promise<T> {
     return this.run(prepare, true);
   }
 
-  /** Runs `prepare`, and asks its questions at once. */
-  during<T>(prepare: () => Promise<T>): Promise<T> {
+  /** Runs `prepare`, and shows its summaries at once. */
+  during<T extends { readonly ops: Operations }>(prepare: Prepare<T>): Promise<T> {
     return this.run(prepare, false);
   }
 
-  private async run<T>(prepare: () => Promise<T>, holdsBack: boolean): Promise<T> {
-    const step: OpenStep = { holdsBack, waiting: [], answered: Promise.resolve() };
+  private async run<T extends { readonly ops: Operations }>(
+    prepare: Prepare<T>,
+    holdsBack: boolean,
+  ): Promise<T> {
+    const step: OpenStep<Summary> = {
+      holdsBack,
+      waiting: [],
+      isCompleted: false,
+      answered: Promise.resolve(),
+    };
     this.open.add(step);
     const result = await prepare().finally(() => this.open.delete(step));
-    await answer(step);
+    await this.answer(step, result.ops);
     return result;
   }
-}
 
-function answer(step: OpenStep): Promise<void> {
-  for (const question of step.waiting.splice(0)) step.answered = step.answered.then(question);
-  return step.answered;
+  private answer(step: OpenStep<Summary>, ops: Operations | undefined): Promise<void> {
+    const waiting = step.waiting.splice(0);
+    const completes = ops !== undefined && !step.isCompleted;
+    step.isCompleted ||= completes;
+    step.answered = step.answered.then(async () => {
+      for (const it of completes ? await this.hooks.complete(waiting, ops) : waiting)
+        await this.hooks.show(it);
+    });
+    return step.answered;
+  }
 }

@@ -11,8 +11,8 @@ export function termsDigest(...terms: readonly unknown[]): string {
   return jsonDigest(terms);
 }
 
-export function summaryLines({ title, lines, notes = [] }: Summary): readonly string[] {
-  return [title, ...lines.map((it) => `${it.label}: ${it.value}`), ...notes];
+export function summaryLines({ title, lines, notes = [], warnings = [] }: Summary): readonly string[] {
+  return [title, ...lines.map((it) => `${it.label}: ${it.value}`), ...notes, ...warnings];
 }
 
 /**

@@ -82,20 +82,24 @@ const CARD_FIELDS = {
     .optional()
     .flag("size"),
   materials: field
-    .parsed("Materials", "A name, the price per cm³ and the colours, such as PLA=0.08:black,white", {
-      parse: async (it, context) => parseCardMaterial(it, await context.currency()),
-    })
+    .parsed(
+      "Materials",
+      "A name, the price per cm³ before VAT and the colours, such as PLA=0.08:black,white",
+      {
+        parse: async (it, context) => parseCardMaterial(it, await context.currency()),
+      },
+    )
     .structured(CARD_MATERIAL)
     .list()
     .optional()
     .flag("material"),
-  setupFee: price("Set-up fee", "Charged once for each order"),
-  minPrice: price("Minimum price", "The least that you charge for making an order"),
+  setupFee: price("Set-up fee", "Charged once for each order, before VAT"),
+  minPrice: price("Minimum price", "The least that you charge for making an order, before VAT"),
   leadTime: field.duration("Lead time", "The time from an order to its shipping").optional(),
   zones: field
     .parsed(
       "Shipping",
-      "Countries, the price and the time in transit, such as DE=4.90:2d, EU=9.90:4d or world=24.90:12d",
+      "Countries, the price before VAT and the time in transit, such as DE=4.90:2d, EU=9.90:4d or world=24.90:12d",
       {
         parse: async (it, context) => parseZone(it, await context.currency()),
       },
@@ -117,10 +121,10 @@ const CARD_FIELDS = {
     .inForm(ROWS.discount)
     .flag("discount")
     .under(MORE),
-  pricePerBoxLitre: price("Price per litre of space", "For the box that encloses each part")
+  pricePerBoxLitre: price("Price per litre of space", "For the box that encloses each part, before VAT")
     .flag("per-litre")
     .under(MORE),
-  pricePer100Cm2: price("Price per 100 cm² of surface", "For each part's walls and finishing")
+  pricePer100Cm2: price("Price per 100 cm² of surface", "For each part's walls and finishing, before VAT")
     .flag("per-surface")
     .under(MORE),
   deposit: price(
@@ -238,7 +242,7 @@ async function confirmCard(client: TaskClient, card: RateCard): Promise<void> {
         card.materials.map((it) => moneyLine(client, `${it.name}, per cm³`, it.pricePerCm3, currency)),
       )),
       await moneyLine(client, "Set-up fee", card.setupFee, currency),
-      await moneyLine(client, "Minimum price", card.minPrice, currency),
+      await moneyLine(client, "Minimum price excl. VAT", card.minPrice, currency),
       { label: "Tax rate", value: text.taxBps },
     ],
     notes: [

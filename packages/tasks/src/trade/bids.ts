@@ -119,7 +119,7 @@ export const createBid = task({
   input: {
     rfq: openRfq,
     unitPrice: field
-      .money("Price per unit", "Your price per unit, including royalties and fees", { mayBeZero: true })
+      .money("Price per unit", "Your price per unit, including VAT, royalties and fees", { mayBeZero: true })
       .flag("price"),
     dueIn: field
       .deadline("Deliver within", "The time until you deliver. Default: the RFQ's due date")

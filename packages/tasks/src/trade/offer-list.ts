@@ -13,7 +13,10 @@ export const offerList = entityList(offers, {
     machineModel: out.text("Machine model", (it) => it.record.machineModel).only("text"),
     leadTime: out.text("Lead time", (it) => durationInWords(it.record.leadTime)).wide(),
     expires: out.time("Expires", (it) => it.record.until, { isRelative: true }).wide(),
-    unitPrice: out.moneyIn((it) => it.record.agreement.currency)("Unit price", (it) => it.record.unitPrice),
+    unitPrice: out.moneyIn((it) => it.record.agreement.currency)(
+      "Unit price incl. VAT",
+      (it) => it.record.unitPrice,
+    ),
     quantity: out.integer("Quantity", (it) => it.record.quantity).only("text"),
   }),
 });

@@ -51,7 +51,7 @@ export const createOffer = task({
   input: {
     version: designField,
     unitPrice: field
-      .money("Unit price", "The price per unit, including royalties and the network's fee", {
+      .money("Unit price", "The price per unit, including VAT, royalties and the network's fee", {
         mayBeZero: true,
       })
       .flag("price"),

@@ -383,7 +383,11 @@ const proposalFields = {
   order: runningOrder,
   quantity: field.integer("New quantity", "The new number of units", 1, ORDER_UNITS_MAX).optional(),
   unitPrice: field
-    .money("New price per unit", "The new price per unit", { mayBeZero: true })
+    .money(
+      "New price per unit",
+      "The new price per unit. It includes VAT, unless the order adds a rate card's tax",
+      { mayBeZero: true },
+    )
     .flag("price")
     .optional(),
   dueIn: field

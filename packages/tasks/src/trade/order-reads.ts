@@ -166,6 +166,9 @@ export const showOrder = read({
       goods: out.text("Goods", (it) => it.title).only(...NOT_WEB),
       quantity: out.integer("Quantity", (it) => it.order.terms.quantity).only("web"),
       unitPrice: money("Price per unit", (it) => it.order.terms.unitPrice),
+      vat: out
+        .text("VAT", (it) => (it.order.terms.charges ? "added to the price" : "included in the price"))
+        .only("text", "web"),
       total: money("Agreed total", (it) => orderTotal(it.order.terms)).only("web", "json"),
       currency: out.currency((it) => it.order.terms.currency),
       material: out
@@ -262,7 +265,9 @@ export const orderList = entityList(orders, {
     buyer: out.participant("Buyer", (it) => it.record.terms.buyer).wide(),
     maker: out.participant("Maker", (it) => it.record.terms.maker).wide(),
     ordered: out.time("Ordered", (it) => it.record.placedAt).wide(),
-    price: out.moneyIn((it) => it.record.terms.currency)("Price", (it) => orderTotal(it.record.terms)),
+    price: out.moneyIn((it) => it.record.terms.currency)("Price incl. VAT", (it) =>
+      orderTotal(it.record.terms),
+    ),
     deadline: out.time("Deadline", (it) => it.record.until).only("text"),
   }),
 });

@@ -105,6 +105,9 @@ export async function describeTerms(
     ? `Arbiter: ${await name(terms.arbiter)}`
     : `Arbiters: ${await name(terms.arbiter)}, then ${await name(terms.backupArbiter)}`;
   const sentences = [
+    "charges" in terms && terms.charges
+      ? "The rate card's tax is added to the price."
+      : "The price includes VAT.",
     inspector !== undefined &&
       `The terms ask ${await name(inspector)} to inspect the units.${terms.releaseInspection ? " Each one must pass before shipping." : ""}`,
     terms.releaseSeal && `Each unit gets a seal, which the ${terms.activation} activates.`,

@@ -89,9 +89,13 @@ const orderFields = {
   maker: field.participant("Maker", "Who makes the units", "maker"),
   quantity: quantityField.default("1"),
   unitPrice: field
-    .money("Price per unit", "The price per unit, including royalties. Default: that of the maker's offer", {
-      mayBeZero: true,
-    })
+    .money(
+      "Price per unit",
+      "The price per unit, including VAT and royalties. Default: that of the maker's offer",
+      {
+        mayBeZero: true,
+      },
+    )
     .flag("price")
     .optional(),
   currency: currencyField,

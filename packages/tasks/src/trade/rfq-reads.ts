@@ -66,7 +66,7 @@ async function describeEligibility(client: TaskClient, criteria: Eligibility): P
 export const BID_COLUMNS = tableColumns<Found<"bid", Bid> & { readonly currency: string }>((out) => ({
   maker: out.participant("Maker", (it) => it.record.bidder),
   unitPrice: out
-    .moneyIn((it) => it.currency)("Price per unit", (it) => it.record.quote?.unitPrice)
+    .moneyIn((it) => it.currency)("Price per unit incl. VAT", (it) => it.record.quote?.unitPrice)
     .otherwise("Secret"),
   dueAt: out.time("Delivery by", (it) => it.record.quote?.dueAt).wide(),
   status: out.status(BID_STATUSES, (it) => it.record.status),
@@ -104,7 +104,7 @@ export const showRfq = read({
       ...out.record(rfqs, ({ id, rfq }) => ({ id, record: rfq })),
       status: out.status(STATUSES, (it) => it.rfq.status),
       goods: out.text("Goods", (it) => it.title),
-      maxUnitPrice: money("Highest price, each", (it) => it.rfq.maxUnitPrice),
+      maxUnitPrice: money("Highest price, each, incl. VAT", (it) => it.rfq.maxUnitPrice),
       deposit: money("Bidder's deposit", (it) => it.rfq.agreement.bond),
       currency: out.currency((it) => it.rfq.agreement.currency),
       dueAt: out.time("Due", (it) => it.rfq.dueAt),
@@ -143,7 +143,7 @@ export const showBestPrice = read({
   proofNote: "Only the RFQ's buyer can verify other participants' bids.",
   output: (out) => ({
     rfq: out.reference("RFQ", "rfq", (it) => it.rfq),
-    unitPrice: out.moneyIn((it) => it.currency)("Price per unit", (it) => it.unitPrice),
+    unitPrice: out.moneyIn((it) => it.currency)("Price per unit incl. VAT", (it) => it.unitPrice),
     currency: out.currency((it) => it.currency),
     notes: out.notes("", (it) => [
       it.unitPrice === undefined && "No price: there is no bid yet, bids are sealed, or bidding has closed.",

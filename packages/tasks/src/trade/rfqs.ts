@@ -55,7 +55,7 @@ const rfqFields = {
   version: designField,
   quantity: quantityField.default("1"),
   maxUnitPrice: field
-    .money("Highest price per unit", "The most that you pay per unit, including royalties")
+    .money("Highest price per unit", "The most that you pay per unit, including VAT and royalties")
     .flag("max-price"),
   currency: currencyField,
   dueIn: field

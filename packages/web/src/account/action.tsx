@@ -5,7 +5,7 @@ import { ClientError, InputError, ignoreDenial, TransactionError } from "@touchm
 import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
-import { APPROVAL_PENDING, type Progress, TaskClient } from "@touchmark/tasks";
+import { APPROVAL_PENDING, type Progress, type Summary, TaskClient } from "@touchmark/tasks";
 import { withTaskNames } from "@touchmark/tasks/internal/domains";
 import { withRecordNames } from "@touchmark/tasks/internal/forms";
 import { readModelInWorker } from "../models/examine-model.ts";
@@ -42,6 +42,8 @@ export type ActionStep =
   | {
       readonly kind: "review";
       readonly review: Review;
+      /** The operations in plain words, if the task has no summary. */
+      readonly described: readonly Summary[];
       readonly chain: Chain;
       readonly answer: (isApproved: boolean) => void;
     }
@@ -77,6 +79,8 @@ export function reportInterruptedAction(): void {
   sessionStorage.removeItem(UNFINISHED);
   if (title !== null) showToast(`“${title}” was interrupted. ${HOW_TO_RESUME}`, "warning");
 }
+
+const loadOperations = () => import("@touchmark/tasks/internal/operations");
 
 function keysOf({ chain, key, client }: Connection, unlocked: AsyncSigner | undefined): TaskKeys {
   if (key.kind !== "stored")
@@ -140,13 +144,16 @@ class Task {
       this.show({ kind: "working", progress, stop: () => this.stopped.abort() });
   }
 
-  private async ask(review: Review, chain: Chain): Promise<boolean> {
+  private async ask(review: Review, { chain, client }: Connection): Promise<boolean> {
     if (this.stopped.signal.aborted) return false;
     if (this.isApproved && review.passphrase === undefined) return true;
     const shown = this.isApproved ? { ...review, ops: [], planned: [] } : review;
+    const ops = shown.summaries.length === 0 ? [...shown.planned, ...shown.ops] : [];
+    // The task's own client could ask for a key, and would then wait for this review.
+    const described = await (await loadOperations()).describeOperations(client, ops, { notes: review.notes });
     this.isAsking = true;
     const isApproved = await new Promise<boolean>((answer) =>
-      this.show({ kind: "review", review: shown, chain, answer }),
+      this.show({ kind: "review", review: shown, described, chain, answer }),
     );
     this.isAsking = false;
     this.progress({ message: "Preparing" });
@@ -170,7 +177,7 @@ class Task {
     // Each chain has its own session. The participant key is unlocked once for both.
     const on: StepChain = {
       session: keysOf(connection, undefined).session,
-      ask: (it) => this.ask(it, chain),
+      ask: (it) => this.ask(it, connection),
     };
     const ownTokens = tokensOf(chain, () => signer.participantKey);
     const created = new TaskClient({
@@ -185,6 +192,7 @@ class Task {
       localKey: async (key) => (await import("./machine-keys.ts")).machineKeys(key),
       signal: this.stopped.signal,
       confirm: (summary) => signer.confirm(summary),
+      completeSummaries: async (...step) => (await loadOperations()).completeSummaries(...step),
       onPlanned: (ops, notes) => signer.plan(ops, notes),
       review: async (step) => {
         const key = await signer.review(step, on);
@@ -204,7 +212,7 @@ class Task {
   }
 
   async run<T>(connection: Connection, work: Action<T>["run"], unlocked?: AsyncSigner): Promise<T> {
-    const signer = new TaskSigner(keysOf(connection, unlocked), (it) => this.ask(it, connection.chain));
+    const signer = new TaskSigner(keysOf(connection, unlocked), (it) => this.ask(it, connection));
     const start = async (): Promise<T> => {
       this.progress({ message: "Preparing" });
       const client = this.newClient(connection, signer);

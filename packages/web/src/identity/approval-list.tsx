@@ -1,17 +1,12 @@
 import { idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
-import {
-  approveRequest,
-  operationsOf,
-  rejectRequest,
-  showApprovals,
-} from "@touchmark/tasks/internal/identity";
+import { approveRequest, rejectRequest, showApprovals } from "@touchmark/tasks/internal/identity";
+import { operationsOf } from "@touchmark/tasks/internal/operations";
 import { Read } from "../account/reads.tsx";
+import { SignedOperations, SummaryView } from "../account/summary-view.tsx";
 import { ParticipantName } from "../records/links.tsx";
-import { SignedOperation } from "../records/operation-view.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
-import { Details } from "../ui/details.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Time } from "../ui/time.tsx";
 
@@ -25,19 +20,16 @@ function RequestItem({ request: { id, record, summary, isOwn } }: { readonly req
   const fixed = { approval: idToText("aprq", id) };
   return (
     <li class="stack-tight">
-      <h3>{summary.title}</h3>
-      <Details
+      <SummaryView
+        summary={summary}
         items={[
           ["Company", <ParticipantName id={record.company} />],
-          ...summary.lines.map((it) => [it.label, it.value] as const),
           ["Expires", <Time value={record.until} />],
         ]}
       />
       <Disclosure summary="Details">
         <div class="stack">
-          {operationsOf(record)?.map((op) => (
-            <SignedOperation op={op} />
-          ))}
+          <SignedOperations ops={operationsOf(record) ?? []} />
         </div>
       </Disclosure>
       <div class="row">

@@ -4,7 +4,7 @@ import { formatShare } from "@touchmark/client/files";
 import { entityOfId, quantityText, shownField, shownKind, type Units, unitsOf } from "@touchmark/client/text";
 import { Amount, type FieldShapes, type Json, Nanos, Quantity, type Shape } from "@touchmark/core";
 import { operationName } from "@touchmark/tasks/internal";
-import { fieldLabel, isCryptographic, readUnitsOf, spellDurations } from "@touchmark/tasks/internal/forms";
+import { fieldLabel, readUnitsOf, spellDurations } from "@touchmark/tasks/internal/forms";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Details } from "../ui/details.tsx";
 import { Hex } from "../ui/hex.tsx";
@@ -19,13 +19,9 @@ import "./field-list.css";
 
 type JsonObject = Readonly<Record<string, Json>>;
 
-export interface Context extends Units {
-  /** Texts to show in place of their digests. */
-  readonly notes?: ReadonlyMap<string, string> | undefined;
+interface Context extends Units {
   /** A record that has the currency or the unit, if the value itself has none. */
   readonly related?: string | undefined;
-  /** Leaves out proofs, hashes and a unit that a quantity already shows. */
-  readonly isPlain?: boolean | undefined;
 }
 
 interface ValueProps {
@@ -121,8 +117,7 @@ export function Value({ shape, json, context = {} }: ValueProps) {
   const isMoney = shape === Amount.schema.shape;
   if (typeof json === "number" && (isMoney || shape === Quantity.schema.shape))
     return <Measure value={json} isMoney={isMoney} context={context} />;
-  const note = shape.kind === "binary" && context.notes?.get(`${json}`);
-  return note ? <bdi class="prose">{note}</bdi> : <Scalar shape={shape} json={json} />;
+  return <Scalar shape={shape} json={json} />;
 }
 
 function Scalar({ shape, json }: ValueProps) {
@@ -189,10 +184,7 @@ export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
     );
   const items = Object.entries(shapes).flatMap(([name, fieldShape]) => {
     const value = json[name];
-    const isUnit =
-      name === "unit" && fieldShape.kind === "text" && ("quantity" in json || "capacity" in json);
-    const isFree = name === "maxPerUnit" && value === 0;
-    if (value === undefined || (context.isPlain && (isUnit || isFree || isCryptographic(name)))) return [];
+    if (value === undefined) return [];
     const isShare = typeof value === "number" && BASIS_POINTS_FIELD.test(name);
     const shown = isShare ? (
       formatShare(value)

@@ -1,9 +1,9 @@
 /** Decoded operations and events. */
 import { operationPurpose } from "@touchmark/client/text";
 import { type Json, type Shape, toJson } from "@touchmark/core";
-import { type Op, registry } from "@touchmark/state";
+import { registry } from "@touchmark/state";
 import { humanize } from "../ui/text.ts";
-import { type Context, FieldList } from "./field-list.tsx";
+import { FieldList } from "./field-list.tsx";
 
 /** For example "Order: accept" for `order.accept`. */
 export function kindTitle(kind: string): string {
@@ -40,35 +40,6 @@ export function OperationView({ op }: { readonly op: { readonly kind: string } }
       shape={schema.shape}
       json={toJson(schema, op)}
     />
-  );
-}
-
-/** Every field of an operation that a user signs or approves. */
-export function SignedOperation({ op }: { readonly op: { readonly kind: string } }) {
-  const schema = registry.operationSchema;
-  return (
-    <div class="stack-tight">
-      <strong>{operationPurpose(op.kind)}.</strong>
-      <FieldList shape={schema.shape} json={toJson(schema, op)} />
-    </div>
-  );
-}
-
-/** An operation for a confirmation. It is derived from the operation, and never from the form. */
-export function PlainOperation({ op, notes }: { readonly op: Op } & Pick<Context, "notes">) {
-  const schema = registry.operationSchema;
-  if (op.kind === "file.register")
-    return (
-      <p>
-        Your {notes?.size ? "text" : "file"} is{" "}
-        {op.encryption ? "stored encrypted." : "published. Anyone can read it."}
-      </p>
-    );
-  return (
-    <div class="stack-tight">
-      <p>{operationPurpose(op.kind)}.</p>
-      <FieldList shape={schema.shape} json={toJson(schema, op)} context={{ isPlain: true, notes }} />
-    </div>
   );
 }
 

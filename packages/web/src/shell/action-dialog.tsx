@@ -2,26 +2,24 @@
 
 import { TransactionError } from "@touchmark/client";
 import type { Op } from "@touchmark/state";
-import type { Progress, Summary } from "@touchmark/tasks";
+import type { Progress } from "@touchmark/tasks";
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { useMe, useWorkplace } from "../account/account.ts";
 import { type ActionStep, closeAction, reportInterruptedAction, shownAction } from "../account/action.tsx";
+import { SignedOperations, SummaryView } from "../account/summary-view.tsx";
 import type { PassphraseReason, Review } from "../account/task-signer.ts";
 import { useUnlockFields } from "../account/unlock-fields.tsx";
 import { chainText, savedChannels } from "../network/chains.ts";
-import { PlainOperation, SignedOperation } from "../records/operation-view.tsx";
 import { FixButton } from "../tasks/suggestions.tsx";
 import { Button } from "../ui/button.tsx";
-import { CodeText } from "../ui/code-text.tsx";
-import { Details } from "../ui/details.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Spinner } from "../ui/states.tsx";
-import { capitalize, countOf } from "../ui/text.ts";
+import { countOf } from "../ui/text.ts";
 import "./action-dialog.css";
 
 const PASSPHRASE_REASONS: Readonly<Record<PassphraseReason, string>> = {
@@ -64,35 +62,20 @@ function SignedDetails({ label, ops, children }: SignedDetailsProps) {
         <p class="muted small">
           {label}: {countOf(ops.length, "operation")}. {children}
         </p>
-        {ops.map((op) => (
-          <SignedOperation op={op} />
-        ))}
+        <SignedOperations ops={ops} />
       </section>
     </Disclosure>
   );
 }
 
-function SummaryView({ summary: { title, lines, notes = [] } }: { readonly summary: Summary }) {
-  return (
-    <div class="stack-tight">
-      <h3>{title}</h3>
-      {lines.length > 0 && <Details items={lines.map((it) => [capitalize(it.label), it.value])} />}
-      {notes.map((note) => (
-        <p class="muted small">
-          <CodeText text={note} />
-        </p>
-      ))}
-    </div>
-  );
-}
-
 function ReviewStep({
   review,
+  described,
   chain,
   answer,
   actor,
 }: Extract<ActionStep, { readonly kind: "review" }> & { readonly actor: string }) {
-  const { summaries, ops, planned, notes, signedBy, passphrase } = review;
+  const { summaries, ops, planned, signedBy, passphrase } = review;
   const isVerified = useMe()?.isVerified ?? false;
   const isStaff = useWorkplace()?.company.record.name === actor;
   const unlocking = useUnlockFields(passphrase?.methods, passphrase && PASSPHRASE_REASONS[passphrase.reason]);
@@ -110,9 +93,7 @@ function ReviewStep({
       {summaries.map((summary) => (
         <SummaryView summary={summary} />
       ))}
-      {summaries.length === 0 &&
-        isVerified &&
-        [...planned, ...ops].map((op) => <PlainOperation op={op} notes={notes} />)}
+      {isVerified && described.map((summary) => <SummaryView summary={summary} />)}
       <SignedDetails label="What you sign" ops={[...ops, ...planned]}>
         You sign with {SIGNERS[signedBy]}.
       </SignedDetails>

@@ -36,7 +36,7 @@ const SUB_ORDER_COLUMNS: readonly Column<SubOrderRow>[] = [
     cell: ({ details }) => details?.maker && <ParticipantName id={details.maker} />,
   },
   {
-    header: "Price per unit",
+    header: "Price per unit incl. VAT",
     number: true,
     cell: ({ details }) => details?.maker && <Money amount={details.unitPrice} currency={details.currency} />,
   },

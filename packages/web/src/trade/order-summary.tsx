@@ -40,7 +40,7 @@ function Breakdown({ preview, choices }: { readonly preview: Preview; readonly c
     <>
       <dl class="amounts">
         <PayoutRows payouts={payouts} currency={currency} />
-        <AmountRow isTotal label="Price" amount={orderTotal(terms)} currency={currency} />
+        <AmountRow isTotal label="Price incl. VAT" amount={orderTotal(terms)} currency={currency} />
         {terms.paymentTerms && (
           <AmountRow
             label="Of which paid later"

@@ -1,0 +1,241 @@
+/** The words come from the operations and from proven records, never from a form, a requester or a node's index. */
+
+import { operationPurpose, printable } from "@touchmark/client/text";
+import { decode, isRejection, must, Quantity, type Shape } from "@touchmark/core";
+import { type Op, purchaseTotal, registry, requestedOperations } from "@touchmark/state";
+import { readPackingList } from "../purchasing/packing-list.ts";
+import { WITH_VAT } from "../purchasing/prices.ts";
+import { readableLines } from "../purchasing/purchase-page.ts";
+import type { Summary, SummaryLine, TaskClient } from "../runtime/client.ts";
+import { type FieldLine, type FieldOptions, FieldWriter } from "./fields.ts";
+import { idsIn, itemGoods, scopeOf } from "./scope.ts";
+import { quoted, Subjects, unlessUnreadable, withBatch } from "./subjects.ts";
+import { acceptedItems, expiryWarnings, markWarnings } from "./warnings.ts";
+
+export interface OperationSummary extends Summary {
+  readonly warnings: readonly string[];
+  /** Each quantity in the title and the lines, such as "2.5 kg". */
+  readonly quantities: readonly string[];
+}
+
+interface DescribeOptions extends FieldOptions {
+  /** Also warns of recalls and failed inspections. A task's own summary has these already. */
+  readonly checksMarks?: boolean;
+}
+
+/** These replace the first sentence of the operation's description. A field in braces then gets no line. */
+const TITLES: Readonly<Record<string, string>> = {
+  "batch.reverse": "Reverse {quantity}",
+  "credit.issue": "Issue the credit note {reference}",
+  "delivery.send": "Despatch {reference} to {partner}",
+  "delivery.takeBack": "Take back delivered goods",
+  "file.grant": "Let {grantee} read the file {file}",
+  "file.restrict": "Change the restriction of the file {file}",
+  "file.setFee": "Change the fee of the file {file}",
+  "invoice.pay": "Pay up to {amount} of an invoice",
+  "job.declare": "Record production",
+  "job.open": "Plan production",
+  "job.produce": "Record production",
+  "lot.count": "Count {quantity}",
+  "lot.import": "Add goods to stock",
+  "lot.lose": "Write off {quantity}",
+  "lot.merge": "Merge lots",
+  "lot.quarantine": "Put {lot} in quarantine",
+  "lot.register": "Add {quantity} to stock",
+  "lot.release": "Release {lot} from quarantine",
+  "lot.restore": "Return {quantity} to stock",
+  "lot.split": "Split {lot}",
+  "order.confirm": "Confirm the delivery of {order}, which pays the maker",
+  "part.register": "Register parts",
+  "part.setBill": "Replace the bill of materials of {version}",
+  "partner.record": "Update the list of outside partners",
+  "pay.hold": "Set aside {amount} for {payee}, which {releaser} can pay out",
+  "pay.transfer": "Pay {amount} to {to}",
+  "purchase.create": "Place the purchase order {reference}",
+  "purchase.propose": "Change the purchase order {purchase}",
+  "purchase.receive": "Receive goods of {purchase}",
+  "recall.open": "Recall goods",
+  "shipment.despatch": "Despatch {reference} to {receiver}",
+  "shipment.receive": "Receive {shipment}",
+} satisfies Partial<Record<Op["kind"], string>>;
+
+/** Without this field, the operation removes something or gives it away. */
+const DECISIVE_FIELDS: Readonly<Record<string, string>> = {
+  "design.offer": "price",
+  "file.restrict": "restriction",
+  "file.setFee": "fee",
+  "purchase.propose": "change",
+  "unit.offer": "price",
+} satisfies Partial<Record<Op["kind"], string>>;
+
+const SHORT_ID = /\b[a-z]{3,4}1[a-z\d]{8}\b/;
+const INCOMPLETE = "A record could not be read, so a unit or a currency is unknown.";
+
+/** Undefined if the requester has stored something else than a list of operations. */
+export function operationsOf({ operations }: { readonly operations: Uint8Array }): readonly Op[] | undefined {
+  const decoded = decode(requestedOperations(registry), operations);
+  // biome-ignore lint/nursery/noUnsafeTypeAssertion: the registry's schema decodes only its own operations
+  return isRejection(decoded) || decoded.length === 0 ? undefined : (decoded as readonly Op[]);
+}
+
+/** A request for approval is followed by the operations that it asks for. */
+function withRequested(ops: readonly Op[]): readonly Op[] {
+  return ops.flatMap((it) => [it, ...((it.kind === "approval.request" && operationsOf(it)) || [])]);
+}
+
+function titleOf(op: Op, { notes }: FieldOptions): string {
+  if (op.kind === "approval.request") return "Send this request to an approver";
+  if (op.kind === "file.register")
+    return `Your ${notes?.size ? "text" : "file"} is ${op.encryption ? "stored encrypted" : "published. Anyone can read it"}`;
+  return (
+    TITLES[op.kind] ??
+    operationPurpose(op.kind).replaceAll(/\b(?!RFQ|GTIN|UID)[A-Z]{3,}\b/g, (status) => status.toLowerCase())
+  );
+}
+
+async function receivedLines(
+  subjects: Subjects,
+  writer: FieldWriter,
+  op: Parameters<typeof acceptedItems>[1],
+) {
+  const { shipment, items } = await acceptedItems(subjects.client, op);
+  // The sender controls this file, which adds only the batch numbers.
+  const packing = await readPackingList(subjects.client, shipment).catch(() => undefined);
+  const lines: FieldLine[] = [];
+  for (const [at, { item, accepted }] of items.entries()) {
+    const name = withBatch((await itemGoods(subjects, item)).name, packing?.items[at]?.batch);
+    const label = items.length > 1 ? `accepted ${at + 1}` : "accepted";
+    lines.push({ name: "accepted", label, value: `${writer.quantity(accepted, item.unit)} of ${name}` });
+  }
+  return lines;
+}
+
+/** The operation's fields, with the goods and prices that it names only through another record. */
+async function linesOf(subjects: Subjects, writer: FieldWriter, op: Op): Promise<readonly FieldLine[]> {
+  const scopeFor = (value: object) => must(scopeOf(registry.operationSchema.shape, value), "an operation");
+  const terms = op.kind === "purchase.create" ? op : op.kind === "purchase.propose" && op.change;
+  if (terms) {
+    // The requester controls the document with hidden prices. If it is damaged, the total is unknown.
+    const lines = await readableLines(subjects.client, terms).catch(() => terms.lines);
+    const scope = scopeFor(terms === op ? { ...op, lines } : { ...op, change: { ...terms, lines } });
+    const isPriced = lines.every((it) => it.price !== undefined);
+    const total = isPriced ? await writer.money(purchaseTotal(lines), scope) : "unknown";
+    return [...(await writer.lines(scope)), { name: "total", label: `total ${WITH_VAT}`, value: total }];
+  }
+  const fields = await writer.lines(scopeFor(op));
+  if (op.kind !== "shipment.receive") return fields;
+  const received = await unlessUnreadable(receivedLines(subjects, writer, op));
+  writer.hasGaps ||= received === undefined;
+  return [...(received ?? []), ...fields];
+}
+
+async function describe(subjects: Subjects, op: Op, options: DescribeOptions): Promise<OperationSummary> {
+  const writer = new FieldWriter(subjects, options);
+  const hasOnlyTitle = !options.isComplete && ["approval.request", "file.register"].includes(op.kind);
+  const lines = hasOnlyTitle ? [] : [...(await linesOf(subjects, writer, op))];
+  const decisive = DECISIVE_FIELDS[op.kind];
+  if (decisive !== undefined && Object(op)[decisive] === undefined)
+    lines.push({ name: decisive, label: decisive, value: "none" });
+  const title = titleOf(op, options).replaceAll(/\{(\w+)\}/g, (_, name) => {
+    const at = lines.findIndex((it) => it.name === name);
+    const value = at < 0 ? "" : (lines.splice(at, 1)[0]?.value ?? "");
+    return typeof Object(op)[name] === "string" ? quoted(value) : value;
+  });
+  const warnings = [
+    ...(writer.hasGaps ? [INCOMPLETE] : []),
+    ...(await expiryWarnings(subjects, op)),
+    ...(options.checksMarks ? await markWarnings(subjects.client, op) : []),
+  ];
+  return {
+    title: printable(title),
+    lines: lines.map(({ label, value }) => ({
+      label: label.replace(/^./, (it) => it.toUpperCase()),
+      value: printable(value),
+    })),
+    warnings: [...new Set(warnings)].map(printable),
+    quantities: writer.quantities,
+  };
+}
+
+/** One summary for each operation, and for each one inside a request for approval. */
+export async function describeOperations(
+  client: TaskClient,
+  ops: readonly Op[],
+  options: DescribeOptions = {},
+): Promise<readonly OperationSummary[]> {
+  const all = withRequested(ops);
+  const subjects = new Subjects(client, all);
+  const summaries: OperationSummary[] = [];
+  for (const op of all) summaries.push(await describe(subjects, op, options));
+  return summaries;
+}
+
+/** The lines of several operations in one list. Each operation starts with its title, under this label. */
+export function joinLines(summaries: readonly Summary[], label: string): readonly SummaryLine[] {
+  return summaries.flatMap(({ title, lines }) => [{ label, value: title }, ...lines]);
+}
+
+function hasQuantity(shape: Shape): boolean {
+  if (shape.kind === "optional" || shape.kind === "list") return hasQuantity(shape.of);
+  const objects =
+    shape.kind === "variant" ? Object.values(shape.kinds) : shape.kind === "tuple" && [shape.fields];
+  return objects ? objects.flatMap(Object.values).some(hasQuantity) : shape === Quantity.schema.shape;
+}
+
+function handlesGoods(op: Op): boolean {
+  return Object.values(scopeOf(registry.operationSchema.shape, op)?.shapes ?? {}).some(hasQuantity);
+}
+
+function mentionsAll(summaries: readonly Summary[], quantities: readonly string[]): boolean {
+  const text = summaries.flatMap((it) => [it.title, ...it.lines.map(({ value }) => value)]).join("\n");
+  const mentioned = new Set(text.match(/[\d.]+\s?\p{L}+/gu)?.map((it) => it.replace(/\s/, "")));
+  return quantities.every((it) => mentioned.has(it.replace(" ", "")));
+}
+
+/** Names the operations' records where a task's summary has only their ids. */
+async function withNames(subjects: Subjects, summary: Summary, ops: readonly Op[]): Promise<Summary> {
+  const ids = ops.flatMap((it) => idsIn(registry.operationSchema.shape, it));
+  const named = async (text: string, beside?: string) => {
+    let result = text;
+    for (const [kind, id] of SHORT_ID.test(text) ? ids : [])
+      result = await subjects.withName(kind, id, result, beside);
+    return result;
+  };
+  const lines = summary.lines.map(async ({ label, value }) => ({
+    label: await named(label, value),
+    value: await named(value, label),
+  }));
+  const notes = summary.notes && { notes: await Promise.all(summary.notes.map((it) => named(it))) };
+  return { ...summary, title: await named(summary.title), lines: await Promise.all(lines), ...notes };
+}
+
+/**
+ * For the client option `completeSummaries`. It adds the step's warnings to its last summary, with each operation whose
+ * quantities the summaries leave out. A step without a summary gets one only if it has a warning.
+ */
+export async function completeSummaries(
+  client: TaskClient,
+  own: readonly Summary[],
+  ops: readonly Op[],
+): Promise<readonly Summary[]> {
+  const all = withRequested(ops);
+  const subjects = new Subjects(client, all);
+  const summaries = await Promise.all(own.map((it) => withNames(subjects, it, all)));
+  // An approver's summary comes from the same operations.
+  if (ops[0]?.kind === "approval.approve") return summaries;
+  const [last, isRequest] = [summaries.at(-1), all.length > ops.length];
+  const [added, warnings]: [Summary[], string[]] = [[], []];
+  for (const op of isRequest ? all.slice(ops.length) : ops) {
+    const expired = await expiryWarnings(subjects, op);
+    warnings.push(...expired);
+    if (!isRequest && expired.length === 0 && (last === undefined || !handlesGoods(op))) continue;
+    const described = await describe(subjects, op, {});
+    warnings.push(...described.warnings);
+    if (isRequest || last === undefined || !mentionsAll(summaries, described.quantities))
+      added.push(described);
+  }
+  const base = last ?? added.shift();
+  if (base === undefined) return [];
+  const lines = [...base.lines, ...joinLines(added, isRequest ? "Request" : "You sign")];
+  return [...summaries.slice(0, -1), { ...base, lines, warnings: [...new Set(warnings)] }];
+}

@@ -1,0 +1,2 @@
+/** Operations in plain words, for confirmations and approvals. */
+export * from "./describe.ts";
