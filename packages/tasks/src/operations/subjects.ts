@@ -204,7 +204,8 @@ export class Subjects {
   }
 
   private async isMe(account: Uint8Array): Promise<boolean> {
-    const me = await unlessUnreadable(this.client.me());
+    // A dry run or a visitor can be without a key.
+    const me = await this.client.me().catch(() => undefined);
     return me !== undefined && equalBytes(me, account);
   }
 }
