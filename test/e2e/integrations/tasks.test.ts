@@ -233,7 +233,7 @@ test("a design is published after an approver has seen its authors, and the comp
   const file = { name: "lever.stl", text: stl("lever") };
   const { version, seen } = await withApprovals("design/create", { file, title: "Lever", price: "2" });
   expect(seen).toHaveLength(2);
-  expect(seen[0]).toContain((await max.get("/v1/me")).body.id);
+  expect(seen[0]).toMatch(/Authors +payee max; rate 100%/);
   await expectRead("/v1/catalogue?q=lever", { items: [{ version }] });
   await devnet.run(`file download ${version} --out ${scratchFile("lever", "")}.stl --as max`);
 });
