@@ -4,6 +4,7 @@ import { expect } from "vitest";
 import { runFirstImport } from "./support/first-import.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
+const NO_BATCHES = "--column batch=- ";
 const FILES = {
   parts: "Number;Name;Unit\nBRK-100;Bracket;EA\nM4;Screw;Pc(s)\nM4A;;Nos\nPAINT;Red paint;litres\n",
   "supplier-parts": "part,supplier,member,supplier part\nM4,Bolt & Co,,77-104\nM4,,sue,S-4\n",
@@ -17,7 +18,7 @@ const FILES = {
 async function checkUntidyFiles(story: Story): Promise<void> {
   const imported = (kind: string, lines: readonly string[], flags = "") => {
     writeFileSync("untidy.csv", lines.join("\n"));
-    return story.json(`import ${kind} untidy.csv ${flags}--as mia`);
+    return story.json(`import ${kind} untidy.csv ${kind === "stock" ? NO_BATCHES : ""}${flags}--as mia`);
   };
   const long = "L".repeat(120);
   const bill = [
@@ -64,13 +65,17 @@ async function checkUntidyFiles(story: Story): Promise<void> {
     unchanged: 0,
     skipped: [{ row: 2, column: "reference" }],
   });
-  expect(await imported("stock", [`${header},reference`, `${twin},BOX-2`])).toMatchObject({ imported: 1 });
+  expect(
+    await imported("stock", [`${header},reference`, `${twin},BOX-2`], "--default differences=add "),
+  ).toMatchObject({ imported: 1 });
 
   const shelf = ["part,quantity,location", "GLUE,1 lb,Shelf"];
-  expect(await imported("stock", shelf, "--default extraStock=skip ")).toMatchObject({ imported: 0 });
-  expect(await story.failure("import stock untidy.csv --skip-invalid --as mia")).toContain("count twice");
+  expect(await imported("stock", shelf, "--default differences=skip ")).toMatchObject({ imported: 0 });
+  expect(await story.failure(`import stock untidy.csv ${NO_BATCHES}--skip-invalid --as mia`)).toContain(
+    "differences=add",
+  );
   const rounding = { reason: expect.stringContaining("rounded") };
-  expect(await imported("stock", shelf, "--default extraStock=add ")).toMatchObject({
+  expect(await imported("stock", shelf, "--default differences=add ")).toMatchObject({
     imported: 1,
     notes: [rounding],
   });
@@ -128,11 +133,74 @@ async function checkUnitCorrections(story: Story): Promise<void> {
   expect(await story.run("part bill show STEM --as mia")).toMatch(/TUBE +12\s?in/);
   expect(await story.json(command("bills", bills))).toMatchObject({ unchanged: 3 });
   const stock = "part,quantity\nWAX,2 kg\nTUBE,3 kg\n";
-  expect(await story.json(command("stock", stock, `--skip-invalid ${correct}`))).toMatchObject({
+  expect(await story.json(command("stock", stock, `--skip-invalid ${NO_BATCHES}${correct}`))).toMatchObject({
     imported: 1,
     notes: [{ reason: expect.stringContaining("WAX from pcs to kg") }],
     skipped: [{ reason: expect.stringContaining("new revision") }],
   });
+}
+
+async function checkLaterExports(story: Story): Promise<void> {
+  const command = (rows: readonly string[], answer?: string, others = "") => {
+    writeFileSync(
+      "export.csv",
+      ["part,batch,location,quantity,unit", ...rows.map((it) => `${it},pcs`)].join("\n"),
+    );
+    return `import stock export.csv ${answer ? `--default differences=${answer} ` : ""}${others}--as mia`;
+  };
+  const countsOf = async (line: string) =>
+    (await story.json<imports.ImportResult>(line)).counts.map((it) =>
+      `${it.batchNumber} ${it.recordedText} ${it.countedText}`.replaceAll(/\spcs/g, ""),
+    );
+  const opening = ["CAP,C1,A,30", "CAP,C1,B,30", "CAP,C2,A,10", "CAP,C3,A,5", "RING,R1,A,8"];
+  await story.run(command(opening));
+
+  const later = ["CAP,C1,A,20", "CAP,C1,B,30", "CAP,C2,A,14", "CAP,C4,A,7"];
+  expect(await story.failure(command(later))).toMatch(
+    /CAP batch C1 from 60\spcs to 50\spcs.*does not list 5\spcs of CAP batch C3.*differences=count.*differences=replace/s,
+  );
+  expect(await countsOf(command(later, "count", "--dry-run "))).toEqual(["C1 60 50", "C2 10 14"]);
+  // The run ends between its counts and its new batch.
+  await story.runUntilExecuted(command(later, "count"));
+  expect(await story.json(command(later, "count"))).toMatchObject({ imported: 1, counts: [] });
+  for (const answer of [undefined, "count"])
+    expect(await story.json(command(later, answer))).toMatchObject({
+      unchanged: 4,
+      needs: { transactions: 0 },
+    });
+  // Repeating the first import must not undo the counts.
+  expect(await story.json(command(opening))).toMatchObject({ needs: { transactions: 0 } });
+
+  // One location's export leaves the batch's other location alone, unless it is said to be complete.
+  expect(await countsOf(command(["CAP,C1,B,25"], "count"))).toEqual(["C1 30 25"]);
+  expect(await story.failure(command(["CAP,C1,B,26"], "count"))).toContain("20\u00a0pcs of this stock from rows");
+  expect(await story.failure(command(["CAP,C1,Yard,3"], "count"))).toContain("differences=replace");
+  const mistyped = ["CAP,C1,A,20", "CAP,C1,B,2S", "CAP,C2,A,14"];
+  expect(await countsOf(command(mistyped, "replace", "--skip-invalid "))).toEqual([]);
+  expect(await countsOf(command(["CAP,C1,B,26", "CAP,C2,A,0", "CAP,C4,A,7"], "replace"))).toEqual([
+    "C1 45 26",
+    "C2 14 0",
+    "C3 5 0",
+  ]);
+  expect(await countsOf(command(["CAP,C3,A,5", "RING,R1,A,8"], "count"))).toEqual(["C3 0 5"]);
+
+  writeFileSync("totals.csv", "part,quantity\nCAP,38\nRING,6\n");
+  const totals = `import stock totals.csv ${NO_BATCHES}--default differences=replace --as mia`;
+  expect(await story.json(totals)).toMatchObject({ unchanged: 1, counts: [{ partNumber: "RING" }] });
+  writeFileSync("totals.csv", "part,quantity\nCAP,30\n");
+  expect(await story.failure(totals)).toContain("several batches");
+
+  writeFileSync(
+    "estoque.csv",
+    "Código;Descrição;Lote;Quantidade;Unidade\n10023;Cera;L23A;1.250;KG\n10517;Cola;L9;40;GL\n",
+  );
+  const questions = await story.failure("import stock estoque.csv --as mia");
+  const answers = [...questions.matchAll(/\?\n +(--\w+ \S+)/g)].map((it) => it[1]);
+  const flags = answers.join(" ").replaceAll("'", "");
+  expect(flags).toBe(
+    "--column unit=Unidade --column part=Código --column quantity=Quantidade --column batch=Lote --decimal point --unit GL=GL",
+  );
+  expect(await story.json(`import stock estoque.csv ${flags} --as mia`)).toMatchObject({ imported: 2 });
 }
 
 taskStories("imports", {
@@ -169,7 +237,7 @@ taskStories("imports", {
     const edits = [
       ["parts", "litres", "kg", "the part is already used with the unit l"],
       ["bills", "0,25", "0,3", "Row 3, column component: the bill on the ledger does not have this line"],
-      ["stock", "2500", "2400", 'Row 4, column quantity: the row has changed: the ledger has "2.5l"'],
+      ["stock", "2500", "2400", "differences=count"],
       ["stock", ",ml", ",", "expected the unit"],
       ["purchase-orders", "107.5", "108", "Row 2, column price: the row has changed"],
     ] as const;
@@ -198,6 +266,7 @@ taskStories("imports", {
 
     await checkUntidyFiles(story);
     await checkUnitCorrections(story);
+    await checkLaterExports(story);
 
     writeFileSync("many.csv", ["number", ...Array.from({ length: 260 }, (_, at) => `P-${at}`)].join("\n"));
     expect(await story.failure("import parts many.csv --as mia")).toMatch(/--default .?unit=pcs/);
@@ -211,6 +280,6 @@ taskStories("imports", {
     await runFirstImport(story, 550);
     const renamed = Array.from({ length: 400 }, (_, at) => `ITEM-${100 + at},500,RENAMED-${at}`);
     writeFileSync("renamed.csv", ["part,quantity,batch", ...renamed].join("\n"));
-    expect(await story.failure("import stock renamed.csv --as max")).toMatch(/In 400 rows.*count twice/s);
+    expect(await story.failure("import stock renamed.csv --as max")).toMatch(/and 395 more.*count it twice/s);
   },
 });

@@ -11,9 +11,15 @@ import { STOCK } from "../src/imports/stock.ts";
 const TOP = { defaults: ["part=TOP"] };
 
 /** Describes the questions, or else the rows. */
-async function read(layout: Layout, content: string | Uint8Array, options: Partial<Source> = {}) {
+async function read(
+  layout: Layout,
+  content: string | Uint8Array,
+  options: Partial<Source> = {},
+  hasNoBatches = true,
+) {
   const file = { name: "out/lamp-bom.csv", source: bytesSource(Buffer.from(content)) };
-  const { rows, questions } = await readRows(layout, { file, ...options }, new Date("2027-01-01"));
+  const columns = [...(layout === STOCK && hasNoBatches ? ["batch=-"] : []), ...(options.columns ?? [])];
+  const { rows, questions } = await readRows(layout, { file, ...options, columns }, new Date("2027-01-01"));
   if (questions.length > 0) return questions.map((it) => `${it.subject ?? it.option}?`).join(" ");
   const lines = rows.map(
     (row) =>
@@ -184,6 +190,48 @@ test.each<[string, string, Partial<Source>?]>([
   expect(await read(STOCK, content, options)).toBe(expected);
 });
 
+const CUT_LIST = "Part,Qty,Length,Unit\nRail,4,8,ft\nRail,2,3,ft\nNail,9,,ea";
+
+test.each<[string, string, Partial<Source>?]>([
+  [CUT_LIST, "columns?"],
+  [CUT_LIST, "TOP:Rail:32 ft, TOP:Rail:6 ft, TOP:Nail:9 pcs", { columns: ["length=Length"] }],
+  [CUT_LIST, "TOP:Rail 8:4 pcs, TOP:Rail 3:2 pcs, TOP:Nail:9 pcs", { columns: ["size=Length"] }],
+  [CUT_LIST.replace("Length", "Dlugosc"), "columns?"],
+  ["Part,Qty,Corte\nA,4,300 mm", "columns?"],
+  ["Part,Qty,Corte\nA,4,8'", "TOP:A:32 ft", { columns: ["length=Corte"] }],
+  ["Part,Qty,Lunghezza (cm)\nA,4,30", "columns?"],
+  ["Part No,Qty,Pituus\nA,4,300\nA,2,250", "columns?"],
+  ["Part,Qty,Length\nA,4,30", "Length?", { columns: ["length=Length"] }],
+  ["Part,Qty,Length\nA,4,30", "TOP:A:120 cm", { columns: ["length=Length"], units: ["Length=cm"] }],
+  ["Part,Qty,Unit,Length\nA,4,kg,3 m\nB,1,pcs,2 m", "TOP:A:4 kg, TOP:B:2 m", { columns: ["length=Length"] }],
+  ["Part,Qty,Unit,Preço,Width (mm)\nA,4,m,2.50,8\nB,1,pcs,3.10,9", "TOP:A:4 m, TOP:B:1 pcs"],
+  ["Linha,Part No,Qty\n10,A,4\n20,B,1\n30,A,2", "TOP:A:4, TOP:B:1, TOP:A:2"],
+  ["Hierarquia,Part,Qty\n1,S,1\n1.1,A,3\n2,B,1", "level?"],
+  ["WBS;Part;Qty\n1;S;1\n1,1;A;3\n2;B;1", "TOP:S:1, S:A:3, TOP:B:1", { columns: ["level=WBS"] }],
+  ["层级,Part,Qty\n1,S,1\n2,A,3\n2,B,1", "level?"],
+  ["Poziom,Part,Qty\n0,T,1\n1,A,3\n1,B,1", "level?"],
+  ["Part,Qty,Custo\nA,1,1\nB,1,1.5\nC,1,2.1", "TOP:A:1, TOP:B:1, TOP:C:1"],
+  ["Parent,Linha,Part No,Qty\nT,1,A,1\nT,2,B,1\nU,1,A,1", "T:A:1, T:B:1, U:A:1"],
+])("an unused column of the bill %j leads to %j", async (content, expected, options) => {
+  expect(await read(BILLS, content, { ...TOP, ...options })).toBe(expected);
+});
+
+test("a bill that names only the top product in each line keeps its levels", async () => {
+  const bill = "Level,Parent,Part No,Qty\n0,,T,1\n1,T,S,1\n2,T,A,3";
+  expect(await read(BILLS, bill)).toBe("T:S:1, S:A:3");
+});
+
+test.each([
+  ["SKU,Qty\nA,2", "batch?"],
+  ["SKU,Qty,batch\nA,2,", "batch?"],
+  ["SKU,Qty,Lote,Validade\nA,2,L23,31/12/2028", "batch? bestBefore?"],
+  ["SKU,Qty,Batch,Entrada\nA,2,L23,31/12/2026\nB,1,,", "A:2, B:1"],
+  ["SKU,Qty,Serial\nA,1,S1", "A:1"],
+  ["SKU,Qty,Serial,Lote\nA,1,S1,L23", "batch?"],
+])("the batches of the stock list %j lead to %j", async (content, expected) => {
+  expect(await read(STOCK, content, {}, false)).toBe(expected);
+});
+
 test.each([
   ["several dates", STOCK, "SKU,Snapshot date,Qty\nA,2026-01-01,2\nA,2026-02-01,3"],
   ["several dates", BILLS, "Parent,Part No,Qty,Valid from\nT,A,2,2025-01-01\nT,A,3,2026-01-01"],
@@ -204,7 +252,7 @@ test("a cell's format can have a unit of two words", async () => {
 
 test("a workbook's refused rows keep their quantities under a decimal comma", async () => {
   const file = { name: "stock.xlsx", source: bytesSource(workbook(STOCK_SHEET)) };
-  const reading = await readRows(STOCK, { file, decimal: "comma" });
+  const reading = await readRows(STOCK, { file, decimal: "comma", columns: ["batch=-"] });
   expect(await read(STOCK, refusedRowsCsv(reading, reading.rows), { decimal: "comma" })).toContain(":1.125:");
 });
 

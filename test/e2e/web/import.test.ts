@@ -34,7 +34,7 @@ test("a dropped bill is mapped, previewed and imported with its parts, and its r
     .waitFor();
 });
 
-test("a workbook is imported after the user agrees to correct an unused part's unit", async () => {
+test("the user's answers correct an unused part's unit, name the batches and record a later export as counts", async () => {
   await devnet.json("part create LAMP-PAINT --name Paint --unit pcs --as max");
   const rows = [
     ["Parent", "Component", "Quantity", "Unit"],
@@ -43,9 +43,29 @@ test("a workbook is imported after the user agrees to correct an unused part's u
   const page = await visit("/import", "max");
   await page.getByLabel("File to import").setInputFiles(upload("paint.xlsx", workbook(rows.join(""))));
   await press(page, "Preview");
-  await press(page, "Yes, correct the units");
+  await page.getByLabel("Yes, correct the units").check();
+  await press(page, "Preview");
   await button(page, "Import 1 row").waitFor();
   expect(await card(page, "Quantities").innerText()).toMatch(/LAMP-PAINT.*25\sg/s);
   await press(page, "Import 1 row");
   await page.getByRole("link", { name: "Open LAMP-3" }).waitFor();
+
+  const dropStock = async (name: string, lines: string) => {
+    await page.getByLabel("File to import").setInputFiles(upload(name, `SKU,Lote,Qty,Unit\n${lines}`));
+    await page.getByRole("radio", { name: /^Lote/ }).check();
+  };
+  await dropStock("stock.csv", "LAMP-PAINT,LP-1,5,kg\nLAMP-PAINT,LP-2,2,kg");
+  for (const view of VIEWS) await checkLayout(page, "import questions", view);
+  await press(page, "Preview");
+  await press(page, "Import 2 rows");
+  await page.getByRole("link", { name: "See your stock" }).waitFor();
+  await dropStock("stock-later.csv", "LAMP-PAINT,LP-1,4.5,kg");
+  await press(page, "Preview");
+  await page.getByLabel("keep the stock that the file does not list").check();
+  for (const view of VIEWS) await checkLayout(page, "import differences", view);
+  await press(page, "Preview");
+  expect(await card(page, "Counts").innerText()).toMatch(/LP-1\s+5\skg\s+4\.5\skg/);
+  for (const view of VIEWS) await checkLayout(page, "import counts", view);
+  await press(page, "Import 1 row");
+  await page.getByRole("link", { name: "See your stock" }).waitFor();
 });

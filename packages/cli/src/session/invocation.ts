@@ -114,9 +114,9 @@ export class Invocation {
       confirm: (summary) => this.confirm(summary),
       // A dry run prints all of its operations afterwards.
       completeSummaries: session.isDryRun ? undefined : completeSummaries,
-      ask: (prompts) => {
+      ask: (prompts, findLater) => {
         this.progress.clear();
-        return askPrompts(io, prompts, !session.isJson);
+        return askPrompts(io, prompts, findLater, !session.isJson);
       },
       onProgress: (progress) => this.progress.show(progress),
       onWarning: (message) => this.warn(message),

@@ -27,19 +27,21 @@ async function ask(io: Pick<Io, "prompt">, prompt: Prompt): Promise<string | und
 export async function askPrompts(
   io: Pick<Io, "prompt">,
   prompts: readonly Prompt[],
+  findLater: () => Promise<readonly Prompt[]>,
   mayAsk: boolean,
 ): Promise<readonly string[]> {
   const answers: string[] = [];
   for (const prompt of prompts) {
     const answer = mayAsk ? await ask(io, prompt) : undefined;
-    if (answer === undefined)
+    if (answer === undefined) {
+      const all = [...prompts, ...(await findLater())];
       throw usageError(
-        "a question is open, so nothing was written",
-        [
-          ...prompts.map((it) => describe(it, false)),
-          "Repeat the command with one flag for each question.",
-        ].join("\n"),
+        `${all.length === 1 ? "a question is" : `${all.length} questions are`} open, so nothing was written`,
+        [...all.map((it) => describe(it, false)), "Repeat the command with one flag for each question."].join(
+          "\n",
+        ),
       );
+    }
     answers.push(answer);
   }
   return answers;

@@ -5,7 +5,7 @@ import { encode, must, SECOND } from "@touchmark/core";
 import { IMPORT_ROWS_MAX, type Op, PARTS_PER_OPERATION_MAX, QUOTA_PERIOD, registry } from "@touchmark/state";
 import { OPERATION_BYTES_MAX, STEP_OPS_MAX } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Run } from "../runtime/run.ts";
+import { type Run, storageName } from "../runtime/run.ts";
 import type { PreviewRow } from "./quantities.ts";
 import type { Row } from "./row.ts";
 
@@ -19,12 +19,17 @@ interface Cost {
   readonly files?: number;
 }
 
+/** How a count changes the stock of one part and batch. The quantities have their units. */
+export type Count = Readonly<Record<"partNumber" | "batchNumber" | "recordedText" | "countedText", string>>;
+
 /** One record that the ledger does not have yet. */
 export interface Change {
   readonly rows: readonly Row[];
   readonly op: Op;
   readonly cost: Cost;
   readonly preview?: readonly PreviewRow[];
+  /** Only the first change of a count has this. */
+  readonly count?: Count;
   /** Returns the operation to sign, if that needs secrets or an upload. */
   readonly complete?: (run: Run) => Promise<Op>;
 }
@@ -96,7 +101,11 @@ function waitSecondsAfter(error: unknown): number | undefined {
 async function submitChanges(run: Run, changes: readonly Change[]): Promise<void> {
   const ops: Op[] = [];
   for (const change of changes) ops.push((await change.complete?.(run)) ?? change.op);
-  const step = `${ops[0]?.kind} rows ${changes.map((it) => it.rows[0]?.number).join(" ")}`;
+  // A row can count several lots, and a batch that the file omits has no row.
+  const subjects = changes.map((it) =>
+    it.op.kind === "lot.count" ? storageName(it.op) : it.rows[0]?.number,
+  );
+  const step = `${ops[0]?.kind} rows ${subjects.join(" ")}`;
   // The rows have been checked, and a preview would read all their records again.
   await run.submit(step, () => merged(ops), { skipsPreview: true });
 }

@@ -20,6 +20,7 @@ import { knownUnit, splitAmount, splitHeader } from "./units.ts";
 const SAMPLE_VALUES = 200;
 const SAMPLE_LENGTH_MAX = 60;
 const FALLBACKS_MAX = 8;
+const SHOWN_VALUES_MAX = 3;
 /** How databases and people write an empty cell. */
 export const EMPTY = /^(null|\\N|n\/a|~|:?[-–—]+:?)?$/i;
 /** Two different parts with such a part number must not add up, so the next column is used. */
@@ -28,7 +29,7 @@ export const PLACEHOLDER =
 export const CODE_AND_NAME = /^\[([^\]]+)\] (.+)$/;
 const IDENTIFIERS = ["number", "part", "component"];
 
-interface Column {
+export interface Column {
   readonly name: string;
   readonly at: number;
   readonly key: string;
@@ -42,7 +43,7 @@ export function subjectOf(kind: Kind): string {
   return kind === "bills" || kind === "substitutes" ? "component" : "part";
 }
 
-function mostly({ values }: Column, test: (value: string) => unknown): boolean {
+export function mostly({ values }: Column, test: (value: string) => unknown): boolean {
   return values.filter(test).length > values.length / 2;
 }
 
@@ -50,7 +51,7 @@ function isNumeric(column: Column): boolean {
   return mostly(column, (it) => /^-?[\d.,' ]+$/.test(splitAmount(it)[0]));
 }
 
-function isBoolean({ values }: Column): boolean {
+export function isBoolean({ values }: Column): boolean {
   return values.every((it) => /^(true|false|yes|no|y|n)$/i.test(it));
 }
 
@@ -82,7 +83,7 @@ function suits(field: string, column: Column): boolean {
   return !isPosition(column) && !isBoolean(column) && !mostly(column, (it) => it.startsWith("http"));
 }
 
-function columnsOf({ header, rows }: Table): readonly Column[] {
+export function columnsOf({ header, rows }: Table): readonly Column[] {
   const values = header.map((): string[] => []);
   for (const { cells } of rows)
     for (const [at, cell] of cells.entries()) {
@@ -93,6 +94,21 @@ function columnsOf({ header, rows }: Table): readonly Column[] {
   return header.map((name, at) => {
     return { name, at, key: keyOf(name.replace(/ \(column \d+\)$/, "")), values: values[at] ?? [] };
   });
+}
+
+export function columnChoices(columns: readonly Column[]): Question["choices"] {
+  return columns.map(({ name, values }) => {
+    const shown = [...new Set(values)].slice(0, SHOWN_VALUES_MAX).map((it) => JSON.stringify(it));
+    return { value: name, label: `${name}, such as ${shown.join(", ")}` };
+  });
+}
+
+/** Part numbers have no spaces, and those that are only digits have the same length. */
+function isCode(column: Column): boolean {
+  const lengths = new Set(column.values.map((it) => it.length));
+  return isNumeric(column)
+    ? lengths.size === 1 && column.values.every((it) => /^\d{4,}$/.test(it))
+    : mostly(column, (it) => /^(?=.*\d)(?=.*\p{L})\S+$/u.test(it));
 }
 
 export class Detection {
@@ -173,24 +189,32 @@ export class Detection {
     return undefined;
   }
 
+  /** The likeliest column comes first, because the later questions of a script's error assume it. */
   askForColumn(field: string): void {
-    const score = (it: Column) =>
-      Number(isNumeric(it) === (field === "quantity") && !isPosition(it)) +
-      2 * Number(IDENTIFIERS.includes(field) && /mpn|sku|code|partno/.test(it.key));
+    const units = this.columns.filter((column) => mostly(column, knownUnit));
+    const used = [...this.proposed.keys()]
+      .filter((it) => !/name$/i.test(it))
+      .flatMap((it) => this.columnsFor(it));
+    const assumed = this.questions.map((it) => it.choices[0]?.value);
+    const score = (it: Column) => {
+      if (used.includes(it.name) || assumed.includes(it.name)) return -1;
+      if (field !== "quantity")
+        return (isCode(it) ? 2 : Number(!isNumeric(it))) + 4 * Number(/mpn|sku|code|partno/.test(it.key));
+      if (!isNumeric(it) || isPosition(it)) return 0;
+      return isCode(it) || (it.at === 0 && /^[01]$/.test(it.values[0] ?? ""))
+        ? 1
+        : 2 + Number(units.some(({ at }) => Math.abs(at - it.at) === 1));
+    };
     const filled = this.columns.filter((it) => it.values.length > 0);
     this.ask(
       field,
-      `Which column has the ${field === "number" ? "part number" : field}?`,
+      `Which column has the ${field === "number" || field === "part" ? "part number" : field}?`,
       filled.sort((a, b) => score(b) - score(a)),
     );
   }
 
   private ask(field: string, text: string, columns: readonly Column[], isOptional = false): void {
-    const choices = columns.map(({ name, values }) => ({
-      value: name,
-      label: `${name}, such as ${JSON.stringify(values[0])}`,
-    }));
-    if (isOptional) choices.push({ value: "-", label: "None" });
+    const choices = [...columnChoices(columns), ...(isOptional ? [{ value: "-", label: "None" }] : [])];
     this.questions.push({ text, option: "columns", subject: field, choices });
   }
 

@@ -42,9 +42,8 @@ export function readBoardLine(row: Row): void {
 }
 
 /** Two rows named "Screw" with different sizes must not add up. */
-function distinguish(rows: readonly Row[], field: string, details: readonly number[]): void {
-  for (const at of details) {
-    const detailOf = (row: Row) => row.source.cells[at]?.replaceAll(/\s+/g, " ").trim() ?? "";
+function distinguish(rows: readonly Row[], field: string, details: readonly ((row: Row) => string)[]): void {
+  for (const detailOf of details) {
     for (const group of groupsOf(rows, (it) => `${it.raw(field)}\n${it.raw("revision")}`)) {
       if (new Set(group.map(detailOf).filter(Boolean)).size < 2) continue;
       for (const row of group) {
@@ -84,11 +83,17 @@ export function identifyParts(
   if (detection.isBoard && kind === "parts")
     for (const [first, ...others] of groupsOf(rows, (it) => it.raw(field)))
       for (const row of others) row.set("name", first.raw("name"));
+  if (detection.has("size"))
+    distinguish(
+      rows.filter((it) => it.has(field)),
+      field,
+      [(row) => row.raw("size")],
+    );
   const isHandMade = detection.system === undefined && ["parts", "bills", "stock"].includes(kind);
   if (!isChosen && (detection.isBoard || isHandMade))
     distinguish(
       unnumbered.filter((it) => it.has(field)),
       field,
-      detection.details(),
+      detection.details().map((at) => (row) => row.source.cells[at]?.replaceAll(/\s+/g, " ").trim() ?? ""),
     );
 }

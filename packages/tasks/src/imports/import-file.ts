@@ -9,9 +9,8 @@ import type { PartnerList } from "../files/partner-list.ts";
 import { defaultCurrency } from "../parts/registration.ts";
 import type { ResultKinds } from "../reads/output-kinds.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Run } from "../runtime/run.ts";
-import { type Change, packChanges, submitAll } from "./changes.ts";
-import { EXTRA_STOCK } from "./extra-stock.ts";
+import { jsonDigest, type Run } from "../runtime/run.ts";
+import { type Change, type Count, packChanges, submitAll } from "./changes.ts";
 import type { Layout, Source } from "./mapping.ts";
 import {
   type Available,
@@ -24,17 +23,18 @@ import {
 import { type NewPart, registrationOf, UNIT_MISSING } from "./new-parts.ts";
 import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
 import { type PreviewRow, ROUNDED } from "./quantities.ts";
-import { askAll, defaultQuestion, type Question, UNIT_CHOICES } from "./questions.ts";
+import { askAll, defaultQuestion, QUESTION_ROUNDS_MAX, type Question, UNIT_CHOICES } from "./questions.ts";
 import { readRows } from "./read-rows.ts";
 import { describeFinding, refusedRowsCsv } from "./refused-rows.ts";
 import { areValid, type Finding, groupsOf, type Row } from "./row.ts";
+import { describeCount } from "./stock-counts.ts";
 import { correctionQuestions, describeCorrections, type UnitCorrection } from "./unit-corrections.ts";
 
 const LISTED_PROBLEMS_MAX = 50;
 const PREVIEW_ROWS_MAX = 1_000;
 const LISTED_PARTS_MAX = 10;
 const GROUPED_ROWS_SHOWN_MAX = 3;
-const QUESTION_ROUNDS_MAX = 16;
+const CONFIRMED_COUNTS_MAX = 20;
 const HEADER_ROW_MAX = 1_000;
 const TABLE_FILES = ".csv,.tsv,.txt,.xlsx";
 const FORMAT = "Columns and format";
@@ -114,6 +114,8 @@ export interface Plan {
   readonly groups?: readonly (readonly Row[])[];
   /** Rejected rows that are not errors, such as those with a quantity of zero. */
   readonly emptyRows?: ReadonlySet<Row>;
+  /** The rows that they concern are rejected until they are answered. */
+  readonly questions?: readonly Question[];
 }
 
 export interface ImportResult {
@@ -123,6 +125,9 @@ export interface ImportResult {
   readonly skipped: readonly Finding[];
   readonly notes: readonly Finding[];
   readonly newParts: readonly Readonly<Record<"partNumber" | "name" | "unit", string>>[];
+  readonly counts: readonly Count[];
+  /** Only a dry run that skips invalid rows, and has nobody to ask, leaves questions open. */
+  readonly questions: readonly Question[];
   /** The first rows that have a quantity. */
   readonly preview: readonly PreviewRow[];
   /** The invalid rows with their reasons, and the other rows of their records. */
@@ -176,6 +181,7 @@ function withoutInvalid(
     invalid,
     refused: [...refused],
     imported: written.size,
+    counts: changes.flatMap((it) => it.count ?? []),
     newParts: newParts.filter(isNeeded),
     corrections: corrections.filter(isNeeded),
   };
@@ -191,60 +197,55 @@ function describeNewParts(parts: ImportResult["newParts"]): string | undefined {
   );
 }
 
-function planQuestions(invalid: readonly Row[], { skipInvalid, defaults }: ImportInput): readonly Question[] {
-  const describe = (reason: string) => {
-    const rows = invalid.filter((it) => it.problem?.reason === reason);
-    const parts = [...new Set(rows.map((it) => it.raw("component") || it.raw("part") || it.raw("number")))];
-    const listed =
-      parts.slice(0, LISTED_PARTS_MAX).join(", ") + (parts.length > LISTED_PARTS_MAX ? " and others" : "");
-    return rows[0] && `In ${rowCount(rows.length)}, from row ${rows[0].number} on, ${reason}: ${listed}.`;
-  };
-  const [unitless, extra] = [describe(UNIT_MISSING), describe(EXTRA_STOCK)];
-  const questions: Question[] = [];
-  if (unitless && !defaults?.includes("unit=-")) {
-    const text = `${unitless} Which unit do these parts have? If they differ, first import a file that has their units.`;
-    const skip = skipInvalid ? [{ value: "-", label: "Skip these rows" }] : [];
-    questions.push({ ...defaultQuestion("unit", text, []), choices: [...UNIT_CHOICES, ...skip] });
-  }
-  if (extra)
-    questions.push({
-      text: `${extra} If you only renamed a location, batch or reference, the stock would count twice. Are these rows additional stock?`,
-      option: "defaults",
-      subject: "extraStock",
-      choices: [
-        { value: "skip", label: "No, skip these rows" },
-        { value: "add", label: "Yes, add them" },
-      ],
-    });
-  return questions;
+function unitQuestions(invalid: readonly Row[], { skipInvalid, defaults }: ImportInput): readonly Question[] {
+  const rows = invalid.filter((it) => it.problem?.reason === UNIT_MISSING);
+  if (rows[0] === undefined || defaults?.includes("unit=-")) return [];
+  const parts = [...new Set(rows.map((it) => it.raw("component") || it.raw("part") || it.raw("number")))];
+  const listed =
+    parts.slice(0, LISTED_PARTS_MAX).join(", ") + (parts.length > LISTED_PARTS_MAX ? " and others" : "");
+  const text = `In ${rowCount(rows.length)}, from row ${rows[0].number} on, ${UNIT_MISSING}: ${listed}. Which unit do these parts have? If they differ, first import a file that has their units.`;
+  const skip = skipInvalid ? [{ value: "-", label: "Skip these rows" }] : [];
+  return [{ ...defaultQuestion("unit", text, []), choices: [...UNIT_CHOICES, ...skip] }];
 }
 
-/** Reads and plans again after each round of questions. Only the plan knows which parts are new and need a unit. */
-async function checkFile(
-  client: TaskClient,
-  input: ImportInput,
-  plan: (rows: readonly Row[]) => Promise<Plan>,
-) {
+type Planner = (rows: readonly Row[]) => Promise<Plan>;
+
+/** Plans the import as soon as the file has no open question. Only the plan can ask about the ledger. */
+async function checkOnce(input: ImportInput, plan: Planner) {
+  const reading = await readRows(input.layout, input);
+  if (reading.questions.length > 0) return { ...reading, planned: undefined };
+  const unreadable = new Set(reading.rows.filter((it) => it.problem !== undefined));
+  const whole = await plan(reading.rows);
+  const checked = withoutInvalid(reading.rows, whole);
+  const questions = [
+    ...unitQuestions(checked.invalid, input),
+    ...correctionQuestions(whole.corrections ?? []),
+    ...(whole.questions ?? []),
+  ];
+  return { ...reading, questions, planned: { unreadable, checked } };
+}
+
+/** Reads and plans again after each round of questions. */
+async function checkFile(client: TaskClient, input: ImportInput, plan: Planner) {
+  const isPreview = client.options.dryRun && input.skipInvalid && client.options.ask === undefined;
   let answers = input;
   for (let round = 0; round < QUESTION_ROUNDS_MAX; round++) {
-    const { questions, ...reading } = await readRows(input.layout, answers);
-    if (questions.length > 0) {
-      answers = await askAll(client, answers, questions);
-      continue;
-    }
-    const unreadable = new Set(reading.rows.filter((it) => it.problem !== undefined));
-    const planned = await plan(reading.rows);
-    const checked = withoutInvalid(reading.rows, planned);
-    const open = [
-      ...planQuestions(checked.invalid, answers),
-      ...correctionQuestions(planned.corrections ?? []),
-    ];
-    // A caller that cannot be asked finds these rows among the skipped ones.
-    if (open.length === 0 || (input.skipInvalid && client.options.ask === undefined))
-      return { ...reading, unreadable, checked };
-    answers = await askAll(client, answers, open);
+    const { planned, ...reading } = await checkOnce(answers, plan);
+    if (planned && (reading.questions.length === 0 || isPreview)) return { ...reading, ...planned };
+    answers = await askAll(
+      client,
+      answers,
+      reading.questions,
+      async (it) => (await checkOnce(it, plan)).questions,
+    );
   }
   throw new InputError(`${input.file.name} raises too many questions`, "Describe it in a mapping file.");
+}
+
+function describeCounts(counts: readonly Count[]): string {
+  const rest = counts.length - CONFIRMED_COUNTS_MAX;
+  const listed = counts.slice(0, CONFIRMED_COUNTS_MAX).map(describeCount).join(", ");
+  return listed + (rest > 0 ? ` and ${rest} more, which a dry run lists` : "");
 }
 
 /** Unlike other tasks, an import returns its result in a dry run. */
@@ -252,16 +253,16 @@ export async function importFile(
   client: TaskClient,
   run: Run,
   input: ImportInput,
-  plan: (rows: readonly Row[]) => Promise<Plan>,
+  plan: Planner,
 ): Promise<ImportResult> {
   if (await run.hasEffects()) client.reportResumed();
   client.progress({ message: `Checking ${input.file.name}` });
-  const { table, heads, rows, excluded, unusedColumns, unreadable, checked } = await checkFile(
+  const { table, heads, rows, excluded, unusedColumns, questions, unreadable, checked } = await checkFile(
     client,
     input,
     plan,
   );
-  const { partners, imported } = checked;
+  const { partners, imported, counts } = checked;
   if (!input.skipInvalid) requireNoProblems(input.file.name, checked.invalid);
   const skipped = [...excluded, ...rows.flatMap((it) => it.problem ?? [])].sort((a, b) => a.row - b.row);
   const notes = rows.flatMap((it) => (it.problem ? [] : it.notes));
@@ -293,6 +294,7 @@ export async function importFile(
       }).flatMap(([label, value]) => (value ? [{ label, value: `${value}` }] : [])),
       notes: Object.entries({
         "New parts": describeNewParts(newParts),
+        Counts: describeCounts(counts),
         "Corrected units": describeCorrections(checked.corrections),
         "Unused columns": unusedColumns.join(", "),
       }).flatMap(([label, list]) => (list ? [`${label}: ${list}.`] : [])),
@@ -306,7 +308,11 @@ export async function importFile(
       // The new parts now have their real ids, so the plan is made again.
       for (const row of rows) if (!unreadable.has(row)) row.problem = undefined;
       final = withoutInvalid(rows, await plan(rows));
-      if (final.newParts.length > 0 || final.imported !== imported)
+      if (
+        final.newParts.length > 0 ||
+        final.imported !== imported ||
+        jsonDigest(final.counts) !== jsonDigest(counts)
+      )
         throw new InputError(
           "the new parts were created, but the other records have changed since the check",
           "Repeat the import.",
@@ -321,6 +327,8 @@ export async function importFile(
     skipped,
     notes,
     newParts,
+    counts,
+    questions,
     preview: changes.flatMap((it) => it.preview ?? []).slice(0, PREVIEW_ROWS_MAX),
     refusedCsv,
     firstAssembly,
@@ -339,8 +347,13 @@ export function groupFindings(findings: readonly Finding[], outcome: string) {
   });
 }
 
-export function importReport(client: TaskClient, { imported, unchanged, skipped }: ImportResult): string {
-  return `${client.options.dryRun ? "Dry run: would import" : "Imported"} ${rowCount(imported)} (${unchanged} already on the ledger, ${skipped.length} skipped).`;
+export function importReport(
+  client: TaskClient,
+  { imported, unchanged, skipped, counts }: ImportResult,
+): string {
+  const counted =
+    counts.length === 0 ? "" : `, with ${counts.length} ${counts.length === 1 ? "count" : "counts"}`;
+  return `${client.options.dryRun ? "Dry run: would import" : "Imported"} ${rowCount(imported)} (${unchanged} already on the ledger, ${skipped.length} skipped)${counted}.`;
 }
 
 export function importOutput<T extends { readonly client: TaskClient; readonly result: ImportResult }>(
@@ -384,6 +397,18 @@ export function importOutput<T extends { readonly client: TaskClient; readonly r
       });
       return [{ title: "", lines: facts.flatMap(([label, value]) => (value ? [{ label, value }] : [])) }];
     }),
+    counts: out
+      .table(
+        "Counts",
+        (it) => it.result.counts,
+        (row) => ({
+          partNumber: row.text("Part", (it) => it.partNumber),
+          batchNumber: row.text("Batch", (it) => it.batchNumber),
+          recordedText: row.text("Recorded", (it) => it.recordedText),
+          countedText: row.text("Counted", (it) => it.countedText),
+        }),
+      )
+      .only("text", "json"),
     grouped: lines(groupFindings).only("text"),
     rows: lines((all, outcome) => all.map((it) => ({ ...it, outcome, row: `${it.row}` }))).only("csv"),
     dryRun: out.flag("Dry run", (it) => it.client.options.dryRun === true).only("json"),

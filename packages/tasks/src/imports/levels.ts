@@ -20,16 +20,21 @@ const BASIS: Question = {
   ],
 };
 
+/** Writes "1.0" and "1." as 1, and "1-2" and a spreadsheet's "1,2" as 1.2. */
+export function outlineOf(position: string): string {
+  return position.replaceAll(/(?<=\d)[,-](?=\d)/g, ".").replace(/\.0*$/, "");
+}
+
 /** Reads levels such as 2 and "..2", positions such as 1.2.1, or else the indent of the component. */
 function linesOf(rows: readonly Row[]): readonly Line[] {
-  const isOutline = rows.some((it) => /\d\.0*[1-9]/.test(it.raw("level")));
+  const isOutline = rows.some((it) => /\d\.0*[1-9]/.test(outlineOf(it.raw("level"))));
   // A number may be aligned to the right, and one space is usually an accident.
   const indentOf = (row: Row) =>
     /^\d+$/.test(row.raw("component")) ? 0 : Math.floor((row.cells.get("component")?.indent ?? 0) / 2);
   const isIndented = rows.filter((it) => indentOf(it) > 0).length > 1;
   const depthOf = (row: Row) => {
     if (!row.cells.has("level")) return isIndented ? 1 + indentOf(row) : 1;
-    const level = row.raw("level").replace(/\.0?$/, "");
+    const level = outlineOf(row.raw("level"));
     if (!/\d/.test(level) && row !== rows[0]) row.reject("level", "the level is missing");
     return isOutline && /[1-9]/.test(level) ? level.split(".").length : Number(/\d{1,6}/.exec(level));
   };
@@ -100,7 +105,9 @@ export function resolveLevels(rows: readonly Row[], isPerParent: boolean): reado
   const nested = lines.flatMap(({ row, parent }) =>
     parent ? [{ part: row.raw("part"), above: parent.row }] : [],
   );
-  const isTree = ["component", "part"].some((field) => nested.every((it) => it.part === it.above.raw(field)));
+  const isTree = nested.every(
+    ({ part, above }) => part === above.raw("component") || part === above.raw("part"),
+  );
   if (!isTree && !isPerParent) return [];
   const tops = lines.filter((it) => it.parent === undefined);
   const isProduct = ({ row, depth, children }: Line) =>

@@ -11,7 +11,9 @@ import { KINDS, type Kind } from "./synonyms.ts";
 import { readSheets } from "./table.ts";
 
 /** Fields that have no column. Their defaults are the answers to questions. */
-const ANSWER_FIELDS = ["hiddenRows", "extraStock", "partUnits"];
+const ANSWER_FIELDS = ["hiddenRows", "differences", "partUnits"];
+/** The length of each piece in a cut list, as a factor of the quantity or as a size. Only the user names these columns. */
+const CUT_LIST_FIELDS = ["length", "size"];
 const BOARD_FIELDS = ["designators", "value", "footprint"];
 /** Fields that only determine other fields, or whether a row is imported. */
 const READER_FIELDS: Partial<Record<Kind, readonly string[]>> = {
@@ -234,7 +236,8 @@ export function readMapping(layout: Layout, source: Source) {
   if (kinds.length > 0 && !kinds.includes(layout.kind)) root.missing(layout.kind);
   const section = root.section(layout.kind);
   const [decimal, dates] = [root.choice("decimal", DECIMAL_MARKS), root.choice("dates", DATE_ORDERS)];
-  const fields = [...fieldsOf(layout), ...ANSWER_FIELDS];
+  const mayBeCutList = layout.kind === "bills" || layout.kind === "stock";
+  const fields = [...fieldsOf(layout), ...(mayBeCutList ? CUT_LIST_FIELDS : []), ...ANSWER_FIELDS];
   const named = assignmentsIn(source.columns ?? [], fields);
   const defaults = assignmentsIn(source.defaults ?? [], fields);
   const rules = new Map(

@@ -52,7 +52,7 @@ function calendarDates(year = "", month = "", day = ""): readonly string[] {
   return !Number.isNaN(time) && new Date(time).toISOString().startsWith(date) ? [date] : [];
 }
 
-function dateMeanings(text: string, dates?: Notation["dates"]): readonly string[] {
+export function dateMeanings(text: string, dates?: Notation["dates"]): readonly string[] {
   const date = text.slice(0, VALUE_LENGTH_MAX).replace(/(T|,? )\d{1,2}:\d\d.*$/, "");
   const yearFirst = /^(\d{4})[-/.](\d\d?)[-/.](\d\d?)$/.exec(date) ?? /^(\d{4})(\d\d)(\d\d)$/.exec(date);
   if (yearFirst !== null) return calendarDates(...yearFirst.slice(1));

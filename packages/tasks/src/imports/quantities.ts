@@ -10,6 +10,7 @@ import {
 import type { Part } from "@touchmark/state";
 import { checkEach, type Row } from "./row.ts";
 
+export const ZERO_QUANTITY = "the quantity is zero";
 export const ROUNDED = "the quantity is rounded to the nearest";
 /** Rounding to a coarser unit, such as a piece, would hide a mistake. */
 const FINE_UNIT = /^(mg|um|ul|.+\/1e6)$/;
@@ -68,7 +69,7 @@ export async function skipEmptyRows(
         );
       if (sign === 0 && ["max", "received"].some((it) => row.has(it) && signOf(row, it) !== 0))
         return undefined;
-      row.reject("quantity", `the quantity is ${sign < 0 ? "negative" : "zero"}`);
+      row.reject("quantity", sign < 0 ? "the quantity is negative" : ZERO_QUANTITY);
       return row;
     },
   );

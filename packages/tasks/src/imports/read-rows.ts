@@ -25,8 +25,10 @@ import {
 import { defaultQuestion, type Question } from "./questions.ts";
 import { checkEach, type Finding, Row, VALUE_BYTES_MAX } from "./row.ts";
 import { readSheets } from "./table.ts";
+import { unusedColumnQuestions } from "./unused-columns.ts";
 import {
   applyHeaderScale,
+  applyLengths,
   applyPackSizes,
   detectNotation,
   normalizePrice,
@@ -201,16 +203,8 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   const columns = new Columns(table);
   await addJoins(columns, mapping.joins, source);
   mapping.root.rejectUnknownKeys();
-  if (columnQuestions.length > 0)
-    return {
-      table,
-      detection,
-      questions: columnQuestions,
-      rows: [],
-      heads: new Map(),
-      excluded: [],
-      unusedColumns: [],
-    };
+  const unread = { table, detection, rows: [], heads: new Map(), excluded: [], unusedColumns: [] };
+  if (columnQuestions.length > 0) return { ...unread, questions: columnQuestions };
   const readers = [...mapping.rules]
     .filter(([field, rule]) => detection.has(field) || rule.default !== undefined)
     .map(([field, rule]) => ({
@@ -236,13 +230,24 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   await checkEach(all, (it) => excludeDecoration(it, kind, table));
   if (detection.has("quantity")) excludeSubtotals(all, detection.system === "Odoo");
   const lines = kept();
+  const today = now.toISOString().slice(0, 10);
+  const isOpen = (field: string) => mapping.rules.has(field) && !mapping.given.has(field);
+  const { isBoard } = detection;
+  const overlooked = unusedColumnQuestions({
+    table,
+    rows: lines,
+    used: columns.used,
+    isOpen,
+    isBoard,
+    today,
+  });
+  if (overlooked.length > 0) return { ...unread, questions: overlooked };
   await checkEach(lines, (it) => applyHeaderScale(it, kind));
   const questions = [...detectNotation(lines, table, mapping.notation)];
   await applyConditions(lines, columns, mapping, heads);
   questions.push(...excludeHidden(kept()));
   if (kind === "bills") {
     if (detection.isBoard) await checkEach(lines, readBoardLine);
-    const today = now.toISOString().slice(0, 10);
     await checkEach(lines, (it) => excludeUnusedLine(it, today));
     questions.push(...resolveLevels(lines, detection.system === "InvenTree"));
     questions.push(...nameProduct(kept(), table, detection));
@@ -251,6 +256,7 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   rejectHistories(rows, kind);
   questions.push(...normalizeUnits(rows, detection, mapping.units));
   if (kind === "stock") await applyPackSizes(rows);
+  questions.push(...(await applyLengths(rows, mapping.units)));
   if (kind === "purchase-orders" || kind === "supplier-parts") questions.push(...orderQuestions(rows));
   const unusedColumns = table.header.filter((_, at) => !columns.used.has(at));
   return {

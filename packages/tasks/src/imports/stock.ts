@@ -1,14 +1,13 @@
 /** BA-4: imports opening stock. */
 
-import { formatMeasurement, parseMeasurement, quantityIn } from "@touchmark/client/text";
+import { parseMeasurement, quantityIn } from "@touchmark/client/text";
+import { utf8Length } from "@touchmark/core";
 import { LOT_REFERENCE_BYTES_MAX } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { PartnerList } from "../files/partner-list.ts";
 import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Run, storageName } from "../runtime/run.ts";
-import type { Change } from "./changes.ts";
-import { EXTRA_STOCK, rejectExtraStock } from "./extra-stock.ts";
 import {
   detailsOf,
   IMPORT_INPUT,
@@ -21,9 +20,10 @@ import {
 import { nameIn, OwnParts } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import { PART_FIELDS } from "./new-parts.ts";
-import { previewOf, rounded, skipEmptyRows } from "./quantities.ts";
+import { previewOf, rounded, skipEmptyRows, ZERO_QUANTITY } from "./quantities.ts";
 import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
 import { planPieces } from "./serials.ts";
+import { Comparison, isCounting } from "./stock-counts.ts";
 import {
   asNewStock,
   importOf,
@@ -56,12 +56,17 @@ function derivedReferences(groups: readonly (readonly Row[])[]): ReadonlyMap<Row
   );
 }
 
+/** Compares all rows with the ledger, including those that are invalid or have a quantity of zero. */
 async function planLots(
   client: TaskClient,
-  stock: readonly Stock[],
+  {
+    rows,
+    parts,
+    stock,
+  }: { readonly rows: readonly Row[]; readonly parts: OwnParts; readonly stock: readonly Stock[] },
   derived: ReadonlyMap<Row, string>,
   wasAccepted: boolean,
-): Promise<readonly Change[]> {
+) {
   const requireUnique = uniqueIn("reference", "Give each row its own reference.");
   const wanted = await checkEach(stock, (item) => {
     const { row, part } = item;
@@ -72,36 +77,54 @@ async function planLots(
     );
     return { ...item, reference, quantity };
   });
+  const zeros = rows
+    .filter((it) => it.problem?.reason === ZERO_QUANTITY && !it.has("serial"))
+    .map((row) => ({ row, reference: derived.get(row) ?? row.raw("reference"), quantity: 0 }))
+    .filter((it) => utf8Length(it.reference) <= LOT_REFERENCE_BYTES_MAX);
+  const readable = [...wanted, ...zeros];
   const imported = await readImportedLots(
     client,
-    wanted.map((it) => it.reference),
+    readable.map((it) => it.reference),
   );
-  await rejectExtraStock(
-    client,
-    wanted.filter((_, at) => imported[at] === undefined),
-    imported.flatMap((it) => (it ? [it.id] : [])),
-  );
-  return await checkEach(wanted, (item, at) => {
-    const [{ row, part, reference, quantity }, known] = [item, imported[at]];
-    if (known === undefined) {
-      const added = asNewStock(item, client.now());
-      const preview = [
-        previewOf(row, part, quantity, row.has("batch") ? `Batch ${row.raw("batch")}` : "No batch number"),
-      ];
-      return { rows: [row], op: importOf(added, reference, quantity), preview, cost: LOT_COST };
-    }
+  await checkEach(wanted, (item, at) => {
+    const [{ row }, known] = [item, imported[at]];
+    if (known === undefined) return;
     // A file of refused rows lacks the imported rows, so a corrected row can take the position of one of them.
-    if (row.wasRefused && derived.has(row) && !wasAccepted)
+    if (row.wasRefused && derived.has(row) && !wasAccepted && !isCounting(row))
       row.fail(
         "reference",
-        'stock with this part, batch and location is already imported. If this row is additional stock, give it a new value in a column "reference". Otherwise delete the row.',
+        'stock with this part, batch and location is already imported. If this row is additional stock, give it a new value in a column "reference". If it is a count, set the default differences=count.',
       );
     requireSameStock(item, known);
-    row.requireUnchanged({
-      quantity: [formatMeasurement(known.lot.registered, part.unit), formatMeasurement(quantity, part.unit)],
-    });
-    return undefined;
   });
+  const amounts = new Map(
+    readable.flatMap(({ row, quantity }, at) =>
+      row.problem && quantity > 0 ? [] : [[row, { quantity, known: imported[at] }] as const],
+    ),
+  );
+  const comparison = await Comparison.of(
+    client,
+    rows.flatMap((row) => {
+      const part = parts.find(row, "part");
+      return part && !part.isNew
+        ? [{ row, part, quantity: undefined, known: undefined, ...amounts.get(row) }]
+        : [];
+    }),
+  );
+  const added = await checkEach(wanted, (item) => {
+    const { row, part, reference, quantity } = item;
+    if (!part.isNew && !comparison.added.has(row)) return undefined;
+    const preview = [
+      previewOf(row, part, quantity, row.has("batch") ? `Batch ${row.raw("batch")}` : "No batch number"),
+    ];
+    return {
+      rows: [row],
+      op: importOf(asNewStock(item, client.now()), reference, quantity),
+      preview,
+      cost: LOT_COST,
+    };
+  });
+  return { added, comparison };
 }
 
 async function planStock(
@@ -138,19 +161,22 @@ async function planStock(
   const pieces = await planPieces(client, stock.filter(isPiece), serialsPerPart);
   // Unless it skips rows, a run writes only after every row has passed the checks.
   const wasAccepted = !skipInvalid && (await run.hasEffects());
-  const lots = await planLots(
+  const { added, comparison } = await planLots(
     client,
-    stock.filter((it) => !isPiece(it)),
+    { rows, parts, stock: stock.filter((it) => !isPiece(it)) },
     derivedReferences(groups),
     wasAccepted,
   );
-  const declined = rows.filter((it) => it.problem?.reason === EXTRA_STOCK && it.raw("extraStock") === "skip");
   return {
-    changes: [...pieces, ...lots],
+    // While a new row is missing, a resumed import asks again, and so it also finishes the counts.
+    changes: [...comparison.counts, ...pieces, ...added],
+    questions: comparison.questions(),
     newParts,
     corrections,
     groups,
-    emptyRows: new Set([...emptyRows, ...declined]),
+    emptyRows: new Set(
+      [...emptyRows, ...comparison.declined].filter((it) => !comparison.uncountable.has(it)),
+    ),
     partners,
   };
 }
@@ -166,13 +192,13 @@ const STOCK_INPUT = {
 
 export const importOpeningStock = task({
   name: "import.stock",
-  operations: ["lot.import", "part.register", "part.correct"],
+  operations: ["lot.import", "part.register", "part.correct", "lot.count"],
   audience: ["designer", "maker", "supplier"],
-  title: "Import opening stock",
-  summary: "Record your opening stock from a CSV or XLSX file",
+  title: "Import stock",
+  summary: "Record your opening stock, or a later count, from a CSV or XLSX file",
   details: detailsOf(
     STOCK,
-    "A row is identified by its serial number, by its reference, or else by its part, batch and location.",
+    "A row is identified by its serial number, by its reference, or else by its part, batch and location. If a later export differs from the ledger, the import offers the differences as counts.",
   ),
   examples: ["stock.csv --as mia"],
   input: STOCK_INPUT,

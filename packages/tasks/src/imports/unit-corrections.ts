@@ -10,7 +10,6 @@ import type { Question } from "./questions.ts";
 import { checkEach, groupsOf, type Row } from "./row.ts";
 import { splitAmount } from "./units.ts";
 
-export const UNIT_DIFFERS = "an unused part has another unit";
 const CORRECTION_COST = { stateBytes: 0, eventBytes: 200, quotaUnits: 1 };
 const LISTED_CORRECTIONS_MAX = 50;
 
@@ -91,7 +90,7 @@ async function correctionOf(
     for (const { row, fields } of mentions)
       row.reject(
         fields.number,
-        `${UNIT_DIFFERS}. To change ${description}, set the default partUnits=correct.`,
+        `an unused part has another unit. To change ${description}, set the default partUnits=correct.`,
       );
   }
   return { ...partCorrection(rows, part.version, { ...part, unit }), description };

@@ -59,6 +59,10 @@ export function isPackage(unit: string): boolean {
   return `${PACKAGES} set box pack roll bottle case pallet`.split(" ").includes(unit);
 }
 
+export function isLength(unit: string): boolean {
+  return ["mm", "cm", "dm", "m", "in", "ft", "yd"].includes(unit);
+}
+
 export function knownUnit(spelling: string): string | undefined {
   const key = spelling
     .toLowerCase()
@@ -74,6 +78,12 @@ export function splitAmount(text: string): readonly [number: string, unit: strin
   const [, number = text, unit = ""] =
     /^([^\p{L}]{0,40}\d)\s?([×"]|(?:fl\.? |sq\.? )?\p{L}{1,16}(?:[23²³.]|\(s\))?)$/u.exec(text) ?? [];
   return /^e\d$/i.test(unit) ? [text, ""] : [number, unit];
+}
+
+/** Like `splitAmount`, with the unit's usual spelling. It also reads 8' as feet. */
+export function splitLength(text: string): readonly [number: string, unit: string] {
+  const [number, spelling] = splitAmount(text.replace(/^([\d.,]+) ?['′]$/, "$1 ft").replace("″", '"'));
+  return [number, knownUnit(spelling) ?? spelling];
 }
 
 /** Splits "Qty (kg)", "Menge in m" and "qty_kg" into a name and a unit. */

@@ -6,10 +6,10 @@ import { detectDateOrder, detectDecimalMark, type Notation } from "./notation.ts
 import { type Question, UNIT_CHOICES } from "./questions.ts";
 import { checkEach, type Row } from "./row.ts";
 import { type Kind, keyOf, rankIn, STOCK_STATUSES } from "./synonyms.ts";
-import { isPackage, knownUnit, splitAmount, splitHeader } from "./units.ts";
+import { isLength, isPackage, knownUnit, splitAmount, splitHeader, splitLength } from "./units.ts";
 
 const AMOUNTS = { quantity: "unit", max: "unit", received: "unit", per: "perUnit" };
-export const NUMBER_FIELDS = [...Object.keys(AMOUNTS), "price", "pricePer", "packSize"];
+export const NUMBER_FIELDS = [...Object.keys(AMOUNTS), "price", "pricePer", "packSize", "length"];
 const DATE_FIELDS = ["madeOn", "bestBefore", "due", "validFrom", "validUntil"];
 const UNIT_QUESTIONS_MAX = 10;
 const HINT_ROWS_MAX = 1_000;
@@ -89,6 +89,48 @@ export function applyHeaderScale(row: Row, kind: Kind): void {
     row.cells.set("per", { column: "per", text: `${count} ${word}`.trim() });
 }
 
+function multiplyQuantity(row: Row, field: string, unit: string): void {
+  const amountIn = (name: string) => row.parse(name, () => parseMeasurement(row.amount(name)));
+  const [count, size] = [amountIn("quantity"), amountIn(field)];
+  if (size.digits === 0n) row.fail(field, "the size is zero");
+  const text = `${decimalText(count.digits * size.digits, count.decimals + size.decimals)} ${unit}`.trim();
+  row.cells.set("quantity", { column: "quantity", ...row.cells.get("quantity"), text, isNumber: true });
+}
+
+/** In a cut list, the quantity counts pieces, and a unit of length describes one piece. Asks for a missing unit. */
+export async function applyLengths(
+  rows: readonly Row[],
+  meanings: ReadonlyMap<string, string>,
+): Promise<readonly Question[]> {
+  let subject: string | undefined;
+  await checkEach(rows, (row) => {
+    const field = ["length", "size"].find((it) => /[1-9]/.test(row.raw(it)));
+    if (field === undefined || !/^[^-−]+$/.test(row.raw("quantity"))) return;
+    const [stated, unit] = [splitAmount(row.raw("quantity"))[1] || "pcs", row.raw("unit") || "pcs"];
+    if (stated !== "pcs" || !(unit === "pcs" || unit === "bar" || isLength(unit)))
+      return row.note(field, "the row does not count pieces, so its quantity stays as it is");
+    if (field === "size") return void row.cells.set("unit", { column: "unit", text: "pcs" });
+    if (row.has("max")) row.fail("max", "a line of a cut list cannot have a maximum");
+    const column = row.cells.get(field)?.column ?? field;
+    const [number, spelling] = splitLength(row.raw(field));
+    const named = spelling || splitHeader(column)[1] || (isLength(unit) ? unit : meanings.get(column));
+    if (named === undefined) {
+      subject = column;
+      return;
+    }
+    const length = knownUnit(named) ?? named;
+    if (!isLength(length)) row.fail(field, `${JSON.stringify(named)} is not a unit of length`);
+    row.set(field, `${number} ${length}`);
+    multiplyQuantity(row, field, length);
+    row.set("unit", length);
+  });
+  if (subject === undefined) return [];
+  const choices = ["mm", "cm", "m", "in", "ft"].map((value) => ({ value, label: value }));
+  return [
+    { text: `In which unit is the column ${JSON.stringify(subject)}?`, option: "units", subject, choices },
+  ];
+}
+
 /** Replaces a number of packs with their contents. If some rows have a unit such as "box", only those count packs. */
 export async function applyPackSizes(rows: readonly Row[]): Promise<void> {
   const unitOf = (row: Row) => splitAmount(row.raw("quantity"))[1] || row.raw("unit");
@@ -100,16 +142,12 @@ export async function applyPackSizes(rows: readonly Row[]): Promise<void> {
       row.note("packSize", "the row's unit is not a pack, so its quantity is not multiplied");
       return;
     }
-    const amountIn = (field: string) => row.parse(field, () => parseMeasurement(row.amount(field)));
-    const [count, size] = [amountIn("quantity"), amountIn("packSize")];
-    if (size.digits === 0n) row.fail("packSize", "the pack size is zero");
     const spelling = splitAmount(row.raw("packSize"))[1] || headerUnit(row, "packSize");
     const stated =
       spelling &&
       (knownUnit(spelling) ?? row.fail("packSize", `the unit ${JSON.stringify(spelling)} is unknown`));
     const unit = (stated && !isPackage(stated) && stated) || (namesPacks ? "pcs" : counted);
-    const text = `${decimalText(count.digits * size.digits, count.decimals + size.decimals)} ${unit}`.trim();
-    row.cells.set("quantity", { column: "quantity", ...row.cells.get("quantity"), text, isNumber: true });
+    multiplyQuantity(row, "packSize", unit);
   });
 }
 

@@ -158,16 +158,25 @@ const COUNT_FIELDS = {
     .flag("without-surplus"),
 };
 
-/** CO-16: the version and the batch number of a lot's found stock. */
+/** CO-16: the batch number of the stock that is found when a batch is counted. */
+export function foundNumberOf(counted: string): string | undefined {
+  const number = `${counted}-FOUND`;
+  return counted !== "" && utf8Length(number) <= BATCH_NUMBER_BYTES_MAX ? number : undefined;
+}
+
+/** The inverse of `foundNumberOf`. Any other batch number stays as it is. */
+export function countedNumberOf(number: string): string {
+  return number.replace(/(-FOUND)+$/, "");
+}
+
+/** The version and the batch number of a lot's found stock. */
 async function foundStockOf(client: TaskClient, lot: Lot) {
   const { owner, version } = lot;
   if (version === undefined) return undefined;
   const { part } = await client.require(designVersions, version);
-  const counted = await batchNumberOf(client, lot);
-  const number = `${counted}-FOUND`;
   return {
     version: (part && (await client.get(partMappings, { owner, version }))) ?? version,
-    number: counted !== "" && utf8Length(number) <= BATCH_NUMBER_BYTES_MAX ? number : undefined,
+    number: foundNumberOf(await batchNumberOf(client, lot)),
   };
 }
 

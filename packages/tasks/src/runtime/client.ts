@@ -178,8 +178,16 @@ export interface TaskClientOptions {
   readonly completeSummaries?:
     | ((client: TaskClient, summaries: readonly Summary[], ops: readonly Op[]) => Promise<readonly Summary[]>)
     | undefined;
-  /** Resolves to one value for each prompt. By default, the task fails and names the options to set. */
-  readonly ask?: ((prompts: readonly Prompt[]) => Promise<readonly string[]>) | undefined;
+  /**
+   * Resolves to one value for each prompt. By default, the task fails and names the options to set. For such an
+   * error, `findLater` returns the prompts that follow if each one gets its first choice.
+   */
+  readonly ask?:
+    | ((
+        prompts: readonly Prompt[],
+        findLater: () => Promise<readonly Prompt[]>,
+      ) => Promise<readonly string[]>)
+    | undefined;
   /** Without `confirm`, the `terms` of a summary that the caller has checked. */
   readonly acceptTerms?: string | undefined;
   /**

@@ -1,11 +1,5 @@
 import type { FileInput } from "@touchmark/client/files";
-import {
-  guessImporter,
-  IMPORTERS,
-  type Importer,
-  proposeImport,
-  withAnswer,
-} from "@touchmark/tasks/internal/imports";
+import { guessImporter, IMPORTERS, type Importer, proposeImport } from "@touchmark/tasks/internal/imports";
 import { useMemo, useRef, useState } from "preact/hooks";
 import { signedInPage } from "../account/signed-in.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
@@ -18,8 +12,15 @@ import { Checkbox, FileField, Select } from "../ui/forms/fields.tsx";
 import { useSearchQuery } from "../ui/search-query.tsx";
 import { ErrorNotice, Loaded, Loading } from "../ui/states.tsx";
 import { KINDS } from "./kinds.ts";
-import { type Answer, ColumnsCard, Entry, QuestionsCard } from "./mapping-cards.tsx";
-import { type ImportInput, type Preview, Review, usePreview } from "./review.tsx";
+import {
+  type Answer,
+  ColumnsCard,
+  Entry,
+  type ImportInput,
+  QuestionsCard,
+  withAnswers,
+} from "./mapping-cards.tsx";
+import { type Preview, Review, usePreview } from "./review.tsx";
 
 const FLAGS = ["knownPartsOnly", "replace", "serialsPerPart"] as const;
 const LISTS = [
@@ -93,10 +94,7 @@ function Mapping({ file, importer, onKind }: MappingProps) {
   const [options, setOptions] = useState<ImportInput>({ file, skipInvalid: true });
   const [answers, setAnswers] = useState<readonly Answer[]>([]);
   const [preview, setPreview] = useState<Preview>();
-  const input = useMemo(
-    () => answers.reduce((all, it) => (it.value ? withAnswer(all, it.question, it.value) : all), options),
-    [options, answers],
-  );
+  const input = useMemo(() => withAnswers(options, answers), [options, answers]);
   const load = useLoad(() => proposeImport(importer.layout, input), [input]);
   // The controls stay in place, and keep the focus, while the file is read again.
   const last = useRef(valueOfLoad(load));
@@ -110,15 +108,12 @@ function Mapping({ file, importer, onKind }: MappingProps) {
   const setColumn = (field: string, column: string) => {
     const others = options.columns?.filter((it) => !it.startsWith(`${field}=`)) ?? [];
     change({ columns: [...others, `${field}=${column}`] });
+    setAnswers(answers.filter(({ question }) => question.option !== "columns" || question.subject !== field));
   };
-  const onAnswer = (answer: Answer) => {
-    const { option, subject = "" } = answer.question;
-    if (option === "columns") setColumn(subject, answer.value);
-    else
-      setAnswers(
-        questions.map((it) => (it.question === answer.question ? answer : it)).filter((it) => it.value),
-      );
-  };
+  const onAnswer = (answer: Answer) =>
+    setAnswers(
+      questions.map((it) => (it.question === answer.question ? answer : it)).filter((it) => it.value),
+    );
   if (preview)
     return (
       <Review {...{ importer, preview }} onPreview={startPreview} onBack={() => setPreview(undefined)} />

@@ -1,11 +1,14 @@
-import type { Proposal, Question } from "@touchmark/tasks/internal/imports";
+import { type Importer, type Proposal, type Question, withAnswer } from "@touchmark/tasks/internal/imports";
+import type { ComponentChildren } from "preact";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
-import { Field, Select } from "../ui/forms/fields.tsx";
+import { Field, RadioGroup, Select } from "../ui/forms/fields.tsx";
 import { humanize } from "../ui/text.ts";
 
 const SAMPLE_CHARACTERS_MAX = 70;
 const SAMPLE_ROWS = 5;
+/** A phone cuts off the long labels of a closed list. */
+const RADIO_CHOICES_MAX = 5;
 const NO_COLUMN = "-";
 const LABELS: Readonly<Record<string, string>> = {
   number: "Part number",
@@ -45,29 +48,40 @@ export function Entry({ value, onChange, ...field }: EntryProps) {
   );
 }
 
+export type ImportInput = Parameters<Importer["task"]>[1];
+
 export interface Answer {
   readonly question: Question;
   /** Empty while the question is open. */
   readonly value: string;
 }
 
+export function withAnswers(input: ImportInput, answers: readonly Answer[]): ImportInput {
+  return answers.reduce((all, it) => (it.value ? withAnswer(all, it.question, it.value) : all), input);
+}
+
 export function QuestionsCard({
   answers,
   onAnswer,
+  children,
 }: {
   readonly answers: readonly Answer[];
   readonly onAnswer: (answer: Answer) => void;
+  readonly children?: ComponentChildren;
 }) {
   if (answers.length === 0) return null;
   return (
-    <Card title="Questions" description="The file does not say this clearly.">
+    <Card title="Questions" description="The import needs your answers, so that it does not guess.">
       {answers.map(({ question, value }) => {
         const { text, choices, allowsOtherValues } = question;
         const onChange = (next: string) => onAnswer({ question, value: next });
         const isChoice = choices.some((it) => it.value === value);
         return (
           <div class="stack-tight" key={text}>
-            {choices.length > 0 && (
+            {choices.length > 0 && choices.length <= RADIO_CHOICES_MAX && (
+              <RadioGroup label={text} value={value} options={choices} onChange={onChange} />
+            )}
+            {choices.length > RADIO_CHOICES_MAX && (
               <Select
                 label={text}
                 value={isChoice ? value : ""}
@@ -85,6 +99,7 @@ export function QuestionsCard({
           </div>
         );
       })}
+      {children}
     </Card>
   );
 }

@@ -46,6 +46,14 @@ const ROWS: readonly Column<ImportResult["preview"][number]>[] = [
   { header: "Part", cell: (it) => <TwoLines first={it.partNumber} second={it.details} /> },
   { header: "Quantity", number: true, cell: (it) => it.quantityText },
 ];
+const COUNTS: readonly Column<ImportResult["counts"][number]>[] = [
+  {
+    header: "Part",
+    cell: (it) => <TwoLines first={it.partNumber} second={it.batchNumber && `Batch ${it.batchNumber}`} />,
+  },
+  { header: "Recorded", number: true, cell: (it) => it.recordedText },
+  { header: "Counted", number: true, cell: (it) => it.countedText },
+];
 const PARTS: readonly Column<ImportResult["newParts"][number]>[] = [
   { header: "Number", cell: (it) => it.partNumber },
   { header: "Name", cell: (it) => it.name },
@@ -79,9 +87,21 @@ export function SkippedCard({
   );
 }
 
-export function PreviewCards({ result: { preview, newParts, notes } }: { readonly result: ImportResult }) {
+export function PreviewCards({
+  result: { counts, preview, newParts, notes },
+}: {
+  readonly result: ImportResult;
+}) {
   return (
     <>
+      {counts.length > 0 && (
+        <Card
+          title="Counts"
+          description="Less is written off. More reverses your write-offs, and the rest is found stock."
+        >
+          <ShortTable label="Counts" columns={COUNTS} rows={counts} />
+        </Card>
+      )}
       {preview.length > 0 && (
         <Card title="Quantities" description="The first rows, as they will be recorded.">
           <ShortTable label="Quantities" columns={ROWS} rows={preview} />

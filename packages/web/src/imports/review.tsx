@@ -2,13 +2,7 @@
 import { idToText } from "@touchmark/core";
 import { TaskClient } from "@touchmark/tasks";
 import type { ImportResult } from "@touchmark/tasks/imports";
-import {
-  describeNeeds,
-  EXTRA_STOCK,
-  type Importer,
-  UNIT_DIFFERS,
-  UNIT_MISSING,
-} from "@touchmark/tasks/internal/imports";
+import { describeNeeds, type Importer } from "@touchmark/tasks/internal/imports";
 import { useEffect, useState } from "preact/hooks";
 import { useAction } from "../account/action.tsx";
 import { ActionButton } from "../account/action-button.tsx";
@@ -18,12 +12,10 @@ import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
-import { Notice } from "../ui/notice.tsx";
 import { countOf } from "../ui/text.ts";
 import { KINDS } from "./kinds.ts";
+import { type ImportInput, QuestionsCard, withAnswers } from "./mapping-cards.tsx";
 import { PreviewCards, SkippedCard } from "./result-cards.tsx";
-
-export type ImportInput = Parameters<Importer["task"]>[1];
 
 export interface Preview {
   readonly input: ImportInput;
@@ -42,16 +34,17 @@ export function usePreview({ task }: Importer, onDone: (preview: Preview) => voi
     });
 }
 
-function titleOf({ imported, refusedCsv }: ImportResult): string {
-  if (imported === 0) return "Nothing to import";
+function titleOf({ imported, counts, refusedCsv }: ImportResult): string {
+  if (imported + counts.length === 0) return "Nothing to import";
   return refusedCsv ? "Some rows cannot be imported" : "Ready to import";
 }
 
-function summaryOf({ newParts, unchanged, skipped }: ImportResult): string {
+function summaryOf({ newParts, counts, unchanged, skipped }: ImportResult): string {
   return [
     newParts.length > 0 && countOf(newParts.length, "new part"),
+    counts.length > 0 && countOf(counts.length, "count"),
     skipped.length > 0 && `${countOf(skipped.length, "row")} skipped`,
-    unchanged > 0 && `${countOf(unchanged, "row")} imported earlier`,
+    unchanged > 0 && `${countOf(unchanged, "row")} already recorded`,
   ]
     .filter(Boolean)
     .join(", ");
@@ -64,6 +57,28 @@ interface ReviewProps {
   readonly onBack: () => void;
 }
 
+/** The questions that depend on the company's parts and stock. */
+function LedgerQuestions({ preview: { input, result }, onPreview, onBack }: Omit<ReviewProps, "importer">) {
+  const [answers, setAnswers] = useState(result.questions.map((question) => ({ question, value: "" })));
+  return (
+    <QuestionsCard
+      answers={answers}
+      onAnswer={(answer) => setAnswers(answers.map((it) => (it.question === answer.question ? answer : it)))}
+    >
+      <div class="row">
+        <Button onClick={onBack}>Back</Button>
+        <Button
+          variant="primary"
+          disabled={answers.some((it) => it.value === "")}
+          onClick={() => onPreview(withAnswers(input, answers))}
+        >
+          Preview
+        </Button>
+      </div>
+    </QuestionsCard>
+  );
+}
+
 export function Review({
   importer: { task, layout },
   preview: { input, result },
@@ -73,7 +88,8 @@ export function Review({
   const [done, setDone] = useState<ImportResult>();
   useEffect(() => void scrollTo(0, 0), []);
   const [href, label] = KINDS[layout.kind].list;
-  const rows = countOf((done ?? result).imported, "row");
+  const { imported, counts } = done ?? result;
+  const rows = imported === 0 ? countOf(counts.length, "count") : countOf(imported, "row");
   const skipped = <SkippedCard result={done ?? result} fileName={input.file.name} />;
   if (done)
     return (
@@ -93,11 +109,12 @@ export function Review({
         {skipped}
       </>
     );
-  const answer = (value: string) => onPreview({ ...input, defaults: [...(input.defaults ?? []), value] });
+  if (result.questions.length > 0)
+    return <LedgerQuestions key={result} preview={{ input, result }} {...{ onPreview, onBack }} />;
   const actions = (
     <>
       <Button onClick={onBack}>Back</Button>
-      {result.imported > 0 && (
+      {imported + counts.length > 0 && (
         <ActionButton
           variant="primary"
           title={task.title}
@@ -114,32 +131,6 @@ export function Review({
   return (
     <>
       <Card title={titleOf(result)} description={summaryOf(result)} actions={actions}>
-        {result.skipped.some((it) => it.reason === UNIT_MISSING) && (
-          <Notice tone="warning" title="Some new parts have no unit. Are they all counted in pieces?">
-            <Button small onClick={() => answer("unit=pcs")}>
-              Yes, use pieces
-            </Button>
-            <p class="small">If not, go back and choose the column of units, or add one to the file.</p>
-          </Notice>
-        )}
-        {result.skipped.some((it) => it.reason === EXTRA_STOCK) && (
-          <Notice tone="warning" title="Some parts already have stock. Are these rows additional stock?">
-            <Button small onClick={() => answer("extraStock=add")}>
-              Yes, add them
-            </Button>
-            <p class="small">
-              If you only renamed a location or a batch, adding them counts the stock twice.
-            </p>
-          </Notice>
-        )}
-        {result.skipped.some((it) => it.reason.startsWith(UNIT_DIFFERS)) && (
-          <Notice tone="warning" title="The file has other units for some unused parts. Correct these parts?">
-            <Button small onClick={() => answer("partUnits=correct")}>
-              Yes, correct the units
-            </Button>
-            <p class="small">The skipped rows below name each part and its new unit.</p>
-          </Notice>
-        )}
         {result.unusedColumns.length > 0 && (
           <p class="muted small">Unused columns: {result.unusedColumns.join(", ")}</p>
         )}
