@@ -173,9 +173,11 @@ async function checkLaterExports(story: Story): Promise<void> {
 
   // One location's export leaves the batch's other location alone, unless it is said to be complete.
   expect(await countsOf(command(["CAP,C1,B,25"], "count"))).toEqual(["C1 30 25"]);
-  expect(await story.failure(command(["CAP,C1,B,26"], "count"))).toContain("20\u00a0pcs of this stock from rows");
+  expect(await story.failure(command(["CAP,C1,B,26"], "count"))).toContain(
+    "20\u00a0pcs of this stock from rows",
+  );
   expect(await story.failure(command(["CAP,C1,Yard,3"], "count"))).toContain("differences=replace");
-  const mistyped = ["CAP,C1,A,20", "CAP,C1,B,2S", "CAP,C2,A,14"];
+  const mistyped = ["CAP,C1,A,20", "CAP,C1,B,many", "CAP,C2,A,14"];
   expect(await countsOf(command(mistyped, "replace", "--skip-invalid "))).toEqual([]);
   expect(await countsOf(command(["CAP,C1,B,26", "CAP,C2,A,0", "CAP,C4,A,7"], "replace"))).toEqual([
     "C1 45 26",
@@ -183,6 +185,14 @@ async function checkLaterExports(story: Story): Promise<void> {
     "C3 5 0",
   ]);
   expect(await countsOf(command(["CAP,C3,A,5", "RING,R1,A,8"], "count"))).toEqual(["C3 0 5"]);
+
+  // An ERP system also lists what was made or received since, under the company's own part numbers.
+  await story.run("production lot import S-4 12 --number SUE-1 --as sue");
+  await story.run("shipment despatch DN-SUE --to mia --part S-4=12 --as sue");
+  await story.run("shipment receive DN-SUE --as mia");
+  const moved = ["BRK-100,B-1,A,9", "M4,SUE-1,A,13"];
+  expect(await countsOf(command(moved, "count"))).toEqual(["B-1 10 9", "SUE-1 12 13"]);
+  expect(await story.json(command(moved))).toMatchObject({ unchanged: 2 });
 
   writeFileSync("totals.csv", "part,quantity\nCAP,38\nRING,6\n");
   const totals = `import stock totals.csv ${NO_BATCHES}--default differences=replace --as mia`;

@@ -1,10 +1,11 @@
 /** Proposes the columns of each field, from their names and their values. */
-import type { Table } from "./header.ts";
+import { REASON_COLUMN, type Table } from "./header.ts";
 import type { Question } from "./questions.ts";
 import {
   COMPONENTS,
   DETAILS,
   INVENTREE_TABLES,
+  isColumnName,
   type Kind,
   keyOf,
   NAMES,
@@ -314,6 +315,16 @@ export class Detection {
     return this.find(field, "id").filter((it) => this.system === "ERPNext" || !isNumeric(it));
   }
 
+  /** A name must not serve as the part number if an unknown column before it tells the parts apart. */
+  private codeBefore(name: Column): Column | undefined {
+    const column = this.columns[name.at - 1];
+    const isTaken = [...this.given.values()].flat().some((it) => keyOf(it) === column?.key);
+    if (column === undefined || isTaken || this.isBoard || isColumnName(column.name)) return undefined;
+    const isWord = !isNumeric(column) && mostly(column, (it) => /^[\p{Lu}\d._/-]{3,}$/u.test(it));
+    const isDistinct = new Set(column.values).size >= new Set(name.values).size;
+    return column.name !== REASON_COLUMN && isDistinct && (isWord || isCode(column)) ? column : undefined;
+  }
+
   private detectSubject(): void {
     const field = subjectOf(this.kind);
     const components = field === "component" ? this.find(field, COMPONENTS) : [];
@@ -351,7 +362,9 @@ export class Detection {
       this.proposed.set(nameField, names.filter((it) => it !== first && !isNumeric(it)).slice(0, 1));
     if (first === undefined || this.given.has(field)) return;
     const id = found.find((it) => it.key === "productid");
-    if (field === "number" && id && id !== first)
+    const code = numbers.length + exact.length + components.length === 0 && this.codeBefore(first);
+    if (code) this.ask(field, "Which column has the part number?", [code, first]);
+    else if (field === "number" && id && id !== first)
       this.ask(field, "Which column do your bills and stock lists use to name a part?", [id, first]);
     else
       this.askIfRivals(

@@ -16,7 +16,7 @@ const OUTLINE_SHARE_MIN = 0.8;
 const NUMBER = /^\d[\d.,/ ]*$/;
 const LENGTH_NAME = /^(cut|piece|part)?(length|len|la?e?nge)(each|of.*)?$/;
 const OTHER_AMOUNT =
-  /price|cost|preis|value|wert|total|weight|gewicht|qty|stock|bestand|^(min|max)|order|reserved|available|lead|scrap|id$|no$/;
+  /price|cost|preis|value|wert|total|weight|gewicht|qty|stock|bestand|^(min|max)|order|reserved|available|lead|scrap|step|sheet|operation|id$|no$/;
 const OTHER_DIMENSION = /size|width|height|depth|thick|diam|pitch|gauge|breite|hohe|dicke|durchmesser/;
 
 export interface Inspected {
@@ -45,17 +45,18 @@ function columnQuestion(subject: string, text: string, columns: readonly Column[
   return columns.length === 0 ? [] : [{ text, option: "columns", subject, choices }];
 }
 
-/** In positions such as 1, 1.1 and 1.2, a line follows its parent or another line below that parent. */
+/** In positions such as 1, 1.1 and 1.2, each line starts a list or continues one. */
 function isOutline(values: readonly string[]): boolean {
   const positions = values.map(outlineOf);
   const nested = positions.flatMap((position, at) => {
     const [, parent, last = ""] = /^([\d.]+)\.(\d+)$/.exec(position) ?? [];
     const above = positions[at - 1];
     if (parent === undefined) return [];
-    return { isFirst: above === parent && /^0*10*$/.test(last), fits: `${above}.`.startsWith(`${parent}.`) };
+    const isFirst = /^0*10*$/.test(last);
+    return { isChild: isFirst && above === parent, fits: isFirst || `${above}.`.startsWith(`${parent}.`) };
   });
   return (
-    nested.some((it) => it.isFirst) &&
+    nested.some((it) => it.isChild) &&
     nested.filter((it) => it.fits).length >= OUTLINE_SHARE_MIN * nested.length
   );
 }
@@ -71,7 +72,10 @@ function isDepth(rows: readonly Row[], column: Column): boolean {
   }));
   return (
     top <= 1 &&
+    !OTHER_AMOUNT.test(column.key) &&
+    !isColumnName(column.name) &&
     // A product has components, so a column of flags such as 0, 0, 1 is no tree.
+    depths.at(-1) !== 0 &&
     steps.every(({ depth, above }) => depth >= top && depth <= above + 1 && depth + above > 0) &&
     steps.some(({ depth, above, isSameBill }) => depth > above && (isSameBill || above === 0)) &&
     // The numbers of a bill's lines only ever rise.
@@ -88,7 +92,7 @@ function levelQuestions({ rows, isBoard }: Inspected, all: readonly Column[], un
   const found = all.filter(
     (it) =>
       (it.name !== quantity && isOutline(valuesIn(rows, it))) ||
-      (!isBoard && unused.includes(it) && !OTHER_AMOUNT.test(it.key) && isDepth(rows, it)),
+      (!isBoard && unused.includes(it) && isDepth(rows, it)),
   );
   const text =
     "This looks like an indented bill, with subassemblies. Which column has the level of each line?";

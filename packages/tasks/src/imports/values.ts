@@ -21,6 +21,9 @@ const CURRENCY_SIGNS: Readonly<Record<string, string>> = { "€": "EUR", "£": "
 const PER_OUTPUT = /(?:[ _(](?:per|pro|je|for)[ _]|\/ ?)(\d[\d.,]{0,12})[ _]?(\p{L}{0,16}[23]?)\)?$/iu;
 const SCALED = /%|percent|thousand|million|tsd|(?:[(['x×]|in )\s?(?:100|1[,.]?000|000)/i;
 
+/** Fractions of an inch, as in 28 1/2, have an exact decimal form. */
+const FRACTION = /^(?:(\d{1,6})[ -])?(\d\d?)\/(2|4|8|16|32|64)$/;
+
 type UnitOf = (spelling: string) => string;
 
 function normalizeAmount(row: Row, field: string, unitField: string, unitOf: UnitOf, inHeader = ""): void {
@@ -112,7 +115,7 @@ export async function applyLengths(
     if (field === "size") return void row.cells.set("unit", { column: "unit", text: "pcs" });
     if (row.has("max")) row.fail("max", "a line of a cut list cannot have a maximum");
     const column = row.cells.get(field)?.column ?? field;
-    const [number, spelling] = splitLength(row.raw(field));
+    const [written, spelling] = splitLength(row.raw(field));
     const named = spelling || splitHeader(column)[1] || (isLength(unit) ? unit : meanings.get(column));
     if (named === undefined) {
       subject = column;
@@ -120,7 +123,12 @@ export async function applyLengths(
     }
     const length = knownUnit(named) ?? named;
     if (!isLength(length)) row.fail(field, `${JSON.stringify(named)} is not a unit of length`);
-    row.set(field, `${number} ${length}`);
+    const [, whole = 0, above, below] = FRACTION.exec(written) ?? [];
+    if (above === undefined) row.set(field, `${written} ${length}`);
+    else {
+      const text = `${Number(whole) + Number(above) / Number(below)} ${length}`;
+      row.cells.set(field, { column, text, isNumber: true });
+    }
     multiplyQuantity(row, field, length);
     row.set("unit", length);
   });
