@@ -78,7 +78,7 @@ export function requireSameStock(
   const dateText = (time: Nanos | undefined) => (time === undefined ? "" : timeToText(time));
   if (lot.version === undefined || !equalBytes(lot.version, terms.version))
     row.fail("part", "the row has changed: the ledger has another part or revision");
-  row.requireUnchanged({
+  const values = {
     batch: [number, terms.number],
     supplier: [
       supplier && partners.get(supplier)?.name,
@@ -86,7 +86,11 @@ export function requireSameStock(
     ],
     madeOn: [dateText(lot.producedAt), dateText(terms.producedAt ?? lot.producedAt)],
     bestBefore: [dateText(lot.bestBefore), dateText(terms.bestBefore)],
-  });
+  } as const;
+  // A later export can have fewer columns than the first one.
+  row.requireUnchanged(
+    Object.fromEntries(Object.entries(values).filter(([field]) => field === "batch" || row.cells.has(field))),
+  );
   // The status may have changed on the ledger instead of in the file, so this is not an error.
   if (terms.isQuarantined !== (lot.status === "QUARANTINED"))
     row.note("status", `the lot is ${lot.status} on the ledger, and stays so`);
