@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
+import { bytesSource } from "@touchmark/client/files";
 import * as imports from "@touchmark/tasks/imports";
 import { expect } from "vitest";
 import { runFirstImport } from "./support/first-import.ts";
@@ -206,10 +207,13 @@ async function checkLaterExports(story: Story): Promise<void> {
   );
   const questions = await story.failure("import stock estoque.csv --as mia");
   const answers = [...questions.matchAll(/\?\n +(--\w+ \S+)/g)].map((it) => it[1]);
-  const flags = answers.join(" ").replaceAll("'", "");
+  const flags = answers.join(" ").replaceAll('"', "");
   expect(flags).toBe(
     "--column unit=Unidade --column part=Código --column quantity=Quantidade --column batch=Lote --decimal point --unit GL=GL",
   );
+  // A caller of the SDK or the HTTP API cannot be asked either.
+  const file = { name: "estoque.csv", source: bytesSource(readFileSync("estoque.csv")) };
+  await expect(imports.importOpeningStock(await story.as("mia"), { file })).rejects.toThrow("6 questions");
   expect(await story.json(`import stock estoque.csv ${flags} --as mia`)).toMatchObject({ imported: 2 });
 }
 

@@ -404,7 +404,8 @@ export class Detection {
       (column) =>
         !used.includes(column.name) &&
         !/size|weight|gewicht|packag|shelf/.test(column.key) &&
-        mostly(column, isUnit) &&
+        column.values.some(isUnit) &&
+        !mostly(column, (it) => !isUnit(it)) &&
         (!this.table.hasHeader || column.values.some((it) => it.length > 1 || it === it.toLowerCase())),
     );
     if (found.length === 1 && !this.table.hasHeader) this.proposed.set("unit", found);

@@ -65,7 +65,7 @@ interface Shelf {
   readonly held: readonly HeldLot[];
 }
 
-export function differencesAnswer(row: Row | undefined) {
+function differencesAnswer(row: Row | undefined) {
   return ANSWERS.find((it) => it === row?.raw("differences"));
 }
 
@@ -301,6 +301,7 @@ export class Comparison {
       (it) =>
         `${it.recordedText} of ${it.partNumber} ${it.batchNumber ? `batch ${it.batchNumber}` : "without a batch"}`,
     );
+    const hasNewRows = this.doubtful.some(({ items }) => items.some(isAdded));
     const mayOmit = this.unlisted.length > 0 || this.mayOmitLots;
     const choices = [
       {
@@ -312,7 +313,7 @@ export class Comparison {
         label: "Record the differences as counts, and write off the other stock of these parts",
       },
       this.doubtful.every(({ items }) => items.every((it) => !it.known || !isChanged(it))) &&
-        this.doubtful.some(({ items }) => items.some(isAdded)) && {
+        hasNewRows && {
           value: "add",
           label: "Add the new rows, because they are additional stock",
         },
@@ -320,8 +321,8 @@ export class Comparison {
     ].filter((it) => it !== false);
     const text = [
       `The file would change your stock: ${list([...this.doubtful, ...this.repeated], describeCount)}.`,
-      omitted &&
-        `It does not list ${omitted}. If you only renamed a batch, keeping both would count it twice.`,
+      omitted && `It does not list ${omitted}.`,
+      omitted && hasNewRows && "If you only renamed a batch, keeping both would count it twice.",
       "A count is right only if the file is newer than your last receipt, job and despatch. What do you want to do?",
     ];
     return [{ text: text.filter(Boolean).join(" "), option: "defaults", subject: "differences", choices }];

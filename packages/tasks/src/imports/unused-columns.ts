@@ -7,6 +7,7 @@ import type { Question } from "./questions.ts";
 import { groupsOf, type Row } from "./row.ts";
 import { isColumnName } from "./synonyms.ts";
 import { isLength, knownUnit, splitAmount, splitHeader, splitLength } from "./units.ts";
+import { mayCountPieces } from "./values.ts";
 
 const INSPECTED_ROWS_MAX = 2_000;
 const CELL_LENGTH_MAX = 60;
@@ -106,13 +107,8 @@ function unitOf(row: Row): string {
 /** Whether the quantity can be a number of pieces. */
 function isCount(row: Row): boolean {
   const [number, spelling] = splitAmount(row.raw("quantity"));
-  const stated = spelling || splitHeader(row.cells.get("quantity")?.column ?? "")[1] || "pcs";
-  const unit = unitOf(row);
-  return (
-    /^\d+([.,]0+)?$/.test(number) &&
-    knownUnit(stated) === "pcs" &&
-    (["", "pcs", "bar"].includes(unit) || isLength(unit))
-  );
+  const stated = spelling || splitHeader(row.cells.get("quantity")?.column ?? "")[1];
+  return /^\d+([.,]0+)?$/.test(number) && mayCountPieces(stated ?? "", unitOf(row));
 }
 
 /** Line numbers rise in equal steps. */
@@ -181,7 +177,8 @@ function lengthQuestions(inspected: Inspected, unused: readonly Column[]): reado
 /** A batch number is a code with digits. It is neither a decimal number nor a written date. */
 function isBatchNumber(text: string): boolean {
   return (
-    /^(?=.*\d)\S{3,}( \S+)?$/.test(text) && !/^\D?\d+[.,]\d+( \S+)?$|^\d+[-/.]\d+[-/.]\d+( |T|$)/.test(text)
+    /^(?=.*\d)(?!\d\d?$)\S+( \S+)?$/.test(text) &&
+    !/^\D?\d+[.,]\d+( \S+)?$|^\d+[-/.]\d+[-/.]\d+( |T|$)/.test(text)
   );
 }
 
@@ -197,11 +194,10 @@ function batchQuestions({ rows }: Inspected, unused: readonly Column[]): readonl
   if (likely.length === 0 && rows.every((it) => it.has("serial") || it.wasRefused)) return [];
   const choices = [
     ...columnChoices(likely),
-    { value: "-", label: "None: import the stock without batch numbers" },
+    { value: "-", label: "Import the stock without batch numbers" },
     ...columnChoices(columns.filter((it) => !likely.includes(it)).slice(0, CANDIDATES_MAX)),
   ];
-  const text =
-    "No batch numbers were found. Without them, you cannot trace or recall a single batch, and they cannot be added later. Which column has them?";
+  const text = `No batch numbers were found, and without them you cannot trace or recall a single batch. ${columns.length > 0 ? "Which column has them?" : "Export them if you can. Do you want to go on?"}`;
   return [{ text, option: "columns", subject: "batch", choices }];
 }
 

@@ -100,6 +100,11 @@ function multiplyQuantity(row: Row, field: string, unit: string): void {
   row.cells.set("quantity", { column: "quantity", ...row.cells.get("quantity"), text, isNumber: true });
 }
 
+/** `stated` is the unit that the quantity itself has, and `unit` that of its row. Either can be empty. */
+export function mayCountPieces(stated: string, unit: string): boolean {
+  return knownUnit(stated || "pcs") === "pcs" && (["", "pcs", "bar"].includes(unit) || isLength(unit));
+}
+
 /** In a cut list, the quantity counts pieces, and a unit of length describes one piece. Asks for a missing unit. */
 export async function applyLengths(
   rows: readonly Row[],
@@ -109,8 +114,8 @@ export async function applyLengths(
   await checkEach(rows, (row) => {
     const field = ["length", "size"].find((it) => /[1-9]/.test(row.raw(it)));
     if (field === undefined || !/^[^-−]+$/.test(row.raw("quantity"))) return;
-    const [stated, unit] = [splitAmount(row.raw("quantity"))[1] || "pcs", row.raw("unit") || "pcs"];
-    if (stated !== "pcs" || !(unit === "pcs" || unit === "bar" || isLength(unit)))
+    const unit = row.raw("unit");
+    if (!mayCountPieces(splitAmount(row.raw("quantity"))[1], unit))
       return row.note(field, "the row does not count pieces, so its quantity stays as it is");
     if (field === "size") return void row.cells.set("unit", { column: "unit", text: "pcs" });
     if (row.has("max")) row.fail("max", "a line of a cut list cannot have a maximum");
@@ -124,11 +129,9 @@ export async function applyLengths(
     const length = knownUnit(named) ?? named;
     if (!isLength(length)) row.fail(field, `${JSON.stringify(named)} is not a unit of length`);
     const [, whole = 0, above, below] = FRACTION.exec(written) ?? [];
-    if (above === undefined) row.set(field, `${written} ${length}`);
-    else {
-      const text = `${Number(whole) + Number(above) / Number(below)} ${length}`;
-      row.cells.set(field, { column, text, isNumber: true });
-    }
+    const number = above ? Number(whole) + Number(above) / Number(below) : written;
+    const isNumber = above !== undefined || row.cells.get(field)?.isNumber;
+    row.cells.set(field, { column, text: `${number} ${length}`, isNumber });
     multiplyQuantity(row, field, length);
     row.set("unit", length);
   });
