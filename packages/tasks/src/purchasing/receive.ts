@@ -1,5 +1,5 @@
 /** One task receives a member's shipment, goods from an outside supplier, and own goods that come back. */
-import { InputError } from "@touchmark/client";
+import { InputError, ignoreDenial } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import {
@@ -82,7 +82,9 @@ async function findSource(text: string, context: FieldContext): Promise<string> 
   const incoming = await findShipment((it) => equalBytes(it.receiver, me) && isUnderway(it));
   const order = await resolve(client, purchaseOrders, text, {
     where: (it) => equalBytes(it.buyer, me),
-  }).catch(unlessNotFound);
+  })
+    .catch(unlessNotFound)
+    .catch(ignoreDenial);
   const open = order && isPurchaseOpen(order.record) ? order : undefined;
   if (incoming && open?.record.outsideSupplier)
     throw new InputError(

@@ -22,6 +22,7 @@ import { Disclosure } from "../ui/disclosure.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
+import { Redirect } from "../ui/redirect.ts";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { shipmentHref } from "./lists.tsx";
 import { BACK_TO_EXPECTED, type Receipt, ReceiptForm } from "./receipt-form.tsx";
@@ -193,7 +194,9 @@ function Chosen({ read, source }: { readonly read: typeof readOrder; readonly so
 
 /** It also resolves the GS1 Digital Link of an SSCC. */
 export function ExpectedPage() {
-  const { order, despatch } = useLocation().query;
+  // A suggested task passes its record as `shipment`, which can also be an order.
+  const { shipment, order = shipment, despatch } = useLocation().query;
+  if (shipment?.startsWith("ship1")) return <Redirect to={`/shipments/${encodeURIComponent(shipment)}/receive`} />;
   if (order === "none") return <WithoutOrder />;
   if (order) return <Chosen read={readOrder} source={order} />;
   if (despatch) return <Chosen read={readDespatch} source={despatch} />;

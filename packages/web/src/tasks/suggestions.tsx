@@ -4,6 +4,7 @@ import { InputError, type Suggestion, TransactionError } from "@touchmark/client
 import { suggestedEntries } from "@touchmark/tasks/internal";
 import { findTask } from "@touchmark/tasks/internal/domains";
 import { closeAction } from "../account/action.tsx";
+import { findDeclared } from "../declarations/registry.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { recordHref } from "../records/ids.ts";
 
@@ -16,7 +17,8 @@ async function suggestedLink(suggestion: Suggestion) {
       ? { href: recordHref(record), text: "See the details" }
       : undefined;
   const query = new URLSearchParams(suggestedEntries(task, suggestion));
-  return { href: `/tasks/${name}?${query}`, text: task.title };
+  const page = findDeclared((it) => it.taskPages, name) ?? `/tasks/${name}`;
+  return { href: `${page}?${query}`, text: task.title };
 }
 
 export function SuggestedLink({ suggestion }: { readonly suggestion: Suggestion }) {
