@@ -31,7 +31,9 @@ test("the series workload delivers its batches from two processes, and closes it
   expect(output).toContain("ok: 2");
   expect(output).not.toMatch(/not completed|not retired/);
   // The preflight delivers one batch too.
-  await expect.poll(async () => (await devnet.run("shipment list --as cy")).match(/RECEIVED/g)).toHaveLength(3);
+  await expect
+    .poll(async () => (await devnet.run("shipment list --as cy")).match(/RECEIVED/g))
+    .toHaveLength(3);
   expect(await devnet.run("purchase list --as cy")).toContain("CLOSED");
 });
 

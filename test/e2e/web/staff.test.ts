@@ -12,7 +12,7 @@ import { expect, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { expectVisible, goTo, openBrowser, settled, visit } from "./support/browser.ts";
-import { button, card, fill, press, savedText, submitForm } from "./support/controls.ts";
+import { button, card, fill, press, savedText } from "./support/controls.ts";
 import { balanceOf, clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 import { NEW_PASSPHRASE_FIELDS, pressWithPassphrase, restoreKey } from "./support/membership.ts";
 
@@ -115,27 +115,31 @@ test("staff receive from and despatch to outside partners, whose names survive a
   await page.getByRole("cell", { name: "60 kg" }).waitFor();
 
   await goTo(page, "/shipments");
-  await submitForm(page, "Despatch goods", {
+  await button(page, "Despatch goods").click();
+  await fill(page.locator("dialog"), {
     Reference: `ZN-${part}`,
     Receiver: "Galvano",
     Parts: `${part}=60kg`,
     "Subcontracted step": "Plating",
   });
+  await checkLayout(page, "despatch");
+  await pressWithPassphrase(page, "Continue");
   await page.reload();
   const row = page.locator("tr", { hasText: "Galvano" });
   await row.getByText("At the subcontractor").waitFor();
   await checkLayout(page, "shipments");
   await row.getByRole("link").click();
   await page.getByRole("link", { name: "Receive goods" }).click();
-  await press(page, "Receive goods");
+  await pressWithPassphrase(page, "Receive goods");
   await page.getByRole("cell", { name: "60 kg" }).nth(1).waitFor();
   await settled(page);
   await checkLayout(page, "outside despatch");
 
   await run(`shipment despatch DN-${part} --to Nord --part ${part}=5kg`);
   await goTo(page, `/despatch?reference=DN-${part}`);
-  await submitForm(page, "Reverse the despatch", { Reason: "Wrong customer" });
-  await expectVisible(page.getByRole("heading", { name: `Shipment DN-${part}` }));
+  await button(page, "Reverse the despatch").click();
+  await fill(page, { Reason: "Wrong customer" });
+  await pressWithPassphrase(page, "Continue");
   expect(await run(`shipment show DN-${part}`)).toContain("CAME_BACK");
 
   const storedKeys = () => page.evaluate<string>(READ_STORED_KEYS);

@@ -143,6 +143,8 @@ async function merge(sources: readonly Source[], limit: number, cursor: string |
     }),
   );
   const items: ShipmentRow[] = [];
+  // An export has no limit, and must be complete.
+  const pagesMax = Number.isFinite(limit) ? SOURCE_PAGES_MAX : limit;
   for (let pages = readers.length; ; ) {
     const spent = readers.find((it) => it.used >= it.page.items.length && it.page.next !== undefined);
     const heads = readers.flatMap((reader) => {
@@ -150,7 +152,7 @@ async function merge(sources: readonly Source[], limit: number, cursor: string |
       return entry ? [{ reader, ...entry }] : [];
     });
     if (spent === undefined && heads.length === 0) return { items, next: undefined };
-    if (items.length === limit || (spent && pages === SOURCE_PAGES_MAX))
+    if (items.length === limit || (spent && pages === pagesMax))
       return { items, next: readers.map((it) => `${it.used}.${it.after ?? ""}`).join("~") };
     if (spent) {
       Object.assign(spent, { used: 0, after: spent.page.next, page: await spent.source(spent.page.next) });

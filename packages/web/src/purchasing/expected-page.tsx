@@ -196,7 +196,8 @@ function Chosen({ read, source }: { readonly read: typeof readOrder; readonly so
 export function ExpectedPage() {
   // A suggested task passes its record as `shipment`, which can also be an order.
   const { shipment, order = shipment, despatch } = useLocation().query;
-  if (shipment?.startsWith("ship1")) return <Redirect to={`/shipments/${encodeURIComponent(shipment)}/receive`} />;
+  if (shipment?.startsWith("ship1"))
+    return <Redirect to={`/shipments/${encodeURIComponent(shipment)}/receive`} />;
   if (order === "none") return <WithoutOrder />;
   if (order) return <Chosen read={readOrder} source={order} />;
   if (despatch) return <Chosen read={readDespatch} source={despatch} />;

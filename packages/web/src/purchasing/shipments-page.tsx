@@ -77,7 +77,8 @@ function Shipments() {
                 <Table
                   label="Shipments"
                   columns={COLUMNS}
-                  rows={items} allRows={csvPage}
+                  rows={items}
+                  allRows={csvPage}
                   keyOf={(it) => it.id ?? it.reference}
                 />
                 <ListingNote isComplete />
