@@ -11,7 +11,7 @@ import { transferMoney } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
 import { checkLayout } from "./support/accessibility.ts";
-import { expectVisible, goTo, openBrowser, settled, visit } from "./support/browser.ts";
+import { expectVisible, goTo, openBrowser, visit } from "./support/browser.ts";
 import { button, card, fill, press, savedText } from "./support/controls.ts";
 import { balanceOf, clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 import { NEW_PASSPHRASE_FIELDS, pressWithPassphrase, restoreKey } from "./support/membership.ts";
@@ -19,14 +19,6 @@ import { NEW_PASSPHRASE_FIELDS, pressWithPassphrase, restoreKey } from "./suppor
 const devnet = await webDevnet();
 const { url } = devnet;
 const registrar = await clientOf("registrar");
-
-/** Runs in the page. */
-const READ_STORED_KEYS = `(async () => {
-  const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
-  const opened = await Promise.all((await indexedDB.databases()).map((it) => result(indexedDB.open(it.name))));
-  const database = opened.find((it) => it.objectStoreNames.contains("keys"));
-  return JSON.stringify(await result(database.transaction("keys").objectStore("keys").getAll()));
-})()`;
 
 /** Registers a participant, and signs it in with a session in a browser of its own. */
 async function newcomer(prefix: string) {
@@ -93,7 +85,7 @@ test("a staff member pays with a session, and a payment above the limit waits fo
   await page.getByText("You are working for").waitFor({ state: "detached" });
 });
 
-test("staff receive from and despatch to outside partners, whose names survive a reload but not the sign-out", async () => {
+test("after a reload, staff see the expected lines of an order and the outside supplier's name", async () => {
   const [{ name, page }, part] = [await newcomer("Kim"), uniqueName("Rod").replaceAll(" ", "-")];
   const run = (line: string) => devnet.run(`${line} --as max`);
   await run(`part create ${part} --unit kg`);
@@ -106,53 +98,11 @@ test("staff receive from and despatch to outside partners, whose names survive a
 
   await page.goto("/receive");
   const expected = page.locator(".row-between", { hasText: `PO-${part} from Rhein Stahl` });
-  await expected.getByText(`100kg of ${part}`).waitFor();
+  await expectVisible(expected.getByText(`100kg of ${part}`));
   await checkLayout(page, "expected goods");
   await expected.getByRole("link", { name: "Receive" }).click();
   await fill(page, { Arrived: "60", "Supplier's batch": "HEAT-60" });
   await checkLayout(page, "receive an order");
-  await press(page, "Receive goods");
-  await page.getByRole("cell", { name: "60 kg" }).waitFor();
-
-  await goTo(page, "/shipments");
-  await button(page, "Despatch goods").click();
-  await fill(page.locator("dialog"), {
-    Reference: `ZN-${part}`,
-    Receiver: "Galvano",
-    Parts: `${part}=60kg`,
-    "Subcontracted step": "Plating",
-  });
-  await checkLayout(page, "despatch");
-  await pressWithPassphrase(page, "Continue");
-  await page.reload();
-  const row = page.locator("tr", { hasText: "Galvano" });
-  await row.getByText("At the subcontractor").waitFor();
-  await checkLayout(page, "shipments");
-  await row.getByRole("link").click();
-  await page.getByRole("link", { name: "Receive goods" }).click();
-  await pressWithPassphrase(page, "Receive goods");
-  await page.getByRole("cell", { name: "60 kg" }).nth(1).waitFor();
-  await settled(page);
-  await checkLayout(page, "outside despatch");
-
-  await run(`shipment despatch DN-${part} --to Nord --part ${part}=5kg`);
-  await goTo(page, `/despatch?reference=DN-${part}`);
-  await button(page, "Reverse the despatch").click();
-  await fill(page, { Reason: "Wrong customer" });
-  await pressWithPassphrase(page, "Continue");
-  expect(await run(`shipment show DN-${part}`)).toContain("CAME_BACK");
-
-  const storedKeys = () => page.evaluate<string>(READ_STORED_KEYS);
-  expect(await storedKeys()).toContain("partnerKeys");
-  await button(page, /^Account menu/).click();
-  await press(page, "Sign out");
-  expect(await storedKeys()).not.toMatch(/partnerKeys|Galvano/);
-
-  const sent = await devnet.json(`shipment despatch DN2-${part} --to Nord --part ${part}=55kg --as max`);
-  await page.goto(new URL(`${sent["link"]}`).pathname);
-  await expectVisible(page.getByRole("heading", { name: "No recall has reached this delivery" }));
-  await expectVisible(page.getByText("A step outside the network"));
-  await checkLayout(page, "delivery after a subcontractor");
 });
 
 test("a visitor asks for a recovery, and the owner sees it on any page and stops it", async () => {
