@@ -81,7 +81,8 @@ test("a factory network offers the shop only after a vote, which needs no restar
 
   // The longer numbers fill a page of the search, and sort before the exact one.
   const numbers = [...Array.from({ length: 45 }, (_, at) => `A-PIN-${at}`), "PIN"];
-  await devnet.run(`import parts ${scratchFile("parts.csv", ["number", ...numbers].join("\n"))} --as mia`);
+  const parts = scratchFile("parts.csv", ["number", ...numbers].join("\n"));
+  await devnet.run(`import parts ${parts} --default unit=pcs --as mia`);
   await page.keyboard.press("Control+k");
   await page.getByLabel("Tasks, records and pages").fill("pin");
   await page.getByRole("option", { name: /^pin Part/i, selected: true }).waitFor();
