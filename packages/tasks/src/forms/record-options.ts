@@ -82,7 +82,9 @@ async function linkedParts(client: TaskClient, text: string): Promise<readonly R
 
 /** The part with exactly this number. The search has a part's number only as the start of its title. */
 async function exactPart(client: TaskClient, text: string): Promise<readonly Row[]> {
-  const id = text === "" ? undefined : await findPart(client, text).catch(ignoreDenial);
+  const find = (number: string) => findPart(client, number).catch(ignoreDenial);
+  // The ledger's numbers are case-sensitive, but people type a search in lowercase.
+  const id = text === "" ? undefined : ((await find(text)) ?? (await find(text.toUpperCase())));
   const part = id && (await client.get(designVersions, id))?.part;
   return id && part ? [{ id: idToText("vers", id), name: partLabel(part), title: part.name }] : [];
 }
