@@ -338,6 +338,12 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     ],
     ["GET /v1/stock", caseOf(PARTY_KEY, `/v1/stock?owner=${cy}`, { evidence: "items" })],
     [
+      "GET /v1/stock/batches",
+      caseOf(PARTY_KEY, `/v1/stock/batches?owner=${cy}&lots=${idsOf(world, "lots")[0]}`, {
+        evidence: "items",
+      }),
+    ],
+    [
       "GET /v1/stock/receipts",
       caseOf(PARTY_KEY, `/v1/stock/receipts?owner=${cy}&lot=${idsOf(world, "lots")[0]}`, {
         evidence: "items",

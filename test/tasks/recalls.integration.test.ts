@@ -13,14 +13,20 @@ import {
   viewerOf,
 } from "@touchmark/tasks/internal";
 import {
-  findRelatedLots,
+  customersOf,
+  describeCustomerGoods,
+  findNamesakes,
   groupSupplyChain,
   piecesOfLot,
   readSupplyChain,
   releaseLot,
+  showStock,
 } from "@touchmark/tasks/internal/production";
 import * as recalls from "@touchmark/tasks/internal/recalls";
 import { expect } from "vitest";
+import { MISTAKES, Scenario } from "../../packages/state/test/physical-goods/scenario.ts";
+import { sampleSize } from "../support/sample-size.ts";
+import { TaskRecords } from "./support/physical-goods.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
 /** Whether forms and pages offer the task for a lot or unit. */
@@ -45,7 +51,28 @@ async function withFetch(story: Story, client: TaskClient, lying: Fetch) {
   return new TaskClient({ ...client.options, apis: [api] });
 }
 
+const MODEL_STEPS = sampleSize({ quick: MISTAKES.length, full: 40 });
+const MODEL_SEEDS = Array.from({ length: sampleSize({ quick: 1, full: 5 }) }, (_, at) => at + 1);
+
+async function compareWithModel(story: Story, seed: number): Promise<void> {
+  const scenario = new Scenario(seed);
+  scenario.run(MODEL_STEPS);
+  expect(scenario.corrected).toEqual(new Set(MISTAKES));
+  const records = new TaskRecords(story, scenario);
+  await records.enterAll();
+  const { shown, expected } = await records.compare();
+  expect(shown).toEqual(expected);
+  expect(shown.join()).toMatch(/resin.* got \d+ bush/);
+}
+
 taskStories("recalls", {
+  ...Object.fromEntries(
+    MODEL_SEEDS.map((seed) => [
+      `from any lot, the stock and the customers that the tasks show equal the model's (seed ${seed})`,
+      (story: Story) => compareWithModel(story, seed),
+    ]),
+  ),
+
   async "a supplier recalls a lot, pays one refund, repairs one unit and cancels the recall"(story) {
     const { lot } = await story.json("production lot create PVDF 1kg --as sue");
     for (const line of [
@@ -178,7 +205,7 @@ taskStories("recalls", {
     ])
       await story.run(line);
     const chainOf = async (goods: string, as: string, limit?: number) =>
-      readSupplyChain(await story.as(as), goods, limit);
+      readSupplyChain(await story.as(as), goods, limit ? { limit } : {});
     const arrowsOf = async (goods: string, as: string) =>
       groupSupplyChain(await chainOf(goods, as)).arrows.map(({ from, to, movements }) => {
         const ends = [from, to].map(({ first, members }) =>
@@ -270,16 +297,18 @@ taskStories("recalls", {
       notes: [],
     });
 
-    expect(await findRelatedLots(mia, chain)).toEqual([]);
     await story.run(`shipment despatch IN-2 --to mia --lot ${lot}=50 --as max`);
     await story.run("shipment receive IN-2 --as mia");
-    const related = await findRelatedLots(mia, chain);
-    expect(related).toHaveLength(1);
+    const [earlier, second] = (await chainOf("HEAT-88", "mia")).roots.map((it) => it.key);
+    expect(earlier).toBe(chain.root.key);
     // The proof follows a split between the received lot and the job.
-    const { lots: parts } = await story.json(`production lot split ${related} 10 --as mia`);
+    const { lots: parts } = await story.json(`production lot split ${second} 10 --as mia`);
     await story.run(`production batch create SHIM 10 --number S6 --lot ${parts} --as mia`);
     await expect(recalls.recallAffected(quoting, { goods: "IN-2", reason: "Soft" })).rejects.toThrow(
-      "Open 1 recall",
+      /Open 1 recall.*not the rest of their batches/,
+    );
+    await expect(recalls.recallAffected(quoting, { goods: `${parts}`, reason: "Soft" })).rejects.toThrow(
+      "6 batches of SHIM",
     );
   },
 
@@ -314,6 +343,107 @@ taskStories("recalls", {
     const ids = (await findMine(mia, recallRecords, () => true)).map((it) => it.id);
     const averaged = ids.filter((it) => firstFour.includes(idToText("rcll", it)));
     expect(await recalls.readAverageProgress(mia, averaged)).toEqual({ count: 4, overall: { lots: 25 } });
+  },
+
+  async "a trace, a quarantine and a recall from a returned input cover its whole batch"(story) {
+    const mia = (line: string) => story.run(`${line} --as mia`);
+    for (const part of ["BRASS --unit kg", "VALVE"]) await mia(`part create ${part}`);
+    await mia("production lot import BRASS 100kg --number HEAT-1 --supplier Acme");
+    await mia("production batch create VALVE 100 --number V-1 --consumed HEAT-1=25kg");
+    const { returnedLots } = await story.json<{ returnedLots: string[] }>(
+      "production batch reverse V-1 --quantity 10 --reason Miscounted --as mia",
+    );
+    await mia("shipment despatch DN-1 --to Nord --lot V-1=70");
+
+    expect(await mia("production stock --part BRASS")).toMatch(/HEAT-1 +77\.5kg +OPEN/);
+    expect(await mia("production lot show HEAT-1")).toMatch(/77\.5kg.* 75kg.* 2\.5kg.*Acme/s);
+    expect(await mia("production lot show V-1")).toMatch(/BRASS +HEAT-1 +22\.5kg/);
+
+    expect(await mia(`production trace ${returnedLots}`)).toMatch(/Customers:\s+Nord.*70\spcs of VALVE/);
+    const single = await mia(`production trace ${returnedLots} --single-lot`);
+    expect(single).toContain("incomplete. It covers only one lot");
+    const ofLot = `service recall affected ${returnedLots} --single-lot --reason Bent --as mia`;
+    expect(await story.failure(ofLot, { typed: ["n"] })).toContain("Some customers may be missing");
+    expect(await mia(`production lot quarantine ${returnedLots} --single-lot`)).toContain("Put 2.5kg");
+    expect(await mia("production stock --batch HEAT-1")).toMatch(/77\.5kg +MIXED +2\.5kg/);
+    await mia("production lot release HEAT-1");
+    expect(await mia(`production lot quarantine ${returnedLots}`)).toContain("Put 77.5kg");
+    expect(await mia(`service recall affected ${returnedLots} --reason Porous`)).toMatch(
+      /Opened 1 recall.*1 direct customer: Nord.*70\spcs of VALVE/s,
+    );
+    expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs/);
+    await mia(`service recall create --lot ${returnedLots} --reason Soft`);
+    expect(await mia("shipment delivery recalled Soft")).toContain("DN-1");
+  },
+
+  async "the deliveries of a supplier's batch are one batch, and its namesakes are others"(story) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    const imported = async (supplier: string) =>
+      `${(await story.json(`production lot import ROD 10 --number H-7 --supplier ${supplier} --as mia`))["lot"]}`;
+    for (const part of ["ROD", "PIN"]) await run(`part create ${part}`);
+    const [first, second] = [await imported("Acme"), await imported("Acme")];
+    await run("production batch create PIN 12 --number P-1 --consumed H-7=12");
+    await run("production lot split P-1 4");
+    await run("production batch reverse P-1 --quantity 9 --reason Miscounted");
+    await run("shipment despatch DN-1 --to Nord --lot P-1=3");
+    expect(await story.json("production lot count H-7 16 --reason Count --as mia")).toMatchObject({
+      newLots: [],
+    });
+    expect(await story.json("production stock --part ROD --as mia")).toMatchObject({ left: "16pcs" });
+
+    // A member sends goods with the same part number and batch number, and names raw material after the batch.
+    await story.run("part create ROD --as sue");
+    await story.run("production lot import sue/ROD 5 --number H-7 --as sue");
+    await story.run("production lot create H-7 1kg --as sue");
+    await story.run("shipment despatch GIFT --to mia --part sue/ROD=5 --as sue");
+    const mia = await story.as("mia");
+    const shownFor = async (goods: string) =>
+      customersOf(await readSupplyChain(mia, goods)).map((it) =>
+        describeCustomerGoods(it).replace(/\s/, " "),
+      );
+    for (const goods of ["H-7", first, second]) expect(await shownFor(goods)).toEqual(["3 pcs of PIN"]);
+    await run("shipment receive GIFT");
+    const other = await imported("Bolt");
+    expect(await story.failure("service recall quarantine H-7 --as mia")).toMatch(
+      /3 different batches.*from Acme.*from sue.*from Bolt/s,
+    );
+    expect(await shownFor(other)).toEqual([]);
+    const chain = await readSupplyChain(mia, second);
+    expect(await findNamesakes(mia, chain)).toEqual([other]);
+    expect(await run(`production lot quarantine ${second}`)).toContain("Put 16pcs");
+
+    const rows = await showStock(mia, { batchNumber: "H-7", limit: 2 });
+    const rest = await showStock(mia, { batchNumber: "H-7", cursor: rows.next });
+    expect([...rows.items, ...rest.items].map((it) => it.left).toSorted((a, b) => a - b)).toEqual([
+      5, 10, 16,
+    ]);
+
+    const lying = await withFetch(story, mia, async (url, options) => {
+      const response = await fetch(url, options);
+      if (!url.includes("/stock/batches")) return response;
+      return new Response((await response.text()).replaceAll(first, other), response);
+    });
+    await expect(readSupplyChain(lying, second)).rejects.toThrow("not of one batch");
+    expect(await run(`service recall affected ${second} --reason Soft`)).toMatch(
+      /Opened 1 recall.*Another batch/s,
+    );
+  },
+
+  async "raw material that was split, merged, used up or sold is traced from its registered lot"(story) {
+    const sue = (line: string) => story.json(`${line} --as sue`);
+    const { lot } = await sue("production lot create WAX 10kg");
+    const { lots: parts = "" } = await sue("production lot split WAX 2kg 3kg");
+    const { lot: merged } = await sue(`production lot merge ${parts[0]} ${parts[1]}`);
+    await sue(`shipment despatch SALE-1 --lot ${lot} --to mia`);
+    await story.run("shipment receive SALE-1 --as mia");
+    const { lot: second } = await sue("production lot create WAX 1kg");
+    const { lots: [share] = "" } = await sue(`production lot split ${merged} 1kg`);
+    const { lot: mixture } = await sue(`production lot merge ${share} ${second}`);
+    const rootsOf = async (goods = "") =>
+      (await readSupplyChain(await story.as("sue"), goods)).roots.map((it) => it.key);
+    const { lot: sold } = await story.json("production stock --batch WAX --as mia");
+    for (const it of [parts[0], merged, sold]) expect(await rootsOf(it)).toEqual([lot]);
+    for (const it of [second, mixture]) expect(await rootsOf(it)).toEqual([it]);
   },
 
   async "a quarantine includes the goods that came back from a subcontractor"(story) {

@@ -67,6 +67,7 @@ const STATE_TABLES = [
     "lot_parents",
     "lot_resolutions",
     "stock",
+    "batch_entries",
     "expiries",
     "job_lots",
     "file_custody",

@@ -83,11 +83,17 @@ test("a supplier goes from a part to a received shipment with its own references
   await expectRead("/v1/records/shipments/DN-1", { record: { items: [{ receipt: { accepted: "400" } }] } });
   await expectRead("/v1/records/parts/PIN-8", { record: { part: { number: "PIN-8" } } });
   await expectRead("/v1/records/shipments?of=PO/7", { items: [{ record: { reference: "DN-1" } }] });
-  await expectRead("/v1/trace?records=B200", { items: [{ name: "B200" }] });
-  await expectRead("/v1/trace?records=B200&direction=backward", {
-    items: [{ part: expect.any(String), edges: [{ kind: "consumed" }] }],
+  const { items: traced } = await expectRead("/v1/trace?goods=B200", {
+    customers: [{ name: "mia", quantity: "400", unit: "pcs" }],
+    isComplete: true,
   });
-  await expectRead("/v1/trace?records=SN-007", { items: [{ edges: [{ kind: "shipped" }] }] });
+  const ofLot = await expectRead(`/v1/trace?goods=${traced[1].id}&scope=lot`, { isComplete: false });
+  expect(ofLot.customers[0]).not.toHaveProperty("quantity");
+  await expectRead(`/v1/trace?goods=${traced[1].id}`, { roots: [traced[0].id] });
+  await expectRead("/v1/trace?goods=B200&direction=backward", {
+    items: [{ part: expect.any(String), edges: [{ kind: "consumed" }] }, { name: "W1" }],
+  });
+  await expectRead("/v1/trace?goods=SN-007", { items: [{}, { edges: [{ kind: "shipped" }] }, {}] });
   await expectRead("/v1/reads/production/serial/show?serial=SN-007", {
     customerName: "mia",
     deliveryNote: "DN-1",
@@ -278,7 +284,7 @@ test("a problem names the field", async () => {
   const good = { part: "NUT", quantity: "1" };
   for (const [change, status, field] of [
     [{ reference: undefined }, 400, "reference"],
-    [{ supplier: "nobody" }, 404, "supplier"],
+    [{ supplier: "nobody (member)" }, 404, "supplier"],
     [{ lines: [good, { ...good, part: "BOLT" }] }, 404, "lines[1].part"],
     [{ lines: [good, { ...good, quantity: "2 kg" }] }, 400, "lines[1].quantity"],
     [{ lines: [{ ...good, due: "2020-01-01" }] }, 400, "lines[0].due"],

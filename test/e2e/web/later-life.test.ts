@@ -11,7 +11,8 @@ import { alterResponses, goTo, openTab, visit } from "./support/browser.ts";
 import { button, card, fill, press, savedText, submitForm } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 
-const { actors } = await webDevnet();
+const devnet = await webDevnet();
+const { actors } = devnet;
 
 /** A unit that max has made from a design by ben. */
 async function newUnit() {
@@ -78,7 +79,7 @@ test("a maker's recalled lot is not shown as in stock, and its inbox leads to th
   await card(page, "Affected lots").getByRole("link", { name: "sue" }).waitFor();
 });
 
-test("the supply chain of a lot leads to its customer, a quarantine and a recall, and admits a pruned node", async () => {
+test("the supply chain of a lot leads to its customer, a quarantine and a recall of its whole batch, and admits a pruned node", async () => {
   const [sue, material] = [await clientOf("sue"), uniqueName("Wax")];
   const { lot } = await createLot(sue, { material, quantity: parseMeasurement("5kg") });
   const sale = {
@@ -103,7 +104,48 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
   );
   await button(page, "Refresh").click();
   await page.getByText("This node lacks early blocks").waitFor();
-  await card(page, "At least 1 customer").waitFor();
+  expect(await card(page, "At least 1 customer").innerText()).not.toContain("kg");
+  expect(await page.locator("main").innerText()).not.toContain("%");
+
+  await page.unroute("**/v1/trace?*");
+
+  // A correction returns some of an input as a second lot, which must not hide the batch's customers.
+  const [brass, valve, heat] = [uniqueName("BRASS"), uniqueName("VALVE"), uniqueName("HEAT")];
+  for (const line of [
+    `part create ${brass} --unit kg`,
+    `part create ${valve}`,
+    `production lot import ${brass} 100kg --number ${heat}`,
+    `production batch create ${valve} 100 --number ${valve}-1 --consumed ${heat}=25kg`,
+    `production batch reverse ${valve}-1 --quantity 10 --reason Miscounted`,
+    `shipment despatch ${valve} --to max --lot ${valve}-1=70`,
+  ])
+    await devnet.run(`${line} --as mia`);
+  await devnet.run(`shipment receive ${valve} --as max`);
+  await goTo(page, `/lists/lots?q=${valve}`, "mia");
+  await page.getByRole("link", { name: `${valve}-1`, exact: true }).click();
+  await card(page, "Made from")
+    .getByRole("cell", { name: /22\.5\skg/ })
+    .waitFor();
+  await checkLayout(page, "batch with inputs");
+  await goTo(page, `/lists/lots?q=${heat}`);
+  await page.getByRole("row", { name: /77\.5\skg/ }).waitFor();
+  expect(await page.getByRole("row", { name: heat }).count()).toBe(1);
+  await checkLayout(page, "list of batches");
+  await page.getByRole("link", { name: heat, exact: true }).click();
+  await card(page, "Lots of this batch")
+    .getByRole("row", { name: /2\.5\skg/ })
+    .getByRole("link")
+    .click();
+  await card(page, "This lot")
+    .getByText(/^2\.5\skg/)
+    .waitFor();
+  await checkLayout(page, "batch with two lots");
+  await page.getByRole("link", { name: "Supply chain" }).click();
+  expect(await card(page, "1 customer").innerText()).toMatch(/max\s+70\spcs/);
+  await submitForm(page, "Recall affected goods", { Reason: `${heat} is porous` });
+  await card(page, "1 open recall").getByText("0%", { exact: true }).waitFor();
+  await checkLayout(page, "recalled batch");
+  expect(await devnet.run(`production stock --batch ${valve}-1 --as max`)).toMatch(/70pcs.*Recalled/);
 });
 
 test("a recall includes unproven goods only on request, and the page names the goods that no recall covers", async () => {
@@ -112,7 +154,8 @@ test("a recall includes unproven goods only on request, and the page names the g
     must((await splitLot(max, { lot, quantities: [parseMeasurement(quantity)] })).lots[0], "a lot");
   const [used, unused] = [await splitOff("50g"), await splitOff("1g")];
   // Otherwise the jobs of other tests could choose these small lots.
-  for (const it of [used, unused]) onTestFinished(async () => void (await quarantineLot(max, { lot: it })));
+  for (const it of [used, unused])
+    onTestFinished(async () => void (await quarantineLot(max, { lot: it, isSingleLot: true })));
   const design = await publishProduct(actors, { title: uniqueName("Cam") });
   await makeStock(actors, design, { maker: "max", lots: [used] });
   const [asked, other] = [idToText("lot", unused), idToText("lot", used)];
@@ -121,7 +164,7 @@ test("a recall includes unproven goods only on request, and the page names the g
     const response = await route.fetch({ url: route.request().url().replace(asked, other) });
     await route.fulfill({ response, body: (await response.text()).replaceAll(other, asked) });
   });
-  await goTo(page, `/trace/${asked}`, "max");
+  await goTo(page, `/trace/${asked}?scope=lot`, "max");
   await expect(submitForm(page, "Recall affected goods", { Reason: "Brittle" })).rejects.toThrow("No proof");
   await page.keyboard.press("Escape");
   const form = page.getByRole("dialog");

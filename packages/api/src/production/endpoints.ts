@@ -25,7 +25,7 @@ import {
 } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
-  afterId,
+  afterText,
   INDEX_PROBLEMS,
   idText,
   PERIOD_PROBLEMS,
@@ -95,7 +95,7 @@ export const TRACE_EDGE_KINDS = [
   "found",
   "offeredToMember",
 ] as const;
-const TRACE_DIRECTIONS = ["forward", "backward"] as const;
+export const TRACE_DIRECTIONS = ["forward", "backward"] as const;
 export type TraceDirection = (typeof TRACE_DIRECTIONS)[number];
 
 /** In the base units of `unit`. */
@@ -110,6 +110,8 @@ const traceEdge = tuple({
   /** Absent for the sale of a lot if the caller traces both companies, because the lot's other edges count it. */
   quantity: optional(tracedQuantity),
   unit: optional(unitName),
+  /** For a shipment: what its receiver has not returned. Zero for goods that go back to their supplier. */
+  kept: trailing(tracedQuantity),
 });
 export type TraceEdge = ValueOf<typeof traceEdge>;
 
@@ -129,7 +131,7 @@ const lotBalance = tuple({
 });
 export type LotBalance = ValueOf<typeof lotBalance>;
 
-const traceNode = tuple({
+export const traceNode = tuple({
   id: idText(),
   /** A batch number, material, serial number or reference. */
   name: searchLine,
@@ -188,12 +190,16 @@ export const getTrace = get("/v1/trace", {
 
 export const STOCK_STATUSES = ["ANY", "OPEN", "IN_TRANSIT", "QUARANTINED", "BLOCKED"] as const;
 
-const stockLot = tuple({ id: idSchema("lot"), record: lots.value, number: optional(batchNumber) });
+/** Equal for a company's lots of one batch. It has no other meaning. */
+const batchKey = text(1, 64);
+
+const stockLot = tuple({ id: idSchema("lot"), record: lots.value, number: optional(batchNumber), batchKey });
+export type StockLot = ValueOf<typeof stockLot>;
 
 export const listStock = get("/v1/stock", {
   visibility: visibilityOf(lots),
   description:
-    "Lists the lots that a company has in stock, by id, with their batch numbers. In members mode, only the company, its staff and its auditors can read the list.",
+    "Lists the lots that a company has in stock, with their batch numbers. The lots of one batch are adjacent, and have the same `batchKey`. In members mode, only the company, its staff and its auditors can read the list.",
   query: {
     owner: idParameter("acct"),
     part: optionalId(
@@ -211,11 +217,51 @@ export const listStock = get("/v1/stock", {
     ),
     status: choiceParameter("Only lots with this status.", STOCK_STATUSES, "ANY"),
     ...PERIOD_QUERY,
-    after: afterId("lot"),
+    // A batch's key alone continues after all of its lots.
+    after: afterText(/^[0-9a-f]{1,64}(?:-lot1[a-z0-9]{38})?$/),
     limit: searchLimit,
   },
   response: pageResponse(searchPageOf(stockLot)),
   problems: PERIOD_PROBLEMS,
+});
+
+export const BATCH_QUERY_LOTS_MAX = 25;
+export const BATCH_LOTS_MAX = 256;
+
+const stockBatch = tuple({
+  key: batchKey,
+  /** The lots of the query that belong to it. */
+  named: list(idSchema("lot"), 0, BATCH_QUERY_LOTS_MAX),
+  /** The lots in which the company made, received or got back the goods, oldest first. They may be empty by now. */
+  entries: list(idSchema("lot"), 0, BATCH_LOTS_MAX),
+  /** Oldest first. */
+  stock: list(
+    tuple({
+      id: idSchema("lot"),
+      status: choice(["OPEN", "IN_TRANSIT", "QUARANTINED", "BLOCKED"]),
+      left: Quantity.schema,
+      reserved: Quantity.schema,
+    }),
+    0,
+    BATCH_LOTS_MAX,
+  ),
+  isComplete: boolean,
+});
+export type StockBatch = ValueOf<typeof stockBatch>;
+
+export const listStockBatches = get("/v1/stock/batches", {
+  visibility: visibilityOf(lots),
+  description:
+    "Returns the company's batches to which the lots belong. A batch has one maker, part, number and outside supplier. A batch of raw material comes from one registered lot or mixture. A lot is left out unless the company holds it or has sold it, or it is a batch's first lot.",
+  query: {
+    owner: idParameter("acct"),
+    lots: requiredText(
+      `Up to ${BATCH_QUERY_LOTS_MAX} ids, separated by commas.`,
+      new RegExp(`^lot1[a-z0-9]{38}(?:,lot1[a-z0-9]{38}){0,${BATCH_QUERY_LOTS_MAX - 1}}$`),
+    ),
+  },
+  response: jsonResponse("The batches.", tuple({ items: list(stockBatch, 0, BATCH_QUERY_LOTS_MAX) })),
+  problems: INDEX_PROBLEMS,
 });
 
 export const LOT_RECEIPTS_MAX = 32;

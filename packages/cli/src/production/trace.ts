@@ -3,6 +3,8 @@ import { formatMeasurement, shortIdText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { describeWarning, versionTitle } from "@touchmark/tasks/internal";
 import {
+  CHAIN_GAPS,
+  describeCustomerGoods,
   describeSerialStatus,
   nameSerials,
   TRACE_EDGES_DEFAULT,
@@ -19,17 +21,19 @@ const EDGES_MAX = 100_000;
 interface TraceFlags {
   readonly backward?: boolean;
   readonly piece?: string;
+  readonly singleLot?: boolean;
   readonly limit: string;
 }
 
 export const addTraceCommand = command("production trace <goods>", {
   summary: "Show where goods went, or what they were made from",
   details:
-    "Give a batch, serial, order or delivery-note number, or scan a label. In members mode, the tree shows your own records, and ends at your direct suppliers and customers.",
+    "Give a batch, serial, order or delivery-note number, or scan a label. A lot stands for its whole batch. In members mode, the tree shows your own records, and ends at your direct suppliers and customers.",
   examples: ["production trace PLA --as mia", "production trace PLA --backward --as mia"],
   flags: [
     ["--backward", "Trace to the materials and suppliers, instead of the products and customers"],
     ["--piece <serial>", "Follow only this piece of the lot or batch"],
+    ["--single-lot", "Leave out the other lots of the batch"],
     ["--limit <count>", "The most movements to show", `${TRACE_EDGES_DEFAULT}`],
   ],
   csv: true,
@@ -193,23 +197,31 @@ async function showTrace(cli: Invocation, goods: string, flags: TraceFlags): Pro
   const trace = await traceGoods(client, goods, {
     direction,
     piece: flags.piece,
+    isSingleLot: flags.singleLot,
     limit: parseLimit(flags.limit, EDGES_MAX),
   });
-  const { roots, isComplete } = trace;
+  const { roots, gaps } = trace;
+  const isComplete = gaps.length === 0;
+  const customers = trace.customers?.map(({ customer, ...rest }) => ({
+    customer: customer.id,
+    name: customer.name,
+    ...rest,
+  }));
   const nodes = await nameNodes(cli, trace);
   const [item] = trace.item ? await nameSerials(client, [trace.item]) : [];
   const summary = item && `${item.serial} (${item.item}): ${describeSerialStatus(item)}`;
   if (summary !== undefined) out.note(summary);
-  if (session.isJson) out.record({ summary, direction, roots, nodes, isComplete });
+  if (session.isJson) out.record({ summary, direction, roots, nodes, customers, gaps, isComplete });
   else if (session.isCsv) {
     const rows = nodes.flatMap(({ id, product, name, edges }) =>
       edges.map((edge) => ({ id, product, name, ...edge })),
     );
     out.list(["id", "product", "name", "kind", "quantity", "unit", "record", "partnerName"], rows, "");
-  } else for (const line of treeLines(roots, nodes, direction)) out.note(line);
-  if (!isComplete)
-    out.note(
-      "This node lacks early blocks, so old movements may be missing. Ask a node that keeps all blocks.",
-    );
+  } else {
+    for (const line of treeLines(roots, nodes, direction)) out.note(line);
+    if (trace.customers?.length) out.note(isComplete ? "Customers:" : "Some of the customers:");
+    for (const it of trace.customers ?? []) out.note(`  ${it.customer.name}: ${describeCustomerGoods(it)}`);
+  }
+  for (const it of gaps) client.warn(`The trace is incomplete. ${CHAIN_GAPS[it]}`);
   out.unproven();
 }

@@ -162,15 +162,13 @@ interface List<T> {
   search?(client: TaskClient, filter: RecordFilter): Promise<{ readonly items: readonly T[] }> | undefined;
   /** Replaces the node's items with proven ones. */
   prove?(client: TaskClient, items: readonly T[]): Promise<readonly T[]>;
-  /** For a list without proofs: replaces the node's items with what the caller should see. */
-  present?(client: TaskClient, items: readonly T[], query: URLSearchParams): Promise<readonly T[]>;
 }
 
 export function listOperation<T>(
   route: ReturnType<typeof reading>,
   title: string,
   endpoint: ListEndpoint<T>,
-  { omit = [], stricter, company, search, prove, present, resolve }: List<T> = {},
+  { omit = [], stricter, company, search, prove, resolve }: List<T> = {},
 ): Operation {
   const { schema, write } = outputOf(endpoint.response.schema.shape, `${title}Page`);
   const { after, limit, part, ...filters } = endpoint.query ?? {};
@@ -202,10 +200,7 @@ export function listOperation<T>(
           part: number && (await resolveVersion(client, `${number}`)).id,
           ...(await resolve?.(client, call.query)),
         }));
-      const items =
-        (await prove?.(client, page.items)) ??
-        (await present?.(client, page.items, call.query)) ??
-        page.items;
+      const items = (await prove?.(client, page.items)) ?? page.items;
       return await write(toJson(endpoint.response.schema, { ...page, items }), { client, reads: new Map() });
     },
   });

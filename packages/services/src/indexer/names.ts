@@ -159,7 +159,8 @@ export async function findNames(
   // Not a parameter, because SQLite compiles a statement again when its limit is bound.
   const limit = seesAll ? NAMES_MAX : CANDIDATES_MAX;
   const rows = await sql.query(
-    `SELECT r.id, r.name, m.title, r.first_height, r.first_position, v.design, v.seq, v.is_available
+    `SELECT r.id, r.name, m.title, r.first_height, r.first_position, v.design, v.seq, v.is_available,
+     (SELECT 1 FROM batch_entries b WHERE b.id = r.id) AS is_entry
      FROM records r
      LEFT JOIN versions v ON v.id = r.version LEFT JOIN metadata m ON m.digest = v.meta_digest
      LEFT JOIN parts p ON p.id = r.version
@@ -181,9 +182,11 @@ export async function findNames(
   const visible = Array.from(new ReadBudget().take(rows), (it) => (isVisible(it) ? [it] : [])).flat();
   const current = kind === "vers" && !isPrefix ? currentVersions(visible) : visible;
   const responsible = rows.filter(isResponsible);
-  // The many lots that were split off a batch have its number, and must not hide the batch itself.
+  // The many lots that were split off a batch have its number, and must not hide it or another batch.
   const ownBatches = responsible.filter((it) => state.get(batches, storedId("lot", textIn(it, "id"))));
-  const items = [...new Set([...ownBatches, ...current, ...responsible])]
+  const items = [
+    ...new Set([...ownBatches, ...current.filter((it) => it["is_entry"]), ...current, ...responsible]),
+  ]
     .slice(0, NAMES_MAX)
     .sort((a, b) => by("first_height", a, b) || by("first_position", a, b))
     .map((it) => ({ id: textIn(it, "id"), name: textIn(it, "name") || textIn(it, "title") || entity.noun }));

@@ -208,6 +208,10 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     get("/v1/search/serials", `/v1/search/serials?owner=${ada}&serial=SN-1`),
     get("/v1/stock", `/v1/stock?owner=${ada}`),
     get(
+      "/v1/stock/batches",
+      `/v1/stock/batches?owner=${ada}&lots=${idToText("lot", toId("lot", new Uint8Array(20)))}`,
+    ),
+    get(
       "/v1/stock/receipts",
       `/v1/stock/receipts?owner=${ada}&lot=${idToText("lot", toId("lot", new Uint8Array(20)))}`,
     ),

@@ -29,6 +29,8 @@ export function sequence(length: number, first = 0): number[] {
 
 export class Model {
   readonly bins = new Set<Bin>();
+  /** Each time that goods really changed hands. */
+  readonly deliveries: { from: Bin; to: Holder; count: number }[] = [];
   private readonly payments: { from: Holder; to: Holder; cents: number }[] = [];
   private readonly random: Prng;
 
@@ -49,6 +51,7 @@ export class Model {
   }
 
   move(bin: Bin, count: number, holder = bin.holder): Bin {
+    if (holder !== bin.holder) this.deliveries.push({ from: bin, to: holder, count });
     return this.add({ ...this.remove(bin, count), holder });
   }
 

@@ -76,6 +76,10 @@ export class Records {
     return this.entries.has(bin) && !this.deliveries.has(bin);
   }
 
+  sourcesOf(bin: Bin): readonly Bin[] {
+    return this.entries.get(bin)?.sources ?? [];
+  }
+
   lotOf(bin: Bin): Id<"lot"> {
     return must(this.entries.get(bin), "the bin's entry").lot;
   }

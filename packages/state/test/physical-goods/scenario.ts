@@ -5,7 +5,17 @@
 import { DAY, Prng } from "@touchmark/core";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import { idIn } from "../modules/certification/world.ts";
-import { type Bin, COMPANIES, CUSTOMERS, INPUT_PER_PIECE, INPUTS, MAKERS, Model, sequence } from "./model.ts";
+import {
+  type Bin,
+  COMPANIES,
+  CUSTOMERS,
+  type Holder,
+  INPUT_PER_PIECE,
+  INPUTS,
+  MAKERS,
+  Model,
+  sequence,
+} from "./model.ts";
 import { Records } from "./records.ts";
 
 export const MISTAKES = [
@@ -22,6 +32,28 @@ export const MISTAKES = [
 type Mistake = (typeof MISTAKES)[number];
 type Correction = () => void;
 
+interface Returned {
+  readonly from: Bin;
+  readonly into: Bin;
+  readonly count: number;
+}
+
+/** What a user enters about a bin, rightly or wrongly. */
+export type Step = { readonly bin: Bin; readonly count: number } & (
+  | { kind: "import" }
+  | { kind: "writeOff" }
+  | { kind: "make"; inputs: readonly { from: Bin; count: number }[] }
+  | { kind: "reverse"; returned: Returned }
+  | { kind: "amend"; added: Bin; returned: Returned }
+  | { kind: "restore"; into: Bin }
+  | { kind: "count"; restored?: Bin | undefined; found?: Bin | undefined }
+  | { kind: "despatch"; goods: Bin; to: Holder }
+  /** `count` is what the receiver reports as missing. */
+  | { kind: "receive"; goods: Bin }
+  | { kind: "reverseDespatch" | "takeBack"; goods: Bin }
+  | { kind: "correctReceipt"; goods: Bin; by: Holder }
+);
+
 const RESIN_DELIVERIES = 5;
 const RESIN_GRAMS = 400;
 /** Enough for one real and one imaginary piece. */
@@ -33,6 +65,7 @@ const ALL_INVOICES_DUE = 90n * DAY;
 const reason = "Mistake";
 
 const restoredIn = (receipt: Receipt) => idIn(receipt, "lot.restored", "lot", "into");
+const countOf = (...goods: readonly Bin[]) => goods.flatMap((it) => it.pieces).length;
 const isInput = (bin: Bin) => bin.part !== "hinge" && bin.holder === MAKERS[productOf(bin)];
 const productOf = (bin: Bin) => (bin.part === INPUTS.bush ? "bush" : "hinge");
 
@@ -40,6 +73,8 @@ export class Scenario {
   readonly records = new Records();
   readonly model: Model;
   readonly corrected = new Set<Mistake>();
+  /** Lets another test enter the same activity through the tasks. */
+  readonly steps: Step[] = [];
   private readonly chain = this.records.chain;
   private readonly random: Prng;
   private readonly writtenOff = new Map<Bin, number>();
@@ -89,6 +124,7 @@ export class Scenario {
     });
     const op = this.chain.importOp({ version: this.records.versions.resin, quantity: RESIN_GRAMS });
     this.records.enter(bin, this.chain.make(op));
+    this.steps.push({ kind: "import", bin, count: RESIN_GRAMS });
     return bin;
   }
 
@@ -146,19 +182,37 @@ export class Scenario {
       );
       const consumed = inputs.map((it) => records.item(it.from, it.used));
       records.enter(product, records.declare(product, consumed), ...sources);
+      const counts = inputs.map((it) => ({ from: it.from, count: countOf(it.used) }));
+      this.steps.push({ kind: "make", bin: product, count: countOf(product), inputs: counts });
     } else if (action === "sell") {
       const terms = this.terms(bin);
       const sold = model.sell(bin, this.some(bin), terms.buyer, terms.price);
-      records.enter(sold, records.receive(terms.buyer, records.despatch(bin, [sold], terms)), bin);
+      records.enter(sold, this.receive(bin, sold, this.send(bin, sold, terms)), bin);
     } else if (action === "deliver")
-      records.deliver(bin, model.move(bin, this.some(bin), random.pick(CUSTOMERS)));
+      this.deliver(bin, model.move(bin, this.some(bin), random.pick(CUSTOMERS)));
     else {
       this.lose(bin, model.remove(bin, 1));
       this.addWriteOff(bin, 1);
     }
   }
 
+  private send(bin: Bin, goods: Bin, terms: ReturnType<Scenario["terms"]>, ...excess: readonly Bin[]) {
+    this.steps.push({ kind: "despatch", bin, goods, to: terms.buyer, count: countOf(goods, ...excess) });
+    return this.records.despatch(bin, [goods, ...excess], terms);
+  }
+
+  private receive(bin: Bin, goods: Bin, sent: ReturnType<Scenario["send"]>, ...missing: readonly Bin[]) {
+    this.steps.push({ kind: "receive", bin, goods, count: countOf(...missing) });
+    return this.records.receive(goods.holder, sent, ...missing);
+  }
+
+  private deliver(bin: Bin, goods: Bin, ...excess: readonly Bin[]): void {
+    this.steps.push({ kind: "despatch", bin, goods, to: goods.holder, count: countOf(goods, ...excess) });
+    this.records.deliver(bin, goods, ...excess);
+  }
+
   private lose(bin: Bin, goods: Bin): void {
+    this.steps.push({ kind: "writeOff", bin, count: countOf(goods) });
     this.chain.mustSend(bin.holder, { kind: "lot.lose", ...this.records.item(bin, goods) });
   }
 
@@ -183,7 +237,11 @@ export class Scenario {
     const product = model.make(productOf(bin), [used]);
     const imaginary = { ...product, pieces: sequence(excess, product.pieces.length) };
     records.enter(product, records.declare(product, [records.item(bin, used, unused)], excess), bin);
+    const inputs = [{ from: bin, count: countOf(used, unused) }];
+    this.steps.push({ kind: "make", bin: product, count: countOf(product, imaginary), inputs });
     return this.dispute(product, () => {
+      const back = { from: bin, into: unused, count: countOf(unused) };
+      this.steps.push({ kind: "reverse", bin: product, count: excess, returned: back });
       const returned = [records.item(bin, unused)];
       const op = { kind: "batch.reverse", reason, returned, ...records.item(product, imaginary) };
       records.enter(unused, restoredIn(this.chain.mustSend(bin.holder, op)), bin);
@@ -205,7 +263,10 @@ export class Scenario {
     const stated = [records.item(wrong, unused)];
     const batch = records.declare(product, stated);
     records.enter(product, batch, wrong);
+    const returned = { from: wrong, into: unused, count: countOf(unused) };
+    this.steps.push({ kind: "make", bin: product, count: countOf(product), inputs: [returned] });
     return this.dispute(right, () => {
+      this.steps.push({ kind: "amend", bin: product, count: countOf(used), added: right, returned });
       const op = chain.amendOp(batch, [records.item(right, used)], stated);
       records.enter(unused, restoredIn(chain.mustSend(right.holder, op)), wrong);
       records.enter(product, batch, wrong, right);
@@ -218,6 +279,7 @@ export class Scenario {
     const kept = this.model.move(bin, this.some(bin));
     this.lose(bin, kept);
     return this.dispute(bin, () => {
+      this.steps.push({ kind: "restore", bin, count: countOf(kept), into: kept });
       const op = { kind: "lot.restore", reason, ...this.records.item(bin, kept) };
       this.records.enter(kept, restoredIn(this.chain.mustSend(bin.holder, op)), bin);
     });
@@ -227,8 +289,9 @@ export class Scenario {
     const bin = this.pick();
     if (bin === undefined) return undefined;
     const kept = this.model.move(bin, this.some(bin));
-    const { shipment, lot } = this.records.despatch(bin, [kept], this.terms(bin));
+    const { shipment, lot } = this.send(bin, kept, this.terms(bin));
     return () => {
+      this.steps.push({ kind: "reverseDespatch", bin, goods: kept, count: countOf(kept) });
       this.chain.mustSend(bin.holder, { kind: "shipment.takeBack", shipment, reason });
       this.records.enter(kept, lot, bin);
     };
@@ -240,8 +303,9 @@ export class Scenario {
     if (bin === undefined) return undefined;
     const sent = model.move(bin, this.some(bin), this.random.pick(CUSTOMERS));
     const kept = model.move(bin, 1);
-    records.deliver(bin, sent, kept);
+    this.deliver(bin, sent, kept);
     return () => {
+      this.steps.push({ kind: "takeBack", bin: sent, goods: kept, count: countOf(kept) });
       const op = { kind: "delivery.takeBack", reason, items: [records.item(sent, kept)] };
       const lot = idIn(chain.mustSend(bin.holder, op), "lot.split", "lot", "part");
       chain.mustSend(bin.holder, { kind: "lot.release", lot });
@@ -256,9 +320,16 @@ export class Scenario {
     const terms = this.terms(bin);
     const kept = model.move(bin, Math.ceil(this.some(bin) / 2));
     const sold = model.sell(bin, this.some(bin), terms.buyer, terms.price);
-    const sent = records.despatch(bin, [sold, kept], terms);
-    records.enter(sold, records.receive(terms.buyer, sent), bin);
+    const sent = this.send(bin, sold, terms, kept);
+    records.enter(sold, this.receive(bin, sold, sent), bin);
     return this.dispute(sold, () => {
+      this.steps.push({
+        kind: "correctReceipt",
+        bin: sold,
+        goods: kept,
+        count: countOf(kept),
+        by: sold.holder,
+      });
       const lot = records.adjust(terms.buyer, sent.shipment, "lower", kept);
       this.chain.mustSend(bin.holder, { kind: "lot.release", lot });
       records.enter(kept, lot, sold);
@@ -271,11 +342,14 @@ export class Scenario {
     if (bin === undefined) return undefined;
     const terms = this.terms(bin);
     const sold = model.sell(bin, this.some(bin) + 1, terms.buyer, terms.price);
-    const sent = records.despatch(bin, [sold], terms);
+    const sent = this.send(bin, sold, terms);
     const overlooked = model.move(sold, this.some(sold));
-    records.enter(sold, records.receive(terms.buyer, sent, overlooked), bin);
-    return () =>
+    records.enter(sold, this.receive(bin, sold, sent, overlooked), bin);
+    return () => {
+      const count = countOf(overlooked);
+      this.steps.push({ kind: "correctReceipt", bin: sold, goods: overlooked, count, by: bin.holder });
       records.enter(overlooked, records.adjust(bin.holder, sent.shipment, "raise", overlooked), bin);
+    };
   }
 
   loss(): Correction | undefined {
@@ -285,7 +359,10 @@ export class Scenario {
     return this.dispute(bin, () => {
       // A count cannot name the missing serial numbers.
       if (bin.isSerialised) this.lose(bin, lost);
-      else this.count(bin);
+      else {
+        this.count(bin);
+        this.steps.push({ kind: "count", bin, count: countOf(bin) });
+      }
       this.addWriteOff(bin, lost.pieces.length);
     });
   }
@@ -298,9 +375,18 @@ export class Scenario {
     const found = model.add({ ...bin, pieces: sequence(this.some(bin)) });
     return this.dispute(bin, () => {
       const receipt = this.count(bin, found.pieces.length);
+      const count = countOf(bin, found);
       const restored = Math.min(found.pieces.length, this.writtenOff.get(bin) ?? 0);
       this.addWriteOff(bin, -restored);
-      if (restored > 0) records.enter(model.move(found, restored), restoredIn(receipt), bin);
+      const back = restored > 0 ? model.move(found, restored) : undefined;
+      if (back) records.enter(back, restoredIn(receipt), bin);
+      this.steps.push({
+        kind: "count",
+        bin,
+        count,
+        restored: back,
+        found: countOf(found) > 0 ? found : undefined,
+      });
       if (found.pieces.length > 0) records.enter(found, idIn(receipt, "lot.found", "lot", "into"), bin);
     });
   }

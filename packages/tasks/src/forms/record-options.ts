@@ -16,6 +16,7 @@ import { designs, designVersions, hasRole, participants, type Role } from "@touc
 import { DOMAINS } from "../domains.ts";
 import { MEMBER_SUFFIX } from "../files/partner-field.ts";
 import { OUTSIDE_SUFFIX, PartnerList } from "../files/partner-list.ts";
+import { reportedBatchesOf } from "../production/whole-batch.ts";
 import { candidates, kindOf, participantName } from "../records/names.ts";
 import { findPart } from "../records/part-lookup.ts";
 import { namedLots, namedUnits } from "../records/production-names.ts";
@@ -228,10 +229,24 @@ export async function searchOptions(client: TaskClient, text: string): Promise<r
   const isCutOff = next !== undefined && !items.some((it) => isExactName(it.name, q));
   const rows = distinctRows([...part, ...items, ...(isCutOff ? await numberedRows(client, q) : [])], q);
   // Otherwise the many units of a design would hide the design and its orders.
-  const kinds = [...Map.groupBy(rows, (it) => entityOfId(it.id)?.kind).values()];
+  const kinds = [
+    ...Map.groupBy(await oneLotPerBatch(client, rows), (it) => entityOfId(it.id)?.kind).values(),
+  ];
   return kinds
     .flatMap((it) => it.slice(0, Math.ceil(OPTIONS_MAX / kinds.length)))
     .map((it) => optionOf(it, []));
+}
+
+/** A batch's page lists its other lots. */
+async function oneLotPerBatch(client: TaskClient, rows: readonly Row[]): Promise<readonly Row[]> {
+  const ids = rows.flatMap(({ id }) => {
+    const found = entityOfId(id);
+    return found?.kind === "lot" ? [toId("lot", found.id)] : [];
+  });
+  const keys = ids.length > 1 ? await reportedBatchesOf(client, ids) : [];
+  const batches = new Map(ids.map((it, at) => [idToText("lot", it), keys[at]]));
+  const groups = Map.groupBy(rows, (it) => batches.get(it.id) ?? it.id).values();
+  return Array.from(groups, (all) => all.find((it) => it.status !== "EXHAUSTED") ?? all.slice(0, 1)).flat();
 }
 
 /** The kinds of record, other than parts, that people know by a number. */

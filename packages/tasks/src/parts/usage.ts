@@ -123,7 +123,9 @@ export function usageOutputs<Data>(out: OutputKinds<Data>, select: (data: Data) 
         () => STOCK_COLUMNS,
         "You have none in stock.",
       )
-      .note((it) => stockNote(select(it)?.stock))
+      .note((it) =>
+        select(it)?.isComplete === false ? "You may have more than this." : stockNote(select(it)?.stock),
+      )
       .when(isShown("stock")),
     openOrders: out
       .table(

@@ -50,11 +50,11 @@ import { recordMissingSteps } from "./job-finish.ts";
 import { lotsToConsume, lotsToReserve } from "./job-lots.ts";
 import { chooseLicence, JOB_OPTIONS } from "./job-plans.ts";
 import { acknowledgeLotField, acknowledgeLots } from "./lot-recalls.ts";
-import { describeLot, LOT_DATE_FIELDS, ownLotField, productionTime } from "./lots.ts";
+import { describeLot, LOT_DATE_FIELDS, productionTime } from "./lots.ts";
 import { actingMachine } from "./machines.ts";
 import { preparePieces, serialsField } from "./pieces.ts";
 import { expandSerials, parseSerialLines } from "./serials.ts";
-import { confirmRemoval } from "./stock-changes.ts";
+import { confirmRemoval, openLotsField } from "./stock-changes.ts";
 
 /** A licence that is taken for one batch is used at once. */
 const LICENCE_TERM = Duration.of(DAY);
@@ -116,11 +116,7 @@ const BATCH_FIELDS = {
   scrap: measurementField("Scrap", "The quantity that failed, besides the batch")
     .optional()
     .under("Material"),
-  lots: ownLotField(["OPEN"], {
-    label: "Lots",
-    hint: "A lot that was used. Leave it out to choose lots by the bill",
-  })
-    .list()
+  lots: openLotsField("A batch or lot that was used. Leave it out to choose lots by the bill")
     .optional()
     .flag("lot")
     .under("Material"),

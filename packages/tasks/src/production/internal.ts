@@ -13,11 +13,5 @@ export * from "./reads.ts";
 export * from "./serials.ts";
 export * from "./supply-chain.ts";
 export * from "./supply-chain-groups.ts";
-export {
-  findTraceStart,
-  skipImplicitJobs,
-  TRACE_EDGES_DEFAULT,
-  type Trace,
-  type TraceOptions,
-  traceGoods,
-} from "./trace.ts";
+export { TRACE_EDGES_DEFAULT, type Trace, type TraceOptions } from "./trace.ts";
+export { proveBatch, readBatches, reportedBatchesOf } from "./whole-batch.ts";

@@ -49,7 +49,7 @@ import { unplannedUnits } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
 import { lotsToReserve } from "./job-lots.ts";
 import { acknowledgeLotField, acknowledgeLots } from "./lot-recalls.ts";
-import { ownLotField } from "./lots.ts";
+import { openLotsField } from "./stock-changes.ts";
 
 export const JOB_OPTIONS = {
   type: field
@@ -81,11 +81,9 @@ export const JOB_OPTIONS = {
   machine: machineField({ hint: "Leave it out for your only machine that fits" })
     .optional()
     .under("Machine and material"),
-  lots: ownLotField(["OPEN"], {
-    label: "Lots",
-    hint: "A lot to use. Leave it out for the lots that expire first. If the design lists no materials, all of the lot is reserved",
-  })
-    .list()
+  lots: openLotsField(
+    "A batch or lot to use. Leave it out for the lots that expire first. If the design lists no materials, all of it is reserved",
+  )
     .optional()
     .flag("lot")
     .under("Machine and material"),

@@ -78,6 +78,24 @@ export function shownLotStatus({ status, reversed, consumed }: Lot): Lot["status
   return status === "EXHAUSTED" && reversed !== undefined && consumed === 0 ? "REVERSED" : status;
 }
 
+export const BATCH_STATUSES = { ...LOT_STATUSES, MIXED: ["Partly on hold", "warning"] } as const;
+
+/** The sums of a batch's lots in stock. `held` is in quarantine or blocked. */
+export function totalsOf(stock: readonly Pick<Lot, "status" | "left" | "reserved">[]) {
+  const sum = (name: "left" | "reserved", ...statuses: readonly Lot["status"][]) =>
+    stock.reduce(
+      (total, it) => total + (statuses.length === 0 || statuses.includes(it.status) ? it[name] : 0),
+      0,
+    );
+  const onSite = (["BLOCKED", "QUARANTINED", "OPEN"] as const).filter((it) => sum("left", it) > 0);
+  const isMixed = onSite.length > 1 && onSite.includes("OPEN");
+  const status: keyof typeof BATCH_STATUSES = isMixed
+    ? "MIXED"
+    : (onSite[0] ?? stock[0]?.status ?? "EXHAUSTED");
+  const [held, inTransit] = [sum("left", "QUARANTINED", "BLOCKED"), sum("left", "IN_TRANSIT")];
+  return { status, left: sum("left"), reserved: sum("reserved"), held, inTransit };
+}
+
 /** Why a lot may be unfit for use whatever its status, such as "Recalled". */
 export function lotCaution(
   { bestBefore }: Pick<Lot, "bestBefore">,

@@ -2,20 +2,32 @@ import { listLotReceipts } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { formatShare } from "@touchmark/client/files";
 import { lotGtin } from "@touchmark/client/light";
-import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { batches, type Lot, lots } from "@touchmark/state";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { batchDetails, batches, isImplicitJob, jobs, type Lot, lots } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { readerOf, subjectField, unlessUnindexed } from "../reads/read-fields.ts";
+import { withItemNames } from "../records/lot-items.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
 import { describeWarning, readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { LOT_STATUSES, lotCaution, shownLotStatus } from "./lists.ts";
+import { LOT_STATUSES, lotCaution, shownLotStatus, totalsOf } from "./lists.ts";
+import { batchNumberOf } from "./stock-changes.ts";
+import { readBatches, readWholeBatch, reportedBatchesOf, type WholeBatch } from "./whole-batch.ts";
 
-async function readReceipts(client: TaskClient, lot: Id<"lot">, owner: Id<"acct">) {
-  const { items, isComplete } = await client.api.call(listLotReceipts, { owner, lot, signal: client.signal });
+/** Each takes a request. The batch's trace has all deliveries. */
+const DELIVERIES_MAX = 8;
+
+async function readReceipts(client: TaskClient, received: readonly Id<"lot">[], owner: Id<"acct">) {
+  const { api, signal } = client;
+  const pages = await Promise.all(
+    received.slice(0, DELIVERIES_MAX).map((lot) => api.call(listLotReceipts, { owner, lot, signal })),
+  );
+  const items = [...new Map(pages.flatMap((it) => it.items).map((it) => [JSON.stringify(it), it])).values()];
+  const isComplete = received.length <= DELIVERIES_MAX && pages.every((it) => it.isComplete);
   const reader = items.some((it) => it.outsideSupplier) && (await readerOf(client));
   const partners = reader && equalBytes(reader, owner) ? await PartnerList.read(client) : undefined;
   const rows = items.map((it) => ({
@@ -27,16 +39,48 @@ async function readReceipts(client: TaskClient, lot: Id<"lot">, owner: Id<"acct"
   return { rows, isComplete, isLocked: partners?.isLocked === true };
 }
 
+/** What the batch consumed and has not returned, by input batch. Only its maker reads it. */
+async function readInputs(client: TaskClient, batch: Id<"lot">) {
+  const id = (await getIfReadable(client, batchDetails, batch))?.job;
+  const job = id && (await getIfReadable(client, jobs, id));
+  if (job === undefined) return undefined;
+  const ids = job.lots.map((it) => it.lot);
+  // A machine's job can make several batches, and has only the totals for all of them.
+  const isOfJob = !isImplicitJob(job);
+  const [records, reported] = await Promise.all([
+    client.getMany(lots, ids),
+    readBatches(client, job.maker, ids).catch(unlessUnindexed),
+  ]);
+  const used = job.lots.flatMap(({ lot, consumed }, at) => {
+    const record = records[at];
+    return record && consumed ? [{ id: lot, record, consumed }] : [];
+  });
+  const byBatch = Map.groupBy(used, (it) => reported?.get(idToText("lot", it.id))?.key ?? it);
+  const rowOf = async (all: typeof used) => {
+    const { id: lot, record } = must(all[0], "an input");
+    const { version, class: material, unit } = record;
+    const quantity = all.reduce((sum, it) => sum + it.consumed, 0);
+    return { lot, version, material, unit, quantity, number: await batchNumberOf(client, record) };
+  };
+  const rows: Awaited<ReturnType<typeof rowOf>>[] = [];
+  for (const all of byBatch.values()) rows.push(await rowOf(all));
+  return { rows: await withItemNames(client, rows), isOfJob };
+}
+
 /** Anyone with the label reads the public part. Only the owner reads the stock. */
 async function readLot(client: TaskClient, id: Id<"lot">) {
   const stock = await getIfReadable(client, lots, id);
-  const [lot, batch, label, warnings, receipts] = await Promise.all([
+  const whole: WholeBatch | undefined = stock && (await readWholeBatch(client, stock.owner, id));
+  const received = whole?.entries.map((it) => it.id) ?? [id];
+  const [lot, batch, label, warnings, receipts, inputs] = await Promise.all([
     stock ?? client.require(namedLots, id),
     client.get(batches, stock?.batch ?? id),
     lotGtin(client, id).catch(ignoreDenial),
     readWarnings(client.api, [idToText("lot", id)]),
-    stock && readReceipts(client, id, stock.owner).catch(unlessUnindexed),
+    stock && readReceipts(client, received, stock.owner).catch(unlessUnindexed),
+    stock?.batch && readInputs(client, stock.batch).catch(ignoreDenial),
   ]);
+  const hasOtherLots = whole?.stock.some((it) => !equalBytes(it.id, id));
   return {
     id,
     stock,
@@ -45,6 +89,9 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
     label,
     warnings,
     receipts,
+    inputs,
+    /** Absent if this lot has all of the batch's stock. */
+    whole: hasOtherLots ? whole : undefined,
     caution: lotCaution(lot, warnings, client.now()),
   };
 }
@@ -81,12 +128,16 @@ const RECEIPT_COLUMNS = tableColumns<Awaited<ReturnType<typeof readReceipts>>["r
 
 export const showLot = read({
   name: "production.lot.show",
-  summary: "Show a lot, what is left of it and where you bought it",
+  summary: "Show a batch or lot, with its stock, its inputs and where you bought it",
   examples: ["LOT-2040 --as mia"],
-  input: { lot: subjectField(lots, "The lot's batch number, material or id", resolveAnyLot) },
+  input: {
+    lot: subjectField(lots, "The batch number, the material or a lot's id", (client, text) =>
+      resolveAnyLot(client, text, { batchesOf: reportedBatchesOf }),
+    ),
+  },
   load: (client, { lot }) => readLot(client, lot),
   isProven: true,
-  proofNote: "Deliveries and warnings come from the node.",
+  proofNote: "Deliveries, warnings and the list of lots come from the node.",
   output(out) {
     const ifAny = (label: string, select: (lot: Lot) => number | undefined) =>
       out
@@ -103,6 +154,11 @@ export const showLot = read({
       material: out.text("Material", (it) => (it.batch ? undefined : it.lot.class)),
       gtin: out.text("GTIN", (it) => it.label?.gtin),
       batchNumber: out.text("Batch", (it) => it.batch?.number || it.label?.batch),
+      batchQuantity: out.quantity("In all lots", ({ stock, whole }) =>
+        stock && whole?.isComplete
+          ? [totalsOf(whole.stock.map((it) => it.record)).left, stock.unit]
+          : undefined,
+      ),
       left: out.quantity("Quantity", ({ stock }) => stock && [stock.left, stock.unit]),
       registered: ifAny("Originally", (it) => (it.left === it.registered ? undefined : it.registered)),
       reserved: ifAny("Reserved for jobs", (it) => it.reserved),
@@ -141,7 +197,43 @@ export const showLot = read({
           () => RECEIPT_COLUMNS,
         )
         .note((it) =>
-          it.receipts?.isComplete === false ? "The lot's trace has further deliveries." : undefined,
+          it.receipts?.isComplete === false ? "The batch's trace has further deliveries." : undefined,
+        ),
+      lotsInStock: out
+        .table(
+          "Lots of this batch",
+          (it) => it.whole?.stock,
+          (row) => ({
+            lot: row.reference(
+              "Lot",
+              "lot",
+              (it) => it.id,
+              (it) => shortId("lot", it.id),
+            ),
+            quantity: row.quantity("Quantity", ({ record }) => [record.left, record.unit]),
+            status: row.status(LOT_STATUSES, (it) => it.record.status),
+            registeredAt: row.time("Since", (it) => it.record.registeredAt).wide(),
+          }),
+        )
+        .note((it) => (it.whole?.isComplete === false ? "These are only some of them." : undefined)),
+      madeFrom: out
+        .table(
+          "Made from",
+          (it) => it.inputs?.rows,
+          (row) => ({
+            item: row.text("Input", (it) => it.item),
+            lot: row.reference(
+              "Batch",
+              "lot",
+              (it) => it.lot,
+              (it) => it.number || shortId("lot", it.lot),
+            ),
+            batchNumber: row.text("Batch", (it) => it.number).only("json"),
+            quantity: row.quantity("Used", (it) => [it.quantity, it.unit]),
+          }),
+        )
+        .note((it) =>
+          it.inputs?.isOfJob ? "The totals of its job, which may have made other batches too." : undefined,
         ),
       warnings: out.warnings((it) => it.warnings.map(describeWarning)).only("text", "json"),
     };

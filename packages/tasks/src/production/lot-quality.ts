@@ -81,7 +81,7 @@ async function unmarkedFirst(client: TaskClient, named: LotOrBatch) {
 async function releaseSuggestions(client: TaskClient, lot: Id<"lot">) {
   const isReady =
     (await client.require(lots, lot)).status === "QUARANTINED" && !(await isLotMarked(client, lot));
-  return isReady ? [suggest("production.lot.release", idToText("lot", lot))] : [];
+  return isReady ? [suggest("production.lot.release", idToText("lot", lot), { isSingleLot: "true" })] : [];
 }
 
 export const inspectLot = task({

@@ -56,13 +56,16 @@ import {
   confirmRemoval,
   coveredLots,
   isOpenLot,
+  type LotOrBatch,
   lotLabel,
   lotOrBatchField,
+  namedLot,
   requireFree,
   separateShare,
   takeShare,
   withinOneStep,
 } from "./stock-changes.ts";
+import { readWholeBatch, reportedBatchesOf, singleLotField } from "./whole-batch.ts";
 
 export const LOT_DATE_FIELDS = {
   // The time stays as text, so that a relative time is the same request in a retry.
@@ -229,7 +232,7 @@ async function chooseLot(
   throw new InputError(
     `the goods are in ${fitting.length} lots, and this task takes from only one`,
     `Repeat it for each lot, with its quantity, its serial numbers or its id:\n${lines.join("\n")}`,
-    "AMBIGUOUS",
+    "QUANTITY_EXCEEDED",
   );
 }
 
@@ -355,25 +358,44 @@ export const writeOffLot = task({
   fixes,
 });
 
+/** Pass its value to `heldLots`, with the same condition. */
+function wholeBatchField(applies: (lot: Lot) => boolean) {
+  return lotOrBatchField(applies, { batchesOf: reportedBatchesOf }).positional();
+}
+
+/** The lots of the batch to which the action applies. If there are none, it is the named lot, so that a refusal can say why. */
+async function heldLots(
+  client: TaskClient,
+  input: { readonly lot: LotOrBatch; readonly isSingleLot: boolean },
+  applies: (lot: Lot) => boolean,
+): Promise<readonly Found<"lot", Lot>[]> {
+  const id = namedLot(input.lot);
+  const record = await client.require(lots, id);
+  if (input.isSingleLot) return [{ id, record }];
+  const batch = await readWholeBatch(client, record.owner, id);
+  if (!batch?.isComplete) client.warn("The node did not list all lots of the batch. Check the others.");
+  const others = (batch?.stock ?? []).filter((it) => applies(it.record));
+  const isListed = others.some((it) => equalBytes(it.id, id));
+  return isListed || (others.length > 0 && !applies(record)) ? others : [{ id, record }, ...others];
+}
+
 export const quarantineLot = task({
   name: "production.lot.quarantine",
   operations: ["lot.quarantine", "lot.split"],
   title: "Put in quarantine",
-  summary: "Stop a lot from being used or shipped until you release it",
-  details: "A batch number covers all your open lots of the batch. An id covers only that lot.",
+  summary: "Stop a batch from being used or shipped until you release it",
+  details: "It covers all your open lots of the batch, even if you give the id of one.",
   examples: ["LOT-2031 --as mia"],
   input: {
-    lot: lotOrBatchField(isOpenLot).positional(),
+    lot: wholeBatchField(isOpenLot),
     quantity: measurementField("Quantity", "Taken from the oldest lots. Leave it out for all").optional(),
     reason: correctionReasonField.optional(),
+    isSingleLot: singleLotField,
   },
-  async execute(
-    client,
-    { lot: named, quantity, reason },
-    run,
-  ): Promise<{ readonly lots: readonly Id<"lot">[] }> {
+  async execute(client, input, run): Promise<{ readonly lots: readonly Id<"lot">[] }> {
+    const { quantity, reason } = input;
     const findStock = async () => {
-      const stock = await coveredLots(client, named, isOpenLot);
+      const stock = await heldLots(client, input, isOpenLot);
       if (stock.every((it) => isOpenLot(it.record))) return stock;
       throw new InputError("the lot is not available", "Check its status.", "WRONG_STATUS");
     };
@@ -421,14 +443,14 @@ export const releaseLot = task({
   name: "production.lot.release",
   operations: ["lot.release"],
   title: "Release",
-  summary: "Release a lot from quarantine",
+  summary: "Release a batch from quarantine",
   details:
-    "A batch number covers all your quarantined lots of it. If only some have an unresolved warning, they stay in quarantine.",
+    "It covers all your quarantined lots of the batch. If only some have an unresolved warning, they stay in quarantine.",
   examples: ["LOT-2031 --as mia"],
-  input: { lot: lotOrBatchField(isQuarantined).positional() },
+  input: { lot: wholeBatchField(isQuarantined), isSingleLot: singleLotField },
   async execute(client, input, run) {
     const receipt = await run.submitOnly(async () => {
-      const ids = await confirmRelease(client, await coveredLots(client, input.lot, isQuarantined));
+      const ids = await confirmRelease(client, await heldLots(client, input, isQuarantined));
       return withinOneStep(ids).map((lot) => op("lot.release", { lot }));
     });
     return { lots: receipt.eventsOf("lot.quarantineEnded").map((it) => it.lot) };

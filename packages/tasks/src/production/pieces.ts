@@ -165,13 +165,17 @@ export async function piecesOfLot(
 
 /** Each text is a serial number, a range of them, or a scanned label. */
 export async function findPieces(client: TaskClient, ids: readonly Id<"lot">[], texts: readonly string[]) {
-  const pieces = (await Promise.all(ids.map((it) => readPieces(client, it)))).flat();
+  // Only some deliveries of an outside batch may have serial numbers.
+  const records = ids.length > 1 ? await client.getMany(lots, ids) : [];
+  const serialised = ids.filter((_, at) => records[at]?.positions !== undefined);
+  const read = serialised.length > 0 ? serialised : ids;
+  const pieces = (await Promise.all(read.map((it) => readPieces(client, it)))).flat();
   const bySerial = new Map(pieces.map((it) => [it.serial, it]));
-  const byPosition = new Map(pieces.map((it) => [it.position, it]));
+  const byPosition = new Map(pieces.map((it) => [`${it.batch} ${it.position}`, it]));
   const byLabel = (text: string) => {
     const label = batchSubjectIn(text);
     if (label === undefined || !("piece" in label)) return undefined;
-    const piece = byPosition.get(label.piece.position);
+    const piece = byPosition.get(`${label.piece.batch} ${label.piece.position}`);
     return piece && equalBytes(piece.secret, label.piece.secret) ? piece : undefined;
   };
   return expandSerials(texts).map((text) => {
@@ -185,11 +189,10 @@ export async function findPieces(client: TaskClient, ids: readonly Id<"lot">[], 
   });
 }
 
-/** Several lots must be of one batch. */
 export async function positionsOf(
   client: TaskClient,
-  lot: Id<"lot"> | readonly Id<"lot">[],
+  lot: Id<"lot">,
   serials: readonly string[],
 ): Promise<Positions> {
-  return toPositions((await findPieces(client, [lot].flat(), serials)).map((it) => it.position));
+  return toPositions((await findPieces(client, [lot], serials)).map((it) => it.position));
 }

@@ -1,6 +1,6 @@
-import { listStock, STOCK_STATUSES } from "@touchmark/api";
+import { listStock, type Period, SEARCH_PAGE_MAX, STOCK_STATUSES, type StockLot } from "@touchmark/api";
 import { decimalQuantity, shortId } from "@touchmark/client/text";
-import { equalBytes, idToText } from "@touchmark/core";
+import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import {
   deviations,
   MACHINE_CONDITIONS_MAX,
@@ -13,13 +13,12 @@ import { batchField } from "../fields/production.ts";
 import { read } from "../reads/read.ts";
 import { PERIOD_FIELDS, pageFields, subjectField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
+import { withItemNames } from "../records/lot-items.ts";
 import { resolvePreferred } from "../records/names.ts";
-import { collectPages } from "../records/pages.ts";
 import { revisionsOf } from "../records/part-lookup.ts";
 import { describeWarning, readWarnings, warningsOf } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { LOT_STATUSES } from "./lists.ts";
-import { withItemNames } from "./lot-items.ts";
+import { BATCH_STATUSES, totalsOf } from "./lists.ts";
 
 export * from "./lists.ts";
 export * from "./lot-page.ts";
@@ -27,9 +26,30 @@ export * from "./serial-reads.ts";
 
 const STOCK_ROWS = { default: 100, max: 100_000 };
 
+interface StockQuery extends Period {
+  readonly owner: Id<"acct">;
+  readonly part: Id<"vers"> | undefined;
+  readonly revisions: "one" | "all";
+  readonly batchNumber: string | undefined;
+  readonly status: (typeof STOCK_STATUSES)[number] | undefined;
+}
+
+/** Reads on until a further batch starts, so that a page never has only some of a batch's lots. */
+async function readStock(client: TaskClient, query: StockQuery, limit: number, cursor: string | undefined) {
+  const found = new Map<string, StockLot[]>();
+  let after = cursor;
+  do {
+    const page = await client.api.call(listStock, { ...query, after, limit: SEARCH_PAGE_MAX });
+    for (const it of page.items) found.set(it.batchKey, [...(found.get(it.batchKey) ?? []), it]);
+    after = page.next;
+  } while (after !== undefined && found.size <= limit);
+  const next = found.size > limit ? [...found.keys()][limit - 1] : undefined;
+  return { batches: [...found.values()].slice(0, limit), next };
+}
+
 export const showStock = read({
   name: "production.stock",
-  summary: "List your stock by part, batch number and status",
+  summary: "List your stock, with one row for each part and batch",
   examples: ["--as mia", "--part SPACER-8 --status QUARANTINED --as mia"],
   input: {
     part: field
@@ -39,62 +59,66 @@ export const showStock = read({
       )
       .optional(),
     batchNumber: field.text("Batch", "Only this batch number, or this raw material").optional().flag("batch"),
-    status: field.choice("Status", "Only lots with this status", STOCK_STATUSES).optional(),
+    status: field.choice("Status", "Only the goods with this status", STOCK_STATUSES).optional(),
     ...PERIOD_FIELDS,
-    ...pageFields("lots", STOCK_ROWS.default, STOCK_ROWS.max),
+    ...pageFields("batches", STOCK_ROWS.default, STOCK_ROWS.max),
   },
   async load(client, { part, batchNumber, status, since, until, limit, cursor }) {
     const version = part === undefined ? undefined : await resolveVersion(client, part);
     const revisions = revisionsOf(part ?? "");
     const query = { owner: await client.me(), part: version?.id, revisions, batchNumber, status } as const;
-    const found = await collectPages(
-      (page) => client.api.call(listStock, { ...query, since, until, ...page }),
-      {
-        limit,
-        after: cursor,
-      },
-    );
-    const ids = found.items.map((it) => idToText("lot", it.id));
-    const warnings = await readWarnings(client.api, ids);
-    const rows = found.items.map(({ id, number, record }) => ({
-      ...record,
-      id,
-      number,
-      material: record.class,
-      warnings: warningsOf(warnings, [idToText("lot", id)]),
-    }));
+    const { batches, next } = await readStock(client, { ...query, since, until }, limit, cursor);
+    const idsOf = (all: readonly StockLot[]) => all.map((it) => idToText("lot", it.id));
+    const warnings = await readWarnings(client.api, idsOf(batches.flat()));
+    const rows = batches.map((all) => {
+      const stock = all.toSorted((a, b) => Number(a.record.registeredAt - b.record.registeredAt));
+      const { id, number, record } = must(stock[0], "a batch's oldest lot");
+      const { version: ofPart, class: material, unit } = record;
+      return {
+        ...{ id, number, version: ofPart, material, unit, lots: stock.map((it) => it.id) },
+        ...totalsOf(stock.map((it) => it.record)),
+        warnings: warningsOf(warnings, idsOf(stock)),
+      };
+    });
     const order = new Intl.Collator("en", { numeric: true });
     const items = (await withItemNames(client, rows)).toSorted(
       (a, b) => order.compare(a.item, b.item) || order.compare(a.number ?? "", b.number ?? ""),
     );
-    return { ...found, items };
+    return { items, next };
   },
   isProven: false,
   output: (out) => ({
     items: out.table(
       "Stock",
       (it) => it.items,
-      (row) => ({
-        item: row.text("Item", (it) => it.item),
-        batchNumber: row.text("Batch", (it) => it.number),
-        left: row.quantity("Left", (it) => [it.left, it.unit]),
-        reserved: row.quantity("Reserved", (it) => (it.reserved === 0 ? undefined : [it.reserved, it.unit])),
-        leftAmount: row
-          .text("Left amount", (it) => decimalQuantity(it.left, it.unit).amount)
-          .only("csv", "json"),
-        reservedAmount: row
-          .text("Reserved amount", (it) => decimalQuantity(it.reserved, it.unit).amount)
-          .only("csv", "json"),
-        unit: row.text("Unit", (it) => decimalQuantity(it.left, it.unit).unit).only("csv", "json"),
-        status: row.status(LOT_STATUSES, (it) => it.status),
-        lot: row.reference(
-          "Lot",
-          "lot",
-          (it) => it.id,
-          (it) => shortId("lot", it.id),
-        ),
-        warnings: row.texts("Warnings", (it) => it.warnings.map(describeWarning)).optional(),
-      }),
+      (row) => {
+        const ifAny = (label: string, name: "reserved" | "held" | "inTransit") =>
+          row.quantity(label, (it) => (it[name] === 0 ? undefined : [it[name], it.unit]));
+        return {
+          item: row.text("Item", (it) => it.item),
+          batchNumber: row.text("Batch", (it) => it.number),
+          left: row.quantity("Left", (it) => [it.left, it.unit]),
+          reserved: ifAny("Reserved", "reserved"),
+          leftAmount: row
+            .text("Left amount", (it) => decimalQuantity(it.left, it.unit).amount)
+            .only("csv", "json"),
+          reservedAmount: row
+            .text("Reserved amount", (it) => decimalQuantity(it.reserved, it.unit).amount)
+            .only("csv", "json"),
+          unit: row.text("Unit", (it) => decimalQuantity(it.left, it.unit).unit).only("csv", "json"),
+          status: row.status(BATCH_STATUSES, (it) => it.status),
+          onHold: ifAny("On hold", "held").optional(),
+          inTransit: ifAny("In transit", "inTransit").optional(),
+          lot: row.reference(
+            "First lot",
+            "lot",
+            (it) => it.id,
+            (it) => shortId("lot", it.id),
+          ),
+          lots: row.ids("Lots", "lot", (it) => it.lots).only("json"),
+          warnings: row.texts("Warnings", (it) => it.warnings.map(describeWarning)).optional(),
+        };
+      },
       "No stock matches.",
     ),
     ...out.page((it) => it),

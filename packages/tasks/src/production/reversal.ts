@@ -1,16 +1,16 @@
 /** Reversing a batch or an import that was recorded wrongly. */
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, measurementIn, quantityIn, shortId } from "@touchmark/client/text";
-import { type Id, idToText, Quantity } from "@touchmark/core";
+import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
 import {
   batchDetails,
   batches,
   batchInputs,
   batchReversals,
-  countPositions,
   designVersions,
   jobs,
   type Lot,
+  type LotQuantities,
   type LotQuantity,
   lots,
   publicLots,
@@ -23,25 +23,44 @@ import { task } from "../reads/task.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { positionsOf, serialsField } from "./pieces.ts";
-import { allocate, coveredInputs, recordedLotField, totalOf } from "./stock-changes.ts";
+import { serialsField } from "./pieces.ts";
+import {
+  allocate,
+  coveredInputs,
+  coveredLots,
+  lotOrBatchField,
+  namedLot,
+  recordedLotField,
+  takeShare,
+  totalOf,
+  withinOneStep,
+} from "./stock-changes.ts";
+
+function isUnsold({ batch, transferred, status }: Lot): boolean {
+  return batch !== undefined && !transferred && ["OPEN", "BLOCKED", "QUARANTINED"].includes(status);
+}
+
+async function isReversible(lot: Lot, _: Id<"lot">, client: TaskClient): Promise<boolean> {
+  const { batch, owner } = lot;
+  if (batch === undefined || !isUnsold(lot)) return false;
+  const maker = (await client.get(batches, batch))?.maker;
+  const isMaker = maker !== undefined && equalBytes(maker, owner);
+  return isMaker && !(await getIfReadable(client, batchDetails, batch))?.isMachineSigned;
+}
+
+/** A reversal undoes one receipt and reopens its order, so the user must say which delivery was wrong. */
+async function deliveriesOf(client: TaskClient, ids: readonly Id<"lot">[]): Promise<readonly string[]> {
+  const records = await Promise.all(ids.map((it) => getIfReadable(client, lots, it)));
+  return ids.map((id, at) => idToText("lot", records[at]?.batch ?? id));
+}
 
 const FIELDS = {
-  lot: field
-    .record(lots, {
-      hint: "The batch's number, or the id of one of its lots",
-      async where({ owner, batch, transferred, status }, { client, isMe }) {
-        if (!isMe(owner) || !batch || transferred || !["OPEN", "BLOCKED", "QUARANTINED"].includes(status))
-          return false;
-        return (
-          isMe((await client.get(batches, batch))?.maker) &&
-          !(await getIfReadable(client, batchDetails, batch))?.isMachineSigned
-        );
-      },
-    })
-    .positional(),
+  lot: lotOrBatchField(isReversible, { batchesOf: deliveriesOf }).positional(),
   reason: correctionReasonField,
-  quantity: measurementField("Quantity", "Leave it out for all of the lot. 0 only returns inputs").optional(),
+  quantity: measurementField(
+    "Quantity",
+    "Leave it out for all that is in stock. 0 only returns inputs",
+  ).optional(),
   serials: serialsField("The pieces to reverse. Leave it out for the lowest").optional(),
   returned: wantedField(
     "Inputs that return",
@@ -102,25 +121,48 @@ async function statedReturns(
   return stated;
 }
 
-async function planReturns(client: TaskClient, input: Input, batch: Id<"lot">, reversed: Quantity) {
+/** CO-4: what one input returns with each portion. Each reversal reduces the remaining input and output. */
+function sharesOf(consumed: number, portions: LotQuantities, output: number): readonly Quantity[] {
+  let [input, remaining] = [consumed, output];
+  return portions.map(({ quantity }) => {
+    const share = shareOfInput(Quantity.of(input), quantity, Quantity.of(Math.max(0, remaining)));
+    [input, remaining] = [input - share, remaining - quantity];
+    return share;
+  });
+}
+
+/** `returned` has one list for each portion. Stated quantities return with the last. */
+async function planReturns(client: TaskClient, input: Input, batch: Id<"lot">, portions: LotQuantities) {
   const inputs = await readInputs(client, batch);
   const stated = await statedReturns(client, input, inputs);
   const remaining =
     (await client.get(batchReversals, batch))?.remaining ?? (await client.require(lots, batch)).registered;
-  const returned: LotQuantity[] = [];
+  const returned = portions.map((): LotQuantity[] => []);
   const lines: SummaryLine[] = [];
   for (const [id, { lot, quantity: consumed, unit, name }] of inputs) {
-    const quantity = stated ? stated.get(id) : shareOfInput(consumed, reversed, remaining);
-    if (quantity) returned.push({ lot, quantity });
-    const value = `${formatMeasurement(quantity ?? 0, unit)} of ${formatMeasurement(consumed, unit)}, from ${shortId("lot", lot)}`;
+    const shares = stated
+      ? portions.map((it) => (it === portions.at(-1) && stated.get(id)) || Quantity.of(0))
+      : sharesOf(consumed, portions, remaining);
+    for (const [at, share] of shares.entries()) if (share > 0) returned[at]?.push({ lot, quantity: share });
+    const quantity = shares.reduce((sum: number, it) => sum + it, 0);
+    const value = `${formatMeasurement(quantity, unit)} of ${formatMeasurement(consumed, unit)}, from ${shortId("lot", lot)}`;
     lines.push({ label: `${name} returns`, value });
   }
   return { returned, lines };
 }
 
-function reversedQuantity({ quantity }: Input, lot: Lot, positions: Lot["positions"]): Quantity {
-  if (quantity === undefined) return positions ? Quantity.of(countPositions(positions)) : lot.left;
-  return measurementIn(quantity, lot.unit) === 0 ? Quantity.of(0) : quantityIn(quantity, lot.unit);
+/** A batch number covers all lots of its delivery or production run, oldest first. */
+async function reversedPortions(client: TaskClient, input: Input, named: Lot): Promise<LotQuantities> {
+  const { quantity, serials } = input;
+  const isEmpty = quantity ? measurementIn(quantity, named.unit) === 0 : named.left === 0 && !serials;
+  if (isEmpty) return [{ lot: namedLot(input.lot), quantity: Quantity.of(0) }];
+  const stock = await coveredLots(
+    client,
+    input.lot,
+    (it) => isUnsold(it) && it.batch?.join() === named.batch?.join(),
+  );
+  if (quantity || serials) return await takeShare(client, stock, input);
+  return stock.map(({ id, record }) => ({ lot: id, quantity: record.left }));
 }
 
 export const reverseBatch = task({
@@ -134,7 +176,7 @@ export const reverseBatch = task({
   input: FIELDS,
   corrects: ["batch.made"],
   async execute(client, input, run) {
-    const { lot, reason, serials } = input;
+    const [lot, { reason }] = [namedLot(input.lot), input];
     const receipt = await run.submit("reverse", async () => {
       const record = await client.require(lots, lot);
       const { batch, unit } = record;
@@ -146,9 +188,9 @@ export const reverseBatch = task({
           "Its history shows who reversed it, and why.",
           "WRONG_STATUS",
         );
-      const positions = serials && (await positionsOf(client, lot, serials));
-      const quantity = reversedQuantity(input, record, positions);
-      const { returned, lines } = await planReturns(client, input, batch, quantity);
+      const portions = withinOneStep(await reversedPortions(client, input, record));
+      const quantity = totalOf(portions);
+      const { returned, lines } = await planReturns(client, input, batch, portions);
       const product = record.version && (await client.get(designVersions, record.version));
       await client.confirm({
         title: `Reverse batch ${(await client.get(batches, batch))?.number || "without a number"}`,
@@ -159,11 +201,11 @@ export const reverseBatch = task({
           ...(record.programme ? ["The programme's capacity does not return."] : []),
         ],
       });
-      return op("batch.reverse", { lot, reason, returned, quantity, positions });
+      return portions.map((it, at) => op("batch.reverse", { ...it, reason, returned: returned[at] ?? [] }));
     });
     return {
       reversed: formatMeasurement(
-        receipt.event("batch.reversed").quantity,
+        totalOf(receipt.eventsOf("batch.reversed")),
         (await client.require(lots, lot)).unit,
       ),
       lots: receipt.eventsOf("lot.restored").map((it) => it.into),
@@ -172,7 +214,7 @@ export const reverseBatch = task({
   report: ({ result }) =>
     `Reversed ${result.reversed}.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
   output: (out) => ({
-    lot: out.id("Reversed lot", "lot", (it) => it.input.lot),
+    lot: out.id("Reversed lot", "lot", (it) => namedLot(it.input.lot)),
     returnedLots: out.ids("Returned lots", "lot", (it) => it.result.lots),
   }),
 });

@@ -9,13 +9,13 @@ import type { Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { PERIOD_FIELDS, pageFields, statusField } from "../reads/read-fields.ts";
+import { withItemNames } from "../records/lot-items.ts";
 import { participantName } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
 import { resolveSerial, serialReference } from "../records/serial-lookup.ts";
 import { describeWarning, readWarnings, warningsOf } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
-import { withItemNames } from "./lot-items.ts";
 
 const ROWS = { default: 50, max: 100_000 };
 

@@ -7,6 +7,7 @@ import {
   encode,
   equalBytes,
   type Id,
+  idToText,
   isRejection,
   list,
   must,
@@ -30,30 +31,27 @@ import {
 import { field } from "../fields/field.ts";
 import type { Wanted } from "../fields/production.ts";
 import type { RecordOptions } from "../fields/records.ts";
-import { type Found, isIdPrefix, preferring, resolve } from "../records/names.ts";
+import { ofSameBatch } from "../records/batch-identity.ts";
+import { type Found, isIdPrefix, type Preference, preferring, resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { findMine } from "../records/related.ts";
 import { STEP_OPS_MAX } from "../runtime/batches.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
-import { Field } from "../runtime/field.ts";
+import { type Entry, Field, type FieldContext } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
-import { positionsOf } from "./pieces.ts";
-
-export function isSameBatch(a: Lot, b: Lot): boolean {
-  return a.batch !== undefined && b.batch !== undefined && equalBytes(a.batch, b.batch);
-}
+import { findPieces } from "./pieces.ts";
 
 type LotTest = (lot: Lot, id: Id<"lot">, client: TaskClient) => boolean | Promise<boolean>;
 
 type LotCondition = NonNullable<RecordOptions<"lot", Lot>["where"]>;
 
 /** A batch number is not ambiguous here, because the task looks up the batch's other lots. */
-export function batchStockField(applies: LotTest) {
+export function batchStockField(applies: LotTest, preference: Preference<"lot", Lot> = {}) {
   return field.record(lots, {
     hint: "The batch number, the material or the lot's id",
     where: (it, { isMe, client }, id) => isMe(it.owner) && applies(it, id, client),
-    find: (text, { client }, where) => resolve(client, lots, text, { where, areAlike: isSameBatch }),
+    find: (text, { client }, where) => resolve(client, lots, text, { where, ...preference }),
   });
 }
 
@@ -69,10 +67,7 @@ export function recordedLotField(
       const findAny = () => resolveAnyLot(client, text);
       if (isIdPrefix("lot", text)) return await findAny();
       const me = await client.me();
-      const own = resolve(client, lots, text, {
-        where: (it) => equalBytes(it.owner, me),
-        areAlike: isSameBatch,
-      });
+      const own = resolve(client, lots, text, { where: (it) => equalBytes(it.owner, me) });
       return await preferring<{ readonly id: Id<"lot"> }>(own, findAny);
     },
   });
@@ -81,8 +76,8 @@ export function recordedLotField(
 export type LotOrBatch = Id<"lot"> | Omit<Wanted<"lot">, "quantity">;
 
 /** Pass its value to `coveredLots`, with the same condition. */
-export function lotOrBatchField(applies: LotTest) {
-  const { kind, options } = batchStockField(applies);
+export function lotOrBatchField(applies: LotTest, preference?: Preference<"lot", Lot>) {
+  const { kind, options } = batchStockField(applies, preference);
   return new Field<LotOrBatch>(
     {
       control: kind.control,
@@ -96,6 +91,23 @@ export function lotOrBatchField(applies: LotTest) {
     },
     options,
   );
+}
+
+/** A list of open lots, in which a batch number stands for all such lots of the batch. */
+export function openLotsField(hint: string) {
+  const { kind, options } = lotOrBatchField(isOpenLot);
+  const parse = async (entries: readonly Entry[], context: FieldContext) => {
+    const texts: string[] = [];
+    for (const entry of entries) {
+      const named = await kind.parse([entry], context);
+      const find = async () =>
+        (await coveredLots(context.client, named, isOpenLot)).map((it) => idToText("lot", it.id)).join();
+      texts.push(...(await context.lookUp(`lots of ${entry}`, find)).split(","));
+    }
+    return await byId.parse([...new Set(texts)], context);
+  };
+  const byId = batchStockField(isOpenLot).list().kind;
+  return new Field({ ...byId, parse }, { ...options, label: "Lots", hint, isList: true });
 }
 
 export function namedLot(named: LotOrBatch): Id<"lot"> {
@@ -124,7 +136,8 @@ export async function coveredLots(
   const id = namedLot(named);
   const record = await client.require(lots, id);
   const isBatch = "id" in named && named.isByName && record.batch !== undefined;
-  const found = isBatch ? await findOwnLots(client, (it) => isSameBatch(it, record) && applies(it)) : [];
+  const isCandidate = (it: Lot) => it.version?.join() === record.version?.join() && applies(it);
+  const found = isBatch ? await ofSameBatch(client, record, await findOwnLots(client, isCandidate)) : [];
   return found.length > 0 ? found : [{ id, record }];
 }
 
@@ -138,7 +151,8 @@ export async function coveredInputs<Input extends { readonly lot: Id<"lot"> }>(
   const found: Input[] = [];
   for (const it of inputs) {
     const record = named?.batch && (await getIfReadable(client, lots, it.lot));
-    if (equalBytes(it.lot, id) || (named && record && isSameBatch(named, record))) found.push(it);
+    const isOfBatch = named && record && (await ofSameBatch(client, named, [{ record }])).length > 0;
+    if (equalBytes(it.lot, id) || isOfBatch) found.push(it);
   }
   return found;
 }
@@ -162,15 +176,24 @@ export function allocate(available: LotQuantities, wanted: number): LotQuantitie
 /** Takes each piece from the lot that has it. */
 export function allocatePieces(available: LotQuantities, wanted: number, pieces: Positions): LotQuantities {
   const named = listPositions(pieces);
-  const portions = available.flatMap(({ lot, positions: held }) => {
-    const positions = toPositions(named.filter((at) => held?.some((it) => it.first <= at && at <= it.last)));
-    return positions.length === 0
-      ? []
-      : [{ lot, quantity: Quantity.of(countPositions(positions)), positions }];
-  });
-  if (named.length === wanted && totalOf(portions) === wanted) return portions;
+  const portions = available.flatMap(({ lot, positions: held }) =>
+    portionAt(
+      lot,
+      named.filter((at) => held?.some((it) => it.first <= at && at <= it.last)),
+    ),
+  );
+  return requirePieces(portions, wanted, named.length);
+}
+
+function portionAt(lot: Id<"lot">, pieces: readonly number[]): LotQuantities {
+  const positions = toPositions(pieces);
+  return pieces.length === 0 ? [] : [{ lot, quantity: Quantity.of(countPositions(positions)), positions }];
+}
+
+function requirePieces(portions: LotQuantities, wanted: number, named: number): LotQuantities {
+  if (named === wanted && totalOf(portions) === wanted) return portions;
   throw new InputError(
-    `the quantity is ${wanted}, and ${totalOf(portions)} of the ${named.length} named pieces are available`,
+    `the quantity is ${wanted}, and ${totalOf(portions)} of the ${named} named pieces are available`,
     "Check the quantity and the serial numbers.",
     "PIECES_MISMATCH",
   );
@@ -201,25 +224,34 @@ export async function takeShare(
   stock: readonly Found<"lot", Lot>[],
   { quantity, serials }: Share,
 ): Promise<LotQuantities> {
-  const available = stock.map(({ id, record: { left, reserved, positions } }) => ({
+  const available = stock.map(({ id, record }) => ({
     lot: id,
-    quantity: Quantity.of(left - reserved),
-    positions,
+    quantity: Quantity.of(record.left - record.reserved),
   }));
-  const pieces =
-    serials &&
-    (await positionsOf(
-      client,
-      stock.map((it) => it.id),
-      serials,
-    ));
+  const pieces = serials && (await portionsOfPieces(client, stock, serials));
   const stated = quantity && quantityIn(quantity, must(stock[0], "a lot").record.unit);
-  const wanted = stated ?? (pieces ? countPositions(pieces) : totalOf(available));
+  const wanted = stated ?? totalOf(pieces ?? available);
   requireFree(
     stock.map((it) => it.record),
     wanted,
   );
-  return pieces ? allocatePieces(available, wanted, pieces) : allocate(available, wanted);
+  return pieces ? requirePieces(pieces, wanted, totalOf(pieces)) : allocate(available, wanted);
+}
+
+/** Each delivery of an outside batch has its own positions, so only the lot identifies a piece. */
+async function portionsOfPieces(
+  client: TaskClient,
+  stock: readonly Found<"lot", Lot>[],
+  serials: readonly string[],
+): Promise<LotQuantities> {
+  const ids = stock.map((it) => it.id);
+  const pieces = await findPieces(client, ids, serials);
+  return ids.flatMap((lot) =>
+    portionAt(
+      lot,
+      pieces.filter((it) => equalBytes(it.lot, lot)).map((it) => it.position),
+    ),
+  );
 }
 
 const sharePlan = tuple({
@@ -331,6 +363,6 @@ export function withinOneStep<T>(stock: readonly T[]): readonly T[] {
   if (stock.length <= STEP_OPS_MAX) return stock;
   throw new InputError(
     `the goods are in ${stock.length} lots, and one step can change at most ${STEP_OPS_MAX}`,
-    "Select the lots in the web app's stock list, or name each by its id.",
+    "Name each lot by its id, with the option for a single lot if the task has one.",
   );
 }

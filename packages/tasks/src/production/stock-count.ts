@@ -23,6 +23,7 @@ import {
 import { field } from "../fields/field.ts";
 import { correctionReasonField, measurementField } from "../fields/production.ts";
 import { task } from "../reads/task.ts";
+import { ofSameBatch } from "../records/batch-identity.ts";
 import type { Found } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
@@ -39,7 +40,6 @@ import {
   batchStockField,
   coveredLots,
   findOwnLots,
-  isSameBatch,
   lotLabel,
   lotOrBatchField,
   namedLot,
@@ -100,7 +100,10 @@ export const restoreLot = task({
     const receipt = await run.submitOnly(async () => {
       const record = await client.require(lots, namedLot(lot));
       const available: LotQuantity[] = [];
-      for (const { id } of await coveredLots(client, lot, hasWriteOffs)) {
+      // Each delivery of an outside batch has its own positions.
+      const applies = (it: Lot) =>
+        hasWriteOffs(it) && (!serials || it.batch?.join() === record.batch?.join());
+      for (const { id } of await coveredLots(client, lot, applies)) {
         const lost = await client.get(writeOffs, { owner: record.owner, lot: id });
         if (lost) available.push({ lot: id, quantity: lost.quantity, positions: lost.positions });
       }
@@ -190,6 +193,7 @@ async function otherLotsOnShelf(client: TaskClient, { id, record }: OwnLot): Pro
     version ? versions.some((it) => it !== undefined && equalBytes(it, version)) : name === record.class,
   );
   const shelf = new Map([[idToText("lot", id), { isFound: false }]]);
+  const ofBatch = new Set(await ofSameBatch(client, record, candidates));
   const others: OwnLot[] = [];
   // A lot is newer than its sources, so one pass is enough.
   for (const it of candidates) {
@@ -197,7 +201,7 @@ async function otherLotsOnShelf(client: TaskClient, { id, record }: OwnLot): Pro
     const { parents, status, left, lost } = it.record;
     const found = parents.length === 0 ? await getIfReadable(client, foundStock, it.id) : undefined;
     const sources = (found ? [found.counted] : parents).map((lot) => shelf.get(idToText("lot", lot)));
-    if (!isSameBatch(it.record, record) && (sources.length === 0 || sources.includes(undefined))) continue;
+    if (!ofBatch.has(it) && (sources.length === 0 || sources.includes(undefined))) continue;
     const isFound = found !== undefined || sources.some((source) => source?.isFound);
     shelf.set(idToText("lot", it.id), { isFound });
     if (!COUNTABLE.includes(status) || left + lost === 0) continue;

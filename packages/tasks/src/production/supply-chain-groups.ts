@@ -11,6 +11,8 @@ export interface ChainBox {
   /** The first member. All members have its kind. */
   readonly first: ChainNode;
   readonly members: readonly ChainNode[];
+  /** The members, and the other lots of their batches. */
+  readonly records: readonly ChainNode[];
 }
 
 export interface ChainArrow {
@@ -25,7 +27,7 @@ function findingsOf(node: ChainNode | undefined): string {
 }
 
 /** Draws a job as its only batch, and a lot that was split off for a customer as its parent. */
-function withoutIntermediates({ root, nodes, movements }: SupplyChain): readonly Movement[] {
+function withoutIntermediates({ roots, nodes, movements }: SupplyChain): readonly Movement[] {
   const outgoing = Map.groupBy(movements, (it) => it.from);
   const replacements = new Map<string, string>();
   for (const { from, to, kind } of movements) {
@@ -43,9 +45,35 @@ function withoutIntermediates({ root, nodes, movements }: SupplyChain): readonly
       replacements.set(to, from);
   }
   for (const it of nodes.values())
-    if (it === root || it.hasMore || it.kind === "hidden") replacements.delete(it.key);
+    if (roots.includes(it) || it.hasMore || it.kind === "hidden") replacements.delete(it.key);
   const drawn = (key: string) => replacements.get(key) ?? key;
   return movements.map((it) => ({ ...it, from: drawn(it.from), to: drawn(it.to) }));
+}
+
+/** By the key of a lot: the first lot of its batch in the chain, in whose box it is drawn. */
+function firstLotsOf({ root, roots, nodes }: SupplyChain, movements: readonly Movement[]) {
+  const sources = new Map(roots.slice(1).map((it) => [it.key, root.key]));
+  for (const { from, to, kind } of movements) {
+    const isOneBatch =
+      ["split", "restored", "recovered"].includes(kind) ||
+      (kind === "merged" && nodes.get(to)?.kind === "batch");
+    if (
+      isOneBatch &&
+      from !== to &&
+      to !== root.key &&
+      nodes.get(from)?.record &&
+      nodes.get(to)?.record &&
+      !sources.has(to)
+    )
+      sources.set(to, from);
+  }
+  const firstOf = (key: string) => {
+    // The set ends a cycle, which only a faulty node can report.
+    const path = new Set([key]);
+    for (const it of path) path.add(sources.get(it) ?? it);
+    return [...path].at(-1) ?? key;
+  };
+  return new Map(Array.from(sources.keys(), (it) => [it, firstOf(it)]));
 }
 
 /** The steps from the root, which are negative upstream. */
@@ -63,24 +91,36 @@ function distancesFrom(root: string, movements: readonly Movement[]): ReadonlyMa
   return distances;
 }
 
-function boxesOf(row: readonly ChainNode[]): readonly ChainBox[] {
+function boxesOf(
+  row: readonly ChainNode[],
+  otherLotsOf: (node: ChainNode) => readonly ChainNode[],
+): readonly ChainBox[] {
   const groupBy = (keyOf: (node: ChainNode) => string) => [...Map.groupBy(row, keyOf).values()];
   const choices = [groupBy((it) => it.key), groupBy((it) => `${it.kind} ${it.product}`)];
   const groups = choices.find((it) => it.length <= ROW_BOXES_MAX) ?? groupBy((it) => it.kind);
-  return groups.map((members) => ({ first: must(members[0], "a member"), members }));
+  return groups.map((members) => ({
+    first: must(members[0], "a member"),
+    members,
+    records: members.flatMap((it) => [it, ...otherLotsOf(it)]),
+  }));
 }
 
 export function groupSupplyChain(chain: SupplyChain): {
   readonly boxes: readonly ChainBox[];
   readonly arrows: readonly ChainArrow[];
 } {
-  const movements = withoutIntermediates(chain);
+  const ofLots = withoutIntermediates(chain);
+  const firstLots = firstLotsOf(chain, ofLots);
+  const drawn = (key: string) => firstLots.get(key) ?? key;
+  const movements = ofLots.map((it) => ({ ...it, from: drawn(it.from), to: drawn(it.to) }));
+  const otherLots = Map.groupBy(firstLots.keys(), drawn);
+  const nodesOf = (keys: readonly string[] = []) => keys.flatMap((it) => chain.nodes.get(it) ?? []);
   const distances = distancesFrom(chain.root.key, movements);
   const rows = Map.groupBy(distances, ([key, distance]) =>
     key === chain.root.key ? "root" : Math.max(-DISTANCE_MAX, Math.min(DISTANCE_MAX, distance)),
   );
   const boxes = [...rows.values()].flatMap((row) =>
-    boxesOf(row.flatMap(([key]) => chain.nodes.get(key) ?? [])),
+    boxesOf(nodesOf(row.map(([key]) => key)), (it) => nodesOf(otherLots.get(it.key))),
   );
   const byMember = new Map(boxes.flatMap((box) => box.members.map((it) => [it.key, box] as const)));
   const boxOf = (key: string) => must(byMember.get(key), "the box of a record");

@@ -1,16 +1,25 @@
 /** Both directions of a trace as one graph, in which companies are nodes too. It is not proven. */
 import type { TraceDirection, TraceEdge, TraceNode, Warning } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
+import { quantityText } from "@touchmark/client/text";
 import { type Id, type IdKind, idToText, must } from "@touchmark/core";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { findLots, type Trace, traceRecords, withoutImplicitJobs } from "./trace.ts";
+import {
+  findBatches,
+  type Trace,
+  type TraceOptions,
+  traceFrom,
+  traceRecords,
+  withoutImplicitJobs,
+} from "./trace.ts";
 
 /** The movements that are read in each direction. */
 export const CHAIN_MOVEMENTS = { default: 2_000, max: 20_000 } as const;
 const PARALLEL_NAMES = 8;
+const MATCHES_SHOWN_MAX = 10;
 
 export interface ChainNode {
   /** A record's id. A company has one node as a supplier, and another as a customer. */
@@ -37,8 +46,22 @@ export interface Delivery extends Pick<TraceEdge, "kind" | "quantity" | "unit"> 
   readonly shipment: ChainNode | undefined;
 }
 
+/** What one customer has got of one product, and has not returned. */
+export interface CustomerGoods {
+  readonly customer: ChainNode;
+  readonly product: string;
+  /** Absent if the trace is incomplete, because a sum of only some deliveries would mislead. */
+  readonly quantity: number | undefined;
+  readonly unit: string;
+}
+
 export interface SupplyChain {
+  /** The first of `roots`, which names the chain. */
   readonly root: ChainNode;
+  /** For a batch, the lots in which the company made or received it. */
+  readonly roots: readonly ChainNode[];
+  /** For a whole batch: the lots from which the ledger spreads a recall to all of it. */
+  readonly origins: readonly string[] | undefined;
   readonly nodes: ReadonlyMap<string, ChainNode>;
   readonly movements: readonly Movement[];
   readonly deliveries: readonly Delivery[];
@@ -47,6 +70,8 @@ export interface SupplyChain {
 }
 
 export const CHAIN_GAPS = {
+  lot: "It covers only one lot, and not the rest of its batch.",
+  batch: "The node did not list all lots of the batch.",
   limit: "There are more movements than were read.",
   hidden: "Some records are private to others, and the trace stops at them.",
   partner: "A partner has too many movements to follow. Ask it which of its deliveries contain your goods.",
@@ -111,7 +136,7 @@ class ChainBuilder {
     for (const [at, to] of path.slice(1).entries())
       this.add({ from: must(path[at], "the previous stop"), to, kind, quantity, unit }, path.join());
     // OP-5: a partner that has returned everything, such as a subcontractor, has no goods to recall.
-    const kept = kind === "deliveredOutside" ? goods.record?.delivery?.kept : undefined;
+    const kept = kind === "deliveredOutside" ? goods.record?.delivery?.kept : edge.kept;
     if (company?.kind !== "customer" || kept === 0) return;
     const held = quantity && Math.min(quantity, kept ?? quantity);
     this.deliveries.push({ customer: company, goods, shipment: next, kind, quantity: held, unit });
@@ -158,41 +183,105 @@ async function readNames(client: TaskClient, records: readonly TraceNode[]) {
   return names;
 }
 
-/** `goods` must name one record, as for `traceRecords`. */
+function gapsOf(traces: readonly Trace[]): SupplyChain["gaps"] {
+  const nodes = traces.flatMap((it) => [...it.nodes.values()]);
+  const edges = nodes.flatMap((it) => it.edges);
+  const known = new Set(nodes.map((it) => it.id));
+  return [
+    traces[0]?.gap ?? (false as const),
+    nodes.some((it) => it.next !== undefined) && ("limit" as const),
+    edges.some((it) => it.record !== undefined && !known.has(it.record)) && ("hidden" as const),
+    edges.some((it) => it.kind === "cameBack" && it.record === undefined) && ("partner" as const),
+    traces.some((it) => !it.isComplete) && ("pruned" as const),
+  ].filter((it) => it !== false);
+}
+
+async function chainOf(client: TaskClient, forward: Trace, backward?: Trace): Promise<SupplyChain> {
+  const traces = backward ? [forward, backward] : [forward];
+  const builder = new ChainBuilder(
+    await readNames(
+      client,
+      traces.flatMap((it) => [...it.nodes.values()]),
+    ),
+  );
+  // A record in both traces keeps its forward edges.
+  for (const it of traces.toReversed()) builder.addRecords(it);
+  // A recall names the jobs of declared batches, so they remain as records, but are not drawn.
+  if (backward) builder.addMovements(withoutImplicitJobs(backward), "backward");
+  builder.addMovements(withoutImplicitJobs(forward), "forward");
+  const { nodes, deliveries, movements } = builder;
+  const roots = forward.roots.map((it) => must(nodes.get(it), "a traced record"));
+  for (const it of roots) if (it.kind === "shipment") builder.addContents(it);
+  return {
+    root: must(roots[0], "the traced record"),
+    roots,
+    origins: forward.origins,
+    nodes,
+    deliveries,
+    movements: [...movements.values()],
+    gaps: gapsOf(traces),
+  };
+}
+
+/** For example "HEAT-1, BRASS, from Acme Metals". */
+async function describeMatch(client: TaskClient, id: string): Promise<string> {
+  const { nodes } = await traceFrom(client, { roots: [id] }, { direction: "backward", limit: 1 });
+  const { name, version, outsideSupplier, edges = [] } = nodes.get(id) ?? {};
+  const partner = edges.find((it) => it.partner)?.partner;
+  const supplier = outsideSupplier ?? (partner && (await participantName(client, partner)));
+  const parts = [name, version && (await versionTitle(client, version)), supplier && `from ${supplier}`];
+  return `  ${id}  ${parts.filter(Boolean).join(", ")}`;
+}
+
+/** `goods` must name one batch or other record, as for `traceRecords`. */
 export async function readSupplyChain(
   client: TaskClient,
   goods: string,
-  limit: number = CHAIN_MOVEMENTS.default,
+  { limit = CHAIN_MOVEMENTS.default, isSingleLot }: Pick<TraceOptions, "limit" | "isSingleLot"> = {},
 ): Promise<SupplyChain> {
-  const forward = await traceRecords(client, goods, { direction: "forward", limit, isStartProven: true });
-  const [start, ...others] = forward.roots;
-  if (start === undefined || others.length > 0)
-    throw new InputError(
-      `${forward.roots.length} records match ${JSON.stringify(goods)}`,
-      ["Give one of these ids:", ...forward.roots].join("\n"),
+  const options = { limit, isSingleLot, isStartProven: true };
+  const forward = await traceRecords(client, goods, { ...options, direction: "forward" });
+  const { matches = [], roots } = forward;
+  if (matches.length > 1) {
+    const lines = await Promise.all(
+      matches.slice(0, MATCHES_SHOWN_MAX).map((it) => describeMatch(client, it)),
     );
-  const backward = await traceRecords(client, start, { direction: "backward", limit });
-  const builder = new ChainBuilder(
-    await readNames(client, [...forward.nodes.values(), ...backward.nodes.values()]),
+    throw new InputError(
+      `${JSON.stringify(goods)} matches ${matches.length} different batches or shipments`,
+      ["Give one of these ids:", ...lines].join("\n"),
+      "AMBIGUOUS",
+    );
+  }
+  return await chainOf(client, forward, await traceFrom(client, { roots }, { limit, direction: "backward" }));
+}
+
+/** Who has the traced goods, or products that contain them. */
+export function customersOf(chain: SupplyChain): readonly CustomerGoods[] {
+  const affected = new Set(downstreamOf(chain, chain.roots));
+  const deliveries = chain.deliveries.filter((it) => affected.has(it.goods));
+  const productOf = ({ goods }: Delivery) => goods.product ?? goods.name;
+  const groups = Map.groupBy(deliveries, (it) =>
+    JSON.stringify([it.customer.key, it.goods.record?.version?.join(), productOf(it), it.unit]),
   );
-  // A record in both traces keeps its forward edges.
-  builder.addRecords(backward);
-  builder.addRecords(forward);
-  // A recall names the jobs of declared batches, so they remain as records, but are not drawn.
-  builder.addMovements(withoutImplicitJobs(backward), "backward");
-  builder.addMovements(withoutImplicitJobs(forward), "forward");
-  const { nodes, deliveries, movements } = builder;
-  const root = must(nodes.get(start), "the traced record");
-  if (root.kind === "shipment") builder.addContents(root);
-  const all = [...nodes.values()];
-  const edges = [...forward.nodes.values(), ...backward.nodes.values()].flatMap((it) => it.edges);
-  const gaps = [
-    all.some((it) => it.hasMore) && ("limit" as const),
-    all.some((it) => it.kind === "hidden") && ("hidden" as const),
-    edges.some((it) => it.kind === "cameBack" && it.record === undefined) && ("partner" as const),
-    !forward.isComplete && ("pruned" as const),
-  ].filter((it) => it !== false);
-  return { root, nodes, deliveries, movements: [...movements.values()], gaps };
+  return Array.from(groups.values(), (all) => {
+    const first = must(all[0], "a delivery");
+    const isKnown = chain.gaps.length === 0 && all.every((it) => it.quantity !== undefined);
+    const quantity = isKnown ? all.reduce((sum, it) => sum + (it.quantity ?? 0), 0) : undefined;
+    return { customer: first.customer, product: productOf(first), quantity, unit: first.unit ?? "" };
+  });
+}
+
+/** For example "70 pcs of VALVE". */
+export function describeCustomerGoods({ product, quantity, unit }: CustomerGoods): string {
+  return quantity === undefined ? product : `${quantityText(quantity, unit)} of ${product}`;
+}
+
+/** One direction of a trace, as a user sees it. Only a forward trace of more than one piece has customers. */
+export async function traceGoods(client: TaskClient, subject: string, options: TraceOptions) {
+  const trace = await traceRecords(client, subject, options);
+  const hasCustomers = options.direction === "forward" && trace.position === undefined;
+  const customers = hasCustomers ? customersOf(await chainOf(client, trace)) : undefined;
+  return { ...withoutImplicitJobs(trace), customers, gaps: gapsOf([trace]) };
 }
 
 /** The lots, jobs and units that contain the goods of `starts`. The search does not continue after an `isEnd`. */
@@ -210,13 +299,12 @@ export function downstreamOf(
   return [...reached].filter((it) => it.kind !== "shipment");
 }
 
-/** The ids of lots with more of the same goods: the lot that the root was split from, or others of its batch. */
-export async function findRelatedLots(client: TaskClient, chain: SupplyChain): Promise<readonly string[]> {
-  const { root, movements } = chain;
-  const sameBatch = root.kind === "batch" ? await findLots(client, root.record?.name ?? "") : [];
-  const parents = movements.filter((it) => it.to === root.key && it.kind === "split").map((it) => it.from);
-  const covered = new Set(downstreamOf(chain, [root]).map((it) => it.key));
-  return [...new Set([...sameBatch.map((it) => idToText("lot", it)), ...parents])].filter(
-    (it) => !covered.has(it),
-  );
+/** One lot of each other batch that has the root's part and number, such as that of another outside supplier. */
+export async function findNamesakes(client: TaskClient, chain: SupplyChain): Promise<readonly string[]> {
+  const { name = "", version } = chain.root.record ?? {};
+  if (chain.root.kind !== "batch" || chain.origins === undefined) return [];
+  return (await findBatches(client, name)).lots
+    .filter((it) => it.record.version?.join() === version?.join())
+    .map((it) => idToText("lot", it.id))
+    .filter((it) => !chain.nodes.has(it));
 }

@@ -1,6 +1,7 @@
 /** Traces goods forwards to their customers, or backwards to their suppliers. A trace is not proven. */
 import {
   getTrace,
+  NAMES_MAX,
   SEARCH_PAGE_MAX,
   type SerialItem,
   TRACE_RECORDS_MAX,
@@ -25,14 +26,15 @@ import {
   unitOfPiece,
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
-import { candidates } from "../records/names.ts";
+import { provenBatchesOf } from "../records/batch-identity.ts";
+import { candidates, preferUnreversed } from "../records/names.ts";
 import { findOutsideDelivery, resolveBatchLabel, resolveUnit } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
 import { findSerial, findSerials } from "../records/serial-lookup.ts";
 import { readWarnings } from "../records/warnings.ts";
-import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { positionsOf } from "./pieces.ts";
+import { type BatchScope, findBatchScope, reportedBatchesOf } from "./whole-batch.ts";
 
 export const TRACE_EDGES_DEFAULT = 1_000;
 
@@ -44,12 +46,11 @@ export interface TraceOptions {
   readonly limit?: number;
   /** A recall must not start from a serial number, because the node chooses the lot for it. */
   readonly isStartProven?: boolean;
+  /** Starts at only the named lot, instead of its whole batch. */
+  readonly isSingleLot?: boolean | undefined;
 }
 
-export interface Trace {
-  /** Present if the subject is a serial number. */
-  readonly item?: SerialItem | undefined;
-  readonly roots: readonly string[];
+export interface Trace extends Start {
   /** By id. An edge can lead to a record that the caller may not see, which is absent here. */
   readonly nodes: ReadonlyMap<string, TraceNode & { readonly warnings: readonly Warning[] }>;
   /** False if the node lacks early blocks, and so the movements in them. */
@@ -57,8 +58,15 @@ export interface Trace {
 }
 
 interface Start {
-  readonly item?: SerialItem;
+  /** Present if the subject is a serial number. */
+  readonly item?: SerialItem | undefined;
   readonly roots: readonly string[];
+  /** One id for each batch or other record that the subject names, if it can name several. */
+  readonly matches?: readonly string[];
+  /** For whole batches: the lots from which the ledger spreads a recall to all of them. */
+  readonly origins?: readonly string[] | undefined;
+  /** Why the roots may not lead to the whole batch. */
+  readonly gap?: "lot" | "batch" | undefined;
   readonly position?: number | undefined;
 }
 
@@ -93,17 +101,39 @@ export async function batchNumbersOf(client: TaskClient, job: Id<"job">, limit: 
   return { numbers, hasMore: numbers.length !== node?.edges.length || node.next !== undefined };
 }
 
-/** A batch number names the batch's first lot for its maker, and the received lots for a customer. */
-export async function findLots(client: TaskClient, text: string): Promise<readonly Id<"lot">[]> {
-  const found = await candidates(client, lots, text);
-  if (text.startsWith("lot1")) return found.map((it) => it.id);
-  const roots: Id<"lot">[] = [];
-  for (const { id, record } of found) {
-    const { batch, parents } = record;
-    if (batch !== undefined && (await client.get(lots, batch).catch(ignoreDenial))) roots.push(batch);
-    else if (!parents.some((parent) => found.some((it) => equalBytes(it.id, parent)))) roots.push(id);
-  }
-  return roots;
+/** One lot of each batch that a name matches. Anyone can choose any name, so the caller's own batches hide all others. */
+export async function findBatches(client: TaskClient, text: string) {
+  const all = await candidates(client, lots, text);
+  const found = (await preferUnreversed(client, [...all])).toReversed();
+  const ids = found.map((it) => it.id);
+  const [reported, texts] = [await reportedBatchesOf(client, ids), ids.map((it) => idToText("lot", it))];
+  const isOwn = (at: number) => reported[at] !== texts[at];
+  const hasOwn = ids.some((_, at) => isOwn(at));
+  const keys = hasOwn ? reported : await provenBatchesOf(client, ids);
+  const isWanted = ({ record }: (typeof found)[number], at: number) =>
+    hasOwn ? isOwn(at) : !record.parents.some((it) => texts.includes(idToText("lot", it)));
+  const wanted = found.flatMap((it, at) => (isWanted(it, at) ? [{ ...it, key: keys[at] }] : []));
+  const first = [...Map.groupBy(wanted, (it) => it.key).values()].flatMap((it) => it.slice(0, 1));
+  // A node lists each batch before the further lots of any, so only the batches themselves can fill the list.
+  return { lots: first, isComplete: all.length < NAMES_MAX || first.length === 1 };
+}
+
+async function startOfLots(
+  client: TaskClient,
+  ids: readonly Id<"lot">[],
+  { isSingleLot }: TraceOptions,
+): Promise<Start> {
+  const textsOf = (all: readonly Id<"lot">[]) => [...new Set(all.map((it) => idToText("lot", it)))];
+  const matches = textsOf(ids);
+  if (isSingleLot) return { roots: matches, matches, gap: "lot" };
+  const scopes: BatchScope[] = [];
+  for (const id of ids) scopes.push(await findBatchScope(client, id));
+  return {
+    roots: textsOf(scopes.flatMap((it) => it.entries)),
+    origins: textsOf(scopes.flatMap((it) => it.origins)),
+    matches,
+    gap: scopes.every((it) => it.isComplete) ? undefined : "batch",
+  };
 }
 
 /**
@@ -168,29 +198,45 @@ async function shipmentsOfPurchase(client: TaskClient, reference: string): Promi
   return found;
 }
 
-/** The records that a subject of `traceGoods` names. There may be none. */
-export async function findTraceStart(
-  client: TaskClient,
-  text: string,
-  { direction, isStartProven }: TraceOptions,
-): Promise<Start> {
-  // A full id need not be readable, because sold goods can still be traced.
-  if (/^(?:lot|job|unit|ship)1/.test(text) && !isRejection(fromBech32m(text))) return { roots: [text] };
-  const label = await resolveBatchLabel(client, text);
-  if (label !== undefined)
-    return "piece" in label
-      ? await startOfPiece(client, label.piece, direction)
-      : { roots: [idToText("lot", label.batch)] };
-  const named = [
-    ...(await findLots(client, text)).map((it) => idToText("lot", it)),
+async function startOfName(client: TaskClient, text: string, options: TraceOptions): Promise<Start> {
+  const found = await findBatches(client, text);
+  const start = await startOfLots(
+    client,
+    found.lots.map((it) => it.id),
+    options,
+  );
+  const others = [
     ...(await candidates(client, shipments, text)).map((it) => idToText("ship", it.id)),
     ...(text.startsWith("job1") ? await candidates(client, jobs, text) : []).map((it) =>
       idToText("job", it.id),
     ),
   ];
-  if (named.length === 0)
-    named.push(...(await deliveredLotsOf(client, text)), ...(await shipmentsOfPurchase(client, text)));
-  if (named.length > 0) return { roots: [...new Set(named)] };
+  if (start.roots.length + others.length === 0)
+    return {
+      roots: [...(await deliveredLotsOf(client, text)), ...(await shipmentsOfPurchase(client, text))],
+    };
+  return {
+    ...start,
+    roots: [...start.roots, ...others],
+    matches: [...(start.matches ?? []), ...others],
+    gap: start.gap ?? (found.isComplete ? undefined : "batch"),
+  };
+}
+
+/** The records that a subject names. A lot stands for its whole batch. There may be none. */
+async function findStart(client: TaskClient, text: string, options: TraceOptions): Promise<Start> {
+  const { direction, isStartProven } = options;
+  // A full id need not be readable, because sold goods can still be traced.
+  const lot = idFromText("lot", text);
+  if (!isRejection(lot)) return await startOfLots(client, [lot], options);
+  if (/^(?:job|unit|ship)1/.test(text) && !isRejection(fromBech32m(text))) return { roots: [text] };
+  const label = await resolveBatchLabel(client, text);
+  if (label !== undefined)
+    return "piece" in label
+      ? await startOfPiece(client, label.piece, direction)
+      : await startOfLots(client, [label.batch], options);
+  const named = await startOfName(client, text, options);
+  if (named.roots.length > 0) return named;
   const item = isStartProven ? undefined : await findSerial(client, text);
   if (item !== undefined) return await startOfItem(client, item, direction);
   try {
@@ -204,7 +250,10 @@ export async function findTraceStart(
 async function findPosition(client: TaskClient, { roots }: Start, piece: string): Promise<number> {
   const lot = idFromText("lot", roots[0] ?? "");
   if (isRejection(lot) || roots.length > 1)
-    throw new InputError("a piece is traced from one lot", "Give the id of the lot that held it.");
+    throw new InputError(
+      "a piece is traced from one lot",
+      "Give its serial number alone, or the id of the lot that held it.",
+    );
   const batch = (await client.get(lots, lot).catch(ignoreDenial))?.batch ?? lot;
   const { items } = await findSerials(client, piece);
   const known = items.find((it) => it.batch !== undefined && equalBytes(it.batch, batch))?.position;
@@ -282,29 +331,56 @@ async function namePartners(client: TaskClient, nodes: Map<string, TraceNode>): 
   }
 }
 
-/** `subject` is an id, a label, a material, or a part, batch, serial, order or delivery-note number. */
-export async function traceRecords(
-  client: TaskClient,
-  subject: string,
-  options: TraceOptions,
-): Promise<Trace> {
-  const start = await findTraceStart(client, subject, options);
-  const position =
-    options.piece === undefined ? start.position : await findPosition(client, start, options.piece);
-  const { nodes, isComplete } = await readGraph(client, { ...start, position }, options);
-  if (nodes.size === 0)
-    throw new InputError(
-      `no lot, piece, unit or shipment of yours matches ${JSON.stringify(subject)}`,
-      "Give a batch, serial, order or delivery-note number, or a label. A lot that you have sold needs its full id.",
-      "NOT_FOUND",
-    );
+/** Leaves out the roots to which an earlier one leads, such as goods that a customer has returned. */
+function independentRoots(
+  roots: readonly string[],
+  nodes: ReadonlyMap<string, TraceNode>,
+): readonly string[] {
+  const reached = new Set<string>();
+  return roots.filter((root) => {
+    if (reached.has(root) || !nodes.has(root)) return false;
+    const queue = [root];
+    for (const id of queue)
+      for (const { record = "" } of nodes.get(id)?.edges ?? [])
+        if (!reached.has(record) && reached.add(record)) queue.push(record);
+    return true;
+  });
+}
+
+export async function traceFrom(client: TaskClient, start: Start, options: TraceOptions): Promise<Trace> {
+  const { nodes, isComplete } = await readGraph(client, start, options);
   await namePartners(client, nodes);
   const warnings = await readWarnings(client.api, [...nodes.keys()]);
   const traced = new Map<string, TraceNode & { warnings: Warning[] }>(
     [...nodes].map(([id, node]) => [id, { ...node, warnings: [] }]),
   );
   for (const it of warnings) traced.get(it.record)?.warnings.push(it);
-  return { item: start.item, roots: start.roots.filter((it) => nodes.has(it)), nodes: traced, isComplete };
+  return { ...start, roots: independentRoots(start.roots, nodes), nodes: traced, isComplete };
+}
+
+/** `subject` is an id, a label, a material, or a part, batch, serial, order or delivery-note number. */
+export async function traceRecords(
+  client: TaskClient,
+  subject: string,
+  options: TraceOptions,
+): Promise<Trace> {
+  const { piece } = options;
+  const start = await findStart(
+    client,
+    subject,
+    piece === undefined ? options : { ...options, isSingleLot: true },
+  );
+  const ofPiece = piece !== undefined && {
+    position: await findPosition(client, start, piece),
+    gap: undefined,
+  };
+  const trace = await traceFrom(client, { ...start, ...ofPiece }, options);
+  if (trace.nodes.size > 0) return trace;
+  throw new InputError(
+    `no lot, piece, unit or shipment of yours matches ${JSON.stringify(subject)}`,
+    "Give a batch, serial, order or delivery-note number, or a label. A lot that you have sold needs its full id.",
+    "NOT_FOUND",
+  );
 }
 
 function edgesPast(skipped: ReadonlyMap<string, TraceNode>, node: TraceNode): readonly TraceEdge[] {
@@ -313,25 +389,6 @@ function edgesPast(skipped: ReadonlyMap<string, TraceNode>, node: TraceNode): re
     if (job === undefined) return [edge];
     // Backwards, the job's edges lead to the inputs. Forwards, its only edge leads to the batch.
     return edge.kind === "made" ? job.edges : job.edges.map(({ record }) => ({ ...edge, record }));
-  });
-}
-
-/** Like `withoutImplicitJobs`, for one level of the graph. A job remains if its inputs do not fit the page. */
-export async function skipImplicitJobs(
-  client: TaskClient,
-  nodes: readonly TraceNode[],
-  direction: TraceDirection,
-): Promise<readonly TraceNode[]> {
-  const ids = nodes
-    .flatMap((it) => it.edges)
-    .flatMap(({ record }) => (record?.startsWith("job1") ? record : []));
-  const implicit = new Map<string, TraceNode>();
-  for (const some of batchesOf([...new Set(ids)], TRACE_RECORDS_MAX))
-    for (const it of (await readNodes(client, some, { direction, limit: SEARCH_PAGE_MAX })).items)
-      if (it.isImplicit && it.next === undefined) implicit.set(it.id, it);
-  return nodes.map((node) => {
-    const edges = edgesPast(implicit, node);
-    return edges.length > SEARCH_PAGE_MAX ? node : { ...node, edges };
   });
 }
 
@@ -345,9 +402,4 @@ export function withoutImplicitJobs(trace: Trace): Trace {
     return [id, { ...node, edges, next: node.next ?? (isCut ? edges.length : undefined) }] as const;
   });
   return { ...trace, nodes: new Map(nodes) };
-}
-
-/** The trace as a user sees it. */
-export async function traceGoods(client: TaskClient, subject: string, options: TraceOptions): Promise<Trace> {
-  return withoutImplicitJobs(await traceRecords(client, subject, options));
 }

@@ -27,11 +27,15 @@ import {
   CHAIN_GAPS,
   CHAIN_MOVEMENTS,
   type ChainNode,
+  customersOf,
   type Delivery,
+  describeCustomerGoods,
   downstreamOf,
+  findNamesakes,
   readSupplyChain,
   type SupplyChain,
 } from "../production/supply-chain.ts";
+import { singleLotField } from "../production/whole-batch.ts";
 import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
@@ -49,6 +53,9 @@ import { describeRecallSource, recallReasonField, requireRecallReason } from "./
 const STEP_RECALLS_MAX = 16;
 const NAMED_MAX = 8;
 const UNPROVEN = "This list comes from the node without proof. Check it against your own records.";
+const ONLY_SHIPMENT = "This covers the shipped goods, and not the rest of their batches.";
+const NAMESAKE =
+  "Another batch has the same part and number, and was not traced. If you imported it later, the recall marks it too.";
 const MAY_BE_INCOMPLETE =
   "The node cannot prove that this list is complete. Check it against your own records.";
 
@@ -70,12 +77,12 @@ function isInStock({ kind, record }: ChainNode): boolean {
   return statuses.includes(record?.status ?? "");
 }
 
-/** What a defect in the chain's root means for a company. */
+/** What a defect in the chain's roots means for a company. */
 export function impactOf(chain: SupplyChain, company: Id<"acct">): Impact {
   const me = idToText("acct", company);
   const canRecall = (it: ChainNode) => it.record?.producers.includes(me) ?? false;
-  const affected = downstreamOf(chain, [chain.root]);
-  const sources = downstreamOf(chain, [chain.root], canRecall).filter(canRecall);
+  const affected = downstreamOf(chain, chain.roots);
+  const sources = downstreamOf(chain, chain.roots, canRecall).filter(canRecall);
   const [all, covered] = [new Set(affected), new Set(downstreamOf(chain, sources))];
   const deliveries = chain.deliveries.filter((it) => all.has(it.goods));
   const stock = affected.filter((it) => it.record?.owner === me && isInStock(it));
@@ -86,7 +93,10 @@ export function impactOf(chain: SupplyChain, company: Id<"acct">): Impact {
 }
 
 const TRACE_FIELDS = {
-  goods: field.text("Defective goods", "A lot, batch, unit or shipment, by its name or id").positional(),
+  goods: field
+    .text("Defective goods", "A batch, unit or shipment, by its name or id. A lot stands for its whole batch")
+    .positional(),
+  isSingleLot: singleLotField,
   limit: field
     .integer("Limit", "The most movements to follow", 1, CHAIN_MOVEMENTS.max)
     .default(`${CHAIN_MOVEMENTS.default}`)
@@ -101,20 +111,21 @@ interface Plan {
 /** A resumed run gets the same records, although its first steps have changed the trace. */
 async function rememberPlan(
   client: TaskClient,
-  { goods, limit }: Values<typeof TRACE_FIELDS>,
+  { goods, limit, isSingleLot }: Values<typeof TRACE_FIELDS>,
   run: Run,
-  choose: (impact: Impact) => Plan | InputError,
+  choose: (impact: Impact, chain: SupplyChain) => Plan | InputError | Promise<Plan | InputError>,
   check?: (client: TaskClient, chain: SupplyChain, plan: Plan) => Promise<void>,
 ): Promise<Plan> {
   // A tab that was closed at the confirmation leaves a plan, which lacks the goods made since.
   if (client.options.idempotencyKey === undefined) await run.removeIfWithoutEffects();
   const saved = await run.remember("plan", async () => {
     client.progress({ message: "Tracing the goods" });
-    const chain = await readSupplyChain(client, goods, limit);
-    const plan = choose(impactOf(chain, await client.me()));
+    const chain = await readSupplyChain(client, goods, { limit, isSingleLot });
+    const plan = await choose(impactOf(chain, await client.me()), chain);
     const gaps = chain.gaps.map((it) => `The trace is incomplete. ${CHAIN_GAPS[it]}`);
+    if (chain.root.kind === "shipment") gaps.push(ONLY_SHIPMENT);
     if (plan instanceof InputError)
-      throw chain.gaps.every((it) => it === "hidden")
+      throw chain.gaps.every((it) => it === "hidden" || it === "lot")
         ? plan
         : new InputError("nothing was found, but goods may be missing", gaps.join(" "));
     await check?.(client, chain, plan);
@@ -197,21 +208,39 @@ export const quarantineAffected = task({
   report: ({ result }) => [`Put ${counted(result.count, "lot")} in quarantine.`, ...result.notes].join(" "),
 });
 
-function planRecalls({ sources, deliveries, resold }: Impact): Plan | InputError {
+/** An incomplete trace gives no number of customers, because "0 customers" would be a false assurance. */
+async function describeCustomers(chain: SupplyChain): Promise<string> {
+  const all = customersOf(chain);
+  const named = await listOf(all, (it) => `${it.customer.name} (${describeCustomerGoods(it)})`);
+  if (chain.gaps.length > 0)
+    return `${named && `Customers include ${named}. `}Some customers may be missing.`;
+  const count = new Set(all.map((it) => it.customer)).size;
+  return count === 0
+    ? "No customer has these goods."
+    : `The goods went to ${counted(count, "direct customer")}: ${named}.`;
+}
+
+async function planRecalls(
+  client: TaskClient,
+  { sources, resold }: Impact,
+  chain: SupplyChain,
+): Promise<Plan | InputError> {
   if (sources.length === 0)
     return new InputError(
       "you did not make these goods, or anything from them",
       "Ask their supplier or certifier to recall them.",
       "NOT_YOURS",
     );
-  const customersOf = (all: readonly Delivery[]) =>
-    counted(new Set(all.map((it) => it.customer)).size, "direct customer");
-  const notes = [`The goods went to ${customersOf(deliveries)}.`];
+  const notes = [await describeCustomers(chain)];
   if (resold.length > 0)
     notes.push(
-      `Your recall does not reach the goods that you resold to ${customersOf(resold)}. Ask your supplier to recall them.`,
+      `Your recall does not reach the goods that you resold to ${await listOf([...new Set(resold.map((it) => it.customer))], (it) => it.name)}. Ask your supplier to recall them.`,
     );
-  return { ids: sources.map((it) => it.key), notes };
+  if ((await findNamesakes(client, chain)).length > 0) notes.push(NAMESAKE);
+  const others = sources.filter((it) => !chain.roots.includes(it));
+  // One recall of a batch's origin reaches all its deliveries. One for each would mark the goods several times.
+  const origins = others.length < sources.length ? chain.origins : undefined;
+  return { ids: [...(origins ?? []), ...(origins ? others : sources).map((it) => it.key)], notes };
 }
 
 /** Unlike a quarantine, a wrong recall is public and reaches customers. */
@@ -258,7 +287,7 @@ export const recallAffected = task({
   title: "Recall affected goods",
   summary: "Recall all your products that are defective or contain defective goods",
   details:
-    "Only its producer can recall a lot. For a lot that you bought, this opens one recall for everything that you made from it.",
+    "Only its producer can recall a batch. For a batch that you bought, this opens one recall for everything that you made from it.",
   examples: ['HEAT-88 --reason "The steel is too soft" --as mia'],
   input: {
     ...TRACE_FIELDS,
@@ -274,7 +303,7 @@ export const recallAffected = task({
       client,
       input,
       run,
-      planRecalls,
+      (impact, chain) => planRecalls(client, impact, chain),
       input.unproven ? undefined : requireProof,
     );
     const single = idsOf("lot", plan).map((id) => ({ kind: "lot", id }) as const);

@@ -62,13 +62,14 @@ async function shippedGoods(client: TaskClient, id: string): Promise<readonly st
   );
 }
 
-/** The `candidates` for which no proven record shows that they contain the chain's root. */
+/** The `candidates` for which no proven record shows that they contain one of the chain's roots. */
 export async function withoutProof(
   client: TaskClient,
-  { root, nodes, movements }: SupplyChain,
+  { roots, origins: firstLots = [], nodes, movements }: SupplyChain,
   candidates: readonly string[],
 ): Promise<readonly string[]> {
-  const proven = new Set([root.key, ...(await shippedGoods(client, root.key))]);
+  const proven = new Set([...firstLots, ...roots.map((it) => it.key)]);
+  for (const { key } of roots) for (const id of await shippedGoods(client, key)) proven.add(id);
   const links: { readonly input: string; readonly output: string }[] = [];
   const [queue, seen] = [candidates.filter((it) => !proven.has(it)), new Set([...proven, ...candidates])];
   const origins = new Map(movements.filter((it) => it.kind === "converted").map((it) => [it.to, it.from]));

@@ -9,12 +9,12 @@ import {
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { describeMark, isQualityCause, type Recall, recallFunds, recalls, units } from "@touchmark/state";
-import { withItemNames } from "../production/lot-items.ts";
 import { entityList, statusesOf } from "../reads/entity-list.ts";
 import type { Badge, Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { pageFields, statusField, subjectField } from "../reads/read-fields.ts";
+import { withItemNames } from "../records/lot-items.ts";
 import { collectPages } from "../records/pages.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -206,9 +206,9 @@ export const showRecall = read({
     remedies: out
       .notes(
         "",
-        ({ progress: it }) =>
+        ({ progress: it, record }) =>
           it && [
-            it.units > 0 && describeCompletion(it),
+            it.units > 0 && !record.isSpreading && describeCompletion(it),
             it.overall?.lots !== undefined &&
               `Among all holders, ${it.overall.lots}% of the lots are in quarantine.`,
             it.overall?.units !== undefined &&

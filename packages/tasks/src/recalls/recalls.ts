@@ -3,7 +3,7 @@
 import { getRecallProgress, type RecallProgress } from "@touchmark/api";
 import { allItems, InputError, op, withinRateLimit } from "@touchmark/client";
 import { shortId, timeFromText, timeToText } from "@touchmark/client/text";
-import { type Id, idToText, Nanos, utf8Length } from "@touchmark/core";
+import { equalBytes, type Id, idToText, must, Nanos, utf8Length } from "@touchmark/core";
 import {
   batches,
   certificates,
@@ -27,6 +27,7 @@ import { makerField, unitField } from "../fields/units.ts";
 import { partField, versionField } from "../fields/version.ts";
 import { documentDigest } from "../files/documents.ts";
 import { batchNumbersOf, isProducerOf } from "../production/trace.ts";
+import { findBatchScope, reportedBatchesOf, singleLotField } from "../production/whole-batch.ts";
 import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
@@ -34,6 +35,7 @@ import { waitForSpread } from "../records/recall-spread.ts";
 import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
 import { suggest } from "../runtime/task.ts";
 
@@ -117,11 +119,12 @@ function timeField(label: string, hint: string, ofDay: "start" | "end") {
 const SOURCE_FIELDS = {
   lot: field
     .record(lots, {
-      hint: "A lot that you supplied, by its id, material or batch number",
+      hint: "A batch that you supplied, by its number, its material or the id of any of its lots",
       where: async (_, { client }, id) => (await unlessUnreadable(isProducerOf(client, id))) ?? false,
-      find: (text, { client }) => resolveAnyLot(client, text),
+      find: (text, { client }) => resolveAnyLot(client, text, { batchesOf: reportedBatchesOf }),
     })
     .optional(),
+  isSingleLot: singleLotField,
   part: partField({ hint: "One revision of your part, as NUMBER or NUMBER@REVISION" }).optional(),
   design: versionField({ hint: "A version of your design, by its title or id" }).optional(),
   job: field.record(jobs, { hint: "A job that you ran, or that made your design" }).optional(),
@@ -169,6 +172,20 @@ function sourceOf({
   );
 }
 
+/** The lots whose recall reaches the whole batch. A caller that did not produce the batch may recall only the lot. */
+async function originsToRecall(client: TaskClient, id: Id<"lot">): Promise<readonly Id<"lot">[]> {
+  const scope = await findBatchScope(client, id);
+  const version = (await getIfReadable(client, lots, id))?.version;
+  const own: Id<"lot">[] = [];
+  for (const origin of scope.origins) {
+    // RC-1: the owner of a part may recall a contractor's batch, although it cannot trace the first lot.
+    const isSamePart =
+      version !== undefined && (await client.get(batches, origin))?.version.join() === version.join();
+    if (isSamePart || equalBytes(origin, id) || (await isProducerOf(client, origin))) own.push(origin);
+  }
+  return own.length > 0 ? own : [id];
+}
+
 export const recallReasonField = field.text(
   "Reason",
   "The defect and what holders should do. Every affected passport shows it",
@@ -210,25 +227,32 @@ export const createRecall = task({
       .under("As a certifier"),
   },
   async execute(client, input, run) {
-    const [source, { reason, certificates: own = [] }] = [sourceOf(input), input];
+    const [named, { reason, certificates: own = [] }] = [sourceOf(input), input];
     requireRecallReason(reason);
+    // A certificate gives authority over only its own subject.
+    const isWholeBatch = named.kind === "lot" && !input.isSingleLot && own.length === 0;
+    const sources: readonly RecallSource[] = isWholeBatch
+      ? (await originsToRecall(client, named.id)).map((id) => ({ kind: "lot", id }))
+      : [named];
+    const source = must(sources[0], "a source");
     const receipt = await run.submit("create", async () => {
       const notes = [`The passport of every affected unit will say: ${reason}`];
+      if (input.isSingleLot) notes.push("This covers only one lot, and not the rest of its batch.");
       await client.confirm({
         title: `Recall ${await describeRecallSource(client, source)}`,
         lines: [],
         notes,
       });
       const notice = input.notice && (await documentDigest(input.notice));
-      return op("recall.open", { source, reason, notice, certificates: own });
+      return sources.map((it) => op("recall.open", { source: it, reason, notice, certificates: own }));
     });
-    const { recall } = receipt.event("recall.opened");
-    return { recall, isSpreading: await waitForSpread(client, recall) };
+    const { recall } = must(receipt.eventsOf("recall.opened")[0], "an opened recall");
+    return { recall, source, isSpreading: await waitForSpread(client, recall) };
   },
-  async report({ client, input, result }) {
+  async report({ client, result }) {
     const recall = idToText("rcll", result.recall);
     return {
-      message: `Recalled ${await describeRecallSource(client, sourceOf(input))}.`,
+      message: `Recalled ${await describeRecallSource(client, result.source)}.`,
       next: [suggest("service.recall.show", recall), suggest("service.recall.fund", recall)],
     };
   },
@@ -259,10 +283,10 @@ export async function readRecallProgress(
 
 const AVERAGED_RECALLS_MAX = 16;
 
-/** RC-16: the issuer gets no counts, so each recall has the same weight. Others' recalls have no rates. */
+/** RC-16: the issuer gets no counts, so each recall has the same weight. Undefined unless each has a rate. */
 export async function readAverageProgress({ api, signal }: TaskClient, ids: readonly Id<"rcll">[]) {
   const rates: NonNullable<RecallProgress["overall"]>[] = [];
-  for (const id of ids.slice(0, AVERAGED_RECALLS_MAX)) {
+  for (const id of ids.length > AVERAGED_RECALLS_MAX ? [] : ids) {
     const { overall } = await withinRateLimit(() => api.call(getRecallProgress, { id, signal }));
     if (overall !== undefined) rates.push(overall);
   }
@@ -270,6 +294,7 @@ export async function readAverageProgress({ api, signal }: TaskClient, ids: read
     const known = rates.flatMap((it) => it[kind] ?? []);
     return known.length === 0 ? undefined : known.reduce((sum, it) => sum + it) / known.length;
   };
+  if (rates.length < ids.length) return undefined;
   return { count: rates.length, overall: { lots: average("lots"), units: average("units") } };
 }
 

@@ -3,7 +3,7 @@
 import { NAME_CHARACTERS_MAX, searchNames } from "@touchmark/api";
 import { ApiError, InputError, ignoreDenial } from "@touchmark/client";
 import { findLotByGtin, findUnitByGtin, provenName } from "@touchmark/client/light";
-import { formatMeasurement, parseGtinReference, shortId } from "@touchmark/client/text";
+import { formatMeasurement, parseGtinReference, shortId, timeToText } from "@touchmark/client/text";
 import {
   fromBech32m,
   type Id,
@@ -26,7 +26,8 @@ import {
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { nounOf } from "../runtime/ids.ts";
-import { isNamed, isNamedKind } from "./record-names.ts";
+import { provenBatchesOf } from "./batch-identity.ts";
+import { isNamed, isNamedKind, recordName } from "./record-names.ts";
 
 export interface Found<Kind extends IdKind, V> {
   readonly id: Id<Kind>;
@@ -38,8 +39,8 @@ export interface Preference<Kind extends IdKind, V> {
   readonly where?: (record: V, id: Id<Kind>) => boolean | Promise<boolean>;
   /** Describes `where` in an error, for example "that waits for your acceptance". */
   readonly that?: string;
-  /** If this holds for all the records that match a name, any of them is the result. */
-  readonly areAlike?: (a: V, b: V) => boolean;
+  /** Gives the lots of one batch the same text. If a name matches only one batch, its oldest lot is the result. */
+  readonly batchesOf?: (client: TaskClient, ids: readonly Id<"lot">[]) => Promise<readonly string[]>;
 }
 
 /** Shorter prefixes match too many ids for a node's claim of uniqueness to mean anything. */
@@ -51,7 +52,7 @@ export async function resolve<Kind extends IdKind, V>(
   client: TaskClient,
   entity: Entity<Id<Kind>, V>,
   text: string,
-  { where, that, areAlike }: Preference<Kind, V> = {},
+  { where, that, batchesOf = provenBatchesOf }: Preference<Kind, V> = {},
 ): Promise<Found<Kind, V>> {
   const kind = kindOf(entity);
   const exact = idFromText(kind, text);
@@ -67,15 +68,22 @@ export async function resolve<Kind extends IdKind, V>(
   const matches = await candidates(client, entity, text);
   let fitting: Found<Kind, V>[] = [];
   for (const it of matches) if (isPrefix || ((await where?.(it.record, it.id)) ?? true)) fitting.push(it);
-  if (kind === "lot" && !isPrefix && fitting.length > 1) fitting = await preferUnreversed(client, fitting);
+  const isByBatch = kind === "lot" && !isPrefix;
+  if (isByBatch && fitting.length > 1) {
+    const live = await preferUnreversed(client, fitting);
+    const keys = await batchesOf(
+      client,
+      live.map((it) => toId("lot", it.id)),
+    );
+    // The newest lot comes first, so each batch keeps its oldest.
+    fitting = [...new Map(live.map((it, at) => [keys[at], it])).values()];
+  }
   const [only] = fitting;
-  if (only !== undefined && !isPrefix && fitting.every((it) => areAlike?.(only.record, it.record)))
-    return only;
   if (only !== undefined && fitting.length === 1) return only;
   const name = JSON.stringify(text);
   if (only !== undefined)
     throw new InputError(
-      `${name} matches ${fitting.length} ${entity.path}`,
+      `${name} matches ${fitting.length} ${isByBatch ? "batches" : entity.path}`,
       `Use one of these ids instead:\n${await listChoices(client, entity, fitting)}`,
       "AMBIGUOUS",
     );
@@ -91,7 +99,7 @@ export async function resolve<Kind extends IdKind, V>(
 }
 
 /** A reversal frees its batch's number (CO-6), which then means the new batch. */
-async function preferUnreversed<T extends { readonly id: Uint8Array }>(
+export async function preferUnreversed<T extends { readonly id: Uint8Array }>(
   client: TaskClient,
   found: T[],
 ): Promise<T[]> {
@@ -219,10 +227,22 @@ async function listChoices<Kind extends IdKind, V>(
         parts.push(`${field} ${await participantName(client, toId("acct", party))}`);
     }
     if (entity.idKind === "vers") parts.push(...(await describeVersion(client, toId("vers", id))));
+    if (entity.idKind === "lot") parts.push(...(await describeBatch(client, toId("lot", id))));
     if (entity.idKind === "rcv") parts.push(...(await describeReceivable(client, toId("rcv", id))));
     lines.push(`  ${parts.join("  ")}`);
   }
   return lines.join("\n");
+}
+
+/** Batches with one number differ in their part, their maker or the day of their first delivery. */
+async function describeBatch(client: TaskClient, id: Id<"lot">): Promise<readonly string[]> {
+  const first = (await client.get(lots, id).catch(ignoreDenial))?.batch ?? id;
+  const batch = await client.get(batches, first);
+  if (batch === undefined) return [];
+  const verb = batch.origin === "imported" ? "received from outside" : "made";
+  const day = timeToText(batch.madeOn).slice(0, "YYYY-MM-DD".length);
+  const part = (await recordName(client, "vers", batch.version, undefined)) ?? shortId("vers", batch.version);
+  return [part, `${verb} by ${await participantName(client, batch.maker)} on ${day}`];
 }
 
 async function describeReceivable(client: TaskClient, id: Id<"rcv">): Promise<readonly string[]> {

@@ -70,7 +70,7 @@ export const DASHBOARDS: readonly DashboardView[] = [
     roles: ["supplier", "maker"],
     action: ["Find a lot", "/lists/lots"],
     stats: [
-      countStat("Lots in stock", "stock"),
+      countStat("Batches in stock", "stock"),
       totalStat("Delivered", "delivered"),
       totalStat("Sales", "sales"),
     ],
@@ -98,7 +98,7 @@ export const DASHBOARDS: readonly DashboardView[] = [
     stats: [
       totalStat("Failed inspections", "failed"),
       totalStat("Passed inspections", "passed"),
-      countStat("Lots in quarantine or blocked", "quarantine"),
+      countStat("Batches in quarantine or blocked", "quarantine"),
     ],
     cards: [
       listCard("Latest failures", "failures", {

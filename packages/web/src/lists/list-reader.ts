@@ -35,7 +35,7 @@ async function searchSource<Kind extends IdKind, V>(
 export function listReader<Kind extends IdKind, V>(
   client: TaskClient,
   me: Me | undefined,
-  { entity, source, where, card, isProven, isCsvProven, proveNames }: List<Kind, V>,
+  { entity, source, where, group, card, isProven, isCsvProven, proveNames }: List<Kind, V>,
   search: Search,
 ) {
   const { q, role, status, sort } = search;
@@ -51,7 +51,8 @@ export function listReader<Kind extends IdKind, V>(
     let next = after;
     for (let requests = 0; requests < REQUESTS_MAX && items.length < limit; requests++) {
       const page = await withinRateLimit(() => client.api.search(entity, { ...query, after: next, limit }));
-      items.push(...page.items.filter((it) => where?.(it.record, me) ?? true));
+      const rows = page.items.filter((it) => where?.(it.record, me) ?? true);
+      items.push(...((await group?.(client, rows, status.values)) ?? rows));
       next = page.next;
       if (next === undefined) break;
     }
@@ -62,8 +63,10 @@ export function listReader<Kind extends IdKind, V>(
       entity,
       rows.map((it) => it.id),
     );
-    const proven = rows.flatMap(({ id }, at) =>
-      records[at] === undefined || where?.(records[at], me) === false ? [] : [{ id, record: records[at] }],
+    const proven = rows.flatMap(({ id, members }, at) =>
+      records[at] === undefined || where?.(records[at], me) === false
+        ? []
+        : [{ id, record: records[at], members }],
     );
     const names = await proveNames?.(
       client,

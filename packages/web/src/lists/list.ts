@@ -15,6 +15,12 @@ export interface ListRow<Kind extends IdKind, V> extends Found<Kind, V> {
   readonly name?: string | undefined;
   readonly title?: string | undefined;
   readonly status?: string | undefined;
+  /** All records that the row stands for, if it is more than its own. They are proven. */
+  readonly members?: readonly Found<Kind, V>[] | undefined;
+}
+
+export function membersOf<Kind extends IdKind, V>(row: ListRow<Kind, V>): readonly Found<Kind, V>[] {
+  return row.members ?? [row];
 }
 
 /** The value of the filter `role` or `status` that matches everything. */
@@ -58,6 +64,12 @@ export interface List<Kind extends IdKind, V> {
   readonly sort?: Sort;
   /** A condition that the index cannot apply. */
   readonly where?: (record: V, me: Me | undefined) => boolean;
+  /** Keeps one row for each group of records, such as the lots of a batch, and sets its `members`. */
+  readonly group?: (
+    client: TaskClient,
+    rows: readonly ListRow<Kind, V>[],
+    statuses: readonly string[],
+  ) => Promise<readonly ListRow<Kind, V>[]>;
   /** Set it if rows have actions, so that a node cannot make the user act on one record under another's name. */
   readonly isProven?: boolean;
   /** Proves the rows of the CSV file too, which is slow for a long list. */

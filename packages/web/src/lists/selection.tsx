@@ -11,7 +11,7 @@ import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import type { AllRows } from "../ui/tables/download-csv.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
-import type { List, ListRow } from "./list.ts";
+import { type List, type ListRow, membersOf } from "./list.ts";
 
 interface RowsProps<Kind extends IdKind, V> {
   readonly list: List<Kind, V>;
@@ -23,7 +23,8 @@ function BulkActions<Kind extends IdKind, V>({
   rows,
   clear,
 }: RowsProps<Kind, V> & { readonly clear: () => void }) {
-  const ids = rows.map((it) => idToText(kindOf(list.entity), it.id));
+  const members = rows.flatMap(membersOf);
+  const ids = members.map((it) => idToText(kindOf(list.entity), it.id));
   const isPermitted = useIsPermitted();
   const tasks = list.bulkTasks?.filter((it) => isPermitted(it)) ?? [];
   // The list reads its rows again after each block. An open form stays while its task is checked again.
@@ -33,9 +34,14 @@ function BulkActions<Kind extends IdKind, V>({
     const [viewer, selected] = [await viewerOf(client), latest.current];
     const offers = tasks.map(async (task) => {
       const field = recordFieldOf(task);
-      const fits = await Promise.all(selected.map((it) => field?.control.fits(it.record, viewer, it.id)));
-      const fitting = selected.filter((_, at) => fits[at]).map((it) => it.id);
-      const [first] = ids.filter((_, at) => fits[at]);
+      // A task on a group's record covers the whole group.
+      const fittingIn = async (row: ListRow<Kind, V>) => {
+        for (const it of membersOf(row))
+          if (await field?.control.fits(it.record, viewer, it.id)) return [it.id];
+        return [];
+      };
+      const fitting = (await Promise.all(selected.map(fittingIn))).flat();
+      const first = fitting[0] && idToText(kindOf(list.entity), fitting[0]);
       return field && first ? [{ task, fitting, fixed: { [field.name]: first } }] : [];
     });
     return (await Promise.all(offers)).flat();
@@ -58,7 +64,7 @@ function BulkActions<Kind extends IdKind, V>({
       ))}
       {list.selectionActions?.(
         ids,
-        rows.map((it) => it.record),
+        members.map((it) => it.record),
       ) ??
         (valueOfLoad(load)?.length === 0 && <span class="muted small">No action applies</span>)}
       <Button variant="quiet" onClick={clear}>

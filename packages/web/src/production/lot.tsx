@@ -1,3 +1,4 @@
+import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import * as tasks from "@touchmark/tasks/production";
 import { useState } from "preact/hooks";
@@ -7,11 +8,20 @@ import type { Describe } from "../declarations/record-view.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { factsOf, outputView } from "../reads/read-view.tsx";
 import { DesignTitle } from "../records/links.tsx";
+import { isMe } from "../records/own-records.tsx";
 import { LockedPartnerNames } from "../records/partner-names.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
 import { Time } from "../ui/time.tsx";
 import { QualityBadge } from "../units/labels.tsx";
-import { LotStatus } from "./lot-status.tsx";
+import { BatchStatus, LotStatus } from "./lot-status.tsx";
+
+const LOT_FACTS = ["left", "registered", "reserved", "consumed", "moved", "lost", "reversed"];
+const BATCH_TASKS = [
+  [tasks.quarantineLot, "OPEN"],
+  [tasks.releaseLot, "QUARANTINED"],
+] as const;
 
 /** Reads the lot again once the user has unlocked the name of its outside supplier. */
 function BoughtFrom({ page }: { readonly page: Awaited<ReturnType<typeof tasks.showLot>> }) {
@@ -33,8 +43,20 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
   const page = await tasks.showLot(client, { lot: id });
   const { stock, lot, batch } = page;
   const firstLot = stock?.batch ?? id;
+  const ofBatch = Object.keys(tasks.showLot.outputs).filter((it) => !LOT_FACTS.includes(it));
+  const others = page.whole?.stock ?? [];
+  // The page's own buttons act on the whole batch, but appear only if they apply to this lot.
+  const batchTasks = BATCH_TASKS.flatMap(([task, status]) => {
+    const other = stock?.status === status ? undefined : others.find((it) => it.record.status === status);
+    return other && isMe(me, stock?.owner)
+      ? [<TaskButton task={task} fixed={{ lot: idToText("lot", other.id) }} />]
+      : [];
+  });
   return {
-    status: stock ? (
+    ...(batch?.number && stock && stock.left > 0 && { name: `Batch ${batch.number}` }),
+    status: page.whole ? (
+      <BatchStatus stock={others} />
+    ) : stock ? (
       <LotStatus id={id} record={stock} />
     ) : (
       batch?.verdict === "FAIL" && <QualityBadge status="FAIL" />
@@ -43,6 +65,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     hasTrace: me !== undefined,
     actions: (
       <>
+        {batchTasks}
         <Certify kind="lot" subject={idToText("lot", id)} />
         {batch && <ButtonLink href={`/p/${idToText("lot", firstLot)}`}>Passport</ButtonLink>}
       </>
@@ -52,14 +75,23 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     hasOwnNumber: Boolean(batch?.number),
     hasFactsFirst: true,
     facts: [
-      ...factsOf(tasks.showLot.outputs, page, ["status"]),
+      ...factsOf(tasks.showLot.outputs, page, ["status", ...(page.whole ? LOT_FACTS : [])]),
       ["Inspection", batch && <QualityBadge status={batch.verdict} />],
       ["Produced", <Time value={lot.producedAt} isDate />],
       ["Best before", lot.bestBefore !== undefined && <Time value={lot.bestBefore} isDate />],
     ],
     main: (
       <>
+        {outputView(tasks.showLot, page, "madeFrom")}
         <BoughtFrom page={page} />
+        {outputView(tasks.showLot, page, "lotsInStock")}
+        {page.whole && (
+          <Card
+            title="This lot"
+            description={shortId("lot", id)}
+            details={factsOf(tasks.showLot.outputs, page, ofBatch)}
+          />
+        )}
         <Certificates ids={lot.certificates} />
       </>
     ),

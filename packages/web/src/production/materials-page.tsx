@@ -1,7 +1,8 @@
+import { BATCH_LOTS_MAX, type StockBatch } from "@touchmark/api";
 import { quantityText } from "@touchmark/client/text";
-import { idToText } from "@touchmark/core";
+import { equalBytes, idToText } from "@touchmark/core";
 import { batches, type Lot, lots } from "@touchmark/state";
-import type { Found, TaskClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import {
   createBatch,
   createLot,
@@ -9,19 +10,22 @@ import {
   importLot,
   lotList,
   mergeLots,
+  proveBatch,
   quarantineLot,
+  readBatches,
   releaseLot,
+  totalsOf,
 } from "@touchmark/tasks/internal/production";
 import { Layers, Plus } from "lucide-preact";
 import { declaredList } from "../lists/declared-list.ts";
-import { ANY, type List } from "../lists/list.ts";
+import { ANY, type List, type ListRow, membersOf } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { RowLink } from "../lists/row-link.tsx";
 import { DesignTitle } from "../records/links.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
-import { LotStatus } from "./lot-status.tsx";
+import { BatchStatus, LotStatus } from "./lot-status.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
 
 const ROW_TASKS = [decideLot, releaseLot];
@@ -32,8 +36,57 @@ async function batchNumbers(client: TaskClient, records: readonly Lot[]) {
   return records.map((it) => it.batch && found[ids.indexOf(it.batch)]?.number);
 }
 
-function Reservation({ reserved, unit }: Lot) {
-  return <>{reserved > 0 && `${quantityText(reserved, unit)} reserved`}</>;
+type Row = ListRow<"lot", Lot>;
+
+/** The same lot stands for a batch on every page of a list, so that the batch appears only once. */
+function leadingLot({ stock, entries }: StockBatch, statuses: readonly string[]) {
+  const fitting = stock.find((it) => statuses.length === 0 || statuses.includes(it.status));
+  return fitting?.id ?? (stock.length === 0 ? entries[0] : undefined);
+}
+
+/** Keeps the rows that `leadOf` chooses, and adds the other lots of their batches. */
+function byBatch(leadOf: typeof leadingLot): NonNullable<List<"lot", Lot>["group"]> {
+  return async (client, rows, statuses) => {
+    const owner = await client.me();
+    const found = await readBatches(
+      client,
+      owner,
+      rows.map((it) => it.id),
+    );
+    const kept: Row[] = [];
+    for (const row of rows) {
+      const batch = found.get(idToText("lot", row.id));
+      if (batch === undefined) kept.push(row);
+      else if (leadOf(batch, statuses)?.join() === row.id.join()) {
+        const hasOthers = batch.stock.some((it) => !equalBytes(it.id, row.id));
+        const whole = hasOthers && (await proveBatch(client, owner, row.record, { ...batch, entries: [] }));
+        kept.push(whole ? { ...row, members: whole.stock } : row);
+      }
+    }
+    return kept;
+  };
+}
+
+/** A node lists a limited number of a batch's lots, whose sum is not the batch's stock. */
+function isPartial(row: Row): boolean {
+  return membersOf(row).length >= BATCH_LOTS_MAX;
+}
+
+function totalsOfRow(row: Row) {
+  return totalsOf(membersOf(row).map((it) => it.record));
+}
+
+function Status({ row }: { readonly row: Row }) {
+  const { left, reserved, held, inTransit } = totalsOfRow(row);
+  const text = (quantity: number, state: string) =>
+    quantity > 0 && `${quantityText(quantity, row.record.unit)} ${state}`;
+  const shares = [
+    text(reserved, "reserved"),
+    held < left && text(held, "on hold"),
+    inTransit < left && text(inTransit, "in transit"),
+  ];
+  const badge = row.members ? <BatchStatus stock={row.members} /> : <LotStatus {...row} />;
+  return <TwoLines first={badge} second={!isPartial(row) && shares.filter(Boolean).join(", ")} />;
 }
 
 function canMerge(selected: readonly Lot[]): boolean {
@@ -41,9 +94,11 @@ function canMerge(selected: readonly Lot[]): boolean {
   return selected.length > 1 && kinds.size === 1 && selected.every((it) => it.status === "OPEN");
 }
 
-const ACTIONS = actionsColumn(({ id, record }: Found<"lot", Lot>) => (
-  <RecordTasks small entity={lots} id={id} record={record} tasks={ROW_TASKS} primary={[decideLot]} />
-));
+/** The actions are for the goods that wait for them. */
+const ACTIONS = actionsColumn((row: Row) => {
+  const { id, record } = membersOf(row).find((it) => it.record.status === "QUARANTINED") ?? row;
+  return <RecordTasks small entity={lots} id={id} record={record} tasks={ROW_TASKS} primary={[decideLot]} />;
+});
 
 const STOCK: List<"lot", Lot> = {
   ...declaredList(lotList, {
@@ -53,11 +108,16 @@ const STOCK: List<"lot", Lot> = {
           {name || (record.batch ? "No batch number" : record.class)}
         </RowLink>
       ),
-      quantity: ({ record }) => quantityText(record.left, record.unit),
-      status: (row) => <TwoLines first={<LotStatus {...row} />} second={<Reservation {...row.record} />} />,
+      quantity: (row) =>
+        isPartial(row)
+          ? `Over ${BATCH_LOTS_MAX - 1} lots`
+          : quantityText(totalsOfRow(row).left, row.record.unit),
+      status: (row) => <Status row={row} />,
     },
     appended: [{ ...ACTIONS, wideOnly: true }],
   }),
+  roles: { batchOwner: "Owned by you" },
+  group: byBatch(leadingLot),
   tabs: () => WORKSHOP_TABS,
   actions: ({ roles }) => (
     <>
@@ -67,6 +127,7 @@ const STOCK: List<"lot", Lot> = {
       {roles.includes("supplier") && <TaskButton task={createLot} icon={Plus} variant="primary" />}
     </>
   ),
+  description: "Your stock, with one row for each part and batch.",
   searchHint: "Batch, part or material",
   labelRoles: ["seller", "certifier"],
   isProven: true,
@@ -97,6 +158,8 @@ export const BatchesPage = listPage({
   title: "Batches",
   description: "The batches that you have made.",
   roles: { maker: "Made by you" },
-  statuses: { [ANY]: "Any status", ...STOCK.statuses },
+  // Only a batch's first lot has the role "maker".
+  group: byBatch((it) => it.entries[0]),
+  statuses: { [ANY]: "Any status" },
   empty: { icon: Layers, title: "No batches yet" },
 });

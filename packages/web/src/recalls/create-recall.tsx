@@ -8,7 +8,7 @@ import { capitalize } from "../ui/text.ts";
 
 /** The fields that name each kind of source. */
 const SOURCES: Readonly<Record<string, readonly string[]>> = {
-  lot: ["lot"],
+  lot: ["lot", "isSingleLot"],
   part: ["part"],
   design: ["design"],
   job: ["job"],
@@ -27,7 +27,7 @@ export function CreateRecall() {
       icon={TriangleAlert}
       task={createRecall}
       fixed={Object.fromEntries(unused.map((name) => [name, ""]))}
-      required={SOURCES[source]?.filter((it) => it !== "maker")}
+      required={SOURCES[source]?.filter((it) => it !== "maker" && it !== "isSingleLot")}
       note={<Select label="What to recall" options={OPTIONS} value={source} onChange={setSource} />}
       onDone={({ fields }) => route(`/recalls/${fields?.["recall"]}`)}
     />

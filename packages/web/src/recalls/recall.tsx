@@ -1,7 +1,8 @@
 import { type RecalledUnit, SEARCH_PAGE_MAX } from "@touchmark/api";
-import { type Id, idToText } from "@touchmark/core";
+import { type Id, idToText, must, Quantity } from "@touchmark/core";
 import type { Recall } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
+import { reportedBatchesOf } from "@touchmark/tasks/internal/production";
 import * as recallTasks from "@touchmark/tasks/internal/recalls";
 import { useMe } from "../account/account.ts";
 import { Read, useRead } from "../account/reads.tsx";
@@ -62,11 +63,27 @@ const LOT_COLUMNS = webColumns(
   (it) => `/trace/${idToText("lot", it.id)}`,
 );
 
+/** One row for each batch and customer. */
+async function readBatches(client: TaskClient, recall: Id<"rcll">) {
+  const { items, next } = await recallTasks.showRecalledLots(client, { recall, limit: SEARCH_PAGE_MAX });
+  const keys = await reportedBatchesOf(
+    client,
+    items.map((it) => it.id),
+  );
+  const groups = Map.groupBy(items, (it, at) => `${keys[at]} ${it.customer}`);
+  const rows = Array.from(groups.values(), (all) => {
+    const first = must(all.find((it) => it.supplier) ?? all[0], "a lot");
+    const left = Quantity.of(all.reduce((sum, it) => sum + (it.left ?? 0), 0));
+    return { ...first, left: first.left === undefined ? undefined : left };
+  });
+  return { items: rows, next };
+}
+
 function readReach(client: TaskClient, id: Id<"rcll">) {
   const query = { recall: id, limit: SEARCH_PAGE_MAX };
   return Promise.all([
     recallTasks.readRecallProgress(client, id),
-    recallTasks.showRecalledLots(client, query),
+    readBatches(client, id),
     recallTasks.showRecalledUnits(client, query),
   ]);
 }
@@ -105,10 +122,10 @@ function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
             </Card>
           )}
           {lots.items.length > 0 && (
-            <Card title="Affected lots" description="Open a lot to see the delivered quantities.">
+            <Card title="Affected lots" description="Open a batch to see the delivered quantities.">
               <PagedTable
                 label="Affected lots"
-                columns={LOT_COLUMNS}
+                columns={lots.next ? LOT_COLUMNS.filter((it) => it.header !== "Left") : LOT_COLUMNS}
                 rows={lots.items}
                 keyOf={(it) => idToText("lot", it.id)}
               />
@@ -116,7 +133,7 @@ function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
           )}
           {units.items.length > 0 && (
             <Card title="Affected units">
-              <p>{recallTasks.describeCompletion(progress)}</p>
+              {!isSpreading && <p>{recallTasks.describeCompletion(progress)}</p>}
               <PagedTable
                 label="Affected units"
                 columns={[...COLUMNS, { header: "Remedy", cell: remedyCell }]}

@@ -14,11 +14,11 @@ const SPACING = { ranksep: 36, nodesep: 16, marginx: 12, marginy: 16 };
 /** The graph starts no smaller than `legible`, and scrolls instead. */
 const ZOOM = { min: 0.3, legible: 0.8, max: 2, step: 1.25 };
 
-function textsOf({ first, members }: ChainBox) {
+function textsOf({ first, members, records }: ChainBox, { gaps }: SupplyChain) {
   const isGroup = members.length > 1;
   const title = isGroup ? `${formatCount(members.length)} ${KINDS[first.kind].plural}` : first.name;
   const products = [...new Set(members.map((it) => it.product))].filter((it) => it && it !== title);
-  const stock = stockText(members);
+  const stock = gaps.length === 0 || records.length === 1 ? stockText(records) : "";
   const about = [!isGroup && humanize(first.kind), ...products].filter(Boolean).join(" · ");
   return { title, lines: [about || "Select to list them", stock && `${stock} in stock`].filter(Boolean) };
 }
@@ -36,8 +36,8 @@ function layOut(chain: SupplyChain) {
   const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>().setGraph({ ...SPACING });
   // The layout writes the positions into these objects.
   const boxes = grouped.boxes.map((box) => {
-    const texts = textsOf(box);
-    const height = BOX.height + BOX.line * texts.lines.length + BOX.flag * flagsOf(box.members).length;
+    const texts = textsOf(box, chain);
+    const height = BOX.height + BOX.line * texts.lines.length + BOX.flag * flagsOf(box.records).length;
     const placed = { box, ...texts, width: BOX.width, height, x: 0, y: 0 };
     graph.setNode(box.first.key, placed);
     return placed;
@@ -128,7 +128,7 @@ export function ChainGraph({ chain }: { readonly chain: SupplyChain }) {
                 {lines.map((it) => (
                   <span class="muted">{it}</span>
                 ))}
-                <Flags of={box.members} />
+                <Flags of={box.records} />
               </button>
             );
           })}
@@ -145,7 +145,7 @@ export function ChainGraph({ chain }: { readonly chain: SupplyChain }) {
           <Button small icon={Maximize} label="Fit to the screen" onClick={fitFrame} />
         </div>
       </div>
-      {open && <BoxDialog title={textsOf(open).title} box={open} onClose={() => setOpen(undefined)} />}
+      {open && <BoxDialog title={textsOf(open, chain).title} box={open} onClose={() => setOpen(undefined)} />}
     </div>
   );
 }

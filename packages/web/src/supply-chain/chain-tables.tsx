@@ -72,7 +72,6 @@ const MEMBER_COLUMNS: readonly Column<ChainNode>[] = [
   { header: "Name", cell: (it) => <NodeLink node={it} /> },
   { header: "Status", cell: (it) => <Flags of={[it]} /> },
   { header: "In stock", number: true, cell: (it) => stockText([it]) },
-  actionsColumn((it) => it.record && <a href={`/trace/${it.id}`}>Trace</a>),
 ];
 
 function NodeDetails({ node }: { readonly node: ChainNode }) {
@@ -98,12 +97,17 @@ interface BoxDialogProps {
   readonly onClose: () => void;
 }
 
-export function BoxDialog({ title, box: { first, members }, onClose }: BoxDialogProps) {
-  const columns = first.record ? MEMBER_COLUMNS : MEMBER_COLUMNS.slice(0, 1);
+export function BoxDialog({ title, box: { first, members, records }, onClose }: BoxDialogProps) {
+  // A box with one member lists the lots of one batch.
+  const [query, label] = members.length > 1 ? ["", "Trace"] : ["?scope=lot", "Trace only this lot"];
+  const trace = actionsColumn(
+    (it: ChainNode) => it.record && <a href={`/trace/${it.id}${query}`}>{label}</a>,
+  );
+  const columns = first.record ? [...MEMBER_COLUMNS, trace] : MEMBER_COLUMNS.slice(0, 1);
   return (
     <Dialog title={title} onClose={onClose}>
-      {members.length > 1 ? (
-        <PagedTable label={title} columns={columns} rows={members} keyOf={(it) => it.key} />
+      {records.length > 1 ? (
+        <PagedTable label={title} columns={columns} rows={records} keyOf={(it) => it.key} />
       ) : (
         <NodeDetails node={first} />
       )}

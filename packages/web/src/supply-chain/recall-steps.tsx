@@ -1,6 +1,11 @@
 /** The cards beside the graph: who has the goods, the company's own stock, and the recall. */
 import { roleCovers } from "@touchmark/state";
-import type { ChainNode, SupplyChain } from "@touchmark/tasks/internal/production";
+import {
+  type ChainNode,
+  customersOf,
+  describeCustomerGoods,
+  type SupplyChain,
+} from "@touchmark/tasks/internal/production";
 import {
   type Impact,
   quarantineAffected,
@@ -15,6 +20,7 @@ import { OverallProgress, Rate } from "../recalls/recall-progress.tsx";
 import { parseId } from "../records/ids.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
+import { lines } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { countOf } from "../ui/text.ts";
@@ -26,7 +32,7 @@ const RECALLS_SHOWN = 3;
 interface StepProps {
   readonly chain: SupplyChain;
   readonly impact: Impact;
-  readonly fixed: Readonly<Record<"goods" | "limit", string>>;
+  readonly fixed: Readonly<Record<"goods" | "limit" | "isSingleLot", string>>;
   readonly onDone: () => void;
 }
 
@@ -40,18 +46,20 @@ function countsText(nodes: readonly ChainNode[]): string {
   return Array.from(byKind, ([kind, all]) => countOf(all.length, kind, KINDS[kind].plural)).join(" and ");
 }
 
-export function Customers({ chain, impact }: StepProps) {
-  const customers = [...Map.groupBy(impact.deliveries, (it) => it.customer)];
+export function Customers({ chain }: StepProps) {
+  const customers = [...Map.groupBy(customersOf(chain), (it) => it.customer)];
+  const count = countOf(customers.length, "customer");
+  const partial = customers.length > 0 ? `At least ${count}` : "Customers may be missing";
   return (
     <Card
-      title={`${chain.gaps.length > 0 ? "At least " : ""}${countOf(customers.length, "customer")}`}
+      title={chain.gaps.length > 0 ? partial : count}
       description={customers.length > 0 && "These goods, or products made from them, went to:"}
     >
       <ShowMore items={customers} step={CUSTOMERS_SHOWN}>
-        {([customer, deliveries]) => (
+        {([customer, goods]) => (
           <div class="row-between small">
             <NodeLink node={customer} />
-            <span>{totalText(deliveries)}</span>
+            <bdi>{lines(goods.map(describeCustomerGoods))}</bdi>
           </div>
         )}
       </ShowMore>
@@ -69,13 +77,10 @@ export function OwnStock({ chain, impact: { stock }, fixed, onDone }: StepProps)
     having("QUARANTINED", "BLOCKED"),
     having("OFFERED", "MADE", "LIVE"),
   ];
+  const total = isComplete ? stockText(stock) : "The trace is incomplete, so more stock may be affected.";
   return (
-    <Card title="Your stock" description={stock.length === 0 ? "None was found." : stockText(stock)}>
-      {held.length > 0 && !isComplete && (
-        <p class="small">
-          {countOf(held.length, "lot")} in quarantine. The trace is incomplete, so more stock may be affected.
-        </p>
-      )}
+    <Card title="Your stock" description={stock.length === 0 && isComplete ? "None was found." : total}>
+      {held.length > 0 && !isComplete && <p class="small">{countOf(held.length, "lot")} in quarantine.</p>}
       {held.length > 0 && isComplete && (
         <Rate
           label={`${held.length} of ${stock.length} in quarantine`}
@@ -96,10 +101,11 @@ export function OwnStock({ chain, impact: { stock }, fixed, onDone }: StepProps)
   );
 }
 
-function scopeText({ root }: SupplyChain, sources: readonly ChainNode[]): string {
+function scopeText({ root, origins }: SupplyChain, sources: readonly ChainNode[]): string {
   if (sources.length === 0)
     return "You have made nothing from these goods. Ask their producer to recall them.";
-  if (sources.includes(root)) return `A recall covers this ${root.kind} and everything made from it.`;
+  const subject = origins ? "the whole batch" : `this ${root.kind === "batch" ? "lot" : root.kind}`;
+  if (sources.includes(root)) return `A recall covers ${subject} and everything made from it.`;
   const covered =
     "You can recall your products that contain these goods. The recall also reaches anything made from them.";
   return root.kind === "shipment" ? covered : `Only its producer can recall ${root.name} itself. ${covered}`;
@@ -116,6 +122,8 @@ export function Recall({ chain, impact: { affected, sources, products, resold },
   const isRecalled = marks.length > 0 && remaining.length === 0;
   const recalls = [...Map.groupBy(marks, (it) => it.source).values()].flatMap((it) => it.slice(0, 1));
   const ids = recalls.map((it) => parseId("rcll", it.source));
+  // A rate of the goods that are recalled so far would hide those that are not.
+  const hasRates = isRecalled && chain.gaps.length === 0;
   const scope = scopeText(chain, sources);
   const isBought = chain.root.kind !== "shipment" && !sources.includes(chain.root);
   const suppliers = [...chain.nodes.values()].filter((it) => isBought && it.kind === "supplier");
@@ -133,13 +141,13 @@ export function Recall({ chain, impact: { affected, sources, products, resold },
           {isStaff && ". Staff cannot send this message here in the company's name."}
         </p>
       ))}
-      {ids.length > 1 && (
+      {hasRates && ids.length > 1 && (
         <Read inline read={(client) => readAverageProgress(client, ids)} inputs={[chain]}>
-          {({ count, overall }) =>
-            count > 1 && (
+          {(average) =>
+            average && (
               <div class="stack-tight small">
-                <strong>Average of {count} recalls</strong>
-                <OverallProgress overall={overall} />
+                <strong>Average of {average.count} recalls</strong>
+                <OverallProgress overall={average.overall} />
               </div>
             )
           }
@@ -151,20 +159,22 @@ export function Recall({ chain, impact: { affected, sources, products, resold },
             <a href={`/recalls/${source}`}>
               <bdi>{chain.nodes.get(record)?.name}</bdi>: <bdi>{detail}</bdi>
             </a>
-            <Read
-              inline
-              read={(client) => readRecallProgress(client, parseId("rcll", source))}
-              inputs={[chain]}
-            >
-              {(progress) => <OverallProgress {...progress} />}
-            </Read>
+            {hasRates && (
+              <Read
+                inline
+                read={(client) => readRecallProgress(client, parseId("rcll", source))}
+                inputs={[chain]}
+              >
+                {(progress) => <OverallProgress {...progress} />}
+              </Read>
+            )}
           </div>
         )}
       </ShowMore>
       {resold.length > 0 && (
         <Notice tone="warning">
-          You resold {totalText(resold) || "some goods"} unchanged. Only a recall by the producer reaches
-          those customers.
+          You resold {(chain.gaps.length === 0 && totalText(resold)) || "some goods"} unchanged. Only a recall
+          by the producer reaches those customers.
         </Notice>
       )}
       {sources.length > 0 && canSend && (

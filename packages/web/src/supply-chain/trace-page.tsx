@@ -3,7 +3,7 @@ import { preferring, resolveSerial } from "@touchmark/tasks/internal";
 import {
   CHAIN_GAPS,
   CHAIN_MOVEMENTS,
-  findRelatedLots,
+  findNamesakes,
   readSupplyChain,
 } from "@touchmark/tasks/internal/production";
 import { impactOf } from "@touchmark/tasks/internal/recalls";
@@ -33,16 +33,20 @@ const VIEWS = [
   { name: "deliveries", label: "Deliveries" },
 ] as const;
 
-async function readPage(client: TaskClient, goods: string, limit: number) {
-  const chain = await preferring(readSupplyChain(client, goods, limit), async () =>
-    readSupplyChain(client, (await resolveSerial(client, goods)).record, limit),
+async function readPage(client: TaskClient, text: string, options: { limit: number; isSingleLot: boolean }) {
+  const read = async (it: string) => ({ goods: it, chain: await readSupplyChain(client, it, options) });
+  const { goods, chain } = await preferring(read(text), async () =>
+    read((await resolveSerial(client, text)).record),
   );
-  return { chain, impact: impactOf(chain, await client.me()), related: await findRelatedLots(client, chain) };
+  const namesakes = await findNamesakes(client, chain);
+  return { goods, chain, impact: impactOf(chain, await client.me()), namesakes };
 }
 
 export function TracePage() {
-  const [me, { goods = "" }] = [useMe(), useRoute().params];
-  if (me !== undefined) return <Trace key={goods} goods={goods} />;
+  const [me, { params, query }] = [useMe(), useRoute()];
+  const [{ goods = "" }, isSingleLot] = [params, query["scope"] === "lot"];
+  if (me !== undefined)
+    return <Trace key={`${goods} ${isSingleLot}`} text={goods} isSingleLot={isSingleLot} />;
   return (
     <Page title={TITLE}>
       <SignedIn to="trace your goods">{() => null}</SignedIn>
@@ -50,26 +54,28 @@ export function TracePage() {
   );
 }
 
-function Trace({ goods }: { readonly goods: string }) {
+function Trace({ text, isSingleLot }: { readonly text: string; readonly isSingleLot: boolean }) {
   const [limit, setLimit] = useState<number>(CHAIN_MOVEMENTS.default);
   const [view, tabs] = useViews(VIEWS);
   // A trace takes many requests, so it is not repeated for each block.
-  const load = useRead((client) => readPage(client, goods, limit), [limit]);
+  const load = useRead((client) => readPage(client, text, { limit, isSingleLot }), [limit]);
   if (load.status !== "done") return <PendingPage title={TITLE} load={load} />;
-  const { chain, impact, related } = load.value;
+  const { goods, chain, impact, namesakes } = load.value;
   const { root, gaps } = chain;
   const hasOutsidePartner = [...chain.nodes.values()].some(
     (it) => it.id === undefined && it.kind !== "hidden",
   );
-  const step = { chain, impact, fixed: { goods: root.key, limit: `${limit}` }, onDone: load.reload };
+  const fixed = { goods, limit: `${limit}`, isSingleLot: isSingleLot ? "true" : "" };
+  const step = { chain, impact, fixed, onDone: load.reload };
   return (
     <Page
       title={`${TITLE} of ${root.name}`}
-      badge={<Flags of={[root]} />}
+      badge={<Flags of={chain.roots} />}
       description={
         <>
-          Where <NodeLink node={root} /> came from and where it went, as far as your direct suppliers and
-          customers.
+          Where {chain.origins && "all of "}
+          <NodeLink node={root} /> came from and where it went, as far as your direct suppliers and customers.
+          {root.kind === "shipment" && " The rest of its batches is not included."}
         </>
       }
       actions={
@@ -81,6 +87,7 @@ function Trace({ goods }: { readonly goods: string }) {
       {gaps.length > 0 && (
         <Notice tone="warning" title="This supply chain is incomplete">
           <p>{gaps.map((it) => CHAIN_GAPS[it]).join(" ")} Customers, stock and suppliers may be missing.</p>
+          {gaps.includes("lot") && <a href={`/trace/${root.id}`}>Trace the whole batch</a>}
           {gaps.includes("limit") && limit < CHAIN_MOVEMENTS.max && (
             <Button small onClick={() => setLimit(CHAIN_MOVEMENTS.max)}>
               Read up to {formatCount(CHAIN_MOVEMENTS.max)} movements
@@ -88,14 +95,12 @@ function Trace({ goods }: { readonly goods: string }) {
           )}
         </Notice>
       )}
-      {related.length > 0 && (
-        <Notice title="Other lots have the same origin or batch number">
+      {namesakes.length > 0 && (
+        <Notice title="Another supplier has a batch with the same part and number">
           <div class="row">
-            This page does not show where they went.
-            {related.map((id, at) => (
-              <a href={`/trace/${id}`}>
-                {chain.nodes.has(id) ? "Trace the original lot" : `Trace lot ${at + 1}`}
-              </a>
+            This page does not include it. If you imported it later, a recall of this batch marks it too.
+            {namesakes.map((id, at) => (
+              <a href={`/trace/${id}`}>Trace the other batch{namesakes.length > 1 && ` (${at + 1})`}</a>
             ))}
           </div>
         </Notice>

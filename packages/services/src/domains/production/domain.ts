@@ -38,14 +38,20 @@ export const productionDomain: Domain = {
     },
     {
       name: "stock",
-      columns:
-        "id TEXT PRIMARY KEY, owner TEXT NOT NULL, version TEXT, name_key TEXT NOT NULL, status TEXT NOT NULL",
+      columns: `id TEXT PRIMARY KEY, owner TEXT NOT NULL, batch_key TEXT NOT NULL, version TEXT,
+      name_key TEXT NOT NULL, status TEXT NOT NULL`,
       indexes: {
-        stock_by_owner: "(owner, id)",
-        stock_by_part: "(owner, version, id)",
-        stock_by_name: "(owner, name_key, id)",
-        stock_by_status: "(owner, status, id)",
+        stock_by_owner: "(owner, batch_key, id)",
+        stock_by_part: "(owner, version, batch_key, id)",
+        stock_by_name: "(owner, name_key, batch_key, id)",
+        stock_by_status: "(owner, status, batch_key, id)",
       },
+      recordColumn: "id",
+    },
+    {
+      name: "batch_entries",
+      columns: "id TEXT PRIMARY KEY, owner TEXT NOT NULL, batch_key TEXT NOT NULL",
+      indexes: { entries_by_batch: "(owner, batch_key, id)" },
       recordColumn: "id",
     },
     {

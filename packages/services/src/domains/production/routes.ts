@@ -1,10 +1,11 @@
-import { getTrace, listLotReceipts, listStock, type TraceNode } from "@touchmark/api";
-import { MILLISECOND, Nanos } from "@touchmark/core";
+import { getTrace, listLotReceipts, listStock, listStockBatches, type TraceNode } from "@touchmark/api";
+import { idFromText, isRejection, MILLISECOND, Nanos } from "@touchmark/core";
 import { batches, lots } from "@touchmark/state";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
 import { eventRange } from "../../indexer/event-range.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
+import { findBatches } from "./batch-lots.ts";
 import { findReceipts } from "./receipts.ts";
 import { SERIAL_ROUTES } from "./serial-routes.ts";
 import { findRevisions, findStock } from "./stock.ts";
@@ -20,13 +21,22 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     const range = await eventRange(sql, service.chain, query);
     const page = await findStock(sql, owner, { ...query, range, versions });
     const state = service.chain.view;
-    const items = page.items.flatMap((id) => {
+    const items = page.items.flatMap(({ id, batchKey }) => {
       const record = state.get(lots, id);
       // The lot may have been sold since it was indexed.
       if (record === undefined || !viewer.canSeeEntry(lots, id, record)) return [];
-      return [{ id, record, number: record.batch && state.get(batches, record.batch)?.number }];
+      return [{ id, record, number: record.batch && state.get(batches, record.batch)?.number, batchKey }];
     });
     return { items, next: page.next };
+  }),
+  route(listStockBatches, async (service, { query, viewer }) => {
+    viewer.requireSelf(query.owner, (it) => it.reads.includes(lots.name));
+    const ids = query.lots.split(",").flatMap((text) => {
+      const id = idFromText("lot", text);
+      return isRejection(id) ? [] : [id];
+    });
+    const reader = { sql: await currentIndex(service), state: service.chain.view, viewer };
+    return { items: await findBatches(reader, query.owner, ids) };
   }),
   route(listLotReceipts, async (service, { query: { owner, lot }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));

@@ -18,6 +18,7 @@ import { eventRows } from "../../indexer/event-rule.ts";
 import { accountText } from "../../indexer/ids.ts";
 import { type Listing, orderParties, type RowRule, rowRule } from "../../indexer/row-rule.ts";
 import { nameKey } from "../../indexer/terms.ts";
+import { batchKeyOf, isEntry } from "./batch-lots.ts";
 
 /** The batch number, or else the material. */
 export function lotName(state: StateView, lot: Lot): string {
@@ -25,11 +26,15 @@ export function lotName(state: StateView, lot: Lot): string {
   return batch?.number || lot.class;
 }
 
-function stockRows(state: StateView, id: string, lot: Lot) {
+function stockRows(state: StateView, id: Id<"lot">, text: string, lot: Lot) {
   const { owner, status } = lot;
-  if (status === "EXHAUSTED" || status === "WITHDRAWN") return [];
+  const row = { id: text, owner: accountText(owner), batch_key: batchKeyOf(state, owner, id) };
   const version = lot.version && idToText("vers", lot.version);
-  return [{ id, owner: accountText(owner), version, name_key: nameKey(lotName(state, lot)), status }];
+  const isEmpty = status === "EXHAUSTED" || status === "WITHDRAWN";
+  return {
+    stock: isEmpty ? [] : [{ ...row, version, name_key: nameKey(lotName(state, lot)), status }],
+    batch_entries: isEntry(state, id, lot) ? [row] : [],
+  };
 }
 
 /** N-174: a lot's producers and certifier know it after a sale, but not the lots that its buyer derives from it. */
@@ -63,17 +68,24 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
       };
     },
   ),
-  rowRule("lot", lots, (lot, { state, id, text }) => ({
-    name: lotName(state, lot),
-    version: lot.version,
-    listing: lotListing(state, id, lot),
-    // With this role, an inbox need not read the lots that are in quarantine as a routine.
-    parties: { markedOwner: state.get(recallCounts, { kind: "lot", id })?.open ? lot.owner : undefined },
-    details: {
-      lot_parents: lot.parents.map((it) => ({ lot: text, parent: idToText("lot", it) })),
-      stock: stockRows(state, text, lot),
-    },
-  })),
+  rowRule("lot", lots, (lot, { state, id, text }) => {
+    const rows = stockRows(state, id, text, lot);
+    return {
+      name: lotName(state, lot),
+      version: lot.version,
+      listing: lotListing(state, id, lot),
+      parties: {
+        // With this role, an inbox need not read the lots that are in quarantine as a routine.
+        markedOwner: state.get(recallCounts, { kind: "lot", id })?.open ? lot.owner : undefined,
+        // With this role, a list of batches need not read the empty lot that each delivery leaves.
+        batchOwner: rows.stock.length + rows.batch_entries.length > 0 ? lot.owner : undefined,
+      },
+      details: {
+        lot_parents: lot.parents.map((it) => ({ lot: text, parent: idToText("lot", it) })),
+        ...rows,
+      },
+    };
+  }),
   rowRule("job", jobs, ({ version, order, lots: used, royaltyHold, ...job }, { state, text }) => ({
     version,
     listing: { isHidden: isImplicitJob(job) },

@@ -13,7 +13,7 @@ interface StockQuery {
   readonly batchNumber: string | undefined;
   readonly status: string;
   readonly range: EventRange;
-  readonly after: Id<"lot"> | undefined;
+  readonly after: string | undefined;
   readonly limit: number;
 }
 
@@ -22,13 +22,16 @@ export async function findStock(
   sql: Sql,
   owner: Id<"acct">,
   { versions, batchNumber, status, range, after, limit }: StockQuery,
-): Promise<Page<Id<"lot">>> {
+): Promise<Page<{ readonly id: Id<"lot">; readonly batchKey: string }>> {
   const filters = Object.entries({
     "owner = ?": accountText(owner),
     "name_key = ?": batchNumber && nameKey(batchNumber),
     "status = ?": status === "ANY" ? undefined : status,
-    "id > ?": after && idToText("lot", after),
   }).flatMap(([test, value]) => (value === undefined ? [] : [{ test, values: [value] }]));
+  if (after !== undefined) {
+    const [key = "", id = "~"] = after.split("-");
+    filters.push({ test: "(batch_key, id) > (?, ?)", values: [key, id] });
+  }
   if (versions !== undefined)
     filters.push({
       test: `version IN (${versions.map(() => "?").join(", ")})`,
@@ -36,11 +39,15 @@ export async function findStock(
     });
   const [created, ...bounds] = allOf(recordFilter("stock.id", range));
   const rows = await sql.query(
-    `SELECT id FROM stock WHERE ${filters.map((it) => it.test).join(" AND ")} AND ${created} ORDER BY id LIMIT ?`,
+    `SELECT id, batch_key FROM stock WHERE ${filters.map((it) => it.test).join(" AND ")} AND ${created}
+      ORDER BY batch_key, id LIMIT ?`,
     [...filters.flatMap((it) => it.values), ...bounds, limit + 1],
   );
-  const ids = rows.slice(0, limit).map((it) => textIn(it, "id"));
-  return { items: ids.map((it) => storedId("lot", it)), next: rows.length > limit ? ids.at(-1) : undefined };
+  const items = rows
+    .slice(0, limit)
+    .map((it) => ({ id: storedId("lot", textIn(it, "id")), batchKey: textIn(it, "batch_key") }));
+  const last = rows.length > limit ? items.at(-1) : undefined;
+  return { items, next: last && `${last.batchKey}-${idToText("lot", last.id)}` };
 }
 
 /** With 32 suppliers' parts each, these stay within the databases' limits on parameters. */

@@ -25,6 +25,7 @@ import {
   deliveredLots,
   designs,
   designVersions,
+  isGoingBack,
   isImplicitJob,
   jobs,
   type Keyspace,
@@ -33,6 +34,7 @@ import {
   makersOfLot,
   orders,
   outsideDeliveries,
+  receiptAdjustments,
   type ShipmentItem,
   shipments,
   standards,
@@ -125,6 +127,7 @@ export class Tracer {
       partner: it.partner,
       quantity: it.quantity,
       unit: it.unit,
+      kept: it.kept,
     }));
     const next = found.edges.length > limit ? after + limit : undefined;
     const quality = {
@@ -380,7 +383,23 @@ export class Tracer {
       ...(lot === undefined
         ? ONE_PIECE
         : { quantity: this.quantityIn(row), unit: this.reader.state.get(lots, lot)?.unit }),
+      kept: kind === "shipped" || kind === "inTransit" ? this.keptOf(source, target) : undefined,
     };
+  }
+
+  /** RT-2: undefined unless the shipment goes back, or some of its goods have come back. */
+  private keptOf(goods: string, shipmentText: string): number | undefined {
+    const { state } = this.reader;
+    const id = storedId("ship", shipmentText);
+    const [shipment, adjusted] = [state.get(shipments, id), state.get(receiptAdjustments, id)?.items];
+    if (shipment !== undefined && isGoingBack(shipment)) return 0;
+    if (shipment === undefined || adjusted === undefined) return undefined;
+    const kept = shipment.items.map((item, at) => {
+      const edge = itemEdges(item).find((it) => it.kind === "accepted" && it.record === goods);
+      const { return: returned = 0, lower = 0 } = adjusted[at] ?? {};
+      return edge?.quantity === undefined ? 0 : edge.quantity - returned - lower;
+    });
+    return kept.reduce((sum, it) => sum + it, 0);
   }
 
   /** Only the current holders learn that a part has left its assembly. */

@@ -106,27 +106,28 @@ const OUTCOMES = {
   unit: { done: ["repair", "replacement", "refund", ...OUT_OF_SERVICE], ignored: [IN_PART] },
 };
 
-/** Ids are random, so the first page of a larger recall is a fair sample. A sample never yields 100%. */
-async function overallRate(sql: Sql, recall: Id<"rcll">, kind: "lot" | "unit"): Promise<number | undefined> {
+/** Undefined if there are too many to count. */
+async function outcomesOf(sql: Sql, recall: Id<"rcll">, kind: "lot" | "unit") {
+  const range = [idToText("rcll", recall), kind, `${kind}2`, COUNTED_MAX + 1];
+  const rows = await sql.query(MARKED, [EVERY_PARTY, ...range]);
+  return rows.length > COUNTED_MAX ? undefined : rows.map((it) => textIn(it, "outcome"));
+}
+
+function rateOf(all: readonly string[], kind: "lot" | "unit"): number | undefined {
   const { done, ignored } = OUTCOMES[kind];
-  const rows = await sql.query(MARKED, [
-    EVERY_PARTY,
-    idToText("rcll", recall),
-    kind,
-    `${kind}2`,
-    COUNTED_MAX,
-  ]);
-  const outcomes = rows.map((it) => textIn(it, "outcome")).filter((it) => !ignored.includes(it));
-  const total = outcomes.length + (rows.length === COUNTED_MAX ? 1 : 0);
-  if (total === 0) return undefined;
-  const percent = (100 * outcomes.filter((it) => done.includes(it)).length) / total;
+  const outcomes = all.filter((it) => !ignored.includes(it));
+  if (outcomes.length === 0) return undefined;
+  const percent = (100 * outcomes.filter((it) => done.includes(it)).length) / outcomes.length;
   return RATE_STEP * Math.floor(percent / RATE_STEP);
 }
 
+/** A rate of only some of the goods would mislead, so there is none while the recall spreads. */
 async function overallRates({ sql, state, viewer }: Reader, recall: Id<"rcll">) {
-  const [scope, issuer] = [scopeOf(viewer, lots), state.get(recalls, recall)?.issuer];
-  if (scope !== undefined && !(issuer && scope.includes(accountText(issuer)))) return undefined;
-  return { lots: await overallRate(sql, recall, "lot"), units: await overallRate(sql, recall, "unit") };
+  const [scope, record] = [scopeOf(viewer, lots), state.get(recalls, recall)];
+  if (record?.isSpreading) return undefined;
+  if (scope !== undefined && !(record && scope.includes(accountText(record.issuer)))) return undefined;
+  const [ofLots, ofUnits] = [await outcomesOf(sql, recall, "lot"), await outcomesOf(sql, recall, "unit")];
+  return ofLots && ofUnits && { lots: rateOf(ofLots, "lot"), units: rateOf(ofUnits, "unit") };
 }
 
 export async function findProgress(

@@ -7,7 +7,7 @@ import {
   EXPIRY_NOTICE_DAYS,
   type Metric,
 } from "@touchmark/api";
-import { DAY, equalBytes, type Id, type IdKind, idToText, Nanos, toId } from "@touchmark/core";
+import { DAY, equalBytes, type Id, type IdKind, idToText, must, Nanos, toId } from "@touchmark/core";
 import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
 import {
   accreditations,
@@ -145,12 +145,20 @@ function unitOf(state: StateView, id: Id<"vers">): string | undefined {
   return version && unitOfVersion(version);
 }
 
+/** One entry for each batch. It has no quantity if the list is incomplete, and no status if its lots differ. */
 async function lotsWith(list: ListReader, statuses: readonly string[]): Promise<readonly Entry[]> {
-  return (await list.own("lot", lots, "owner", statuses)).map(({ record, left, unit, status }) => ({
-    record,
-    status,
-    quantity: { value: left, unit },
-  }));
+  const found = await list.own("lot", lots, "owner", statuses);
+  const ids = found.map((it) => it.record);
+  const rows = await queryEach(list.source.sql, "SELECT id, batch_key FROM stock WHERE id IN (?)", ids);
+  const keys = new Map(rows.map((it) => [textIn(it, "id"), textIn(it, "batch_key")]));
+  return Array.from(Map.groupBy(found, (it) => keys.get(it.record) ?? it.record).values(), (batch) => {
+    const { record, status } = must(batch.at(-1), "a batch's oldest lot");
+    return {
+      record,
+      status: batch.every((it) => it.status === status) ? status : undefined,
+      quantity: list.isComplete ? sumOf(batch.map(({ left, unit }) => ({ value: left, unit }))) : undefined,
+    };
+  });
 }
 
 const RUNNING = ["ACTIVE", "SUSPENDED"];

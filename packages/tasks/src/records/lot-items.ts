@@ -1,6 +1,6 @@
 import { type Id, idToText } from "@touchmark/core";
-import { versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { versionTitle } from "./design-metadata.ts";
 
 interface LotContent {
   readonly version?: Id<"vers"> | undefined;
