@@ -27,12 +27,12 @@ taskStories("parts", {
     await story.run("part share SK4012 --with mia --as sue");
     await story.example(parts.mapPart);
     expect(await story.read(parts.listOwnParts, { "--as": "4012 --as" })).toContain("SCREW-M4");
-    await story.run("part revise SCREW-M4 B --as mia");
     await story.run("production lot import SK4012 500 --number S-1 --as sue");
     await story.run("purchase create PUR-7 --from sue --line sue/SK4012=300 --as mia");
     await story.run("purchase confirm PUR-7 --as sue");
     await story.run("shipment despatch DN-7 --purchase PUR-7 --part SK4012=100 --as sue");
-    await story.run("shipment receive PUR-7 --line SCREW-M4@A=100 --as mia");
+    await story.run("shipment receive PUR-7 --line SCREW-M4=100 --as mia");
+    await story.run("part revise SCREW-M4 B --as mia");
     const { lots } = await story.json<{ lots: string[] }>(
       "production lot quarantine S-1 --quantity 30 --as mia",
     );
