@@ -34,7 +34,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
     ],
     [
       () => fromServer("openapi.json"),
-      ["/v1/tasks/order/buy", "/records/rate-cards", "/v1/reads/order/quote"],
+      ["/v1/tasks/order/buy", "/records/rate-cards", "/v1/reads/order/review/"],
       ['"coreTerm"'],
     ],
   ] as const;
