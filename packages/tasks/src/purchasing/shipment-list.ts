@@ -217,7 +217,7 @@ export const listShipments = read({
     return { items: rows, next, isNameLocked: partners.isLocked };
   },
   isProven: false,
-  proofNote: "`touchmark shipment show` verifies a shipment.",
+  proofNote: "Show a shipment to verify it.",
   output: (out) => ({
     items: out.table(
       "Shipments",
