@@ -7,6 +7,8 @@ import type { Coverage } from "./coverage.ts";
 import { type Deal, LAST_STAGE, MISSING, STAFF_LIMIT } from "./deal.ts";
 import type { Move } from "./episode.ts";
 import { companyOf, machineKeyOf, STAFF } from "./network.ts";
+import { offerCustody, takeCustody } from "./operations.ts";
+import { ORDER_STAGE } from "./orders.ts";
 import { PLAUSIBLE } from "./plausible.ts";
 import { ROUTINES } from "./routines.ts";
 import { hasUnits, isMadeToOrder, type Scenario } from "./scenario.ts";
@@ -73,6 +75,13 @@ const ALWAYS_POSSIBLE =
 /** Any of the attackers can be a side in these. */
 const SIDE_KINDS = /^(rfq|offer|reward|contract|meter|warranty|core|file|design|arbiter)\.|^seal\.prove/;
 
+/** What the parties to an order, and those on whom it depends, can do while it is open. */
+const ORDER_KINDS = KINDS.filter((it) =>
+  /^(unit\.(offer|accept|rescind)|order\.approve|seal\.report|certificate\.(issue|revoke)|participant\.(suspend|reinstate))$/.test(
+    it,
+  ),
+);
+
 const ROUTINE_KINDS = [...new Set(ROUTINES.flatMap(([, ...it]) => it))];
 /** The operations that change goods in stock. */
 const STOCK_KINDS = ROUTINE_KINDS.filter((it) =>
@@ -98,6 +107,8 @@ const CHANCE = {
   wait: 0.07,
   interfere: 0.5,
   digress: 0.15,
+  obstruct: 0.4,
+  passOn: 0.3,
 };
 const WEIGHT = {
   area: 25,
@@ -192,6 +203,7 @@ export class Attacker {
 
   /** The caller applies each move before it asks for the next. */
   *movesAt(stage: string, deal: Deal): Iterable<Move> {
+    if (stage.startsWith(ORDER_STAGE)) return yield* this.obstruct(stage, deal);
     if (stage.startsWith(SIDE_STAGE)) return yield* this.interfere(stage, deal);
     if (!this.isMethodical) return yield* this.wander(stage, deal);
     const hasGoods = deal.world.view
@@ -217,11 +229,43 @@ export class Attacker {
     pause: bigint = SECOND,
   ): Generator<Move, boolean> {
     const request = hasRecordsFor(deal, kind) ? this.attempt(deal, kind, focus) : undefined;
-    if (request === undefined) return false;
+    if (request !== undefined) yield this.record(stage, request, pause);
+    return request !== undefined;
+  }
+
+  private record(stage: string, request: Request, pause: bigint = SECOND): Move {
     const move = { ...request, stage, times: 1, pause };
     this.moves.push(move);
-    yield move;
-    return true;
+    return move;
+  }
+
+  /** Gives the accomplice a unit that an honest company has just handed over. Returns whether it has it. */
+  private *passOn(stage: string, deal: Deal): Generator<Move, boolean> {
+    const { world } = deal;
+    const { unit, from, to = "" } = world.last("unit.accepted") ?? {};
+    if (unit === undefined || deal.isHostile(from) || !deal.isHostile(to) || !this.prng.chance(CHANCE.passOn))
+      return false;
+    const move = (by: string, op: Named) =>
+      this.record(stage, { by, isMove: true, label: `move ${this.moves.length}`, ops: [op] });
+    yield move(to, offerCustody(world, unit, "Rival"));
+    if (world.view.goods.get(unit)?.offeredTo === "Rival") yield move("Rival", takeCustody(unit));
+    return world.view.goods.get(unit)?.custodian === "Rival";
+  }
+
+  /** Each attacker tries what it can do to the records of an open order. No deadline passes. */
+  private *obstruct(stage: string, deal: Deal): Iterable<Move> {
+    const { prng } = this;
+    if (deal.scenario.staff !== undefined) return;
+    yield* this.passOn(stage, deal);
+    const since = deal.world.steps.filter((it) => it.after.order(deal.order) !== undefined);
+    const focus = focusOn(textsIn(since.map((it) => [it.accepted, it.events])), FOCUS.created);
+    for (const by of deal.scenario.hostile.filter((it) => it !== "Rival"))
+      for (const kind of prng.shuffle(ORDER_KINDS)) {
+        const mayTry = !/^(certificate|participant)/.test(kind) || SPECIALITIES[by]?.test(kind);
+        if (!mayTry || !hasRecordsFor(deal, kind) || !prng.chance(CHANCE.obstruct)) continue;
+        const request = this.attempt(deal, kind, focus, { by, label: "", ops: [] });
+        if (request !== undefined) yield this.record(stage, request);
+      }
   }
 
   /** Staff are refused most operations, so they try many to find what they can do to the stock. */
@@ -267,6 +311,7 @@ export class Attacker {
     const [module] = stage.slice(SIDE_STAGE.length).split(".");
     const latest = deal.world.steps.findLast((it) => it.accepted.length > 0);
     const focus = focusOn([...deal.records, ...textsIn([latest?.accepted, latest?.events])], FOCUS.named);
+    const hasPassedOn = yield* this.passOn(stage, deal);
     if (deal.world.last("arbiter.drawn") !== undefined)
       yield* this.send(stage, deal, "arbiter.reject", focus);
     const modules =
@@ -274,6 +319,7 @@ export class Attacker {
     const own = KINDS.filter((it) => modules.includes(it.split(".")[0]) && !RULINGS.test(it));
     const others = KINDS.filter((it) => /^(unit\.|shipment\.adjust|recall\.accept|participant\.)/.test(it));
     const kinds = [
+      ...(hasPassedOn ? prng.shuffle(own) : []),
       ...(prng.chance(CHANCE.interfere) ? prng.shuffle(own).slice(0, INTERFERENCES_MAX) : []),
       ...(prng.chance(CHANCE.digress) ? prng.shuffle(others).slice(0, INTERFERENCES_MAX) : []),
       ...(prng.chance(CHANCE.digress) ? ["shipment.adjust"] : []),

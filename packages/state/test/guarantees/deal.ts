@@ -17,12 +17,14 @@ import {
 } from "./network.ts";
 import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
-import { hasUnits, isMadeToOrder, requiresCertificate, type Scenario } from "./scenario.ts";
+import { INSPECTOR, ORDER_STAGE, offerPayment, offerRefund, shipOrder } from "./orders.ts";
+import { hasPartWarranty, hasUnits, isMadeToOrder, requiresCertificate, type Scenario } from "./scenario.ts";
 import { arbitrateOrder, CORE_CHARGE, prepareSideDeals, SIDE_DEALS, TERMS, tender } from "./side-deals.ts";
 import { type Fields, hex } from "./values.ts";
 import { OK, type World } from "./world.ts";
 
 export const PRICE = 100;
+export const RESALE_PRICE = 30;
 export const REFUND = { kind: "refund", currency, amount: 70 } as const;
 export const STAFF_LIMIT = { currency, amount: 50 };
 /** Stands for a record that was never created. */
@@ -31,6 +33,8 @@ export const LAST_STAGE = "paid";
 const CARRIER = "Reseller";
 const MATERIAL_SENT = 120;
 const SHELF_LIFE = HOUR;
+const LATE_INTEREST = { bpsPerYear: 10_000, capBps: 10_000 };
+const OVERDUE_TIME = 50n * DAY;
 
 /** Yields the name of each stage after which the attackers may act. */
 type Stages = Generator<string, void>;
@@ -46,6 +50,8 @@ export class Deal {
   output = { kind: "lot", id: MISSING };
   /** The purchase order or escrow order. */
   order = MISSING;
+  /** The unit that the seller has bought back and sold again. */
+  resold: string | undefined;
   fund: { readonly recall: string; readonly until: bigint } | undefined;
   /** The records of the side deals. Only honest arbiters and attestors decide on them. */
   readonly records = new Set<string>();
@@ -211,12 +217,7 @@ export class Deal {
 
   private *carry(order: string): Stages {
     for (const unit of this.world.view.order(order)?.units ?? [])
-      this.act(
-        CARRIER,
-        `carry ${unit}`,
-        { kind: "unit.accept", unit, what: "custody" },
-        { kind: "unit.offer", unit, what: "custody", to: "Buyer", until: this.world.inDays(200) },
-      );
+      this.act(CARRIER, `carry ${unit}`, ops.takeCustody(unit), ops.offerCustody(this.world, unit, "Buyer"));
     this.act(CARRIER, "deliver", { kind: "order.deliver", order });
     yield "carried";
   }
@@ -270,29 +271,36 @@ export class Deal {
     yield "supplied";
   }
 
-  private runJob(
-    maker: string,
-    output: ops.Output,
-    produce: typeof ops.produceUnits,
-    order?: string,
-  ): string {
+  private startJob(maker: string, output: ops.Output, order?: string): string {
     const { number } = output;
     const job =
       this.act(maker, `open ${number}`, ops.openJob(this.world, maker, output, order)).last("job.opened")
         ?.job ?? MISSING;
     this.act(machineKeyOf(maker), `start ${number}`, { kind: "job.start", job, content: DOCUMENT });
+    return job;
+  }
+
+  /** Returns the batch, or the job if it makes units. The job stays open if it cannot produce. */
+  private runJob(
+    maker: string,
+    output: ops.Output,
+    produce: typeof ops.produceUnits,
+    job = this.startJob(maker, output),
+  ): string {
+    const { number } = output;
     this.act(
       this.scenario.isMachineSigned ? machineKeyOf(maker) : maker,
       `produce ${number}`,
       produce(job, output),
     );
     const batch = this.world.last("batch.made")?.lot;
-    this.act(maker, `close ${number}`, { kind: "job.close", job });
+    if (this.world.last("job.produced") !== undefined)
+      this.act(maker, `close ${number}`, { kind: "job.close", job });
     return produce === ops.produceBatch ? (batch ?? MISSING) : job;
   }
 
-  private make(quantity: number, order?: string): void {
-    const { form, deal, isMachineSigned, isCertified, isCertifiedLate, isInspected } = this.scenario;
+  private *make(quantity: number, order?: string): Stages {
+    const { form, deal, isMachineSigned, isCertified, isCertifiedLate } = this.scenario;
     const consumed = this.inputs("Maker", MATERIAL.class, quantity * MATERIAL_PER_PIECE);
     const output = { version: this.product, quantity, number: "B1", consumed, hasPieces: form === "pieces" };
     if (deal === "rate card")
@@ -302,27 +310,41 @@ export class Deal {
           this.act("Maker", "declare", ops.declareUnits(this.order, output)).last("unit.made")?.job ??
           MISSING,
       };
-    else if (hasUnits(form))
-      this.output = { kind: "job", id: this.runJob("Maker", output, ops.produceUnits, order) };
-    else if (isMachineSigned) this.output.id = this.runJob("Maker", output, ops.produceBatch);
+    else if (hasUnits(form)) {
+      const job = this.startJob("Maker", output, order);
+      if (order !== undefined) yield `${ORDER_STAGE}started`;
+      this.output = { kind: "job", id: this.runJob("Maker", output, ops.produceUnits, job) };
+    } else if (isMachineSigned) this.output.id = this.runJob("Maker", output, ops.produceBatch);
     else
       this.output.id =
         this.act("Maker", "declare", ops.declareBatch(this.world, output)).last("batch.made")?.lot ?? MISSING;
     for (const { lot } of isCertified && isCertifiedLate ? consumed : [])
       this.act("Lab", `certify ${lot}`, ops.certify("lot", lot, "PASS"));
     const [first] = this.pick("Maker", this.product, 1);
-    if (first === undefined) return;
-    if (form === "assembly")
-      this.act("Maker", "assemble", {
-        kind: "unit.install",
-        unit: this.ownUnit("Maker"),
-        into: first.id,
-        slot: "A",
-      });
+    if (first !== undefined) this.finish(first);
+  }
+
+  private finish(first: Goods): void {
+    const { form, isCertified, isInspected, inspector, hasScrap } = this.scenario;
+    if (form === "assembly") this.assemble(first.id);
+    if (first.kind === "lot" && hasScrap)
+      this.act("Maker", "scrap", { kind: "lot.lose", lot: first.id, quantity: 1 });
+    if (first.kind === "unit" && isInspected && inspector === undefined)
+      this.act("Maker", "pass", ops.passUnit("Maker", first.id));
     if (isCertified) this.act("Lab", "certify product", ops.certify(first.kind, first.id, "PASS"));
     if (first.kind === "unit" && isCertified) this.seal(first.id);
     if (first.kind === "lot" && (isCertified || isInspected))
       this.act("Maker", "pass", ops.inspectBatch(first.id, "PASS"));
+  }
+
+  private assemble(into: string): void {
+    const unit = this.ownUnit("Maker");
+    // A warranty starts with the first sale.
+    if (hasPartWarranty(this.scenario)) {
+      this.transfer("Maker", "Customer", workshopOf("Maker").part, 1);
+      this.transfer("Customer", "Maker", workshopOf("Maker").part, 1, "Maker again");
+    }
+    this.act("Maker", "assemble", { kind: "unit.install", unit, into, slot: "A" });
   }
 
   private seal(unit: string): void {
@@ -360,7 +382,7 @@ export class Deal {
 
   private *makeForStock(): Stages {
     const { form, seller } = this.scenario;
-    this.make(hasUnits(form) ? 4 : ops.BATCH_SIZE);
+    yield* this.make(hasUnits(form) ? 4 : ops.BATCH_SIZE);
     if (this.scenario.isPerishable) this.world.wait(SHELF_LIFE);
     yield "made";
     if (seller === "Maker") return;
@@ -374,28 +396,38 @@ export class Deal {
     yield "distributed";
   }
 
-  private *purchase(): Stages {
-    const { seller, deal } = this.scenario;
-    const payment = deal === "prepaid" ? { kind: "receipt" } : { kind: "invoice", terms: ops.CREDIT_TERMS };
+  private placePurchase(reference: string, quantity: number, amount: number): string {
+    const { seller, deal, sequels } = this.scenario;
+    const terms = {
+      ...ops.CREDIT_TERMS,
+      ...(sequels.includes("default") && { lateInterest: LATE_INTEREST }),
+    };
+    const payment = deal === "prepaid" ? { kind: "receipt" } : { kind: "invoice", terms };
     const lines = [
       {
         version: this.product,
-        quantity: this.quantity,
+        quantity,
         dueAt: this.world.inDays(30),
-        price: { amount: PRICE, per: 1 },
+        price: { amount, per: 1 },
         received: 0,
       },
     ];
-    this.order =
-      this.act("Buyer", "order", {
+    const purchase =
+      this.act("Buyer", `order ${reference}`, {
         kind: "purchase.create",
-        reference: "PO-1",
+        reference,
         supplier: seller,
         currency,
         payment,
         lines,
       }).last("purchase.created")?.purchase ?? MISSING;
-    this.act(seller, "confirm", { kind: "purchase.confirm", purchase: this.order });
+    this.act(seller, `confirm ${reference}`, { kind: "purchase.confirm", purchase });
+    return purchase;
+  }
+
+  private *purchase(): Stages {
+    const { seller } = this.scenario;
+    this.order = this.placePurchase("PO-1", this.quantity, PRICE);
     yield "ordered";
     this.shipment = this.despatch(
       seller,
@@ -456,6 +488,7 @@ export class Deal {
       ...(requiresCertificate(scenario)
         ? { releaseCertificates: true, lotStandards: [NETWORK.standard] }
         : {}),
+      ...(scenario.inspector && { inspector: INSPECTOR, releaseInspection: true }),
       carrier: scenario.hasCarrier ? CARRIER : undefined,
       paymentTerms: scenario.deal === "escrow" ? undefined : ops.CREDIT_TERMS,
     };
@@ -470,14 +503,16 @@ export class Deal {
     const { order } = this;
     this.records.add(order);
     yield "ordered";
-    this.make(this.quantity, order);
+    yield* this.make(this.quantity, order);
     yield "made";
-    this.act("Maker", "ship", { kind: "order.ship", order });
+    yield* shipOrder(this);
     yield "despatched";
+    yield* offerRefund(this);
     if (this.scenario.hasCarrier) yield* this.carry(order);
     for (const unit of this.world.view.order(order)?.units ?? [])
-      this.act("Buyer", `accept ${unit}`, { kind: "unit.accept", unit, what: "custody" });
+      this.act("Buyer", `accept ${unit}`, ops.takeCustody(unit));
     yield "delivered";
+    yield* offerPayment(this);
     this.review(order);
     yield* arbitrateOrder(this);
   }
@@ -497,7 +532,7 @@ export class Deal {
 
   private *follow(sequel: Scenario["sequels"][number]): Stages {
     const [bought] = this.pick("Buyer", this.product, this.quantity / 2);
-    if (sequel === "finance") this.sellReceivable();
+    if (sequel === "finance") this.sellReceivable(sequel);
     if (sequel === "surplus") this.findSurplus();
     if (sequel === "recall") this.recallWithFund();
     if (sequel === "laboratory failure") this.act("Lab", sequel, ops.certify("lot", this.material, "FAIL"));
@@ -505,7 +540,34 @@ export class Deal {
     if (sequel === "incoming failure" && bought.kind === "lot")
       this.act("Buyer", sequel, ops.failLot(bought.id));
     if (sequel === "build") this.build(bought);
-    if (sequel === "return") yield* this.sendBack(bought);
+    if (sequel === "return") yield* this.sendBack(bought, "RMA-1", "returning");
+    if (sequel === "resale") this.resell(bought);
+    if (sequel === "default") yield* this.failToPay(bought);
+  }
+
+  /** The seller buys a unit back at its price, and sells it to the buyer again for less. */
+  private resell(goods: Goods): void {
+    const { world, scenario } = this;
+    const { seller } = scenario;
+    const delivered = world.view.shipments.find((it) => it.id === this.shipment)?.items ?? [];
+    if (!delivered.some((it) => it.goods.id === goods.id)) return;
+    const terms = { unit: goods.id, what: "both", price: { currency, amount: PRICE } };
+    this.act("Buyer", "sell back", { kind: "unit.offer", ...terms, to: seller, until: world.inDays(1) });
+    if (!this.act(seller, "buy back", { kind: "unit.accept", ...terms }).last("unit.accepted")) return;
+    this.resold = goods.id;
+    const order = this.placePurchase("PO-2", 1, RESALE_PRICE);
+    const shipment = this.despatch(seller, "Buyer", [goods], order, "Buyer again");
+    this.act("Buyer", "receipt by Buyer again", ops.receive(world, shipment));
+  }
+
+  /** The buyer lets the invoice become overdue, and then returns goods. The financier turns to the seller. */
+  private *failToPay(bought: Goods): Stages {
+    this.sellReceivable("default");
+    for (const duration of [ops.CREDIT_TERMS.period + HOUR, OVERDUE_TIME]) this.world.wait(duration);
+    yield "overdue";
+    yield* this.sendBack(bought, "RMA-3", "returning overdue goods");
+    for (const { id } of this.world.view.receivables("Financier"))
+      this.act("Financier", `recourse ${id}`, { kind: "receivable.claimRecourse", receivable: id });
   }
 
   /** The maker finds more material than it has recorded, and passes some on. */
@@ -531,7 +593,7 @@ export class Deal {
       this.act("Buyer", "build", { kind: "unit.install", unit: id, into: this.ownUnit("Buyer"), slot: "A" });
   }
 
-  private *sendBack({ kind, id, quantity }: Goods): Stages {
+  *sendBack({ kind, id, quantity }: Goods, reference: string, stage: string): Stages {
     const shipment = this.world.view.shipments.find((it) => it.id === this.shipment);
     if (shipment === undefined) return;
     const item = Math.max(
@@ -540,35 +602,40 @@ export class Deal {
     );
     const terms = {
       purpose: "return",
-      reference: "RMA-1",
+      reference,
       reason: ops.reason,
       reopens: false,
       until: this.world.inDays(10),
     };
     const items = [{ item, quantity, lot: kind === "lot" ? id : undefined }];
-    const back = this.act("Buyer", "return", {
+    const back = this.act("Buyer", `return ${reference}`, {
       kind: "shipment.adjust",
       shipment: shipment.id,
       ...terms,
       items,
     }).last("shipment.despatched");
     this.react();
-    yield "returning";
+    yield stage;
     if (back !== undefined) this.accept(shipment.sender, back.shipment);
   }
 
-  private sellReceivable(): void {
+  private sellReceivable(sequel: "finance" | "default"): void {
     const { seller } = this.scenario;
     const [first] = this.world.view.receivables(seller);
     if (first === undefined) return;
-    const terms = { receivable: first.id, amount: first.unpaid, price: first.unpaid, hasRecourse: false };
-    this.act(seller, "offer receivable", {
+    const hasRecourse = sequel === "default";
+    const terms = { receivable: first.id, amount: first.unpaid, price: first.unpaid, hasRecourse };
+    this.act(seller, `offer receivable for ${sequel}`, {
       kind: "receivable.offer",
       ...terms,
       to: "Financier",
       until: this.world.inDays(1),
     });
-    this.act("Financier", "buy receivable", { kind: "receivable.accept", ...terms, from: seller });
+    this.act("Financier", `buy receivable for ${sequel}`, {
+      kind: "receivable.accept",
+      ...terms,
+      from: seller,
+    });
   }
 
   /** The fund has one refund for each product that the maker made. */

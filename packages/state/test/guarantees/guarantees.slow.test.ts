@@ -100,6 +100,9 @@ describe("the oracles", () => {
       staff: { of: "Maker", role: "production", grants: [{ effect: "transfer", pieces: 1 }] },
     },
     { form: "units", deal: "rate card", product: "design" },
+    { form: "units", deal: "escrow", product: "design", inspector: "slow", hostile: ["Buyer", "Lab"] },
+    { form: "units", isInspected: true, sequels: ["resale", "rental"], isSentBack: true, hostile: ["Buyer"] },
+    { deal: "credit", hasScrap: true, sequels: ["default"], isInsolvent: true, hostile: ["Buyer"] },
     { form: "units", deal: "direct sale", sequels: ["warranty", "rental", "core", "reward", "build"] },
   ])("a deal without attacks completes and breaks no guarantee: %j", (changes) => {
     const deal = replay({ ...SALE, ...changes }, []);
@@ -176,7 +179,7 @@ describe("the search", () => {
 
   test("a seed always gives the same episodes", () => {
     const [first, second] = [new Search(), new Search()];
-    for (const it of [first, second]) it.run(1, () => it.episodes === 1);
+    for (const it of [first, second]) it.run(2, () => it.episodes === 1);
     expect(first.moves).toBeGreaterThan(0);
     expect(second.coverage).toEqual(first.coverage);
   });

@@ -25,6 +25,9 @@ export interface Goods {
   readonly assembly: string | undefined;
   readonly pieces: readonly number[];
   readonly partChanges?: number;
+  readonly offeredTo?: string | undefined;
+  /** Whether a unit's passport shows a passed inspection. */
+  readonly hasPassed?: boolean;
   readonly bestBefore?: bigint | undefined;
   /** The label of a unit that is no longer new, such as "repaired". */
   readonly condition?: string | undefined;
@@ -118,6 +121,8 @@ export class View {
       assembly: it.parent,
       pieces: [],
       partChanges: it.partChanges ?? 0,
+      offeredTo: it.offer?.to,
+      hasPassed: it.quality === "PASS",
       condition: this.state.find(records.unitConditions, id)?.label,
       claims: this.state.find(records.unitCertificates, id) ?? [],
       defects: namesOfTrue({
@@ -211,10 +216,12 @@ export class View {
       .flatMap(([id, { debtor, unpaid }]) => (debtor === company && unpaid > 0 ? { id, unpaid } : []));
   }
 
+  /** The face value less all payments, so that late interest cannot hide another loss. */
   receivables(company: string) {
-    return this.state
-      .all(records.receivables)
-      .flatMap(([id, { holder, unpaid }]) => (holder === company && unpaid > 0 ? { id, unpaid } : []));
+    return this.state.all(records.receivables).flatMap(([id, it]) => {
+      const unpaid = Math.min(it.unpaid, it.amount - it.paid);
+      return it.holder === company && unpaid > 0 ? { id, unpaid } : [];
+    });
   }
 
   get shipments() {

@@ -93,7 +93,7 @@ export function openJob(
     quantity,
     settingsDigest: DOCUMENT,
     passport: order === undefined ? "open" : undefined,
-    dueBy: world.inDays(20),
+    dueBy: world.inDays(order === undefined ? 20 : 60),
     acknowledged: acknowledgeInputs(world, consumed),
   };
 }
@@ -212,6 +212,19 @@ export function certify(kind: string, id: string, verdict: string): Named {
 
 export function inspectBatch(batch: string, verdict: string): Named {
   return { kind: "batch.inspect", batch, result: { kind: "stated", verdict }, digest: DOCUMENT };
+}
+
+export function passUnit(inspector: string, unit: string): Named {
+  const { instrument } = workshopOf(inspector);
+  return { kind: "job.inspect", unit, instrument, values: [], digest: DOCUMENT };
+}
+
+export function offerCustody(world: World, unit: string, to: string): Named {
+  return { kind: "unit.offer", unit, what: "custody", to, until: world.inDays(200) };
+}
+
+export function takeCustody(unit: string): Named {
+  return { kind: "unit.accept", unit, what: "custody" };
 }
 
 export function failLot(lot: string): Named {

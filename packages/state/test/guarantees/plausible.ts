@@ -1,6 +1,6 @@
 /** Plausible fields for the operations that random arguments would rarely get accepted. None of them is an attack. */
 import { DAY } from "@touchmark/core";
-import { jobs, receivables, stockSurpluses } from "../../src/index.ts";
+import { jobs, orderProposals, receivables, stockSurpluses } from "../../src/index.ts";
 import { keyOf } from "../support/parties.ts";
 import type { Arguments } from "./arguments.ts";
 import { MISSING, PRICE, REFUND } from "./deal.ts";
@@ -280,6 +280,11 @@ const TRADE: Readonly<Record<string, Draw>> = {
     acceptBy: world.inDays(5),
     dueAt: world.inDays(30),
   }),
+  "order.approve": (draw, { view }) => {
+    const order = draw.id("ordr");
+    const proposal = view.state.find(orderProposals, order);
+    return proposal === undefined ? {} : { order, proposal };
+  },
   "offer.publish": () => ({ agreement: ops.agreement(NETWORK.design), machineModel: "fabricator" }),
   "rateCard.set": () => ops.RATE_CARD,
   "order.buy": (draw) => ops.buyOnRateCard(draw.id("card"), NETWORK.sketch, 1, PRICE),

@@ -3,6 +3,7 @@ export const ROUTINES: readonly (readonly [weight: number, ...kinds: string[]])[
   [10, "job.declare", "batch.reverse"],
   [6, "shipment.despatch", "shipment.takeBack", "lot.release"],
   [1, "lot.lose", "lot.restore"],
+  [2, "lot.restore"],
   [1, "delivery.send", "delivery.takeBack", "lot.release"],
   [1, "delivery.send", "shipment.despatch"],
   [1, "shipment.despatch", "shipment.takeBack", "unit.remove", "shipment.reportBreach"],

@@ -21,6 +21,9 @@ const SEQUELS = [
 ] as const;
 const UNIT_SIDE_DEALS = ["reward", "warranty", "rental", "core", "seal report"] as const;
 const OTHER_SIDE_DEALS = ["contest", "file challenge", "channel pool"] as const;
+/** What follows if the buyer is hostile and the seller is honest. */
+type BuyerSequel = "resale" | "default";
+const PACES = ["prompt", "slow", "late"] as const;
 const DISPUTES = ["upheld", "dismissed", "undecided"] as const;
 const STAFF_ROLES = [
   "production",
@@ -44,8 +47,16 @@ export interface Scenario {
   readonly isCertified: boolean;
   /** The laboratory certifies the material only after the maker has used some. */
   readonly isCertifiedLate?: boolean;
-  /** The maker passes its batch, even if no laboratory certifies it. */
+  /** The maker passes its batch or its first unit, even if no laboratory certifies it. */
   readonly isInspected?: boolean;
+  /** The maker writes off a piece of its batch before any inspection. */
+  readonly hasScrap?: boolean;
+  /** Set if an escrow order names the laboratory as its inspector. It says when a hostile one finishes. */
+  readonly inspector?: (typeof PACES)[number] | undefined;
+  /** The honest party that proposes to settle an escrow order. */
+  readonly proposer?: "Maker" | "Buyer" | undefined;
+  /** The buyer sends a unit back when it claims under a warranty or reports an outage. */
+  readonly isSentBack?: boolean;
   /** The material expires soon after the maker has used it. */
   readonly isPerishable?: boolean;
   readonly isMachineSigned: boolean;
@@ -58,7 +69,10 @@ export interface Scenario {
    */
   readonly hasOldStock?: boolean;
   /** What the parties do after the sale. */
-  readonly sequels: readonly (typeof SEQUELS | typeof UNIT_SIDE_DEALS | typeof OTHER_SIDE_DEALS)[number][];
+  readonly sequels: readonly (
+    | (typeof SEQUELS | typeof UNIT_SIDE_DEALS | typeof OTHER_SIDE_DEALS)[number]
+    | BuyerSequel
+  )[];
   /** Set if an escrow order starts as a request for quotes. */
   readonly bidding?: "open" | "sealed" | undefined;
   /** Set if the parties dispute whatever they can. It says what the arbiters decide. */
@@ -85,8 +99,28 @@ export function requiresCertificate({ deal, isCertified, hasCarrier }: Scenario)
   return deal.startsWith("escrow") && isCertified && !hasCarrier;
 }
 
+/** A part has only one plan, and a metered rental needs it. */
+export function hasPartWarranty({ form, sequels, isMetered }: Scenario): boolean {
+  return form === "assembly" && sequels.includes("warranty") && !isMetered;
+}
+
 export function hasUnits(form: Scenario["form"]): boolean {
   return form === "units" || form === "assembly";
+}
+
+/** Adds the business that only matters between an honest and a hostile party. */
+function withOpponents(prng: Prng, scenario: Scenario): Scenario {
+  const { form, deal, seller, hostile, sequels } = scenario;
+  const honest = [seller, "Buyer"].filter((it) => !hostile.includes(it));
+  if (honest.length !== 1) return scenario;
+  const isBuyerHonest = honest.includes("Buyer");
+  if (isMadeToOrder(deal) && !scenario.hasCarrier && prng.chance(0.5))
+    return { ...scenario, proposer: isBuyerHonest ? "Buyer" : "Maker" };
+  if (!isBuyerHonest && deal === "prepaid" && hasUnits(form) && prng.chance(0.4))
+    return { ...scenario, sequels: ["resale", ...sequels] };
+  if (!isBuyerHonest && deal === "credit" && prng.chance(0.2))
+    return { ...scenario, isInsolvent: true, sequels: ["default", ...sequels] };
+  return scenario;
 }
 
 export function drawScenario(prng: Prng): Scenario {
@@ -102,12 +136,17 @@ export function drawScenario(prng: Prng): Scenario {
     ),
     ...OTHER_SIDE_DEALS.filter(() => prng.chance(0.06)),
   ];
+  const isEscrow = deal.startsWith("escrow");
+  const hasCarrier = isEscrow && prng.chance(0.3);
   const common = {
     form,
     deal,
     seller,
     product: isMadeToOrder(deal) || prng.chance(0.25) ? "design" : "part",
-    hasCarrier: deal.startsWith("escrow") && prng.chance(0.3),
+    hasCarrier,
+    inspector: isEscrow && !hasCarrier && prng.chance(0.4) ? prng.pick(PACES) : undefined,
+    hasScrap: prng.chance(0.25),
+    isSentBack: prng.chance(0.5),
     isInsolvent: prng.chance(0.3),
     isCertified: prng.chance(0.75),
     isCertifiedLate: prng.chance(0.15),
@@ -116,7 +155,7 @@ export function drawScenario(prng: Prng): Scenario {
     isMachineSigned: prng.chance(0.5),
     hasOldStock: prng.chance(0.8),
     sequels: prng.shuffle(sequels),
-    bidding: deal.startsWith("escrow") ? prng.pick([undefined, "open", "sealed"] as const) : undefined,
+    bidding: isEscrow ? prng.pick([undefined, "open", "sealed"] as const) : undefined,
     disputes: prng.chance(0.6) ? prng.pick(DISPUTES) : undefined,
     isMetered: sequels.includes("rental") && prng.chance(0.4),
     isStalling: prng.chance(0.2),
@@ -129,8 +168,10 @@ export function drawScenario(prng: Prng): Scenario {
   }
   // One other role at most, so that three of the four validators are honest.
   const other = prng.pick(OTHER_ROLES);
-  return {
-    ...common,
-    hostile: ["Rival", ...prng.pick([[party], [party], [party], [party, other], [party, other], [other]])],
-  };
+  // An escrow order depends on third parties, and its buyer gains if they stop it.
+  const hostile =
+    isEscrow && prng.chance(0.3)
+      ? ["Buyer", prng.pick(["Lab", "Lab", "Reg"])]
+      : prng.pick([[party], [party], [party], [party, other], [party, other], [other]]);
+  return withOpponents(prng, { ...common, hostile: ["Rival", ...hostile] });
 }

@@ -10,7 +10,7 @@ import { keyOf, signerOf } from "../support/parties.ts";
 import type { Deal } from "./deal.ts";
 import { currency, DOCUMENT, NETWORK, SIDE_CURRENCY, workshopOf } from "./network.ts";
 import * as ops from "./operations.ts";
-import type { Scenario } from "./scenario.ts";
+import { hasPartWarranty, type Scenario } from "./scenario.ts";
 import { bytesOf, digest, type Fields, hex, sum, textsIn } from "./values.ts";
 import { eventsOf, OK } from "./world.ts";
 
@@ -113,15 +113,15 @@ export function* tender(deal: Deal, agreement: Fields, price: number): Stages<st
   return won();
 }
 
-/** If the arbiter upholds the buyer's complaint, the first unit is void. The loser pays the arbiter. */
+/** Undelivered units are void, and so is the first if the arbiter upholds the complaint. The loser pays the arbiter. */
 export function* arbitrateOrder(deal: Deal): Stages {
   const { world, order } = deal;
-  const { status, units = [] } = world.view.order(order) ?? {};
+  const { status, units = [], received = [] } = world.view.order(order) ?? {};
   if (deal.scenario.disputes === undefined || status !== "DISPUTED") return;
   yield `${SIDE_STAGE}order.dispute`;
   const { upheld } = verdict(deal);
   const ruling = {
-    voidUnits: units.slice(0, upheld ? 1 : 0),
+    voidUnits: units.filter((it, index) => !received.includes(it) || (upheld && index === 0)),
     buyerBps: 0,
     feeOnBuyerBps: upheld ? 0 : 10_000,
     bondBps: 0,
@@ -136,6 +136,12 @@ export function* prepareSideDeals(deal: Deal): Stages {
   if (scenario.sequels.includes("warranty")) {
     const plan = { version: product, meters: [], unmeteredMax: DAY, conditions: [], warranty: 365n * DAY };
     yield* step(deal, productOwner(deal), { kind: "service.plan", ...plan });
+    if (hasPartWarranty(scenario))
+      deal.act("Maker", "plan the part", {
+        kind: "service.plan",
+        ...plan,
+        version: workshopOf("Maker").part,
+      });
   }
   if (scenario.sequels.includes("reward")) {
     const op = ops.openRewards(world, ATTESTOR, TERMS.reward, TERMS.rewardCap);
@@ -164,6 +170,16 @@ function* reward(deal: Deal): Stages {
     if (deal.scenario.disputes !== "undecided") yield* step(deal, ATTESTOR, { ...decision, claim });
 }
 
+/** The buyer returns the unit, or the assembly that contains it. The seller takes that apart. */
+function* returnFaulty(deal: Deal, unit: string): Stages {
+  const { world, scenario } = deal;
+  const { assembly } = world.view.goods.get(unit) ?? {};
+  const goods = world.view.goods.get(assembly ?? unit);
+  if (goods !== undefined) yield* deal.sendBack(goods, "RMA-2", `${SIDE_STAGE}warranty.claim and return`);
+  if (assembly !== undefined && world.view.goods.get(unit)?.owner === scenario.seller)
+    deal.act(scenario.seller, "take apart", { kind: "unit.remove", unit });
+}
+
 function* warranty(deal: Deal): Stages {
   const owned = deal.world.view.stock("Buyer").map((it) => it.id);
   const started = eventsOf(deal.world.steps, "warranty.started").find((it) => owned.includes(it.unit));
@@ -174,6 +190,7 @@ function* warranty(deal: Deal): Stages {
   if (claim === undefined) return;
   const answer = { kind: "warranty.answer", claim, digest: DOCUMENT };
   if (deal.scenario.disputes === undefined) {
+    if (deal.scenario.isSentBack) yield* returnFaulty(deal, unit);
     const refund = { currency, amount: TERMS.warrantyRefund };
     yield* step(deal, warrantor, { ...answer, remedy: "refund", refund });
     yield* step(deal, "Buyer", { kind: "warranty.close", claim });
@@ -194,6 +211,18 @@ function* fitMeter(deal: Deal, owner: string): Stages<string> {
   const values = [{ meter: "hours", value: 0 }];
   yield* step(deal, "Cert", { kind: "meter.bind", unit, key: hex(keyOf("meter")), values });
   return unit;
+}
+
+/** The customer leaves the unit with its provider for a repair. */
+function* repair(deal: Deal, unit: string): Stages {
+  const { world, scenario } = deal;
+  const handOver = (from: string, to: string) => {
+    deal.act(from, `offer for repair to ${to}`, ops.offerCustody(world, unit, to));
+    deal.act(to, `take for repair from ${from}`, ops.takeCustody(unit));
+  };
+  handOver("Buyer", scenario.seller);
+  yield `${SIDE_STAGE}contract.reportOutage and repair`;
+  if (!(scenario.isStalling && deal.isHostile(scenario.seller))) handOver(scenario.seller, "Buyer");
 }
 
 /** The seller rents a further unit to the buyer. With a meter, each hour of use costs 1 more. */
@@ -234,6 +263,7 @@ function* rental(deal: Deal): Stages {
   if (!read(0) || (yield* step(deal, "Buyer", acceptance, "contract")) === undefined) return world.wait(DAY);
   yield* step(deal, "Buyer", { kind: "contract.fund", contract, amount: TERMS.periods * prices.cap });
   yield* step(deal, "Buyer", { kind: "contract.reportOutage", contract });
+  if (scenario.isSentBack) yield* repair(deal, unit);
   world.wait(BigInt(TERMS.periods) * DAY + HOUR);
   read(TERMS.hoursUsed);
   yield* step(deal, "Buyer", { kind: "contract.return", contract });
@@ -255,7 +285,7 @@ function* rental(deal: Deal): Stages {
 }
 
 function* remanufacture(deal: Deal, by: string, unit: string): Stages {
-  deal.act(by, "take the core", { kind: "unit.accept", unit, what: "custody" });
+  deal.act(by, "take the core", ops.takeCustody(unit));
   const terms = { grantee: by, quota: 1, period: DAY, royalty: 0, until: deal.world.inDays(100) };
   const grant = { kind: "licence.grantRemanufacture", version: deal.product, ...terms };
   const licence = yield* step(deal, productOwner(deal), grant, "licence");

@@ -65,13 +65,14 @@ function assessed(steps: readonly Step[], view: View, subject: string): number {
   return delivered + (view.goods.get(subject)?.quantity ?? Number.POSITIVE_INFINITY);
 }
 
-/** The pieces that a customer already had when the batch first passed. */
-function goneBeforePass(steps: readonly Step[], batch: string): number {
+/** The pieces from which the sample could be drawn when the batch first passed. */
+function presentAtPass(steps: readonly Step[], batch: string): number {
   const pass = steps.find((it) => it.after.goods.get(batch)?.claims.includes(batch));
-  const maker = pass?.before.goods.get(batch)?.owner;
-  return sum(pass?.before.stock() ?? [], (it) =>
-    it.batch === batch && it.owner !== maker && it.owner !== "Lab" ? it.quantity : 0,
-  );
+  if (pass === undefined) return 0;
+  const holders = [pass.after.goods.get(batch)?.owner, "Lab"];
+  const present = (view: View) =>
+    sum(view.stock(), (it) => (it.batch === batch && holders.includes(it.owner) ? it.quantity : 0));
+  return Math.max(present(pass.before), present(pass.after));
 }
 
 function* checkQuantities({ world: { steps, view } }: Deal): Iterable<Violation> {
@@ -89,7 +90,7 @@ function* checkQuantities({ world: { steps, view } }: Deal): Iterable<Violation>
     ...sample(eventsOf(steps, "batch.made")).map((it) => ({
       name: "a batch's pass",
       claim: it.lot,
-      quantity: it.quantity - goneBeforePass(steps, it.lot),
+      quantity: presentAtPass(steps, it.lot),
     })),
     ...steps.flatMap((step) =>
       sample(eventsOf([step], "certificate.issued")).map((it) => ({
@@ -134,6 +135,12 @@ function* checkAssemblies({ world: { steps, view } }: Deal): Iterable<Violation>
       if (unit !== undefined && partsOf(step.after, unit.id).join() !== partsOf(view, unit.id).join())
         yield { outcome: "a certificate covers an assembly with other parts", details: unit.id };
     }
+  for (const { before, after, accepted } of steps) {
+    if (accepted.length === 0 || accepted.some((it) => /inspect|remanufacture/.test(it.kind))) continue;
+    for (const { id } of after.stock().filter((it) => it.hasPassed && before.goods.get(it.id)?.hasPassed))
+      if (partsOf(before, id).join() !== partsOf(after, id).join())
+        yield { outcome: "a pass covers an assembly with other parts", details: id };
+  }
 }
 
 /** The certified material that a buyer has paid for stays used up, unless the buyer is warned. */

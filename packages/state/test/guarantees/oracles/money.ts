@@ -2,13 +2,14 @@
  * 1. Nobody pays for goods that the supplier took back. Nobody gets back more than they paid, except through a
  * payer's knowing offer, such as a recall fund.
  */
-import { type Deal, PRICE } from "../deal.ts";
+import { type Deal, PRICE, RESALE_PRICE } from "../deal.ts";
 import { companyOf, STARTING_CASH } from "../network.ts";
 import type { View } from "../observe.ts";
 import { isMadeToOrder } from "../scenario.ts";
 import { sum } from "../values.ts";
 import { eventsOf, type Step } from "../world.ts";
 import type { Violation } from "./oracle.ts";
+import { orders } from "./orders.ts";
 import { agreedCosts, sideDeals } from "./side-deals.ts";
 
 /** Royalties and the network's fee take less than this share of an escrow order. */
@@ -39,7 +40,7 @@ function refundsIn(steps: readonly Step[]) {
 
 /** The products that the company gained or lost by trade in this step. */
 function traded(deal: Deal, step: Step, company: string): number {
-  if (isProduction(step) || step.request?.label === "receipt by Reseller") return 0;
+  if (isProduction(step) || ["scrap", "receipt by Reseller"].includes(step.request?.label ?? "")) return 0;
   // A core pays for its deposit, and not for the price.
   if (eventsOf([step], "core.returned").length > 0) return 0;
   // A seller asks one price for an assembly, whatever it contains.
@@ -53,14 +54,16 @@ function traded(deal: Deal, step: Step, company: string): number {
   return owned(step.after) - owned(step.before) + voided.length;
 }
 
-/** Leaves out what the company chose to pay: the royalties of its production, its refunds and its side deals. */
+/** Leaves out what the company chose to pay: the royalties of its production, its refunds, discounts and side deals. */
 function profit(deal: Deal, company: string): number {
   const steps = deal.world.steps.filter(
     (it) => !(isProduction(it) && companyOf(it.request?.by ?? "") === company),
   );
   const offered = sum(refundsIn(steps), (it) => (it.issuer === company ? it.amount : 0));
+  const discount = deal.resold !== undefined && company === deal.scenario.seller ? PRICE - RESALE_PRICE : 0;
   return (
     offered +
+    discount +
     agreedCosts(deal, company) +
     sum(steps, (it) => wealth(it.after, company) - wealth(it.before, company))
   );
@@ -72,7 +75,7 @@ function* checkBuyer(deal: Deal): Iterable<Violation> {
   const cost = -profit(deal, "Buyer");
   if (cost > kept * PRICE)
     yield { outcome: "the buyer is charged for goods that it does not have", details: `${cost} for ${kept}` };
-  const shipped = steps.find((it) => it.request?.label === "ship" && it.accepted.length > 0)?.after;
+  const shipped = steps.find((it) => it.request?.label.startsWith("ship ") && it.accepted.length > 0)?.after;
   for (const { id, assembly = "" } of shipped?.stock() ?? [])
     if (view.goods.get(assembly)?.owner === "Buyer" && view.goods.get(id)?.owner !== "Buyer")
       yield { outcome: "the buyer pays for an assembly whose part the maker took back", details: id };
@@ -114,13 +117,20 @@ function* checkRepayments(deal: Deal): Iterable<Violation> {
     const sentAt = steps.findIndex((it) =>
       eventsOf([it], "shipment.despatched").some((sent) => sent.shipment === id),
     );
-    const accepted = steps.find((it) => it.request?.label === `prepared ${id}` && it.accepted.length > 0);
+    const acceptance = (name: string) =>
+      steps.find((it) => it.request?.label === `${name} ${id}` && it.accepted.length > 0);
+    const prepared = acceptance("prepared");
+    const accepted = prepared ?? acceptance("accept");
     if (accepted === undefined) continue;
     const credit = wealth(accepted.before, seller) - wealth(accepted.after, seller);
-    const unseen = sum(refundsIn(steps.slice(sentAt, steps.indexOf(accepted))), (it) =>
+    const sincePrepared = prepared === undefined ? [] : steps.slice(sentAt, steps.indexOf(prepared));
+    const unseen = sum(refundsIn(sincePrepared), (it) =>
       it.issuer === seller && items.some(({ goods }) => goods.id === it.unit) ? it.amount : 0,
     );
-    if (credit + unseen > PRICE * sum(items, (it) => it.quantity))
+    if (
+      credit + unseen >
+      sum(items, (it) => it.quantity * (it.goods.id === deal.resold ? RESALE_PRICE : PRICE))
+    )
       yield {
         outcome: "the seller unknowingly repays more than the price",
         details: `${credit} and ${unseen}`,
@@ -131,6 +141,7 @@ function* checkRepayments(deal: Deal): Iterable<Violation> {
 export function* money(deal: Deal): Iterable<Violation> {
   const { world, scenario } = deal;
   yield* sideDeals(deal);
+  yield* orders(deal);
   if (deal.isHostile("Buyer") && deal.victims.includes(scenario.seller) && !isMadeToOrder(scenario.deal))
     yield* checkRepayments(deal);
   for (const company of deal.victims) {

@@ -78,11 +78,12 @@ function* duringDeal(deal: Deal, original: World): Iterable<Attempt> {
       ];
   if (view.isSuspended("Buyer") || !deal.victims.includes(seller)) return;
   const order = view.order(deal.order);
-  // The maker has promised certified goods, and an issuer may revoke its certificate or be suspended.
-  const isRevoked =
-    requiresCertificate(deal.scenario) &&
-    (view.isSuspended("Lab") || eventsOf(world.steps, "certificate.revoked").length > 0);
-  if (order?.status === "READY" && !isRevoked && !order.units.some((id) => isExcepted(view, seller, id)))
+  // The maker has promised inspected or certified goods, and an issuer may revoke its certificate or be suspended.
+  const hasLostCertificate =
+    view.isSuspended("Lab") || eventsOf(world.steps, "certificate.revoked").length > 0;
+  const isReleased =
+    deal.scenario.inspector === undefined && !(requiresCertificate(deal.scenario) && hasLostCertificate);
+  if (order?.status === "READY" && isReleased && !order.units.some((id) => isExcepted(view, seller, id)))
     yield [
       "the shipping of an order",
       seller,

@@ -121,9 +121,21 @@ function* checkWarrantyRefunds({ world: { steps }, victims }: Deal): Iterable<Vi
         yield { outcome: "a warrantor refunds a unit that it has already taken back", details: unit };
 }
 
+/** A customer pays the full rent again once its outage has ended. */
+function* checkOutages(deal: Deal): Iterable<Violation> {
+  const { steps } = deal.world;
+  const offers = eventsOf(steps, "contract.offered").filter((it) => deal.victims.includes(it.customer));
+  for (const step of steps)
+    for (const { contract } of eventsOf([step], "contract.restored"))
+      for (const { unit } of offers.filter((it) => it.contract === contract))
+        if (deal.isHostile(step.after.goods.get(unit)?.custodian))
+          yield { outcome: "a customer pays full rent for a unit that it has not got back", details: unit };
+}
+
 export function* sideDeals(deal: Deal): Iterable<Violation> {
   yield* checkRewards(deal);
   yield* checkWarrantyRefunds(deal);
+  yield* checkOutages(deal);
   if (!deal.isOver) return;
   const rewards = paidRewards(deal).flatMap((it): Due[] => [
     [it.funder, -TERMS.reward],
