@@ -44,7 +44,7 @@ export function release(world: World, { id: lot, kind, owner = "", status }: Goo
 }
 
 /** Like `release`. An owner that has passed on some of a lot's pieces has to split off the rest first. */
-function releaseOrSplit(world: World, goods: Goods): Goods {
+export function releaseOrSplit(world: World, goods: Goods): Goods {
   const { id: lot, owner = "", quantity, pieces } = goods;
   const start = world.steps.length;
   release(world, goods);

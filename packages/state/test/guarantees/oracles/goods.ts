@@ -12,7 +12,7 @@ import { Lineage } from "../lineage.ts";
 import { companyOf, MATERIAL, MATERIAL_PER_PIECE, NETWORK, STAFF } from "../network.ts";
 import type { Goods, View, Warning } from "../observe.ts";
 import { certify, reason, recall, reportBreach } from "../operations.ts";
-import { release, sample } from "../trials.ts";
+import { releaseOrSplit, sample } from "../trials.ts";
 import { sum } from "../values.ts";
 import { eventsOf, type LedgerEvent, OK, type Step, type World } from "../world.ts";
 import type { Violation } from "./oracle.ts";
@@ -73,7 +73,7 @@ function recover(original: World, steps: readonly Step[], company: string): View
     for (const event of step.events.toReversed())
       for (const op of undoOf(event, step, company, world.view)) world.send(company, op);
   world.settle();
-  for (const it of world.view.stock(company)) release(world, it);
+  for (const it of world.view.stock(company)) releaseOrSplit(world, it);
   return world.view;
 }
 
@@ -177,7 +177,8 @@ function exposed(original: World, lots: readonly string[], steps: readonly Step[
     for (const { shipment } of eventsOf([step], "shipment.despatched"))
       world.send(step.request?.for ?? "", reportBreach(world, shipment, step.after.now));
   world.settle();
-  const isMarked = (id: string) => world.view.warningsOn(id).some((it) => !known.has(it.id));
+  // The owner of an assembly ends a part's warning by removing the part.
+  const isMarked = (id: string) => world.view.warningsOn(id).some((it) => !known.has(it.id) && !it.isInPart);
   return new Set([...world.view.goods.keys()].filter(isMarked));
 }
 
