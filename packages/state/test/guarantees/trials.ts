@@ -35,7 +35,7 @@ export function onShelf(view: View, company: string): Goods[] {
 }
 
 /** Changes the world: the owner decides to use the lot despite its failures, and ends its quarantine. */
-export function release(world: World, { id: lot, kind, owner = "", status }: Goods): void {
+function release(world: World, { id: lot, kind, owner = "", status }: Goods): void {
   if (kind !== "lot") return;
   const failures = world.view.warningsOn(lot).filter((it) => it.cause === "failure" && !it.isResolved);
   for (const { id } of sample(failures))

@@ -103,7 +103,7 @@ function* checkRepayments(deal: Deal): Iterable<Violation> {
   for (const step of steps.filter((it) => refundsIn([it]).length === 0)) {
     const gain = (company: string) => step.after.cash(company) - step.before.cash(company);
     if (
-      isProduction(step) ||
+      (isProduction(step) && !step.accepted.some((it) => it.kind === "invoice.pay")) ||
       step.accepted.some((it) => it.kind === "pay.transfer" && deal.isHostile(String(it["to"])))
     )
       continue;

@@ -127,7 +127,7 @@ function* checkOutages(deal: Deal): Iterable<Violation> {
   const offers = eventsOf(steps, "contract.offered").filter((it) => deal.victims.includes(it.customer));
   for (const step of steps)
     for (const { contract } of eventsOf([step], "contract.restored"))
-      for (const { unit } of offers.filter((it) => it.contract === contract))
+      for (const { item: unit } of offers.filter((it) => it.contract === contract))
         if (deal.isHostile(step.after.goods.get(unit)?.custodian))
           yield { outcome: "a customer pays full rent for a unit that it has not got back", details: unit };
 }
