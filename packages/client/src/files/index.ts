@@ -13,6 +13,7 @@ export {
 } from "./catalogue/measurements.ts";
 export type { Mesh, Point } from "./catalogue/mesh.ts";
 export * from "./catalogue/metadata.ts";
+export * from "./catalogue/process.ts";
 export * from "./catalogue/read-model.ts";
 export * from "./catalogue/specification.ts";
 export { type OpenCascadeFactory, tessellate } from "./catalogue/step.ts";

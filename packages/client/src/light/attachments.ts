@@ -36,3 +36,9 @@ export async function readAttachment(
   if (equalBytes(portableHasher.sha256(bytes), digest)) return bytes;
   throw new ClientError("FILE_CORRUPT", idToText("file", file), `downloaded from ${api.url}`);
 }
+
+/** For a role that also accepts an encrypted file, whose bytes differ from the digest through no fault of the node. */
+export function ignoreDigestMismatch(error: unknown): undefined {
+  if (error instanceof ClientError && error.code === "FILE_CORRUPT") return undefined;
+  throw error;
+}

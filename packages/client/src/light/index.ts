@@ -1,6 +1,6 @@
 /** The light client: reads state, digital threads, passports and disclosures, and verifies their proofs. */
 
-export { readAttachment } from "./attachments.ts";
+export { ignoreDigestMismatch, readAttachment } from "./attachments.ts";
 export {
   type Authenticity,
   type AuthenticityCode,
@@ -80,6 +80,7 @@ export type {
 export { exportPassport, PassportProof } from "./passport-proof.ts";
 export { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
 export { type BatchSubject, batchSubjectIn, ORIGIN_TEXT, tokenInGs1Data } from "./pieces.ts";
+export * from "./process-comparison.ts";
 export { ProofBuilder } from "./proof-builder.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
 export { digestOfEvent, valueOfEvent } from "./proven-event.ts";

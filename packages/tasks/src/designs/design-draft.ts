@@ -8,6 +8,7 @@ import {
   type DesignMetadata,
   digestOfSource,
   encodeMetadata,
+  encodeProcess,
   type FileInput,
   formatOf,
   formatShare,
@@ -18,6 +19,9 @@ import {
   METADATA_MEDIA_TYPE,
   type Mesh,
   MODEL_FORMATS,
+  machineSteps,
+  type ProcessStep,
+  parseProcess,
   renderThumbnail,
 } from "@touchmark/client/files";
 import { mediaTypeOf } from "@touchmark/client/text";
@@ -70,7 +74,7 @@ interface DraftFile extends ClaimedFile {
 
 export interface Draft {
   readonly content: DraftFile;
-  /** The metadata, the images and the licence's text. */
+  /** The metadata, the bill of process, the images and the licence's text. */
   readonly publicFiles: readonly DraftFile[];
   readonly metadata: DesignMetadata;
   /** F-15: what the metadata of a design with a code name leaves out. */
@@ -149,13 +153,21 @@ export async function draftVersion(client: TaskClient, input: DraftInput): Promi
   };
   const { metadata, listing } = applyCodeName(complete, codeName);
   const metadataFile = metadataFileOf(metadata);
+  const process = processFilesOf(input.steps ?? []);
   const digests = {
     contentDigest: content.digest,
     metaDigest: metadataFile.digest,
+    processDigest: process[0]?.digest,
     termsDigest: terms[0]?.digest,
   };
   const fields = fieldsOf({ ...input, licence: metadata.licence, policy }, publisher, digests, geometry);
-  return { content, publicFiles: [metadataFile, ...images.values(), ...terms], metadata, listing, fields };
+  return {
+    content,
+    publicFiles: [metadataFile, ...process, ...images.values(), ...terms],
+    metadata,
+    listing,
+    fields,
+  };
 }
 
 function applyCodeName(
@@ -182,9 +194,25 @@ function metadataFileOf(metadata: DesignMetadata): DraftFile {
   return { ...file, role: "metadata", isPublic: true, digest: portableHasher.sha256(bytes) };
 }
 
+/** The version's record already holds a process that has only the names of machine steps. */
+function processFilesOf(steps: readonly ProcessStep[]): readonly DraftFile[] {
+  checkNames(
+    "step",
+    steps.map((it) => it.name),
+    REQUIRED_STEPS_MAX,
+  );
+  if (steps.every((it) => it.by === "machine" && it.needs === undefined)) return [];
+  const bytes = encodeProcess(steps);
+  const parsed = parseProcess(bytes);
+  if (isRejection(parsed)) throw new InputError(`${parsed.data["reason"]}`, "Correct the steps.");
+  const file = { source: bytesSource(bytes), name: "the bill of process", mediaType: "text/plain" };
+  return [{ ...file, role: "process", isPublic: true, digest: portableHasher.sha256(bytes) }];
+}
+
 interface Digests {
   readonly contentDigest: Digest;
   readonly metaDigest: Digest;
+  readonly processDigest: Digest | undefined;
   readonly termsDigest: Digest | undefined;
 }
 
@@ -217,7 +245,6 @@ function fieldsOf(
     characteristics.map((it) => it.code),
     CHARACTERISTICS_MAX,
   );
-  checkNames("step", steps, REQUIRED_STEPS_MAX);
   checkIds(
     "remixed design",
     parents.map((it) => it.version),
@@ -227,14 +254,13 @@ function fieldsOf(
     ...digests,
     bill: billOf(input),
     mediaType: file.mediaType ?? mediaTypeOf(file.name),
-    processDigest: undefined,
     termsDigest: digests.termsDigest ?? ZERO_DIGEST,
     termsCode: input.licence,
     authors: authorsOf(input.coAuthors ?? [], publisher),
     remix: input.remix ?? (policy === "private" ? "none" : "open"),
     remixBps: input.remixBps ?? (price === 0 ? 0 : REMIX_BPS_DEFAULT),
     remixFloor: input.remixFloor ?? Amount.of(0),
-    ...{ policy, currency, price, characteristics, requiredSteps: steps },
+    ...{ policy, currency, price, characteristics, requiredSteps: machineSteps(steps) },
   };
 }
 

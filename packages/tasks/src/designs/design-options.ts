@@ -5,7 +5,9 @@ import {
   type FileInput,
   formatShare,
   LENGTH_UNITS,
+  type ProcessStep,
   parseMaterial,
+  parseProcessStep,
   parseShare,
   parseTolerances,
 } from "@touchmark/client/files";
@@ -220,7 +222,12 @@ export const DESIGN_OPTIONS = {
     .flag("tolerance")
     .under(PRODUCTION),
   steps: field
-    .text("Steps", "A production step that every job must report, such as anneal")
+    .parsed<ProcessStep>(
+      "Steps",
+      "The bill of process, in order, such as print=machine:printer, anneal=service, inspect=inspection and seal=seal. A name alone is a machine step",
+      { argument: "name=kind", parse: parseProcessStep },
+    )
+    .inForm(ROWS.step)
     .list()
     .optional()
     .flag("step")

@@ -1,7 +1,7 @@
 /** Everything that a catalogue page shows about a version. Records are proven, and files are checked by digest. */
 
 import { ignoreDenial } from "@touchmark/client";
-import type { DesignMetadata } from "@touchmark/client/files";
+import type { DesignMetadata, ProcessStep } from "@touchmark/client/files";
 import { bytesToKey, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Attachment,
@@ -17,6 +17,7 @@ import {
 } from "@touchmark/state";
 import { pendingDesignOffer } from "../records/design-lookup.ts";
 import { metadataAmong, versionFiles, versionTitle } from "../records/design-metadata.ts";
+import { findProcess } from "../records/process.ts";
 import { linkedRecords } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type BillOfMaterials, readBill } from "../trade/bills.ts";
@@ -40,6 +41,8 @@ export interface DesignPage {
   readonly content: FileRecord | undefined;
   readonly ancestors: readonly DesignAncestor[];
   readonly bill: BillOfMaterials;
+  /** Undefined if the bill of process is unavailable or invalid. */
+  readonly process: readonly ProcessStep[] | undefined;
   readonly royalties: readonly Royalty[];
   readonly offer: Awaited<ReturnType<typeof pendingDesignOffer>>;
   readonly contest: (Contest & ContestDocuments) | undefined;
@@ -68,7 +71,7 @@ export async function readDesignPage(client: TaskClient, id: Id<"vers">): Promis
   const content = attached.find((it) => it.role === "content");
   const contest =
     version.status === "CONTESTED" ? await client.get(contests, id).catch(ignoreDenial) : undefined;
-  const [design, metadata, record, ancestors, royalties, offer, bill] = await Promise.all([
+  const [design, metadata, record, ancestors, royalties, offer, bill, process] = await Promise.all([
     client.require(designs, version.design),
     metadataAmong(client, attached),
     content && client.get(files, content.file).catch(ignoreDenial),
@@ -76,9 +79,10 @@ export async function readDesignPage(client: TaskClient, id: Id<"vers">): Promis
     royaltySplit(client, version),
     pendingDesignOffer(client, version.design),
     readBill(client, id),
+    findProcess(client, id),
   ]);
   return {
-    ...{ version, design, metadata, ancestors, royalties, offer, bill },
+    ...{ version, design, metadata, ancestors, royalties, offer, bill, process },
     files: attached,
     content: record,
     contest: contest && { ...contest, ...(await documentsOf(client, contest)) },

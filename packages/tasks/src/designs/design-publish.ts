@@ -30,6 +30,7 @@ import { storeFile } from "../files/store-file.ts";
 import { task } from "../reads/task.ts";
 import { requireNotPart, requireOwnDesign, requireOwnVersion } from "../records/design-lookup.ts";
 import { readMetadata, versionFiles } from "../records/design-metadata.ts";
+import { readProcess } from "../records/process.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
@@ -170,6 +171,10 @@ async function publishVersion(
   const saltWhenUsable = await claimFile(client, run, content, async () => {
     await checkedParents();
     warnOfTolerances(client, fields.characteristics, metadata);
+    if (listing && input.steps?.length)
+      client.warn(
+        "A code name does not hide the steps. Validators, and anyone with a unit's label, can read them.",
+      );
     if (revised === undefined) await warnOfSameTitle(client, metadata.title);
   });
   const stored: { readonly file: Id<"file">; readonly role: Attachment["role"] }[] = [];
@@ -299,7 +304,7 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
       ({ item }) => (item.kind === "class" ? input.materials : input.parts) === undefined,
     ),
     tolerances: input.tolerances ?? previous.characteristics,
-    steps: input.steps ?? previous.requiredSteps,
+    steps: input.steps ?? (await readProcess(client, id)),
   };
 }
 

@@ -1,5 +1,5 @@
 import { InputError } from "@touchmark/client";
-import { type DesignMetadata, formatRange, formatShare } from "@touchmark/client/files";
+import { type DesignMetadata, describeProcessStep, formatRange, formatShare } from "@touchmark/client/files";
 import { formatSize, partLabel, shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { contests, designVersions, standards, versionsOfLine } from "@touchmark/state";
@@ -65,7 +65,7 @@ export const DESIGN_SPECIFICATION = tableColumns<DesignPage>((out) => ({
   tolerances: out.texts("Tolerances", ({ version }) =>
     version.characteristics.map((it) => `${it.code}: ${formatRange(it.lower, it.upper, it.unit)}`),
   ),
-  steps: out.texts("Required steps", (it) => it.version.requiredSteps),
+  steps: out.texts("Process", (it) => it.process?.map(describeProcessStep) ?? ["unavailable or invalid"]),
   authors: out.list(
     (it) => it.version.confirmedAuthors,
     (item) => item.participant("Authors", (id) => id),

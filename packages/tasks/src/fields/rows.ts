@@ -1,4 +1,5 @@
 /** The columns in which a form asks for the entries that a command packs into one text. */
+import { STEP_KINDS } from "@touchmark/client/files";
 import { lots, METERS } from "@touchmark/state";
 import type { Column, Editor, RowEditor } from "../runtime/field.ts";
 import { record } from "./records.ts";
@@ -50,6 +51,10 @@ export const ROWS = {
     column("=", "Nominal", MEASUREMENT),
     column("+-", "Plus or minus", MEASUREMENT),
   ),
+  step: row("step", { ...column("", "Step"), example: "print" }, optional("=", "Kind", choice(STEP_KINDS)), {
+    ...optional(":", "Needs"),
+    example: "printer",
+  }),
   condition: row(
     "condition",
     { ...column("", "Condition"), example: "temperature" },
