@@ -12,6 +12,7 @@ import {
 import { ConfigSection } from "../src/config-file.ts";
 import { parseProblemDetails } from "../src/errors.ts";
 import { parseMetadata } from "../src/files/catalogue/metadata.ts";
+import { parseProcess } from "../src/files/catalogue/process.ts";
 import { readModel } from "../src/files/catalogue/read-model.ts";
 import { parseMaterial, parseTolerances } from "../src/files/catalogue/specification.ts";
 import type { Tessellator } from "../src/files/catalogue/step.ts";
@@ -73,6 +74,9 @@ export const CLIENT_TARGETS: readonly Target[] = [
   jsonFile("passport-proof", passportProof, (json) => new PassportProof(UNUSED_TRUST, json)),
   ...MODELS.map((it) => ({ ...it, weight: MODEL_WEIGHT })),
   parser("design-metadata", [JSON.stringify(METADATA)], (_, bytes) => parseMetadata(bytes)),
+  parser("bill-of-process", ["touchmark.process/1\nprint=machine:printer\nseal=seal\n"], (_, bytes) =>
+    parseProcess(bytes),
+  ),
   parser("yaml", ["a: 1\nb: [2, 3]\nc: &x { d: 4 }\ne: *x\n"], (text) => ConfigSection.parse("a", text, ""), [
     numbered(2_000, (at) => `${at}:\n`),
   ]),

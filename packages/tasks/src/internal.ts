@@ -12,6 +12,7 @@ export * from "./records/names.ts";
 export { type PeerList, peerList } from "./records/node-access.ts";
 export * from "./records/pages.ts";
 export * from "./records/part-lookup.ts";
+export * from "./records/process.ts";
 export * from "./records/production-names.ts";
 export * from "./records/quality.ts";
 export * from "./records/record-names.ts";

@@ -83,6 +83,59 @@ test("an order is made by a machine with its own key, inspected, sealed and rece
   expect(await run("unit show HUB-2 --as cy")).toMatch(/^owner +cy$/m);
 });
 
+const inboxOf = (name: string) => expect.poll(() => run(`inbox --json --as ${name}`));
+
+test("the inbox leads through a bill of process, and the order and the passport name each signer", async () => {
+  const steps = "--step print:printer --step anneal=service:oven --step inspect=inspection --step seal=seal";
+  await publish("Cam", `--policy open ${steps}`);
+  writeFileSync(path("Cam2.step"), "the second model of Cam");
+  await run(`design revise Cam ${path("Cam2.step")} --retire-previous --as ada`);
+  expect(await run("design show Cam")).toContain("anneal (service: oven)");
+  await run("order create Cam --maker mia --price 10 --terms inspected --inspector ivo --as cy");
+  for (const it of ["order accept", "production job start", "production job finish"])
+    await run(`${it} Cam --as mia`);
+  await inboxOf("mia").toContain("unit.performStep");
+  await inboxOf("mia").not.toContain("order.attachSeals");
+  await inboxOf("ivo").not.toContain("order.inspect");
+  await run("service authorise CAM-1 --to max --as mia");
+  const unit = await devnet.labelOf("CAM-1");
+  await run(`service record ${unit} --work maintenance --summary anneal --as max`);
+  await inboxOf("ivo").toContain("order.inspect");
+  await run("unit inspect --order Cam --as ivo");
+  await inboxOf("mia").toContain("order.attachSeals");
+  await run("unit seal attach --order Cam --as mia");
+  await run("unit seal activate --order Cam --as ivo");
+  await inboxOf("mia").toContain("order.ship");
+  await run("order ship Cam --as mia");
+  const signers =
+    /print.*recorded.*MK4.*\n.*anneal.*recorded.*max.*\n.*inspect.*recorded.*ivo.*\n.*seal.*recorded.*mia/;
+  const page = await run("order show Cam --as cy");
+  expect(page).toMatch(signers);
+  expect(page).not.toContain("Process step");
+  await run("order receive Cam --as cy");
+  expect(await run(`unit show ${unit}`)).toMatch(signers);
+});
+
+test("both parties are warned of missing and reordered steps, which a restricted passport hides", async () => {
+  await publish("Rod", "--policy open --step print --step cure --step check=inspection");
+  await run("order create Rod --maker mia --price 10 --as cy");
+  await run("order accept Rod --as mia");
+  await run("production job start Rod --passport restricted --as mia");
+  await run("production job step Rod cure --as mia");
+  await run("production job finish Rod --as mia");
+  await run("unit inspect ROD-1 --as mia");
+  await inboxOf("mia").toContain("order.getInspection");
+  await inboxOf("mia").not.toContain("order.ship");
+  const warnings = /"cure" of ROD-1: recorded out of order.*"check" of ROD-1: not recorded/s;
+  expect(await errorOf("order ship Rod --as mia", { typed: ["n"] })).toMatch(warnings);
+  await run("unit inspect ROD-1 --defect Cracked --as mia");
+  await inboxOf("mia").toContain("unit.replace");
+  await run("unit rework ROD-1 --note Welded --as mia");
+  await run("order ship Rod --as mia");
+  expect(await errorOf("order receive Rod --as cy", { typed: ["n"] })).toMatch(warnings);
+  expect(await run(`unit show ${await devnet.labelOf("ROD-1")} --as max`)).not.toContain("cure");
+});
+
 test("a job whose result was never printed is not opened twice", async () => {
   const line = "production job start Pin --stock --quantity 2 --as max";
   expect(await errorOf(line, { outputError: new Error("disk full") })).toContain("OUTPUT_FAILED");

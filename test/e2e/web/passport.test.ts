@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import { newChipRecord } from "@touchmark/client";
+import { parseProcessStep } from "@touchmark/client/files";
 import { exportPassport } from "@touchmark/client/light";
 import { bytesToHex, idToText, must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
@@ -29,7 +30,8 @@ const HINGE_LINK = `/01/${HINGE.gtin}/21/${HINGE.serial}`;
 const devnet = await webDevnet();
 const ivo = await clientOf("ivo");
 const title = uniqueName("Gear");
-const design = await publishProduct(devnet.actors, { title });
+const steps = ["print:printer", "anneal=service", "seal=seal"].map(parseProcessStep);
+const design = await publishProduct(devnet.actors, { title, steps });
 
 /** An inspected unit with an active seal. */
 async function sealedUnit() {
@@ -77,6 +79,9 @@ test("a visitor sees the verified product on an accessible page of at most 150 K
     "Seal activated",
   ])
     expect(text).toContain(expected);
+  expect(text).toMatch(
+    /Recorded\s+Signed by .*MK4.*\s+Anneal \(service\)\s+Not recorded\s+Seal\s+Recorded\s+Signed by mia/,
+  );
   expect(text.indexOf(title)).toBeLessThan(text.indexOf("Records verified"));
   expect(await page.locator(":is(.product, .result) .tone-success").count()).toBe(0);
   await page.getByRole("img", { name: "Within the tolerance of 18 g to 22 g" }).waitFor();

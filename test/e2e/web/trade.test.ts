@@ -1,3 +1,4 @@
+import { parseProcessStep } from "@touchmark/client/files";
 import { idToText } from "@touchmark/core";
 import { orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
@@ -39,9 +40,11 @@ test("an order holds the amount that its breakdown showed, and reaches the maker
 });
 
 test("a dispute's evidence is never rendered as markup, and the arbiter rules on it", async () => {
-  const { order, path } = await acceptedOrder(await newDesign());
+  const steps = ["print:printer", "anneal=service"].map(parseProcessStep);
+  const { order, path } = await acceptedOrder(await newDesign({ steps }));
   await deliver(order);
   const page = await visit(path, "cy");
+  await expectVisible(page.getByText("Not recorded", { exact: true }));
   await button(page, "Open a dispute").click();
   await page.getByLabel("What is wrong?").fill(`Cracked ${MARKUP}`);
   const photo = upload("photo.svg", `${MARKUP}<!-- ${path} -->`, "image/svg+xml");

@@ -24,6 +24,8 @@ export const tradeDomain = {
     "rfq.reveal",
     "rfq.choose",
     "unit.replace",
+    "order.getInspection",
+    "unit.performStep",
   ],
   movementReasons: ["order", "shipping", "tax", "inspection", "line", "compensation", "bidBonus"],
   holdPurposes: [

@@ -32,6 +32,7 @@ import {
   resolveSeal,
   sealsOnUnits,
   type TaskClient,
+  unitProcessLines,
   versionTitle,
 } from "@touchmark/tasks/internal";
 import { confidentialValues } from "@touchmark/tasks/internal/files";
@@ -187,6 +188,8 @@ const showCommand = command("unit show <unit>", {
   const fields = await unitFields(cli, id, full ?? details ?? record, await describeStock(cli.client, own));
   cli.out.note(...authenticityLines(authenticity));
   cli.out.record(fields);
+  const process = (full ?? details) ? await unitProcessLines(cli.client, id) : [];
+  if (process.length > 0) cli.out.note("Process", ...process.map((it) => `  ${it}`));
   if (full === undefined)
     cli.out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
   cli.out.verification(true);

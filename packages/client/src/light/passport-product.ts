@@ -26,11 +26,13 @@ import {
   type EventField,
   isEvent,
   isEventName,
+  jobs,
   type Keyspace,
   type MeterValues,
   NO_UNIT_USAGE,
   type OutputKey,
   outputKeyOf,
+  type PublicJob,
   type PublicLot,
   type PublicSeal,
   type PublicUnit,
@@ -54,14 +56,16 @@ import {
   type Version,
   versionCertificates,
 } from "@touchmark/state";
-import { ClientError } from "../errors.ts";
+import { ClientError, ignoreDenial } from "../errors.ts";
 import {
   type DesignImage,
   type DesignMetadata,
   METADATA_BYTES_MAX,
   parseMetadata,
 } from "../files/catalogue/metadata.ts";
+import { PROCESS_BYTES_MAX, processOf } from "../files/catalogue/process.ts";
 import { formatTotals } from "../text/measurements.ts";
+import { ignoreDigestMismatch } from "./attachments.ts";
 import { type ProvenThread, threadEvents } from "./digital-thread.ts";
 import { unitGtin } from "./gtins.ts";
 import { type LaterLife, readLaterLife } from "./later-life.ts";
@@ -69,6 +73,7 @@ import { type CertificateClaim, materialCertificates } from "./material-certific
 import { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
 import type { BatchItem } from "./pieces.ts";
+import { compareProcess, type StepResult } from "./process-comparison.ts";
 import type { UnitRecall } from "./recalls.ts";
 import { readUnitLinks, shownParts, unlessRestricted } from "./unit-access.ts";
 import { EVENTS_WITH_TOTALS, type MeterPoint, meterHistory, readUsage, type Usage } from "./usage.ts";
@@ -184,6 +189,8 @@ export interface Product {
   readonly maker: PassportParty;
   /** J-7: undefined if the maker declared the unit, so that no machine reported it. */
   readonly machine: PassportMachine | undefined;
+  /** N-217: empty if the production is withheld. Undefined if the bill of process is unavailable or invalid. */
+  readonly process: readonly (StepResult & { readonly party: PassportParty | undefined })[] | undefined;
   readonly materials: readonly PassportMaterial[];
   /** Of the unit, its design version and its lots, including failed and revoked ones. */
   readonly certificates: readonly PassportCertificate[];
@@ -334,6 +341,7 @@ class ProductReader {
       recalls,
       code,
       gtin,
+      process,
     ] = await Promise.all([
       this.design(unit.version),
       this.lineage(),
@@ -355,6 +363,7 @@ class ProductReader {
       Promise.all(this.limit("recalls", recalled).map((it) => this.recall(it))),
       this.mayHave("unit.codeRegistered") ? get(scratchCodes, id) : undefined,
       this.mayHave("unit.gtinAssigned") ? unitGtin({ get }, id) : undefined,
+      production.isRestricted ? [] : this.process(job, asParty),
     ]);
     const origin = {
       gtin,
@@ -364,6 +373,7 @@ class ProductReader {
       maker,
       machine,
       materials,
+      process,
     };
     const quality = { certificates: certified, inspections, laterLife, seals, usage, recalls, code };
     return {
@@ -394,6 +404,27 @@ class ProductReader {
     const job = id && (await unlessRestricted(unit, this.require(publicJobs, id)));
     const output = id && outputKeyOf(id, unit.batch);
     return { batch, job, output, isRestricted: job === undefined && unit.passport === "restricted" };
+  }
+
+  private async process(publicJob: PublicJob | undefined, asParty: boolean): Promise<Product["process"]> {
+    const { unit, details } = this;
+    const version = await this.require(designVersions, unit.version);
+    const files = await this.get(attachments, { kind: "version", id: unit.version });
+    const attached = files?.find((it) => it.role === "process");
+    const file =
+      attached && (await this.source.file(attached, PROCESS_BYTES_MAX).catch(ignoreDigestMismatch));
+    const steps = processOf(version, file);
+    if (steps === undefined) return undefined;
+    // Only the job's private record has the order of its steps.
+    const readsJob = asParty && details !== undefined && version.requiredSteps.length > 1;
+    const job = readsJob ? await this.get(jobs, details.job).catch(ignoreDenial) : undefined;
+    const results = compareProcess(steps, { unit, job: job ?? publicJob, events: details && this.items });
+    return await Promise.all(
+      results.map(async (it) => ({
+        ...it,
+        party: it.signer?.kind === "participant" ? await this.party(it.signer.id) : undefined,
+      })),
+    );
   }
 
   private async design(id: Id<"vers">): Promise<PassportDesign> {

@@ -131,14 +131,11 @@ export class Changes {
       await insert(sql, table, rows, "ON CONFLICT DO NOTHING");
       await adjustTotals?.(sql, stale, 1);
     }
-    const metadata = found.flatMap(({ details }) =>
-      (details["versions"] ?? []).map((it) => ({
-        digest: it["meta_digest"],
-        status: "missing",
-        attempts: 0,
-        retry_at: 0,
-      })),
-    );
+    const metadata = found
+      .flatMap(({ details }) => details["versions"] ?? [])
+      .flatMap((it) => [it["meta_digest"], it["process_digest"]])
+      .filter((digest) => digest !== undefined)
+      .map((digest) => ({ digest, status: "missing", attempts: 0, retry_at: 0 }));
     await insert(sql, "metadata", metadata, "ON CONFLICT DO NOTHING");
     // The event may have attached the file.
     const retry =

@@ -1,8 +1,8 @@
 /** Finds changed values in an index by comparing it with a new index of the same chain. */
-import { METADATA_BYTES_MAX, parseMetadata } from "@touchmark/client/files";
-import { DIGEST_BYTES, hexToBytes, isRejection, toDigest } from "@touchmark/core";
+import { METADATA_BYTES_MAX } from "@touchmark/client/files";
+import { DIGEST_BYTES, hexToBytes, toDigest } from "@touchmark/core";
 import { reportProgress } from "@touchmark/node/runtime/progress";
-import { metadataColumns } from "./catalogue/catalogue.ts";
+import { metadataColumns, parseCatalogueFile } from "./catalogue/catalogue.ts";
 import type { ReadFile } from "./catalogue/metadata-reader.ts";
 import {
   allOf,
@@ -123,11 +123,11 @@ async function copyMetadata(from: Sql, to: Sql, readFile: ReadFile): Promise<str
 async function matchesFile(row: Row, readFile: ReadFile): Promise<boolean> {
   const digest = hexToBytes(textIn(row, "digest"));
   if (digest?.length !== DIGEST_BYTES) return false;
-  if (row["status"] === "missing") return row["title"] === null;
+  if (row["status"] === "missing") return row["title"] === null && row["process"] === null;
   const bytes = await readFile(toDigest(digest), METADATA_BYTES_MAX);
   if (bytes === undefined) return true;
-  const metadata = parseMetadata(bytes);
-  const columns = isRejection(metadata) ? { status: "invalid" } : metadataColumns(metadata);
+  const parsed = parseCatalogueFile(bytes);
+  const columns = parsed.status === "ok" ? metadataColumns(parsed.metadata) : parsed;
   return Object.entries(columns).every(([name, value]) => row[name] === toParameter(value));
 }
 

@@ -224,7 +224,7 @@ export async function completeSummaries(
   // An approver's summary comes from the same operations.
   if (ops[0]?.kind === "approval.approve") return summaries;
   const [last, isRequest] = [summaries.at(-1), all.length > ops.length];
-  const [added, warnings]: [Summary[], string[]] = [[], []];
+  const [added, warnings]: [Summary[], string[]] = [[], [...(last?.warnings ?? [])]];
   for (const op of isRequest ? all.slice(ops.length) : ops) {
     const expired = await expiryWarnings(subjects, op);
     warnings.push(...expired);

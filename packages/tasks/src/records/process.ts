@@ -1,12 +1,14 @@
 /** N-217: reads a version's bill of process, and compares it with the proven records of units. */
 
 import { ApiError, InputError, ignoreDenial } from "@touchmark/client";
-import { PROCESS_BYTES_MAX, type ProcessStep, processOf } from "@touchmark/client/files";
+import { describeProcessStep, PROCESS_BYTES_MAX, type ProcessStep, processOf } from "@touchmark/client/files";
 import {
   compareProcess,
   ignoreDigestMismatch,
+  isPrivatePerson,
   isStepVerified,
   NodePassportSource,
+  PRIVATE_CUSTOMER,
   PROCESS_EVENTS_MAX,
   PROCESS_UNAVAILABLE,
   type ProcessRecords,
@@ -21,6 +23,7 @@ import {
   jobs,
   type Order,
   orders,
+  participants,
   publicJobs,
   publicMachines,
   publicUnits,
@@ -28,7 +31,10 @@ import {
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { versionFiles } from "./design-metadata.ts";
+import { participantName } from "./names.ts";
 
+/** An order's page reloads with each change, so it compares only this many units. */
+const UNITS_SHOWN_MAX = 16;
 const UNITS_AT_ONCE = 8;
 const SERIALS_NAMED_MAX = 3;
 
@@ -74,7 +80,7 @@ async function requireUnit(client: TaskClient, id: Id<"unit">) {
 }
 
 /** Returns a function that compares one unit with the steps. It reads each job once. */
-export function processComparer(client: TaskClient, steps: readonly ProcessStep[]) {
+function processComparer(client: TaskClient, steps: readonly ProcessStep[]) {
   const source = new NodePassportSource(client.api, client.light);
   const knownJobs = new Map<string, Promise<ProcessRecords["job"]>>();
   const jobOf = (id: Id<"job">) => {
@@ -101,13 +107,28 @@ export async function readUnitProcess(client: TaskClient, unit: Id<"unit">): Pro
   return steps.length === 0 ? [] : (await processComparer(client, steps)(unit)).results;
 }
 
-/** The model and serial number of the machine that signed a step, if one did. */
-export async function signingMachine(
-  client: TaskClient,
-  { signer }: StepResult,
-): Promise<string | undefined> {
-  const machine = signer?.kind === "machine" ? await client.get(publicMachines, signer.id) : undefined;
+/** A participant's name, or a machine's model and serial number. */
+async function signerName(client: TaskClient, { signer }: StepResult): Promise<string | undefined> {
+  if (signer === undefined) return undefined;
+  if (signer.kind === "participant")
+    return isPrivatePerson(await client.require(participants, signer.id))
+      ? PRIVATE_CUSTOMER
+      : await participantName(client, signer.id);
+  const machine = await client.get(publicMachines, signer.id);
   return machine && `${machine.model} (${machine.serial})`;
+}
+
+/** One line for each step of a unit, as its passport shows them. */
+export async function unitProcessLines(client: TaskClient, unit: Id<"unit">): Promise<readonly string[]> {
+  const steps = await findProcess(client, (await requireUnit(client, unit)).version);
+  if (steps === undefined) return [PROCESS_UNAVAILABLE];
+  const results = steps.length === 0 ? [] : (await processComparer(client, steps)(unit)).results;
+  return await Promise.all(
+    results.map(async (it) => {
+      const signer = await signerName(client, it);
+      return `${describeProcessStep(it.step)}: ${stepStatusText(it)}${signer ? `, signed by ${signer}` : ""}`;
+    }),
+  );
 }
 
 /** The units of an order that have the same result and signer for a step. */
@@ -134,6 +155,22 @@ export async function readOrderProcess(
       }
   }
   return [...groups.values()].sort((a, b) => steps.indexOf(a.step) - steps.indexOf(b.step));
+}
+
+export interface ShownProcess {
+  readonly rows: readonly (OrderStepResult & { readonly signedBy: string | undefined })[] | undefined;
+  /** The number of units that `rows` leaves out. */
+  readonly unchecked: number;
+}
+
+export async function readShownProcess(client: TaskClient, { terms, units }: Order): Promise<ShownProcess> {
+  const shown = units.slice(0, UNITS_SHOWN_MAX);
+  const results = await readOrderProcess(client, { terms, units: shown });
+  const rows = results?.map(async (it) => ({ ...it, signedBy: await signerName(client, it) }));
+  return {
+    rows: rows && (await Promise.all(rows)),
+    unchecked: rows?.length ? units.length - shown.length : 0,
+  };
 }
 
 export function serialsText({ serials }: OrderStepResult): string {

@@ -303,7 +303,12 @@ export const recordService = task({
   input: {
     ...unitFields({ where: mayService }),
     work: field.choice("Work", "The kind of work", SERVICE_WORK),
-    summary: field.text("Summary", "What was done, in a sentence that the passport shows").optional(),
+    summary: field
+      .text(
+        "Summary",
+        "What was done, in a sentence that the passport shows. For a step of a bill of process, its name",
+      )
+      .optional(),
     removed: unitField({ label: "Parts to remove", hint: "A part to take out" })
       .list()
       .optional()
@@ -327,7 +332,7 @@ export const recordService = task({
     // A repeated request has a newer reading, and must still resume the first one.
     signedReading: field.provided<SignedReading>("Signed reading", (it) => it.values).optional(),
   },
-  inbox: ["unit.service", "unit.inspectDamage"],
+  inbox: ["unit.service", "unit.inspectDamage", "unit.performStep"],
   async execute(client, input, run) {
     const { unit, work, summary = "", removed = [], installed = [] } = input;
     const store = () => storeDocument(client, run, input.report, input.isPublic ? "public" : []);

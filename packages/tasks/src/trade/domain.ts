@@ -24,6 +24,12 @@ export const tradeDomain: Domain = {
     "order.assemble": { summary: "Install the parts of an order's units" },
     "order.leave": { summary: "Leave an order whose file was ruled unusable" },
     "order.inspect": { summary: "Inspect the units of an order", departments: ["quality"] },
+    "order.getInspection": {
+      summary: "Have an appointed laboratory inspect the units of an order",
+      commands: ["order.show"],
+      departments: ["quality"],
+    },
+    "unit.performStep": { summary: "Perform a process step, and record it with its name as the summary" },
     "order.attachSeals": { summary: "Attach seals to the units of an order" },
     "order.activateSeals": { summary: "Activate the seals of an order" },
     "order.unblock": {

@@ -21,6 +21,7 @@ import { refuseManagedAccount } from "../messages/keys.ts";
 import { sendTracking, trackingBody } from "../messages/order-details.ts";
 import { task } from "../reads/task.ts";
 import { type Found, participantName } from "../records/names.ts";
+import { readOrderProcess, warningsOfProcess } from "../records/process.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
@@ -109,6 +110,14 @@ async function shipmentOf(client: TaskClient, id: Id<"ordr">): Promise<Op> {
   const order = await requireOrderFor(client, id, ORDER_ACTIONS.ship);
   await requireAssembled(client, id, order);
   for (const unit of order.units) await checkShippable(client, id, order.terms, unit);
+  const warnings = warningsOfProcess(await readOrderProcess(client, order));
+  if (warnings.length > 0)
+    await client.confirm({
+      title: "Ship without a verified process",
+      lines: [],
+      notes: ["The buyer sees these warnings before paying."],
+      warnings,
+    });
   await confirmLines(client, "Ship", order.terms, "shipped");
   if (order.purchase !== undefined)
     await client.confirm({
@@ -300,6 +309,7 @@ export const receiveOrder = task({
     const arriving = await arrivingUnits(client, id, order);
     if (isCustodyOnly) {
       checkCustodyOnly(id, order);
+      for (const it of warningsOfProcess(await readOrderProcess(client, order))) client.warn(it);
       await confirmLines(
         client,
         "Accept",
@@ -375,7 +385,7 @@ function checkCustodyOnly(id: Id<"ordr">, { terms, status }: Order): void {
 }
 
 /** A customer sees no payouts. They are in the order's details. */
-async function confirmReceipt(client: TaskClient, terms: Terms): Promise<void> {
+async function confirmReceipt(client: TaskClient, terms: Terms, warnings: readonly string[]): Promise<void> {
   const { arbiterFee, currency } = terms;
   await client.confirmNow({
     title: `Confirm that you received ${await describeGoods(client, terms)}`,
@@ -383,6 +393,7 @@ async function confirmReceipt(client: TaskClient, terms: Terms): Promise<void> {
     notes: [
       `This releases your payment to ${await participantName(client, terms.maker)}. Afterwards you cannot report a problem, so check the parcel first.`,
     ],
+    warnings,
   });
 }
 
@@ -394,7 +405,8 @@ export async function confirmRelease(
   order: Order,
   ...notes: readonly string[]
 ): Promise<void> {
-  if (order.purchase !== undefined) return await confirmReceipt(client, order.terms);
+  const warnings = warningsOfProcess(await readOrderProcess(client, order));
+  if (order.purchase !== undefined) return await confirmReceipt(client, order.terms, warnings);
   // Payments that are due on delivery are made before the order settles.
   const isDelivered = order.deliveredAt !== undefined;
   const delivered = { ...order, deliveredAt: order.deliveredAt ?? client.now() };
@@ -410,6 +422,7 @@ export async function confirmRelease(
       "Afterwards you cannot dispute the order.",
       ...(settlesOnCustody(order.terms) ? [] : notes),
     ],
+    warnings,
   });
 }
 

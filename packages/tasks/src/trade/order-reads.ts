@@ -1,4 +1,6 @@
 import { InputError } from "@touchmark/client";
+import { describeProcessStep } from "@touchmark/client/files";
+import { stepStatusText } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { finalDeadline, type Order, orderOutcomes, orders, orderTotal } from "@touchmark/state";
@@ -8,6 +10,7 @@ import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { readerOf, subjectField } from "../reads/read-fields.ts";
 import { resolve } from "../records/names.ts";
+import { readShownProcess, type ShownProcess, serialsText, warningsOfProcess } from "../records/process.ts";
 import { goodsOfOrder, warningLines } from "../records/warnings.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
@@ -85,6 +88,24 @@ const UNIT_COLUMNS = tableColumns<OrderPage["units"][number]>((out) => ({
   isVerdictStated: out.flag("Stated", (it) => it.isVerdictStated).only("json"),
 }));
 
+const PROCESS_COLUMNS = tableColumns<NonNullable<ShownProcess["rows"]>[number]>((out) => ({
+  step: out.text("Step", (it) => describeProcessStep(it.step)),
+  status: out.text("Status", stepStatusText),
+  signerName: out.text("Signed by", (it) => it.signedBy),
+  serials: out.texts("Units", (it) => it.serials).only("json"),
+  serialsText: out.text("Units", serialsText).only("text"),
+}));
+
+/** A step is not missing while the maker can still perform it. */
+function shownWarnings({ shippedAt }: Order, { rows, unchecked }: ShownProcess): readonly string[] {
+  return [
+    ...warningsOfProcess(rows?.filter((it) => shippedAt !== undefined || it.status !== "missing")),
+    ...(unchecked > 0
+      ? [`The process table leaves out ${unchecked} of the units. Shipping and receiving check all.`]
+      : []),
+  ];
+}
+
 const PART_COLUMNS = tableColumns<OrderPart>((out) => ({
   title: out.text("Part", (it) => it.title),
   needed: out.integer("Needed", (it) => it.needed),
@@ -130,6 +151,7 @@ const PAYOUT_COLUMNS = tableColumns<OrderPayout & { readonly currency: string }>
 export interface ShownOrder extends OrderPage {
   readonly id: Id<"ordr">;
   readonly title: string;
+  readonly process: ShownProcess;
   /** A page omits these two. It loads the warnings separately, so that it works without the node's index. */
   readonly warnings?: readonly string[];
   readonly sections?: readonly Summary[];
@@ -147,12 +169,20 @@ export const showOrder = read({
   },
   async load(client, { order: id }): Promise<ShownOrder> {
     const page = await readOrderPage(client, id);
-    const [title, warnings, sections] = await Promise.all([
+    const [title, warnings, sections, process] = await Promise.all([
       describeGoods(client, page.order.terms),
       warningLines(client.api, goodsOfOrder(page.order)),
       moneySections(client, page),
+      readShownProcess(client, page.order),
     ]);
-    return { ...page, id, title, warnings, sections };
+    return {
+      ...page,
+      id,
+      title,
+      sections,
+      process,
+      warnings: [...warnings, ...shownWarnings(page.order, process)],
+    };
   },
   isProven: true,
   proofNote: "Warnings come from the node's index, without proofs.",
@@ -208,6 +238,13 @@ export const showOrder = read({
           "Units",
           (it) => it.units,
           () => UNIT_COLUMNS,
+        )
+        .only("text", "json"),
+      processSteps: out
+        .table(
+          "Process",
+          (it) => it.process.rows ?? [],
+          () => PROCESS_COLUMNS,
         )
         .only("text", "json"),
       parts: out.table(

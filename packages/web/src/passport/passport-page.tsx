@@ -9,6 +9,7 @@ import type { ProductProps } from "./documents.tsx";
 import { CertificateHeading, Documents } from "./documents.tsx";
 import { Inspections } from "./inspections.tsx";
 import { Condition } from "./later-life.tsx";
+import { Process } from "./process.tsx";
 import { Origin, Parts, ProductCard, Seals } from "./product.tsx";
 import { ProductNotices } from "./product-notices.tsx";
 import { Recalls, ScratchCode } from "./recalls.tsx";
@@ -87,6 +88,7 @@ function ProductSections(props: ProductProps) {
       <div class="passport-columns">
         <div class="stack">
           <Origin product={product} />
+          <Process product={product} />
           <Usage product={product} />
           <Condition product={product} />
           {!isRestricted && (!product.batch || product.inspections.length > 0) && (

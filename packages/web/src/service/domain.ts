@@ -34,6 +34,7 @@ export const serviceDomain: Domain = {
   ],
   inboxLinks: {
     "unit.service": (id) => `/maintenance/${id}`,
+    "unit.performStep": (id) => `/maintenance/${id}`,
     "unit.lifeLimit": (id) => `/maintenance/${id}`,
     "unit.inspectDamage": (id) => `/maintenance/${id}`,
     "unit.certifyUsage": (id) => `/maintenance/${id}`,

@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import { sealsOnUnits, type TaskClient } from "@touchmark/tasks/internal";
+import { readShownProcess, sealsOnUnits, type TaskClient } from "@touchmark/tasks/internal";
 import {
   describeGoods,
   needsLicenceGrant,
@@ -30,16 +30,18 @@ export async function readOrderView(
   const isUnstarted = party === "maker" && (order.status === "PLACED" || order.status === "ACCEPTED");
   const hasAllUnits =
     party === "buyer" && order.status === "DELIVERED" && order.received.length === order.units.length;
-  const [title, seals, lacksLicence] = await Promise.all([
+  const [title, seals, lacksLicence, process] = await Promise.all([
     describeGoods(client, order.terms),
     hasAllUnits ? sealsOnUnits(client, order.units) : [],
     isUnstarted && order.licence === undefined && needsLicenceGrant(client, order.terms, id),
+    readShownProcess(client, order),
   ]);
   return {
     ...page,
     id,
     title,
     party,
+    process,
     lacksLicence,
     canSkipScans: seals.length > 0,
   };

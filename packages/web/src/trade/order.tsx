@@ -19,6 +19,7 @@ import { Time } from "../ui/time.tsx";
 import { OrderDocuments } from "./order-documents.tsx";
 import { NextStep } from "./order-next-step.tsx";
 import { OrderParts } from "./order-parts.tsx";
+import { OrderProcess } from "./order-process.tsx";
 import { PendingDecisions } from "./order-proposals.tsx";
 import { OrderSteps } from "./order-status.tsx";
 import { OrderTimeline } from "./order-timeline.tsx";
@@ -99,6 +100,7 @@ export const describe: Describe<"ordr"> = async (client, id, me) => {
     ORDER_DOCUMENTS.render({ view }),
   ]);
   const { order } = view;
+  const frame = frames.map((frameOf) => frameOf(view)).find((it) => it !== undefined);
   const { buyer, maker, version } = order.terms;
   return {
     // A supplier cannot open the order that its parts are for.
@@ -119,6 +121,7 @@ export const describe: Describe<"ordr"> = async (client, id, me) => {
           </NextStep>
         </Card>
         <PendingDecisions view={view} />
+        {frame === undefined && <OrderProcess view={view} />}
         {order.committedAt !== undefined && progress}
         {view.parts.length > 0 && (
           <Card title="Parts" description="The order ships only when each unit has its parts.">
@@ -150,6 +153,6 @@ export const describe: Describe<"ordr"> = async (client, id, me) => {
       </>
     ),
     bottom: view.party && <Conversation subject={id} others={isBuyerOrMaker(view) ? [] : [buyer, maker]} />,
-    frame: frames.map((frameOf) => frameOf(view)).find((it) => it !== undefined),
+    frame,
   };
 };

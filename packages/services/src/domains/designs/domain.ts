@@ -15,17 +15,18 @@ export const designsDomain: Domain = {
     {
       name: "versions",
       columns: `id TEXT PRIMARY KEY, design TEXT NOT NULL, seq INTEGER NOT NULL, meta_digest TEXT NOT NULL,
-      is_available INTEGER NOT NULL, is_listed INTEGER NOT NULL`,
+      is_available INTEGER NOT NULL, is_listed INTEGER NOT NULL, process_digest TEXT`,
       indexes: {
         versions_by_design: "(design, is_listed, is_available, seq)",
         versions_by_metadata: "(meta_digest)",
+        versions_by_process: "(process_digest)",
       },
       recordColumn: "id",
     },
     {
       name: "metadata",
       columns: `digest TEXT PRIMARY KEY, status TEXT NOT NULL, attempts INTEGER NOT NULL, retry_at INTEGER NOT NULL,
-      title TEXT, title_key TEXT, tags TEXT, format TEXT, description TEXT`,
+      title TEXT, title_key TEXT, tags TEXT, format TEXT, description TEXT, process TEXT`,
       indexes: { metadata_by_title: "(title_key)", metadata_to_retry: "(retry_at) WHERE status = 'missing'" },
     },
     {

@@ -30,13 +30,19 @@ export const DESIGN_ROWS: readonly RowRule[] = [
     parties: { offer: state.get(designOffers, id)?.to },
   })),
   rowRule("vers", designVersions, (version, { state, id, text }) => {
-    const { design, seq, metaDigest, status, policy, part } = version;
+    const { design, seq, metaDigest, processDigest, status, policy, part } = version;
     const related = [{ kind: "dsgn", id: design }] as const;
     // D-12: without a row in `versions`, an unlisted part stays out of the catalogue.
     if (status === "UNLISTED") return { version: id, related, listing: { isHidden: true } };
     const contest = state.get(contests, id);
     const isAvailable = status === "LIVE" || contest?.wasLive === true;
-    const row = { id: text, design: idToText("dsgn", design), seq, meta_digest: bytesToHex(metaDigest) };
+    const row = {
+      id: text,
+      design: idToText("dsgn", design),
+      seq,
+      meta_digest: bytesToHex(metaDigest),
+      process_digest: processDigest && bytesToHex(processDigest),
+    };
     const owner = subjectOwner(state, { kind: "version", id });
     return {
       version: id,

@@ -4,6 +4,7 @@ import type { Collector, InboxStages } from "../../indexer/inbox-collector.ts";
 import { isVerifiedAs } from "../../indexer/inbox-rule.ts";
 import { examineMakers } from "./makers.ts";
 import { orderEntries, sourcingEntries } from "./order-inbox.ts";
+import { loadProcesses } from "./order-process.ts";
 import { bidEntries, buyerEntries, makerEntries } from "./rfq-inbox.ts";
 import { matchOf } from "./rfq-matches.ts";
 
@@ -28,9 +29,10 @@ export const TRADE_INBOX: InboxStages = {
       statuses: ["REFUNDED"],
     });
     const refunds = refunded.map((it) => it.record);
+    const stepsOf = await loadProcesses(inbox);
     await inbox.apply("ordr", orders, { party, statuses: OPEN_ORDER_STATUSES }, (ctx, it, id) => [
       ...sourcingEntries(ctx, it, id),
-      ...orderEntries(ctx, it, refunds),
+      ...orderEntries(ctx, it, refunds, stepsOf(it)),
     ]);
     await inbox.apply("rfq", rfqs, { party, statuses: ["CHOOSING"] }, buyerEntries);
     await inbox.apply("bid", bids, { party, statuses: ["SEALED"] }, bidEntries);

@@ -1,4 +1,5 @@
 /** Inbox rules for orders. */
+import type { ProcessStep } from "@touchmark/client/files";
 import { equalBytes, type Id } from "@touchmark/core";
 import {
   currentArbiter,
@@ -15,12 +16,14 @@ import {
   units,
 } from "@touchmark/state";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { nextStep } from "./order-process.ts";
 
 /** `refunds` are the participant's file requests whose challenge was upheld. */
 export function* orderEntries(
   ctx: InboxContext,
   order: Order,
   refunds: readonly FileRequest[],
+  steps: readonly ProcessStep[],
 ): Iterable<InboxEntry> {
   const { terms, status, until, proposal, purchase } = order;
   const isParty = isMe(ctx, terms.buyer, terms.maker);
@@ -33,7 +36,7 @@ export function* orderEntries(
   if (status === "ACCEPTED" && isMe(ctx, terms.maker) && refunds.some((it) => releasesMaker(ctx, order, it)))
     yield entry("order.leave", until, "An arbiter decides who receives your bond.");
   if (status === "ACCEPTED" || status === "MAKING" || status === "READY")
-    yield* productionEntries(ctx, order);
+    yield* productionEntries(ctx, order, steps);
   else if (status === "DISPUTED") yield* disputeEntries(ctx, order);
   else if (purchase !== undefined && (status === "SHIPPED" || status === "DELIVERED")) {
     if (isMe(ctx, terms.buyer)) yield entry("shop.receive", until, "The maker is paid in full.");
@@ -72,7 +75,11 @@ function makingAction(ctx: InboxContext, order: Order): InboxEntry["action"] {
   return jobRequirement(ctx, order) === undefined ? "shop.make" : "order.make";
 }
 
-function* productionEntries(ctx: InboxContext, order: Order): Iterable<InboxEntry> {
+function* productionEntries(
+  ctx: InboxContext,
+  order: Order,
+  steps: readonly ProcessStep[],
+): Iterable<InboxEntry> {
   const { terms, status } = order;
   const due = (action: InboxEntry["action"]) => beforeShipping(ctx, order, action);
   const isMaker = isMe(ctx, terms.maker);
@@ -84,7 +91,15 @@ function* productionEntries(ctx: InboxContext, order: Order): Iterable<InboxEntr
   // BM-2: installing a part resets an inspection, so the inspector waits for the parts.
   const complete = order.hasBill ? made.filter((it) => isComplete(ctx, it.id)) : made;
   if (isMaker && complete.length < made.length) yield due("order.assemble");
-  const needsInspection = terms.releaseInspection || terms.inspector !== undefined;
+  const failed = made.filter((it) => it.quality === "FAIL");
+  const waiting = (isMe(ctx, terms.maker, terms.inspector) ? complete : []).flatMap((unit) => {
+    const step = unit.quality === "FAIL" ? undefined : nextStep(ctx, steps, unit);
+    return step === undefined ? [] : [{ unit: unit.id, step }];
+  });
+  yield* stepEntries(ctx, order, waiting);
+  // A step of the process has its own entry, which waits for the steps before it.
+  const isStep = (kind: ProcessStep["by"]) => steps.some((it) => it.by === kind);
+  const needsInspection = (terms.releaseInspection || terms.inspector !== undefined) && !isStep("inspection");
   if (
     needsInspection &&
     isMe(ctx, terms.inspector ?? terms.maker) &&
@@ -96,16 +111,36 @@ function* productionEntries(ctx: InboxContext, order: Order): Iterable<InboxEntr
   if (isMe(ctx, activator) && made.some((it) => it.seals.some((seal) => seal.status === "BOUND")))
     yield due("order.activateSeals");
   if (!isMaker) return;
-  if (terms.releaseSeal && made.some((it) => it.seals.length === 0)) yield due("order.attachSeals");
-  for (const { id, quality } of made)
-    if (terms.releaseInspection && quality === "FAIL") yield about("unit", id, due("unit.replace"));
+  if (terms.releaseSeal && !isStep("seal") && made.some((it) => it.seals.length === 0))
+    yield due("order.attachSeals");
+  for (const { id } of failed) yield about("unit", id, due("unit.replace"));
   if (status !== "READY") return;
   const obstacles = shippingObstacles(ctx, order);
   const isSealBroken = made.some((it) =>
     it.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
   );
   if (obstacles.has("certificates") || isSealBroken) yield due("order.unblock");
-  else if (obstacles.size === 0) yield due(order.purchase ? "shop.ship" : "order.ship");
+  else if (obstacles.size === 0 && waiting.length === 0 && failed.length === 0)
+    yield due(order.purchase ? "shop.ship" : "order.ship");
+}
+
+/** At most one entry for each kind of step, however many units wait for it. */
+function* stepEntries(
+  ctx: InboxContext,
+  order: Order,
+  waiting: readonly { readonly unit: Id<"unit">; readonly step: ProcessStep }[],
+): Iterable<InboxEntry> {
+  const { maker, inspector } = order.terms;
+  const first = (kind: ProcessStep["by"]) => waiting.find((it) => it.step.by === kind);
+  if (first("inspection") && isMe(ctx, inspector ?? maker))
+    yield beforeShipping(ctx, order, inspector ? "order.inspect" : "order.getInspection");
+  if (!isMe(ctx, maker)) return;
+  if (first("seal")) yield beforeShipping(ctx, order, "order.attachSeals");
+  const service = first("service");
+  if (service === undefined) return;
+  const due = beforeShipping(ctx, order, "unit.performStep");
+  const otherwise = `The step ${JSON.stringify(service.step.name)} is missing. ${due.otherwise}`;
+  yield about("unit", service.unit, { ...due, otherwise });
 }
 
 function isOfferedTo(ctx: InboxContext, id: Id<"unit">, party: Id<"acct">): boolean {

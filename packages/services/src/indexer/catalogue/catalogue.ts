@@ -1,5 +1,6 @@
 /** The searchable row of each design, from its newest available listed version and that version's metadata. */
-import type { DesignMetadata } from "@touchmark/client/files";
+import { type DesignMetadata, parseMetadata, parseProcess, processText } from "@touchmark/client/files";
+import { isRejection } from "@touchmark/core";
 import { designs, designVersions, participants, type StateView } from "@touchmark/state";
 import { Strings } from "../compact-rows.ts";
 import { insert, numberIn, queryEach, type Row, type Sql, textIn } from "../database.ts";
@@ -79,9 +80,20 @@ export async function refreshDesigns(sql: Sql, state: StateView, ids: readonly s
 /** The outcome of one attempt to read a metadata file. */
 export type MetadataResult = { readonly digest: string } & (
   | { readonly status: "ok"; readonly metadata: DesignMetadata }
-  | { readonly status: "invalid" }
+  | { readonly status: "invalid"; readonly process?: string | undefined }
   | { readonly status: "missing"; readonly retryAt: number }
 );
+
+/**
+ * The table also holds bills of process, which are invalid as metadata. Only the bytes decide what a file is, because
+ * one version can name as its metadata the digest that another names as its process.
+ */
+export function parseCatalogueFile(bytes: Uint8Array) {
+  const metadata = parseMetadata(bytes);
+  if (!isRejection(metadata)) return { status: "ok", metadata } as const;
+  const steps = parseProcess(bytes);
+  return { status: "invalid", process: isRejection(steps) ? undefined : processText(steps) } as const;
+}
 
 /** The columns of `metadata` that follow from a valid file. */
 export function metadataColumns({ title, tags, file, description }: DesignMetadata) {
@@ -111,11 +123,10 @@ export async function storeMetadata(
       ]);
     } else {
       const retryAt = result.status === "missing" ? result.retryAt : 0;
-      await sql.query(`UPDATE metadata SET status = ?, attempts = attempts + 1, retry_at = ? ${where}`, [
-        result.status,
-        retryAt,
-        result.digest,
-      ]);
+      await sql.query(
+        `UPDATE metadata SET status = ?, attempts = attempts + 1, retry_at = ?, process = ? ${where}`,
+        [result.status, retryAt, result.status === "invalid" ? result.process : undefined, result.digest],
+      );
     }
   }
   const found = results.filter((it) => it.status === "ok").map((it) => it.digest);

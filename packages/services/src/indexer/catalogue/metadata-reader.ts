@@ -1,10 +1,10 @@
-/** Reads the metadata files that the index lacks. They are untrusted, and may arrive late or never. */
-import { METADATA_BYTES_MAX, parseMetadata } from "@touchmark/client/files";
-import { bytesToHex, type Digest, hexToBytes, isRejection, must, toDigest } from "@touchmark/core";
-import { attachments, type StateView } from "@touchmark/state";
+/** Reads the metadata files and bills of process that the index lacks. They are untrusted, and may never arrive. */
+import { METADATA_BYTES_MAX } from "@touchmark/client/files";
+import { bytesToHex, type Digest, hexToBytes, must, toDigest } from "@touchmark/core";
+import { attachments, files, type StateView } from "@touchmark/state";
 import { numberIn, queryEach, type Sql, textIn } from "../database.ts";
 import { storedId } from "../ids.ts";
-import type { MetadataResult } from "./catalogue.ts";
+import { type MetadataResult, parseCatalogueFile } from "./catalogue.ts";
 
 /** Returns the bytes with this digest, or undefined if no node has them yet. */
 export type ReadFile = (digest: Digest, bytesMax: number) => Promise<Uint8Array | undefined>;
@@ -45,8 +45,7 @@ export async function readDueMetadata(
         const delay = Math.min(RETRY_MS_MAX, FIRST_RETRY_MS * 2 ** numberIn(row, "attempts"));
         return { digest, status: "missing", retryAt: Date.now() + delay };
       }
-      const metadata = parseMetadata(bytes);
-      return isRejection(metadata) ? { digest, status: "invalid" } : { digest, status: "ok", metadata };
+      return { digest, ...parseCatalogueFile(bytes) };
     }),
   );
 }
@@ -60,9 +59,17 @@ async function publishedAmong(
   state: StateView,
   digests: readonly string[],
 ): Promise<ReadonlySet<string>> {
-  const versions = await queryEach(sql, "SELECT id FROM versions WHERE meta_digest IN (?)", digests);
+  const versions = [
+    ...(await queryEach(sql, "SELECT id FROM versions WHERE meta_digest IN (?)", digests)),
+    ...(await queryEach(sql, "SELECT id FROM versions WHERE process_digest IN (?)", digests)),
+  ];
   const attached = versions.flatMap(
     (it) => state.get(attachments, { kind: "version", id: storedId("vers", textIn(it, "id")) }) ?? [],
   );
-  return new Set(attached.filter((it) => it.role === "metadata").map((it) => bytesToHex(it.digest)));
+  // The ledger accepts an encrypted bill of process, whose digest is only its owner's claim.
+  const published = attached.filter(({ role, file }) => {
+    const record = role === "process" ? state.get(files, file) : undefined;
+    return role === "metadata" || (record !== undefined && record.plainDigest === undefined);
+  });
+  return new Set(published.map((it) => bytesToHex(it.digest)));
 }

@@ -27,6 +27,7 @@ import { DesignLink, ParticipantLink, ParticipantName } from "../../records/link
 import { AmountRow } from "../../records/payouts.tsx";
 import { PreviewColour } from "../../records/preview-colour.ts";
 import { WarningNotices } from "../../records/warnings.tsx";
+import { OrderProcess } from "../../trade/order-process.tsx";
 import { PendingDecisions } from "../../trade/order-proposals.tsx";
 import { isBuyerOrMaker, type OrderView } from "../../trade/order-view.ts";
 import { statusBadge } from "../../ui/badge.tsx";
@@ -231,6 +232,7 @@ function PurchasePage({ view, details }: ViewProps & { readonly details: Compone
             <NextAction view={view} delivery={delivery} />
           </Card>
           <PendingDecisions view={view} />
+          <OrderProcess view={view} />
           <OrderReview id={id} order={order} />
         </div>
         <div class="stack">
