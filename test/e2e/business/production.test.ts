@@ -123,6 +123,8 @@ test("both parties are warned of missing and reordered steps, which a restricted
   await run("production job start Rod --passport restricted --as mia");
   await run("production job step Rod cure --as mia");
   await run("production job finish Rod --as mia");
+  await run("production machine create GAUGE-9 --model CMM --type instrument --as mia");
+  await run("production machine calibrate GAUGE-9 --as auditor");
   await run("unit inspect ROD-1 --as mia");
   await inboxOf("mia").toContain("order.getInspection");
   await inboxOf("mia").not.toContain("order.ship");
@@ -131,6 +133,7 @@ test("both parties are warned of missing and reordered steps, which a restricted
   await run("unit inspect ROD-1 --defect Cracked --as mia");
   await inboxOf("mia").toContain("unit.replace");
   await run("unit rework ROD-1 --note Welded --as mia");
+  await run("unit inspect ROD-1 --as mia");
   await run("order ship Rod --as mia");
   expect(await errorOf("order receive Rod --as cy", { typed: ["n"] })).toMatch(warnings);
   expect(await run(`unit show ${await devnet.labelOf("ROD-1")} --as max`)).not.toContain("cure");

@@ -270,6 +270,16 @@ function MakerStage(props: ActionProps) {
         {(reason) => <Making {...props} jobReason={reason} />}
       </Read>
     );
+  const missing = view.process.rows?.find((it) => it.status === "missing");
+  if (status === "READY" && missing !== undefined)
+    return (
+      <>
+        <Stage title="Finish the process">
+          The design requires the step <bdi>{missing.step.name}</bdi> before you ship.
+        </Stage>
+        <ProductionPanel order={view.id} />
+      </>
+    );
   if (status === "READY")
     return (
       <Stage
