@@ -72,15 +72,20 @@ export async function appointAssessors(actors: Actors, company: string, ...names
 }
 
 /** Certifies Sue as a producer of the material. */
-export async function setUpProgramme(actors: Actors, standard: Id<"stnd">): Promise<Id<"prog">> {
+export async function setUpProgramme(
+  actors: Actors,
+  standard: Id<"stnd">,
+  material = MATERIAL,
+): Promise<Id<"prog">> {
   await appointAssessors(actors, "sue", "auditor", "certifier");
-  const application = { standard, material: MATERIAL, capacity: parseMeasurement("10000kg"), validFor: YEAR };
-  const { programme } = await createProgramme(await actors.once("sue", "programme"), application);
-  const { audit } = await createAudit(await actors.once("auditor", "programme"), {
+  const step = `programme ${material}`;
+  const application = { standard, material, capacity: parseMeasurement("10000kg"), validFor: YEAR };
+  const { programme } = await createProgramme(await actors.once("sue", step), application);
+  const { audit } = await createAudit(await actors.once("auditor", step), {
     programme,
     verdict: "pass",
   });
-  await certifyProgramme(await actors.once("certifier", "programme"), { programme, audit });
+  await certifyProgramme(await actors.once("certifier", step), { programme, audit });
   return programme;
 }
 

@@ -45,4 +45,5 @@ export { publishRateCards } from "./rate-cards.ts";
 export { DevnetServers, type MakerServer } from "./servers.ts";
 export { DevnetService } from "./service.ts";
 export { setUp } from "./setup.ts";
+export { appointAgent, offerMaterial } from "./trade/agents.ts";
 export { admitFollower, grantFactoryAllowance } from "./votes.ts";

@@ -51,7 +51,7 @@ async function agentOf(maker: string, designs: readonly Id<"vers">[], rest = `si
     const agent = await Agent.open(client.options, { ...options, onEvent: (it) => events.push(it) });
     await agent.runUntilIdle();
   };
-  const actions = () => events.map((it) => it.kind).filter((it) => it !== "skip");
+  const actions = () => events.map((it) => it.kind).filter((it) => it !== "skip" && it !== "wait");
   const runUntil = (kind: string) => waitFor(() => run().then(() => events.some((it) => it.kind === kind)));
   return { run, runUntil, actions, messages: () => events.map((it) => it.message) };
 }
@@ -105,7 +105,7 @@ test("an agent skips orders that are too cheap, too urgent, too risky or need a 
   const agent = await agentOf("mia", [version]);
   await agent.run();
   expect(agent.actions()).toEqual(["accept", "book", "start", "finish", "ship"]);
-  const reasons = ["and the price is 1.89 EUR", "due too soon", "limits.per-order", "require seals"];
+  const reasons = ["and the price is 1.89 EUR", "due too soon", "limits.per-order", 'no price for "seal"'];
   expect(agent.messages()).toEqual(expect.arrayContaining(reasons.map((it) => expect.stringContaining(it))));
 });
 

@@ -6,6 +6,7 @@ export const purchasingDomain = {
     "purchase.confirm",
     "purchase.agree",
     "purchase.despatch",
+    "purchase.overdue",
     "shipment.receive",
     "shipment.acceptAdjustment",
     "shipment.takeBack",

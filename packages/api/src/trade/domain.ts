@@ -25,6 +25,7 @@ export const tradeDomain = {
     "rfq.choose",
     "unit.replace",
     "order.getInspection",
+    "order.reviewWarning",
     "unit.performStep",
   ],
   movementReasons: ["order", "shipping", "tax", "inspection", "line", "compensation", "bidBonus"],

@@ -16,7 +16,7 @@ import { parseDuration } from "../terminal/flags.ts";
 const INTERVAL_MIN = Duration.of(100n * MILLISECOND);
 const KIND_WIDTH = "cancelled".length;
 
-const DETAILS = `The agent bids on RFQs, accepts orders, buys or makes their parts, books machines, assembles and ships. It never asks for confirmation. Stop it at any time: with the same --home it continues without repeating an action.
+const DETAILS = `The agent bids on RFQs, accepts orders, buys material, parts and inspections, books machines, assembles and ships. It never asks for confirmation. It waits for the steps that need a person, which your inbox shows. Stop it at any time: with the same --home it continues without repeating an action.
 
 It also releases the keys of your files that have no custodians, and renews key shares. Without a policy it does only that, and needs no maker role.
 
@@ -28,19 +28,33 @@ A policy is a YAML file:
   lead-time: 2d             # for production, once the parts are there
   buyers: [cy]              # optional; the default is any buyer
   designs: [Wheel module]   # optional; the default is any design
+  standards: [ISO 9001]     # optional; the certificates that you can get
   pricing:
     per-unit: 1.00          # labour and machine time
     margin: 20%
     materials: { PLA: 25.00/kg, bearing: 0.40/pcs }
+    services: { seal: 0.50, oven: 0.30 }   # optional; steps by your people
+  purchasing:               # optional; the default is to use only stock
+    materials: { black PLA: [sue/PLA-BLACK, sam/FIL-1] }
+    delivery: 2d
+  inspection:               # optional; for designs that require one
+    laboratory: ivo
+    fee: 2.00               # for each unit
+    lead-time: 1d
   sourcing:                 # optional; the default is to make all parts
     suppliers: [max]        # paid as soon as they have shipped
     premium: 50%            # the most above your own price for a part
     bidding: 1h
     delivery: 4d
-  limits:                   # bonds, parts and royalties
+  limits:                   # bonds, royalties, fees and all purchases
     per-order: 100.00
     per-day: 500.00
-    open-orders: 5`;
+    open-orders: 5
+
+With purchasing or inspection, the agent needs a key whose spending the ledger limits. The second command lets that key check the addresses of shop orders:
+
+  touchmark participant staff appoint agent --role integration --limit 500 --period 1d
+  touchmark participant message share`;
 
 interface AgentFlags {
   readonly check?: true;
@@ -72,7 +86,10 @@ function print({ out }: Invocation, { kind, subject, message }: AgentEvent): voi
 export const addAgentCommands = command("production agent [policy]", {
   summary: "Run a maker unattended, within the prices and limits of a policy file",
   details: DETAILS,
-  examples: ["production agent policy.yaml --check --as mia", "production agent policy.yaml --as mia"],
+  examples: [
+    "production agent policy.yaml --check --as mia",
+    "production agent policy.yaml --as agent --for mia",
+  ],
   argument: "The policy file",
   flags: [
     ["--check", "Check the policy and exit"],

@@ -4,8 +4,6 @@ import { parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id, idToText, MILLISECOND } from "@touchmark/core";
 import { orders, rfqs } from "@touchmark/state";
-import { memoryStore, type TaskClient } from "@touchmark/tasks";
-import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { awardedOrder, createRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/internal/trade";
 import { createLot } from "@touchmark/tasks/production";
 import type { Actors } from "../actors.ts";
@@ -14,8 +12,11 @@ import { biddingPeriod, type Demo, formatCents, mismatchError } from "../demos/d
 import { cornerBracket, spurGear } from "../demos/models.ts";
 import { equipMaker, publishProduct } from "../demos/products.ts";
 import { CURRENCY } from "../devnet-home.ts";
+import { readDomains } from "../enabled-domains.ts";
 import { handOverLot } from "../equipment.ts";
 import { fund } from "../faucet.ts";
+import { waitFor, withAgents } from "./agents.ts";
+import { runSealedOrder } from "./sealed-order.ts";
 
 const BUYER = "dave";
 const QUANTITY = 2;
@@ -37,7 +38,6 @@ const EXPECTED = {
 } as const;
 
 const STARTING_BALANCE = 20_000;
-const POLL_MS = 250;
 const BIDDING_TIME_FACTOR = 1.5;
 /** The whole run takes about four bidding periods. */
 const BIDDING_PERIODS_MAX = 30;
@@ -87,33 +87,6 @@ sourcing: { suppliers: [${MAKERS.filter((it) => it !== maker).join(", ")}], prem
 limits: { per-order: 60.00, per-day: 100.00, open-orders: 3 }`;
 }
 
-async function openAgent(
-  actors: Actors,
-  maker: Maker,
-  designs: Designs,
-  { signal, onEvent }: { readonly signal: AbortSignal; readonly onEvent: (event: AgentEvent) => void },
-): Promise<Agent> {
-  const client = await actors.as(maker, MAKERS.indexOf(maker));
-  const policy = await readPolicy(client, `${maker}.yaml`, policyText(maker, designs));
-  const machineKeys = () => actors.signer(`${maker}-printer`);
-  return await Agent.open(
-    { ...client.options, signal },
-    { policy, machineKeys, onEvent, store: memoryStore() },
-  );
-}
-
-async function waitFor<T>(
-  client: TaskClient,
-  { deadline, goal }: { readonly deadline: number; readonly goal: string },
-  read: () => Promise<T | false | undefined>,
-): Promise<T> {
-  for (; performance.now() < deadline; await client.sleep(POLL_MS)) {
-    const found = await read();
-    if (found !== undefined && found !== false) return found;
-  }
-  throw mismatchError(`the agents did not ${goal} in time`);
-}
-
 /** The buyer's only two actions are to ask for quotes and to receive the order. */
 async function buy({ actors, out }: Demo, { version, biddingMs }: Designs, isPaid: () => boolean) {
   const client = await actors.as(BUYER);
@@ -139,25 +112,16 @@ async function buy({ actors, out }: Demo, { version, biddingMs }: Designs, isPai
 }
 
 async function trade(demo: Demo, designs: Designs): Promise<Id<"ordr">> {
-  const stop = new AbortController();
-  const signal = AbortSignal.any([stop.signal, demo.actors.signal]);
-  let payments = 0;
   const agents = await Promise.all(
-    MAKERS.map((maker) => {
-      const onEvent = ({ kind, message }: AgentEvent) => {
-        if (kind === "paid") payments++;
-        if (kind !== "skip" && kind !== "start") demo.out.note(`  ${maker.padEnd(4)}  ${message}`);
-      };
-      return openAgent(demo.actors, maker, designs, { signal, onEvent });
-    }),
+    MAKERS.map(async (maker, node) => ({
+      maker,
+      client: await demo.actors.as(maker, node),
+      policy: policyText(maker, designs),
+    })),
   );
-  const running = Promise.all(agents.map((it) => it.run(POLL_MS)));
-  try {
-    return await buy(demo, designs, () => payments === MAKERS.length);
-  } finally {
-    stop.abort();
-    await running;
-  }
+  return await withAgents(demo, agents, (events) =>
+    buy(demo, designs, () => events.filter((it) => it.kind === "paid").length === MAKERS.length),
+  );
 }
 
 async function checkParts({ actors, out }: Demo, id: Id<"ordr">): Promise<void> {
@@ -186,4 +150,5 @@ export async function runFactoryDemo(demo: Demo): Promise<void> {
   const balances = await watchBalances(actors, Object.keys(EXPECTED));
   await checkParts(demo, await trade(demo, designs));
   await balances.check(out, EXPECTED);
+  if ((await readDomains(actors)).includes("shop")) await runSealedOrder(demo);
 }

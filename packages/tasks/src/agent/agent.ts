@@ -10,16 +10,16 @@ import { fileRequests } from "@touchmark/state";
 import { describeRekey, needsRekey, shareKeyAgain } from "../files/rekey.ts";
 import { releaseFileKey } from "../files/release-key.ts";
 import { participantName } from "../records/names.ts";
-import { TaskClient, type TaskClientOptions } from "../runtime/client.ts";
+import type { TaskClient, TaskClientOptions } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { acceptAnyTerms } from "../runtime/terms.ts";
 import { awardedOrder } from "../trade/rfqs.ts";
 import { considerRfq, followBid } from "./bidding.ts";
 import { Commitments } from "./commitments.ts";
-import type { AgentContext, AgentEvent } from "./context.ts";
+import { type AgentContext, type AgentEvent, withCheck } from "./context.ts";
+import { Declined, Waiting } from "./declined.ts";
 import { advanceOrder } from "./fulfilment.ts";
 import type { AgentPolicy } from "./policy.ts";
-import { Declined } from "./pricing.ts";
 
 export interface AgentOptions {
   /** Without one, the agent only renews and releases the keys of files. */
@@ -31,7 +31,8 @@ export interface AgentOptions {
   readonly onEvent: (event: AgentEvent) => void;
 }
 
-/** A subject that was skipped or has failed waits twice as long each time, within these limits. */
+/** A subject that makes no progress waits longer each time, within these limits. */
+const RETRY_GROWTH = 1.5;
 const RETRY_MS_MIN = 500;
 const RETRY_MS_MAX = 60_000;
 
@@ -96,7 +97,11 @@ export class Agent {
       idempotencyKey: undefined,
       localKey: machineKeys,
     };
-    const client = new TaskClient({ ...connection, ...unattended, store });
+    const client = withCheck({ options: { ...connection, ...unattended, store } }, (it) => {
+      // Each retry would add a request, and an approver might approve several.
+      if (it.kind === "approval.request")
+        throw new Declined("the next step exceeds the limit or the roles of the agent's key");
+    });
     const me = await client.me();
     if (policy === undefined) return new Agent(client, undefined, onEvent);
     const outbox = store.open(`agent-${storageName([client.chainId, me, policy.currency])}`);
@@ -189,7 +194,9 @@ export class Agent {
     if (this.visited.has(task)) return;
     this.visited.add(task);
     if (before !== undefined && Date.now() < before.retryAt) return;
+    let hasActed = false;
     const log: Log = (kind, message) => {
+      hasActed = true;
       this.hasProgressed = true;
       this.onEvent({ kind, subject, message });
     };
@@ -198,10 +205,17 @@ export class Agent {
       this.setbacks.delete(task);
     } catch (error) {
       this.client.checkAborted();
+      // The reason for waiting can be out of date after an action, so the next pass looks again.
+      if (error instanceof Waiting && (hasActed || error.message === ""))
+        return void this.setbacks.delete(task);
       const [message, isFailure] = [describe(error), !(error instanceof Declined)];
-      const delayMs = Math.min(RETRY_MS_MAX, 2 * (before?.delayMs ?? 0) || RETRY_MS_MIN);
+      const delayMs = Math.min(
+        RETRY_MS_MAX,
+        message === before?.message || (isFailure && before) ? RETRY_GROWTH * before.delayMs : RETRY_MS_MIN,
+      );
       this.setbacks.set(task, { message, isFailure, delayMs, retryAt: Date.now() + delayMs });
-      if (message !== before?.message) this.onEvent({ kind: isFailure ? "error" : "skip", subject, message });
+      const notice = error instanceof Waiting ? "wait" : "skip";
+      if (message !== before?.message) this.onEvent({ kind: isFailure ? "error" : notice, subject, message });
     }
   }
 }

@@ -1,26 +1,29 @@
 /** Decides on RFQs and direct orders, and follows a bid until it wins or loses. */
-import { type Amount, durationToText, equalBytes, type Id, type Nanos, ZERO_DIGEST } from "@touchmark/core";
+import { Duration, durationToText, equalBytes, type Id, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import { bids, ORDER_UNITS_MAX, type Order, rfqs, type Terms } from "@touchmark/state";
 import { requireFunds } from "../payments/payments.ts";
-import type { Found } from "../records/names.ts";
 import { createBid, ownBid, revealBid } from "../trade/bids.ts";
 import { describeGoods } from "../trade/order-summary.ts";
 import { acceptOrder } from "../trade/orders.ts";
 import type { Commitment } from "./commitments.ts";
-import type { AgentContext } from "./context.ts";
+import type { AgentContext, FoundOrder } from "./context.ts";
+import { Declined } from "./declined.ts";
+import { accessFeeOf, checkShopOrder, requireLicence } from "./design-file.ts";
+import { readKeyLimit } from "./key-limit.ts";
 import type { AgentPolicy } from "./policy.ts";
-import { Declined, estimate, exposureOf, priceFor } from "./pricing.ts";
-import { chooseLots } from "./workshop.ts";
+import { estimate, inspectionFor, materialCost, partCostsOf, priceFor, totalOf } from "./pricing.ts";
+import { needsOf, type Recipe, readOrderRecipe, readRecipe } from "./recipe.ts";
+import { allocateStock, describeNeed, sourcesOf } from "./stock.ts";
 
 type Request = Omit<Terms, "maker" | "kit" | "feeSeq" | "fee" | "acceptBy" | "priceSeq"> &
   Partial<Pick<Terms, "kit">>;
 
 type Conditions = Pick<Request, "currency" | "buyer" | "version" | "paymentTerms" | "inspector" | "kit"> &
-  Pick<Request, "releaseSeal" | "releaseCertificates" | "termsDigest" | "configDigest">;
+  Pick<Request, "lotStandards" | "unitStandards" | "termsDigest" | "configDigest">;
 
 /** Why the policy rules out these terms, if it does. */
 export function objectionTo(
-  policy: Pick<AgentPolicy, "currency" | "buyers" | "designs">,
+  policy: Pick<AgentPolicy, "currency" | "buyers" | "designs" | "standards" | "inspection">,
   terms: Conditions,
 ): string | undefined {
   const allows = (allowed: readonly Uint8Array[] | undefined, id: Uint8Array) =>
@@ -33,9 +36,11 @@ export function objectionTo(
     // A-10: any verified participant can be the inspector, and one FAIL gives the buyer the bond.
     terms.inspector !== undefined &&
       policy.buyers === undefined &&
+      !(policy.inspection && equalBytes(policy.inspection.laboratory, terms.inspector)) &&
       "the terms name an inspector, and the policy lists no buyers",
-    terms.releaseSeal && "the terms require seals",
-    terms.releaseCertificates && "the terms require certificates",
+    // A buyer could win the bond by requiring a certificate that the maker cannot get.
+    ![...terms.lotStandards, ...terms.unitStandards].every((it) => allows(policy.standards, it)) &&
+      "the terms require a certificate, and the policy's standards do not include its standard",
     terms.kit !== undefined && "the terms require a kit",
     !equalBytes(terms.termsDigest, ZERO_DIGEST) && "a person must read the contract document",
     terms.configDigest !== undefined && "a person must read the configuration file",
@@ -43,27 +48,61 @@ export function objectionTo(
   return objections.find((it) => it !== false);
 }
 
-/** Checks the policy, the deadline and the stock. `terms.unitPrice` is the most that the buyer pays. */
-async function evaluate(ctx: AgentContext, terms: Request, startsAt: Nanos) {
-  const { client, policy } = ctx;
-  const objection = objectionTo(policy, terms);
-  if (objection !== undefined) throw new Declined(objection);
-  const { quantity, version, currency } = terms;
-  const plan = await estimate(client, policy, version);
-  const price = priceFor(policy, plan.cost, terms);
-  if (price > terms.unitPrice)
-    throw new Declined(
-      `the buyer pays at most ${await client.money(terms.unitPrice, currency)} each, and the price is ${await client.money(price, currency)}`,
-    );
-  const parts = plan.parts.map((it) => ({ record: it.record, quantity: it.quantity * quantity }));
+/** The cost of each unit, the time that the work takes, and the most that it takes from the agent's balance. */
+export async function planWork(ctx: AgentContext, terms: Request, recipe: Recipe) {
+  const { policy } = ctx;
+  const { quantity } = terms;
+  const plan = await estimate(ctx, recipe, terms);
+  const parts = plan.parts.map((it) => ({ ...it, quantity: it.quantity * quantity }));
   if (parts.some((it) => it.quantity > ORDER_UNITS_MAX))
     throw new Declined(`it needs more than ${ORDER_UNITS_MAX} of one part`);
-  const sourcingTime = parts.length > 0 ? (policy.sourcing?.delivery ?? 0n) : 0n;
-  if (startsAt + sourcingTime + policy.leadTime > terms.dueAt)
-    throw new Declined(`it is due too soon for the lead time of ${durationToText(policy.leadTime)}`);
-  await chooseLots(ctx, [{ record: plan.record, quantity }, ...(policy.sourcing === undefined ? parts : [])]);
-  const exposure: Amount = exposureOf(policy, plan, terms);
-  await requireFunds(client, exposure, currency);
+  const ownParts = parts.filter((it) => !it.isSourced);
+  const needs = [{ recipe, quantity }, ...ownParts].flatMap((it) => needsOf(it.recipe, it.quantity));
+  const { shortages } = await allocateStock(ctx, needs, terms);
+  const [fee, inspection] = [await accessFeeOf(ctx, terms.version), inspectionFor(policy, recipe, terms)];
+  const partsTime = (parts.length > ownParts.length && policy.sourcing?.delivery) || 0n;
+  const materialTime = (shortages.length > 0 && policy.purchasing?.delivery) || 0n;
+  // The agent orders parts and material at the same time.
+  const deliveryTime = partsTime > materialTime ? partsTime : materialTime;
+  const purchases = [fee, materialCost(policy, shortages), quantity * (inspection?.fee ?? 0)];
+  return {
+    ownParts,
+    shortages,
+    cost: plan.cost + Math.ceil(fee / quantity),
+    leadTime: Duration.of(deliveryTime + policy.leadTime + (inspection?.leadTime ?? 0n)),
+    exposure: totalOf([terms.bond, ...purchases, ...partCostsOf(plan, quantity)]),
+  };
+}
+
+export function requireAllowed(policy: AgentPolicy, terms: Conditions): void {
+  const objection = objectionTo(policy, terms);
+  if (objection !== undefined) throw new Declined(objection);
+}
+
+/** Checks the price, the deadline, the material and the money. `terms.unitPrice` is the most that the buyer pays. */
+async function evaluate(ctx: AgentContext, terms: Request, recipe: Recipe, startsAt: Nanos) {
+  const { client, policy } = ctx;
+  const money = (amount: number) => client.money(amount, terms.currency);
+  const { cost, leadTime, exposure, shortages, ownParts } = await planWork(ctx, terms, recipe);
+  const price = priceFor(policy, cost, terms);
+  if (price > terms.unitPrice)
+    throw new Declined(
+      `the buyer pays at most ${await money(terms.unitPrice)} each, and the price is ${await money(price)}`,
+    );
+  if (startsAt + leadTime > terms.dueAt)
+    throw new Declined(`it is due too soon for the lead time of ${durationToText(leadTime)}`);
+  const unavailable = shortages.find((it) => sourcesOf(policy, it).length === 0);
+  if (unavailable !== undefined)
+    throw new Declined(
+      `${describeNeed(unavailable)} is missing from stock, and purchasing.materials has no supplier for it`,
+    );
+  for (const part of ownParts) await requireLicence(ctx, part);
+  const limit = await readKeyLimit(client, terms.currency);
+  if (limit !== undefined && exposure > limit.left)
+    throw new Declined(
+      `it can cost ${await money(exposure)}, and ${await money(limit.left)} of the key's limit is left`,
+    );
+  await requireFunds(client, exposure, terms.currency);
   return { price, exposure };
 }
 
@@ -72,9 +111,11 @@ export async function considerRfq(ctx: AgentContext, id: Id<"rfq">): Promise<voi
   const rfq = await client.get(rfqs, id);
   if (rfq?.status !== "OPEN" || (await ownBid(client, rfq)) !== undefined) return;
   const terms = { ...rfq, ...rfq.agreement, unitPrice: rfq.maxUnitPrice };
-  const { price, exposure } = await evaluate(ctx, terms, rfq.decidedBy);
+  requireAllowed(ctx.policy, terms);
+  const licence = await requireLicence(ctx, terms);
+  const { price, exposure } = await evaluate(ctx, terms, await readRecipe(ctx, terms), rfq.decidedBy);
   await commitments.reserve({ rfq: id }, exposure, client.now());
-  const { bid } = await createBid(client, { rfq: id, unitPrice: price });
+  const { bid } = await createBid(client, { rfq: id, unitPrice: price, licence });
   await commitments.change({ rfq: id }, { bid });
   ctx.log(
     "bid",
@@ -82,10 +123,14 @@ export async function considerRfq(ctx: AgentContext, id: Id<"rfq">): Promise<voi
   );
 }
 
-export async function considerOrder(ctx: AgentContext, { id, record }: Found<"ordr", Order>): Promise<void> {
+export async function considerOrder(ctx: AgentContext, order: FoundOrder): Promise<void> {
   const { client, commitments } = ctx;
+  const { id, record } = order;
   const { terms } = record;
-  const { exposure } = await evaluate(ctx, terms, client.now());
+  requireAllowed(ctx.policy, terms);
+  await requireLicence(ctx, terms, id);
+  await checkShopOrder(ctx, order);
+  const { exposure } = await evaluate(ctx, terms, await readOrderRecipe(ctx, order), client.now());
   await commitments.reserve({ order: id }, exposure, client.now());
   await acceptOrder(client, { order: id });
   const price = await client.money(terms.unitPrice, terms.currency);

@@ -10,20 +10,28 @@ import {
   decode,
   encode,
   equalBytes,
+  type Id,
   idSchema,
+  integer,
   isRejection,
   list,
   must,
   Nanos,
   optional,
+  text,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { BILL_PARTS_MAX } from "@touchmark/state";
+import { BILL_PARTS_MAX, ORDER_UNITS_MAX } from "@touchmark/state";
+import { Declined } from "./declined.ts";
 import type { Limits } from "./policy.ts";
-import { Declined } from "./pricing.ts";
 
-const COMMITMENTS_MAX = 10_000;
+/** The open ones and those of the last day. */
+const COMMITMENTS_MAX = 2_000;
+/** One for each part, and one each for the material, the inspections and the file. */
+const COSTS_MAX = BILL_PARTS_MAX + 3;
+const COST_NAME_BYTES_MAX = 32;
+const ASSIGNED_LOTS_MAX = 512;
 const KEY = "commitments";
 
 const commitment = tuple({
@@ -34,8 +42,15 @@ const commitment = tuple({
   /** The most that it takes from the agent's balance, and when that was last raised. */
   amount: Amount.schema,
   at: Nanos.schema,
-  /** The highest cost that was reserved for each line of the bill. */
-  partCosts: list(Amount.schema, 0, BILL_PARTS_MAX),
+  /** The highest cost that was reserved for each item that the order needs. */
+  costs: list(tuple({ name: text(1, COST_NAME_BYTES_MAX), amount: Amount.schema }), 0, COSTS_MAX),
+  /** The lots that were bought for the order, or that its purchases complement. Other orders do not use them. */
+  lots: list(idSchema("lot"), 0, ASSIGNED_LOTS_MAX),
+  /** The units whose inspection is ordered and not yet paid, and the number of all ordered inspections. */
+  inspecting: list(idSchema("unit"), 0, ORDER_UNITS_MAX),
+  inspections: integer(0, Number.MAX_SAFE_INTEGER),
+  /** The agent has downloaded and checked the design's file. */
+  hasFile: boolean,
   /** The stock jobs that make the order's parts. */
   jobs: list(tuple({ version: idSchema("vers"), job: idSchema("job") }), 0, BILL_PARTS_MAX),
   isOpen: boolean,
@@ -45,9 +60,22 @@ const commitments = list(commitment, 0, COMMITMENTS_MAX);
 
 type Subject = Partial<Pick<Commitment, "rfq" | "order">>;
 
-interface PartsRequest {
-  /** The current cost of each line of the bill. */
-  readonly costs: readonly Amount[];
+const NEW_COMMITMENT = {
+  bid: undefined,
+  costs: [],
+  lots: [],
+  inspecting: [],
+  inspections: 0,
+  hasFile: false,
+  jobs: [],
+  isOpen: true,
+};
+
+/** The current total cost of some items, by name. */
+export type Costs = Readonly<Record<string, number>>;
+
+interface CostRequest {
+  readonly costs: Costs;
   readonly bond: Amount;
   /** What the order pays the maker. */
   readonly earned: Amount;
@@ -85,32 +113,47 @@ export class Commitments {
       const others = othersThan(before, all, now);
       this.checkLimits(others, amount, now);
       const { rfq, order } = subject;
-      const empty = { rfq, order, bid: undefined, partCosts: [], jobs: [], isOpen: true };
-      return [...others, { ...empty, ...before, amount, at: now }];
+      return [...others, { ...NEW_COMMITMENT, rfq, order, ...before, amount, at: now }];
     });
   }
 
   /**
-   * Updates a reservation before parts are bought or made, or throws `Declined`. Each part counts at its highest
+   * Updates a reservation before anything is bought, or throws `Declined`. Each item counts at its highest
    * cost so far. Otherwise a designer could raise one royalty after another, and collect the limit for each part.
    */
-  reserveParts(subject: Subject, { costs, bond, earned }: PartsRequest, now: Nanos): Promise<void> {
+  reserveCosts(subject: Subject, { costs, bond, earned }: CostRequest, now: Nanos): Promise<void> {
     return this.update((all) => {
       const before = must(
         all.find((it) => isAbout(it, subject)),
         "the commitment of an order in production",
       );
-      const partCosts = costs.map((it, line) => Amount.of(Math.max(it, before.partCosts[line] ?? 0)));
-      const total = partCosts.reduce((sum: number, it) => sum + it, 0);
-      const others = othersThan(before, all, now);
-      if (total + bond <= before.amount) return all.map((it) => (it === before ? { ...it, partCosts } : it));
-      this.checkLimits(others, total + bond, now);
-      if (total > earned + bond)
+      const highest = new Map<string, number>(before.costs.map((it) => [it.name, it.amount]));
+      for (const [name, cost] of Object.entries(costs))
+        highest.set(name, Math.max(cost, highest.get(name) ?? 0));
+      const total = [...highest.values()].reduce((sum, it) => sum + it, 0);
+      const isRaised = total + bond > before.amount;
+      if (isRaised) this.checkLimits(othersThan(before, all, now), total + bond, now);
+      if (isRaised && total > earned + bond)
         throw new Declined(
-          `a person must decide, because the parts now cost ${formatMoney(total, this.currency)}, which is more than the order's earnings and bond`,
+          `a person must decide, because the purchases now cost ${formatMoney(total, this.currency)}, which is more than the order's earnings and bond`,
         );
-      return [...others, { ...before, partCosts, amount: Amount.of(total + bond), at: now }];
+      const after = {
+        ...before,
+        costs: [...highest].map(([name, amount]) => ({ name, amount: Amount.of(amount) })),
+        ...(isRaised && { amount: Amount.of(total + bond), at: now }),
+      };
+      return all.map((it) => (it === before ? after : it));
     });
+  }
+
+  async assignLots(subject: Subject, ids: readonly Id<"lot">[]): Promise<void> {
+    const known = (await this.find(subject))?.lots ?? [];
+    const lots = [...known, ...ids.filter((id) => !known.some((it) => equalBytes(it, id)))];
+    if (lots.length > ASSIGNED_LOTS_MAX)
+      throw new Declined(
+        `a person must make the order, because its material is in more than ${ASSIGNED_LOTS_MAX} lots`,
+      );
+    if (lots.length > known.length) await this.change(subject, { lots });
   }
 
   change(subject: Subject, change: Partial<Omit<Commitment, "amount" | "at">>): Promise<void> {

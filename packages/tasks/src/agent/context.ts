@@ -2,10 +2,12 @@
 
 import type { RunStore } from "@touchmark/client";
 import { decode, encode, type Id, isRejection, must, type Schema } from "@touchmark/core";
+import { makerShare, type Op, type Order } from "@touchmark/state";
+import type { Found } from "../records/names.ts";
 import { TaskClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { getOrCreate } from "../runtime/store.ts";
-import type { Commitments } from "./commitments.ts";
+import type { Commitments, Costs } from "./commitments.ts";
 import type { AgentPolicy } from "./policy.ts";
 
 /** A transaction that the agent has executed. */
@@ -14,17 +16,22 @@ type AgentAction =
   | "reveal"
   | "accept"
   | "source"
+  | "buy"
   | "receive"
+  | "reject"
+  | "withdraw"
   | "book"
   | "start"
   | "finish"
   | "assemble"
+  | "inspect"
+  | "collect"
   | "ship"
   | "rekey"
   | "release";
 
 /** Something that the agent has observed or decided without a transaction. */
-type AgentNotice = "won" | "lost" | "paid" | "cancelled" | "skip" | "error";
+type AgentNotice = "won" | "lost" | "paid" | "cancelled" | "wait" | "skip" | "error";
 
 export interface AgentEvent {
   readonly kind: AgentAction | AgentNotice;
@@ -41,6 +48,29 @@ export interface AgentContext {
   readonly policy: AgentPolicy;
   readonly commitments: Commitments;
   log(kind: AgentEvent["kind"], message: string): void;
+}
+
+export type FoundOrder = Found<"ordr", Order>;
+
+/** Call it before spending for an order. Throws `Declined` if the costs exceed a limit. */
+export function reserveCosts(
+  ctx: AgentContext,
+  { id, record: { terms } }: FoundOrder,
+  costs: Costs,
+): Promise<void> {
+  const request = { costs, bond: terms.bond, earned: makerShare(terms) };
+  return ctx.commitments.reserveCosts({ order: id }, request, ctx.client.now());
+}
+
+/** A client that passes each operation to `check` before signing it. A task can read a newer price than the agent did. */
+export function withCheck({ options }: Pick<TaskClient, "options">, check: (op: Op) => void): TaskClient {
+  return new TaskClient({
+    ...options,
+    async review(step) {
+      for (const it of step.ops) check(it);
+      return await options.review?.(step);
+    },
+  });
 }
 
 interface Purchase<Plan, Result> {

@@ -1,21 +1,29 @@
 /** Takes an order from acceptance to payment. Each call takes the next step that proven state allows. */
+import { InputError } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
-import { type Order, orderOutcomes, orders } from "@touchmark/state";
-import { createJob } from "../production/jobs.ts";
-import { productionSteps, readOrderProduction } from "../production/order-production.ts";
-import { type Found, participantName } from "../records/names.ts";
+import { orderOutcomes, orders } from "@touchmark/state";
+import { type ProductionStep, productionSteps, readOrderProduction } from "../production/order-production.ts";
+import { participantName } from "../records/names.ts";
 import { assembleOrder, isInProduction, type OrderPart, readOrderParts } from "../trade/bills.ts";
 import { shipOrder } from "../trade/order-delivery.ts";
 import { CANCELLATION_TEXTS } from "../trade/order-page.ts";
 import { describeGoods } from "../trade/order-summary.ts";
-import { bidBehind, considerOrder, objectionTo } from "./bidding.ts";
+import { bidBehind, considerOrder, planWork, requireAllowed } from "./bidding.ts";
 import type { Commitment } from "./commitments.ts";
-import type { AgentContext } from "./context.ts";
-import { Declined, estimate, exposureOf } from "./pricing.ts";
+import type { AgentContext, FoundOrder } from "./context.ts";
+import { Waiting } from "./declined.ts";
+import { obtainDesign } from "./design-file.ts";
+import { collectInspections, followProcess, requireShippable, requireSoundUnits } from "./finishing.ts";
+import { followPurchases, isOutstanding, type MaterialPurchase, obtainLots } from "./purchasing.ts";
+import { needsOf, readOrderRecipe } from "./recipe.ts";
 import { partsInHand, receiveParts, sourceParts } from "./sourcing.ts";
-import { chooseLots, freeMachine, logBooking, runJob } from "./workshop.ts";
+import { bookOrder, runJob } from "./workshop.ts";
 
-type FoundOrder = Found<"ordr", Order>;
+const MANUAL_STEPS: Partial<Record<ProductionStep["kind"], string>> = {
+  inspect: "inspect the units",
+  attachSeals: "attach the seals",
+  activateSeals: "activate the seals",
+};
 
 /** Links an order to the agent's bid. Any other order that binds the maker must fit the policy and its limits. */
 async function adopt(ctx: AgentContext, { id, record }: FoundOrder): Promise<void> {
@@ -28,38 +36,56 @@ async function adopt(ctx: AgentContext, { id, record }: FoundOrder): Promise<voi
     return ctx.log("won", `Won the order for ${await describeGoods(client, terms)} at ${price} each`);
   }
   if (!isInProduction(record)) return;
-  const objection = objectionTo(policy, terms);
-  if (objection !== undefined) throw new Declined(objection);
-  const plan = await estimate(client, policy, terms.version);
-  await commitments.reserve({ order: id }, exposureOf(policy, plan, terms), client.now());
+  requireAllowed(policy, terms);
+  const { exposure } = await planWork(ctx, terms, await readOrderRecipe(ctx, { id, record }));
+  await commitments.reserve({ order: id }, exposure, client.now());
 }
 
-async function produce(ctx: AgentContext, id: Id<"ordr">, own: Commitment, parts: readonly OrderPart[]) {
+async function produce(
+  ctx: AgentContext,
+  id: Id<"ordr">,
+  own: Commitment,
+  parts: readonly OrderPart[],
+  purchases: readonly MaterialPurchase[],
+): Promise<void> {
   const { client, me } = ctx;
   const production = await readOrderProduction(client, id);
-  const { terms } = production.order;
+  const order = { id, record: production.order };
+  const { terms } = order.record;
   const step = productionSteps(production).find((it) => it.isOptional !== true);
-  if (step === undefined || !equalBytes(step.by, me)) return;
-  const goods = () => describeGoods(client, terms);
-  if (step.kind === "startJob" || step.kind === "finishJob") await runJob(ctx, step.job);
-  else if (step.kind === "openJob") {
+  if (step === undefined || !isInProduction(order.record)) return;
+  if (step.kind === "startJob" || step.kind === "finishJob") return await runJob(ctx, step.job);
+  if (step.kind === "openJob") {
+    const recipe = await readOrderRecipe(ctx, order);
+    const needs = needsOf(recipe, step.quantity);
+    const lots = await obtainLots(ctx, order, purchases, { next: needs, all: needs });
     // The job waits for the parts, so that it does not block a machine that must make some of them.
-    const machine = (await partsInHand(ctx, own, parts)) && (await freeMachine(ctx));
-    if (machine === undefined) return;
-    const lots = await chooseLots(ctx, [{ record: production.version, quantity: step.quantity }]);
-    const { job } = await createJob(client, { target: { order: id }, machine, lots });
-    await logBooking(ctx, job, machine, await describeGoods(client, { ...terms, quantity: step.quantity }));
-  } else if (step.kind === "assemble") {
-    const inHand = await partsInHand(ctx, own, parts);
-    if (inHand === undefined) return;
-    const { installed } = await assembleOrder(client, { order: id, parts: inHand });
-    if (installed === 0) throw new Declined("a person must remove the parts that the bill does not list");
-    ctx.log("assemble", `Installed ${installed} parts in ${await goods()}`);
-  } else if (step.kind === "ship") {
-    await shipOrder(client, { order: id });
-    ctx.log("ship", `Shipped ${await goods()} to ${await participantName(client, terms.buyer)}`);
-  } else if (step.kind !== "receive")
-    throw new Declined("a person must take the next step, which the inbox shows");
+    await partsInHand(ctx, own, parts);
+    return await bookOrder(ctx, order, recipe, step.quantity, lots);
+  }
+  await requireSoundUnits(ctx, production);
+  if (step.kind === "assemble") {
+    const { installed } = await assembleOrder(client, {
+      order: id,
+      parts: await partsInHand(ctx, own, parts),
+    });
+    if (installed === 0) throw new Waiting("a person must remove the parts that the bill does not list");
+    return ctx.log("assemble", `Installed ${installed} parts in ${await describeGoods(client, terms)}`);
+  }
+  await followProcess(ctx, order, own, production);
+  if (step.kind !== "ship") {
+    const actor = equalBytes(step.by, me) ? "a person" : await participantName(client, step.by);
+    throw new Waiting(`${actor} must ${MANUAL_STEPS[step.kind] ?? "take the step that the inbox shows"}`);
+  }
+  await requireShippable(ctx, production);
+  await shipOrder(client, { order: id }).catch((error: unknown) => {
+    // A person may have attached a seal since the units were read, and not activated it yet.
+    throw error instanceof InputError && error.code === "RELEASE_UNMET" ? new Waiting(error.message) : error;
+  });
+  ctx.log(
+    "ship",
+    `Shipped ${await describeGoods(client, terms)} to ${await participantName(client, terms.buyer)}`,
+  );
 }
 
 /** The ledger pays the maker at settlement. The amount comes from the proven outcome. */
@@ -83,13 +109,17 @@ export async function advanceOrder(ctx: AgentContext, id: Id<"ordr">): Promise<v
   const order = { id, record };
   if (record.status === "PLACED") return await considerOrder(ctx, order);
   if ((await commitments.find({ order: id })) === undefined) await adopt(ctx, order);
-  const own = await commitments.find({ order: id });
-  if (own?.isOpen !== true) return;
+  const stored = await commitments.find({ order: id });
+  if (stored?.isOpen !== true) return;
+  const own = { ...stored, inspecting: await collectInspections(ctx, stored) };
+  const purchases = await followPurchases(ctx, order);
   const parts = await readOrderParts(client, order);
   // BM-4: sub-orders stay binding after their parent has ended.
   await receiveParts(ctx, parts);
-  const isWaiting = parts.some((part) => part.subOrders.some((it) => it.details?.isOpen));
+  const isWaiting =
+    purchases.some(isOutstanding) || parts.some((part) => part.subOrders.some((it) => it.details?.isOpen));
   if (record.until === undefined && !isWaiting) await conclude(ctx, order);
   if (!isInProduction(record)) return;
-  if (!(await sourceParts(ctx, order, own, parts))) await produce(ctx, id, own, parts);
+  await obtainDesign(ctx, order);
+  if (!(await sourceParts(ctx, order, own, parts, purchases))) await produce(ctx, id, own, parts, purchases);
 }

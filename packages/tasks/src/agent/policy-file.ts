@@ -12,9 +12,16 @@ const EXAMPLES = {
   "lead-time": "2d",
   buyers: "[cy]",
   designs: "[Wheel hub]",
+  standards: "[ISO 9001]",
   "pricing.per-unit": "1.00",
   "pricing.margin": "20%",
   "pricing.materials": "{ PLA: 25.00/kg }",
+  "pricing.services": "{ seal: 0.50 }",
+  "purchasing.materials": "{ black PLA: sue/PLA-BLACK }",
+  "purchasing.delivery": "2d",
+  "inspection.laboratory": "ivo",
+  "inspection.fee": "2.00",
+  "inspection.lead-time": "1d",
   "sourcing.suppliers": "[max, moe]",
   "sourcing.premium": "50%",
   "sourcing.bidding": "1h",
@@ -26,7 +33,7 @@ const EXAMPLES = {
 export type PolicyKey = keyof typeof EXAMPLES;
 
 interface PolicyValue {
-  /** One item, unless the value is a list. A map has an item `NAME=VALUE` for each entry. */
+  /** One item, unless the value is a list. A map has an item `NAME=VALUE` for each value of each entry. */
   readonly items: readonly string[];
   /** For example `policy.yaml:12: limits.per-day`. */
   readonly source: string;
@@ -51,13 +58,17 @@ function textOf(node: unknown): string | undefined {
   return isScalar(node) && node.value !== "" ? String(node.value) : undefined;
 }
 
+function textsOf(node: unknown): readonly (string | undefined)[] {
+  return isSeq(node) ? node.items.map(textOf) : [textOf(node)];
+}
+
 /** The example shows whether a key takes a list, a map or one value. */
 function itemsOf(key: PolicyKey, node: unknown): readonly (string | undefined)[] {
   const example: string = EXAMPLES[key];
-  if (example.startsWith("[")) return isSeq(node) ? node.items.map(textOf) : [textOf(node)];
+  if (example.startsWith("[")) return textsOf(node);
   if (!example.startsWith("{")) return [textOf(node)];
   return isMap(node)
-    ? node.items.map((it) => textOf(it.value) && `${textOf(it.key)}=${textOf(it.value)}`)
+    ? node.items.flatMap((it) => textsOf(it.value).map((value) => value && `${textOf(it.key)}=${value}`))
     : [];
 }
 

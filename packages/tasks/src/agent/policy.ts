@@ -16,10 +16,15 @@ import {
   equalBytes,
   type Id,
 } from "@touchmark/core";
-import { BPS, designVersions, machines } from "@touchmark/state";
+import { assessors, BPS, designVersions, machines, unitOfVersion } from "@touchmark/state";
 import { requireOwnRole } from "../records/checks.ts";
+import { ownerOf } from "../records/design-lookup.ts";
 import { resolve, resolveParticipant } from "../records/names.ts";
+import { findPart } from "../records/part-lookup.ts";
+import { resolveStandard } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { suggest } from "../runtime/task.ts";
+import { requireKeyLimit } from "./key-limit.ts";
 import { exampleOf, type PolicyKey, parsePolicyFile, type WrittenPolicy } from "./policy-file.ts";
 
 /** `per` of the material's `unit` cost `price`. */
@@ -35,6 +40,29 @@ interface Pricing {
   readonly perUnit: Amount;
   readonly marginBps: number;
   readonly materials: readonly MaterialPrice[];
+  /** The cost for each unit of a step that people perform, by its kind in lowercase. */
+  readonly services: ReadonlyMap<string, Amount>;
+}
+
+/** A supplier's part, which the agent orders at the material's price. */
+export interface MaterialSource extends MaterialPrice {
+  /** In lowercase. */
+  readonly colour: string | undefined;
+  readonly supplier: Id<"acct">;
+  readonly version: Id<"vers">;
+}
+
+interface Purchasing {
+  readonly sources: readonly MaterialSource[];
+  /** From placing a purchase order until the material is due. */
+  readonly delivery: Duration;
+}
+
+export interface Inspection {
+  readonly laboratory: Id<"acct">;
+  /** For each verdict. */
+  readonly fee: Amount;
+  readonly leadTime: Duration;
 }
 
 export interface Sourcing {
@@ -63,7 +91,12 @@ export interface AgentPolicy {
   /** Undefined allows all. */
   readonly buyers: readonly Id<"acct">[] | undefined;
   readonly designs: readonly Id<"vers">[] | undefined;
+  /** The standards for which the maker can get certificates. */
+  readonly standards: readonly Id<"stnd">[];
   readonly pricing: Pricing;
+  /** Without it, the agent uses only its stock. */
+  readonly purchasing: Purchasing | undefined;
+  readonly inspection: Inspection | undefined;
   /** Without it, the agent makes all parts itself. */
   readonly sourcing: Sourcing | undefined;
   readonly limits: Limits;
@@ -79,6 +112,54 @@ function materialPriceOf(text: string, currency: CurrencyFormat): MaterialPrice 
   const one = parseMeasurement(`1${unit}`);
   const stored = storageUnitOf(one.unit);
   return { class: name, unit: stored, per: measurementIn(one, stored), price: parseMoney(price, currency) };
+}
+
+function splitEntry(text: string): readonly [name: string, value: string] {
+  const at = text.indexOf("=");
+  return [text.slice(0, at), text.slice(at + 1)];
+}
+
+/** Parses `PLA=sue/PLA-175` or `black PLA=sue/PLA-BLACK`. */
+async function materialSourceOf(
+  client: TaskClient,
+  text: string,
+  prices: readonly MaterialPrice[],
+): Promise<MaterialSource> {
+  const [name, part] = splitEntry(text);
+  const [price] = prices
+    .filter((it) => name === it.class || name.endsWith(` ${it.class}`))
+    .toSorted((a, b) => b.class.length - a.class.length);
+  if (price === undefined)
+    throw new InputError(`${name} has no price`, "Add the material to pricing.materials.");
+  const version = await findPart(client, part);
+  const supplier = version && (await ownerOf(client, version));
+  if (version === undefined || supplier === undefined || equalBytes(supplier, await client.me()))
+    throw new InputError(
+      `${part} is not a supplier's part`,
+      "Write SUPPLIER/NUMBER, and ask the supplier to share that part with you.",
+    );
+  const unit = unitOfVersion(await client.require(designVersions, version));
+  if (unit !== price.unit)
+    throw new InputError(
+      `${part} is counted in ${unit}, but ${price.class} in ${price.unit}`,
+      "Name another part, or change the unit of the price.",
+    );
+  const colour = name.slice(0, -price.class.length).trim().toLowerCase() || undefined;
+  return { ...price, colour, supplier, version };
+}
+
+async function appointedLaboratory(client: TaskClient, name: string): Promise<Id<"acct">> {
+  const assessor = await resolveParticipant(client, name);
+  const appointment = await client.get(assessors, { company: await client.me(), assessor });
+  if (appointment !== undefined && appointment.dismissedAt === undefined) return assessor;
+  throw new InputError(
+    `you have not appointed ${name}`,
+    "A laboratory needs an appointment to inspect your units.",
+    "NOT_APPOINTED",
+    {
+      fix: suggest("certification.assessor.appoint", name),
+    },
+  );
 }
 
 function countOf(text: string): number {
@@ -157,6 +238,42 @@ async function readSourcing(client: TaskClient, values: Values): Promise<Sourcin
   };
 }
 
+async function readPricing(values: Values, currency: CurrencyFormat): Promise<Pricing> {
+  const services = await values.optionalList("pricing.services", (text) => {
+    const [name, price] = splitEntry(text);
+    return [name.toLowerCase(), parseMoney(price, currency)] as const;
+  });
+  return {
+    perUnit: await values.one("pricing.per-unit", (it) => parseMoney(it, currency)),
+    marginBps: await values.one("pricing.margin", parsePercent),
+    materials: await values.list("pricing.materials", (it) => materialPriceOf(it, currency)),
+    services: new Map(services),
+  };
+}
+
+async function readPurchasing(
+  client: TaskClient,
+  values: Values,
+  { materials }: Pricing,
+): Promise<Purchasing> {
+  return {
+    sources: await values.list("purchasing.materials", (it) => materialSourceOf(client, it, materials)),
+    delivery: await values.one("purchasing.delivery", durationOf),
+  };
+}
+
+async function readInspection(
+  client: TaskClient,
+  values: Values,
+  currency: CurrencyFormat,
+): Promise<Inspection> {
+  return {
+    laboratory: await values.one("inspection.laboratory", (it) => appointedLaboratory(client, it)),
+    fee: await values.one("inspection.fee", (it) => parseMoney(it, currency)),
+    leadTime: await values.one("inspection.lead-time", durationOf),
+  };
+}
+
 async function readLimits(values: Values, currency: CurrencyFormat): Promise<Limits> {
   const perDay = await values.one("limits.per-day", (it) => parseMoney(it, currency));
   const perOrder = await values.one("limits.per-order", (text) => {
@@ -171,7 +288,8 @@ export async function readPolicy(client: TaskClient, fileName: string, text: str
   const values = new Values(fileName, parsePolicyFile(fileName, text));
   await requireOwnRole(client, "maker");
   const currency = await values.one("currency", (it) => client.currency(it));
-  return {
+  const pricing = await readPricing(values, currency);
+  const policy = {
     currency: currency.code,
     machines: await values.list("machines", (it) => ownFabricator(client, it)),
     simulate: await values.one("simulate", (it) => oneOf(it, ["true", "false"]) === "true", false),
@@ -181,14 +299,17 @@ export async function readPolicy(client: TaskClient, fileName: string, text: str
       "designs",
       async (it) => (await resolve(client, designVersions, it)).id,
     ),
-    pricing: {
-      perUnit: await values.one("pricing.per-unit", (it) => parseMoney(it, currency)),
-      marginBps: await values.one("pricing.margin", parsePercent),
-      materials: await values.list("pricing.materials", (it) => materialPriceOf(it, currency)),
-    },
+    standards:
+      (await values.optionalList("standards", async (it) => (await resolveStandard(client, it)).id)) ?? [],
+    pricing,
+    purchasing: values.hasSection("purchasing") ? await readPurchasing(client, values, pricing) : undefined,
+    inspection: values.hasSection("inspection") ? await readInspection(client, values, currency) : undefined,
     sourcing: values.hasSection("sourcing") ? await readSourcing(client, values) : undefined,
     limits: await readLimits(values, currency),
   };
+  if ((policy.purchasing ?? policy.inspection) !== undefined)
+    await requireKeyLimit(client, policy.limits.perDay, currency);
+  return policy;
 }
 
 /** Parses a percentage such as "2.5%" into basis points. */

@@ -2,26 +2,15 @@
 
 import { shortId } from "@touchmark/client/text";
 import { Amount, bytesToKey, type Id } from "@touchmark/core";
-import {
-  BPS,
-  bills,
-  designVersions,
-  materialsOf,
-  type PartCount,
-  royaltyPerUnit,
-  type Terms,
-  type Version,
-} from "@touchmark/state";
-import type { TaskClient } from "../runtime/client.ts";
-import { partsToInstall } from "../trade/bills.ts";
+import { BPS, type PartCount, royaltyPerUnit, type Terms } from "@touchmark/state";
+import type { AgentContext } from "./context.ts";
+import { Declined } from "./declined.ts";
 import type { AgentPolicy } from "./policy.ts";
+import { type Need, type Recipe, readRecipe } from "./recipe.ts";
 
 /** The terms of an agent's own RFQs, as parts of the highest price. */
 const BOND_BPS = 1_000;
 const ARBITER_FEE_BPS = 500;
-
-/** The agent does not act on an RFQ or order now. The message is the reason. */
-export class Declined extends Error {}
 
 /** `value` × `multiplier` ÷ `divisor`, rounded up so that an estimate is never too low. */
 function scaled(value: number, multiplier: number, divisor: number): Amount {
@@ -33,36 +22,62 @@ function scaled(value: number, multiplier: number, divisor: number): Amount {
 
 export interface PartPlan {
   readonly version: Id<"vers">;
-  readonly record: Version;
+  readonly recipe: Recipe;
   /** For one unit of the assembly. */
   readonly quantity: number;
-  /** A part that has parts of its own can only be bought. */
-  readonly isAssembly: boolean;
-  /** With sourcing, the highest price for the part. Without, the cost of making it. */
+  /** The agent makes a part only if one job completes it. */
+  readonly canMake: boolean;
+  /** Whether the agent first asks its suppliers. They may not make a private design. */
+  readonly isSourced: boolean;
+  /** The highest price of a sourced part, or else the cost of making it. */
   readonly budget: Amount;
 }
 
 export interface Estimate {
-  readonly record: Version;
-  /** Labour, materials and parts for one unit. */
+  /** Labour, materials, services and parts for one unit. */
   readonly cost: number;
   readonly parts: readonly PartPlan[];
 }
 
-type Reader = Pick<TaskClient, "get" | "require" | "parameter">;
-type Prices = Pick<AgentPolicy, "currency" | "pricing" | "sourcing">;
+type Conditions = Partial<Pick<Terms, "inspector" | "releaseSeal">>;
 
 /** The lowest unit price that leaves the cost and the margin after the royalties and the fund's share. */
-export function priceFor({ pricing }: Prices, cost: number, dues: Pick<Terms, "table" | "fundBps">): Amount {
+export function priceFor(
+  { pricing }: AgentPolicy,
+  cost: number,
+  dues: Pick<Terms, "table" | "fundBps">,
+): Amount {
   const earned = scaled(cost, BPS + pricing.marginBps, BPS);
   return scaled(earned + royaltyPerUnit(dues.table), BPS, BPS - dues.fundBps);
 }
 
-function materialCost({ pricing }: Prices, { materials }: Version): number {
-  return materials.reduce((sum, { class: name, unit, max }) => {
+export function materialCost({ pricing }: AgentPolicy, needs: readonly Need[]): number {
+  return needs.reduce((sum, { class: name, unit, quantity }) => {
     const known = pricing.materials.find((it) => it.class === name && it.unit === unit);
     if (known === undefined) throw new Declined(`the policy has no price for the material ${name}`);
-    return sum + scaled(known.price, max, known.per);
+    return sum + scaled(known.price, scaled(quantity, 1, 1), known.per);
+  }, 0);
+}
+
+/** The inspection that the agent must order, if any. The buyer pays an inspector that the terms name. */
+export function inspectionFor({ inspection }: AgentPolicy, { process }: Recipe, { inspector }: Conditions) {
+  const steps = process.filter((it) => it.by === "inspection");
+  if (inspector !== undefined || steps.length === 0) return undefined;
+  if (steps.length > 1) throw new Declined("the design needs more than one inspection");
+  if (inspection !== undefined) return inspection;
+  throw new Declined(
+    "the design needs an independent inspection, and the policy has no inspection.laboratory",
+  );
+}
+
+/** A price in the policy also states that the maker's people can perform the step. */
+function serviceCost({ pricing }: AgentPolicy, { process }: Recipe, { releaseSeal }: Conditions): number {
+  const services = process.filter((it) => it.by === "service").map((it) => it.needs ?? it.name);
+  const seals = Math.max(Number(releaseSeal === true), process.filter((it) => it.by === "seal").length);
+  return [...services, ...new Array<string>(seals).fill("seal")].reduce((sum, name) => {
+    const price = pricing.services.get(name.toLowerCase());
+    if (price === undefined) throw new Declined(`pricing.services has no price for "${name}"`);
+    return sum + price;
   }, 0);
 }
 
@@ -70,45 +85,52 @@ function materialCost({ pricing }: Prices, { materials }: Version): number {
 const VERSIONS_MAX = 128;
 
 /** Throws `Declined` if the agent cannot make the design or get its parts. */
-export async function estimate(client: Reader, policy: Prices, root: Id<"vers">): Promise<Estimate> {
+export async function estimate(ctx: AgentContext, root: Recipe, terms: Conditions): Promise<Estimate> {
+  const { client, policy } = ctx;
   const { currency, pricing, sourcing } = policy;
   const fundBps = await client.parameter("fundBps");
   // A version can occur many times in the levels of a bill.
-  const known = new Map<string, Estimate>();
-  let visited = 0;
+  const known = new Map<string, PartPlan>();
+  let visited = 1;
   const planPart = async ({ version, quantity }: PartCount): Promise<PartPlan> => {
-    const { record, cost, parts } = known.get(bytesToKey(version)) ?? (await estimateOf(version));
+    if (++visited > VERSIONS_MAX) throw new Declined(`the bill has more than ${VERSIONS_MAX} versions`);
+    const recipe = await readRecipe(ctx, { version, lotStandards: [] });
+    const { record, parts, machines, process } = recipe;
     const name = `the part ${shortId("vers", version)}`;
+    const { cost } = await estimateOf(name, recipe, {});
     if (record.status === "RETIRED") throw new Declined(`${name} is retired`);
     if (record.price > 0 && record.currency !== currency)
       throw new Declined(`${name} has a royalty in ${record.currency}`);
-    if (sourcing === undefined && parts.length > 0)
-      throw new Declined(`${name} is an assembly, and the policy has no suppliers`);
-    const budget =
-      sourcing === undefined
-        ? scaled(cost + record.price, 1, 1)
-        : scaled(priceFor(policy, cost, { table: record.table, fundBps }), BPS + sourcing.premiumBps, BPS);
-    return { version, record, quantity, budget, isAssembly: parts.length > 0 };
+    const canMake = parts.length === 0 && machines.length > 0 && process.every((it) => it.by === "machine");
+    const isSourced = sourcing !== undefined && record.policy !== "private";
+    if (!canMake && !isSourced)
+      throw new Declined(
+        `${name} needs more than one job on your machines, and the policy has no supplier for it`,
+      );
+    const budget = isSourced
+      ? scaled(priceFor(policy, cost, { table: record.table, fundBps }), BPS + sourcing.premiumBps, BPS)
+      : scaled(cost + record.price, 1, 1);
+    return { version, recipe, quantity, budget, canMake, isSourced };
   };
-  const estimateOf = async (id: Id<"vers">): Promise<Estimate> => {
-    const record = await client.require(designVersions, id);
-    const name = `the design ${shortId("vers", id)}`;
-    if (record.policy === "private") throw new Declined(`${name} is private`);
-    if (++visited > VERSIONS_MAX) throw new Declined(`the bill has more than ${VERSIONS_MAX} versions`);
-    const lines = (await client.get(bills, id))?.lines ?? [];
-    if (lines.length === 0) throw new Declined(`${name} lists no materials, so its cost is unknown`);
-    if (lines.some((it) => it.item.kind === "version" && !it.isInstalled))
-      throw new Declined(`${name} takes parts from lots, so its cost is unknown`);
-    if (materialsOf(lines).length > record.materials.length)
-      throw new Declined(`${name} has too many materials`);
+  const estimateOf = async (name: string, recipe: Recipe, conditions: Conditions): Promise<Estimate> => {
+    if (recipe.materials.length + recipe.parts.length === 0)
+      throw new Declined(`${name} lists no materials, so its cost is unknown`);
     const parts: PartPlan[] = [];
-    for (const part of partsToInstall(lines)) parts.push(await planPart(part));
+    for (const part of recipe.parts) {
+      const plan = known.get(bytesToKey(part.version)) ?? (await planPart(part));
+      known.set(bytesToKey(part.version), plan);
+      parts.push({ ...plan, quantity: part.quantity });
+    }
+    const work =
+      pricing.perUnit +
+      serviceCost(policy, recipe, conditions) +
+      (inspectionFor(policy, recipe, conditions)?.fee ?? 0);
     const partsCost = parts.reduce((sum, it) => sum + it.quantity * it.budget, 0);
-    const result = { record, parts, cost: pricing.perUnit + materialCost(policy, record) + partsCost };
-    known.set(bytesToKey(id), result);
-    return result;
+    return { parts, cost: work + materialCost(policy, recipe.materials) + partsCost };
   };
-  return await estimateOf(root);
+  if (root.machines.length === 0)
+    throw new Declined("no machine of the policy has all processes that the design needs");
+  return await estimateOf("the design", root, terms);
 }
 
 /** The amounts of an RFQ for `quantity` parts. `held` is what the ledger takes from the agent's balance. */
@@ -119,20 +141,18 @@ export function rfqAmounts(maxUnitPrice: Amount, quantity: number) {
 }
 
 /** The most that each part takes from the agent's balance for `quantity` units: its RFQ's holds, or its royalties. */
-export function partCostsOf({ sourcing }: Prices, { parts }: Estimate, quantity: number): readonly Amount[] {
+export function partCostsOf({ parts }: Estimate, quantity: number): readonly Amount[] {
   return parts.map((it) =>
-    sourcing === undefined
-      ? scaled(it.record.price, it.quantity * quantity, 1)
-      : scaled(rfqAmounts(it.budget, it.quantity * quantity).held, 1, 1),
+    it.isSourced
+      ? scaled(rfqAmounts(it.budget, it.quantity * quantity).held, 1, 1)
+      : scaled(it.recipe.record.price, it.quantity * quantity, 1),
   );
 }
 
-/** The most that an order takes from the agent's balance: its bond and its parts. */
-export function exposureOf(
-  policy: Prices,
-  plan: Estimate,
-  { quantity, bond }: Pick<Terms, "quantity" | "bond">,
-): Amount {
-  const total = partCostsOf(policy, plan, quantity).reduce((sum: number, it) => sum + it, bond);
-  return scaled(total, 1, 1);
+export function totalOf(costs: readonly number[]): Amount {
+  return scaled(
+    costs.reduce((sum, it) => sum + it, 0),
+    1,
+    1,
+  );
 }

@@ -14,28 +14,33 @@ import {
   tuple,
 } from "@touchmark/core";
 import {
+  acknowledgementOfUnit,
   JOB_UNITS_MAX,
   jobs,
-  makerShare,
+  type LotQuantities,
   ORDER_UNITS_MAX,
-  type Order,
   orders,
-  publicUnits,
   units,
 } from "@touchmark/state";
 import { createJob } from "../production/jobs.ts";
-import { type Found, participantName } from "../records/names.ts";
+import { participantName } from "../records/names.ts";
+import { processWarnings } from "../records/process.ts";
 import { findRelated } from "../records/related.ts";
-import { TaskClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
 import { isUsablePart, type OrderPart, unorderedParts } from "../trade/bills.ts";
 import { receiveOrder } from "../trade/order-delivery.ts";
+import { unplannedUnits } from "../trade/orders.ts";
 import { createRfq } from "../trade/rfqs.ts";
 import type { Commitment } from "./commitments.ts";
-import { type AgentContext, purchaseOnce } from "./context.ts";
+import { type AgentContext, type FoundOrder, purchaseOnce, reserveCosts, withCheck } from "./context.ts";
+import { Declined, Waiting } from "./declined.ts";
 import type { Sourcing } from "./policy.ts";
-import { Declined, estimate, type PartPlan, partCostsOf, rfqAmounts } from "./pricing.ts";
-import { chooseLots, freeMachine, logBooking, runJob } from "./workshop.ts";
+import { estimate, type PartPlan, partCostsOf, rfqAmounts } from "./pricing.ts";
+import { type MaterialPurchase, obtainLots } from "./purchasing.ts";
+import { needsOf, readOrderRecipe } from "./recipe.ts";
+import { freeMachine, logBooking, runJob } from "./workshop.ts";
 
 /** The RFQs for a part that the agent cannot make. For other parts it publishes one. */
 const RFQ_ATTEMPTS_MAX = 3;
@@ -64,10 +69,14 @@ export async function receiveParts(ctx: AgentContext, parts: readonly OrderPart[
       const { terms, units: shipped } = await client.require(orders, order);
       const name = `sub-order ${shortId("ordr", order)}`;
       if (!policy.sourcing?.suppliers.some((it) => equalBytes(it, terms.maker)))
-        throw new Declined(`a person must receive ${name}, because its maker is not one of the suppliers`);
+        throw new Waiting(`a person must receive ${name}, because its maker is not one of the suppliers`);
       for (const unit of shipped)
-        if ((await client.get(publicUnits, unit))?.quality === "FAIL")
-          throw new Declined(`a person must dispute ${name}, because a part has failed its inspection`);
+        if ((await withProvenState(client, (state) => acknowledgementOfUnit(state, unit))) !== undefined)
+          throw new Waiting(
+            `a person must receive or dispute ${name}, because a part has failed or has a warning`,
+          );
+      const [warning] = await processWarnings(client, order);
+      if (warning !== undefined) throw new Waiting(`a person must receive or dispute ${name}. ${warning}`);
       await receiveOrder(client, { order });
       const paid = await client.money(terms.quantity * terms.unitPrice, terms.currency);
       ctx.log(
@@ -107,36 +116,36 @@ async function requestQuotes(
 }
 
 /** The designer can raise the royalty after the agent has checked its limits. */
-function withRoyaltyLimit({ options }: TaskClient, max: Amount): TaskClient {
-  return new TaskClient({
-    ...options,
-    review({ ops }) {
-      for (const it of ops)
-        if (
-          it.kind === "job.open" &&
-          it.purpose.kind === "stock" &&
-          (it.purpose.maxPerUnit ?? Number.POSITIVE_INFINITY) > max
-        )
-          throw new Declined("the royalty of a part has just changed");
-      return Promise.resolve(undefined);
-    },
+function withRoyaltyLimit(client: TaskClient, max: Amount): TaskClient {
+  return withCheck(client, (it) => {
+    if (
+      it.kind === "job.open" &&
+      it.purpose.kind === "stock" &&
+      (it.purpose.maxPerUnit ?? Number.POSITIVE_INFINITY) > max
+    )
+      throw new Declined("the royalty of a part has just changed");
   });
 }
 
-async function makePart(ctx: AgentContext, own: Commitment, part: OrderPart, { record }: PartPlan) {
+async function makePart(
+  ctx: AgentContext,
+  own: Commitment,
+  part: OrderPart,
+  { recipe }: PartPlan,
+  findLots: () => Promise<LotQuantities>,
+) {
   const { version, title } = part;
-  const machine = await freeMachine(ctx);
   const quantity = unorderedParts(part);
   const opened = await purchaseOnce(ctx, {
     key: `job ${own.order && bytesToHex(own.order)} ${bytesToHex(version)}`,
     schema: jobPlan,
     async plan() {
-      if (machine === undefined) throw new Declined("all machines are busy");
-      return { quantity, machine, lots: await chooseLots(ctx, [{ record, quantity }]) };
+      const lots = (await findLots()).map((it) => it.lot);
+      return { quantity, lots, machine: await freeMachine(ctx, recipe.machines) };
     },
     perform: async (client, plan) => ({
       ...plan,
-      ...(await createJob(withRoyaltyLimit(client, record.price), {
+      ...(await createJob(withRoyaltyLimit(client, recipe.record.price), {
         ...plan,
         target: { version },
         type: "stock",
@@ -150,11 +159,13 @@ async function makePart(ctx: AgentContext, own: Commitment, part: OrderPart, { r
 /** Runs the jobs that make parts, and orders or starts to make each part that nothing covers. Returns whether there was one. */
 export async function sourceParts(
   ctx: AgentContext,
-  { id, record: { terms } }: Found<"ordr", Order>,
+  order: FoundOrder,
   own: Commitment,
   parts: readonly OrderPart[],
+  purchases: readonly MaterialPurchase[],
 ): Promise<boolean> {
-  const { client, policy, commitments } = ctx;
+  const { client, policy } = ctx;
+  const { terms } = order.record;
   for (const { job } of own.jobs) await runJob(ctx, { id: job, record: await client.require(jobs, job) });
   // A node that hides a sub-order must not make the agent buy its parts again.
   if (parts.some((part) => part.subOrders.some((it) => it.details === undefined)))
@@ -164,31 +175,45 @@ export async function sourceParts(
   );
   if (uncovered.length === 0) return false;
   // The royalties of the parts can have risen since the bid.
-  const plan = await estimate(client, policy, terms.version);
-  const costs = partCostsOf(policy, plan, terms.quantity);
-  await commitments.reserveParts(own, { costs, bond: terms.bond, earned: makerShare(terms) }, client.now());
+  const recipe = await readOrderRecipe(ctx, order);
+  const plan = await estimate(ctx, recipe, terms);
+  const costs = partCostsOf(plan, terms.quantity).map((cost, line) => [`part ${line}`, cost] as const);
+  await reserveCosts(ctx, order, Object.fromEntries(costs));
+  const toMake = [];
   for (const wanted of plan.parts) {
     const part = uncovered.find((it) => equalBytes(it.version, wanted.version));
     if (part === undefined) continue;
-    if (policy.sourcing !== undefined && part.subOrders.length < (wanted.isAssembly ? RFQ_ATTEMPTS_MAX : 1))
-      await requestQuotes(ctx, id, part, { ...policy.sourcing, maxUnitPrice: wanted.budget });
-    else if (wanted.isAssembly) throw new Declined(`a person must find a supplier for ${part.title}`);
-    else {
-      await makePart(ctx, own, part, wanted);
-      // The next part needs the updated commitment, and usually the same machine.
-      break;
-    }
+    if (
+      policy.sourcing &&
+      wanted.isSourced &&
+      part.subOrders.length < (wanted.canMake ? 1 : RFQ_ATTEMPTS_MAX)
+    )
+      await requestQuotes(ctx, order.id, part, { ...policy.sourcing, maxUnitPrice: wanted.budget });
+    else if (wanted.canMake)
+      toMake.push({ part, wanted, needs: needsOf(wanted.recipe, unorderedParts(part)) });
+    else throw new Waiting(`a person must find a supplier for ${part.title}`);
   }
+  // The next part needs the updated commitment, and usually the same machine.
+  const [first] = toMake;
+  if (first === undefined) return true;
+  const all = [
+    ...needsOf(recipe, await unplannedUnits(client, order.record)),
+    ...toMake.flatMap((it) => it.needs),
+  ];
+  await makePart(ctx, own, first.part, first.wanted, () =>
+    obtainLots(ctx, order, purchases, { next: first.needs, all }),
+  );
   return true;
 }
 
-/** The parts that were bought or made for the order. Undefined until they cover all that is not installed. */
+/** The parts that were bought or made for the order. Throws `Waiting` until they cover all that is not installed. */
 export async function partsInHand(
   { client, me }: AgentContext,
   own: Commitment,
   parts: readonly OrderPart[],
-): Promise<readonly Id<"unit">[] | undefined> {
-  if (parts.some((part) => part.subOrders.some((it) => it.details?.isOpen))) return undefined;
+): Promise<readonly Id<"unit">[]> {
+  if (parts.some((part) => part.subOrders.some((it) => it.details?.isOpen)))
+    throw new Waiting("the suppliers must deliver the parts");
   const found: Id<"unit">[] = [];
   for (const { version, title, needed, installed, subOrders } of parts) {
     const usable: Id<"unit">[] = [];
@@ -199,7 +224,7 @@ export async function partsInHand(
       }
     for (const { job } of own.jobs.filter((it) => equalBytes(it.version, version))) {
       const { status } = await client.require(jobs, job);
-      if (status === "OPEN" || status === "RUNNING") return undefined;
+      if (status === "OPEN" || status === "RUNNING") throw new Waiting(`a machine must finish ${title}`);
       const made = await findRelated(
         client,
         units,
@@ -209,7 +234,7 @@ export async function partsInHand(
       usable.push(...made.map((it) => it.id));
     }
     if (installed + usable.length < needed)
-      throw new Declined(`a person must replace ${needed - installed - usable.length} × ${title}`);
+      throw new Waiting(`a person must replace ${needed - installed - usable.length} × ${title}`);
     found.push(...usable);
   }
   return found;

@@ -361,7 +361,7 @@ export const inspectUnits = task({
     report: field.file("Report", "It is stored encrypted, for the maker, buyer and arbiters").optional(),
     ...INSPECTOR_FIELDS,
   },
-  inbox: ["order.inspect"],
+  inbox: ["order.inspect", "unit.inspect"],
   async execute(client, input, run) {
     const { defect, report: document } = input;
     const { found, version } = await readUnits(client, await selectedUnits(client, input, run));

@@ -41,7 +41,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { hasPartConsent } from "../records/part-lookup.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Values } from "../runtime/field.ts";
+import type { Input } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { requireOrderFor } from "../trade/order-checks.ts";
@@ -106,7 +106,7 @@ export const JOB_OPTIONS = {
     .under("Details"),
 };
 
-export type JobOptions = Values<typeof JOB_OPTIONS>;
+export type JobOptions = Input<typeof JOB_OPTIONS>;
 
 /** A design also needs the job's type. */
 export type JobTarget = { readonly order: Id<"ordr"> } | { readonly version: Id<"vers"> };
@@ -210,7 +210,7 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
     purpose: { kind: "order", order: id },
     machine: await chooseMachine(client, input.machine ?? licence?.machine, terms.version, kit?.machineModel),
     lots: reserved,
-    acknowledged: await acknowledgeLots(client, reserved, input.acknowledgeWarnings),
+    acknowledged: await acknowledgeLots(client, reserved, input.acknowledgeWarnings === true),
     quantity,
     settingsDigest: input.settings ?? kit?.settingsDigest ?? unpublishedSettings(),
     dueBy: input.due === undefined ? defaultDue : client.after(input.due),
@@ -287,7 +287,7 @@ async function planWithoutOrder(
     input.licence,
   );
   const reserved = await reserveMaterial(client, input, id, quantity);
-  const acknowledged = await acknowledgeLots(client, reserved, input.acknowledgeWarnings);
+  const acknowledged = await acknowledgeLots(client, reserved, input.acknowledgeWarnings === true);
   const lines =
     kind === "test" ? [] : await dueLines(client, { ...version, fee: kit?.fee ?? Amount.of(0) }, quantity);
   const notes = ["The money is held now and paid as units are made. The rest is returned when the job ends."];

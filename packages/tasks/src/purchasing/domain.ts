@@ -57,6 +57,10 @@ export const purchasingDomain: Domain = {
       commands: ["purchase.show"],
       departments: ["warehouse"],
     },
+    "purchase.overdue": {
+      summary: "Remind a late supplier, or buy elsewhere",
+      commands: ["purchase.show"],
+    },
     "shipment.receive": {
       summary: "Receive a shipment when it arrives",
       commands: ["shipment.show"],

@@ -15,7 +15,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 
 /** About the density of a printed plastic part. */
-const ESTIMATED_MG_PER_MM3 = 1;
+export const ESTIMATED_MG_PER_MM3 = 1;
 
 export const MATERIAL_FIELDS = {
   lot: ownLotField(["OPEN"], {

@@ -24,6 +24,11 @@ export const tradeDomain: Domain = {
     "order.assemble": { summary: "Install the parts of an order's units" },
     "order.leave": { summary: "Leave an order whose file was ruled unusable" },
     "order.inspect": { summary: "Inspect the units of an order", departments: ["quality"] },
+    "order.reviewWarning": {
+      summary: "Replace an order's units that have a warning, or ship them with it",
+      commands: ["order.show"],
+      departments: ["quality"],
+    },
     "order.getInspection": {
       summary: "Have an appointed laboratory inspect the units of an order",
       commands: ["order.show"],

@@ -379,7 +379,7 @@ export async function licenceNotes(client: TaskClient, id: Id<"vers">): Promise<
   ];
 }
 
-async function usableLicence(
+export async function usableLicence(
   client: TaskClient,
   order: Id<"ordr"> | undefined,
   { maker, version }: Pick<Terms, "maker" | "version">,

@@ -18,6 +18,11 @@ export const unitsDomain: Domain = {
   },
   inbox: {
     "unit.accept": { summary: "Accept a unit", departments: ["warehouse"] },
+    "unit.inspect": { summary: "Inspect a unit for its maker", departments: ["quality"] },
+    "unit.handBack": {
+      summary: "Transfer the custody of an inspected unit back to its maker",
+      departments: ["warehouse"],
+    },
     "seal.rule": { summary: "Rule on a suspect seal" },
   } satisfies InboxTexts<"units">,
 };

@@ -50,6 +50,7 @@ export const transferUnit = task({
       .under("Ask for a used unit in return")
       .inDomain("remanufacture"),
   },
+  inbox: ["unit.handBack"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const { unit, only, coreDeposit, coreTerm: term } = input;

@@ -16,8 +16,12 @@ function setUp() {
   const reserve = (number: number, cents: number, at = 0n) =>
     open().reserve(rfq(number), Amount.of(cents), Nanos.of(at));
   const reserveParts = (costs: readonly number[], earned = 1_000) => {
-    const parts = { costs: costs.map((it) => Amount.of(it)), bond: Amount.of(50), earned: Amount.of(earned) };
-    return open().reserveParts(rfq(1), parts, Nanos.of(0n));
+    const parts = {
+      costs: Object.fromEntries(costs.entries()),
+      bond: Amount.of(50),
+      earned: Amount.of(earned),
+    };
+    return open().reserveCosts(rfq(1), parts, Nanos.of(0n));
   };
   return { open, reserve, reserveParts };
 }
@@ -70,13 +74,13 @@ test("attack: raising the royalty of one part after another cannot exceed the li
   await reserveParts([500, 10]);
   await expect(reserveParts([10, 500])).rejects.toThrow("it can cost 10.50 EUR, and limits.per-order");
   await reserveParts([10, 50]);
-  expect(await open().open()).toMatchObject([{ amount: 600, partCosts: [500, 50] }]);
+  expect(await open().open()).toMatchObject([{ amount: 600, costs: [{ amount: 500 }, { amount: 50 }] }]);
 });
 
 test("attack: a raised royalty cannot cost more than the order's earnings and bond", async () => {
   const { open, reserve, reserveParts } = setUp();
   await reserve(1, 70);
-  await expect(reserveParts([141, 10], 100)).rejects.toThrow("the parts now cost 1.51 EUR");
-  expect(await open().open()).toMatchObject([{ amount: 70, partCosts: [] }]);
+  await expect(reserveParts([141, 10], 100)).rejects.toThrow("the purchases now cost 1.51 EUR");
+  expect(await open().open()).toMatchObject([{ amount: 70, costs: [] }]);
   await reserveParts([140, 10], 100);
 });

@@ -13,16 +13,19 @@ import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/i
 
 function* purchaseEntries(
   ctx: InboxContext,
-  { supplier, status, proposal, lines }: PurchaseOrder,
+  { buyer, supplier, status, proposal, lines }: PurchaseOrder,
 ): Iterable<InboxEntry> {
   if (proposal !== undefined && !isMe(ctx, proposal.by))
     yield entry("purchase.agree", undefined, "The order stays as it is.");
+  const open = lines.filter((it) => it.inTransit + it.received < it.quantity);
+  const isLate = open.some((it) => it.dueAt < ctx.now);
+  // Orders with outside suppliers are often imported in bulk, and would fill the inbox.
+  if (isLate && supplier !== undefined && isMe(ctx, buyer))
+    yield entry("purchase.overdue", undefined, "The order stays open, and work that needs its goods waits.");
   if (!isMe(ctx, supplier)) return;
   if (status === "PLACED" && proposal === undefined)
     yield entry("purchase.confirm", undefined, "Nothing can be despatched.");
-  const open = lines.filter((it) => it.inTransit + it.received < it.quantity);
   if (status !== "CONFIRMED" || open.length === 0) return;
-  const isLate = open.some((it) => it.dueAt < ctx.now);
   yield entry("purchase.despatch", undefined, isLate ? "The delivery is overdue." : "The order stays open.");
 }
 

@@ -2,6 +2,7 @@
 import type { ProcessStep } from "@touchmark/client/files";
 import { equalBytes, type Id } from "@touchmark/core";
 import {
+  acknowledgementOfUnit,
   currentArbiter,
   dismissalOf,
   type FileRequest,
@@ -114,13 +115,17 @@ function* productionEntries(
   if (terms.releaseSeal && !isStep("seal") && made.some((it) => it.seals.length === 0))
     yield due("order.attachSeals");
   for (const { id } of failed) yield about("unit", id, due("unit.replace"));
+  const hasWarning = made.some(
+    (it) => it.quality !== "FAIL" && acknowledgementOfUnit(ctx, it.id, it) !== undefined,
+  );
+  if (hasWarning) yield due("order.reviewWarning");
   if (status !== "READY") return;
   const obstacles = shippingObstacles(ctx, order);
   const isSealBroken = made.some((it) =>
     it.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
   );
   if (obstacles.has("certificates") || isSealBroken) yield due("order.unblock");
-  else if (obstacles.size === 0 && waiting.length === 0 && failed.length === 0)
+  else if (obstacles.size === 0 && waiting.length === 0 && failed.length === 0 && !hasWarning)
     yield due(order.purchase ? "shop.ship" : "order.ship");
 }
 

@@ -2,8 +2,10 @@
 
 import type { Id } from "@touchmark/core";
 import {
+  accreditations,
   arbiterRoster,
   holdersOf,
+  isAppointed,
   isImpartial,
   orders,
   type Seal,
@@ -32,6 +34,17 @@ function* unitEntries(ctx: InboxContext, { offer, order: id }: Unit): Iterable<I
     yield entry("unit.accept", offer.until, OFFER_EXPIRES);
 }
 
+/** a maker requests an inspection by offering a new unit's custody to a laboratory that it has appointed. */
+function* laboratoryEntries(
+  ctx: InboxContext,
+  { maker, custodian, offer, quality }: Unit,
+): Iterable<InboxEntry> {
+  if (!isMe(ctx, offer?.to ?? custodian) || !isAppointed(ctx, maker, ctx.acting)) return;
+  const otherwise = "The maker waits for the unit.";
+  if (quality === "NONE") yield entry("unit.inspect", offer?.until, otherwise);
+  else if (offer === undefined) yield entry("unit.handBack", undefined, otherwise);
+}
+
 /** For a participant on the list of arbiters. Any of them may rule if it is independent. */
 function* sealEntries(ctx: InboxContext, { status, unit }: Seal, id: Id<"seal">): Iterable<InboxEntry> {
   if (status !== "SUSPECT" || unit === undefined) return;
@@ -46,6 +59,14 @@ export const UNIT_INBOX: InboxStages = {
   async own(inbox) {
     const party = inbox.ctx.acting;
     await inbox.apply("unit", units, { party, roles: ["offer"] }, unitEntries);
+    const held = await inbox.find("accr", accreditations, { party, roles: ["holder"], statuses: ["ACTIVE"] });
+    if (held.some((it) => it.record.office === "lab"))
+      await inbox.apply(
+        "unit",
+        units,
+        { party, roles: ["offer", "custodian"], statuses: ["MADE"] },
+        laboratoryEntries,
+      );
   },
   async open(inbox, me) {
     const { ctx } = inbox;

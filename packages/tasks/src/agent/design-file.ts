@@ -1,0 +1,107 @@
+/** The licence and the file that an order needs before anything is bought or made for it. */
+
+import { InputError } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
+import { designVersions, type Terms } from "@touchmark/state";
+import { KEY_PENDING } from "../files/direct-key.ts";
+import { discardBytes, fetchFile, liveFile } from "../files/fetch-file.ts";
+import { meetRestriction } from "../files/file-access.ts";
+import { readAddress } from "../messages/order-details.ts";
+import { checkPurchasePrice, isPurchase, readOrderedPart } from "../pricing/price-check.ts";
+import { versionFiles } from "../records/design-metadata.ts";
+import { hasPartConsent } from "../records/part-lookup.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { checkPurchaseFile } from "../shop/fulfilment.ts";
+import { acceptOrder, leaveOrder, usableLicence } from "../trade/orders.ts";
+import { addressWarning, mayLeavePurchase } from "../trade/rate-card-orders.ts";
+import { type AgentContext, type FoundOrder, reserveCosts, withCheck } from "./context.ts";
+import { Declined, declineInputError, Waiting } from "./declined.ts";
+
+/** A stated volume is rounded. The material is estimated from it, so the measured one must not be much larger. */
+const VOLUME_RATIO_MAX = 1.01;
+
+async function contentOf(client: TaskClient, version: Id<"vers">): Promise<Id<"file"> | undefined> {
+  return (await versionFiles(client, version)).find((it) => it.role === "content")?.file;
+}
+
+/** Throws `Declined` unless the maker may make the units. Returns the licence, if the design is private and needs one. */
+export async function requireLicence(
+  { client, me }: AgentContext,
+  { version, quantity }: Pick<Terms, "version" | "quantity">,
+  order?: Id<"ordr">,
+): Promise<Id<"licn"> | undefined> {
+  const { policy, status } = await client.require(designVersions, version);
+  // A-18: accepting an order for the buyer's own part grants its licence.
+  if (policy !== "private" || status === "UNLISTED" || (await hasPartConsent(client, version, me)))
+    return undefined;
+  const licence = await usableLicence(client, order, { maker: me, version }, quantity);
+  if (licence !== undefined) return licence;
+  throw new Declined(`the owner of a private design must first grant a licence for ${quantity}`);
+}
+
+/** The most that reading the design's file costs. Throws `Declined` if the agent cannot read it. */
+export async function accessFeeOf({ client, policy }: AgentContext, version: Id<"vers">): Promise<number> {
+  const { status } = await client.require(designVersions, version);
+  const file = status === "UNLISTED" ? undefined : await contentOf(client, version);
+  if (file === undefined) return 0;
+  const { record } = await liveFile(client, file).catch(declineInputError);
+  await meetRestriction(client, record, undefined, []).catch(declineInputError);
+  if (record.fee !== undefined && record.fee.currency !== policy.currency)
+    throw new Declined(`the design has an access fee in ${record.fee.currency}`);
+  return record.fee?.amount ?? 0;
+}
+
+/** A-14: the buyer states the price of a shop order, and sends its address off the ledger. */
+export async function checkShopOrder({ client }: AgentContext, { id, record }: FoundOrder): Promise<void> {
+  if (!isPurchase(record)) return;
+  const { size } = await readOrderedPart(client, id, record).catch(declineInputError);
+  const warning =
+    (await checkPurchasePrice(client, record, size)).warning ??
+    addressWarning(await readAddress(client, id).catch(declineInputError));
+  if (warning !== undefined) throw new Declined(warning);
+}
+
+/** Downloads the file. For a shop order, returns why the file is not as its price assumed. */
+async function examine(client: TaskClient, { id, record }: FoundOrder): Promise<string | undefined> {
+  if (!isPurchase(record)) {
+    const file = await contentOf(client, record.terms.version);
+    if (file !== undefined) await fetchFile(client, { file, save: discardBytes });
+    return undefined;
+  }
+  const { warning, geometry } = await checkPurchaseFile(client, { order: id });
+  const { size } = await readOrderedPart(client, id, record);
+  return (
+    warning ??
+    (geometry.volume > VOLUME_RATIO_MAX * (size?.volume ?? 0) ? "The part is larger than stated." : undefined)
+  );
+}
+
+/**
+ * A-11: a maker that opens a job without the file can lose its bond to a designer that withholds it. Returns only
+ * once the order has its licence and the agent has read the file.
+ */
+export async function obtainDesign(ctx: AgentContext, order: FoundOrder): Promise<void> {
+  const { client, policy, commitments } = ctx;
+  const { id, record } = order;
+  if (record.status !== "ACCEPTED" || (await commitments.find({ order: id }))?.hasFile) return;
+  if (record.quota === 0) await requireLicence(ctx, record.terms, id);
+  // For an accepted order, this only attaches the licence.
+  await acceptOrder(client, { order: id });
+  const fee = await accessFeeOf(ctx, record.terms.version);
+  await reserveCosts(ctx, order, { file: fee });
+  const limited = withCheck(client, (it) => {
+    if (it.kind === "file.request" && it.fee && (it.fee.amount > fee || it.fee.currency !== policy.currency))
+      throw new Declined("the access fee has just changed");
+  });
+  const problem = await examine(limited, order).catch((error: unknown) => {
+    if (!(error instanceof InputError)) throw error;
+    if (error.code === "MODEL_INVALID") return `The file is unusable: ${error.message}.`;
+    throw error.code === KEY_PENDING ? new Waiting(error.message) : error;
+  });
+  if (problem === undefined) return await commitments.change({ order: id }, { hasFile: true });
+  if (!mayLeavePurchase(record, client))
+    throw new Waiting(`a person must make or cancel the order. ${problem}`);
+  await leaveOrder(client, { order: id });
+  ctx.log("withdraw", `Cancelled the order, which refunds the buyer. ${problem}`);
+  throw new Waiting();
+}
