@@ -70,11 +70,11 @@ async function agentFor(
         ...limited.options,
         signal: crash.signal,
         onSigned: (ops) => signed.push(...ops),
-        async onOutcome({ txid }) {
-          if (!crashes || executed.has(bytesToHex(txid))) return;
+        onOutcome({ txid }) {
+          if (!crashes || executed.has(bytesToHex(txid))) return Promise.resolve();
           executed.add(bytesToHex(txid));
           crash.abort();
-          throw new Error("crashed");
+          return Promise.reject(new Error("crashed"));
         },
       },
       { ...options, machineKeys: () => actors.signer("mia-printer"), onEvent: (it) => events.push(it) },
@@ -315,7 +315,7 @@ test("attack: a design cannot make the agent spend beyond its policy, or beyond 
   const before = await money("mia");
   const id = await order(heavy, { unitPrice, terms: { bond: Amount.of(0), arbiterFee: Amount.of(0) } });
   for (const it of [dear, exotic, milled, recalled]) await order(it, { unitPrice: Amount.of(9_000) });
-  await createRecall(ada, { version: recalled, reason: "It breaks" });
+  await createRecall(ada, { design: recalled, reason: "It breaks" });
   const agent = await agentFor([heavy, dear, exotic, milled, recalled]);
   const log = await agent.run();
   for (const it of [

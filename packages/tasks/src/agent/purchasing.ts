@@ -198,7 +198,7 @@ async function cover(
 ): Promise<string | undefined> {
   const sources = sourcesOf(ctx.policy, need);
   const earlier = purchases.filter((it) => sources.some((source) => isFrom(it, source)));
-  const unfilled = earlier.filter(({ line }) => line.received < line.quantity);
+  const unfilled = earlier.filter((it) => it.line.received < it.line.quantity);
   const next =
     earlier.length < PURCHASES_MAX
       ? sources.find((source) => !unfilled.some((it) => isFrom(it, source)))

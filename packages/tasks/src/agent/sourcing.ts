@@ -39,7 +39,7 @@ import { Declined, Waiting } from "./declined.ts";
 import type { Sourcing } from "./policy.ts";
 import { estimate, type PartPlan, partCostsOf, rfqAmounts } from "./pricing.ts";
 import { type MaterialPurchase, obtainLots } from "./purchasing.ts";
-import { needsOf, readOrderRecipe } from "./recipe.ts";
+import { type Need, needsOf, readOrderRecipe } from "./recipe.ts";
 import { freeMachine, logBooking, runJob } from "./workshop.ts";
 
 /** The RFQs for a part that the agent cannot make. For other parts it publishes one. */
@@ -179,7 +179,7 @@ export async function sourceParts(
   const plan = await estimate(ctx, recipe, terms);
   const costs = partCostsOf(plan, terms.quantity).map((cost, line) => [`part ${line}`, cost] as const);
   await reserveCosts(ctx, order, Object.fromEntries(costs));
-  const toMake = [];
+  const toMake: { part: OrderPart; wanted: PartPlan; needs: readonly Need[] }[] = [];
   for (const wanted of plan.parts) {
     const part = uncovered.find((it) => equalBytes(it.version, wanted.version));
     if (part === undefined) continue;

@@ -64,7 +64,7 @@ export const shipOrder = task({
   details:
     "The inspections, certificates and seals that the terms require must be in place.\n\nAn order on your rate card can have tracking details. They go to the buyer in an encrypted message, and are not on the ledger. For an order that has shipped, this only corrects them.",
   examples: ['"Wheel hub" --as mia', '"Wheel hub" --carrier DHL --tracking 00340434161094042557 --as mia'],
-  inbox: ["order.ship", "shop.ship"],
+  inbox: ["order.ship", "shop.ship", "order.reviewWarning"],
   input: {
     order: orderField(SHIP_OR_TRACK, {
       where: (it) => it.status === "READY" || it.purchase !== undefined,
