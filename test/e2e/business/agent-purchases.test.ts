@@ -2,15 +2,15 @@
 
 import { getInbox } from "@touchmark/api";
 import { Api } from "@touchmark/client";
-import { parseMaterial, parseProcessStep } from "@touchmark/client/files";
+import { bytesSource, parseMaterial, parseProcessStep } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
-import { Amount, bytesToHex, DAY, Duration, type Id, idToText, must } from "@touchmark/core";
+import { Amount, bytesToHex, DAY, Duration, type Id, idToText, must, utf8ToBytes } from "@touchmark/core";
 import { appointAgent, offerMaterial, publishProduct, publishRateCards } from "@touchmark/devnet";
 import { lots, type Op, orders, purchaseOrders, purchaseReferences, standardCodes } from "@touchmark/state";
-import { memoryStore } from "@touchmark/tasks";
+import { memoryStore, TaskClient } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { createCertificate } from "@touchmark/tasks/certification";
-import { grantLicence } from "@touchmark/tasks/designs";
+import { createDesign, grantLicence } from "@touchmark/tasks/designs";
 import { inspectUnits } from "@touchmark/tasks/production";
 import { confirmPurchase, despatchShipment, receiveShipment } from "@touchmark/tasks/purchasing";
 import { createRecall } from "@touchmark/tasks/recalls";
@@ -19,6 +19,7 @@ import { acceptOrder, createOrder, createRfq } from "@touchmark/tasks/trade";
 import { acceptUnit, scrapUnit, transferUnit } from "@touchmark/tasks/units";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { inProcessDevnet } from "../../support/devnet.ts";
+import { stl } from "../../support/guides/sample-files.ts";
 import { provenBalance } from "./support/agent.ts";
 
 const KEY_LIMIT_CENTS = 50_000;
@@ -43,7 +44,8 @@ const POLICY = {
   simulate: "true",
   "lead-time": "1h",
   standards: "[DEV-1]",
-  pricing: "{ per-unit: 1.00, margin: 20%, materials: { PETG: 30.00/kg }, services: { seal: 0.50 } }",
+  pricing:
+    "{ per-unit: 1.00, margin: 20%, materials: { PETG: 30.00/kg }, services: { seal: 0.50, oven: 0.30 } }",
   purchasing: "{ materials: { black PETG: sue/BLACK, white PETG: sue/WHITE }, delivery: 1d }",
   inspection: "{ laboratory: ivo, fee: 2.00, lead-time: 1d }",
   limits: "{ per-order: 50.00, per-day: 500.00, open-orders: 9 }",
@@ -172,6 +174,9 @@ test("an agent that stops after each transaction completes a private, certified 
   await inboxAbout("ivo", idToText("unit", unit)).toEqual(["unit.inspect"]);
   await inspect(unit, "20g");
   await inboxAbout("ivo", idToText("unit", unit)).toEqual(["unit.handBack"]);
+  expect(await devnet.run("inbox --as ivo")).toContain("--only custody");
+  expect(await agent.run()).toContain("the laboratory must hand back VALVE-1");
+  await inboxAbout("mia", idToText("unit", unit)).toEqual(["unit.getBack"]);
   await transferUnit(ivo, { unit, to: actors.account("mia"), only: "custody" });
   expect(await agent.run()).toContain("wait: a person must attach the seals");
   await inboxAbout("mia", idToText("ordr", id)).toEqual(["order.attachSeals"]);
@@ -284,6 +289,52 @@ test("a failed inspection is paid and appears in the inbox, and a cancelled orde
   expect(await provenBalance(actors, "cy")).toEqual(funds);
 });
 
+test("a laboratory is asked once despite the maker's own pass or a refusal, and is paid after a cancellation", async () => {
+  const version = await design("Disc", ["oven=service", "check=inspection"]);
+  const id = idToText("ordr", await order(version, { quantity: 3 }));
+  const agent = await agentFor([version]);
+  await agent.run();
+  await deliver(await agent.lastPurchase());
+  await agent.run();
+  for (const it of [1, 2, 3])
+    await devnet.run(`service record DISC-${it} --work maintenance --summary oven --as mia`);
+  await devnet.run("production machine create SCALE --model S1 --type instrument --as mia");
+  await devnet.run("production machine calibrate SCALE --as auditor");
+  await devnet.run("unit inspect DISC-1 --measure mass=20g --instrument SCALE --as mia");
+  expect(await agent.run()).toMatch(/^inspect: .* 3 units\nwait: ivo must inspect the units\n$/);
+  await devnet.run("unit accept DISC-1 --as ivo");
+  await devnet.run("unit reject DISC-2 --as ivo");
+  expect(await devnet.run("inbox --as ivo")).toContain("Inspect a unit for its maker: DISC-1");
+  expect(await agent.run()).toMatch(/^wait: a person must arrange the inspection/);
+  await devnet.run(`order propose ${id} --cancel --as mia`);
+  await devnet.run(`order approve ${id} --as cy`);
+  expect(await agent.run()).toBe("collect: Got DISC-3 back from ivo with no verdict\n");
+  await devnet.run("unit inspect DISC-1 --measure mass=20g --as ivo");
+  await devnet.run("unit transfer DISC-1 --to mia --only custody --as ivo");
+  expect(await agent.run()).toMatch(/paid 2.00 EUR\ncancelled: /);
+});
+
+test("attack: the agent risks no bond on stock that it has promised, or on a licence for another machine", async () => {
+  const goods = [{ id: await offerMaterial(actors, "mia", "POM", "POM") }];
+  const { id: shipment } = await despatchShipment(sue, {
+    reference: "POM",
+    to: actors.account("mia"),
+    lots: goods,
+  });
+  await receiveShipment(mia, { shipment });
+  const slab = await design("Slab", [], { materials: [parseMaterial("POM=400g")] });
+  const bound = await design("Latch", [], { policy: "licensed" });
+  await devnet.run("production machine create SPARE --model MK4 --as mia");
+  await devnet.run("design licence grant Latch --to mia --quantity 1 --machine SPARE --as ada");
+  for (const [at, it] of [slab, slab, slab, bound].entries())
+    await order(it, { unitPrice: Amount.of(900 + at) });
+  const pricing = "{ per-unit: 1.00, margin: 20%, materials: { PETG: 30.00/kg, POM: 1.00/kg } }";
+  const log = await (await agentFor([slab, bound], { pricing })).run();
+  expect(log.match(/^(accept|ship)/gm)).toEqual(["accept", "accept", "ship", "ship"]);
+  expect(log).toContain("200g of POM is missing from stock");
+  expect(log).toContain("your licence is for a machine that the agent cannot use");
+});
+
 test("shop orders get material in the colour that each customer chose, also for a design without a bill", async () => {
   await publishRateCards(actors);
   const version = await design("Ring", [], { materials: [] });
@@ -303,6 +354,22 @@ test("shop orders get material in the colour that each customer chose, also for 
   expect(log).toContain("of white PETG from sue");
   await deliver(await agent.lastPurchase(), white);
   expect(await agent.run()).toMatch(/book: .* in white PETG.*ship: /s);
+});
+
+test("a shop order whose file is larger than stated is refunded before anything is bought", async () => {
+  await publishRateCards(actors);
+  const model = (text: string) => ({ name: "shell.stl", source: bytesSource(utf8ToBytes(text)) });
+  const liar = new TaskClient({ ...ada.options, readModel: () => ada.readModel(model(stl("shell"))) });
+  const { version } = await createDesign(liar, {
+    file: model(stl("shell").replaceAll("40", "90")),
+    title: "Shell",
+    policy: "open",
+    currency: "EUR",
+  });
+  const funds = await provenBalance(actors, "cy");
+  await buyPart(cy, { version, maker: actors.account("mia"), material: "PETG", colour: "white", ...ADDRESS });
+  expect(await (await agentFor([version])).run()).toMatch(/^accept: .*\nwithdraw: .*\ncancelled: /);
+  expect(await provenBalance(actors, "cy")).toEqual(funds);
 });
 
 test("attack: a design cannot make the agent spend beyond its policy, or beyond its key's limit", async () => {

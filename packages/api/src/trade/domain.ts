@@ -24,6 +24,7 @@ export const tradeDomain = {
     "rfq.reveal",
     "rfq.choose",
     "unit.replace",
+    "unit.getBack",
     "order.getInspection",
     "order.reviewWarning",
     "unit.performStep",

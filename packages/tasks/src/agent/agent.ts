@@ -41,7 +41,7 @@ type Maker = Omit<AgentContext, "log">;
 
 interface Setback {
   readonly message: string;
-  readonly isFailure: boolean;
+  readonly kind: "error" | "wait" | "skip";
   readonly delayMs: number;
   readonly retryAt: number;
 }
@@ -111,7 +111,7 @@ export class Agent {
 
   /** Whether the work on an RFQ or order, or a request to a node, has failed and not yet succeeded. */
   get hasFailures(): boolean {
-    return [...this.setbacks.values()].some((it) => it.isFailure);
+    return [...this.setbacks.values()].some((it) => it.kind === "error");
   }
 
   /** Works until the signal aborts. It looks for new work every `intervalMs`. */
@@ -198,6 +198,10 @@ export class Agent {
     const log: Log = (kind, message) => {
       hasActed = true;
       this.hasProgressed = true;
+      // Other orders may wait for the machine.
+      if (kind === "finish")
+        for (const [other, it] of this.setbacks)
+          if (it.kind === "wait") this.setbacks.set(other, { ...it, retryAt: 0 });
       this.onEvent({ kind, subject, message });
     };
     try {
@@ -213,9 +217,10 @@ export class Agent {
         RETRY_MS_MAX,
         message === before?.message || (isFailure && before) ? RETRY_GROWTH * before.delayMs : RETRY_MS_MIN,
       );
-      this.setbacks.set(task, { message, isFailure, delayMs, retryAt: Date.now() + delayMs });
       const notice = error instanceof Waiting ? "wait" : "skip";
-      if (message !== before?.message) this.onEvent({ kind: isFailure ? "error" : notice, subject, message });
+      const kind = isFailure ? "error" : notice;
+      this.setbacks.set(task, { message, kind, delayMs, retryAt: Date.now() + delayMs });
+      if (message !== before?.message) this.onEvent({ kind, subject, message });
     }
   }
 }

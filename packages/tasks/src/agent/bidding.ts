@@ -5,7 +5,7 @@ import { requireFunds } from "../payments/payments.ts";
 import { createBid, ownBid, revealBid } from "../trade/bids.ts";
 import { describeGoods } from "../trade/order-summary.ts";
 import { acceptOrder } from "../trade/orders.ts";
-import type { Commitment } from "./commitments.ts";
+import { type Commitment, ORDER_LOTS_MAX } from "./commitments.ts";
 import type { AgentContext, FoundOrder } from "./context.ts";
 import { Declined } from "./declined.ts";
 import { accessFeeOf, checkShopOrder, requireLicence } from "./design-file.ts";
@@ -13,7 +13,7 @@ import { readKeyLimit } from "./key-limit.ts";
 import type { AgentPolicy } from "./policy.ts";
 import { estimate, inspectionFor, materialCost, partCostsOf, priceFor, totalOf } from "./pricing.ts";
 import { needsOf, type Recipe, readOrderRecipe, readRecipe } from "./recipe.ts";
-import { allocateStock, describeNeed, sourcesOf } from "./stock.ts";
+import { allocateStock, describeNeed, promisedStock, sourcesOf } from "./stock.ts";
 
 type Request = Omit<Terms, "maker" | "kit" | "feeSeq" | "fee" | "acceptBy" | "priceSeq"> &
   Partial<Pick<Terms, "kit">>;
@@ -58,7 +58,9 @@ export async function planWork(ctx: AgentContext, terms: Request, recipe: Recipe
     throw new Declined(`it needs more than ${ORDER_UNITS_MAX} of one part`);
   const ownParts = parts.filter((it) => !it.isSourced);
   const needs = [{ recipe, quantity }, ...ownParts].flatMap((it) => needsOf(it.recipe, it.quantity));
-  const { shortages } = await allocateStock(ctx, needs, terms);
+  const { shortages, lots: stock } = await allocateStock(ctx, needs, terms, await promisedStock(ctx));
+  if (stock.length > ORDER_LOTS_MAX)
+    throw new Declined(`its material is in more than ${ORDER_LOTS_MAX} lots`);
   const [fee, inspection] = [await accessFeeOf(ctx, terms.version), inspectionFor(policy, recipe, terms)];
   const partsTime = (parts.length > ownParts.length && policy.sourcing?.delivery) || 0n;
   const materialTime = (shortages.length > 0 && policy.purchasing?.delivery) || 0n;
@@ -68,6 +70,7 @@ export async function planWork(ctx: AgentContext, terms: Request, recipe: Recipe
   return {
     ownParts,
     shortages,
+    stock,
     cost: plan.cost + Math.ceil(fee / quantity),
     leadTime: Duration.of(deliveryTime + policy.leadTime + (inspection?.leadTime ?? 0n)),
     exposure: totalOf([terms.bond, ...purchases, ...partCostsOf(plan, quantity)]),
@@ -83,7 +86,7 @@ export function requireAllowed(policy: AgentPolicy, terms: Conditions): void {
 async function evaluate(ctx: AgentContext, terms: Request, recipe: Recipe, startsAt: Nanos) {
   const { client, policy } = ctx;
   const money = (amount: number) => client.money(amount, terms.currency);
-  const { cost, leadTime, exposure, shortages, ownParts } = await planWork(ctx, terms, recipe);
+  const { cost, leadTime, exposure, shortages, stock, ownParts } = await planWork(ctx, terms, recipe);
   const price = priceFor(policy, cost, terms);
   if (price > terms.unitPrice)
     throw new Declined(
@@ -96,14 +99,14 @@ async function evaluate(ctx: AgentContext, terms: Request, recipe: Recipe, start
     throw new Declined(
       `${describeNeed(unavailable)} is missing from stock, and purchasing.materials has no supplier for it`,
     );
-  for (const part of ownParts) await requireLicence(ctx, part);
+  for (const part of ownParts) await requireLicence(ctx, part, part.recipe);
   const limit = await readKeyLimit(client, terms.currency);
   if (limit !== undefined && exposure > limit.left)
     throw new Declined(
       `it can cost ${await money(exposure)}, and ${await money(limit.left)} of the key's limit is left`,
     );
   await requireFunds(client, exposure, terms.currency);
-  return { price, exposure };
+  return { price, exposure, stock };
 }
 
 export async function considerRfq(ctx: AgentContext, id: Id<"rfq">): Promise<void> {
@@ -112,9 +115,11 @@ export async function considerRfq(ctx: AgentContext, id: Id<"rfq">): Promise<voi
   if (rfq?.status !== "OPEN" || (await ownBid(client, rfq)) !== undefined) return;
   const terms = { ...rfq, ...rfq.agreement, unitPrice: rfq.maxUnitPrice };
   requireAllowed(ctx.policy, terms);
-  const licence = await requireLicence(ctx, terms);
-  const { price, exposure } = await evaluate(ctx, terms, await readRecipe(ctx, terms), rfq.decidedBy);
+  const recipe = await readRecipe(ctx, terms);
+  const licence = await requireLicence(ctx, terms, recipe);
+  const { price, exposure, stock } = await evaluate(ctx, terms, recipe, rfq.decidedBy);
   await commitments.reserve({ rfq: id }, exposure, client.now());
+  await commitments.change({ rfq: id }, { stock });
   const { bid } = await createBid(client, { rfq: id, unitPrice: price, licence });
   await commitments.change({ rfq: id }, { bid });
   ctx.log(
@@ -128,10 +133,12 @@ export async function considerOrder(ctx: AgentContext, order: FoundOrder): Promi
   const { id, record } = order;
   const { terms } = record;
   requireAllowed(ctx.policy, terms);
-  await requireLicence(ctx, terms, id);
   await checkShopOrder(ctx, order);
-  const { exposure } = await evaluate(ctx, terms, await readOrderRecipe(ctx, order), client.now());
+  const recipe = await readOrderRecipe(ctx, order);
+  await requireLicence(ctx, terms, recipe, id);
+  const { exposure, stock } = await evaluate(ctx, terms, recipe, client.now());
   await commitments.reserve({ order: id }, exposure, client.now());
+  await commitments.change({ order: id }, { stock });
   await acceptOrder(client, { order: id });
   const price = await client.money(terms.unitPrice, terms.currency);
   ctx.log("accept", `Accepted the order for ${await describeGoods(client, terms)} at ${price} each`);

@@ -18,6 +18,7 @@ import {
   must,
   Nanos,
   optional,
+  Quantity,
   text,
   tuple,
   type ValueOf,
@@ -31,7 +32,7 @@ const COMMITMENTS_MAX = 2_000;
 /** One for each part, and one each for the material, the inspections and the file. */
 const COSTS_MAX = BILL_PARTS_MAX + 3;
 const COST_NAME_BYTES_MAX = 32;
-const ASSIGNED_LOTS_MAX = 512;
+export const ORDER_LOTS_MAX = 128;
 const KEY = "commitments";
 
 const commitment = tuple({
@@ -45,9 +46,16 @@ const commitment = tuple({
   /** The highest cost that was reserved for each item that the order needs. */
   costs: list(tuple({ name: text(1, COST_NAME_BYTES_MAX), amount: Amount.schema }), 0, COSTS_MAX),
   /** The lots that were bought for the order, or that its purchases complement. Other orders do not use them. */
-  lots: list(idSchema("lot"), 0, ASSIGNED_LOTS_MAX),
-  /** The units whose inspection is ordered and not yet paid, and the number of all ordered inspections. */
-  inspecting: list(idSchema("unit"), 0, ORDER_UNITS_MAX),
+  lots: list(idSchema("lot"), 0, ORDER_LOTS_MAX),
+  /** The stock on which the agent counted when it committed itself. */
+  stock: list(tuple({ lot: idSchema("lot"), quantity: Quantity.schema }), 0, ORDER_LOTS_MAX),
+  /** The inspections that are ordered and not yet paid, each with the length of the unit's digital thread before. */
+  inspecting: list(
+    tuple({ unit: idSchema("unit"), seq: integer(0, Number.MAX_SAFE_INTEGER) }),
+    0,
+    ORDER_UNITS_MAX,
+  ),
+  /** The number of all ordered inspections. */
   inspections: integer(0, Number.MAX_SAFE_INTEGER),
   /** The agent has downloaded and checked the design's file. */
   hasFile: boolean,
@@ -64,6 +72,7 @@ const NEW_COMMITMENT = {
   bid: undefined,
   costs: [],
   lots: [],
+  stock: [],
   inspecting: [],
   inspections: 0,
   hasFile: false,
@@ -149,9 +158,9 @@ export class Commitments {
   async assignLots(subject: Subject, ids: readonly Id<"lot">[]): Promise<void> {
     const known = (await this.find(subject))?.lots ?? [];
     const lots = [...known, ...ids.filter((id) => !known.some((it) => equalBytes(it, id)))];
-    if (lots.length > ASSIGNED_LOTS_MAX)
+    if (lots.length > ORDER_LOTS_MAX)
       throw new Declined(
-        `a person must make the order, because its material is in more than ${ASSIGNED_LOTS_MAX} lots`,
+        `a person must make the order, because its material is in more than ${ORDER_LOTS_MAX} lots`,
       );
     if (lots.length > known.length) await this.change(subject, { lots });
   }

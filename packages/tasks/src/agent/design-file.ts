@@ -1,8 +1,8 @@
 /** The licence and the file that an order needs before anything is bought or made for it. */
 
 import { InputError } from "@touchmark/client";
-import type { Id } from "@touchmark/core";
-import { designVersions, type Terms } from "@touchmark/state";
+import { equalBytes, type Id } from "@touchmark/core";
+import { designVersions, licences, type Terms } from "@touchmark/state";
 import { KEY_PENDING } from "../files/direct-key.ts";
 import { discardBytes, fetchFile, liveFile } from "../files/fetch-file.ts";
 import { meetRestriction } from "../files/file-access.ts";
@@ -16,6 +16,7 @@ import { acceptOrder, leaveOrder, usableLicence } from "../trade/orders.ts";
 import { addressWarning, mayLeavePurchase } from "../trade/rate-card-orders.ts";
 import { type AgentContext, type FoundOrder, reserveCosts, withCheck } from "./context.ts";
 import { Declined, declineInputError, Waiting } from "./declined.ts";
+import type { Recipe } from "./recipe.ts";
 
 /** A stated volume is rounded. The material is estimated from it, so the measured one must not be much larger. */
 const VOLUME_RATIO_MAX = 1.01;
@@ -28,13 +29,19 @@ async function contentOf(client: TaskClient, version: Id<"vers">): Promise<Id<"f
 export async function requireLicence(
   { client, me }: AgentContext,
   { version, quantity }: Pick<Terms, "version" | "quantity">,
+  { machines }: Pick<Recipe, "machines">,
   order?: Id<"ordr">,
 ): Promise<Id<"licn"> | undefined> {
   const { policy, status } = await client.require(designVersions, version);
   // A-18: accepting an order for the buyer's own part grants its licence.
-  if (policy !== "private" || status === "UNLISTED" || (await hasPartConsent(client, version, me)))
+  if (policy === "open" || status === "UNLISTED" || (await hasPartConsent(client, version, me)))
     return undefined;
   const licence = await usableLicence(client, order, { maker: me, version }, quantity);
+  // A designer could win the bond by granting a licence that the agent cannot use.
+  const only = licence && (await client.require(licences, licence)).machine;
+  if (only !== undefined && !machines.some((it) => equalBytes(it, only)))
+    throw new Declined("your licence is for a machine that the agent cannot use for this design");
+  if (policy !== "private") return undefined;
   if (licence !== undefined) return licence;
   throw new Declined(`the owner of a private design must first grant a licence for ${quantity}`);
 }
@@ -84,7 +91,7 @@ export async function obtainDesign(ctx: AgentContext, order: FoundOrder): Promis
   const { client, policy, commitments } = ctx;
   const { id, record } = order;
   if (record.status !== "ACCEPTED" || (await commitments.find({ order: id }))?.hasFile) return;
-  if (record.quota === 0) await requireLicence(ctx, record.terms, id);
+  if (record.quota === 0) await requireLicence(ctx, record.terms, policy, id);
   // For an accepted order, this only attaches the licence.
   await acceptOrder(client, { order: id });
   const fee = await accessFeeOf(ctx, record.terms.version);

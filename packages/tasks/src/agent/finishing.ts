@@ -1,23 +1,31 @@
 /** The steps between the job and shipping. The agent orders the independent inspection, and waits for the others. */
 
 import { op } from "@touchmark/client";
-import { bytesToHex, equalBytes, type Id, idSchema } from "@touchmark/core";
+import { NodePassportSource, threadEvents } from "@touchmark/client/light";
+import { equalBytes, type Id } from "@touchmark/core";
 import { acknowledgementOfUnit, finalDeadline, type Op, unitCertificates, units } from "@touchmark/state";
-import { readInspections } from "../production/inspections.ts";
 import type { OrderProduction, SealedUnit } from "../production/order-production.ts";
 import { participantName } from "../records/names.ts";
 import { readProcess, readUnitProcess } from "../records/process.ts";
 import { batchesOf } from "../runtime/batches.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { isInProduction } from "../trade/bills.ts";
 import type { Commitment } from "./commitments.ts";
-import { type AgentContext, type FoundOrder, purchaseOnce, reserveCosts } from "./context.ts";
+import { type AgentContext, type FoundOrder, reserveCosts } from "./context.ts";
 import { Waiting } from "./declined.ts";
 import type { Inspection } from "./policy.ts";
 import { meetsStandards } from "./stock.ts";
 
+type InspectionRequest = Commitment["inspecting"][number];
+
 async function isAtFactory({ client, me }: AgentContext, unit: Id<"unit">): Promise<boolean> {
   const { offer, custodian } = await client.require(units, unit);
   return offer === undefined && custodian !== undefined && equalBytes(custodian, me);
+}
+
+function requestFor({ inspecting }: Commitment, unit: Id<"unit">) {
+  return inspecting.find((it) => equalBytes(it.unit, unit));
 }
 
 /** The request is an offer of custody, which puts the units in the laboratory's inbox. */
@@ -30,71 +38,82 @@ async function requestInspection(
 ): Promise<never> {
   const { client, commitments } = ctx;
   const name = await participantName(client, laboratory);
-  const here: Id<"unit">[] = [];
-  for (const { id } of due) if (await isAtFactory(ctx, id)) here.push(id);
+  const here: SealedUnit[] = [];
+  for (const it of due) if (await isAtFactory(ctx, it.id)) here.push(it);
   if (here.length === 0) throw new Waiting(`${name} must inspect the units`);
-  const added = here.filter((id) => !own.inspecting.some((it) => equalBytes(it, id)));
+  // An offer extends the digital thread, so a laboratory that has refused a unit is not asked again.
+  const unasked = here
+    .map(({ id, record }) => ({ unit: id, seq: record.seq }))
+    .filter(({ unit, seq }) => seq === (requestFor(own, unit)?.seq ?? seq));
+  if (unasked.length === 0)
+    throw new Waiting(`a person must arrange the inspection, because ${name} has not taken the units`);
+  const added = unasked.filter((it) => requestFor(own, it.unit) === undefined);
   const inspections = own.inspections + added.length;
   await reserveCosts(ctx, order, { inspection: inspections * fee });
   await commitments.change(own, { inspections, inspecting: [...own.inspecting, ...added] });
   const offer = { what: "custody", price: undefined, until: finalDeadline(order.record.terms) } as const;
-  for (const batch of batchesOf(here)) {
-    // A laboratory that has refused the units is not asked again.
-    const isRefused = await purchaseOnce(ctx, {
-      key: `inspection ${inspections} ${bytesToHex(laboratory)} ${batch.map(bytesToHex)}`,
-      schema: idSchema("acct"),
-      plan: () => laboratory,
-      async perform(keyed, to) {
-        await keyed.submit("request inspection", batch, () =>
-          batch.map((unit) => op("unit.offer", { unit, to, ...offer })),
-        );
-        return keyed.hasResumed;
-      },
-    });
-    if (isRefused) throw new Waiting(`a person must arrange the inspection, unless ${name} has the units`);
-  }
-  ctx.log("inspect", `Asked ${name} to inspect ${here.length} ${here.length === 1 ? "unit" : "units"}`);
+  for (const batch of batchesOf(unasked))
+    await client.submit("request inspection", batch, () =>
+      batch.map(({ unit }) => op("unit.offer", { unit, to: laboratory, ...offer })),
+    );
+  ctx.log("inspect", `Asked ${name} to inspect ${unasked.length} ${unasked.length === 1 ? "unit" : "units"}`);
   throw new Waiting();
 }
 
-/** Takes the units back from the laboratory, and pays for each of its verdicts. Returns those that still wait. */
+async function inspectorsSince({ client }: AgentContext, unit: Id<"unit">, seq: number) {
+  const { items } = await new NodePassportSource(client.api, client.light).thread(unit);
+  return threadEvents(items.slice(seq), "job.inspected").map((it) => it.inspector);
+}
+
+/** Takes a unit back from the laboratory, and pays for its verdict. Returns whether the request stays open. */
+async function collectUnit(
+  ctx: AgentContext,
+  order: FoundOrder,
+  { laboratory, fee }: Inspection,
+  { unit, seq }: InspectionRequest,
+): Promise<boolean> {
+  const { client, me } = ctx;
+  const { currency } = ctx.policy;
+  const record = await getIfReadable(client, units, unit);
+  if (record === undefined) return false;
+  const { offer, custodian, quality, serial, status, partChanges } = record;
+  const isAway = custodian !== undefined && equalBytes(custodian, laboratory);
+  const isOfferedTo = (it: Id<"acct">) =>
+    offer?.what === "custody" && !offer.price && equalBytes(offer.to, it);
+  const inspectors = quality === "NONE" ? [] : await inspectorsSince(ctx, unit, seq);
+  // N-217: the maker's own pass does not complete the step.
+  const hasVerdict = quality === "PASS" ? inspectors.some((it) => !equalBytes(it, me)) : quality !== "NONE";
+  const isWanted = !hasVerdict && isInProduction(order.record);
+  let takeBack: Op | undefined;
+  if (isAway && isOfferedTo(me))
+    takeBack = op("unit.accept", { unit, what: "custody", price: undefined, partChanges });
+  // The laboratory has inspected the unit at the factory, or the order has ended.
+  else if (!isWanted && isOfferedTo(laboratory)) takeBack = op("unit.rescind", { unit });
+  if (takeBack === undefined) return status === "MADE" && (isWanted || isAway);
+  const isOwed = fee > 0 && inspectors.some((it) => equalBytes(it, laboratory));
+  // The ledger accepts the first operation only once, so the payment cannot be repeated.
+  const ops = [takeBack, ...(isOwed ? [op("pay.transfer", { to: laboratory, amount: fee, currency })] : [])];
+  await client.submit("collect inspection", [unit, seq], () => ops);
+  const payment = isOwed ? `, and paid ${await client.money(fee, currency)}` : "";
+  const verdict = hasVerdict ? `the verdict ${quality}` : "no verdict";
+  ctx.log(
+    "collect",
+    `Got ${serial} back from ${await participantName(client, laboratory)} with ${verdict}${payment}`,
+  );
+  return isWanted;
+}
+
+/** Returns the requests that stay open. */
 export async function collectInspections(
   ctx: AgentContext,
+  order: FoundOrder,
   own: Commitment,
-): Promise<Commitment["inspecting"]> {
-  const { client, me, policy, commitments } = ctx;
-  if (policy.inspection === undefined) return own.inspecting;
-  const { laboratory, fee } = policy.inspection;
-  const { currency } = policy;
-  const remaining: Id<"unit">[] = [];
-  for (const unit of own.inspecting) {
-    const { offer, custodian, quality, serial, status, partChanges } = await client.require(units, unit);
-    const isAway = custodian !== undefined && equalBytes(custodian, laboratory);
-    const isOfferedTo = (it: Id<"acct">) =>
-      offer?.what === "custody" && !offer.price && equalBytes(offer.to, it);
-    const hasVerdict = quality !== "NONE";
-    let takeBack: Op | undefined;
-    if (isAway && isOfferedTo(me))
-      takeBack = op("unit.accept", { unit, what: "custody", price: undefined, partChanges });
-    // The laboratory has inspected the unit at the factory.
-    else if (hasVerdict && isOfferedTo(laboratory)) takeBack = op("unit.rescind", { unit });
-    if (status === "MADE" && (!hasVerdict || (isAway && takeBack === undefined))) remaining.push(unit);
-    if (takeBack === undefined) continue;
-    const inspector = hasVerdict ? (await readInspections(client, unit)).at(-1)?.inspector : undefined;
-    const isOwed = fee > 0 && inspector !== undefined && equalBytes(inspector, laboratory);
-    // The ledger accepts the first operation only once, so the payment cannot be repeated.
-    const ops = [
-      takeBack,
-      ...(isOwed ? [op("pay.transfer", { to: laboratory, amount: fee, currency })] : []),
-    ];
-    await client.submit("collect inspection", [unit, own.inspections], () => ops);
-    const payment = isOwed ? `, and paid ${await client.money(fee, currency)}` : "";
-    const verdict = hasVerdict ? `the verdict ${quality}` : "no verdict";
-    ctx.log(
-      "collect",
-      `Got ${serial} back from ${await participantName(client, laboratory)} with ${verdict}${payment}`,
-    );
-  }
+): Promise<readonly InspectionRequest[]> {
+  const { policy, commitments } = ctx;
+  if (policy.inspection === undefined) return [];
+  const remaining: InspectionRequest[] = [];
+  for (const it of own.inspecting)
+    if (await collectUnit(ctx, order, policy.inspection, it)) remaining.push(it);
   if (remaining.length < own.inspecting.length) await commitments.change(own, { inspecting: remaining });
   return remaining;
 }
@@ -128,6 +147,8 @@ export async function followProcess(
   const due: SealedUnit[] = [];
   for (const unit of production.units) {
     const next = (await readUnitProcess(client, unit.id)).find((it) => it.status !== "done");
+    if (next?.step.by !== "inspection" && requestFor(own, unit.id) !== undefined)
+      throw new Waiting(`the laboratory must hand back ${unit.record.serial}`);
     if (next === undefined) continue;
     const step = `the step "${next.step.name}" of ${unit.record.serial}`;
     if (next.status !== "missing")

@@ -37,8 +37,9 @@ async function adopt(ctx: AgentContext, { id, record }: FoundOrder): Promise<voi
   }
   if (!isInProduction(record)) return;
   requireAllowed(policy, terms);
-  const { exposure } = await planWork(ctx, terms, await readOrderRecipe(ctx, { id, record }));
+  const { exposure, stock } = await planWork(ctx, terms, await readOrderRecipe(ctx, { id, record }));
   await commitments.reserve({ order: id }, exposure, client.now());
+  await commitments.change({ order: id }, { stock });
 }
 
 async function produce(
@@ -111,13 +112,15 @@ export async function advanceOrder(ctx: AgentContext, id: Id<"ordr">): Promise<v
   if ((await commitments.find({ order: id })) === undefined) await adopt(ctx, order);
   const stored = await commitments.find({ order: id });
   if (stored?.isOpen !== true) return;
-  const own = { ...stored, inspecting: await collectInspections(ctx, stored) };
+  const own = { ...stored, inspecting: await collectInspections(ctx, order, stored) };
   const purchases = await followPurchases(ctx, order);
   const parts = await readOrderParts(client, order);
   // BM-4: sub-orders stay binding after their parent has ended.
   await receiveParts(ctx, parts);
   const isWaiting =
-    purchases.some(isOutstanding) || parts.some((part) => part.subOrders.some((it) => it.details?.isOpen));
+    own.inspecting.length > 0 ||
+    purchases.some(isOutstanding) ||
+    parts.some((part) => part.subOrders.some((it) => it.details?.isOpen));
   if (record.until === undefined && !isWaiting) await conclude(ctx, order);
   if (!isInProduction(record)) return;
   await obtainDesign(ctx, order);

@@ -6,7 +6,6 @@ import { type Amount, DAY } from "@touchmark/core";
 import { spentBy } from "@touchmark/state";
 import { staffMember } from "../records/staff.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest } from "../runtime/task.ts";
 
 /** Undefined for a key that is not a staff member's. */
 export async function readKeyLimit(client: TaskClient, currency: string) {
@@ -28,15 +27,7 @@ export async function requireKeyLimit(
   if (limit === undefined)
     throw new InputError(
       "an agent that buys material or inspections needs a key with a spending limit",
-      "Create a staff account for it. Then run the agent as that account, for your company.",
-      "USAGE",
-      {
-        fix: suggest("participant.staff.appoint", "agent", {
-          roles: "integration",
-          limit: formatMoney(perDay, currency),
-          period: "1d",
-        }),
-      },
+      "Create a staff account for it, as the agent's help shows. Then run the agent as that account, for your company.",
     );
   if (limit.amount > perDay || limit.period < DAY)
     client.warn(

@@ -2,7 +2,14 @@
 
 import { formatMeasurement } from "@touchmark/client/text";
 import { bytesToKey, equalBytes, type Id, type Nanos, Quantity } from "@touchmark/core";
-import { certificateStatus, certificates, type Lot, type LotQuantities, lots } from "@touchmark/state";
+import {
+  certificateStatus,
+  certificates,
+  type Lot,
+  type LotQuantities,
+  lots,
+  orders,
+} from "@touchmark/state";
 import { findOpenLots } from "../production/job-lots.ts";
 import { byExpiryThenAge } from "../production/job-materials.ts";
 import { isLotMarked } from "../production/lot-recalls.ts";
@@ -81,13 +88,30 @@ async function readStock(
   return stock;
 }
 
+/** The stock that accepted orders will use. The ledger reserves it only when their jobs open. */
+export async function promisedStock({ client, commitments }: AgentContext): Promise<LotQuantities> {
+  const promised: LotQuantities[] = [];
+  for (const { order, stock } of await commitments.open())
+    if (order !== undefined && (await client.require(orders, order)).status === "ACCEPTED")
+      promised.push(stock);
+  return promised.flat();
+}
+
 /** Needs for the same material are served in their order, so put the one with a colour or standards first. */
 export async function allocateStock(
   ctx: AgentContext,
   needs: readonly Need[],
   use: StockUse,
+  promised: LotQuantities = [],
 ): Promise<Allocation> {
-  const stock = (await readStock(ctx, needs, use)).map((it) => ({ ...it, taken: 0 }));
+  const stock = (await readStock(ctx, needs, use)).map((it) => ({
+    ...it,
+    taken: 0,
+    free: promised.reduce(
+      (left, { lot, quantity }) => left - (equalBytes(lot, it.id) ? quantity : 0),
+      it.record.left - it.record.reserved,
+    ),
+  }));
   const shortages: Allocation["shortages"][number][] = [];
   for (const need of needs) {
     const hasColour = ({ version }: Lot) =>
@@ -96,8 +120,8 @@ export async function allocateStock(
     const candidates = stock.filter((it) => isSameMaterial(it.record, need));
     let missing = need.quantity;
     for (const lot of candidates.filter((it) => hasColour(it.record))) {
-      const quantity = Math.min(missing, lot.record.left - lot.record.reserved - lot.taken);
-      if (quantity === 0 || !(await meetsStandards(ctx.client, lot.record.certificates, need.standards)))
+      const quantity = Math.min(missing, lot.free - lot.taken);
+      if (quantity <= 0 || !(await meetsStandards(ctx.client, lot.record.certificates, need.standards)))
         continue;
       lot.taken += quantity;
       missing -= quantity;

@@ -7,6 +7,8 @@ export interface InboxText {
   readonly summary: string;
   /** The commands that show the record. Tasks name the actions that they deal with themselves. */
   readonly commands?: readonly string[];
+  /** The fields of those tasks that the action determines. */
+  readonly values?: Readonly<Record<string, string>>;
   /** A department that any action names sees only the actions that name it. */
   readonly departments?: readonly StaffRole[];
 }

@@ -34,7 +34,14 @@ export const tradeDomain: Domain = {
       commands: ["order.show"],
       departments: ["quality"],
     },
-    "unit.performStep": { summary: "Perform a process step, and record it with its name as the summary" },
+    "unit.performStep": {
+      summary: "Perform a process step, and record it with its name as the summary",
+      values: { work: "maintenance" },
+    },
+    "unit.getBack": {
+      summary: "Ask the holder of an inspected unit to hand it back",
+      commands: ["unit.show"],
+    },
     "order.attachSeals": { summary: "Attach seals to the units of an order" },
     "order.activateSeals": { summary: "Activate the seals of an order" },
     "order.unblock": {

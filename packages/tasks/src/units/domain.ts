@@ -21,6 +21,7 @@ export const unitsDomain: Domain = {
     "unit.inspect": { summary: "Inspect a unit for its maker", departments: ["quality"] },
     "unit.handBack": {
       summary: "Transfer the custody of an inspected unit back to its maker",
+      values: { only: "custody" },
       departments: ["warehouse"],
     },
     "seal.rule": { summary: "Rule on a suspect seal" },

@@ -25,7 +25,7 @@ export async function inboxSuggestions({
   action,
   record,
 }: Pick<InboxItem, "action" | "record">): Promise<readonly Suggestion[]> {
-  const { commands = [] } = inboxText(action);
+  const { commands = [], values } = inboxText(action);
   const rank = ({ name }: AnyTask) =>
     REFUSING_VERBS.findIndex((it) => name.startsWith(`${it}.`) || name.split(".").at(-1)?.startsWith(it));
   const tasks = (await loadAllTasks())
@@ -33,7 +33,7 @@ export async function inboxSuggestions({
     .toSorted((a, b) => rank(a) - rank(b));
   return [
     ...commands.map((it) => suggest(it, record)),
-    ...tasks.map((it) => suggest(it.name, takesRecord(it, record) ? record : undefined)),
+    ...tasks.map((it) => suggest(it.name, takesRecord(it, record) ? record : undefined, values)),
   ];
 }
 

@@ -93,9 +93,14 @@ function* productionEntries(
   const complete = order.hasBill ? made.filter((it) => isComplete(ctx, it.id)) : made;
   if (isMaker && complete.length < made.length) yield due("order.assemble");
   const failed = made.filter((it) => it.quality === "FAIL");
+  // A-10 protects the bond only from an inspector that the terms name.
+  const away = made.filter(
+    ({ quality, custodian = terms.maker }) =>
+      quality === "PASS" && ![terms.maker, terms.inspector].some((it) => it && equalBytes(it, custodian)),
+  );
   const waiting = (isMe(ctx, terms.maker, terms.inspector) ? complete : []).flatMap((unit) => {
     const step = unit.quality === "FAIL" ? undefined : nextStep(ctx, steps, unit);
-    return step === undefined ? [] : [{ unit: unit.id, step }];
+    return step === undefined || (step.by === "seal" && away.includes(unit)) ? [] : [{ unit: unit.id, step }];
   });
   yield* stepEntries(ctx, order, waiting);
   // A step of the process has its own entry, which waits for the steps before it.
@@ -114,7 +119,9 @@ function* productionEntries(
   if (!isMaker) return;
   if (terms.releaseSeal && !isStep("seal") && made.some((it) => it.seals.length === 0))
     yield due("order.attachSeals");
-  for (const { id } of failed) yield about("unit", id, due("unit.replace"));
+  yield* failed.map(({ id }) => about("unit", id, due("unit.replace")));
+  const kept = away.find((it) => !isMe(ctx, it.offer?.to));
+  if (kept !== undefined) yield about("unit", kept.id, due("unit.getBack"));
   const hasWarning = made.some(
     (it) => it.quality !== "FAIL" && acknowledgementOfUnit(ctx, it.id, it) !== undefined,
   );
@@ -125,7 +132,7 @@ function* productionEntries(
     it.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
   );
   if (obstacles.has("certificates") || isSealBroken) yield due("order.unblock");
-  else if (obstacles.size === 0 && waiting.length === 0 && failed.length === 0 && !hasWarning)
+  else if (obstacles.size === 0 && waiting.length + failed.length + away.length === 0 && !hasWarning)
     yield due(order.purchase ? "shop.ship" : "order.ship");
 }
 

@@ -1,18 +1,23 @@
 /** Inbox rules for units and seals. */
 
-import type { Id } from "@touchmark/core";
+import { PROCESS_EVENTS_MAX } from "@touchmark/client/light";
+import { equalBytes, type Id } from "@touchmark/core";
 import {
   accreditations,
   arbiterRoster,
+  decodeStored,
   holdersOf,
   isAppointed,
+  isEvent,
   isImpartial,
   orders,
   type Seal,
   SINGLETON_KEY,
   sealCases,
   seals,
+  threadEventSchema,
   type Unit,
+  unitEvents,
   units,
 } from "@touchmark/state";
 import type { InboxStages } from "../../indexer/inbox-collector.ts";
@@ -34,14 +39,30 @@ function* unitEntries(ctx: InboxContext, { offer, order: id }: Unit): Iterable<I
     yield entry("unit.accept", offer.until, OFFER_EXPIRES);
 }
 
-/** a maker requests an inspection by offering a new unit's custody to a laboratory that it has appointed. */
-function* laboratoryEntries(
+/** N-217: the maker's own pass does not replace a laboratory's. */
+function needsLaboratory(
   ctx: InboxContext,
-  { maker, custodian, offer, quality }: Unit,
-): Iterable<InboxEntry> {
+  { maker, quality, seq: length }: Unit,
+  unit: Id<"unit">,
+): boolean {
+  if (quality !== "PASS") return quality === "NONE";
+  for (let seq = length - 1; seq >= Math.max(0, length - PROCESS_EVENTS_MAX); seq--) {
+    const event = decodeStored(
+      threadEventSchema,
+      ctx.require(unitEvents, { unit, seq }).event,
+      unitEvents.name,
+    );
+    if (isEvent(event, "job.inspected")) return equalBytes(event.inspector, maker);
+  }
+  return false;
+}
+
+/** a maker requests an inspection by offering a new unit's custody to a laboratory that it has appointed. */
+function* laboratoryEntries(ctx: InboxContext, unit: Unit, id: Id<"unit">): Iterable<InboxEntry> {
+  const { maker, custodian, offer } = unit;
   if (!isMe(ctx, offer?.to ?? custodian) || !isAppointed(ctx, maker, ctx.acting)) return;
   const otherwise = "The maker waits for the unit.";
-  if (quality === "NONE") yield entry("unit.inspect", offer?.until, otherwise);
+  if (needsLaboratory(ctx, unit, id)) yield entry("unit.inspect", offer?.until, otherwise);
   else if (offer === undefined) yield entry("unit.handBack", undefined, otherwise);
 }
 
