@@ -175,8 +175,11 @@ export const showOrder = read({
       moneySections(client, page),
       readShownProcess(client, page.order),
     ]);
+    // The maker's inbox names the step that must come first.
+    const isPremature = page.next?.task === "order.ship" && process.rows?.some((it) => it.status === "missing");
     return {
       ...page,
+      next: isPremature ? undefined : page.next,
       id,
       title,
       sections,
