@@ -86,6 +86,7 @@ type OwnBatch = SeenBatch & { readonly own: OwnSend };
  *
  * The actual timestamp is also accepted if the first arrival does not count, because:
  * - it was lost in a crash before it became durable (S-3);
+ * - the host adopted a snapshot before the timestamp was in a batch (S-1);
  * - it was outside the transaction's validity window (S-2 a);
  * - the host declined the transaction and sighted it later (S-2 b, S-6);
  * - the host had paused its lane because its clock was no longer confirmed (S-7);
@@ -151,7 +152,10 @@ class LaneReplay {
   private isExcused(first: Arrival, transaction: SeenTransaction, own: OwnSend): boolean {
     const isBetween = (order: number): boolean => order > first.order && order < own.order;
     const declined = transaction.declined.get(own.host) ?? [];
-    return declined.some(isBetween) || this.log.transactions.clockStopsOf(own.host).some(isBetween);
+    const { transactions } = this.log;
+    return [...declined, ...transactions.clockStopsOf(own.host), ...transactions.adoptionsOf(own.host)].some(
+      isBetween,
+    );
   }
 
   /**

@@ -232,8 +232,10 @@ export class RunLog {
     if (event.kind === "arrived") this.transactions.arrived(event, host.incarnation, this.order);
     else if (event.kind === "clockSet") this.transactions.clockSet(event, host.incarnation, this.order);
     else if (event.kind === "delivered") this.deliveries.delivered(event, this.order);
-    else if (event.kind === "adopted") this.deliveries.adopted(event);
-    else if (event.kind === "executed") this.deliveries.executed(event);
+    else if (event.kind === "adopted") {
+      this.deliveries.adopted(event);
+      this.transactions.adopted(event.host, this.order);
+    } else if (event.kind === "executed") this.deliveries.executed(event);
     else this.recordReplicaEvent(event.host, event.replicaEvent);
   }
 

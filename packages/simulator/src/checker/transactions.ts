@@ -59,6 +59,7 @@ export class Transactions {
   private readonly byKey = new Map<string, SeenTransaction>();
   private readonly clocks = new Map<number, ArrivalClock>();
   private readonly clockStops = new Map<number, number[]>();
+  private readonly adoptions = new Map<number, readonly number[]>();
 
   private seen(txid: Txid): SeenTransaction {
     const key = bytesToKey(txid);
@@ -141,6 +142,15 @@ export class Transactions {
 
   clockStopsOf(host: number): readonly number[] {
     return this.clockStops.get(host) ?? [];
+  }
+
+  /** S-1: the host adopted a snapshot, which discards the timestamps that are not yet in a batch. */
+  adopted(host: number, order: number): void {
+    this.adoptions.set(host, [...this.adoptionsOf(host), order]);
+  }
+
+  adoptionsOf(host: number): readonly number[] {
+    return this.adoptions.get(host) ?? [];
   }
 
   get(key: string): SeenTransaction | undefined {
