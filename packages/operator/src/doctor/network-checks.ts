@@ -356,7 +356,9 @@ export const checkRecoveryKey = withNode(({ overview }, subject) => {
       warning(
         "RECOVERY_KEY_PENDING",
         message,
-        fix("Wait a minute. The node registers it while the chain runs."),
+        fix(
+          "Wait a minute. The node registers it while the chain runs. If the warning stays, another validator may have registered the same key, so set a new one.",
+        ),
       ),
     ];
   const isInFile = "recovery.key" in config && config["recovery.key"] !== "";

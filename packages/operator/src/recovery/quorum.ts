@@ -224,7 +224,7 @@ class RecoveryRun {
   private replay(): OfflineReplica {
     const { node, local, shared } = this;
     const { height } = node;
-    const replica = node.replay([local.data, shared.data], (it) => this.target(this.tallyOf(it)));
+    const replica = node.replay(local.data, shared.data, (it) => this.target(this.tallyOf(it)));
     if (node.height > height || replica.prepared !== undefined) local.addData(node.verifiedData(replica));
     this.update(replica.committee);
     return replica;

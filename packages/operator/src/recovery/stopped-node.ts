@@ -8,6 +8,7 @@ import {
   defaultParams,
   type FinalBody,
   type FinalityCertificate,
+  isSameSet,
   OfflineReplica,
   type Params,
   type Position,
@@ -28,7 +29,7 @@ import {
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { type HomePaths, readGenesis } from "@touchmark/node/config/home";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
-import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
+import { type ChainGenesis, toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
 import { installImport } from "@touchmark/node/execution/state-import";
 import { syncDirectoryOf } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
@@ -69,6 +70,12 @@ const OBSERVER = secretKeyFromSeed("ed25519", new Uint8Array(32));
 
 export function refused(detail: string, at = "recovery"): NodeError {
   return new NodeError("RECOVERY_REFUSED", { at, detail: detail.replace(/\.$/, "") });
+}
+
+/** Undefined unless the record is a certificate. */
+function certifiedEpochOf(record: WalEntry): number | undefined {
+  if (record.kind === "finality") return record.finality.epoch;
+  return record.kind === "certificate" || record.kind === "committed" ? record.certificate.epoch : undefined;
 }
 
 export interface ReplayOptions {
@@ -217,10 +224,11 @@ export class StoppedNode {
 
   /**
    * Executes the blocks that this node's data and the supplied data show to be committed, and previews the
-   * prepared block after them. Can be called only once.
+   * prepared block after them. `saved` is the verified data of earlier replays. Can be called only once.
    */
   replay(
-    supplied: readonly ChainData[],
+    saved: ChainData,
+    supplied: ChainData,
     targetOf: (committee: Committee) => Position | undefined,
   ): OfflineReplica {
     const { executor } = this;
@@ -232,7 +240,7 @@ export class StoppedNode {
       this.deriveCheckpoint();
     }
     const own = this.data;
-    const bodies = [own, ...supplied]
+    const bodies = [own, saved, supplied]
       .flatMap((it) => it.bodies)
       .flatMap((bytes) => this.addBody(bytes) ?? []);
     // Only `install` may add a recovery block, because it also replaces the WAL and the peers' keys.
@@ -241,12 +249,32 @@ export class StoppedNode {
     // A crash can lose the commit certificate of an executed block. No other block can be final at its height.
     const isSuperseded = (it: WalEntry) =>
       it.kind === "certificate" && it.certificate.height <= this.height && !this.hasBlock(it.certificate);
-    const all = [...bodies, ...own.records, ...supplied.flatMap((it) => it.records).filter(isUsable)];
+    const trusted = [...own.records, ...saved.records.filter(isUsable)];
+    // M-5: the replay starts at a checkpoint, whose validators may have been replaced since.
+    const openEpoch = this.openEpochOf(trusted);
+    const isCurrent = (it: WalEntry) => (certifiedEpochOf(it) ?? openEpoch) >= openEpoch;
+    const all = [...bodies, ...trusted, ...supplied.records.filter(isUsable).filter(isCurrent)];
     const records = all.filter((it) => !isSuperseded(it));
-    const replica = this.runReplica(records, targetOf);
+    const replica = this.runReplica(records, (it) =>
+      it.epoch < openEpoch && !this.isLatestSet(it) ? undefined : targetOf(it),
+    );
     for (const it of replica.records) if (it.kind === "finality") executor.store.storeFinality(it.finality);
     executor.store.flush();
     return replica;
+  }
+
+  /** The epoch after the last certified end of an epoch that this node has executed or installed. */
+  private openEpochOf(records: readonly WalEntry[]): number {
+    return records.reduce((open, it) => {
+      if (it.kind === "cut" && it.cut.recovery !== undefined) return Math.max(open, it.epoch + 1);
+      const isEnd = it.kind === "finality" && it.finality.nextValidatorsHash !== undefined;
+      return isEnd && this.hasBlock(it.finality) ? Math.max(open, it.finality.epoch + 1) : open;
+    }, 0);
+  }
+
+  private isLatestSet({ keys }: Committee): boolean {
+    const { validators, nextValidators = validators } = this.executor.store.outcome(this.height);
+    return isSameSet(keys, toValidatorKeys(nextValidators));
   }
 
   /** Returns the body's WAL record, or undefined if the bytes are not a transaction. */

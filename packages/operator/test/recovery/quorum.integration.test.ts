@@ -1,14 +1,16 @@
 import { cpSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
-import { bytesToHex, equalBytes, Height, must, SECOND } from "@touchmark/core";
+import { Committee, finalDigest } from "@touchmark/consensus";
+import { addNanos, bytesToHex, DAY, Epoch, equalBytes, Height, must, SECOND } from "@touchmark/core";
 import { generateKeyFile, homePaths, readForks } from "@touchmark/node/config/home";
 import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
-import { validators } from "@touchmark/state";
+import { openProposalKey, openProposals, validators } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { keyOf, signerOf, validatorName } from "../../../node/test/execution/test-chain.ts";
+import { digestOf, keyOf, signerOf, validatorName } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { rollback } from "../../src/admin/rollback.ts";
 import { verifyChain } from "../../src/admin/verify.ts";
 import { type Statement, statementDigest } from "../../src/recovery/shared-directory.ts";
+import { StoppedNode } from "../../src/recovery/stopped-node.ts";
 import { alter } from "../admin/signed-home.ts";
 import { recordProgress } from "../program/progress.ts";
 import { ALL, builder, Consortium, chain, HEIGHT } from "./consortium.ts";
@@ -247,6 +249,67 @@ test("K-3 a second recovery needs no block after the first, and ignores the firs
   await it.pay(CORRECT);
   const options = { home: it.home(0), snapshot: undefined, checkSignatures: false };
   expect(await verifyChain(options)).toMatchObject({ difference: undefined });
+});
+
+/** Signs another block of this height with all keys of the first validator set. */
+function shareForgedCertificate(it: Consortium, epoch: Epoch, height: number): void {
+  const committee = new Committee(epoch, builder.start.genesis.validators);
+  const digest = digestOf("forged");
+  const body = {
+    epoch,
+    height: Height.of(height),
+    digest,
+    blockHash: digest,
+    stateRoot: digest,
+    validatorsSince: Epoch.min,
+    nextValidatorsHash: undefined,
+    liveHash: undefined,
+  };
+  const keys = ALL.map((node) => signerOf(validatorName(node)));
+  const signers = committee.indexes.map((validator) => {
+    const key = keys.find(({ publicKey }) => equalBytes(publicKey, committee.keyOf(validator)));
+    return { validator, signature: must(key, "a validator's key").sign(finalDigest(chain, body)) };
+  });
+  it.shared.addData({ records: [{ kind: "finality", finality: { ...body, signers } }], bodies: [] });
+}
+
+test("K-5 M-5 the keys that one recovery has retired cannot block the next", async () => {
+  const it = await retired();
+  await it.finish(ALL);
+  it.clearShared();
+  shareForgedCertificate(it, Epoch.min, HEIGHT - 1);
+  await it.retire(ALL);
+  await it.finish(CORRECT);
+  expect(new Set(it.shared.ballots.map(({ body }) => body.epoch))).toEqual(new Set([1]));
+});
+
+test("K-5 M-5 neither the certificates nor the votes of a former set keep a replay in its epoch", async () => {
+  const it = stopped.copy();
+  const withNode = async <T>(use: (node: StoppedNode) => T) => {
+    const node = await StoppedNode.open(homePaths(it.home(0)), false, { params: PARAMS });
+    try {
+      return use(node);
+    } finally {
+      await node.close();
+    }
+  };
+  const action = { kind: "validator.remove", participant: builder.idOf("Cy") } as const;
+  const closesAt = addNanos(it.now, DAY);
+  await it.pay(ALL, builder.transaction("Reg", [{ kind: "proposal.open", action, closesAt }], it.now));
+  const proposal = await withNode(({ view }) =>
+    must(view.get(openProposals, openProposalKey(action))?.[0], "the proposal"),
+  );
+  const votes = ["Ada", "Ben"].map((by) =>
+    builder.transaction(by, [{ kind: "proposal.vote", proposal, approves: true }], it.now),
+  );
+  await it.run(ALL, (network) => expect(network.submit(votes)).toBe(true));
+  // E-1: the change ends epoch 1 after this many blocks.
+  for (let i = 0; i < PARAMS.window; i++) await it.pay(ALL);
+  const target = { height: Height.of(1), parent: digestOf("forged") };
+  const none = { records: [], bodies: [] };
+  expect(await withNode((node) => node.replay(none, none, () => target).committee.n)).toBe(3);
+  shareForgedCertificate(it, Epoch.of(1), await withNode(({ height }) => height));
+  expect((await it.quorum(0)).known.join()).toContain("Epoch 2 has 3 validators");
 });
 
 test("K-5 operators first certify an epoch's last block if its finality certificate is lost", async () => {
