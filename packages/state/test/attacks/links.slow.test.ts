@@ -92,13 +92,18 @@ describe("inputs that a reversal returned", () => {
     expect(warningsOn(ofLot(back))).toEqual([]);
   });
 
-  test("CO-2 PC-9 their labels show a recall that was still spreading", () => {
-    const [pieces, own] = [new TestBatch(it).id, it.imported()];
-    const batch = batchOf([...of(pieces, 1), ...of(it.split(own, 10))]);
-    const back = restoredBy(it.recallOp(ofLot(own)), it.reverseOp(batch, 10, of(pieces, 1)));
-    expect(warningsOn(ofLot(back))).toEqual(["recall"]);
+  test.each([
+    ["recall", "recall"],
+    ["block", "correction"],
+  ])("CO-2 PC-9 their labels show a %s that was still spreading", (cause, shown) => {
+    const [pieces, { root, lot }] = [new TestBatch(it).id, it.certifiedLot()];
+    const batch = batchOf([...of(pieces, 1), ...of(lot)]);
+    if (cause === "block") block(root);
+    else it.recall("Sue", ofLot(root));
+    const reversal = it.sendAtOnce("Mia", it.reverseOp(batch, 10, of(pieces, 1)));
+    expect(warningsOn(ofLot(idIn(reversal, "lot.restored", "lot", "into")))).toEqual([shown]);
     const labels = it.view.get(pieceLabels, { batch: pieces, first: 0 });
-    expect(labels?.map((label) => warningsOn(ofLot(label.lot)))).toEqual([["recall"], []]);
+    expect(labels?.map((label) => warningsOn(ofLot(label.lot)))).toEqual([[shown], []]);
   });
 
   test("CO-2 they cannot outrun the failure of their batch", () => {

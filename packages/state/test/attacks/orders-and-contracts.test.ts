@@ -187,6 +187,24 @@ test.each(["a certificate", "an inspection"])(
   },
 );
 
+test.each([
+  ["before", "TERMS_CHANGED"],
+  ["after", "ok"],
+])("U-4 a buyer's concession does not cover parts that are swapped just %s it", (when, code) => {
+  const { it, order } = ordered();
+  const [unit, good, bad] = [must(it.orderUnits(order)[0], "a unit"), it.liveUnit(), it.liveUnit()];
+  const swap = () => it.mustSend("Mia", { kind: "unit.remove", unit: good }, it.installOp(bad, unit));
+  const concede = (by: string, partChanges: number) =>
+    it.trySend(by, { kind: "unit.concede", unit, digest: digestOf("a scratch"), partChanges });
+  it.mustSend("Mia", it.installOp(good, unit));
+  it.mustSend("Ivo", it.inspectOp(unit, 0, it.calibrated("Ivo", "scale")));
+  if (when === "before") swap();
+  expect(concede("Cy", 1)).toBe(code);
+  if (when === "after") swap();
+  expect([concede("Ada", 3), it.unit(unit).quality]).toEqual(["ok", "FAIL"]);
+  expect([concede("Cy", 3), it.unit(unit).quality]).toEqual(["ok", "CONCESSION"]);
+});
+
 test("U-3 a later owner cannot take the good part from an assembly and keep its pass", () => {
   const it = new RecallFixture();
   const [assembly, good] = [it.liveUnit(), it.liveUnit()];

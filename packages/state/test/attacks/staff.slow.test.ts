@@ -409,3 +409,20 @@ test.each([
   const op = { kind: "service.record", unit, removed: [part], installed: [], ...work };
   expect(workshop.code("server", op, CAP)).toBe(code);
 });
+
+test("I-32 RC-9 a replacement does not carry parts that a capped key installed after its offer", () => {
+  const it = new BatchFixture();
+  const [recalled, version] = [it.recalledFromCy(), it.part()];
+  it.mustSend("Mia", billOp(version, installedLine({ version: it.version, quantity: 1 })));
+  const housing = must(it.produce(it.running({ ...it.stock(), version }), 1)[0], "a unit");
+  const remedy = { kind: "replacement", unit: housing } as const;
+  const accept = () => it.trySend("Cy", { ...it.acceptRemedyOp(recalled, remedy), partChanges: 1 });
+  const maker = new Company(it.ledger, "Mia").appoint("Mia", "server", "integration");
+  it.mustSend("Mia", it.offerRemedyOp(recalled, remedy));
+  expect([maker.code("server", installOp(it.liveUnit(), housing), CAP), accept()]).toEqual([
+    "ok",
+    "TERMS_CHANGED",
+  ]);
+  it.mustSend("Mia", it.offerRemedyOp(recalled, remedy));
+  expect(accept()).toBe("ok");
+});

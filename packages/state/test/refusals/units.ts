@@ -180,6 +180,8 @@ const DISPOSITION = casesOf(setUp, {
     NOT_FOUND: (it) => it.trySend("Ada", { kind: "unit.concede", unit: NO_UNIT, digest }),
     NOT_YOURS: (it) => it.trySend("Max", { kind: "unit.concede", unit: failed(it), digest }),
     WRONG_STATUS: (it) => it.trySend("Ada", { kind: "unit.concede", unit: it.liveUnit(), digest }),
+    TERMS_CHANGED: (it) =>
+      it.trySend("Ada", { kind: "unit.concede", unit: failed(it), digest, partChanges: 1 }),
   },
   "unit.regularise": {
     ok: (it) => it.trySend("Mia", { kind: "unit.regularise", unit: due(it) }),

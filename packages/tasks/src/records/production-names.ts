@@ -61,7 +61,7 @@ export const namedUnits: Entity<Id<"unit">, PublicUnit> = { ...publicUnits, ...U
 /** Like `namedUnits`, for a caller that is a party to the unit. */
 export const detailedUnits: Entity<Id<"unit">, UnitDetails> = { ...unitDetails, ...UNIT_NOUN };
 
-/** U-2: a pass repeats this number. Undefined if a restricted passport hides the unit's parts from the caller. */
+/** U-2: a pass or a concession repeats this number. Undefined if a restricted passport hides it from the caller. */
 export async function partChangesOf(client: TaskClient, unit: Id<"unit">): Promise<number | undefined> {
   const details = await getIfReadable(client, unitDetails, unit);
   return details && (details.partChanges ?? 0);

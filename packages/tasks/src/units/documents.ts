@@ -22,6 +22,7 @@ import { task } from "../reads/task.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { ownerOf } from "../records/design-lookup.ts";
 import { readOutermost } from "../records/live-units.ts";
+import { partChangesOf } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -98,7 +99,8 @@ export const concedeUnit = task({
     submitWithDocument(client, run, noteDocument(input), async (digest) => {
       // The design's owner may not read the unit's private record, so only the public one is used.
       const readers = await partiesToUnit(client, await requireFailed(client, input.unit));
-      return { readers, ops: op("unit.concede", { unit: input.unit, digest }) };
+      const partChanges = await partChangesOf(client, input.unit);
+      return { readers, ops: op("unit.concede", { unit: input.unit, digest, partChanges }) };
     }),
   async report({ client, input, shown }) {
     const isAgreed = (await client.get(publicUnits, input.unit))?.quality === "CONCESSION";

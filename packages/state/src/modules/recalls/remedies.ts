@@ -108,11 +108,19 @@ function isOffered(ctx: Context, key: RemedyKey, remedy: Remedy): boolean {
   return equalBytes(encode(recallRemedy, offer.remedy), encode(recallRemedy, remedy));
 }
 
-function transferReplacement(ctx: Context, id: Id<"unit">, recall: Recall, partChanges = 0): void {
+function transferReplacement(
+  ctx: Context,
+  key: RemedyKey,
+  id: Id<"unit">,
+  recall: Recall,
+  partChanges = 0,
+): void {
   const [from, to] = [recall.issuer, ctx.acting];
   const unit = requireReplacement(ctx, id, recall);
   check(!equalBytes(from, to), "SAME_PARTY");
   requireSameParts(unit, partChanges);
+  // I-32: the offer does not lock the unit, so staff could add parts that the issuer never offered.
+  requireSameParts(unit, ctx.require(remedyOffers, key).partChanges ?? 0);
   changeUnit(ctx, id, { owner: to });
   emitUnitEvent(ctx, accepted, { unit: id, what: "ownership", from, to, price: undefined });
   startWarrantyOnSale(ctx, id, unit);
@@ -152,7 +160,7 @@ export const acceptRemedy = operation({
     }
     if (remedy.kind === "repair") countRepair(ctx, recalled, recall);
     else recordRefund(ctx, recalled);
-    if (remedy.kind === "replacement") transferReplacement(ctx, remedy.unit, recall, partChanges);
+    if (remedy.kind === "replacement") transferReplacement(ctx, key, remedy.unit, recall, partChanges);
     if (remedy.kind === "refund") {
       requireFunded(ctx, id, remedy);
       payRefund(ctx, id, recalled, ctx.acting);

@@ -283,12 +283,12 @@ function requireModifiableAssembly(ctx: Context, id: Id<"unit">, owner: Id<"acct
   return assembly;
 }
 
-/** Other parts end a unit's certificates and its pass. Before its sale they also end a concession. */
+/** Other parts end a unit's certificates, pass and pending concession. Before its sale they also end an agreed one. */
 function modifyAssembly(ctx: Context, id: Id<"unit">, parts: readonly InstalledPart[], height: number): void {
   const { status, quality, owner, custodian, maker } = ctx.require(units, id);
   const isUnsold = status === "MADE" || isSameId(owner, maker);
   const isReset = quality === "PASS" || (isUnsold && quality === "CONCESSION");
-  changeParts(ctx, id, parts, { height, quality: isReset ? "NONE" : quality });
+  changeParts(ctx, id, parts, { height, quality: isReset ? "NONE" : quality, concession: undefined });
   // Only a unit that its maker owns can be inspected again.
   const isDowngrade = dropCertificates(ctx, id) || (isReset && !isUnsold);
   // I-32 protects the goods that a company owns or holds. A service organisation can work on others.
@@ -453,18 +453,20 @@ function concessionSides(ctx: Context, unit: Unit): readonly Side[] {
 const concede = operation({
   name: "unit.concede",
   number: 806,
-  fields: { unit: unitId, digest: digestSchema },
+  fields: { unit: unitId, digest: digestSchema, ...partChangesField },
   who: "The design's owner and the buyer. Without an open order, the unit's owner acts as the buyer",
   rights: { staff: ["quality", "integration"], session: "scoped", essential: false },
   description:
-    "Accept a failed unit despite the deviation that `digest` identifies. The unit's quality becomes CONCESSION once the design's owner and the buyer have both accepted the same digest.",
+    "Accept a failed unit despite the deviation that `digest` identifies. The unit's quality becomes CONCESSION once the design's owner and the buyer have both accepted the same digest. `partChanges` must match if it is set.",
+  codes: ["TERMS_CHANGED"],
   events: [conceded],
   objects: (fields) => [fields.unit],
-  run(ctx, { unit: id, digest }) {
+  run(ctx, { unit: id, digest, partChanges }) {
     const unit = ctx.require(units, id);
     const [side, other] = concessionSides(ctx, unit);
     if (side === undefined) return refuse("NOT_YOURS");
     requireFailed(unit);
+    requireSameParts(unit, partChanges);
     const { concession } = unit;
     const isAgreed =
       concession !== undefined && concession.by !== side && equalBytes(concession.digest, digest);

@@ -288,8 +288,8 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   const isNew =
     (from.kind === "version" && to.kind === "job") ||
     passRecall(ctx, recall, markOf(ctx, recall, from), link, "spread");
-  // PC-9: none of the earlier lots of returned pieces gets this mark.
-  if (isOpen && isNew && link.kind === "mayContainNow" && to.kind === "lot")
+  // PC-9: none of the earlier lots of returned pieces gets this mark, or the warning that replaces a block.
+  if (isOpen && (isNew || cause === "block") && link.kind === "mayContainNow" && to.kind === "lot")
     showLotOnLabels(ctx, to.id, must(link.author, "the author of a correction"));
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
   if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
