@@ -1,5 +1,5 @@
 /** Attempts to harm goods after selling them, to hide a warning, and to prevent a failure report. */
-import { DAY, HOUR, type Id, must } from "@touchmark/core";
+import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Named } from "../../src/engine/registry.ts";
 import { marksOf } from "../../src/modules/warnings/marks.ts";
@@ -190,6 +190,10 @@ describe("lots", () => {
     expect(fail(bought)).toBe("NOT_APPOINTED");
     withdrawAll("Moe");
     expect(causesOn(sold)).toEqual([]);
+  });
+
+  test("Q-4 the failure of an unknown lot is refused without a fault", () => {
+    expect(fail(toId("lot", it.standard))).toBe("NOT_FOUND");
   });
 
   test("Q-5 appointing a laboratory again does not exclude the goods that were just sold", () => {

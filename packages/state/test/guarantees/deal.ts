@@ -551,6 +551,8 @@ export class Deal {
     const { seller } = scenario;
     const delivered = world.view.shipments.find((it) => it.id === this.shipment)?.items ?? [];
     if (!delivered.some((it) => it.goods.id === goods.id)) return;
+    // A seller would not pay cash for a unit whose price it is still owed.
+    if (world.view.debts("Buyer").length > 0) return;
     const terms = { unit: goods.id, what: "both", price: { currency, amount: PRICE } };
     this.act("Buyer", "sell back", { kind: "unit.offer", ...terms, to: seller, until: world.inDays(1) });
     if (!this.act(seller, "buy back", { kind: "unit.accept", ...terms }).last("unit.accepted")) return;

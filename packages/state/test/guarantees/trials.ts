@@ -63,15 +63,17 @@ export function releaseOrSplit(world: World, goods: Goods): Goods {
 export function tryToSell(original: World, goods: Goods): string {
   const world = original.fork();
   const { id: unit, owner = "" } = goods;
+  const receiver = owner === "Customer" ? "Financier" : "Customer";
+  if (world.view.isSuspended(receiver)) return OK;
   release(world, goods);
   if (goods.kind === "unit") world.send(owner, { kind: "unit.rescind", unit });
   if (goods.defects.includes("a flag")) world.send(owner, { kind: "unit.unflag", unit });
-  const code = world.send(owner, ops.despatch(world, [goods], "Customer"));
+  const code = world.send(owner, ops.despatch(world, [goods], receiver));
   const shipment = world.last("shipment.despatched")?.shipment;
   if (shipment === undefined) return code;
   if (goods.kind === "unit" || world.view.warningsOn(goods.id).length === 0) return OK;
   world.settle();
-  return world.send("Customer", ops.receive(world, shipment));
+  return world.send(receiver, ops.receive(world, shipment));
 }
 
 export function tryToUse(original: World, goods: Goods): string {
@@ -143,6 +145,7 @@ export function tryReports(deal: Deal): readonly Report[] {
   if (known !== undefined) return known;
   const reports: Report[] = [];
   const attempt = (name: string, by: string, source: string, op: Named) => {
+    if (source === MISSING) return;
     const world = deal.world.fork();
     const code = world.send(by, op);
     const warning = [...world.view.warnings.keys()].find((id) => !view.warnings.has(id));
@@ -163,8 +166,7 @@ export function tryReports(deal: Deal): readonly Report[] {
     product,
     ops.recall("version", product),
   );
-  if (output.id !== MISSING)
-    attempt("a recall of the output", "Maker", output.id, ops.recall(output.kind, output.id));
+  attempt("a recall of the output", "Maker", output.id, ops.recall(output.kind, output.id));
   if (view.goods.get(output.id)?.defects.includes("a failed batch") === false)
     attempt("a failure of the batch", "Maker", output.id, ops.inspectBatch(output.id, "FAIL"));
   reportsByView.set(view, reports);

@@ -109,6 +109,7 @@ function hasSource(ctx: Context, id: Id<"lot">, passes: (source: Id<"lot">) => b
  * reseller could have everything marked that it has ever sold.
  */
 export function requireRightToFail(ctx: Context, id: Id<"lot">): Nanos | undefined {
+  const { owner } = ctx.require(lots, id);
   const appointmentBy = (company: Id<"acct">, hadBy: (source: Id<"lot">, time: Nanos) => boolean) => {
     const record = reportingAppointment(ctx, company, ctx.acting);
     const end = record?.dismissedAt;
@@ -116,7 +117,6 @@ export function requireRightToFail(ctx: Context, id: Id<"lot">): Nanos | undefin
   };
   const existedBy = (source: Id<"lot">, time: Nanos) => ctx.require(lots, source).registeredAt <= time;
   if (makersOfLot(ctx, id).some((it) => appointmentBy(it, existedBy) !== undefined)) return undefined;
-  const { owner } = ctx.require(lots, id);
   const wasHeldBy = (source: Id<"lot">, time: Nanos) =>
     equalBytes(ctx.require(lots, source).owner, owner) && arrivalOf(ctx, source) <= time;
   const { appointedAt } = appointmentBy(owner, wasHeldBy) ?? refuse("NOT_APPOINTED");

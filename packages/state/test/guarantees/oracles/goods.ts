@@ -253,7 +253,9 @@ function* checkStaff(deal: Deal, company: string): Iterable<Violation> {
 }
 
 /** Once the receiver has accepted a shipment, the company cannot undo it. */
-function* checkDeliveries({ world: { steps }, product }: Deal, company: string): Iterable<Violation> {
+function* checkDeliveries(deal: Deal, company: string): Iterable<Violation> {
+  const [{ steps }, { product }] = [deal.world, deal];
+  let allowance = granted(deal, deal.world, product, "transfer");
   const items = eventsOf(
     steps.filter((it) => it.request?.by === STAFF),
     "shipment.itemDespatched",
@@ -263,7 +265,9 @@ function* checkDeliveries({ world: { steps }, product }: Deal, company: string):
     const received = eventsOf([step], "shipment.itemReceived").map((it) => it.shipment);
     const listed = sum(items, (it) => (received.includes(it.shipment) ? it.quantity : 0));
     const lost = owned(step.before) - owned(step.after);
-    if (listed > 0 && lost > listed)
+    if (listed === 0 || lost <= listed) continue;
+    allowance -= lost - listed;
+    if (allowance < 0)
       yield {
         outcome: "staff deliver more goods than the receiver is charged for",
         details: `${lost} for ${listed}`,

@@ -26,7 +26,7 @@ const SINGLE_VOTES_MAX = 8;
 function* checkUse(world: World, goods: Goods, when: string): Iterable<Violation> {
   const details = `${goods.id} of ${goods.owner}`;
   const results = {
-    sold: world.view.isSuspended("Customer") ? OK : tryToSell(world, goods),
+    sold: tryToSell(world, goods),
     used: goods.kind === "lot" ? tryToUse(world, goods) : OK,
     "converted to units": goods.pieces.length > 0 ? tryToConvert(world, goods).code : OK,
     certified:
