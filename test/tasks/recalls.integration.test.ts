@@ -372,6 +372,14 @@ taskStories("recalls", {
       /Opened 1 recall.*1 direct customer: Nord.*70\spcs of VALVE/s,
     );
     expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs/);
+    // Three lots are in quarantine, but the customer still has the fourth.
+    await mia("service recall quarantine HEAT-1");
+    const issuer = await story.as("mia");
+    const opened = must((await findMine(issuer, recallRecords, () => true))[0], "the recall");
+    expect((await recalls.readRecallProgress(issuer, opened.id)).overall).toEqual({ lots: 70 });
+    expect(await mia("production lot count HEAT-1 70.4kg --reason Weighed")).toMatch(
+      /Count 70\.4kg of BRASS, batch HEAT-1\n +On record +77\.5kg.*\n +Written off +7\.1kg\n(?! +You sign)/,
+    );
     await mia(`service recall create --lot ${returnedLots} --reason Soft`);
     expect(await mia("shipment delivery recalled Soft")).toContain("DN-1");
   },

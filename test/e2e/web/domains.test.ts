@@ -52,8 +52,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
   expect(await fromServer("records/rate-cards")).toMatch(DISABLED);
 
   const page = await openBrowser(devnet.url, "/", "mia");
-  await page.getByRole("link", { name: "Find a part" }).waitFor();
-  await checkLayout(page, "factory start");
+  await page.waitForURL("**/home");
   const file = scratchFile("spacer.step", "spacer");
   await devnet.run(`design create ${file} --title Spacer --price 1 --policy open --as ada`);
   await goTo(page, "/upload");
@@ -69,7 +68,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
   await day.getByText("Correct").click();
   await page.getByRole("link", { name: "Count the stock" }).waitFor();
   await menu.getByRole("link", { name: "Tasks" }).click();
-  await page.getByRole("link", { name: "Open a recall" }).waitFor();
+  await page.getByRole("link", { name: "Recall affected goods" }).waitFor();
   expect(await page.locator("main .items a").count()).toBeLessThanOrEqual(25);
   await checkLayout(page, "factory tasks");
   await page.getByLabel("Search tasks").fill("publish");

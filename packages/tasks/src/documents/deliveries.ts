@@ -33,7 +33,8 @@ async function contentsFor(client: TaskClient, partners: PartnerList, rows: read
     formatMeasurement(it.quantity - it.returned, it.unit),
   ]);
   return {
-    number,
+    // Different names can give the same file name, so the number stays.
+    customer: `${name.replaceAll(/[^\p{L}\d]+/gu, "-")}-${number}`,
     parties: { From: [await participantName(client, note.sender)], To: [name, ...contact.split("\n")] },
     tables: [{ columns, rows: cells }],
     notes: [
@@ -71,11 +72,11 @@ export async function recallNotices(
   const partners = await PartnerList.read(client);
   const notices: PrintedDocument[] = [];
   for (const own of Map.groupBy(rows, (it) => bytesToKey(it.partner)).values()) {
-    const { number, ...contents } = await contentsFor(client, partners, own);
+    const { customer, ...contents } = await contentsFor(client, partners, own);
     notices.push({
       ...contents,
       title: "Recall notice",
-      fileName: `recall-${shortId("rcll", recall)}-partner-${number}.pdf`,
+      fileName: `recall-${shortId("rcll", recall)}-${customer}.pdf`,
       facts: { Reason: record.reason, Opened: timeToText(record.openedAt) },
     });
   }

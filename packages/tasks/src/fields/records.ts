@@ -42,6 +42,7 @@ export interface RecordOptions<Kind extends IdKind, V> {
   readonly label?: string;
   readonly hint?: string;
   readonly prefersDesigns?: boolean;
+  readonly isWholeBatch?: boolean | undefined;
   /** Whether the viewer can use this record. It chooses among records with one name, and decides which buttons appear. */
   readonly where?: (record: V, viewer: Viewer, id: Id<Kind>) => boolean | Promise<boolean>;
   /** The default is the short id. */
@@ -67,7 +68,13 @@ export function record<Kind extends IdKind, V>(
     find = (text, { client }, fits) => resolve(client, entity, text, { where: fits }),
   } = options;
   return parsed<Id<Kind>>(label, hint, {
-    control: { kind: "record", entity, fits: where, prefersDesigns: options.prefersDesigns },
+    control: {
+      kind: "record",
+      entity,
+      fits: where,
+      prefersDesigns: options.prefersDesigns,
+      isWholeBatch: options.isWholeBatch,
+    },
     argument: noun,
     parse: (text, context) =>
       lookUpId(context, kind, text, async () => {

@@ -30,7 +30,7 @@ export const DAILY_TASKS: readonly TaskGroup<string>[] = [
       "shipment.reverse",
     ],
   },
-  { title: "Recall", audience: FACTORY, tasks: ["service.recall.create", "production.lot.quarantine"] },
+  { title: "Recall", audience: FACTORY, tasks: ["service.recall.affected", "service.recall.quarantine"] },
 ];
 
 /** A user with many roles sees only the first of these, so the tasks that anyone can run come last. */

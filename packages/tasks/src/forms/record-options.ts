@@ -10,13 +10,29 @@ import {
   searchRecords,
 } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
-import { entityOfId, entityOfKind, partLabel, quantityText, shortIdText } from "@touchmark/client/text";
-import { type IdKind, idToText, MILLISECOND, toId } from "@touchmark/core";
-import { designs, designVersions, hasRole, participants, type Role } from "@touchmark/state";
+import {
+  decimalQuantity,
+  entityOfId,
+  entityOfKind,
+  partLabel,
+  quantityText,
+  shortIdText,
+} from "@touchmark/client/text";
+import { type IdKind, idToText, MILLISECOND, must, toId } from "@touchmark/core";
+import {
+  designs,
+  designVersions,
+  hasRole,
+  lots,
+  participants,
+  type Role,
+  unitOfVersion,
+} from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
 import { MEMBER_SUFFIX } from "../files/partner-field.ts";
 import { OUTSIDE_SUFFIX, PartnerList } from "../files/partner-list.ts";
-import { reportedBatchesOf } from "../production/whole-batch.ts";
+import { totalsOf } from "../production/lists.ts";
+import { readWholeBatch, reportedBatchesOf } from "../production/whole-batch.ts";
 import { candidates, kindOf, participantName } from "../records/names.ts";
 import { findPart } from "../records/part-lookup.ts";
 import { namedLots, namedUnits } from "../records/production-names.ts";
@@ -26,6 +42,7 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { ControlOption, RecordControl } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { dealFacts } from "../views/inbox-text.ts";
 import { recordTitle } from "../views/record-text.ts";
 import { bestMatches, exactFirst, isExactName } from "./matching.ts";
@@ -53,12 +70,12 @@ function optionOf({ id, name, title, status, createdAt }: Row, facts: readonly s
   const label = name || title || shortIdText(id);
   const day = createdAt && DAY_FORMAT.format(Number(createdAt / MILLISECOND));
   const details = [title !== label && title, ...facts, status?.toLowerCase().replaceAll("_", " "), day];
-  return { value: id, label, facts, detail: details.filter(Boolean).join(" · ") };
+  return { value: id, label, facts, detail: [...new Set(details)].filter(Boolean).join(" · ") };
 }
 
 /** What is left of a lot, and the money and other party of a record. A rival can copy a title, but not its owner's name. */
 async function factsOf(client: TaskClient, kind: string, record: unknown): Promise<readonly string[]> {
-  const { terms, design: designId } = Object(record);
+  const { terms, part, design: designId } = Object(record);
   const design =
     designId instanceof Uint8Array
       ? await client.get(designs, toId("dsgn", designId)).catch(ignoreDenial)
@@ -67,9 +84,27 @@ async function factsOf(client: TaskClient, kind: string, record: unknown): Promi
   const [{ left, unit }, { isMe }] = [fields, await viewerOf(client)];
   const deal = dealOf(kind, fields, isMe, await client.businessTime());
   return [
+    part?.name || undefined,
     typeof left === "number" && typeof unit === "string" ? quantityText(left, unit) : undefined,
     ...(await dealFacts(client, deal)),
   ].filter((it) => it !== undefined);
+}
+
+/** A lot with the stock of its whole batch, which is absent if the node lists only some of it. */
+async function asWholeBatch(client: TaskClient, id: Uint8Array, lot: unknown): Promise<unknown> {
+  const batch = await readWholeBatch(client, await client.me(), toId("lot", id));
+  const left = batch?.isComplete ? totalsOf(batch.stock.map((it) => it.record)).left : undefined;
+  return { ...Object(lot), left };
+}
+
+/** The unit in which people enter a quantity of the lot or part with this id. */
+export async function usualUnitOf(client: TaskClient, text: string): Promise<string | undefined> {
+  const named = entityOfId(text);
+  const lot = named?.kind === "lot" ? await getIfReadable(client, lots, toId("lot", named.id)) : undefined;
+  const part =
+    named?.kind === "vers" ? await getIfReadable(client, designVersions, toId("vers", named.id)) : undefined;
+  const unit = part ? unitOfVersion(part) : lot?.unit;
+  return unit && decimalQuantity(0, unit).unit;
 }
 
 /** The search leaves out the parts that other companies have shared with the caller. */
@@ -119,7 +154,7 @@ async function findRows(
 /** The records that match the text and fit the field. The caller's own come first. */
 export async function recordOptions(
   client: TaskClient,
-  { entity, fits, prefersDesigns }: RecordControl,
+  { entity, fits, prefersDesigns, isWholeBatch, otherOptions }: RecordControl,
   text: string,
 ): Promise<readonly PickerOption[]> {
   if (entity.idKind === undefined) return [];
@@ -132,30 +167,43 @@ export async function recordOptions(
     const record = id && (await client.get(entity, id));
     if (!id || !record || !(await fits(record, viewer, id))) return undefined;
     const name = row.name ?? row.title ?? (await recordTitle(client, row.id));
-    return optionOf({ ...row, name }, await factsOf(client, entity.idKind ?? "", record));
+    return { ...row, name, key: id, proven: record };
   };
-  const options: PickerOption[] = [];
+  let fitting: readonly NonNullable<Awaited<ReturnType<typeof offer>>>[] = [];
   for (const batch of batchesOf(rows, OPTIONS_MAX)) {
     const offered = await Promise.all(batch.map((it) => offer(it).catch(ignoreDenial)));
-    options.push(...offered.filter((it) => it !== undefined));
-    if (options.length >= OPTIONS_MAX) break;
+    fitting = [...fitting, ...offered.filter((it) => it !== undefined)];
+    if (isWholeBatch) fitting = await oneLotPerBatch(client, fitting);
+    if (fitting.length >= OPTIONS_MAX) break;
   }
+  const options = await Promise.all(
+    fitting.map(async (it) => {
+      const record = isWholeBatch ? await asWholeBatch(client, it.key, it.proven) : it.proven;
+      return optionOf(it, (await factsOf(client, entity.idKind ?? "", record).catch(ignoreDenial)) ?? []);
+    }),
+  );
   const warnings = await readWarnings(
     client.api,
     options.map((it) => it.value),
   );
-  return options.map((it) => {
+  const records = options.map((it) => {
     const labels = new Set(warningsOf(warnings, [it.value]).map(({ kind }) => WARNING_LABELS[kind]));
     return { ...it, detail: [...labels, it.detail].filter(Boolean).join(" · ") };
   });
+  return [...records, ...((await otherOptions?.(client, text)) ?? []).slice(0, OPTIONS_MAX)];
 }
 
 /** Proven. For example "Invoice for Wheel hub · 12.50 EUR · creditor mia". */
-export async function recordCaption(client: TaskClient, text: string): Promise<string | undefined> {
+export async function recordCaption(
+  client: TaskClient,
+  text: string,
+  control?: RecordControl,
+): Promise<string | undefined> {
   const named = entityOfId(text);
   const record = named && (await client.get(named.entity, named.id).catch(ignoreDenial));
   if (!named || !record) return undefined;
-  return [await recordTitle(client, text), ...(await factsOf(client, named.kind, record))]
+  const shown = control?.isWholeBatch ? await asWholeBatch(client, named.id, record) : record;
+  return [await recordTitle(client, text), ...(await factsOf(client, named.kind, shown))]
     .filter(Boolean)
     .join(" · ");
 }
@@ -238,7 +286,7 @@ export async function searchOptions(client: TaskClient, text: string): Promise<r
 }
 
 /** A batch's page lists its other lots. */
-async function oneLotPerBatch(client: TaskClient, rows: readonly Row[]): Promise<readonly Row[]> {
+async function oneLotPerBatch<T extends Row>(client: TaskClient, rows: readonly T[]): Promise<readonly T[]> {
   const ids = rows.flatMap(({ id }) => {
     const found = entityOfId(id);
     return found?.kind === "lot" ? [toId("lot", found.id)] : [];
@@ -246,7 +294,7 @@ async function oneLotPerBatch(client: TaskClient, rows: readonly Row[]): Promise
   const keys = ids.length > 1 ? await reportedBatchesOf(client, ids) : [];
   const batches = new Map(ids.map((it, at) => [idToText("lot", it), keys[at]]));
   const groups = Map.groupBy(rows, (it) => batches.get(it.id) ?? it.id).values();
-  return Array.from(groups, (all) => all.find((it) => it.status !== "EXHAUSTED") ?? all.slice(0, 1)).flat();
+  return Array.from(groups, (all) => all.find((it) => it.status !== "EXHAUSTED") ?? must(all[0], "a row"));
 }
 
 /** The kinds of record, other than parts, that people know by a number. */

@@ -4,6 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type ApprovalRequest, approvalRequests, type Op, orders } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { withBatchCounts } from "../operations/counts.ts";
 import { describeOperations, joinLines, operationsOf } from "../operations/describe.ts";
 import { unlessUnreadable } from "../operations/subjects.ts";
 import { purchasingLines } from "../purchasing/approval-lines.ts";
@@ -41,7 +42,7 @@ async function clientFor(client: TaskClient, company: Id<"acct">): Promise<TaskC
 export async function describeApproval(reader: TaskClient, request: ApprovalRequest): Promise<Summary> {
   const { company, requester, cost } = request;
   const [client, ops] = [await clientFor(reader, company), operationsOf(request) ?? []];
-  const steps = await describeOperations(client, ops, { checksMarks: true });
+  const steps = await describeOperations(client, await withBatchCounts(client, ops), { checksMarks: true });
   const [first, ...others] = steps;
   const unknown = [{ label: "Outcome", value: "Cannot be shown" }];
   const outcomes = await Promise.all(

@@ -7,8 +7,9 @@ import { readPackingList } from "../purchasing/packing-list.ts";
 import { WITH_VAT } from "../purchasing/prices.ts";
 import { readableLines } from "../purchasing/purchase-page.ts";
 import type { Summary, SummaryLine, TaskClient } from "../runtime/client.ts";
+import { withBatchCounts } from "./counts.ts";
 import { type FieldLine, type FieldOptions, FieldWriter } from "./fields.ts";
-import { idsIn, itemGoods, scopeOf } from "./scope.ts";
+import { idsIn, itemGoods, scopeOf, unitOf } from "./scope.ts";
 import { quoted, Subjects, unlessUnreadable, withBatch } from "./subjects.ts";
 import { acceptedItems, expiryWarnings, markWarnings } from "./warnings.ts";
 
@@ -123,6 +124,11 @@ async function linesOf(subjects: Subjects, writer: FieldWriter, op: Op): Promise
     return [...(await writer.lines(scope)), { name: "total", label: `total ${WITH_VAT}`, value: total }];
   }
   const fields = await writer.lines(scopeFor(op));
+  if (op.kind === "lot.count" && op.quantity !== op.recorded) {
+    const size = writer.quantity(Math.abs(op.quantity - op.recorded), await unitOf(subjects, scopeFor(op)));
+    const value = `${size} ${op.quantity < op.recorded ? "less" : "more"}`;
+    return [...fields, { name: "difference", label: "difference", value }];
+  }
   if (op.kind !== "shipment.receive") return fields;
   const received = await unlessUnreadable(receivedLines(subjects, writer, op));
   writer.hasGaps ||= received === undefined;
@@ -225,7 +231,7 @@ export async function completeSummaries(
   if (ops[0]?.kind === "approval.approve") return summaries;
   const [last, isRequest] = [summaries.at(-1), all.length > ops.length];
   const [added, warnings]: [Summary[], string[]] = [[], [...(last?.warnings ?? [])]];
-  for (const op of isRequest ? all.slice(ops.length) : ops) {
+  for (const op of await withBatchCounts(client, isRequest ? all.slice(ops.length) : ops)) {
     const expired = await expiryWarnings(subjects, op);
     warnings.push(...expired);
     if (!isRequest && expired.length === 0 && (last === undefined || !handlesGoods(op))) continue;

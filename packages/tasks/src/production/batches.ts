@@ -20,6 +20,7 @@ import {
   designVersions,
   type Job,
   LOT_REFERENCE_BYTES_MAX,
+  type LotQuantities,
   lotReferences,
   lots,
   programmes,
@@ -152,6 +153,17 @@ export function consumptionOfBatch(client: TaskClient, job: Job, output: number,
   return lotsToConsume(client, job.version, output, reserved, used);
 }
 
+async function confirmBatch(
+  client: TaskClient,
+  part: Id<"vers">,
+  output: BatchOutput,
+  consumed: LotQuantities,
+) {
+  const made = formatMeasurement(output.quantity, unitOfVersion(await client.require(designVersions, part)));
+  const title = `Make ${made} of ${await versionTitle(client, part)}, batch ${output.number}, from this stock`;
+  await confirmRemoval(client, title, consumed);
+}
+
 async function produceOps(
   client: TaskClient,
   run: Run,
@@ -173,7 +185,7 @@ async function produceOps(
   const consumed =
     (await exactConsumption(client, input, job)) ??
     (await consumptionOfBatch(client, job, output.quantity + output.scrap, input.used));
-  await confirmRemoval(client, `Consume stock for batch ${input.batchNumber}`, consumed);
+  await confirmBatch(client, input.part, output, consumed);
   await recordMissingSteps(client, run, id);
   const closes = job.made + output.quantity === job.quantity && !(await actingMachine(client));
   const { scrap, deviation, ...batch } = output;
@@ -194,7 +206,7 @@ async function declareOp(client: TaskClient, run: Run, input: BatchInput, output
   const { part: version, passport } = input;
   const consumed = await declaredConsumption(client, input, output.quantity + output.scrap);
   const acknowledged = await acknowledgeLots(client, consumed, input.acknowledgeWarnings);
-  await confirmRemoval(client, `Consume stock for batch ${input.batchNumber}`, consumed);
+  await confirmBatch(client, input.part, output, consumed);
   const terms = await agreeTerms(client, run, version, output.quantity);
   return op("job.declare", {
     output: { kind: "batch", ...terms, ...output },
@@ -220,7 +232,7 @@ export const createBatch = task({
   async execute(client, input, run) {
     const { part: version, batchNumber: number, programme, job, shelfLife, deviation } = input;
     const { unit, ...goods } = await prepareGoods(client, run, input);
-    const receipt = await run.submit("batch", async () => {
+    const receipt = await run.submitOnly(async () => {
       const previous = await getIfReadable(client, batchNumbers, {
         maker: await client.me(),
         version,

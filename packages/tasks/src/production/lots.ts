@@ -360,7 +360,7 @@ export const writeOffLot = task({
 
 /** Pass its value to `heldLots`, with the same condition. */
 function wholeBatchField(applies: (lot: Lot) => boolean) {
-  return lotOrBatchField(applies, { batchesOf: reportedBatchesOf }).positional();
+  return lotOrBatchField(applies, { batchesOf: reportedBatchesOf, isWholeBatch: true }).positional();
 }
 
 /** The lots of the batch to which the action applies. If there are none, it is the named lot, so that a refusal can say why. */

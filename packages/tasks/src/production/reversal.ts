@@ -1,6 +1,6 @@
 /** Reversing a batch or an import that was recorded wrongly. */
 import { InputError, op } from "@touchmark/client";
-import { formatMeasurement, measurementIn, quantityIn, shortId } from "@touchmark/client/text";
+import { formatMeasurement, measurementIn, quantityIn } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
 import {
   batchDetails,
@@ -28,6 +28,7 @@ import {
   allocate,
   coveredInputs,
   coveredLots,
+  goodsLabel,
   lotOrBatchField,
   namedLot,
   recordedLotField,
@@ -58,8 +59,8 @@ const FIELDS = {
   lot: lotOrBatchField(isReversible, { batchesOf: deliveriesOf }).positional(),
   reason: correctionReasonField,
   quantity: measurementField(
-    "Quantity",
-    "Leave it out for all that is in stock. 0 only returns inputs",
+    "Quantity to remove",
+    "If you recorded 50 instead of 45, enter 5. Leave it out for all that is in stock. 0 only returns inputs",
   ).optional(),
   serials: serialsField("The pieces to reverse. Leave it out for the lowest").optional(),
   returned: wantedField(
@@ -87,8 +88,8 @@ async function readInputs(client: TaskClient, batch: Id<"lot">): Promise<Readonl
     const input = await client.get(batchInputs, { batch, lot });
     const material = input && (await client.get(publicLots, lot));
     if (input === undefined || material === undefined) continue;
-    const ownBatch = (await getIfReadable(client, lots, lot))?.batch;
-    const name = (ownBatch && (await client.get(batches, ownBatch))?.number) || material.class;
+    const own = await getIfReadable(client, lots, lot);
+    const name = own ? await goodsLabel(client, lot, own) : material.class;
     inputs.set(idToText("lot", lot), { lot, quantity: input.quantity, unit: material.unit, name });
   }
   return inputs;
@@ -145,10 +146,10 @@ async function planReturns(client: TaskClient, input: Input, batch: Id<"lot">, p
       : sharesOf(consumed, portions, remaining);
     for (const [at, share] of shares.entries()) if (share > 0) returned[at]?.push({ lot, quantity: share });
     const quantity = shares.reduce((sum: number, it) => sum + it, 0);
-    const value = `${formatMeasurement(quantity, unit)} of ${formatMeasurement(consumed, unit)}, from ${shortId("lot", lot)}`;
-    lines.push({ label: `${name} returns`, value });
+    const value = `${formatMeasurement(quantity, unit)} back in stock, of ${formatMeasurement(consumed, unit)} used`;
+    lines.push({ label: name, value });
   }
-  return { returned, lines };
+  return { returned, lines, remaining };
 }
 
 /** A batch number covers all lots of its delivery or production run, oldest first. */
@@ -168,8 +169,8 @@ async function reversedPortions(client: TaskClient, input: Input, named: Lot): P
 export const reverseBatch = task({
   name: "production.batch.reverse",
   operations: ["batch.reverse"],
-  title: "Reverse a batch",
-  summary: "Reverse a wrong batch or import, and return its inputs to stock",
+  title: "Reduce or reverse a batch",
+  summary: "Lower the quantity that you made or received, or undo it all. Its inputs return to stock",
   details:
     "The goods must be unused, and never have had another owner. Staff need an approval if the reversal writes anything off.",
   examples: ['LOT-2040 --reason "Recorded twice" --as mia'],
@@ -177,7 +178,7 @@ export const reverseBatch = task({
   corrects: ["batch.made"],
   async execute(client, input, run) {
     const [lot, { reason }] = [namedLot(input.lot), input];
-    const receipt = await run.submit("reverse", async () => {
+    const receipt = await run.submitOnly(async () => {
       const record = await client.require(lots, lot);
       const { batch, unit } = record;
       if (batch === undefined || (await getIfReadable(client, lots, batch)) === undefined)
@@ -190,11 +191,17 @@ export const reverseBatch = task({
         );
       const portions = withinOneStep(await reversedPortions(client, input, record));
       const quantity = totalOf(portions);
-      const { returned, lines } = await planReturns(client, input, batch, portions);
+      const { returned, lines, remaining } = await planReturns(client, input, batch, portions);
       const product = record.version && (await client.get(designVersions, record.version));
       await client.confirm({
-        title: `Reverse batch ${(await client.get(batches, batch))?.number || "without a number"}`,
-        lines: [{ label: "Leaves your stock", value: formatMeasurement(quantity, unit) }, ...lines],
+        title: `Reverse ${formatMeasurement(quantity, unit)} of ${await goodsLabel(client, lot, record)}`,
+        lines: [
+          {
+            label: "Corrected quantity",
+            value: `${formatMeasurement(Math.max(0, remaining - quantity), unit)} instead of ${formatMeasurement(remaining, unit)}`,
+          },
+          ...lines,
+        ],
         notes: [
           "Labels of reversed pieces become invalid.",
           ...(product?.part ? [] : ["Royalties and licence quota do not return."]),
@@ -212,7 +219,7 @@ export const reverseBatch = task({
     };
   },
   report: ({ result }) =>
-    `Reversed ${result.reversed}.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
+    `Reversed ${result.reversed}.${result.lots.length > 0 ? " The inputs are in stock again." : ""}`,
   output: (out) => ({
     lot: out.id("Reversed lot", "lot", (it) => namedLot(it.input.lot)),
     returnedLots: out.ids("Returned lots", "lot", (it) => it.result.lots),

@@ -32,6 +32,7 @@ import { field } from "../fields/field.ts";
 import type { Wanted } from "../fields/production.ts";
 import type { RecordOptions } from "../fields/records.ts";
 import { ofSameBatch } from "../records/batch-identity.ts";
+import { versionTitle } from "../records/design-metadata.ts";
 import { type Found, isIdPrefix, type Preference, preferring, resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { findMine } from "../records/related.ts";
@@ -46,9 +47,12 @@ type LotTest = (lot: Lot, id: Id<"lot">, client: TaskClient) => boolean | Promis
 
 type LotCondition = NonNullable<RecordOptions<"lot", Lot>["where"]>;
 
+type StockOptions = Preference<"lot", Lot> & Pick<RecordOptions<"lot", Lot>, "isWholeBatch">;
+
 /** A batch number is not ambiguous here, because the task looks up the batch's other lots. */
-export function batchStockField(applies: LotTest, preference: Preference<"lot", Lot> = {}) {
+export function batchStockField(applies: LotTest, { isWholeBatch, ...preference }: StockOptions = {}) {
   return field.record(lots, {
+    isWholeBatch,
     hint: "The batch number, the material or the lot's id",
     where: (it, { isMe, client }, id) => isMe(it.owner) && applies(it, id, client),
     find: (text, { client }, where) => resolve(client, lots, text, { where, ...preference }),
@@ -76,7 +80,7 @@ export function recordedLotField(
 export type LotOrBatch = Id<"lot"> | Omit<Wanted<"lot">, "quantity">;
 
 /** Pass its value to `coveredLots`, with the same condition. */
-export function lotOrBatchField(applies: LotTest, preference?: Preference<"lot", Lot>) {
+export function lotOrBatchField(applies: LotTest, preference?: StockOptions) {
   const { kind, options } = batchStockField(applies, preference);
   return new Field<LotOrBatch>(
     {
@@ -343,6 +347,13 @@ export async function lotLabel(client: TaskClient, id: Id<"lot">, lot: Lot): Pro
   return `${(await batchNumberOf(client, lot)) || lot.class} (${shortId("lot", id)})`;
 }
 
+/** For example "BRASS, batch H-1". Only its id identifies a lot without a batch number. */
+export async function goodsLabel(client: TaskClient, id: Id<"lot">, lot: Lot): Promise<string> {
+  const number = await batchNumberOf(client, lot);
+  const name = lot.version ? await versionTitle(client, lot.version) : lot.class;
+  return number ? `${name}, batch ${number}` : `${name} (${shortId("lot", id)})`;
+}
+
 /** Call it in the step that consumes or writes off the portions. */
 export async function confirmRemoval(
   client: TaskClient,
@@ -353,7 +364,7 @@ export async function confirmRemoval(
   for (const { lot: id, quantity } of portions) {
     const lot = await client.require(lots, id);
     const value = `${formatMeasurement(quantity, lot.unit)} of ${formatMeasurement(lot.left, lot.unit)}${isOpenLot(lot) ? "" : `, ${lot.status.toLowerCase()}`}`;
-    lines.push({ label: await lotLabel(client, id, lot), value });
+    lines.push({ label: await goodsLabel(client, id, lot), value });
   }
   if (lines.length > 0) await client.confirm({ title, lines });
 }

@@ -25,6 +25,7 @@ import { correctionReasonField, measurementField } from "../fields/production.ts
 import { task } from "../reads/task.ts";
 import { ofSameBatch } from "../records/batch-identity.ts";
 import type { Found } from "../records/names.ts";
+import { STEP_OPS_MAX } from "../runtime/batches.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -40,6 +41,7 @@ import {
   batchStockField,
   coveredLots,
   findOwnLots,
+  goodsLabel,
   lotLabel,
   lotOrBatchField,
   namedLot,
@@ -144,6 +146,7 @@ const COUNT_FIELDS = {
     async (it, lot, client) =>
       COUNTABLE.includes(it.status) &&
       (it.left > 0 || !(await getIfReadable(client, deliveredLots, { company: it.owner, lot }))),
+    { isWholeBatch: true },
   ).positional(),
   quantity: measurementField(
     "Quantity",
@@ -155,10 +158,12 @@ const COUNT_FIELDS = {
       "Only this lot",
       "Leave out your other lots of the batch, but not the stock that was restored or found from this one",
     )
-    .flag("single-lot"),
+    .flag("single-lot")
+    .under("Details"),
   excludesSurplus: field
     .flag("Without earlier surplus", "Count only this lot, and leave out its restored or found stock too")
-    .flag("without-surplus"),
+    .flag("without-surplus")
+    .under("Details"),
 };
 
 /** CO-16: the batch number of the stock that is found when a batch is counted. */
@@ -233,12 +238,11 @@ async function surplusesAfter(client: TaskClient, { id, record }: OwnLot, restor
   return count + restored.filter((it) => equalBytes(surplusKeyOf(it.id, it.record).lot, key.lot)).length;
 }
 
-function describeCount({ left, unit }: Lot, change: number, found: number): string {
-  const terms = { "written off": -change, restored: change, found };
-  const changes = Object.entries(terms).flatMap(([name, it]) =>
-    it > 0 ? `${formatMeasurement(it, unit)} ${name}` : [],
+function countLines(unit: string, recorded: number, counted: number, found: number): readonly SummaryLine[] {
+  const changes = { "Written off": recorded - counted, Restored: counted - found - recorded, Found: found };
+  return [["On record", recorded] as const, ...Object.entries(changes).filter(([, it]) => it > 0)].map(
+    ([label, it]) => ({ label, value: formatMeasurement(it, unit) }),
   );
-  return [`${formatMeasurement(left, unit)} recorded`, ...changes].join(", ");
 }
 
 /** Found stock counts as made, and a buyer may not make its supplier's part. */
@@ -261,20 +265,17 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
   const findOthers = input.isSingleLot ? surplusLotsOf : otherLotsOnShelf;
   const shelf = [...(input.excludesSurplus ? [] : await findOthers(client, named)), named];
   const counted = measurementIn(input.quantity, unit) === 0 ? 0 : quantityIn(input.quantity, unit);
-  let difference = counted - shelf.reduce((sum, it) => sum + it.record.left, 0);
+  const recorded = shelf.reduce((sum, it) => sum + it.record.left, 0);
+  let difference = counted - recorded;
   const ops: Op[] = [];
   const restored: OwnLot[] = [];
-  const lines: SummaryLine[] = [];
   for (const it of shelf) {
     const { left, reserved } = it.record;
     const change = Math.max(reserved - left, Math.min(difference, await restorableOf(client, it)));
     difference -= change;
     const found = it === named ? Math.max(0, difference) : 0;
-    lines.push({
-      label: await lotLabel(client, it.id, it.record),
-      value: describeCount(it.record, change, found),
-    });
-    if (change === 0 && it !== named) continue;
+    // An approver sees only the operations, so they include the unchanged lots if one step can hold them all.
+    if (change === 0 && it !== named && (left === 0 || shelf.length > STEP_OPS_MAX)) continue;
     const stock = found > 0 ? await foundStockOf(client, it.record) : undefined;
     const terms = stock && (await agreeFoundTerms(client, run, stock.version, found));
     ops.push(
@@ -298,8 +299,8 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
       "LOT_RESERVED",
     );
   await client.confirm({
-    title: `Record a count of ${formatMeasurement(counted, unit)}`,
-    lines,
+    title: `Count ${formatMeasurement(counted, unit)} of ${await goodsLabel(client, named.id, named.record)}`,
+    lines: countLines(unit, recorded, counted, difference),
     notes: difference > 0 ? ["Found stock is a new lot, without certificates or serial numbers."] : [],
   });
   return ops;
@@ -316,7 +317,7 @@ export const countLot = task({
   input: COUNT_FIELDS,
   corrects: ["lot.counted"],
   async execute(client, input, run): Promise<{ readonly newLots: readonly Id<"lot">[] }> {
-    const receipt = await run.submit("count", () => planCount(client, run, input));
+    const receipt = await run.submitOnly(() => planCount(client, run, input));
     return {
       newLots: [...receipt.eventsOf("lot.restored"), ...receipt.eventsOf("lot.found")].map((it) => it.into),
     };

@@ -32,7 +32,7 @@ import { describePartner, partnerNamed } from "../files/partner-list.ts";
 import { hasWarningBesidesReturn } from "../production/lot-recalls.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
-import { resolveBatchLabel } from "../records/production-names.ts";
+import { findOutsideDelivery, resolveBatchLabel } from "../records/production-names.ts";
 import { warningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -74,7 +74,11 @@ export async function despatchOutside(client: TaskClient, run: Run, to: string, 
     throw new InputError("a subcontracted step has no customer's order", "Give only one of them.");
   const customerOrder = subcontract === undefined ? input.customerOrder : SUBCONTRACT_PREFIX + subcontract;
   await run.submitOnly(async () => {
-    if (await getIfReadable(client, shipmentReferences, { sender: await client.me(), reference }))
+    const key = { sender: await client.me(), reference };
+    if (
+      (await getIfReadable(client, shipmentReferences, key)) ??
+      (await findOutsideDelivery(client, reference))
+    )
       throw referenceUsedError(reference);
     const { items: picked, goods } = await pickGoods(client, input, undefined);
     const items = picked.flatMap((it) =>
@@ -112,11 +116,15 @@ export async function despatchOutside(client: TaskClient, run: Run, to: string, 
   return await linkOf(client, reference);
 }
 
+function newReferenceAdvice(reference: string): string {
+  return `${reference} stays in the history, so another despatch needs a new reference, such as ${reference}-A.`;
+}
+
 /** The ledger keeps the references of members' shipments apart, but a reference must name one despatch. */
 export function referenceUsedError(reference: string): InputError {
   return new InputError(
     `you have already despatched ${reference}`,
-    "Use another reference.",
+    newReferenceAdvice(reference),
     "REFERENCE_USED",
   );
 }
@@ -237,6 +245,7 @@ async function buildReturn(client: TaskClient, { note, partner }: OutsideDeliver
     notes: [
       ...(input.isReversal || step ? [] : ["The goods enter quarantine."]),
       "Later customers see that the goods left the network and came back.",
+      ...(input.isReversal ? [newReferenceAdvice(note.reference)] : []),
     ],
   });
   return op("delivery.takeBack", { items: rows.map((it) => it.goods), reason });

@@ -3,7 +3,7 @@
 import type { Period } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { deliveryUrl, subcontractOf } from "@touchmark/client/light";
-import { bytesToKey, type Id, idToText, must } from "@touchmark/core";
+import { bytesToKey, type Id, idToText, must, Quantity } from "@touchmark/core";
 import {
   batches,
   type DeliveryItem,
@@ -26,6 +26,8 @@ import { checkedWarningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 
 const DELIVERIES_READ_MAX = 100_000;
+/** A user types the whole reference of an older delivery. */
+const DELIVERIES_OFFERED_MAX = 100;
 const MARKS_PENDING = "The ledger is still copying warnings to some deliveries. Check again shortly.";
 const RECALL_MAY_WAIT =
   "This list may be incomplete: some other deliveries have so many warnings that this recall may be waiting behind them. Trace the recalled goods to find those customers.";
@@ -64,6 +66,19 @@ export async function latestDeliveries(
   };
 }
 
+/** For a picker: the latest deliveries that match the text, and whose goods are still outside. */
+export async function deliveryOptions(client: TaskClient, text: string) {
+  const { deliveries } = await latestDeliveries(client, DELIVERIES_OFFERED_MAX);
+  const partners = await PartnerList.read(client);
+  return deliveries
+    .filter(({ note }) => note.items.some((it) => quantityOutside(it) > 0))
+    .map(({ note, partner }) => ({
+      value: note.reference,
+      label: `${note.reference} to ${partners.describe(partner)}`,
+    }))
+    .filter((it) => it.label.toLowerCase().includes(text.trim().toLowerCase()));
+}
+
 export async function nameItem(client: TaskClient, item: DeliveryItem) {
   const { version, batch, lot } = item;
   return {
@@ -73,7 +88,21 @@ export async function nameItem(client: TaskClient, item: DeliveryItem) {
   };
 }
 
-/** One row for each item that passes `where`. */
+/** Adds up the items of each batch, under its first lot. */
+function byBatch(items: readonly DeliveryItem[]): readonly DeliveryItem[] {
+  return Array.from(Map.groupBy(items, (it) => bytesToKey(it.batch ?? it.lot)).values(), (all) => {
+    const sum = (name: "quantity" | "returned" | "offered") =>
+      Quantity.of(all.reduce((total, it) => total + it[name], 0));
+    return {
+      ...must(all[0], "an item"),
+      quantity: sum("quantity"),
+      returned: sum("returned"),
+      offered: sum("offered"),
+    };
+  });
+}
+
+/** One row for each delivery and batch, with the items that pass `where`. */
 export async function deliveryRows(
   client: TaskClient,
   deliveries: readonly OutsideDelivery[],
@@ -89,7 +118,7 @@ export async function deliveryRows(
       isNameLocked: partners.isLocked,
       contact: partners.get(partner)?.contact,
     };
-    for (const item of note.items.filter(where))
+    for (const item of byBatch(note.items.filter(where)))
       rows.push({
         ...(await nameItem(client, item)),
         ...customer,

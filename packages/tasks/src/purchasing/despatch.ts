@@ -91,7 +91,7 @@ const FIELDS = {
   }).optional(),
   parts: wantedField(
     "Parts",
-    "For example PIN-8=500. Leave out all goods to fill the order from stock",
+    "For example PIN-8=500. Add each part that you send, unless you fill a member's whole order",
     partField(),
   ).structured(PART_QUANTITY),
   customerOrder: field
@@ -355,7 +355,7 @@ export const despatchShipment = task({
   }),
   output: (out) => ({
     shipment: out.optional.id("Shipment", "ship", (it) => it.result.id),
-    link: out.optional.text("Link", (it) => it.result.link),
+    link: out.optional.text("Receiver's link", (it) => it.result.link),
     palletCount: out.optional.integer("Pallets", (it) => it.result.ssccs.length || undefined).only("text"),
     pallets: out.texts("Pallets", (it) => it.result.ssccs).only("json"),
   }),

@@ -48,7 +48,7 @@ export async function buildOrderReceipt(client: TaskClient, purchase: Id<"pord">
   const arrivals = await arrivalsOf(client, expected, delivery.lines);
   if (arrivals.length === 0)
     throw new InputError(`these goods of ${order.reference} have all been received`, "", "WRONG_STATUS");
-  const notes: string[] = [];
+  const notes = delivery.deliveryNote ? [`Delivery note: ${delivery.deliveryNote}.`] : [];
   for (const it of expected) {
     const [ordered, arrived] = [must(order.lines[it.line], "the line"), arrivedOn(it, arrivals)];
     if (ordered.received + arrived > maxDelivery(ordered))

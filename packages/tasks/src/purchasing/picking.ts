@@ -176,12 +176,15 @@ class Picker {
     const isOf = ({ version }: Lot, id: Id<"vers">) =>
       version !== undefined && versions.get(id)?.some((it) => equalBytes(it, version)) === true;
     const found = await findOpenLots(client, (it) => parts.some(({ id }) => isOf(it, id)));
-    const usable = found.toSorted(
-      (a, b) => byExpiryThenAge(a.record, b.record) || Number(a.record.registeredAt - b.record.registeredAt),
-    );
     for (const { id, quantity } of parts) {
       const unit = unitOfVersion(await client.require(designVersions, id));
       let missing = quantity ? quantityIn(quantity, unit) : Number.POSITIVE_INFINITY;
+      // Among equally old goods, a lot of the right size needs no split. It is often that of a reversed despatch.
+      const fits = (it: Lot) => Number(it.left === missing);
+      const usable = found.toSorted(
+        ({ record: a }, { record: b }) =>
+          byExpiryThenAge(a, b) || fits(b) - fits(a) || Number(a.registeredAt - b.registeredAt),
+      );
       for (const lot of usable) {
         if (missing === 0 || !isOf(lot.record, id) || lot.record.unit !== unit) continue;
         const wanted = quantity ? missing : this.openQuantity(lot.record.version);

@@ -78,7 +78,8 @@ async function submitDraft(
 const supplierField = partnerField("Supplier").flag("from");
 const currencyField = field
   .text("Currency", "Needed if the network has several. Any code, such as EUR, for payment outside")
-  .optional();
+  .optional()
+  .under("Terms");
 
 const toleranceField = field
   .percent("Over-delivery", "How much more of each of these lines the buyer accepts and pays for")
@@ -99,7 +100,7 @@ export const createPurchase = task({
   name: "purchase.create",
   operations: ["purchase.create"],
   title: "Place a purchase order",
-  summary: "Order parts from a supplier, without escrow",
+  summary: "Order parts from a supplier",
   details:
     "A price is for one piece, kilogram, metre or litre, and includes VAT unless you give a rate to add. Your own part number orders the supplier's part that you have mapped it to.",
   examples: [
@@ -123,22 +124,25 @@ export const createPurchase = task({
       };
     }),
     vat: vatField,
-    tolerance: toleranceField,
+    tolerance: toleranceField.under("Terms"),
     due: field.deadline("Due date", "For the lines that have no date").default("30d"),
     payment: field
-      .choice("Payment", "Outside the ledger, at each receipt, or by invoice", [
-        "outside",
-        "receipt",
-        "invoice",
-      ])
-      .default("outside"),
+      .choice(
+        "Payment",
+        "Outside means as usual, through your bank. A member can also be paid here, at each receipt or by invoice",
+        ["outside", "receipt", "invoice"],
+      )
+      .default("outside")
+      .under("Terms"),
     paymentPeriod: field
       .duration("Payment period", "For an invoice, the time from receipt until it is due")
-      .default("30d"),
+      .default("30d")
+      .under("Terms"),
     currency: currencyField,
     hidesPrices: field
       .flag("Hide prices", "Keep the prices from validators")
       .flag("hide-prices")
+      .under("Terms")
       .onlyIf("payment", "outside"),
   },
   async execute(client, input, run) {

@@ -41,6 +41,7 @@ import { termsDigest } from "../runtime/terms.ts";
 import { priceOfReceipt } from "./asking-price.ts";
 import { adjustmentSummary } from "./credit-page.ts";
 import { describeReturn, receiveBack } from "./deliveries.ts";
+import { deliveryOptions } from "./delivery-lookup.ts";
 import { differencesOf, type Packing } from "./differences.ts";
 import {
   arrivalsOf,
@@ -111,7 +112,7 @@ const REVERSIBLE = shipmentField((it, { isMe, now }) => isMe(it.sender) && isDes
 /** A despatch to an outside partner has no id, so its value is its reference. */
 const despatchField = new Field<Id<"ship"> | string>(
   {
-    control: REVERSIBLE.kind.control,
+    control: { ...REVERSIBLE.kind.control, ...{ otherOptions: deliveryOptions } },
     argument: REVERSIBLE.kind.argument,
     parse: async ([entry = ""], context) =>
       (await findOutsideDelivery(context.client, `${entry}`))?.note.reference ??
@@ -138,7 +139,10 @@ export const reverseShipment = task({
     await run.submitOnly(() => op("shipment.takeBack", { shipment, reason }));
     return { isReleased: true };
   },
-  report: ({ shown, result }) => `Reversed ${shown.shipment}. ${describeReturn(result)}`,
+  report: ({ shown, result }) => ({
+    message: `Reversed ${shown.shipment}. ${describeReturn(result)}`,
+    next: result.isReleased ? [suggest("shipment.despatch", `${shown.shipment}-A`)] : [],
+  }),
   output: (out) => ({
     shipment: out.optional.id("Shipment", "ship", ({ input: { shipment: it } }) =>
       typeof it === "string" ? undefined : it,

@@ -95,6 +95,7 @@ export function impactOf(chain: SupplyChain, company: Id<"acct">): Impact {
 const TRACE_FIELDS = {
   goods: field
     .text("Defective goods", "A batch, unit or shipment, by its name or id. A lot stands for its whole batch")
+    .inForm(field.record(lots, { isWholeBatch: true }).kind.control)
     .positional(),
   isSingleLot: singleLotField,
   limit: field
@@ -287,7 +288,7 @@ export const recallAffected = task({
   title: "Recall affected goods",
   summary: "Recall all your products that are defective or contain defective goods",
   details:
-    "Only its producer can recall a batch. For a batch that you bought, this opens one recall for everything that you made from it.",
+    "Name the batch that has the defect, whether you made or bought it. You see the customers before you sign. A batch from a member is not recalled itself, because only its producer can do that.",
   examples: ['HEAT-88 --reason "The steel is too soft" --as mia'],
   input: {
     ...TRACE_FIELDS,

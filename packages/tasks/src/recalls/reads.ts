@@ -58,8 +58,8 @@ export const RECALLED_LOT_COLUMNS = tableColumns<TracedLot & { readonly item: st
   left: out
     .quantity("Left", ({ left, unit }) => (left === undefined ? undefined : [left, unit]))
     .otherwise("Private"),
-  supplier: out.participant("Supplier", (it) => it.supplier),
-  customer: out.participant("Customer", (it) => it.customer),
+  supplier: out.participant("Supplier", (it) => it.supplier).optional(),
+  customer: out.participant("Customer", (it) => it.customer).optional(),
 }));
 
 export const showRecalledLots = read({

@@ -120,6 +120,7 @@ const SOURCE_FIELDS = {
   lot: field
     .record(lots, {
       hint: "A batch that you supplied, by its number, its material or the id of any of its lots",
+      isWholeBatch: true,
       where: async (_, { client }, id) => (await unlessUnreadable(isProducerOf(client, id))) ?? false,
       find: (text, { client }) => resolveAnyLot(client, text, { batchesOf: reportedBatchesOf }),
     })
@@ -205,7 +206,8 @@ export const createRecall = task({
   operations: ["recall.open"],
   audience: ["certifier", "designer", "maker", "supplier"],
   title: "Open a recall",
-  summary: "Recall what you made or certified, and everything that was made from it",
+  summary:
+    "Recall what you made, certified or bought outside the network, and everything that was made from it",
   details:
     "The ledger spreads the recall through splits, merges, jobs and assemblies, to every holder's inbox.",
   examples: [

@@ -5,6 +5,7 @@ import { Amount, encode, type Id, idToText, toTxid } from "@touchmark/core";
 import {
   type ApprovalRequest,
   approvalRequests,
+  type GoodsEffectName,
   isCurrencyCode,
   type Op,
   type Outflow,
@@ -52,11 +53,10 @@ export async function submitForCompany(
     return await submit({ ...step, build });
   } catch (error) {
     if (!needsApproval(error)) throw error;
-    const cost = costIn(error);
     return await outcomeOf(
       client,
       step,
-      await submit({ ...asking, build: () => askFor(client, built, cost) }),
+      await submit({ ...asking, build: () => askFor(client, built, error) }),
     );
   }
 }
@@ -69,18 +69,31 @@ export function costIn({
   return isCurrencyCode(currency) && Amount.is(value) ? { currency, amount: value } : undefined;
 }
 
+/** I-34: why each effect on goods needs an approval. */
+const CAUSES: Readonly<Record<string, string>> = {
+  transfer: "This passes on more goods without an order than you may alone",
+  outsideDelivery: "This moves more goods to or from outside partners than you may alone",
+  writeOff: "This adjusts the stock by more than you may alone today",
+  consumption:
+    "No approved bill of materials covers this material. A bill that staff entered is approved once the company sets it again",
+  downgrade: "This lowers the value of more goods than you may alone",
+  warning: "This can put a warning on goods, which you may not do alone",
+} satisfies Record<GoodsEffectName, string>;
+
 async function askFor(
   client: TaskClient,
   built: Awaited<ReturnType<BuildStep>>,
-  cost: Outflow | undefined,
+  refusal: TransactionError,
 ): Promise<Op> {
+  const cost = costIn(refusal);
+  const cause =
+    CAUSES[refusal.details["effect"] ?? ""] ??
+    (cost === undefined ? "Your role cannot do this alone" : "This is more than you can do alone");
   await client.confirm({
     title: "Ask for approval",
     lines:
       cost === undefined ? [] : [await moneyLine(client, "The company pays", cost.amount, cost.currency)],
-    notes: [
-      `${cost === undefined ? "Your role cannot do this alone" : "This is more than you can do alone"}. It takes effect when an approver agrees.`,
-    ],
+    notes: [`${cause}. It takes effect when an approver agrees.`],
   });
   const ops = [typeof built === "function" ? await built() : built].flat();
   return op("approval.request", { operations: encode(requestedOperations(registry), ops), cost });

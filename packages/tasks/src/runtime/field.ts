@@ -21,6 +21,10 @@ export interface RecordControl {
   readonly entity: Entity;
   /** A picker lists designs first, because a company can have thousands of parts. */
   readonly prefersDesigns?: boolean | undefined;
+  /** The task takes a lot for its whole batch, so a picker lists each batch once. */
+  readonly isWholeBatch?: boolean | undefined;
+  /** Further values that a picker offers, which are not records of the entity. */
+  otherOptions?(client: TaskClient, text: string): Promise<readonly ControlOption[]>;
   /** Whether the viewer can use this record in the field. */
   fits(record: unknown, viewer: Viewer, id: Uint8Array): boolean | Promise<boolean>;
 }

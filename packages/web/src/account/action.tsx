@@ -28,6 +28,8 @@ export interface Action<T> {
   /** Parse the form here too, so that an `InputError` appears in the dialog. */
   readonly run: (client: TaskClient) => Promise<T>;
   readonly onDone?: ((result: T) => void) | undefined;
+  /** Called instead of `onDone` if the task now waits for an approver. */
+  readonly onRequested?: (() => void) | undefined;
   /** Returns true if the page shows the error itself. It is not called once a step has been signed. */
   readonly onError?: ((error: unknown) => boolean) | undefined;
   /**
@@ -269,7 +271,7 @@ async function addNames({ client }: Connection, error: InputError | TransactionE
 /** Runs an action for a participant, who need not be the tab's current one. It never throws. */
 export async function runAction<T>(
   connection: Connection | undefined,
-  { success, run, onDone, onError, ...action }: Action<T>,
+  { success, run, onDone, onRequested, onError, ...action }: Action<T>,
   unlocked?: AsyncSigner,
 ): Promise<void> {
   const task = new Task(
@@ -291,9 +293,10 @@ export async function runAction<T>(
     onDone?.(result);
   } catch (error) {
     if (error instanceof InputError && error.code === "CANCELLED") closeAction();
-    else if (error instanceof InputError && error.code === APPROVAL_PENDING)
+    else if (error instanceof InputError && error.code === APPROVAL_PENDING) {
       task.show({ kind: "requested", advice: error.advice });
-    else if (!task.hasSigned && onError?.(error)) closeAction();
+      onRequested?.();
+    } else if (!task.hasSigned && onError?.(error)) closeAction();
     else {
       if (connection && (error instanceof InputError || error instanceof TransactionError))
         await addNames(connection, error);

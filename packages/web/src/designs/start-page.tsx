@@ -6,6 +6,7 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
+import { Redirect } from "../ui/redirect.ts";
 import { Loading } from "../ui/states.tsx";
 import { CataloguePage } from "./catalogue-page.tsx";
 
@@ -31,22 +32,11 @@ const FOR_MEMBERS: readonly Start[] = [
   ],
   CHECK,
 ];
-const FOR_FACTORIES: readonly Start[] = [
-  [
-    "Bring your data",
-    "Load parts, bills, stock and orders from a spreadsheet or an ERP export.",
-    "Import a file",
-    "/import",
-  ],
-  ["Parts", "See a part's stock, its open orders and where it is used.", "Find a part", "/parts"],
-  ["Stock", "See where a batch came from, and who received it.", "Find a batch", "/lists/lots"],
-  ["Purchase orders", "Follow what you buy and sell.", "See the orders", "/purchase-orders"],
-];
 
 function Starts() {
   const me = useMe();
-  const isFactory = me?.roles.some((it) => it === "maker" || it === "supplier");
-  const starts = me ? [...(isFactory ? FOR_FACTORIES : []), ...FOR_MEMBERS] : FOR_VISITORS;
+  if (me?.roles.some((it) => it === "maker" || it === "supplier")) return <Redirect to="/home" />;
+  const starts = me ? FOR_MEMBERS : FOR_VISITORS;
   return (
     <Page
       title="Welcome"

@@ -25,7 +25,7 @@ export const productionDomain: Domain = {
     {
       href: "/lists/lots",
       alsoAt: ["/trace"],
-      label: "Lots",
+      label: "Stock",
       icon: Layers,
       menu: ["Work", 30],
       shownTo: ["maker", "supplier"],
@@ -54,6 +54,7 @@ export const productionDomain: Domain = {
     kind("lot", {
       tasksOf: ["production", "units", "recalls"],
       related: [lots, jobs, shipments, units],
+      list: ["/lists/lots", "Stock"],
       noun: "material lot",
       statusNames: { OPEN: "IN_STOCK", EXHAUSTED: "NONE_LEFT" },
       view: () => import("./lot.tsx"),

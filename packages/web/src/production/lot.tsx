@@ -1,7 +1,9 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import * as tasks from "@touchmark/tasks/production";
+import { createRecall, recallAffected } from "@touchmark/tasks/recalls";
 import { useState } from "preact/hooks";
+import { useLocation } from "preact-iso";
 import { useRead } from "../account/reads.tsx";
 import { Certificates, Certify } from "../certification/certificate.tsx";
 import type { Describe } from "../declarations/record-view.ts";
@@ -39,18 +41,25 @@ function BoughtFrom({ page }: { readonly page: Awaited<ReturnType<typeof tasks.s
   );
 }
 
+function RecallButton({ lot }: { readonly lot: string }) {
+  const { route } = useLocation();
+  return <TaskButton task={recallAffected} fixed={{ goods: lot }} onDone={() => route(`/trace/${lot}`)} />;
+}
+
 export const describe: Describe<"lot"> = async (client, id, me) => {
   const page = await tasks.showLot(client, { lot: id });
   const { stock, lot, batch } = page;
   const firstLot = stock?.batch ?? id;
   const ofBatch = Object.keys(tasks.showLot.outputs).filter((it) => !LOT_FACTS.includes(it));
+  const isMine = isMe(me, stock?.owner);
+  // The figures of a lot that has been divided are not those of its batch.
+  const isDivided = page.whole !== undefined || (batch !== undefined && Boolean(stock?.moved));
+  const ofLot = LOT_FACTS.filter((it) => isDivided && (it !== "left" || page.whole));
   const others = page.whole?.stock ?? [];
   // The page's own buttons act on the whole batch, but appear only if they apply to this lot.
   const batchTasks = BATCH_TASKS.flatMap(([task, status]) => {
     const other = stock?.status === status ? undefined : others.find((it) => it.record.status === status);
-    return other && isMe(me, stock?.owner)
-      ? [<TaskButton task={task} fixed={{ lot: idToText("lot", other.id) }} />]
-      : [];
+    return other && isMine ? [<TaskButton task={task} fixed={{ lot: idToText("lot", other.id) }} />] : [];
   });
   return {
     ...(batch?.number && stock && stock.left > 0 && { name: `Batch ${batch.number}` }),
@@ -66,16 +75,18 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     actions: (
       <>
         {batchTasks}
+        {isMine && <RecallButton lot={idToText("lot", id)} />}
         <Certify kind="lot" subject={idToText("lot", id)} />
         {batch && <ButtonLink href={`/p/${idToText("lot", firstLot)}`}>Passport</ButtonLink>}
       </>
     ),
     primaryTasks: [tasks.decideLot],
     frequentTasks: [tasks.releaseLot, tasks.quarantineLot],
+    hiddenTasks: isMine ? [createRecall] : [],
     hasOwnNumber: Boolean(batch?.number),
     hasFactsFirst: true,
     facts: [
-      ...factsOf(tasks.showLot.outputs, page, ["status", ...(page.whole ? LOT_FACTS : [])]),
+      ...factsOf(tasks.showLot.outputs, page, ["status", ...ofLot]),
       ["Inspection", batch && <QualityBadge status={batch.verdict} />],
       ["Produced", <Time value={lot.producedAt} isDate />],
       ["Best before", lot.bestBefore !== undefined && <Time value={lot.bestBefore} isDate />],
@@ -85,10 +96,10 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
         {outputView(tasks.showLot, page, "madeFrom")}
         <BoughtFrom page={page} />
         {outputView(tasks.showLot, page, "lotsInStock")}
-        {page.whole && (
+        {isDivided && (
           <Card
             title="This lot"
-            description={shortId("lot", id)}
+            description={`Despatches and corrections divide a batch into lots. These figures cover only ${shortId("lot", id)}.`}
             details={factsOf(tasks.showLot.outputs, page, ofBatch)}
           />
         )}

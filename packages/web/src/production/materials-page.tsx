@@ -116,6 +116,7 @@ const STOCK: List<"lot", Lot> = {
     },
     appended: [{ ...ACTIONS, wideOnly: true }],
   }),
+  title: "Stock",
   roles: { batchOwner: "Owned by you" },
   group: byBatch(leadingLot),
   tabs: () => WORKSHOP_TABS,

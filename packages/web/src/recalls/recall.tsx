@@ -1,8 +1,9 @@
 import { type RecalledUnit, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
 import { type Id, idToText, must, Quantity } from "@touchmark/core";
-import type { Recall } from "@touchmark/state";
+import { lots as lotRecords, type Recall } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { reportedBatchesOf } from "@touchmark/tasks/internal/production";
+import { CHAIN_MOVEMENTS, reportedBatchesOf } from "@touchmark/tasks/internal/production";
 import * as recallTasks from "@touchmark/tasks/internal/recalls";
 import { useMe } from "../account/account.ts";
 import { Read, useRead } from "../account/reads.tsx";
@@ -29,11 +30,10 @@ export const describe: Describe<"rcll"> = async (client, id, me) => {
   return {
     ...recordView(recallTasks.showRecall, { ...recall, progress: undefined, lots: undefined }),
     ...(record.cause !== "recall" && { description: "Notice" }),
-    primaryTasks: [recallTasks.fundRecall],
     bottom: me && record.status === "OPEN" && (
       <>
-        <Reach id={id} record={record} />
         <OutsideCustomers recall={id} isSpreading={record.isSpreading} />
+        <Reach id={id} record={record} />
       </>
     ),
   };
@@ -57,12 +57,6 @@ const COLUMNS: readonly Column<RecalledUnit>[] = [
   { header: "Sold to", cell: ({ customer }) => customer && <ParticipantLink id={customer} /> },
 ];
 
-const LOT_COLUMNS = webColumns(
-  recallTasks.RECALLED_LOT_COLUMNS,
-  undefined,
-  (it) => `/trace/${idToText("lot", it.id)}`,
-);
-
 /** One row for each batch and customer. */
 async function readBatches(client: TaskClient, recall: Id<"rcll">) {
   const { items, next } = await recallTasks.showRecalledLots(client, { recall, limit: SEARCH_PAGE_MAX });
@@ -70,13 +64,56 @@ async function readBatches(client: TaskClient, recall: Id<"rcll">) {
     client,
     items.map((it) => it.id),
   );
+  const inStock = items.filter((it) => it.left);
+  const records = await client
+    .getMany(
+      lotRecords,
+      inStock.map((it) => it.id),
+    )
+    .catch(ignoreDenial);
   const groups = Map.groupBy(items, (it, at) => `${keys[at]} ${it.customer}`);
   const rows = Array.from(groups.values(), (all) => {
     const first = must(all.find((it) => it.supplier) ?? all[0], "a lot");
     const left = Quantity.of(all.reduce((sum, it) => sum + (it.left ?? 0), 0));
-    return { ...first, left: first.left === undefined ? undefined : left };
+    const stock = all.flatMap((it) => records?.[inStock.indexOf(it)] ?? []);
+    return { ...first, stock, left: first.left === undefined ? undefined : left };
   });
   return { items: rows, next };
+}
+
+type Batches = Awaited<ReturnType<typeof readBatches>>;
+
+function AffectedBatches({ items, next, onDone }: Batches & { readonly onDone: () => void }) {
+  const me = useMe();
+  const quarantineCell = ({ id, stock }: Batches["items"][number]) => {
+    const fixed = { goods: idToText("lot", id), limit: `${CHAIN_MOVEMENTS.default}`, isSingleLot: "" };
+    if (stock.some((it) => it.status === "OPEN" && isMe(me, it.owner)))
+      return (
+        <TaskButton small task={recallTasks.quarantineAffected} fixed={fixed} onDone={onDone}>
+          Put in quarantine
+        </TaskButton>
+      );
+    const isHeld = next === undefined && stock.length > 0 && stock.every((it) => it.status === "QUARANTINED");
+    return isHeld && <Badge tone="warning">In quarantine</Badge>;
+  };
+  const columns = webColumns(
+    recallTasks.RECALLED_LOT_COLUMNS,
+    items,
+    (it) => `/trace/${idToText("lot", it.id)}`,
+  ).filter((it) => next === undefined || it.header !== "Left");
+  return (
+    <Card
+      title="Affected lots"
+      description="A recall warns, and a quarantine blocks your stock. Open an item to see where it went."
+    >
+      <PagedTable
+        label="Affected lots"
+        columns={[...columns, { header: "Your stock", cell: quarantineCell }]}
+        rows={items}
+        keyOf={(it) => idToText("lot", it.id)}
+      />
+    </Card>
+  );
 }
 
 function readReach(client: TaskClient, id: Id<"rcll">) {
@@ -116,21 +153,12 @@ function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
           {progress.overall && (
             <Card
               title="Overall progress"
-              description="Among all holders, rounded down to 10% to keep their quantities private."
+              description="Among all holders, rounded down to 10% to keep their quantities private. Goods at outside customers count as open until they come back."
             >
               <OverallProgress {...progress} />
             </Card>
           )}
-          {lots.items.length > 0 && (
-            <Card title="Affected lots" description="Open a batch to see the delivered quantities.">
-              <PagedTable
-                label="Affected lots"
-                columns={lots.next ? LOT_COLUMNS.filter((it) => it.header !== "Left") : LOT_COLUMNS}
-                rows={lots.items}
-                keyOf={(it) => idToText("lot", it.id)}
-              />
-            </Card>
-          )}
+          {lots.items.length > 0 && <AffectedBatches {...lots} onDone={load.reload} />}
           {units.items.length > 0 && (
             <Card title="Affected units">
               {!isSpreading && <p>{recallTasks.describeCompletion(progress)}</p>}

@@ -1,5 +1,10 @@
 import { type EdgeLabel, Graph, type GraphLabel, layout, type NodeLabel, type Point } from "@dagrejs/dagre";
-import { type ChainBox, groupSupplyChain, type SupplyChain } from "@touchmark/tasks/internal/production";
+import {
+  type ChainBox,
+  downstreamOf,
+  groupSupplyChain,
+  type SupplyChain,
+} from "@touchmark/tasks/internal/production";
 import { Maximize, ZoomIn, ZoomOut } from "lucide-preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";
@@ -14,13 +19,23 @@ const SPACING = { ranksep: 36, nodesep: 16, marginx: 12, marginy: 16 };
 /** The graph starts no smaller than `legible`, and scrolls instead. */
 const ZOOM = { min: 0.3, legible: 0.8, max: 2, step: 1.25 };
 
-function textsOf({ first, members, records }: ChainBox, { gaps }: SupplyChain) {
+function textsOf({ first, members, records }: ChainBox, chain: SupplyChain) {
   const isGroup = members.length > 1;
   const title = isGroup ? `${formatCount(members.length)} ${KINDS[first.kind].plural}` : first.name;
   const products = [...new Set(members.map((it) => it.product))].filter((it) => it && it !== title);
-  const stock = gaps.length === 0 || records.length === 1 ? stockText(records) : "";
+  const isComplete = chain.gaps.length === 0;
+  // A trace reaches only the lots of an input that were used, and not the rest of its batch.
+  const stock = isComplete && downstreamOf(chain, chain.roots).includes(first) ? stockText(records) : "";
+  const hasNone =
+    isComplete && first.kind === "customer" && !chain.deliveries.some((it) => members.includes(it.customer));
   const about = [!isGroup && humanize(first.kind), ...products].filter(Boolean).join(" · ");
-  return { title, lines: [about || "Select to list them", stock && `${stock} in stock`].filter(Boolean) };
+  return {
+    title,
+    lines: [
+      about || "Select to list them",
+      hasNone ? "Has none of these goods" : stock && `${stock} in stock`,
+    ].filter(Boolean),
+  };
 }
 
 function curveThrough(points: readonly Point[]): string {

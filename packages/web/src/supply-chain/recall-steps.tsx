@@ -159,6 +159,7 @@ export function Recall({ chain, impact: { affected, sources, products, resold },
             <a href={`/recalls/${source}`}>
               <bdi>{chain.nodes.get(record)?.name}</bdi>: <bdi>{detail}</bdi>
             </a>
+            <span class="muted">Open it for the notices to outside customers.</span>
             {hasRates && (
               <Read
                 inline

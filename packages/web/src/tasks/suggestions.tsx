@@ -1,6 +1,7 @@
 /** Shows the tasks that the SDK suggests as links. */
 
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
+import { entityOfId } from "@touchmark/client/text";
 import { suggestedEntries } from "@touchmark/tasks/internal";
 import { findTask } from "@touchmark/tasks/internal/domains";
 import { closeAction } from "../account/action.tsx";
@@ -11,6 +12,9 @@ import { recordHref } from "../records/ids.ts";
 /** The form of a task, or the page of the record that a command shows. Undefined if the web app has neither. */
 async function suggestedLink(suggestion: Suggestion) {
   const { task: name, record } = suggestion;
+  // A despatch to an outside partner has no id.
+  if (name === "shipment.show" && record !== undefined && entityOfId(record) === undefined)
+    return { href: `/despatch?${new URLSearchParams({ reference: record })}`, text: "Open the shipment" };
   const task = await findTask(name);
   if (task === undefined)
     return record !== undefined && name.endsWith(".show")
@@ -21,9 +25,21 @@ async function suggestedLink(suggestion: Suggestion) {
   return { href: `${page}?${query}`, text: task.title };
 }
 
-export function SuggestedLink({ suggestion }: { readonly suggestion: Suggestion }) {
+export function SuggestedLink({
+  suggestion,
+  ...style
+}: {
+  readonly suggestion: Suggestion;
+  readonly class?: string;
+}) {
   const link = valueOfLoad(useLoad(() => suggestedLink(suggestion), [JSON.stringify(suggestion)]));
-  return link && <a href={link.href}>{link.text}</a>;
+  return (
+    link && (
+      <a {...style} href={link.href}>
+        {link.text}
+      </a>
+    )
+  );
 }
 
 /** Leads to the task that fixes an error. */

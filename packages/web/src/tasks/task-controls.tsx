@@ -31,13 +31,14 @@ interface StartOptions {
   /** Replaces one run of the task, as an action on several records does. */
   readonly perform?: ((client: TaskClient, entries: Entries) => Promise<TaskResult>) | undefined;
   readonly onDone?: ((report: TaskResult) => void) | undefined;
+  readonly onRequested?: Action<TaskResult>["onRequested"];
   readonly onError?: Action<TaskResult>["onError"];
 }
 
 /** Returns the function that starts a task. The action dialog shows its review, its progress and any error. */
 export function useStartTask(): (task: AnyTask, entries: Entries, options?: StartOptions) => Promise<void> {
   const start = useAction();
-  return (task, entries, { provide, perform, onError, onDone } = {}) =>
+  return (task, entries, { provide, perform, onError, onDone, onRequested } = {}) =>
     start({
       title: task.title,
       run: async (client) =>
@@ -45,6 +46,7 @@ export function useStartTask(): (task: AnyTask, entries: Entries, options?: Star
         (await performTask(client, task, entries, await provide?.(client))).report,
       success: (report) => report.message,
       onDone,
+      onRequested,
       onError,
     });
 }
@@ -54,9 +56,11 @@ interface TaskProps extends TaskFieldsOptions, StartOptions {
 }
 
 /** A form has no control for the record that its button has chosen, so this names the record. */
-function FixedRecord({ id }: { readonly id: string }) {
+function FixedRecord({ id, task }: { readonly id: string; readonly task: AnyTask }) {
   const client = useClient();
-  const caption = valueOfLoad(useLoad(() => recordCaption(client, id), [client, id]));
+  const caption = valueOfLoad(
+    useLoad(() => recordCaption(client, id, recordFieldOf(task)?.control), [client, id]),
+  );
   return caption ? (
     <p>
       <strong>
@@ -79,7 +83,7 @@ export function TaskForm(
       onCancel={onCancel}
       onSubmit={() => start(task, fields.entries, { ...props, onError: fields.showError })}
     >
-      {onCancel && typeof record === "string" && <FixedRecord id={record} />}
+      {onCancel && typeof record === "string" && <FixedRecord id={record} task={task} />}
       {children}
       {fields.renderRest()}
     </Form>
@@ -135,7 +139,7 @@ export function TaskButton({ task: offered, children, note, ...props }: TaskButt
       </Button>
       {open && (
         <Dialog title={open.title} onClose={close}>
-          <TaskForm {...props} task={open} onDone={onDone} onCancel={close}>
+          <TaskForm {...props} task={open} onDone={onDone} onRequested={close} onCancel={close}>
             {tasks.length > 1 ? (
               <RadioGroup label="Purpose" options={options} value={open.name} onChange={setOpenName} />
             ) : (

@@ -8,6 +8,7 @@ import {
   type ControlOption,
   type Entries,
   type Entry,
+  recordFieldOf,
 } from "@touchmark/tasks/internal";
 import {
   type Editor,
@@ -35,6 +36,7 @@ interface ControlProps {
   readonly onChange: (entries: readonly Entry[]) => void;
   /** The currency of the amounts, if the page knows it. */
   readonly currency: string | undefined;
+  readonly goods: string | undefined;
   readonly required: boolean;
   readonly error: string | undefined;
 }
@@ -68,7 +70,7 @@ function OptionsControl({ field, load, ...props }: OptionsProps) {
   );
 }
 
-function FieldControl({ field, editor, entries, onChange, currency, required, error }: ControlProps) {
+function FieldControl({ field, editor, entries, onChange, currency, goods, required, error }: ControlProps) {
   const { label, isList = false, defaultText = "" } = field.options;
   const codes = valueOfLoad(useCurrencyCodes()) ?? [];
   const shared = { label, hint: formHint(field, editor), required, error };
@@ -101,7 +103,7 @@ function FieldControl({ field, editor, entries, onChange, currency, required, er
     );
   if (editor.kind === "row") return <Rows {...text} editor={editor} isList={isList} />;
   if (isList || editor.kind === "paragraph") return <TextArea {...text} />;
-  return <ValueControl {...text} editor={editor} />;
+  return <ValueControl {...text} editor={editor} goods={goods} />;
 }
 
 /** Opens the section of the field that has an error, and moves the focus there. */
@@ -174,6 +176,7 @@ export function useTaskFields(
           field={field}
           entries={listOf(name)}
           currency={unit}
+          goods={name === "quantity" ? listOf(recordFieldOf(task)?.name ?? "").join() : undefined}
           editor={editor}
           error={error?.field === name ? capitalize(error.text) : undefined}
           required={field.options.isRequired || required?.includes(name) === true}

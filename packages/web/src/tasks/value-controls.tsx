@@ -6,10 +6,13 @@ import {
   type RowEditor,
   recordOptions,
   splitRow,
+  usualUnitOf,
 } from "@touchmark/tasks/internal/forms";
 import { Plus, X } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
+import { useRead } from "../account/reads.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
 import { ParticipantField, PartnerField, Picker } from "../records/pickers.tsx";
 import { Button } from "../ui/button.tsx";
 import { DecimalField, Select, TextField, type ValueProps } from "../ui/forms/fields.tsx";
@@ -21,13 +24,20 @@ interface EditorProps<E> extends ValueProps<string> {
   readonly currency: string;
   /** The field's default, or an example for a cell. */
   readonly example: string;
+  /** The entry that names the lot or part of a quantity. */
+  readonly goods?: string | undefined;
 }
 
 export function optionsOf(words: readonly string[]): readonly ControlOption[] {
   return words.map((value) => ({ value, label: capitalize(value) }));
 }
 
-export function ValueControl({ editor, currency, ...props }: EditorProps<Editor>) {
+function GoodsQuantity({ goods, ...props }: ValueProps<string> & { readonly goods: string }) {
+  const unit = valueOfLoad(useRead((client) => usualUnitOf(client, goods), [goods]));
+  return <QuantityField {...props} isMeasured={false} usualUnit={unit} />;
+}
+
+export function ValueControl({ editor, currency, goods = "", ...props }: EditorProps<Editor>) {
   const { value, example, required } = props;
   switch (editor.kind) {
     case "choice": {
@@ -47,8 +57,9 @@ export function ValueControl({ editor, currency, ...props }: EditorProps<Editor>
     case "duration":
       return <DurationField {...props} acceptsDate={editor.acceptsDate === true} />;
     case "quantity":
+      return <GoodsQuantity {...props} goods={goods} />;
     case "measurement":
-      return <QuantityField {...props} isMeasured={editor.kind === "measurement"} />;
+      return <QuantityField {...props} isMeasured />;
     case "date":
     case "time":
       return <DateField {...props} hasTime={editor.kind === "time"} />;
@@ -110,7 +121,7 @@ export function Rows({
           <div class="columns">
             {columns.map(({ label, editor, example = "", isOptional }, at) => (
               <ValueControl
-                {...{ label, editor, example, currency: props.currency }}
+                {...{ label, editor, example, currency: props.currency, goods: row[0] }}
                 required={!isOptional && (row.some(Boolean) || (props.required === true && index === 0))}
                 value={row[at] ?? ""}
                 onChange={(it) => change(rows.with(index, row.with(at, it)))}

@@ -18,9 +18,12 @@ import { SignedIn } from "../account/signed-in.tsx";
 import { isEnabled } from "../declarations/registry.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { NamedLink } from "../records/record-link.tsx";
+import { SuggestedLink } from "../tasks/suggestions.tsx";
 import { TaskForm } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Checkbox, TextField } from "../ui/forms/fields.tsx";
@@ -112,22 +115,44 @@ export function TasksPage() {
   );
 }
 
-function ReportView({ report: { message, details } }: { readonly report: TaskResult }) {
+function reportedValue(text: string) {
+  if (/^[a-z]+1[a-z0-9]{38}$/.test(text)) return <NamedLink id={text} />;
+  return text.startsWith("http") && URL.canParse(text) ? (
+    <Copyable text={text} shown={`${new URL(text).origin}/…`} />
+  ) : (
+    text
+  );
+}
+
+function ReportView({ report, onRestart }: { readonly report: TaskResult; readonly onRestart: () => void }) {
+  const { message, details, next = [] } = report;
   const named = useRead((client) => withRecordNames(client, message), [message]);
-  const show = (text: string) => (/^[a-z]+1[a-z0-9]{38}$/.test(text) ? <NamedLink id={text} /> : text);
   const items = Object.entries(details).map(
-    ([name, value]) => [humanize(name), [value].flat().map((it) => <div key={it}>{show(it)}</div>)] as const,
+    ([name, value]) =>
+      [humanize(name), [value].flat().map((it) => <div key={it}>{reportedValue(it)}</div>)] as const,
   );
   return (
     <Card>
       <Notice tone="success">{valueOfLoad(named) ?? message}</Notice>
       <Details items={items} />
+      <div class="row">
+        {next
+          .filter((it) => it.by === undefined)
+          .map((it) => (
+            <SuggestedLink suggestion={it} class="button" />
+          ))}
+        <Button variant="quiet" onClick={onRestart}>
+          Enter another
+        </Button>
+      </div>
     </Card>
   );
 }
 
 function LoadedTask({ task }: { readonly task: AnyTask }) {
   const [{ query }, [report, setReport]] = [useRoute(), useState<TaskResult>()];
+  // A new key empties the form, so that nobody sends a request twice.
+  const [requests, setRequests] = useState(0);
   const page = ownPageOf(task.name);
   // A file control cannot show a preset that a link has chosen.
   const initial = Object.fromEntries(
@@ -136,7 +161,13 @@ function LoadedTask({ task }: { readonly task: AnyTask }) {
   const form = () => (
     <Card>
       {page === undefined ? (
-        <TaskForm task={task} initial={initial} onDone={setReport} />
+        <TaskForm
+          key={requests}
+          task={task}
+          initial={initial}
+          onDone={setReport}
+          onRequested={() => setRequests(requests + 1)}
+        />
       ) : (
         <a href={page}>This task has its own page.</a>
       )}
@@ -154,7 +185,11 @@ function LoadedTask({ task }: { readonly task: AnyTask }) {
           </div>
         </Disclosure>
       )}
-      {report === undefined ? <SignedIn to="do this">{form}</SignedIn> : <ReportView report={report} />}
+      {report === undefined ? (
+        <SignedIn to="do this">{form}</SignedIn>
+      ) : (
+        <ReportView report={report} onRestart={() => setReport(undefined)} />
+      )}
     </Page>
   );
 }

@@ -1,5 +1,5 @@
 /** Controls for a number with its unit, and for a time. Their values are texts such as "25kg" and "14d". */
-import { useId, useState } from "preact/hooks";
+import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { Field, TextField, type ValueProps } from "./fields.tsx";
 import "./controls.css";
 
@@ -23,7 +23,7 @@ function useUnit({ value, onChange, required }: ValueProps<string>, split: (valu
   const [[number, unit], setParts] = useParts(value, split, joinUnit);
   const change = (...parts: Parts): void => {
     setParts(parts);
-    onChange(joinUnit(parts));
+    if (joinUnit(parts) !== value) onChange(joinUnit(parts));
   };
   const input = {
     value: number,
@@ -44,8 +44,17 @@ function splitQuantity(text: string): Parts {
 }
 
 /** A measured value can be negative, and a phone's decimal keypad has no minus sign. */
-export function QuantityField(props: ValueProps<string> & { readonly isMeasured: boolean }) {
+export function QuantityField(
+  props: ValueProps<string> & { readonly isMeasured: boolean; readonly usualUnit?: string | undefined },
+) {
   const [{ number, unit, change, input }, list] = [useUnit(props, splitQuantity), useId()];
+  const proposed = useRef("");
+  // The unit follows the chosen goods, unless the user has entered another.
+  useEffect(() => {
+    if (props.usualUnit === undefined) return;
+    if (unit === "" || unit === proposed.current) change(number, props.usualUnit);
+    proposed.current = props.usualUnit;
+  }, [props.usualUnit]);
   return (
     <Field {...props}>
       {(control) => (
