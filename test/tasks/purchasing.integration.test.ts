@@ -76,7 +76,7 @@ taskStories("purchasing", {
     await story.attempt("production lot count R7 44.9kg --reason Stocktake --as ben --for mia");
     const { id } = await story.json("participant approval list --as mia");
     expect(await run(`participant approval approve ${id}`)).toMatch(
-      /Count 44\.9 kg of RESIN, batch R7\n.*Requested by +ben\n.*On record +45 kg\n/s,
+      /Count 44\.9 kg of RESIN, batch R7\n.*Requested by +ben\n.*On record +45 kg\n +Difference +100 g less\n/s,
     );
 
     const make = (number: string) =>
@@ -84,7 +84,7 @@ taskStories("purchasing", {
     expect(await make("C1")).not.toContain("Expired");
     story.advance("3d");
     const warning = /Warning: Expired on [\d-]+: RESIN/;
-    expect(await make("C2")).toMatch(/10 pcs of CAP, batch C2.*1 kg of RESIN, batch R7.*Warning: Expired/s);
+    expect(await make("C2")).toMatch(/10pcs of CAP, batch C2.*RESIN, batch R7 +1kg.*Warning: Expired/s);
     expect(await run("shipment despatch DN-9 --to max --lot R7=2kg")).toMatch(warning);
     expect(await story.run("shipment receive DN-9 --as max")).toMatch(warning);
   },

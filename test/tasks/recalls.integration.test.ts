@@ -1,17 +1,17 @@
 /** The stories of the recalls domain. finance.integration.test.ts explains how to write one. */
 import { Api, type Fetch } from "@touchmark/client";
-import { idToText } from "@touchmark/core";
+import { idToText, must } from "@touchmark/core";
 import { lots, publicUnits, recalls as recallRecords } from "@touchmark/state";
-import {
+import { 
   type AnyTask,
   findMine,
-  memoryStore,
+  memoryStore,recordFieldOf, 
   recordFieldOf,
   resolve,
   resolveUnit,
   TaskClient,
-  viewerOf,
-} from "@touchmark/tasks/internal";
+  viewerOf,} from "@touchmark/tasks/internal";
+import { recordOptions } from "@touchmark/tasks/internal/forms";
 import {
   customersOf,
   describeCustomerGoods,
@@ -372,6 +372,8 @@ taskStories("recalls", {
       /Opened 1 recall.*1 direct customer: Nord.*70\spcs of VALVE/s,
     );
     expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs/);
+    const picker = must(recordFieldOf(recalls.createRecall), "the field for a lot").control;
+    expect(await recordOptions(await story.as("mia"), picker, "HEAT-1")).toMatchObject([{ facts: ["77.5\u00a0kg"] }]);
     // Three lots are in quarantine, but the customer still has the fourth.
     await mia("service recall quarantine HEAT-1");
     const issuer = await story.as("mia");

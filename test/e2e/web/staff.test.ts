@@ -12,7 +12,7 @@ import { expect, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { expectVisible, goTo, openBrowser, visit } from "./support/browser.ts";
-import { button, card, fill, press, savedText } from "./support/controls.ts";
+import { button, card, fill, press, savedText, upload } from "./support/controls.ts";
 import { balanceOf, clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 import { NEW_PASSPHRASE_FIELDS, pressWithPassphrase, restoreKey } from "./support/membership.ts";
 
@@ -85,7 +85,7 @@ test("a staff member pays with a session, and a payment above the limit waits fo
   await page.getByText("You are working for").waitFor({ state: "detached" });
 });
 
-test("after a reload, staff see the expected lines of an order and the outside supplier's name", async () => {
+test("after a reload, staff see the expected lines of an order and the outside supplier's name, and can ask to approve their bill", async () => {
   const [{ name, page }, part] = [await newcomer("Kim"), uniqueName("Rod").replaceAll(" ", "-")];
   const run = (line: string) => devnet.run(`${line} --as max`);
   await run(`part create ${part} --unit kg`);
@@ -103,6 +103,15 @@ test("after a reload, staff see the expected lines of an order and the outside s
   await expected.getByRole("link", { name: "Receive" }).click();
   await fill(page, { Arrived: "60", "Supplier's batch": "HEAT-60" });
   await checkLayout(page, "receive an order");
+
+  await goTo(page, "/import");
+  const bill = `Parent,Component,Quantity,Unit\nPIN-${part},${part},25,g`;
+  await run(`part create PIN-${part}`);
+  await page.getByLabel("File to import").setInputFiles(upload("bill.csv", bill));
+  await press(page, "Preview");
+  await press(page, "Import 1 row");
+  await button(page, "Ask to approve the bill").click();
+  await expectVisible(page.getByRole("dialog").getByText(`25 g of ${part}`));
 });
 
 test("a visitor asks for a recovery, and the owner sees it on any page and stops it", async () => {

@@ -97,9 +97,9 @@ async function asWholeBatch(client: TaskClient, id: Uint8Array, lot: unknown): P
   return { ...Object(lot), left };
 }
 
-/** The unit in which people enter a quantity of the lot or part with this id. */
+/** The unit in which people enter a quantity of the lot or part with this id, or the part with this number. */
 export async function usualUnitOf(client: TaskClient, text: string): Promise<string | undefined> {
-  const named = entityOfId(text);
+  const named = entityOfId(text) ?? entityOfId((await exactPart(client, text))[0]?.id ?? "");
   const lot = named?.kind === "lot" ? await getIfReadable(client, lots, toId("lot", named.id)) : undefined;
   const part =
     named?.kind === "vers" ? await getIfReadable(client, designVersions, toId("vers", named.id)) : undefined;

@@ -48,7 +48,7 @@ const TITLES: Readonly<Record<string, string>> = {
   "lot.split": "Split {lot}",
   "order.confirm": "Confirm the delivery of {order}, which pays the maker",
   "part.register": "Register parts",
-  "part.setBill": "Replace the bill of materials of {version}",
+  "part.setBill": "Set the bill of materials of {version}",
   "partner.record": "Update the list of outside partners",
   "pay.hold": "Set aside {amount} for {payee}, which {releaser} can pay out",
   "pay.transfer": "Pay {amount} to {to}",

@@ -1,4 +1,5 @@
 export * from "./bill.ts";
+export * from "./bill-approval.ts";
 export * from "./index.ts";
 export * from "./part-page.ts";
 export * from "./registration.ts";

@@ -312,7 +312,7 @@ export const countLot = task({
   title: "Count the stock",
   summary: "Record how much of a batch or a lot is on the shelf",
   details:
-    "Less is written off. More first reverses your write-offs, and the rest is found stock. To find more of a supplier's part, map it to your own part first.",
+    "A shortage is written off. A surplus undoes your earlier write-offs, and any more becomes found stock. To find more of a supplier's part, map it to your own part first.",
   examples: ['HEAT-71 55 --reason "Annual count" --as mia'],
   input: COUNT_FIELDS,
   corrects: ["lot.counted"],

@@ -164,7 +164,7 @@ export const createPurchase = task({
     const partner = await partnerNamed(client, outsideSupplier);
     const name = supplier ? await participantName(client, supplier) : partner.name;
     const draft = {
-      title: `Order from ${name}`,
+      title: `Order ${reference} from ${name}`,
       lines,
       currency,
       payment,

@@ -109,10 +109,12 @@ export const takeBackShipment = task({
 
 const REVERSIBLE = shipmentField((it, { isMe, now }) => isMe(it.sender) && isDespatchReversible(it, now));
 
+const DESPATCH_CONTROL = { ...REVERSIBLE.kind.control, otherOptions: deliveryOptions };
+
 /** A despatch to an outside partner has no id, so its value is its reference. */
 const despatchField = new Field<Id<"ship"> | string>(
   {
-    control: { ...REVERSIBLE.kind.control, ...{ otherOptions: deliveryOptions } },
+    control: DESPATCH_CONTROL,
     argument: REVERSIBLE.kind.argument,
     parse: async ([entry = ""], context) =>
       (await findOutsideDelivery(context.client, `${entry}`))?.note.reference ??

@@ -54,6 +54,7 @@ const STEP_RECALLS_MAX = 16;
 const NAMED_MAX = 8;
 const UNPROVEN = "This list comes from the node without proof. Check it against your own records.";
 const ONLY_SHIPMENT = "This covers the shipped goods, and not the rest of their batches.";
+const NOT_BLOCKED = "A recall does not block your own stock. Put it in quarantine too.";
 const NAMESAKE =
   "Another batch has the same part and number, and was not traced. If you imported it later, the recall marks it too.";
 const MAY_BE_INCOMPLETE =
@@ -223,7 +224,7 @@ async function describeCustomers(chain: SupplyChain): Promise<string> {
 
 async function planRecalls(
   client: TaskClient,
-  { sources, resold }: Impact,
+  { sources, resold, stock }: Impact,
   chain: SupplyChain,
 ): Promise<Plan | InputError> {
   if (sources.length === 0)
@@ -237,6 +238,7 @@ async function planRecalls(
     notes.push(
       `Your recall does not reach the goods that you resold to ${await listOf([...new Set(resold.map((it) => it.customer))], (it) => it.name)}. Ask your supplier to recall them.`,
     );
+  if (stock.some((it) => it.record?.status === "OPEN")) notes.push(NOT_BLOCKED);
   if ((await findNamesakes(client, chain)).length > 0) notes.push(NAMESAKE);
   const others = sources.filter((it) => !chain.roots.includes(it));
   // One recall of a batch's origin reaches all its deliveries. One for each would mark the goods several times.
@@ -347,11 +349,14 @@ export const recallAffected = task({
     }
     return { recalls: opened, notes: plan.notes };
   },
-  report({ result }) {
+  report({ input, result }) {
     const ids = result.recalls.map((it) => idToText("rcll", it));
     return {
       message: [`Opened ${counted(ids.length, "recall")}.`, ...result.notes].join(" "),
-      next: ids.slice(0, 1).map((it) => suggest("service.recall.show", it)),
+      next: [
+        ...ids.slice(0, 1).map((it) => suggest("service.recall.show", it)),
+        ...(result.notes.includes(NOT_BLOCKED) ? [suggest("service.recall.quarantine", input.goods)] : []),
+      ],
     };
   },
   output: (out) => ({ recalls: out.ids("Recalls", "rcll", (it) => it.result.recalls) }),

@@ -75,7 +75,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   outsideDelivery: "This moves more goods to or from outside partners than you may alone",
   writeOff: "This adjusts the stock by more than you may alone today",
   consumption:
-    "No approved bill of materials covers this material. A bill that staff entered is approved once the company sets it again",
+    "No approved bill of materials covers this material. This request is only for these goods. If staff entered the bill, have it approved on the part's page",
   downgrade: "This lowers the value of more goods than you may alone",
   warning: "This can put a warning on goods, which you may not do alone",
 } satisfies Record<GoodsEffectName, string>;

@@ -5,8 +5,8 @@ import { taskPath, useTaskFilter, useTasks } from "../views/task-pages.ts";
 
 const DAILY_DOMAINS = ["imports", "purchasing", "production", "recalls"];
 
-/** Its tasks are equally likely, so its button lists them instead of starting the first. */
-const CHOICE = "Correct";
+/** The tasks of these steps are equally likely, so their buttons do not start the first. */
+const PAGES: Readonly<Record<string, string>> = { Import: "/import", Correct: "/tasks?show=Correct" };
 
 /** One button for each step of a factory's day that the user's roles allow. */
 export function DailyTasks() {
@@ -16,9 +16,12 @@ export function DailyTasks() {
   return (
     <nav class="row" aria-label="Daily tasks">
       {groups.map(({ title, tasks: [first] }) => {
-        const isUsual = title !== CHOICE && DAILY_TASKS.some((it) => it.tasks[0] === first?.name);
+        const isUsual = DAILY_TASKS.some((it) => it.tasks[0] === first?.name);
         return (
-          <ButtonLink key={title} href={first && isUsual ? taskPath(first) : `/tasks?show=${title}`}>
+          <ButtonLink
+            key={title}
+            href={PAGES[title] ?? (first && isUsual ? taskPath(first) : `/tasks?show=${title}`)}
+          >
             {title}
           </ButtonLink>
         );

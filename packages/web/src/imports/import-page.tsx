@@ -144,8 +144,14 @@ function Mapping({ file, importer, onKind }: MappingProps) {
   );
 }
 
-function ChosenFile({ file }: { readonly file: FileInput }) {
-  const [kind, setKind] = useState(useSearchQuery().query["kind"]);
+function ChosenFile({
+  file,
+  linkedKind,
+}: {
+  readonly file: FileInput;
+  readonly linkedKind: string | undefined;
+}) {
+  const [kind, setKind] = useState(linkedKind);
   const load = useLoad(
     async () => IMPORTERS.find((it) => it.layout.kind === kind) ?? (await guessImporter(file)),
     [kind],
@@ -159,6 +165,12 @@ function ChosenFile({ file }: { readonly file: FileInput }) {
 
 function Import() {
   const [file, setFile] = useState<File>();
+  const [linkedKind, setLinkedKind] = useState(useSearchQuery().query["kind"]);
+  const choose = (next: File | undefined): void => {
+    // A link names the kind of only the first file.
+    if (file !== undefined && next?.name !== file.name) setLinkedKind(undefined);
+    setFile(next);
+  };
   return (
     <>
       <DropZone
@@ -170,9 +182,9 @@ function Import() {
             : "CSV or Excel (XLSX), such as an export from KiCad, Odoo, ERPNext or InvenTree"
         }
         compact={file !== undefined}
-        onFiles={([it]) => setFile(it)}
+        onFiles={([it]) => choose(it)}
       />
-      {file && <ChosenFile key={file} file={fileInputOf(file)} />}
+      {file && <ChosenFile key={file} file={fileInputOf(file)} linkedKind={linkedKind} />}
     </>
   );
 }

@@ -6,6 +6,7 @@ import { describeNeeds, type Importer } from "@touchmark/tasks/internal/imports"
 import { useEffect, useState } from "preact/hooks";
 import { useAction } from "../account/action.tsx";
 import { ActionButton } from "../account/action-button.tsx";
+import { BillApproval } from "../parts/bill-approval.tsx";
 import { DesignTitle } from "../records/links.tsx";
 import { recordPath } from "../records/record-link.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
@@ -106,6 +107,7 @@ export function Review({
             )}
           </div>
         </Card>
+        {done.firstAssembly && <BillApproval part={done.firstAssembly} />}
         {skipped}
       </>
     );
@@ -131,6 +133,7 @@ export function Review({
   return (
     <>
       <Card title={titleOf(result)} description={summaryOf(result)} actions={actions}>
+        <p>The file was read as: {KINDS[layout.kind].label}.</p>
         {result.unusedColumns.length > 0 && (
           <p class="muted small">Unused columns: {result.unusedColumns.join(", ")}</p>
         )}

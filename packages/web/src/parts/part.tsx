@@ -11,6 +11,7 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { outputView, recordView } from "../reads/read-view.tsx";
 import { Confidential } from "../records/confidential.tsx";
 import { LockedPartnerNames } from "../records/partner-names.tsx";
+import { BillApproval } from "./bill-approval.tsx";
 
 /** Reads the orders again once the user has unlocked the names of outside partners. */
 function OpenOrders({ page }: { readonly page: Awaited<ReturnType<typeof partTasks.readPartPage>> }) {
@@ -63,6 +64,7 @@ export const describe: Describe<"vers"> = async (client, id) => {
     frequentTasks: [partTasks.setBill, partTasks.revisePart, partTasks.mapPart, partTasks.sharePart],
     main: (
       <>
+        <BillApproval part={id} />
         {view.main}
         {rows.length > 0 && outputView(partTasks.showBill, rows, "items")}
       </>

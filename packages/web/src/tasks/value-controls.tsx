@@ -18,6 +18,7 @@ import { Button } from "../ui/button.tsx";
 import { DecimalField, Select, TextField, type ValueProps } from "../ui/forms/fields.tsx";
 import { DateField, DurationField, QuantityField, useParts } from "../ui/forms/unit-fields.tsx";
 import { capitalize } from "../ui/text.ts";
+import { useAfterPause } from "../ui/use-after-pause.ts";
 
 interface EditorProps<E> extends ValueProps<string> {
   readonly editor: E;
@@ -33,7 +34,8 @@ export function optionsOf(words: readonly string[]): readonly ControlOption[] {
 }
 
 function GoodsQuantity({ goods, ...props }: ValueProps<string> & { readonly goods: string }) {
-  const unit = valueOfLoad(useRead((client) => usualUnitOf(client, goods), [goods]));
+  const paused = useAfterPause(goods);
+  const unit = valueOfLoad(useRead((client) => usualUnitOf(client, paused), [paused]));
   return <QuantityField {...props} isMeasured={false} usualUnit={unit} />;
 }
 
