@@ -73,7 +73,7 @@ export async function stockLots(client: TaskClient, lines: BillLines): Promise<r
 }
 
 /** The lots that may be chosen automatically. They include the suppliers' versions of the caller's parts. */
-export async function usableLots(client: TaskClient, lines: BillLines): Promise<readonly StockLot[]> {
+async function usableLots(client: TaskClient, lines: BillLines): Promise<readonly StockLot[]> {
   if (lines.length === 0) return [];
   const wanted = [...lines];
   for (const part of lines.flatMap(versionsOfLine))

@@ -176,7 +176,8 @@ export const showOrder = read({
       readShownProcess(client, page.order),
     ]);
     // The maker's inbox names the step that must come first.
-    const isPremature = page.next?.task === "order.ship" && process.rows?.some((it) => it.status === "missing");
+    const isPremature =
+      page.next?.task === "order.ship" && process.rows?.some((it) => it.status === "missing");
     return {
       ...page,
       next: isPremature ? undefined : page.next,
