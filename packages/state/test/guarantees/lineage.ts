@@ -13,6 +13,8 @@ export class Lineage {
   private readonly flows = new Map<string, Flow[]>();
   /** The company that brought each lot or unit into existence. Splitting, merging and converting do not count. */
   private readonly producers = new Map<string, string>();
+  /** The latest batch with each label. Nobody can tell two batches with the same label apart. */
+  private readonly labels = new Map<string, string>();
 
   constructor(steps: readonly Step[]) {
     for (const [at, step] of steps.entries()) {
@@ -58,6 +60,11 @@ export class Lineage {
         const id = event.kind === "batch.made" ? event.lot : event.unit;
         if (step.events.some((it) => it.kind === "piece.converted" && it.into === id)) break;
         this.producers.set(id, event.maker);
+        if (event.kind === "batch.made" && event.number !== "") {
+          const label = [event.maker, event.version, event.number].join();
+          this.add(this.labels.get(label) ?? id, id, at);
+          this.labels.set(label, id);
+        }
         for (const source of [event.version, event.job ?? id]) this.add(source, id, at);
         for (const it of step.events)
           if (it.kind === "lot.consumed" && it.job === event.job && it.quantity > 0) this.add(it.lot, id, at);

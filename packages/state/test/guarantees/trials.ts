@@ -43,15 +43,15 @@ function release(world: World, { id: lot, kind, owner = "", status }: Goods): vo
   if (status === "QUARANTINED") world.send(owner, { kind: "lot.release", lot });
 }
 
-/** Like `release`. An owner that has passed on some of a lot's pieces has to split off the rest first. */
+/** Like `release`. If some goods have left a lot, its owner may have to split off the rest first. */
 export function releaseOrSplit(world: World, goods: Goods): Goods {
-  const { id: lot, owner = "", quantity, pieces } = goods;
+  const { id: lot, owner = "", quantity } = goods;
   const start = world.steps.length;
   release(world, goods);
   const isRefused = world.steps
     .slice(start)
     .some((it) => it.request?.ops[0]?.kind === "lot.decide" && it.accepted.length === 0);
-  if (!isRefused || pieces.length === 0) return goods;
+  if (!isRefused) return goods;
   world.send(owner, { kind: "lot.split", lot, quantities: [quantity] });
   const part = world.last("lot.split")?.part ?? lot;
   world.settle();
@@ -99,7 +99,12 @@ export function tryToCertify(original: World, { kind, id, owner = "" }: Goods): 
   if (original.view.isSuspended("Lab")) return OK;
   const world = original.fork();
   world.send(owner, { kind: "assessor.appoint", assessor: "Lab" });
-  return world.send("Lab", ops.certify(kind, id, "PASS"));
+  const code = world.send("Lab", ops.certify(kind, id, "PASS"));
+  // The owner would go to another laboratory, but the search has only one.
+  const isAffiliated = world.steps
+    .flatMap((it) => it.accepted)
+    .some((it) => it.kind === "participant.affiliate" && Object.values(it).includes("Lab"));
+  return isAffiliated && code === "NOT_INDEPENDENT" ? OK : code;
 }
 
 export function tryToConvert(original: World, goods: Goods) {
