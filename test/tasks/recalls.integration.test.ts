@@ -2,15 +2,16 @@
 import { Api, type Fetch } from "@touchmark/client";
 import { idToText, must } from "@touchmark/core";
 import { lots, publicUnits, recalls as recallRecords } from "@touchmark/state";
-import { 
+import {
   type AnyTask,
   findMine,
-  memoryStore,recordFieldOf, 
+  memoryStore,
   recordFieldOf,
   resolve,
   resolveUnit,
   TaskClient,
-  viewerOf,} from "@touchmark/tasks/internal";
+  viewerOf,
+} from "@touchmark/tasks/internal";
 import { recordOptions } from "@touchmark/tasks/internal/forms";
 import {
   customersOf,
@@ -373,7 +374,9 @@ taskStories("recalls", {
     );
     expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs/);
     const picker = must(recordFieldOf(recalls.createRecall), "the field for a lot").control;
-    expect(await recordOptions(await story.as("mia"), picker, "HEAT-1")).toMatchObject([{ facts: ["77.5\u00a0kg"] }]);
+    expect(await recordOptions(await story.as("mia"), picker, "HEAT-1")).toMatchObject([
+      { facts: ["77.5\u00a0kg"] },
+    ]);
     // Three lots are in quarantine, but the customer still has the fourth.
     await mia("service recall quarantine HEAT-1");
     const issuer = await story.as("mia");
@@ -384,6 +387,8 @@ taskStories("recalls", {
     );
     await mia(`service recall create --lot ${returnedLots} --reason Soft`);
     expect(await mia("shipment delivery recalled Soft")).toContain("DN-1");
+    await mia("shipment receive DN-1 --reason Recalled");
+    expect((await recalls.readRecallProgress(issuer, opened.id)).overall).toEqual({ lots: 100 });
   },
 
   async "the deliveries of a supplier's batch are one batch, and its namesakes are others"(story) {

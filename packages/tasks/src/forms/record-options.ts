@@ -97,9 +97,17 @@ async function asWholeBatch(client: TaskClient, id: Uint8Array, lot: unknown): P
   return { ...Object(lot), left };
 }
 
-/** The unit in which people enter a quantity of the lot or part with this id, or the part with this number. */
+async function goodsWithNumber(client: TaskClient, text: string) {
+  const q = queryOf(text);
+  if (q === undefined) return undefined;
+  const found =
+    (await exactPart(client, q))[0] ?? (await client.api.call(searchNames, { kind: "lot", q })).items[0];
+  return found && entityOfId(found.id);
+}
+
+/** The unit in which people enter a quantity of the batch or part with this id or number. */
 export async function usualUnitOf(client: TaskClient, text: string): Promise<string | undefined> {
-  const named = entityOfId(text) ?? entityOfId((await exactPart(client, text))[0]?.id ?? "");
+  const named = entityOfId(text) ?? (await goodsWithNumber(client, text));
   const lot = named?.kind === "lot" ? await getIfReadable(client, lots, toId("lot", named.id)) : undefined;
   const part =
     named?.kind === "vers" ? await getIfReadable(client, designVersions, toId("vers", named.id)) : undefined;

@@ -75,7 +75,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   outsideDelivery: "This moves more goods to or from outside partners than you may alone",
   writeOff: "This adjusts the stock by more than you may alone today",
   consumption:
-    "No approved bill of materials covers this material. This request is only for these goods. If staff entered the bill, have it approved on the part's page",
+    "No approved bill of materials covers this material. If staff entered the bill, an approval on the part's page covers later batches. Sign now to ask for this one",
   downgrade: "This lowers the value of more goods than you may alone",
   warning: "This can put a warning on goods, which you may not do alone",
 } satisfies Record<GoodsEffectName, string>;

@@ -31,10 +31,9 @@ function textsOf({ first, members, records }: ChainBox, chain: SupplyChain) {
   const about = [!isGroup && humanize(first.kind), ...products].filter(Boolean).join(" · ");
   return {
     title,
-    lines: [
-      about || "Select to list them",
-      hasNone ? "Has none of these goods" : stock && `${stock} in stock`,
-    ].filter(Boolean),
+    lines: [about || "Select to list them", hasNone ? "Kept nothing" : stock && `${stock} in stock`].filter(
+      Boolean,
+    ),
   };
 }
 

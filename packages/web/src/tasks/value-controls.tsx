@@ -123,7 +123,8 @@ export function Rows({
           <div class="columns">
             {columns.map(({ label, editor, example = "", isOptional }, at) => (
               <ValueControl
-                {...{ label, editor, example, currency: props.currency, goods: row[0] }}
+                {...{ label, editor, example, currency: props.currency }}
+                goods={columns[0]?.editor.kind === "record" ? row[0] : undefined}
                 required={!isOptional && (row.some(Boolean) || (props.required === true && index === 0))}
                 value={row[at] ?? ""}
                 onChange={(it) => change(rows.with(index, row.with(at, it)))}

@@ -100,6 +100,7 @@ export async function prepareRecords(devnet: TestDevnet) {
       Readings: new File([reading], "readings.jsonl"),
       Maker: "mia",
       "unit.seal: Slot": "body",
+      "dispute: Slot": "body",
     },
   };
 }

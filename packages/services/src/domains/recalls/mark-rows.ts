@@ -2,6 +2,7 @@
 import { type Id, idToText } from "@touchmark/core";
 import {
   decodeStored,
+  deliveredLots,
   holdersOf,
   isEvent,
   isResolved,
@@ -52,7 +53,9 @@ function partyRows(
 
 export function lotMarkRows(state: StateView, id: Id<"lot">, { owner, left, status }: Lot) {
   const rows = openMarks(state, { kind: "lot", id })?.flatMap(({ recall, decision }) => {
-    const row = { subject: idToText("lot", id), recall: idToText("rcll", recall), outcome: status };
+    // OP-3: a delivered lot is exhausted, but its goods are at risk until the customer returns them.
+    const outcome = state.get(deliveredLots, { company: owner, lot: id })?.quantity ? "OUTSIDE" : status;
+    const row = { subject: idToText("lot", id), recall: idToText("rcll", recall), outcome };
     // RC-32: the inbox already asks for a decision about a failed lot in quarantine.
     const hasOwnItem = status === "QUARANTINED" && state.get(recalls, recall)?.cause === "failure";
     return partyRows(

@@ -8,16 +8,7 @@ import {
   type TracedLot,
 } from "@touchmark/api";
 import { type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
-import {
-  deliveredLots,
-  holdersOf,
-  lots,
-  recalls,
-  remedies,
-  type StateView,
-  type Unit,
-  units,
-} from "@touchmark/state";
+import { holdersOf, lots, recalls, remedies, type StateView, type Unit, units } from "@touchmark/state";
 import { categoryOf, NUMBER_OF } from "../../indexer/compact-rows.ts";
 import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
@@ -115,20 +106,11 @@ const OUTCOMES = {
   unit: { done: ["repair", "replacement", "refund", ...OUT_OF_SERVICE], ignored: [IN_PART] },
 };
 
-/** OP-3: a delivered lot is exhausted, although its goods are still at risk until the customer returns them. */
-function outcomeOf(state: StateView, row: Row): string {
-  const outcome = textIn(row, "outcome");
-  if (outcome !== "EXHAUSTED") return outcome;
-  const lot = storedId("lot", textIn(row, "subject"));
-  const company = must(state.get(lots, lot), "an indexed lot").owner;
-  return state.get(deliveredLots, { company, lot })?.quantity ? "OUTSIDE" : outcome;
-}
-
 /** Undefined if there are too many to count. */
-async function outcomesOf({ sql, state }: Reader, recall: Id<"rcll">, kind: "lot" | "unit") {
+async function outcomesOf(sql: Sql, recall: Id<"rcll">, kind: "lot" | "unit") {
   const range = [idToText("rcll", recall), kind, `${kind}2`, COUNTED_MAX + 1];
   const rows = await sql.query(MARKED, [EVERY_PARTY, ...range]);
-  return rows.length > COUNTED_MAX ? undefined : rows.map((it) => outcomeOf(state, it));
+  return rows.length > COUNTED_MAX ? undefined : rows.map((it) => textIn(it, "outcome"));
 }
 
 function rateOf(all: readonly string[], kind: "lot" | "unit"): number | undefined {
@@ -140,15 +122,11 @@ function rateOf(all: readonly string[], kind: "lot" | "unit"): number | undefine
 }
 
 /** A rate of only some of the goods would mislead, so there is none while the recall spreads. */
-async function overallRates(reader: Reader, recall: Id<"rcll">) {
-  const { state, viewer } = reader;
+async function overallRates({ sql, state, viewer }: Reader, recall: Id<"rcll">) {
   const [scope, record] = [scopeOf(viewer, lots), state.get(recalls, recall)];
   if (record?.isSpreading) return undefined;
   if (scope !== undefined && !(record && scope.includes(accountText(record.issuer)))) return undefined;
-  const [ofLots, ofUnits] = [
-    await outcomesOf(reader, recall, "lot"),
-    await outcomesOf(reader, recall, "unit"),
-  ];
+  const [ofLots, ofUnits] = [await outcomesOf(sql, recall, "lot"), await outcomesOf(sql, recall, "unit")];
   return ofLots && ofUnits && { lots: rateOf(ofLots, "lot"), units: rateOf(ofUnits, "unit") };
 }
 
