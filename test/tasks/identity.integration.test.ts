@@ -157,6 +157,8 @@ taskStories("identity", {
     expect(await story.failure(`participant approval approve ${approved} --as ben`)).toContain(
       "OUT_OF_SCOPE",
     );
+    const [shown] = await identity.showApprovals(await story.as("ada"), {});
+    expect(shown?.summary.lines[0]?.value).toBe("Staff member ben");
     await story.example(identity.approveRequest, { "aprq1…": approved });
     // The same payment again is a new request, and not the approved one.
     const rejected = await request(story, "pay transfer mia 60 --as ben --for cy");

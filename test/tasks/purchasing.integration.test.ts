@@ -57,8 +57,9 @@ taskStories("purchasing", {
     expect(out + err).toMatch(
       /2\.5 kg of S9 of sue.* 8\.00 EUR per kg incl\. VAT.*Total incl\. VAT +20\.00 EUR/s,
     );
+    expect(await story.run("inbox --as sue")).toContain("20.00 EUR incl. VAT");
     expect((await story.attempt("purchase show PO1004 --csv --as sue")).out).toMatch(/^line,part,.*\r\n1,/);
-    expect(await story.run("purchase show PO1004 --as sue")).toContain("20.00 EUR");
+    expect(await story.run("purchase show PO1004 --as sue")).toMatch(/Amount incl\. VAT.*20\.00 EUR/is);
 
     expect(
       await story.run('purchase create PO1005 --from sue --line "R100K=40 at 12.50" --vat 19% --as mia'),
@@ -76,7 +77,7 @@ taskStories("purchasing", {
     await story.attempt("production lot count R7 44.9kg --reason Stocktake --as ben --for mia");
     const { id } = await story.json("participant approval list --as mia");
     expect(await run(`participant approval approve ${id}`)).toMatch(
-      /Count 44\.9 kg of RESIN, batch R7\n.*Requested by +ben\n.*On record +45 kg\n +Difference +100 g less\n/s,
+      /Count 44\.9 kg of RESIN, batch R7\n.*Requested by +Staff member ben \(production\)\n +Needs approval +Their roles.*On record +45 kg\n +Difference +100 g less\n/s,
     );
 
     const make = (number: string) =>
@@ -164,6 +165,8 @@ taskStories("purchasing", {
       "Batch HEAT-1 RECEIVED",
     ]);
     await story.interrupted("shipment reverse DN-74 --reason Early --as mia");
+    expect(await run("shipment show DN-74")).toMatch(/Status +Reversed/i);
+    expect(await run("shipment list --status REVERSED")).toMatch(/DN-74 +REVERSED/);
     await run("shipment despatch ZN-1 --to Galvano --subcontract Plating --part VALVE=30");
     expect(await run("shipment list --search galvano")).toMatch(/ZN-1 +AT_SUBCONTRACTOR/);
     expect(await run("shipment receive ZN-1")).toContain("in your stock again");

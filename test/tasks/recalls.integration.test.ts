@@ -22,6 +22,7 @@ import {
   readSupplyChain,
   releaseLot,
   showStock,
+  writeOffLot,
 } from "@touchmark/tasks/internal/production";
 import * as recalls from "@touchmark/tasks/internal/recalls";
 import { expect } from "vitest";
@@ -359,6 +360,20 @@ taskStories("recalls", {
     expect(await mia("production stock --part BRASS")).toMatch(/HEAT-1 +77\.5kg +OPEN/);
     expect(await mia("production lot show HEAT-1")).toMatch(/77\.5kg.* 75kg.* 2\.5kg.*Acme/s);
     expect(await mia("production lot show V-1")).toMatch(/BRASS +HEAT-1 +22\.5kg/);
+    expect(await mia("production trace HEAT-1")).toContain("22.5kg consumed by");
+    expect(await mia("production trace V-1 --backward")).toContain("22.5kg consumed from");
+    const arrowQuantities = async () =>
+      groupSupplyChain(await readSupplyChain(await story.as("mia"), "HEAT-1")).arrows.flatMap((arrow) =>
+        arrow.movements.map((it) => it.quantity),
+      );
+    expect(await arrowQuantities()).toEqual([100_000_000, 22_500_000, 70]);
+    const optionsOf = async (task: AnyTask) =>
+      recordOptions(
+        await story.as("mia"),
+        must(recordFieldOf(task), "the field for a lot").control,
+        "HEAT-1",
+      );
+    expect(await optionsOf(writeOffLot)).toMatchObject([{ value: "HEAT-1", facts: ["77.5\u00a0kg"] }]);
 
     expect(await mia(`production trace ${returnedLots}`)).toMatch(/Customers:\s+Nord.*70\spcs of VALVE/);
     const single = await mia(`production trace ${returnedLots} --single-lot`);
@@ -367,16 +382,14 @@ taskStories("recalls", {
     expect(await story.failure(ofLot, { typed: ["n"] })).toContain("Some customers may be missing");
     expect(await mia(`production lot quarantine ${returnedLots} --single-lot`)).toContain("Put 2.5kg");
     expect(await mia("production stock --batch HEAT-1")).toMatch(/77\.5kg +MIXED +2\.5kg/);
+    expect(new Set((await optionsOf(writeOffLot)).map((it) => it.label)).size).toBe(2);
     await mia("production lot release HEAT-1");
     expect(await mia(`production lot quarantine ${returnedLots}`)).toContain("Put 77.5kg");
     expect(await mia(`service recall affected ${returnedLots} --reason Porous`)).toMatch(
       /Opened 1 recall.*1 direct customer: Nord.*70\spcs of VALVE/s,
     );
     expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs/);
-    const picker = must(recordFieldOf(recalls.createRecall), "the field for a lot").control;
-    expect(await recordOptions(await story.as("mia"), picker, "HEAT-1")).toMatchObject([
-      { facts: ["77.5\u00a0kg"] },
-    ]);
+    expect(await optionsOf(recalls.createRecall)).toMatchObject([{ facts: ["77.5\u00a0kg"] }]);
     // Three lots are in quarantine, but the customer still has the fourth.
     await mia("service recall quarantine HEAT-1");
     const issuer = await story.as("mia");
@@ -388,6 +401,7 @@ taskStories("recalls", {
     await mia(`service recall create --lot ${returnedLots} --reason Soft`);
     expect(await mia("shipment delivery recalled Soft")).toContain("DN-1");
     await mia("shipment receive DN-1 --reason Recalled");
+    expect(await arrowQuantities()).toEqual([100_000_000, 22_500_000, 0]);
     expect((await recalls.readRecallProgress(issuer, opened.id)).overall).toEqual({ lots: 100 });
   },
 

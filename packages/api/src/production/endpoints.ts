@@ -107,7 +107,10 @@ const traceEdge = tuple({
   record: optional(idText()),
   /** The supplier or the customer. */
   partner: company,
-  /** Absent for the sale of a lot if the caller traces both companies, because the lot's other edges count it. */
+  /**
+   * Net of corrections for goods that were consumed, made or imported. Absent for the sale of a lot if the caller
+   * traces both companies, because the lot's other edges count it.
+   */
   quantity: optional(tracedQuantity),
   unit: optional(unitName),
   /** For a shipment: what its receiver has not returned. Zero for goods that go back to their supplier. */

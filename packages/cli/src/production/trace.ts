@@ -160,6 +160,9 @@ function noteLines(node: NamedNode, indent: string): readonly string[] {
     balanceText(node),
     outsideSupplier && `Supplier: ${outsideSupplier}`,
     delivery && `Delivery ${delivery.reference} to ${delivery.customer}`,
+    delivery &&
+      edges.some((it) => it.kind === "deliveredOutside" && it.quantity !== delivery.kept) &&
+      `Net of reversals and returns: ${formatMeasurement(delivery.kept, node.unit ?? "")}`,
     ...warnings,
   ];
   return notes.filter(Boolean).map((it) => `${indent}${edges.length > 0 || hasMore ? "│" : " "} ${it}`);

@@ -43,6 +43,7 @@ export interface RecordOptions<Kind extends IdKind, V> {
   readonly hint?: string;
   readonly prefersDesigns?: boolean;
   readonly isWholeBatch?: boolean | undefined;
+  readonly takesBatchNumber?: boolean | undefined;
   /** Whether the viewer can use this record. It chooses among records with one name, and decides which buttons appear. */
   readonly where?: (record: V, viewer: Viewer, id: Id<Kind>) => boolean | Promise<boolean>;
   /** The default is the short id. */
@@ -74,6 +75,7 @@ export function record<Kind extends IdKind, V>(
       fits: where,
       prefersDesigns: options.prefersDesigns,
       isWholeBatch: options.isWholeBatch,
+      takesBatchNumber: options.takesBatchNumber,
     },
     argument: noun,
     parse: (text, context) =>

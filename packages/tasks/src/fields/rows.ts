@@ -1,8 +1,8 @@
 /** The columns in which a form asks for the entries that a command packs into one text. */
 import { STEP_KINDS } from "@touchmark/client/files";
-import { lots, METERS } from "@touchmark/state";
+import { type Lot, lots, METERS } from "@touchmark/state";
 import type { Column, Editor, RowEditor } from "../runtime/field.ts";
-import { record } from "./records.ts";
+import { type RecordOptions, record } from "./records.ts";
 import { unitField } from "./units.ts";
 import { partField, versionField } from "./version.ts";
 
@@ -31,8 +31,10 @@ function row(noun: string, ...columns: readonly Column[]): RowEditor {
   return { kind: "row", noun, columns };
 }
 
-export const OWN_OPEN_LOT = record(lots, { where: (it, { isMe }) => isMe(it.owner) && it.status === "OPEN" })
-  .kind.control;
+const OWN_OPEN: RecordOptions<"lot", Lot> = {
+  where: (it, { isMe }) => isMe(it.owner) && it.status === "OPEN",
+};
+export const OWN_OPEN_LOT = record(lots, OWN_OPEN).kind.control;
 
 const PART = column("", "Part", partField().kind.control);
 const DESIGN = column("", "Design", versionField().kind.control);
@@ -74,7 +76,11 @@ export const ROWS = {
   installation: row("part", column("", "Slot"), column("=", "Part", unitField().kind.control)),
   part: row("part", PART, OPTIONAL_AMOUNT),
   partCount: row("part", DESIGN, optional("=", "Count", NUMBER)),
-  lot: row("lot", column("", "Lot", OWN_OPEN_LOT), OPTIONAL_AMOUNT),
+  lot: row(
+    "lot",
+    column("", "Lot", record(lots, { ...OWN_OPEN, takesBatchNumber: true }).kind.control),
+    OPTIONAL_AMOUNT,
+  ),
   item: row("line", column("", "Part, SSCC or serial number"), OPTIONAL_AMOUNT),
   purchaseLine: row(
     "line",

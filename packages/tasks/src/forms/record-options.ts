@@ -23,6 +23,7 @@ import {
   designs,
   designVersions,
   hasRole,
+  type Lot,
   lots,
   participants,
   type Role,
@@ -86,7 +87,7 @@ async function factsOf(client: TaskClient, kind: string, record: unknown): Promi
   return [
     part?.name || undefined,
     typeof left === "number" && typeof unit === "string" ? quantityText(left, unit) : undefined,
-    ...(await dealFacts(client, deal)),
+    ...(await dealFacts(client, kind, deal)),
   ].filter((it) => it !== undefined);
 }
 
@@ -159,10 +160,15 @@ async function findRows(
   return distinctRows(rows, text).slice(0, CANDIDATES_MAX);
 }
 
+/** The user must still choose between two deliveries of a batch, or between its open and its quarantined goods. */
+function areInterchangeable(all: readonly Lot[]): boolean {
+  return all.every((it) => it.batch) && new Set(all.map((it) => `${it.batch} ${it.status}`)).size === 1;
+}
+
 /** The records that match the text and fit the field. The caller's own come first. */
 export async function recordOptions(
   client: TaskClient,
-  { entity, fits, prefersDesigns, isWholeBatch, otherOptions }: RecordControl,
+  { entity, fits, prefersDesigns, isWholeBatch, takesBatchNumber, otherOptions }: RecordControl,
   text: string,
 ): Promise<readonly PickerOption[]> {
   if (entity.idKind === undefined) return [];
@@ -184,20 +190,31 @@ export async function recordOptions(
     if (isWholeBatch) fitting = await oneLotPerBatch(client, fitting);
     if (fitting.length >= OPTIONS_MAX) break;
   }
-  const options = await Promise.all(
-    fitting.map(async (it) => {
-      const record = isWholeBatch ? await asWholeBatch(client, it.key, it.proven) : it.proven;
-      return optionOf(it, (await factsOf(client, entity.idKind ?? "", record).catch(ignoreDenial)) ?? []);
-    }),
-  );
   const warnings = await readWarnings(
     client.api,
-    options.map((it) => it.value),
+    fitting.map((it) => it.id),
   );
-  const records = options.map((it) => {
-    const labels = new Set(warningsOf(warnings, [it.value]).map(({ kind }) => WARNING_LABELS[kind]));
-    return { ...it, detail: [...labels, it.detail].filter(Boolean).join(" · ") };
-  });
+  const optionsFor = async (it: (typeof fitting)[number]): Promise<readonly PickerOption[]> => {
+    const namesakes =
+      entity.idKind === "lot" && it.name ? fitting.filter(({ name }) => name === it.name) : [it];
+    const hasNamesakes = namesakes.length > 1;
+    const isByNumber =
+      hasNamesakes && takesBatchNumber && areInterchangeable(namesakes.map(({ proven }) => Object(proven)));
+    if (isByNumber && it !== namesakes[0]) return [];
+    const record = isWholeBatch || isByNumber ? await asWholeBatch(client, it.key, it.proven) : it.proven;
+    const option = optionOf(
+      it,
+      (await factsOf(client, entity.idKind ?? "", record).catch(ignoreDenial)) ?? [],
+    );
+    const ids = isByNumber ? namesakes.map(({ id }) => id) : [it.id];
+    const labels = new Set(warningsOf(warnings, ids).map(({ kind }) => WARNING_LABELS[kind]));
+    const detail = [...labels, option.detail].filter(Boolean).join(" · ");
+    if (isByNumber) return [{ ...option, detail, value: option.label }];
+    return [
+      { ...option, detail, label: hasNamesakes ? `${option.label} (${shortIdText(it.id)})` : option.label },
+    ];
+  };
+  const records = (await Promise.all(fitting.map(optionsFor))).flat();
   return [...records, ...((await otherOptions?.(client, text)) ?? []).slice(0, OPTIONS_MAX)];
 }
 

@@ -1,6 +1,7 @@
 /** Deciding the requests of a company's staff (I-22). */
 
 import { InputError, op } from "@touchmark/client";
+import { looksLikeHandle } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type ApprovalRequest, approvalRequests, type Op, orders } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -11,6 +12,7 @@ import { purchasingLines } from "../purchasing/approval-lines.ts";
 import { task } from "../reads/task.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
+import { staffMember } from "../records/staff.ts";
 import { type Summary, TaskClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { describeProposal } from "../trade/order-disputes.ts";
@@ -38,9 +40,26 @@ async function clientFor(client: TaskClient, company: Id<"acct">): Promise<TaskC
     : new TaskClient({ ...client.options, for: company });
 }
 
+/** A request does not record which limit it exceeds, so the reason names only the possible kinds. */
+async function requesterLines(
+  client: TaskClient,
+  { company, requester, cost }: ApprovalRequest,
+): Promise<Summary["lines"]> {
+  const label = await participantName(client, requester);
+  // A private account has no name on the ledger, and its handle would call it a customer.
+  const name = looksLikeHandle(label) ? label.replace("Customer ", "") : label;
+  // An approver who is staff may not read a colleague's appointment.
+  const roles = (await unlessUnreadable(staffMember(client, company, requester)))?.staff.roles;
+  const limits = cost ? "roles, spending limit and allowances for goods" : "roles and allowances for goods";
+  return [
+    { label: "Requested by", value: `Staff member ${name}${roles ? ` (${roles.join(", ")})` : ""}` },
+    { label: "Needs approval", value: `Their ${limits} do not cover this` },
+  ];
+}
+
 /** A request in plain words. */
 export async function describeApproval(reader: TaskClient, request: ApprovalRequest): Promise<Summary> {
-  const { company, requester, cost } = request;
+  const { company, cost } = request;
   const [client, ops] = [await clientFor(reader, company), operationsOf(request) ?? []];
   const steps = await describeOperations(client, await withBatchCounts(client, ops), { checksMarks: true });
   const [first, ...others] = steps;
@@ -51,7 +70,7 @@ export async function describeApproval(reader: TaskClient, request: ApprovalRequ
   return {
     title: steps.map((it) => it.title).join(". ") || "An invalid request",
     lines: [
-      { label: "Requested by", value: await participantName(client, requester) },
+      ...(await requesterLines(client, request)),
       cost === undefined
         ? { label: "The company pays", value: "Nothing now" }
         : await moneyLine(client, "The company pays at most", cost.amount, cost.currency),

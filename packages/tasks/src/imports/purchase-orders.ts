@@ -25,7 +25,7 @@ import {
   type UnitPrice,
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
-import { formatUnitPrice, parseUnitPrice, purchaseCurrency } from "../purchasing/prices.ts";
+import { formatUnitPrice, parseUnitPrice, purchaseCurrency, WITH_VAT } from "../purchasing/prices.ts";
 import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Change } from "./changes.ts";
@@ -176,7 +176,8 @@ function requireSameOrder(
       row.reject("part", "the row has changed: the ledger has another part or revision on this line");
       continue;
     }
-    const priceText = (it: UnitPrice | undefined) => it && formatUnitPrice(it, currency, unit);
+    const priceText = (it: UnitPrice | undefined) =>
+      it && `${formatUnitPrice(it, currency, unit)} ${WITH_VAT}`;
     row.requireUnchanged({
       quantity: [formatMeasurement(stored.quantity, unit), formatMeasurement(line.quantity, unit)],
       // The ledger may have recorded further receipts.

@@ -53,6 +53,7 @@ type StockOptions = Preference<"lot", Lot> & Pick<RecordOptions<"lot", Lot>, "is
 export function batchStockField(applies: LotTest, { isWholeBatch, ...preference }: StockOptions = {}) {
   return field.record(lots, {
     isWholeBatch,
+    takesBatchNumber: true,
     hint: "The batch number, the material or the lot's id",
     where: (it, { isMe, client }, id) => isMe(it.owner) && applies(it, id, client),
     find: (text, { client }, where) => resolve(client, lots, text, { where, ...preference }),

@@ -128,7 +128,10 @@ class ChainBuilder {
   }
 
   private addEdge(goods: ChainNode, edge: TraceEdge, direction: TraceDirection): void {
-    const { kind, quantity, unit } = edge;
+    const { kind, unit } = edge;
+    const kept = kind === "deliveredOutside" ? goods.record?.delivery?.kept : edge.kept;
+    // A member's return is a movement of its own, but no movement leads back from an outside partner.
+    const quantity = kind === "deliveredOutside" ? (kept ?? edge.quantity) : edge.quantity;
     const next = edge.record === undefined ? undefined : this.nodeOf(edge.record);
     const company = this.companyOf(goods, edge, direction === "forward" ? "customer" : "supplier");
     const stops = [goods, next, company].flatMap((it) => it?.key ?? []);
@@ -136,7 +139,6 @@ class ChainBuilder {
     for (const [at, to] of path.slice(1).entries())
       this.add({ from: must(path[at], "the previous stop"), to, kind, quantity, unit }, path.join());
     // OP-5: a partner that has returned everything, such as a subcontractor, has no goods to recall.
-    const kept = kind === "deliveredOutside" ? goods.record?.delivery?.kept : edge.kept;
     if (company?.kind !== "customer" || kept === 0) return;
     const held = quantity && Math.min(quantity, kept ?? quantity);
     this.deliveries.push({ customer: company, goods, shipment: next, kind, quantity: held, unit });

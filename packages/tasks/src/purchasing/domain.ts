@@ -4,6 +4,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { deliveredLots, isEvent, type Named, outsideDeliveries } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { REVERSAL_PREFIX } from "./despatch-reversal.ts";
 
 const DELIVERED = "Delivered outside the network";
 
@@ -11,6 +12,8 @@ const DELIVERED = "Delivered outside the network";
 async function deliveryTitle(client: TaskClient, event: Named, of: string) {
   if (isEvent(event, "delivery.reduced") && event.isOffered)
     return "Offered to the customer, who has joined the network";
+  if (isEvent(event, "delivery.reduced") && event.reason.startsWith(REVERSAL_PREFIX))
+    return "Despatch reversed";
   if (isEvent(event, "delivery.sent") || isEvent(event, "delivery.reduced")) {
     const company = event.sender;
     const lot = await client.get(deliveredLots, { company, lot: event.lot }).catch(ignoreDenial);

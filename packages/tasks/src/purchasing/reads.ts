@@ -18,7 +18,7 @@ import { resolvePreferred } from "../records/names.ts";
 import { findOutsideDelivery } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { ADJUSTMENT_TITLES, readCreditPage } from "./credit-page.ts";
-import { type DeliveryPage, deliveryStatus, findDelivery, readDeliveryPage } from "./delivery-lookup.ts";
+import { type DeliveryPage, findDelivery, readDeliveryPage } from "./delivery-lookup.ts";
 import { findPackage, type Packing } from "./differences.ts";
 import { describeContent } from "./packing.ts";
 import { formatUnitPrice } from "./prices.ts";
@@ -61,7 +61,7 @@ const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
   price: out.text("Price incl. VAT", (it) => it.price).optional(),
   amount: out
     .outsideMoney(
-      "Amount",
+      "Amount incl. VAT",
       (it) => it.amount,
       (it) => it.currency,
     )
@@ -213,7 +213,7 @@ export const showShipment = read({
       .only("text", "json"),
     status: out.status(
       SHIPMENT_STATUSES,
-      (it) => (it.outside ? deliveryStatus(it.outside.note) : it.shipment?.status),
+      (it) => (it.outside ?? it.shipment)?.status,
       (it) => it.shipment && differenceBadge(it.shipment),
     ),
     sender: out.participant("Sender", (it) => (it.shipment ?? it.outside?.note)?.sender),
@@ -256,7 +256,7 @@ export const showShipment = read({
           .optional(),
         difference: row.text("Difference", (it) => it.difference).optional(),
         returned: row
-          .quantity("Came back", (it) => (it.returned ? [it.returned, it.unit] : undefined))
+          .quantity("Taken back", (it) => (it.returned ? [it.returned, it.unit] : undefined))
           .optional(),
         offered: row.quantity("Offered", (it) => (it.offered ? [it.offered, it.unit] : undefined)).optional(),
       }))
@@ -323,7 +323,7 @@ export const showCreditNote = read({
           (it) => it.price && formatUnitPrice(it.price, it.currency, it.unit),
         ),
         amount: row.outsideMoney(
-          "Amount",
+          "Amount incl. VAT",
           (it) => it.amount,
           (it) => it.currency,
         ),

@@ -49,7 +49,7 @@ type Source = (
 ) => Promise<Page<{ readonly at: Nanos; readonly row?: ShipmentRow | undefined }>>;
 
 const NOTHING = { items: [], next: undefined };
-const OUTSIDE_STATUSES: readonly string[] = ["DELIVERED", "AT_SUBCONTRACTOR", "CAME_BACK"];
+const OUTSIDE_STATUSES: readonly string[] = ["DELIVERED", "AT_SUBCONTRACTOR", "CAME_BACK", "REVERSED"];
 
 function memberShipments(
   client: TaskClient,
@@ -85,11 +85,12 @@ function outsideDespatches(client: TaskClient, partners: PartnerList, filter: Fi
       return NOTHING;
     const before = after === undefined ? undefined : Number(after);
     const { deliveries, next } = await latestDeliveries(client, SOURCE_PAGE_ROWS, filter, before);
-    const items = deliveries.map(({ note, partner }) => {
-      const [at, status] = [note.sentAt, deliveryStatus(note)];
+    const items: Awaited<ReturnType<Source>>["items"][number][] = [];
+    for (const { note, partner } of deliveries) {
+      const [at, status] = [note.sentAt, await deliveryStatus(client, note)];
       const row = { ...note, status, isIncoming: false, partner: partners.describe(partner), at };
-      return { at, row: passing(row, filter) };
-    });
+      items.push({ at, row: passing(row, filter) });
+    }
     return { items, next: next?.toString() };
   };
 }

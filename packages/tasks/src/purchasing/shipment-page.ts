@@ -47,6 +47,7 @@ export const SHIPMENT_STATUSES: Badges<Shipment["status"] | DeliveryStatus> = {
   DELIVERED: ["Despatched", "success"],
   AT_SUBCONTRACTOR: ["At the subcontractor", "info"],
   CAME_BACK: ["Came back", "neutral"],
+  REVERSED: ["Reversed", "neutral"],
 };
 
 export function differenceBadge(shipment: Shipment): Badge | undefined {

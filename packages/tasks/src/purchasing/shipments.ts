@@ -14,6 +14,7 @@ import {
 } from "@touchmark/core";
 import {
   addedAmount,
+  CORRECTION_REASON_BYTES_MAX,
   isDespatchReversible,
   isGoingBack,
   isSscc,
@@ -26,7 +27,6 @@ import {
   takeBackTime,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { correctionReasonField } from "../fields/production.ts";
 import { ITEM_QUANTITY } from "../fields/structures.ts";
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { acknowledgeReceivedLots } from "../production/lot-recalls.ts";
@@ -42,6 +42,7 @@ import { priceOfReceipt } from "./asking-price.ts";
 import { adjustmentSummary } from "./credit-page.ts";
 import { describeReturn, receiveBack } from "./deliveries.ts";
 import { deliveryOptions } from "./delivery-lookup.ts";
+import { REVERSAL_PREFIX } from "./despatch-reversal.ts";
 import { differencesOf, type Packing } from "./differences.ts";
 import {
   arrivalsOf,
@@ -133,11 +134,16 @@ export const reverseShipment = task({
   details:
     "A member must not have received it yet. After a handover to a carrier, the member must allow it, or the deadline must have passed.",
   examples: ['DN-71 --reason "Wrong customer" --as max'],
-  input: { shipment: despatchField, reason: correctionReasonField },
+  input: {
+    shipment: despatchField,
+    reason: field.text("Reason", "It stays in the history", {
+      bytesMax: CORRECTION_REASON_BYTES_MAX - REVERSAL_PREFIX.length,
+    }),
+  },
   corrects: ["shipment.despatched"],
   async execute(client, { shipment, reason }, run) {
     if (typeof shipment === "string")
-      return await receiveBack(client, run, shipment, { reason, isReversal: true });
+      return await receiveBack(client, run, shipment, { reason: REVERSAL_PREFIX + reason, isReversal: true });
     await run.submitOnly(() => op("shipment.takeBack", { shipment, reason }));
     return { isReleased: true };
   },
@@ -266,7 +272,12 @@ async function paymentLines(
     amount += addedAmount(price, received + returned, added);
   }
   return [
-    await moneyLine(client, payment.kind === "receipt" ? "You pay" : "You are invoiced", amount, currency),
+    await moneyLine(
+      client,
+      payment.kind === "receipt" ? "You pay, incl. VAT" : "You are invoiced, incl. VAT",
+      amount,
+      currency,
+    ),
   ];
 }
 

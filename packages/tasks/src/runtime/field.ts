@@ -23,6 +23,8 @@ export interface RecordControl {
   readonly prefersDesigns?: boolean | undefined;
   /** The task takes a lot for its whole batch, so a picker lists each batch once. */
   readonly isWholeBatch?: boolean | undefined;
+  /** An id means one lot, but a batch number means all lots of the batch, so a picker offers that number. */
+  readonly takesBatchNumber?: boolean | undefined;
   /** Further values that a picker offers, which are not records of the entity. */
   otherOptions?(client: TaskClient, text: string): Promise<readonly ControlOption[]>;
   /** Whether the viewer can use this record in the field. */

@@ -2,6 +2,7 @@
 
 import type { Deal, InboxAction, InboxItem } from "@touchmark/api";
 import type { Suggestion } from "@touchmark/client";
+import { entityOfId } from "@touchmark/client/text";
 import { bytesToKey } from "@touchmark/core";
 import { inboxText, loadAllTasks } from "../domains.ts";
 import { participantName } from "../records/names.ts";
@@ -45,10 +46,12 @@ export function inboxSummary(action: InboxAction): string {
 /** For example "12.50 EUR" and "creditor mia". */
 export async function dealFacts(
   client: TaskClient,
+  kind: string | undefined,
   { party, price }: Deal,
   names = new Map<string, Promise<string>>(),
 ): Promise<readonly string[]> {
-  const money = price ? [await client.money(price.amount, price.currency)] : [];
+  const vat = kind === "pord" ? " incl. VAT" : "";
+  const money = price ? [(await client.money(price.amount, price.currency)) + vat] : [];
   if (party === undefined) return money;
   const key = bytesToKey(party.id);
   const name = names.get(key) ?? participantName(client, party.id).catch(() => shortId("acct", party.id));
@@ -61,7 +64,7 @@ export async function withDealTexts(client: TaskClient, items: readonly InboxIte
   const names = new Map<string, Promise<string>>();
   const describe = async (it: InboxItem) => ({
     ...it,
-    deal: (await dealFacts(client, it, names)).join(", "),
+    deal: (await dealFacts(client, entityOfId(it.record)?.kind, it, names)).join(", "),
   });
   const described: Awaited<ReturnType<typeof describe>>[] = [];
   for (const batch of batchesOf(items)) described.push(...(await Promise.all(batch.map(describe))));

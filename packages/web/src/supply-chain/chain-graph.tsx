@@ -60,7 +60,8 @@ function layOut(chain: SupplyChain) {
     const [kind, other] = new Set(movements.map((it) => it.kind));
     const isNamed =
       other === undefined && (kind === "removed" || kind === "notAccepted" || kind === "cameBack");
-    const text = isNamed ? humanize(kind) : totalText(movements);
+    const total = movements.every((it) => it.quantity === 0) ? "Reversed or returned" : totalText(movements);
+    const text = isNamed ? humanize(kind) : total;
     const label: EdgeLabel = {
       width: LABEL.character * (text.length + 1),
       height: LABEL.height,

@@ -20,6 +20,7 @@ import {
 import {
   batchDetails,
   batches,
+  batchReversals,
   certificateStatus,
   certificates,
   deliveredLots,
@@ -382,9 +383,20 @@ export class Tracer {
       partner: partner === "" ? undefined : storedId("acct", partner),
       ...(lot === undefined
         ? ONE_PIECE
-        : { quantity: this.quantityIn(row), unit: this.reader.state.get(lots, lot)?.unit }),
+        : {
+            quantity: this.correctedQuantity(kind, lot, target) ?? this.quantityIn(row),
+            unit: this.reader.state.get(lots, lot)?.unit,
+          }),
       kept: kind === "shipped" || kind === "inTransit" ? this.keptOf(source, target) : undefined,
     };
+  }
+
+  /** CO-3, CO-4: a correction leaves the rows of `flows` as they were, so the net quantity comes from the state. */
+  private correctedQuantity(kind: Edge["kind"], lot: Id<"lot">, target: string): number | undefined {
+    if (kind === "made" || kind === "imported") return this.read(batchReversals, lot)?.remaining;
+    if (kind !== "consumed") return undefined;
+    const input = this.read(jobs, idOf("job", target))?.lots.find((it) => equalBytes(it.lot, lot));
+    return input && (input.consumed ?? 0);
   }
 
   /** RT-2: undefined unless the shipment goes back, or some of its goods have come back. */
