@@ -157,7 +157,7 @@ test("every query exits with 4 and advice when no node responds", async () => {
   for (const command of QUERIES) {
     const { code, out, err } = await user.run("--node", UNREACHABLE_URL, ...command.split(" "));
     // A task command needs a genesis before it contacts a node.
-    const expected = ["governance proposal list", "channel list"].includes(command)
+    const expected = ["governance proposal list", "channel list", "shipment list"].includes(command)
       ? EXIT.usage
       : EXIT.unreachable;
     expect({ command, code, out }).toEqual({ command, code: expected, out: "" });

@@ -11,13 +11,13 @@ import { outputOf } from "../src/tasks/output.ts";
 import { readOperations } from "../src/tasks/reads.ts";
 
 const line = { part: "PIN-8", quantity: "500" };
-const order = { reference: "P1", lines: [line] };
+const order = { reference: "P1", supplier: "sue", lines: [line] };
 
 test("objects become the texts that the fields parse, whatever the order of their members", () => {
   const lines = [{ due: "2027-02-01", price: "0.12", ...line }];
-  expect(inputOf(createPurchase).read({ ...order, lines, supplier: null }, "")).toMatchObject({
+  expect(inputOf(createPurchase).read({ ...order, lines, currency: null }, "")).toMatchObject({
     lines: ["PIN-8=500 at 0.12 by 2027-02-01"],
-    supplier: [],
+    currency: [],
   });
   const bill = { part: "A", lines: [{ ...line, substitutes: ["B", "C"], maxQuantity: "510" }], optional: [] };
   expect(inputOf(setBill).read(bill, "")).toMatchObject({ lines: ["PIN-8|B|C=500..510"], optional: [] });

@@ -17,6 +17,7 @@ export const CHAIN_COMMANDS = [
   "peers",
   "proof",
   "status",
+  "top",
   "tx",
   "validators",
 ];

@@ -37,4 +37,4 @@ export * from "./qif-import.ts";
 export { listMachineConditions, showDeviation, showLot, showStock } from "./reads.ts";
 export * from "./reversal.ts";
 export { listSerials, showSerial } from "./serial-reads.ts";
-export * from "./stock-count.ts";
+export { countLot, restoreLot } from "./stock-count.ts";
