@@ -95,16 +95,23 @@ function withdrawHostileWarnings(deal: Deal, goods: readonly Goods[]): World {
   };
   const hostile = hostileIn(deal.world);
   const authors = hostile.length > SINGLE_VOTES_MAX ? [...new Set(hostile.map((it) => it.author))] : [];
-  const world = afterVote(
+  let world = afterVote(
     deal,
     deal.world,
     authors.map((participant) => ({ kind: "recall.withdrawAll", participant })),
   );
-  return afterVote(
-    deal,
-    world,
-    hostileIn(world).map((it) => ({ kind: "recall.withdraw", recall: it.id })),
-  );
+  // A withdrawal can reveal a warning for which the passport had no place. Each warning gets one vote.
+  const voted = new Set<string>();
+  for (;;) {
+    const next = hostileIn(world).filter((it) => !voted.has(it.id));
+    if (next.length === 0) return world;
+    for (const { id } of next) voted.add(id);
+    world = afterVote(
+      deal,
+      world,
+      next.map((it) => ({ kind: "recall.withdraw", recall: it.id })),
+    );
+  }
 }
 
 /** After the sale only the maker's seal counts, because a former holder must not spoil a unit with its own chip. */
