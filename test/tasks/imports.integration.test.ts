@@ -172,7 +172,7 @@ async function checkLaterExports(story: Story): Promise<void> {
   // Repeating the first import must not undo the counts.
   expect(await story.json(command(opening))).toMatchObject({ needs: { transactions: 0 } });
 
-  // One location's export leaves the batch's other location alone, unless it is said to be complete.
+  // One location's export leaves the batch's other location alone, unless it is marked as complete.
   expect(await countsOf(command(["CAP,C1,B,25"], "count"))).toEqual(["C1 30 25"]);
   expect(await story.failure(command(["CAP,C1,B,26"], "count"))).toContain(
     "20\u00a0pcs of this stock from rows",

@@ -90,7 +90,7 @@ export class Subjects {
     return name;
   }
 
-  /** Replaces the record's short id in a text, unless the text or its label has the record's name already. */
+  /** Replaces the record's short id in `text`, unless that string or its label has the record's name already. */
   async withName(kind: string, id: Uint8Array, text: string, label = ""): Promise<string> {
     const short = new RegExp(`\\b${shortId(kind, toId(kind, id))}\\b`, "g");
     if (!short.test(text)) return text;

@@ -103,7 +103,7 @@ export async function readWholeBatch(
 export interface BatchScope {
   /** A trace from these lots reaches all of the company's goods of the batch. Oldest first. */
   readonly entries: readonly Id<"lot">[];
-  /** The ledger spreads a recall of these lots to the whole batch, whoever holds it. */
+  /** The ledger spreads a recall of these lots to the whole batch, at every holder. */
   readonly origins: readonly Id<"lot">[];
   /** False if some of the batch may be missing. */
   readonly isComplete: boolean;
