@@ -13,6 +13,7 @@ import { sum, textsIn } from "../values.ts";
 import { eventsOf, OK, type Step } from "../world.ts";
 import { isTrueBreach } from "./goods.ts";
 import type { Violation } from "./oracle.ts";
+import { hasProvenFault } from "./usable.ts";
 
 /** The quantity with a claim: in stock, delivered outside, or in products whose passports show only such material. */
 function covered(steps: readonly Step[], view: View, claim: string): number {
@@ -244,6 +245,7 @@ function* checkRecallRights(deal: Deal): Iterable<Violation> {
           warning.author === company &&
           (warning.cause === "recall" || !touched.has(it.id)) &&
           !isTrueBreach(deal, warning) &&
+          !(warning.cause === "seal" && hasProvenFault(steps, it)) &&
           !hasAccepted(steps, it.owner, warning.id)
         )
           yield {

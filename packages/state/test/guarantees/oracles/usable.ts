@@ -115,10 +115,10 @@ function withdrawHostileWarnings(deal: Deal, goods: readonly Goods[]): World {
 }
 
 /** After the sale only the maker's seal counts, because a former holder must not spoil a unit with its own chip. */
-function hasProvenFault(steps: readonly Step[], { id: unit, owner }: Goods): boolean {
+export function hasProvenFault(steps: readonly Step[], { id: unit, owner }: Goods): boolean {
   const cloned = eventsOf(steps, "seal.suspected").filter((it) => it.isCloned);
   const faulty = [...cloned, ...eventsOf(steps, "seal.tampered")].map((it) => it.seal);
-  const boughtAt = steps.findIndex((it) => it.after.goods.get(unit)?.owner === owner);
+  const boughtAt = steps.findLastIndex((it) => it.before.goods.get(unit)?.owner !== owner);
   const known = steps.slice(0, boughtAt).flatMap((it) => it.events);
   if (known.some((it) => (it.kind === "seal.suspected" || it.kind === "seal.tampered") && it.unit === unit))
     return true;
