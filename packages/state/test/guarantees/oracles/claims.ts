@@ -245,7 +245,7 @@ function* checkRecallRights(deal: Deal): Iterable<Violation> {
           warning.author === company &&
           (warning.cause === "recall" || !touched.has(it.id)) &&
           !isTrueBreach(deal, warning) &&
-          !(warning.cause === "seal" && hasProvenFault(steps, it)) &&
+          !(warning.cause === "seal" && (warning.isInPart || hasProvenFault(steps, it))) &&
           !hasAccepted(steps, it.owner, warning.id)
         )
           yield {

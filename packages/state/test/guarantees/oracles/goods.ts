@@ -207,6 +207,7 @@ function* checkExposure(
     const quantity = sum(after.view.stock(), (it) =>
       successors.has(it.id) &&
       later.has(it.id) &&
+      !earlier.has(it.id) &&
       goods.some(({ batch }) => batch === it.batch) &&
       it.material === material
         ? it.quantity
