@@ -14,6 +14,7 @@ import {
   u64ToBytes,
 } from "@touchmark/core";
 import { ZERO_SECRET } from "../merkle/ledger-secret.ts";
+import { formerOwners, revocationTimes } from "../records/certification.ts";
 import { isCustomNumber } from "../records/custom.ts";
 import { lotDepths } from "../records/materials.ts";
 import { type ParameterName, type ParameterValue, parameterOf, parameters } from "../records/parameters.ts";
@@ -61,9 +62,16 @@ type EntryReader = Pick<Reader, "get">;
 /** More blocks than a chain makes while a transaction is valid. */
 const BLOCKS_AHEAD_MAX = 10_000;
 
+/** Q-5, RC-17: the refusals that an entry of `formerOwners` can prevent. */
+const FORMER_OWNER_CODES: readonly string[] = ["NOT_APPOINTED", "NOT_YOURS"];
+
 export function previewOperations(reader: EntryReader, request: PreviewRequest): Preview {
   try {
-    return predict(reader, request);
+    // A transfer updates `formerOwners`, which no member may read. That must not make its result unknown.
+    const get = (key: Uint8Array) => (numberOfKey(key) === formerOwners.number ? undefined : reader.get(key));
+    const result = predict({ get }, request);
+    const needsOwners = result.kind === "refused" && FORMER_OWNER_CODES.includes(result.refusal.code);
+    return needsOwners ? predict(reader, request) : result;
   } catch (error) {
     // A state that is incomplete, or that mixes two heights, can make a correct handler fail.
     return { kind: "unknown", reason: `a handler failed with ${error}` };
@@ -114,6 +122,7 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
     issuerMarks,
     waitingIndexes,
     qualitySources,
+    revocationTimes,
   ].map((it) => it.number);
   // No entry has a new id in its key yet.
   const isAbsent = (key: Uint8Array) => {

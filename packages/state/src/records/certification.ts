@@ -3,8 +3,11 @@
  * laboratories for it. They then audit and certify programmes, or issue certificates against the standard.
  */
 import {
+  binary,
+  DAY,
   Duration,
   digestSchema,
+  ID_BYTES,
   type Id,
   idSchema,
   integer,
@@ -20,7 +23,7 @@ import {
 } from "@touchmark/core";
 import { keyspace, type Member, type Parties } from "../store/keyspace.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
-import { choice, encryptionKeySchema, measureSchema, UNIT_NAME_BYTES_MAX } from "./fields.ts";
+import { choice, countSchema, encryptionKeySchema, measureSchema, UNIT_NAME_BYTES_MAX } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
@@ -99,6 +102,35 @@ export const assessors = keyspace(
   tuple({ company: acct, assessor: acct }),
   tuple({ appointedAt: Nanos.schema, dismissedAt: optional(Nanos.schema) }),
   keyParties("The company and the assessor", (key) => [key.company, key.assessor]),
+  "blinded",
+);
+
+/** How long an assessor can still report a failure after its dismissal, or after the subject has left its client. */
+export const REPORTING_TERM: bigint = 90n * DAY;
+/** Beyond this many owners in one reporting term, one more is recorded per day. */
+export const RAPID_OWNERS_MAX = 16;
+const FORMER_OWNERS_MAX = RAPID_OWNERS_MAX + Number(REPORTING_TERM / DAY) + 1;
+
+/** `versions` is the number that a design had at its transfer. */
+const formerOwner = tuple({ owner: acct, until: Nanos.schema, versions: trailing(countSchema) });
+export type FormerOwner = ValueOf<typeof formerOwner>;
+/** Q-5: the recent owners of a design, machine or unit. */
+export const formerOwners = keyspace(
+  "formerOwners",
+  3870,
+  binary(ID_BYTES),
+  list(formerOwner, 1, FORMER_OWNERS_MAX),
+  "operator",
+  "blinded",
+);
+
+/** A-10: when a certificate or an accreditation was revoked. */
+export const revocationTimes = keyspace(
+  "revocationTimes",
+  3871,
+  binary(ID_BYTES),
+  Nanos.schema,
+  "operator",
   "blinded",
 );
 
@@ -254,6 +286,8 @@ export const certificationManifest = {
     accreditations,
     accreditationHolders,
     assessors,
+    formerOwners,
+    revocationTimes,
     programmes,
     usedCapacity,
     failedAudits,

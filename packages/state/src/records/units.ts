@@ -99,6 +99,8 @@ const reworkField = { isReworked: trailing(boolean) } as const;
 const deviationField = { hasDeviation: trailing(boolean) } as const;
 /** MT-1: its version had a service plan before the unit was ordered or its job started. */
 const planField = { hasPlanLimits: trailing(boolean) } as const;
+/** RC-6: a fault of MT-8, for a receiver that may not read the usage record. It ignores an assembly above the unit. */
+const serviceField = { isUnserviceable: trailing(boolean) } as const;
 
 /** U-21: the restricted passport, which anyone with the unit's id may read. */
 const publicUnit = tuple({
@@ -106,6 +108,7 @@ const publicUnit = tuple({
   ...reworkField,
   partName: recordedPartName,
   ...deviationField,
+  ...serviceField,
 });
 export type PublicUnit = ValueOf<typeof publicUnit>;
 export const publicUnits = keyspace("publicUnits", 123, unitId, publicUnit, "label");
@@ -180,6 +183,7 @@ const unit = tuple({
   partName: recordedPartName,
   ...deviationField,
   ...planField,
+  ...serviceField,
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

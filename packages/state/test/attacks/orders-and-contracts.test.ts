@@ -23,8 +23,11 @@ function handOver(it: FabricationFixture, unit: Id<"unit">, from: string, to: st
 }
 
 /** Mia has accepted Cy's order of two units, with a bond. Ivo is its inspector. */
-function ordered(changes: Partial<Terms> = {}, certified?: "lotStandards" | "unitStandards") {
-  const it = new RecallFixture();
+function ordered(
+  changes: Partial<Terms> = {},
+  certified?: "lotStandards" | "unitStandards",
+  it = new RecallFixture(),
+) {
   const standards = certified && { releaseCertificates: true, [certified]: [it.standard] };
   const agreement = { ...it.terms(), bond: amount(300), releaseInspection: false, ...standards, ...changes };
   const placed = it.mustSend("Cy", { ...agreement, kind: "order.place", agreement });
@@ -291,3 +294,34 @@ test.each([
     expect(it.order(order).status).toBe(status);
   },
 );
+
+describe.each(["certificate.revoke", "accreditation.suspend", "accreditation.revoke"])("A-10 %s", (kind) => {
+  test.each([
+    ["before", "CANCELLED"],
+    ["after", "DISPUTED"],
+  ])("%s the maker commits leaves an order with that lot %s", (when, status) => {
+    const it = new RecallFixture();
+    const lot = it.giveLot("Mia", 13);
+    const certificate = it.certify("Otto", { kind: "lot", id: lot });
+    const { accreditation } = must(it.view.get(certificates, certificate), "a certificate");
+    const end = () => it.mustSend("Std", { kind, certificate, accreditation, reason: digestOf("an error") });
+    if (when === "before") end();
+    const { order } = ordered({}, "lotStandards", it);
+    it.running({ kind: "order", order }, { lot });
+    if (when === "after") end();
+    it.ledger.block([], must(it.order(order).until, "a deadline"));
+    expect(it.order(order).status).toBe(status);
+  });
+});
+
+test("A-6 a buyer's silence does not pay for a unit whose maker reported damage during its delivery", () => {
+  const { it, order, ship } = ordered();
+  const units = it.orderUnits(order);
+  expect(ship()).toBe("ok");
+  const report = { reason: "Dropped", evidence: digestOf("a photo"), needsInspection: true };
+  it.mustSend("Mia", { kind: "service.reportDamage", unit: units[0], ...report });
+  for (const unit of units) it.mustSend("Cy", it.acceptOp(unit, { what: "custody" }));
+  expect(it.trySend("Cy", { kind: "order.confirm", order })).toBe("WARNING_UNACKNOWLEDGED");
+  it.ledger.block([], must(it.order(order).until, "a deadline"));
+  expect(it.order(order).status).toBe("DISPUTED");
+});

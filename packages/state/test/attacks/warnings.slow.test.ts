@@ -411,7 +411,7 @@ describe("keys that a former owner has kept", () => {
     ]);
   });
 
-  test("SE-7 SH-1 a sender cannot retire the seal of a unit that is in a shipment", () => {
+  test("SE-7 SH-1 a sender cannot retire or add a seal of a unit that is in a shipment", () => {
     const { world, unit, seal } = sealedUnit();
     const op = {
       kind: "shipment.despatch",
@@ -423,6 +423,8 @@ describe("keys that a former owner has kept", () => {
     };
     expect(codeOf(world.ledger.sendAny({ by: "Cy", ops: [op] }))).toBe("ok");
     expect(world.code("Cy", { kind: "seal.retire", seal })).toBe("WRONG_STATUS");
+    const chip = new TestChip("added");
+    expect(world.code("Cy", world.bindOp(chip, world.provision(chip), unit, "added"))).toBe("WRONG_STATUS");
   });
 
   test("SE-7 after a sale, a seal's issuer can only add a warning, which a vote withdraws", () => {

@@ -34,6 +34,8 @@ export async function acknowledgementFor(
   const others = reasons.filter((it) => it.result === "blocked material" || it.result === "quality warning");
   const notes = [...recalled, ...new Set(others.map((it) => it.message))];
   if (hasFailed) notes.push(`${serial}, its batch or one of its parts failed an inspection.`);
+  if (record.isUnserviceable)
+    notes.push(`${serial} or one of its parts needs an inspection, or has an expired or unknown life.`);
   // The ledger can still ask for an acknowledgement after every recall was withdrawn.
   if (notes.length === 0 && (marks === undefined || checked.length > 0)) return marks;
   if (!acknowledgeWarnings)

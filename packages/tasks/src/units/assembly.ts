@@ -40,9 +40,12 @@ export const installUnit = task({
   },
   execute: (client, { unit, into, slot, acknowledgeWarnings }, run) =>
     run.submitOnly(async () => {
-      await requireLive(client, unit);
+      const { isUnserviceable } = await requireLive(client, unit);
       const retry = suggest("unit.install", idToText("unit", unit), { into: idToText("unit", into), slot });
-      const acknowledged = await acknowledgementFor(client, unit, acknowledgeWarnings, retry);
+      // The ledger refuses such a part, and an acknowledgement would not help.
+      const acknowledged = isUnserviceable
+        ? undefined
+        : await acknowledgementFor(client, unit, acknowledgeWarnings, retry);
       return op("unit.install", { unit, into, slot, acknowledged });
     }),
   report: ({ input, shown }) => ({

@@ -33,6 +33,7 @@ export function hasWarnings({ reasons }: Authenticity, unit: Unit): boolean {
     isMarked ||
     unit.quality === "FAIL" ||
     unit.isReworked === true ||
+    unit.isUnserviceable === true ||
     unit.partProblems.includes("INSPECTION_FAILED")
   );
 }

@@ -12,6 +12,7 @@ import {
   accreditationId,
   accreditations,
   officeSchema,
+  revocationTimes,
   type Standard,
   standardCode,
   standardCodes,
@@ -290,6 +291,7 @@ export const revoke = operation({
       closeObject(ctx, ctx.acting);
     }
     ctx.put(accreditations, id, { ...record, status: "REVOKED" });
+    ctx.put(revocationTimes, id, ctx.now);
     ctx.emit(accreditationRevoked, { accreditation: id, reason });
   },
 });

@@ -1,9 +1,9 @@
 /** Q-5: an accreditation shows competence, and an appointment shows the consent of the assessed company (ADR 161). */
 
-import { DAY, equalBytes, type Id, Nanos } from "@touchmark/core";
+import { equalBytes, type Id, Nanos } from "@touchmark/core";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { assessors } from "../../records/certification.ts";
+import { assessors, type FormerOwner, REPORTING_TERM } from "../../records/certification.ts";
 import { acct } from "../../records/identity.ts";
 import { lotAcquisitions, lots } from "../../records/materials.ts";
 import type { StateView } from "../../store/keyspace.ts";
@@ -11,8 +11,6 @@ import { named } from "../../store/visibility.ts";
 import { requireVerified } from "../identity/guards.ts";
 import { makersOfLot } from "../warnings/lot-makers.ts";
 
-/** How long an assessor can still report a failure after its dismissal, or after goods have left its client's lot. */
-const REPORTING_TERM = 90n * DAY;
 /** Beyond this many earlier lots, a dismissed assessor must name the lot that it sampled. */
 const ANCESTORS_MAX = 64;
 
@@ -72,21 +70,29 @@ function reportingAppointment(ctx: Context, company: Id<"acct">, assessor: Id<"a
   return ctx.now <= (record?.dismissedAt ?? ctx.now) + REPORTING_TERM ? record : undefined;
 }
 
-/** Refuses unless one of the companies has appointed the acting participant. Only goods have `madeAt`. */
+/**
+ * Refuses unless one of the companies has appointed the acting participant. Only goods have `madeAt`. The former
+ * owners are read last, because a client's preview cannot read them.
+ */
 export function requireAppointed(
   ctx: Context,
   companies: readonly Id<"acct">[],
   verdict?: "PASS" | "FAIL",
   madeAt?: Nanos,
+  readFormerOwners: () => readonly FormerOwner[] = () => [],
 ): void {
-  const hasConsent = companies.some((company) => {
+  const hasConsent = (company: Id<"acct">, until?: Nanos) => {
     const record = reportingAppointment(ctx, company, ctx.acting);
-    if (record === undefined) return false;
+    if (record === undefined || (until !== undefined && record.appointedAt > until)) return false;
     const { dismissedAt } = record;
     if (dismissedAt === undefined) return true;
     return verdict === "FAIL" && (madeAt ?? dismissedAt) <= dismissedAt;
-  });
-  check(hasConsent, "NOT_APPOINTED");
+  };
+  if (companies.some((it) => hasConsent(it))) return;
+  check(
+    verdict === "FAIL" && readFormerOwners().some((it) => hasConsent(it.owner, it.until)),
+    "NOT_APPOINTED",
+  );
 }
 
 function arrivalOf(ctx: Context, id: Id<"lot">): Nanos {

@@ -14,6 +14,8 @@ import {
   certificateId,
   certificateSubject,
   certificateValues,
+  type FormerOwner,
+  revocationTimes,
   standardId,
   standards,
   unitCertificates,
@@ -30,6 +32,7 @@ import { linkCounts, recalls } from "../../records/recalls.ts";
 import { holdersOf, partChangesField, units } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { recordCertification } from "../bills/strict-output.ts";
+import { recentOwnersOf, recentOwnersOfVersion } from "../identity/former-owners.ts";
 import { isImpartial, requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { putLot } from "../lot-lifecycle/lot-writer.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
@@ -150,6 +153,7 @@ export const revoke = operation({
     if (!equalBytes(record.issuer, ctx.acting)) requireStandardsBody(ctx, record.standard);
     check(record.revokedBy === undefined, "WRONG_STATUS", { reason: "the certificate is already revoked" });
     ctx.put(certificates, id, { ...record, revokedBy: ctx.acting });
+    ctx.put(revocationTimes, id, ctx.now);
     ctx.emit(certificateRevoked, { certificate: id, subject: record.subject, by: ctx.acting, reason });
     // A vote may have withdrawn the notice (RC-7).
     if (record.failure !== undefined && ctx.require(recalls, record.failure).status === "OPEN")
@@ -183,14 +187,21 @@ function requireNotBuyer(ctx: Context, unit: Id<"unit">): void {
   });
 }
 
-/** Q-5: the producers of goods count too, so that selling the goods prevents no failure. */
+/** Q-5: producers and recent owners count too, so that a sale prevents no failure. */
 function requireConsent(ctx: Context, subject: CertificateSubject, result: Certificate["verdict"]): void {
+  const former = () => formerOwnersOf(ctx, subject);
   if (subject.kind === "unit") {
     const unit = ctx.require(units, subject.id);
-    requireAppointed(ctx, [unit.maker, holdersOf(ctx, unit).owner], result, unit.madeOn);
+    requireAppointed(ctx, [unit.maker, holdersOf(ctx, unit).owner], result, unit.madeOn, former);
   } else if (subject.kind === "lot") {
     requireAppointed(ctx, [ctx.require(lots, subject.id).owner, ...makersOfLot(ctx, subject.id)]);
-  } else requireAppointed(ctx, [ownerOf(ctx, subject)], result);
+  } else requireAppointed(ctx, [ownerOf(ctx, subject)], result, undefined, former);
+}
+
+/** A kit cannot be transferred, and `requireRightToFail` covers lots. */
+function formerOwnersOf(ctx: Context, { kind, id }: CertificateSubject): readonly FormerOwner[] {
+  if (kind === "version") return recentOwnersOfVersion(ctx, id);
+  return kind === "unit" || kind === "machine" ? recentOwnersOf(ctx, id) : [];
 }
 
 function ownerOf(

@@ -22,6 +22,7 @@ import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
 import { either, named } from "../../store/visibility.ts";
+import { recordFormerOwner } from "../identity/former-owners.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../payments/offers.ts";
@@ -110,6 +111,7 @@ export const accept = operation({
     }
     ctx.cancelTimer(offerExpires, terms.until, { design: id });
     ctx.put(designs, id, { ...design, owner: to });
+    recordFormerOwner(ctx, id, from, design.seq);
     ctx.remove(designOffers, id);
     ctx.emit(accepted, { design: id, from, to, price });
   },

@@ -17,6 +17,7 @@ import {
   publicKey,
 } from "../../records/identity.ts";
 import { staffOf } from "../../records/staff.ts";
+import { recordFormerOwner } from "./former-owners.ts";
 import {
   closeObject,
   openObject,
@@ -285,6 +286,7 @@ export const accept = operation({
     // The calibrating auditor was checked for independence from the seller only, not from the buyer.
     const cleared = { offer: undefined, parent: undefined, calibratedUntil: undefined };
     ctx.put(machines, id, { ...machine, ...cleared, owner: to });
+    recordFormerOwner(ctx, id, from);
     ctx.emit(machineAccepted, { machine: id, from, to });
   },
 });

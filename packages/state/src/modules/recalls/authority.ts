@@ -5,7 +5,7 @@ import { includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { certificates } from "../../records/certificates.ts";
-import { certificateId, programmes } from "../../records/certification.ts";
+import { type CertificateSubject, certificateId, programmes } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { acct, machines } from "../../records/identity.ts";
@@ -13,6 +13,7 @@ import { lots } from "../../records/materials.ts";
 import { type Recall, type RecallSubject, recallConsents } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
+import { recentOwnersOfVersion } from "../identity/former-owners.ts";
 import { requireAccredited } from "../identity/guards.ts";
 import { makersOfLot } from "../warnings/lot-makers.ts";
 
@@ -80,16 +81,22 @@ export const acceptCertificate = operation({
   },
 });
 
+/** RC-17: an acceptance outlasts a design's transfer, or a transfer to a friend would prevent the recall. */
+function hasAcceptance(ctx: Context, subject: Exclude<CertificateSubject, { kind: "kit" }>): boolean {
+  const hasAccepted = (producer: Id<"acct">) =>
+    ctx.get(recallConsents, { subject, producer, certifier: ctx.acting }) !== undefined;
+  const origin = originOf(ctx, subject);
+  if (origin.producers.some(hasAccepted)) return true;
+  const version = subject.kind === "version" ? subject.id : origin.version;
+  return version !== undefined && recentOwnersOfVersion(ctx, version).some((it) => hasAccepted(it.owner));
+}
+
 /** The id of the record that a certificate covers. Revoked certificates count, because a recall often follows one. */
 function requireOwnCertificate(ctx: Context, id: Id<"cert">): Uint8Array {
   const { issuer: certifier, standard, subject } = ctx.require(certificates, id);
   requireActing(ctx, certifier);
   requireAccredited(ctx, standard, "certifier");
-  const isAccepted =
-    subject.kind !== "kit" &&
-    originOf(ctx, subject).producers.some(
-      (producer) => ctx.get(recallConsents, { subject, producer, certifier }) !== undefined,
-    );
+  const isAccepted = subject.kind !== "kit" && hasAcceptance(ctx, subject);
   check(isAccepted, "NOT_YOURS", { reason: "the producer has not accepted your certificate" });
   return subject.id;
 }

@@ -17,6 +17,7 @@ import {
   unitEvents,
   units,
 } from "../../records/units.ts";
+import { recordFormerOwner } from "../identity/former-owners.ts";
 import { addDependent, removeDependent } from "../identity/guards.ts";
 import { isComplete } from "./bills.ts";
 import { CHALLENGE_EVENTS, challengeHandle, problemsOf, publishAssembly } from "./passports.ts";
@@ -69,6 +70,10 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   const before = ctx.require(units, id);
   const after = { ...before, ...change };
   if (after.isReworked && after.quality !== "NONE") after.isReworked = undefined;
+  const formerOwner =
+    before.status === "LIVE" && !isSameId(before.owner, after.owner) ? before.owner : undefined;
+  // U-4: an owner's consent does not bind the next owner.
+  if (formerOwner !== undefined && after.concession?.by === "buyer") after.concession = undefined;
   if ("children" in change)
     after.partProblems = PART_PROBLEMS.filter((it) =>
       after.children.some(({ problems }) => problems.includes(it)),
@@ -76,8 +81,11 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   ctx.reportGoods({ kind: "unit", id, before });
   ctx.put(units, id, after);
   updateDependents(ctx, before, after);
-  if (before.status === "LIVE" && before.owner !== undefined && !isSameId(before.owner, after.owner))
-    ctx.put(unitDepartures, { unit: id, owner: before.owner }, ctx.now);
+  if (formerOwner !== undefined) {
+    ctx.put(unitDepartures, { unit: id, owner: formerOwner }, ctx.now);
+    // the maker's assessors count whoever owns the unit.
+    if (!isSameId(formerOwner, before.maker)) recordFormerOwner(ctx, id, formerOwner);
+  }
   const hasOtherParts = after.children.length !== before.children.length;
   if (hasOtherParts) compareWithBill(ctx, id);
   if ("quality" in change && after.parent !== undefined) compareWithBill(ctx, after.parent);

@@ -49,18 +49,22 @@ export function hasFailedInspection(state: StateView, unit: KnownUnit): boolean 
   return unit.batch !== undefined && state.get(batches, unit.batch)?.verdict === "FAIL";
 }
 
+/** It is large, so that acknowledged damage cannot be exchanged for a recall or a failure. */
+const UNSERVICEABLE_WEIGHT = 1_000_000;
+
 /**
  * RC-6: the number that acknowledges a unit's warnings, if it has any. It counts the marks that the unit and its
- * version have ever had, and one for a failed inspection.
+ * version have ever had, one for a failed inspection, and `UNSERVICEABLE_WEIGHT` for a fault of MT-8.
  */
 export function acknowledgementOfUnit(
   state: StateView,
   id: Id<"unit">,
   unit: KnownUnit = state.get(units, id),
 ): number | undefined {
-  const hasFailed = hasFailedInspection(state, unit);
-  if (!hasFailed && !isAffected(state, id, unit)) return undefined;
-  return subjectsOf(id, unit).reduce((sum, it) => sum + countsOf(state, it).added, Number(hasFailed));
+  const defects =
+    Number(hasFailedInspection(state, unit)) + (unit?.isUnserviceable ? UNSERVICEABLE_WEIGHT : 0);
+  if (defects === 0 && !isAffected(state, id, unit)) return undefined;
+  return subjectsOf(id, unit).reduce((sum, it) => sum + countsOf(state, it).added, defects);
 }
 
 /**

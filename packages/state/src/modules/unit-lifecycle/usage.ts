@@ -18,8 +18,10 @@ import {
   meterStateOf,
   meterUsageOf,
   NO_UNIT_USAGE,
+  planOfUnit,
   type ServicePlan,
   servicePlanOf,
+  servicePlans,
   UNIT_FAULTS,
   type UnitFault,
   type UnitPlan,
@@ -29,7 +31,7 @@ import {
   usageChainOf,
 } from "../../records/meters.ts";
 import { installedParts, units } from "../../records/units.ts";
-import { emitUnitEvent } from "./digital-thread.ts";
+import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
 import { inspectionRequired } from "./meter-events.ts";
 import { publishAssembly } from "./passports.ts";
 
@@ -73,7 +75,11 @@ export function putUsage(ctx: Context, id: Id<"unit">, record: UnitUsage): void 
   if (!isEmpty) ctx.put(unitUsage, id, record);
   else if (ctx.get(unitUsage, id) !== undefined) ctx.remove(unitUsage, id);
   else return;
-  if (ctx.require(units, id).children.length > 0) publishAssembly(ctx, id);
+  const unit = ctx.require(units, id);
+  const plan = planOfUnit(ctx.get(servicePlans, unit.version), unit);
+  const isUnserviceable = faultsOf([record], plan).length > 0 || undefined;
+  if (unit.isUnserviceable !== isUnserviceable) changeUnit(ctx, id, { isUnserviceable });
+  if (unit.children.length > 0) publishAssembly(ctx, id);
 }
 
 /** MT-13: a removal cannot refuse, so every other change of an offset checks the total. */
@@ -92,9 +98,8 @@ export function secondsUnmetered(
   return Number((durationBetween(from, now) + SECOND - 1n) / SECOND);
 }
 
-/** MT-5: from now on the part accrues the usage of the assembly. Both are still top-level units. */
+/** MT-5: from now on the part accrues the usage of the assembly. Both are still top-level units, and the part is serviceable. */
 export function startAccrual(ctx: Context, id: Id<"unit">, into: Id<"unit">): void {
-  requireServiceable(ctx, id);
   const [before] = usageChainOf(ctx, id);
   const assembly = usageChainOf(ctx, into);
   const rebased = mapMeters(before, (entry) => {

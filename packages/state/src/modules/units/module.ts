@@ -120,7 +120,12 @@ import {
   voidUnit,
 } from "../unit-lifecycle/transitions.ts";
 import { acknowledgementOfUnit, requireAcknowledged } from "../unit-lifecycle/unit-warnings.ts";
-import { checkCondition, SERVICEABLE_CODES, startAccrual } from "../unit-lifecycle/usage.ts";
+import {
+  checkCondition,
+  requireServiceable,
+  SERVICEABLE_CODES,
+  startAccrual,
+} from "../unit-lifecycle/usage.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { MARK_EVENTS } from "../warnings/events.ts";
 import { markAssembly, recheckAssembly } from "../warnings/links.ts";
@@ -347,6 +352,7 @@ export function installUnit(
   check(children.length < max, "LIST_FULL", { max });
   const height = Math.max(assembly.height, part.height + 1);
   check(height <= ASSEMBLY_DEPTH_MAX, "ASSEMBLY_TOO_DEEP");
+  requireServiceable(ctx, id);
   requireAcknowledged(ctx, id, acknowledged);
   requireCompletePart(ctx, id, assembly);
   if (assembly.order !== undefined && assembly.status === "MADE")

@@ -21,7 +21,7 @@ import { check } from "../../../engine/refusal.ts";
 import { bpsOf } from "../../../engine/split.ts";
 import { postponeUntil } from "../../../engine/timers/outages.ts";
 import { certificates } from "../../../records/certificates.ts";
-import { accreditations, unitCertificates } from "../../../records/certification.ts";
+import { accreditations, revocationTimes, unitCertificates } from "../../../records/certification.ts";
 import { BPS, designs, designVersions, ownerOfVersion, partShares } from "../../../records/designs.ts";
 import { jobs } from "../../../records/fabrication.ts";
 import {
@@ -414,10 +414,19 @@ function hasLostLotCertificate(ctx: Context, order: Order): boolean {
   const issued = distinct(reserved.flatMap((lot) => ctx.require(lots, lot).certificates));
   return issued.some((id) => {
     const { standard, revokedBy } = ctx.require(certificates, id);
+    if (!includesId(terms.lotStandards, standard)) return false;
     return (
-      includesId(terms.lotStandards, standard) && (revokedBy !== undefined || wasFlagged(ctx, order, id))
+      (revokedBy !== undefined || wasFlagged(ctx, order, id)) && !wasLostBeforeCommitment(ctx, order, id)
     );
   });
+}
+
+/** a maker could otherwise keep such a lot as an excuse for every later order. */
+function wasLostBeforeCommitment(ctx: Context, order: Order, id: Id<"cert">): boolean {
+  const { accreditation } = ctx.require(certificates, id);
+  const { suspendedAt } = ctx.require(accreditations, accreditation);
+  const times = [suspendedAt, ctx.get(revocationTimes, id), ctx.get(revocationTimes, accreditation)];
+  return times.some((it) => it !== undefined && it < commitTime(order));
 }
 
 /** whether the certificate's accreditation or issuer is out of good standing, or was after the commitment. */

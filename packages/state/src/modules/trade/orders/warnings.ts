@@ -26,7 +26,9 @@ export function hasWarnings(ctx: Context, order: Order): boolean {
   };
   return order.units.some((id) => {
     const unit = ctx.get(units, id);
-    return hasFailedInspection(ctx, unit) || isAffected(ctx, id, unit, counts);
+    return (
+      unit?.isUnserviceable === true || hasFailedInspection(ctx, unit) || isAffected(ctx, id, unit, counts)
+    );
   });
 }
 

@@ -162,6 +162,7 @@ export const bind = operation({
     check(seal.chip.kind !== "attested" || equalBytes(seal.chip.binder, by), "NOT_YOURS");
     check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS", { expected: "MADE or LIVE" });
     requireNotInDelivery(ctx, unit);
+    requireNotInTransit(unit);
     const slots = ctx.get(sealSlots, targetId) ?? [];
     check(!slots.some((it) => it.slot === slot), "SLOT_TAKEN");
     // U-20: unsealed slots count too, which bounds their number.

@@ -1,0 +1,183 @@
+/** Attempts to escape an assessor by a transfer, and to pass on a damaged unit unnoticed. */
+import { DAY, Duration, ID_BYTES, type Id, must, toId } from "@touchmark/core";
+import { beforeEach, describe, expect, test } from "vitest";
+import { previewOperations } from "../../src/engine/preview.ts";
+import type { Named } from "../../src/engine/registry.ts";
+import { acknowledgementOfUnit } from "../../src/modules/unit-lifecycle/unit-warnings.ts";
+import { type CertificateSubject, formerOwners, RAPID_OWNERS_MAX } from "../../src/records/certification.ts";
+import { designs, designVersions } from "../../src/records/designs.ts";
+import { publicUnits } from "../../src/records/units.ts";
+import { numberOfKey } from "../../src/store/keyspace.ts";
+import { idIn, plantParticipant } from "../modules/certification/world.ts";
+import { MeterFixture } from "../modules/meters/meter-fixture.ts";
+import { PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
+import { RecallFixture } from "../modules/recalls/recall-fixture.ts";
+import { digestOf, keyOf } from "../support/parties.ts";
+
+let it: RecallFixture;
+beforeEach(() => {
+  it = new RecallFixture();
+  it.accredit("Moe", "lab");
+  // The fixture plants Ada's design without counting it.
+  plantParticipant(it.ledger, "Ada", () => ({ openObjects: 5 }));
+});
+
+function transfer({ kind, id }: CertificateSubject, from: string, receiver: string): void {
+  const to = it.ledger.id(receiver);
+  if (kind === "unit") {
+    it.mustSend(from, it.offerOp(id, { to }));
+    it.mustSend(receiver, it.acceptOp(id));
+  } else if (kind === "version") {
+    const { design } = must(it.view.get(designVersions, id), "a version");
+    it.mustSend(from, { kind: "design.offer", design, to, until: it.after(DAY) });
+    it.mustSend(receiver, { ...it.view.get(designs, design), kind: "design.accept", design });
+  } else {
+    it.mustSend(from, { kind: "machine.offer", machine: id, to });
+    it.mustSend(receiver, { kind: "machine.accept", machine: id });
+  }
+}
+
+const verdictOp = (subject: CertificateSubject, verdict: "PASS" | "FAIL" = "FAIL") => ({
+  ...it.certificateOp(it.register(1), verdict),
+  subject,
+});
+const issue = (...args: Parameters<typeof verdictOp>) => it.trySend("Moe", verdictOp(...args));
+const appoint = (by: string) => it.mustSend(by, it.assessorOp("appoint", "Moe"));
+
+describe.each([
+  ["design", "Ada", () => ({ kind: "version", id: it.version }) as const],
+  ["machine", "Mia", () => ({ kind: "machine", id: it.printer }) as const],
+  ["unit", "Mia", () => ({ kind: "unit", id: it.liveUnit() }) as const],
+])("Q-5 after the transfer of a %s", (_, first, create) => {
+  let subject: CertificateSubject;
+  beforeEach(() => {
+    subject = create();
+    transfer(subject, first, "Max");
+  });
+
+  test("the former owner's laboratory can only fail it, for 90 days", () => {
+    appoint("Max");
+    transfer(subject, "Max", "Arb");
+    transfer(subject, "Arb", "Sue");
+    it.dismiss("Max", "Moe");
+    appoint("Max");
+    it.ledger.wait(89n * DAY);
+    expect([issue(subject, "PASS"), issue(subject)]).toEqual(["NOT_APPOINTED", "ok"]);
+    it.ledger.wait(DAY);
+    expect(issue(subject)).toBe("NOT_APPOINTED");
+  });
+
+  test("a later appointment by the former owner does not count", () => {
+    transfer(subject, "Max", "Arb");
+    appoint("Max");
+    expect(issue(subject)).toBe("NOT_APPOINTED");
+  });
+});
+
+test("Q-5 a former owner's laboratory cannot fail a version that was published after the transfer", () => {
+  appoint("Ada");
+  transfer({ kind: "version", id: it.version }, "Ada", "Arb");
+  const [first, id] = [must(it.view.get(designVersions, it.version), "a version"), toId("vers", it.standard)];
+  it.ledger.plant(designVersions, id, { ...first, seq: first.seq + 1 });
+  expect(issue({ kind: "version", id })).toBe("NOT_APPOINTED");
+});
+
+test("Q-5 a long chain of transfers neither removes an owner nor excludes one that stays for a day", () => {
+  const subject = { kind: "unit", id: it.liveUnit() } as const;
+  const owners = () => it.view.get(formerOwners, subject.id)?.map(({ owner }) => owner);
+  const friends = Array.from({ length: RAPID_OWNERS_MAX }, (_, at) =>
+    toId("acct", keyOf(`friend ${at}`).slice(0, ID_BYTES)),
+  );
+  transfer(subject, "Mia", "Max");
+  const entries = friends.map((owner) => ({ owner, until: it.ledger.now }));
+  it.ledger.plant(formerOwners, subject.id, entries);
+  transfer(subject, "Max", "Sue");
+  it.ledger.wait(DAY);
+  transfer(subject, "Sue", "Arb");
+  expect(owners()).toEqual([...friends, it.ledger.id("Sue")]);
+});
+
+test("Q-5 a preview that cannot read former owners predicts a transfer, and refuses no rightful failure", () => {
+  const { store, registry, chain } = it.ledger;
+  const get = (key: Uint8Array) => {
+    if (numberOfKey(key) === formerOwners.number) throw new Error("access denied");
+    return store.get(key);
+  };
+  const preview = (by: string, op: Named) => {
+    const request = { registry, chain, sender: keyOf(by), for: undefined, ops: [op] };
+    return previewOperations({ get }, { ...request, now: it.ledger.now, validFor: Duration.of(0n) }).kind;
+  };
+  const accept = { kind: "machine.accept", machine: it.printer };
+  appoint("Mia");
+  it.mustSend("Mia", { ...accept, kind: "machine.offer", to: it.ledger.id("Max") });
+  expect(preview("Max", accept)).toBe("ok");
+  it.mustSend("Max", accept);
+  expect(preview("Moe", verdictOp({ kind: "machine", id: it.printer }))).toBe("unknown");
+});
+
+test("RC-17 a design's certifier can recall it for 90 days after its transfer", () => {
+  const subject = { kind: "version", id: it.version } as const;
+  const certificate = it.certify("Cert", subject);
+  it.mustSend("Ada", { kind: "certificate.accept", certificate });
+  transfer(subject, "Ada", "Arb");
+  const recall = () => it.trySend("Cert", { ...it.recallOp(subject), certificates: [certificate] });
+  expect(recall()).toBe("ok");
+  it.ledger.wait(90n * DAY);
+  expect(recall()).toBe("NOT_YOURS");
+});
+
+describe("RC-6 MT-11 a buyer must acknowledge damage", () => {
+  const damageOp = (unit: Id<"unit">) => ({
+    kind: "service.reportDamage",
+    unit,
+    reason: "Dropped",
+    evidence: digestOf("a photo"),
+    needsInspection: true,
+  });
+
+  test("to a part of a unit on offer, until that part is removed", () => {
+    const [unit, middle, part] = [it.liveUnit(), it.liveUnit(), it.liveUnit()];
+    it.mustSend("Mia", it.installOp(part, middle), it.installOp(middle, unit));
+    it.mustSend("Mia", it.offerOp(unit), damageOp(part));
+    expect(it.trySend("Cy", it.acceptOp(unit))).toBe("WARNING_UNACKNOWLEDGED");
+    const acknowledged = acknowledgementOfUnit(it.view, unit);
+    it.mustSend("Cy", it.acceptOp(unit, { acknowledged }), { kind: "unit.remove", unit: middle });
+    expect([unit, middle].map((id) => acknowledgementOfUnit(it.view, id))).toEqual([undefined, acknowledged]);
+  });
+
+  test("to a unit in transit, which its passport shows", () => {
+    const world = new PurchasingFixture();
+    const unit = world.liveUnit();
+    const sent = world.mustSend("Mia", world.despatchOp(unit), damageOp(unit));
+    const shipment = idIn(sent, "shipment.despatched", "ship", "shipment");
+    const receive = (acknowledged: number | undefined) => {
+      const differences = [{ item: 0, missing: 0, damaged: 0, rejected: 0, acknowledged }];
+      return world.trySend("Cy", { kind: "shipment.receive", shipment, differences });
+    };
+    const shown = acknowledgementOfUnit(world.view, unit, world.view.get(publicUnits, unit));
+    expect([undefined, 1, shown].map(receive)).toEqual([
+      "WARNING_UNACKNOWLEDGED",
+      "WARNING_UNACKNOWLEDGED",
+      "ok",
+    ]);
+  });
+});
+
+test("RC-6 MT-8 a buyer must acknowledge that a reading has ended the life of a part on offer", () => {
+  const world = new MeterFixture();
+  const engine = world.engine();
+  world.fanIn(engine);
+  world.run(engine, 99);
+  world.mustSend("Mia", world.offerOp(engine));
+  world.report(engine, 1);
+  expect(world.trySend("Cy", world.acceptOp(engine))).toBe("WARNING_UNACKNOWLEDGED");
+});
+
+test("U-4 a former owner's consent to a concession does not bind its buyer", () => {
+  const unit = it.liveUnit();
+  const concede = { kind: "unit.concede", unit, digest: digestOf("a scratch") };
+  it.mustSend("Mia", it.inspectOp(unit, 0), concede, it.offerOp(unit));
+  it.mustSend("Cy", it.acceptOp(unit, { acknowledged: 1 }));
+  it.mustSend("Ada", concede);
+  expect(it.unit(unit).quality).toBe("FAIL");
+});
