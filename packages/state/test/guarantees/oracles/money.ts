@@ -102,8 +102,9 @@ function* checkRepayments(deal: Deal): Iterable<Violation> {
   let paid = 0;
   for (const step of steps.filter((it) => refundsIn([it]).length === 0)) {
     const gain = (company: string) => step.after.cash(company) - step.before.cash(company);
+    const isPayment = step.accepted.some((it) => it.kind === "invoice.pay" || it.kind === "shipment.receive");
     if (
-      (isProduction(step) && !step.accepted.some((it) => it.kind === "invoice.pay")) ||
+      (isProduction(step) && !isPayment) ||
       step.accepted.some((it) => it.kind === "pay.transfer" && deal.isHostile(String(it["to"])))
     )
       continue;
