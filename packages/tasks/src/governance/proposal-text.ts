@@ -11,6 +11,7 @@ import {
   type Proposal,
   parameterOf,
   parkedTimers,
+  recalls,
   upgradeOf,
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
@@ -141,8 +142,10 @@ export async function describeAction(client: TaskClient, action: Action): Promis
       return `Reinstate ${subject}`;
     case "recovery.stop":
       return `Stop the recovery of ${subject}`;
-    case "recall.withdraw":
-      return `Cancel the recall ${subject}`;
+    case "recall.withdraw": {
+      const reason = (await getIfReadable(client, recalls, action.recall))?.reason;
+      return `Cancel the recall ${subject}${reason ? ` (${JSON.stringify(reason)})` : ""}`;
+    }
     case "recall.withdrawAll":
       return `Cancel all recalls of ${subject}`;
     case "redemption.release":
