@@ -6,6 +6,7 @@ import type { Named } from "../../src/engine/registry.ts";
 import { acknowledgementOfUnit } from "../../src/modules/unit-lifecycle/unit-warnings.ts";
 import { type CertificateSubject, formerOwners, RAPID_OWNERS_MAX } from "../../src/records/certification.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
+import { recalls } from "../../src/records/recalls.ts";
 import { publicUnits } from "../../src/records/units.ts";
 import { numberOfKey } from "../../src/store/keyspace.ts";
 import { idIn, plantParticipant } from "../modules/certification/world.ts";
@@ -120,10 +121,12 @@ test("RC-17 a design's certifier can recall it for 90 days after its transfer", 
   const certificate = it.certify("Cert", subject);
   it.mustSend("Ada", { kind: "certificate.accept", certificate });
   transfer(subject, "Ada", "Arb");
-  const recall = () => it.trySend("Cert", { ...it.recallOp(subject), certificates: [certificate] });
-  expect(recall()).toBe("ok");
+  const recall = it.recallOp(subject, [certificate]);
+  const opened = it.mustSend("Cert", recall);
+  // RC-16: the product's page would otherwise omit the recall.
+  expect(it.view.get(recalls, idIn(opened, "recall.opened", "rcll", "recall"))?.isByOtherMaker).toBe(false);
   it.ledger.wait(90n * DAY);
-  expect(recall()).toBe("NOT_YOURS");
+  expect(it.trySend("Cert", recall)).toBe("NOT_YOURS");
 });
 
 describe("RC-6 MT-11 a buyer must acknowledge damage", () => {

@@ -134,7 +134,5 @@ export function productOf(ctx: Context, subjects: readonly RecallSubject[]): Id<
 
 /** RC-16: anyone can make one unit of an open design, and that must not let it write on the product's page. */
 export function speaksForProduct(ctx: Context, id: Id<"vers">): boolean {
-  const producer = designOwnerOf(ctx, id);
-  const consent = { subject: { kind: "version", id }, producer, certifier: ctx.acting } as const;
-  return equalBytes(producer, ctx.acting) || ctx.get(recallConsents, consent) !== undefined;
+  return equalBytes(designOwnerOf(ctx, id), ctx.acting) || hasAcceptance(ctx, { kind: "version", id });
 }
