@@ -426,11 +426,17 @@ export interface Holders {
   readonly custodian: Id<"acct">;
 }
 
-/** The unit's owner and custodian. A part inherits them from its top-level assembly. */
-export function holdersOf(state: StateView, part: Unit): Holders {
+/** The unit itself, unless it is installed. */
+export function topAssemblyOf(state: StateView, part: Unit): Unit {
   let root = part;
   while (root.parent !== undefined)
     root = must(state.get(units, root.parent), "the parent of an installed part");
+  return root;
+}
+
+/** The unit's owner and custodian. A part inherits them from its top-level assembly. */
+export function holdersOf(state: StateView, part: Unit): Holders {
+  const root = topAssemblyOf(state, part);
   return {
     owner: must(root.owner, "the owner of a top-level unit"),
     custodian: must(root.custodian, "the custodian of a top-level unit"),

@@ -325,3 +325,17 @@ test("A-6 a buyer's silence does not pay for a unit whose maker reported damage 
   it.ledger.block([], must(it.order(order).until, "a deadline"));
   expect(it.order(order).status).toBe("DISPUTED");
 });
+
+test("MT-9 a maker can neither report nor clear damage to an order's unit that its buyer holds", () => {
+  const { it, order, ship } = ordered();
+  const unit = must(it.orderUnits(order)[0], "a unit");
+  expect(ship()).toBe("ok");
+  it.mustSend("Cy", it.acceptOp(unit, { what: "custody" }));
+  const evidence = digestOf("a photo");
+  const report = { kind: "service.reportDamage", unit, reason: "Dropped", evidence, needsInspection: true };
+  expect([it.trySend("Mia", report), it.trySend("Cy", report)]).toEqual(["SERVICE_NOT_AUTHORISED", "ok"]);
+  const work = { work: "inspection", removed: [], installed: [], certificates: [], summary: "" };
+  expect(it.trySend("Mia", { kind: "service.record", unit, report: evidence, ...work })).toBe(
+    "SERVICE_NOT_AUTHORISED",
+  );
+});

@@ -1,5 +1,5 @@
 /** Attempts to escape an assessor by a transfer, and to pass on a damaged unit unnoticed. */
-import { DAY, Duration, ID_BYTES, type Id, must, toId } from "@touchmark/core";
+import { DAY, Duration, ID_BYTES, type Id, must, Nanos, toId } from "@touchmark/core";
 import { beforeEach, describe, expect, test } from "vitest";
 import { previewOperations } from "../../src/engine/preview.ts";
 import type { Named } from "../../src/engine/registry.ts";
@@ -125,6 +125,20 @@ test("RC-17 a design's certifier can recall it for 90 days after its transfer", 
   const opened = it.mustSend("Cert", recall);
   // RC-16: the product's page would otherwise omit the recall.
   expect(it.view.get(recalls, idIn(opened, "recall.opened", "rcll", "recall"))?.isByOtherMaker).toBe(false);
+  it.ledger.wait(90n * DAY);
+  expect(it.trySend("Cert", recall)).toBe("NOT_YOURS");
+});
+
+test("RC-17 a machine's certifier can recall its former owner's jobs for 90 days after its transfer", () => {
+  const { unit } = it.madeFrom(it.giveLot("Mia", 100));
+  const subject = { kind: "machine", id: it.printer } as const;
+  const certificate = it.certify("Cert", subject);
+  it.mustSend("Mia", { kind: "certificate.accept", certificate });
+  transfer(subject, "Mia", "Max");
+  const recall = it.recallOp({ ...subject, from: Nanos.of(0n), to: it.ledger.now }, [certificate]);
+  it.mustSend("Cert", recall);
+  it.spread();
+  expect(it.isAffected(unit)).toBe(true);
   it.ledger.wait(90n * DAY);
   expect(it.trySend("Cert", recall)).toBe("NOT_YOURS");
 });

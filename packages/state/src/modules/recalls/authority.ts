@@ -13,7 +13,7 @@ import { lots } from "../../records/materials.ts";
 import { type Recall, type RecallSubject, recallConsents } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
-import { recentOwnersOfVersion } from "../identity/former-owners.ts";
+import { recentOwnersOf, recentOwnersOfVersion } from "../identity/former-owners.ts";
 import { requireAccredited } from "../identity/guards.ts";
 import { makersOfLot } from "../warnings/lot-makers.ts";
 
@@ -81,12 +81,13 @@ export const acceptCertificate = operation({
   },
 });
 
-/** RC-17: an acceptance outlasts a design's transfer, or a transfer to a friend would prevent the recall. */
+/** RC-17: an acceptance outlasts a transfer, or a transfer to a friend would prevent the recall. */
 function hasAcceptance(ctx: Context, subject: Exclude<CertificateSubject, { kind: "kit" }>): boolean {
   const hasAccepted = (producer: Id<"acct">) =>
     ctx.get(recallConsents, { subject, producer, certifier: ctx.acting }) !== undefined;
   const origin = originOf(ctx, subject);
   if (origin.producers.some(hasAccepted)) return true;
+  if (subject.kind === "machine") return recentOwnersOf(ctx, subject.id).some((it) => hasAccepted(it.owner));
   const version = subject.kind === "version" ? subject.id : origin.version;
   return version !== undefined && recentOwnersOfVersion(ctx, version).some((it) => hasAccepted(it.owner));
 }

@@ -60,6 +60,7 @@ test("RC-17 a certifier recalls only the output of an owner that accepted its ce
   it.spread();
   expect(it.isAffected(unit)).toBe(false);
   sell("Max", "Mia");
+  it.ledger.wait(91n * DAY);
   expect([recall(), accept("Mia"), recall()]).toEqual(["NOT_YOURS", "ok", "ok"]);
   it.spread();
   expect(it.isAffected(unit)).toBe(true);
