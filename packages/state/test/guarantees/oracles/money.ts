@@ -110,8 +110,10 @@ function* checkRepayments(deal: Deal): Iterable<Violation> {
       continue;
     // Money that the seller pays towards the invoice is held in the buyer's account, and the buyer cannot spend it.
     const held = Math.max(0, step.after.held("Buyer") - step.before.held("Buyer"));
+    // While time passes, the rival can pay the buyer rent in the same step in which the seller pays a financier.
+    const fromRival = Math.min(gain("Buyer"), Math.max(0, -gain("Rival")));
     if (gain("Buyer") < 0) paid -= gain("Buyer");
-    else if (gain(seller) < 0) paid -= gain("Buyer") - held;
+    else if (gain(seller) < 0) paid -= gain("Buyer") - held - fromRival;
     if (paid < 0) yield { outcome: "the seller repays cash that the buyer never paid", details: `${-paid}` };
   }
   for (const { id, items } of view.shipments) {
