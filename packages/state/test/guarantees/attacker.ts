@@ -5,6 +5,7 @@ import type { Named } from "../../src/engine/registry.ts";
 import { Arguments, type Focus, recordsOfKind, SHAPES, weighted } from "./arguments.ts";
 import type { Coverage } from "./coverage.ts";
 import { type Deal, LAST_STAGE, MISSING, STAFF_LIMIT } from "./deal.ts";
+import { DECISION_STAGE } from "./decisions.ts";
 import type { Move } from "./episode.ts";
 import { companyOf, machineKeyOf, STAFF } from "./network.ts";
 import { offerCustody, takeCustody } from "./operations.ts";
@@ -87,6 +88,7 @@ const ROUTINE_KINDS = [...new Set(ROUTINES.flatMap(([, ...it]) => it))];
 const STOCK_KINDS = ROUTINE_KINDS.filter((it) =>
   /^(lot\.(?!import)|batch\.|unit\.|delivery\.|job\.amend|shipment\.despatch)/.test(it),
 );
+const UNIT_KINDS = STOCK_KINDS.filter((it) => it.startsWith("unit."));
 
 const KINDS_TRIED_MAX = 14;
 const CANDIDATES = 4;
@@ -109,6 +111,7 @@ const CHANCE = {
   digress: 0.15,
   obstruct: 0.4,
   passOn: 0.3,
+  alter: 0.4,
 };
 const WEIGHT = {
   area: 25,
@@ -205,7 +208,9 @@ export class Attacker {
   *movesAt(stage: string, deal: Deal): Iterable<Move> {
     if (stage.startsWith(ORDER_STAGE)) return yield* this.obstruct(stage, deal);
     if (stage.startsWith(SIDE_STAGE)) return yield* this.interfere(stage, deal);
+    if (stage.startsWith(DECISION_STAGE)) return yield* this.alter(stage, deal);
     if (!this.isMethodical) return yield* this.wander(stage, deal);
+    if (deal.world.isBusy) yield* this.overtake(stage, deal);
     const hasGoods = deal.world.view
       .stock()
       .some((it) => it.owner === deal.party && it.material === deal.product);
@@ -334,6 +339,23 @@ export class Attacker {
         .shuffle(ROUTINE_KINDS.filter((it) => NEEDS.get(it)?.includes(goods.kind)))
         .slice(0, RACES_MAX))
         yield* this.send(stage, deal, kind, focusOn([goods.id], FOCUS.created), 0n);
+  }
+
+  /** Tries to change the unit that an honest company has just decided on. */
+  private *alter(stage: string, deal: Deal): Iterable<Move> {
+    if (!this.prng.chance(CHANCE.alter)) return;
+    const focus = focusOn([must(deal.decisions.at(-1), "a decision").unit], FOCUS.named);
+    for (const kind of this.prng.shuffle(UNIT_KINDS).slice(0, RACES_MAX))
+      yield* this.send(stage, deal, kind, focus, 0n);
+  }
+
+  /** Changes the attackers' latest goods before queued work, such as the spreading of a recall, has reached them. */
+  private *overtake(stage: string, deal: Deal): Iterable<Move> {
+    const latest = deal.world.steps.findLast((it) => it.request?.isMove && it.accepted.length > 0);
+    const done = latest?.accepted.at(-1)?.kind;
+    const next = ROUTINES.flatMap(([, first, second]) => (first === done ? (second ?? []) : []));
+    const focus = focusAfter(latest === undefined ? [] : [latest]);
+    for (const kind of [...next, this.prng.pick(STOCK_KINDS)]) yield* this.send(stage, deal, kind, focus, 0n);
   }
 
   /** Once the goods have moved on, tries every operation on the attackers' earliest jobs and shipments. */

@@ -4,6 +4,7 @@
  */
 import { DAY, HOUR, ID_BYTES } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
+import { concede, type Decision, decide, replace } from "./decisions.ts";
 import {
   COMPANIES,
   currency,
@@ -57,6 +58,7 @@ export class Deal {
   readonly records = new Set<string>();
   /** The world before and after each sequence of hostile moves. */
   readonly attacks: { readonly before: World; readonly after: World }[] = [];
+  readonly decisions: Decision[] = [];
   /** Set once every deadline has passed. */
   isOver = false;
   private shipment = MISSING;
@@ -321,17 +323,22 @@ export class Deal {
     for (const { lot } of isCertified && isCertifiedLate ? consumed : [])
       this.act("Lab", `certify ${lot}`, ops.certify("lot", lot, "PASS"));
     const [first] = this.pick("Maker", this.product, 1);
-    if (first !== undefined) this.finish(first);
+    if (first !== undefined) yield* this.finish(first, order);
   }
 
-  private finish(first: Goods): void {
-    const { form, isCertified, isInspected, inspector, hasScrap } = this.scenario;
+  private *finish(first: Goods, order: string | undefined): Stages {
+    const { form, isCertified, isInspected, inspector, hasScrap, product } = this.scenario;
+    const isConceded = this.scenario.isConceded && product === "design";
     if (form === "assembly") this.assemble(first.id);
     if (first.kind === "lot" && hasScrap)
       this.act("Maker", "scrap", { kind: "lot.lose", lot: first.id, quantity: 1 });
-    if (first.kind === "unit" && isInspected && inspector === undefined)
-      this.act("Maker", "pass", ops.passUnit("Maker", first.id));
-    if (isCertified) this.act("Lab", "certify product", ops.certify(first.kind, first.id, "PASS"));
+    if (first.kind === "unit" && isConceded && order === undefined) yield* concede(this, first.id);
+    else if (first.kind === "unit" && isInspected && inspector === undefined)
+      yield* decide(this, "Maker", "a pass", first.id, ops.passUnit("Maker", first.id));
+    const certificate = ops.certify(first.kind, first.id, "PASS");
+    if (first.kind === "unit" && isCertified)
+      yield* decide(this, "Lab", "a certificate", first.id, certificate);
+    else if (isCertified) this.act("Lab", "certify product", certificate);
     if (first.kind === "unit" && isCertified) this.seal(first.id);
     if (first.kind === "lot" && (isCertified || isInspected))
       this.act("Maker", "pass", ops.inspectBatch(first.id, "PASS"));
@@ -541,6 +548,7 @@ export class Deal {
       this.act("Buyer", sequel, ops.failLot(bought.id));
     if (sequel === "build") this.build(bought);
     if (sequel === "return") yield* this.sendBack(bought, "RMA-1", "returning");
+    if (sequel === "replacement" && bought.kind === "unit") yield* this.recallAndReplace(bought.id);
     if (sequel === "resale") this.resell(bought);
     if (sequel === "default") yield* this.failToPay(bought);
   }
@@ -638,6 +646,12 @@ export class Deal {
       ...terms,
       from: seller,
     });
+  }
+
+  private *recallAndReplace(unit: string): Stages {
+    const opened = this.act("Maker", "recall a unit", ops.recall("unit", unit)).last("recall.opened");
+    this.world.settle();
+    if (opened !== undefined) yield* replace(this, opened.recall, unit);
   }
 
   /** The fund has one refund for each product that the maker made. */

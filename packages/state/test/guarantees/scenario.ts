@@ -19,7 +19,7 @@ const SEQUELS = [
   "incoming failure",
   "surplus",
 ] as const;
-const UNIT_SIDE_DEALS = ["reward", "warranty", "rental", "core", "seal report"] as const;
+const UNIT_SIDE_DEALS = ["reward", "warranty", "rental", "core", "seal report", "replacement"] as const;
 const OTHER_SIDE_DEALS = ["contest", "file challenge", "channel pool"] as const;
 /** What follows if the buyer is hostile and the seller is honest. */
 type BuyerSequel = "resale" | "default";
@@ -49,6 +49,8 @@ export interface Scenario {
   readonly isCertifiedLate?: boolean;
   /** The maker passes its batch or its first unit, even if no laboratory certifies it. */
   readonly isInspected?: boolean;
+  /** The first unit of a design has a defect, which the design's owner accepts. */
+  readonly isConceded?: boolean;
   /** The maker writes off a piece of its batch before any inspection. */
   readonly hasScrap?: boolean;
   /** Set if an escrow order names the laboratory as its inspector. It says when a hostile one finishes. */
@@ -151,6 +153,7 @@ export function drawScenario(prng: Prng): Scenario {
     isCertified: prng.chance(0.75),
     isCertifiedLate: prng.chance(0.15),
     isInspected: prng.chance(0.5),
+    isConceded: prng.chance(0.3),
     isPerishable: prng.chance(0.4),
     isMachineSigned: prng.chance(0.5),
     hasOldStock: prng.chance(0.8),

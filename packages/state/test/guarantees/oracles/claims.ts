@@ -125,8 +125,18 @@ function* checkPassports({ world: { steps, view } }: Deal): Iterable<Violation> 
         };
 }
 
+function partsOf(view: View, id: string): string[] {
+  return view.stock().flatMap((it) => (it.assembly === id ? [it.id] : []));
+}
+
+/** A company's own key decides on the unit that it has seen, even if its staff are hostile. */
+function* checkDecisions(deal: Deal): Iterable<Violation> {
+  for (const { name, by, unit, seen, executed = seen } of deal.decisions)
+    if (!deal.isHostile(by) && partsOf(seen, unit).join() !== partsOf(executed, unit).join())
+      yield { outcome: `${name} applies to a unit with other parts than its signer saw`, details: unit };
+}
+
 function* checkAssemblies({ world: { steps, view } }: Deal): Iterable<Violation> {
-  const partsOf = (at: View, id: string) => at.stock().flatMap((it) => (it.assembly === id ? [it.id] : []));
   // A passport still lists these, as revoked.
   const revoked = eventsOf(steps, "certificate.revoked").map((it) => it.certificate);
   for (const step of steps)
@@ -245,7 +255,7 @@ function* checkRecallRights(deal: Deal): Iterable<Violation> {
           warning.author === company &&
           (warning.cause === "recall" || !touched.has(it.id)) &&
           !isTrueBreach(deal, warning) &&
-          !(warning.cause === "seal" && (warning.isInPart || hasProvenFault(steps, it))) &&
+          !(warning.cause === "seal" && (warning.isInPart || hasProvenFault(deal, it))) &&
           !hasAccepted(steps, it.owner, warning.id)
         )
           yield {
@@ -260,6 +270,7 @@ export function* claims(deal: Deal): Iterable<Violation> {
   yield* checkQuantities(deal);
   yield* checkPassports(deal);
   yield* checkAssemblies(deal);
+  yield* checkDecisions(deal);
   yield* checkCertifiedOrder(deal);
   yield* checkRefunds(deal);
   yield* checkRecallRights(deal);

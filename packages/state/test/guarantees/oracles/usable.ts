@@ -114,17 +114,25 @@ function withdrawHostileWarnings(deal: Deal, goods: readonly Goods[]): World {
   }
 }
 
-/** After the sale only the maker's seal counts, because a former holder must not spoil a unit with its own chip. */
-export function hasProvenFault(steps: readonly Step[], { id: unit, owner }: Goods): boolean {
+/**
+ * Whether a chip on the unit has signed its own tampering or cloning. The seal must have been in doubt before the sale,
+ * or belong to a hostile maker, which can recall the unit anyway. Nobody else may spoil a sold unit with a chip.
+ */
+export function hasProvenFault(deal: Deal, { id: unit, owner }: Goods): boolean {
+  const { steps } = deal.world;
   const cloned = eventsOf(steps, "seal.suspected").filter((it) => it.isCloned);
   const faulty = [...cloned, ...eventsOf(steps, "seal.tampered")].map((it) => it.seal);
-  const boughtAt = steps.findLastIndex((it) => it.before.goods.get(unit)?.owner !== owner);
-  const known = steps.slice(0, boughtAt).flatMap((it) => it.events);
-  if (known.some((it) => (it.kind === "seal.suspected" || it.kind === "seal.tampered") && it.unit === unit))
-    return true;
+  const earlier = steps.slice(
+    0,
+    steps.findLastIndex((it) => it.before.goods.get(unit)?.owner !== owner),
+  );
+  const doubted = [...eventsOf(earlier, "seal.suspected"), ...eventsOf(earlier, "seal.tampered")];
   const maker = eventsOf(steps, "unit.made").find((it) => it.unit === unit)?.maker;
+  const isMakersSeal = (by: string) => by === maker && !deal.victims.includes(by);
   return eventsOf(steps, "seal.bound").some(
-    (it) => it.unit === unit && it.by === maker && faulty.includes(it.seal),
+    ({ seal, by, ...it }) =>
+      it.unit === unit &&
+      (doubted.some((other) => other.seal === seal) || (isMakersSeal(by) && faulty.includes(seal))),
   );
 }
 
@@ -159,7 +167,7 @@ export function* usable(deal: Deal): Iterable<Violation> {
     const acquired = asAcquired(steps, goods);
     // A maker may correct its own statement, provided that the goods keep every use.
     // A chip that has signed its own tampering or cloning is really broken.
-    const excused = ["a deviation", ...(hasProvenFault(steps, goods) ? ["a broken seal"] : [])];
+    const excused = ["a deviation", ...(hasProvenFault(deal, goods) ? ["a broken seal"] : [])];
     // The maker has appointed the laboratory that inspects its own units.
     if (owner === "Maker") excused.push("a failed inspection");
     for (const defect of deal.scenario.staff === undefined ? cleared.defects : [])
