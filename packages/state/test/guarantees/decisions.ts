@@ -6,8 +6,9 @@ import type { View } from "./observe.ts";
 import * as ops from "./operations.ts";
 import { OK } from "./world.ts";
 
-/** Starts the name of each stage. The unit's id does not follow, so that a stage keeps its name when a trace shrinks. */
+/** Starts the name of each stage. */
 export const DECISION_STAGE = "signed, ";
+export const REPLACEMENT = "a replacement";
 
 export interface Decision {
   readonly name: string;
@@ -49,7 +50,7 @@ export function* replace(deal: Deal, recall: string, recalled: string): Stages {
   const { world } = deal;
   const unit = deal.ownUnit("Maker", "replacement");
   const terms = { recall, unit: recalled, remedy: { kind: "replacement", unit } };
-  const decision: Decision = { name: "a replacement", by: "Maker", unit, seen: world.view };
+  const decision: Decision = { name: REPLACEMENT, by: "Maker", unit, seen: world.view };
   deal.act("Maker", "offer a replacement", { kind: "recall.offerRemedy", ...terms, until: world.inDays(30) });
   deal.decisions.push(decision);
   yield DECISION_STAGE + decision.name;

@@ -8,6 +8,7 @@
 import { DAY } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Deal } from "../deal.ts";
+import { REPLACEMENT } from "../decisions.ts";
 import { Lineage } from "../lineage.ts";
 import { companyOf, MATERIAL, MATERIAL_PER_PIECE, NETWORK, STAFF } from "../network.ts";
 import type { Goods, View, Warning } from "../observe.ts";
@@ -123,7 +124,8 @@ function isPromised(deal: Deal, goods: Goods, view: View): boolean {
   return (
     goods.status === "IN_TRANSIT" ||
     goods.status === "MADE" ||
-    deal.world.steps.some((it) => it.request?.label === `offer ${goods.id}`)
+    deal.world.steps.some((it) => it.request?.label === `offer ${goods.id}`) ||
+    deal.decisions.some((it) => it.name === REPLACEMENT && it.unit === goods.id)
   );
 }
 
