@@ -73,8 +73,8 @@ const accreditation = tuple({
   /** Set while suspended. It stays set if the accreditation expires, so its certificates stay flagged. */
   suspendedAt: optional(Nanos.schema),
   status: choice(["ACTIVE", "SUSPENDED", "REVOKED", "EXPIRED"]),
-  /** when the latest suspension ended. */
-  reinstatedAt: trailing(Nanos.schema),
+  /** when the latest suspension began. It stays set after a reinstatement. */
+  lastSuspendedAt: trailing(Nanos.schema),
 });
 export type Accreditation = ValueOf<typeof accreditation>;
 export const accreditations = entity(

@@ -135,6 +135,8 @@ const participantSchema = tuple({
   hasRaisedLimits: trailing(boolean),
   /** L-101: when the import allowance starts, if the participant has a registrar. It never moves to a later time. */
   importsFrom: trailing(Nanos.schema),
+  /** when the latest suspension began. It stays set after a reinstatement. */
+  lastSuspendedAt: trailing(Nanos.schema),
 });
 export type Participant = ValueOf<typeof participantSchema>;
 export const participants = entity(keyspace("participants", 21, acct, participantSchema, "public"), {

@@ -184,6 +184,8 @@ const unit = tuple({
   ...deviationField,
   ...planField,
   ...serviceField,
+  /** set while the unit is installed. */
+  installedAt: trailing(Nanos.schema),
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

@@ -5,7 +5,7 @@ import { certificates } from "../../src/records/certificates.ts";
 import type { Terms } from "../../src/records/orders.ts";
 import { sealCases } from "../../src/records/seals.ts";
 import { unitDetails } from "../../src/records/units.ts";
-import { idIn } from "../modules/certification/world.ts";
+import { idIn, plantParticipant } from "../modules/certification/world.ts";
 import { ContractFixture, op, RENTAL } from "../modules/contracts/contract-fixture.ts";
 import type { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import { RecallFixture } from "../modules/recalls/recall-fixture.ts";
@@ -295,16 +295,58 @@ test.each([
   },
 );
 
-describe.each(["certificate.revoke", "accreditation.suspend", "accreditation.revoke"])("A-10 %s", (kind) => {
+/** Otto has certified Mia's lot. The fields name the certificate, its accreditation and its issuer. */
+function certifiedMaterial() {
+  const it = new RecallFixture();
+  const lot = it.giveLot("Mia", 13);
+  const certificate = it.certify("Otto", { kind: "lot", id: lot });
+  const { accreditation, issuer: participant } = must(
+    it.view.get(certificates, certificate),
+    "a certificate",
+  );
+  plantParticipant(it.ledger, "Otto", () => ({ registrar: it.ledger.id("Reg") }));
+  return { it, lot, fields: { certificate, accreditation, participant, reason: digestOf("an error") } };
+}
+
+test.each([
+  ["accreditation.suspend", "accreditation.reinstate", "Std"],
+  ["participant.suspend", "participant.reinstate", "Reg"],
+  ["participant.suspend", "participant.withdraw", "Reg"],
+])("A-10 %s before the maker commits is no excuse, even with %s afterwards", (first, second, by) => {
+  const { it, lot, fields } = certifiedMaterial();
+  it.mustSend(by, { kind: first, ...fields });
+  const { order } = ordered({}, "lotStandards", it);
+  it.running({ kind: "order", order }, { lot });
+  it.mustSend(by, { kind: second, ...fields, role: "maker" });
+  it.ledger.block([], must(it.order(order).until, "a deadline"));
+  expect(it.order(order).status).toBe("CANCELLED");
+});
+
+test("A-10 a certificate that was revoked before the order does not excuse the expiry of another", () => {
+  const { it, lot, fields } = certifiedMaterial();
+  it.mustSend(
+    "Otto",
+    { kind: "certificate.revoke", ...fields },
+    it.certificateOp(lot, "PASS", it.after(DAY)),
+  );
+  const { order } = ordered({}, "lotStandards", it);
+  it.produce(it.running({ kind: "order", order }, { lot }), 2);
+  it.ledger.block([], must(it.order(order).until, "a deadline"));
+  expect(it.order(order).status).toBe("CANCELLED");
+});
+
+describe.each([
+  ["certificate.revoke", "Std"],
+  ["accreditation.suspend", "Std"],
+  ["accreditation.revoke", "Std"],
+  ["participant.suspend", "Reg"],
+])("A-10 %s", (kind, by) => {
   test.each([
     ["before", "CANCELLED"],
     ["after", "DISPUTED"],
   ])("%s the maker commits leaves an order with that lot %s", (when, status) => {
-    const it = new RecallFixture();
-    const lot = it.giveLot("Mia", 13);
-    const certificate = it.certify("Otto", { kind: "lot", id: lot });
-    const { accreditation } = must(it.view.get(certificates, certificate), "a certificate");
-    const end = () => it.mustSend("Std", { kind, certificate, accreditation, reason: digestOf("an error") });
+    const { it, lot, fields } = certifiedMaterial();
+    const end = () => it.mustSend(by, { kind, ...fields });
     if (when === "before") end();
     const { order } = ordered({}, "lotStandards", it);
     it.running({ kind: "order", order }, { lot });

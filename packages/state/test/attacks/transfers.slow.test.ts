@@ -7,7 +7,7 @@ import { acknowledgementOfUnit } from "../../src/modules/unit-lifecycle/unit-war
 import { type CertificateSubject, formerOwners, RAPID_OWNERS_MAX } from "../../src/records/certification.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
 import { recalls } from "../../src/records/recalls.ts";
-import { publicUnits } from "../../src/records/units.ts";
+import { publicUnits, units } from "../../src/records/units.ts";
 import { numberOfKey } from "../../src/store/keyspace.ts";
 import { idIn, plantParticipant } from "../modules/certification/world.ts";
 import { MeterFixture } from "../modules/meters/meter-fixture.ts";
@@ -81,6 +81,54 @@ test("Q-5 a former owner's laboratory cannot fail a version that was published a
   const [first, id] = [must(it.view.get(designVersions, it.version), "a version"), toId("vers", it.standard)];
   it.ledger.plant(designVersions, id, { ...first, seq: first.seq + 1 });
   expect(issue({ kind: "version", id })).toBe("NOT_APPOINTED");
+});
+
+describe("Q-5 after a client has bought and sold an assembly", () => {
+  const sell = (id: Id<"unit">, from: string, to: string) => transfer({ kind: "unit", id }, from, to);
+  const fail = (id: Id<"unit">) => issue({ kind: "unit", id });
+  const remove = (by: string, unit: Id<"unit">) => it.mustSend(by, { kind: "unit.remove", unit });
+  let top: Id<"unit">;
+  let middle: Id<"unit">;
+  let part: Id<"unit">;
+  beforeEach(() => {
+    [top, middle, part] = [it.liveUnit(), it.liveUnit(), it.liveUnit()];
+    it.mustSend("Mia", it.installOp(part, middle), it.installOp(middle, top));
+    sell(top, "Mia", "Max");
+    appoint("Max");
+    sell(top, "Max", "Arb");
+  });
+
+  test("its laboratory can fail a part for 90 days, wherever the part goes", () => {
+    expect(fail(part)).toBe("ok");
+    remove("Arb", middle);
+    it.mustSend("Arb", { kind: "unit.retire", unit: middle, how: "recycled" });
+    sell(part, "Arb", "Sue");
+    it.ledger.wait(89n * DAY);
+    expect(fail(part)).toBe("ok");
+    it.ledger.wait(DAY);
+    expect(fail(part)).toBe("NOT_APPOINTED");
+  });
+
+  test("its laboratory cannot fail a part that was installed later", () => {
+    const later = it.liveUnit();
+    sell(later, "Mia", "Arb");
+    remove("Arb", middle);
+    it.mustSend("Arb", it.installOp(later, middle), it.installOp(middle, top));
+    expect(fail(later)).toBe("NOT_APPOINTED");
+    for (const unit of [middle, later]) remove("Arb", unit);
+    expect([fail(later), fail(part)]).toEqual(["NOT_APPOINTED", "ok"]);
+  });
+});
+
+test("Q-5 an assembly's maker counts as the owner of another maker's part until it sells the assembly", () => {
+  const [top, part] = [it.liveUnit(), it.liveUnit()];
+  it.ledger.plant(units, part, { ...it.unit(part), maker: it.ledger.id("Max") });
+  it.mustSend("Mia", it.installOp(part, top));
+  it.ledger.wait(91n * DAY);
+  appoint("Mia");
+  transfer({ kind: "unit", id: top }, "Mia", "Arb");
+  it.mustSend("Arb", { kind: "unit.remove", unit: part });
+  expect(issue({ kind: "unit", id: part })).toBe("ok");
 });
 
 test("Q-5 a long chain of transfers neither removes an owner nor excludes one that stays for a day", () => {

@@ -2,7 +2,7 @@
 import { DAY, type FieldShapes, HOUR, must, type Prng, type Shape } from "@touchmark/core";
 import { ENTITIES, registry } from "../../src/index.ts";
 import { type Deal, MISSING, PRICE } from "./deal.ts";
-import { currency, DOCUMENT, MATERIAL, TRADERS, workshopOf } from "./network.ts";
+import { ASSESSOR, currency, DOCUMENT, MATERIAL, TRADERS, workshopOf } from "./network.ts";
 import type { Goods } from "./observe.ts";
 import { type Fields, hex, isFields, textsIn } from "./values.ts";
 
@@ -23,7 +23,7 @@ const DEAL_PARTIES = ["Supplier", "Maker", "Buyer", "Lab", "Rival"];
 const PARTIES: Readonly<Record<string, readonly string[]>> = {
   arbiter: ["Arb"],
   backupArbiter: ["Backup"],
-  assessor: ["Lab", "Cert"],
+  assessor: ["Lab", "Lab", "Cert", ASSESSOR],
   participant: DEAL_PARTIES,
   other: DEAL_PARTIES,
 };

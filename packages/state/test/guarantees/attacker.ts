@@ -8,7 +8,7 @@ import { type Deal, LAST_STAGE, MISSING, STAFF_LIMIT } from "./deal.ts";
 import { DECISION_STAGE } from "./decisions.ts";
 import type { Move } from "./episode.ts";
 import { companyOf, machineKeyOf, STAFF } from "./network.ts";
-import { offerCustody, takeCustody } from "./operations.ts";
+import { giveAway, offerCustody, takeCustody } from "./operations.ts";
 import { ORDER_STAGE } from "./orders.ts";
 import { PLAUSIBLE } from "./plausible.ts";
 import { ROUTINES } from "./routines.ts";
@@ -83,6 +83,8 @@ const ORDER_KINDS = KINDS.filter((it) =>
   ),
 );
 
+const UNIT_KINDS = KINDS.filter((it) => it.startsWith("unit."));
+
 const ROUTINE_KINDS = [...new Set(ROUTINES.flatMap(([, ...it]) => it))];
 /** The operations that change goods in stock. */
 const STOCK_KINDS = ROUTINE_KINDS.filter((it) =>
@@ -112,12 +114,15 @@ const CHANCE = {
   obstruct: 0.4,
   passOn: 0.3,
   alter: 0.4,
+  disposeEarly: 0.04,
+  disposeLast: 0.5,
 };
 const WEIGHT = {
   area: 25,
   typicalArea: 2.5,
   newRecord: 8,
   newPair: 2,
+  assembly: 8,
   otherForm: 0.15,
   refused: 0.4,
   alwaysPossible: 0.25,
@@ -129,6 +134,7 @@ const ROUTINES_PER_EPISODE = 4;
 const INTERFERENCES_MAX = 4;
 const RACES_MAX = 5;
 const PROBES_MAX = 6;
+const ACCOMPLICE_TRIES_MAX = 6;
 const REVISITS_MAX = 3;
 const REVISITED_RECORDS_MAX = 3;
 
@@ -209,6 +215,8 @@ export class Attacker {
     if (stage.startsWith(ORDER_STAGE)) return yield* this.obstruct(stage, deal);
     if (stage.startsWith(SIDE_STAGE)) return yield* this.interfere(stage, deal);
     if (stage.startsWith(DECISION_STAGE)) return yield* this.alter(stage, deal);
+    if (this.prng.chance(stage === LAST_STAGE ? CHANCE.disposeLast : CHANCE.disposeEarly))
+      yield* this.dispose(stage, deal);
     if (!this.isMethodical) return yield* this.wander(stage, deal);
     if (deal.world.isBusy) yield* this.overtake(stage, deal);
     const hasGoods = deal.world.view
@@ -244,16 +252,40 @@ export class Attacker {
     return move;
   }
 
+  private move(stage: string, by: string, op: Named): Move {
+    return this.record(stage, { by, isMove: true, label: `move ${this.moves.length}`, ops: [op] });
+  }
+
+  /** Gives the accomplice a design, a machine or a unit. The accomplice then tries what it can do to a unit and its parts. */
+  private *dispose(stage: string, deal: Deal): Iterable<Move> {
+    const { prng } = this;
+    const { world } = deal;
+    const assets = [...world.view.assets.values()];
+    const own = assets.filter(
+      ({ owner, assembly }) => owner !== "Rival" && deal.isHostile(owner) && assembly === undefined,
+    );
+    const partsOf = (id: string) => assets.flatMap((it) => (it.assembly === id ? it.id : []));
+    const asset = weighted(prng, own, (it) => (partsOf(it.id).length > 0 ? WEIGHT.assembly : 1));
+    if (asset?.owner === undefined) return;
+    const [offer, accept] = giveAway(world, asset, "Rival");
+    yield this.move(stage, asset.owner, offer);
+    yield this.move(stage, "Rival", accept);
+    if (world.view.goods.get(asset.id)?.owner !== "Rival") return;
+    const focus = focusOn([asset.id, ...partsOf(asset.id)], FOCUS.created);
+    for (const kind of prng.shuffle(UNIT_KINDS).slice(0, ACCOMPLICE_TRIES_MAX)) {
+      const request = this.attempt(deal, kind, focus, { by: "Rival", label: "", ops: [] });
+      if (request !== undefined) yield this.record(stage, request);
+    }
+  }
+
   /** Gives the accomplice a unit that an honest company has just handed over. Returns whether it has it. */
   private *passOn(stage: string, deal: Deal): Generator<Move, boolean> {
     const { world } = deal;
     const { unit, from, to = "" } = world.last("unit.accepted") ?? {};
     if (unit === undefined || deal.isHostile(from) || !deal.isHostile(to) || !this.prng.chance(CHANCE.passOn))
       return false;
-    const move = (by: string, op: Named) =>
-      this.record(stage, { by, isMove: true, label: `move ${this.moves.length}`, ops: [op] });
-    yield move(to, offerCustody(world, unit, "Rival"));
-    if (world.view.goods.get(unit)?.offeredTo === "Rival") yield move("Rival", takeCustody(unit));
+    yield this.move(stage, to, offerCustody(world, unit, "Rival"));
+    if (world.view.goods.get(unit)?.offeredTo === "Rival") yield this.move(stage, "Rival", takeCustody(unit));
     return world.view.goods.get(unit)?.custodian === "Rival";
   }
 

@@ -6,6 +6,7 @@ import { DAY, HOUR, ID_BYTES } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
 import { concede, type Decision, decide, replace } from "./decisions.ts";
 import {
+  ASSESSOR,
   COMPANIES,
   currency,
   DOCUMENT,
@@ -97,6 +98,7 @@ export class Deal {
   *stages(): Stages {
     const { deal, sequels } = this.scenario;
     this.employStaff();
+    this.engageAssessor();
     if (this.scenario.hasOldStock) this.acquireOldStock();
     yield* prepareSideDeals(this);
     yield* this.supply();
@@ -222,6 +224,18 @@ export class Deal {
       this.act(CARRIER, `carry ${unit}`, ops.takeCustody(unit), ops.offerCustody(this.world, unit, "Buyer"));
     this.act(CARRIER, "deliver", { kind: "order.deliver", order });
     yield "carried";
+  }
+
+  /** Each hostile company appoints the assessor, and accepts its certificate for a design or a machine. */
+  private engageAssessor(): void {
+    for (const company of COMPANIES.filter((it) => it !== "Rival" && this.isHostile(it))) {
+      this.act(company, `appointment by ${company}`, { kind: "assessor.appoint", assessor: ASSESSOR });
+      const id = company === "Designer" ? NETWORK.design : NETWORK.workshops.get(company)?.machine;
+      if (id === undefined) continue;
+      const pass = ops.certify(company === "Designer" ? "version" : "machine", id, "PASS");
+      const { certificate } = this.act(ASSESSOR, `certify ${id}`, pass).last("certificate.issued") ?? {};
+      this.act(company, `accept certificate of ${id}`, { kind: "certificate.accept", certificate });
+    }
   }
 
   private employStaff(): void {
@@ -483,7 +497,7 @@ export class Deal {
       agreement: this.agreement(),
       unitPrice: PRICE,
       acceptBy: world.inDays(5),
-      dueAt: world.inDays(30),
+      dueAt: world.inDays(scenario.isUrgent ? ops.URGENT_DAYS : 30),
     };
   }
 
@@ -502,6 +516,7 @@ export class Deal {
   }
 
   private *makeToOrder(): Stages {
+    yield `${ORDER_STAGE}expected`;
     if (this.scenario.bidding === undefined) {
       this.order = this.act("Buyer", "order", this.escrowOrder()).last("order.placed")?.order ?? MISSING;
       const accept = { kind: "order.accept", order: this.order };

@@ -15,6 +15,8 @@ export const TRADERS: readonly string[] = ["Supplier", "Maker", "Reseller", "Buy
 /** `Customer` is always honest, and receives the goods when an oracle tries to sell them. */
 export const COMPANIES = [...TRADERS, "Financier", "Lab", "Designer", "Customer"];
 export const STAFF = "Clerk";
+/** An honest certifier. Only hostile companies appoint it, so it has no rights through the maker or the supplier. */
+export const ASSESSOR = "Cert2";
 export const MATERIAL = { class: "PA12", unit: "mg" } as const;
 export const MATERIAL_PER_PIECE = 10;
 export const STARTING_CASH = 20_000;
@@ -169,7 +171,7 @@ function certifySupplier(world: World) {
   run(
     world,
     "Std",
-    ...offices.map(([holder, office]) => ({
+    ...[...offices, [ASSESSOR, "certifier"]].map(([holder, office]) => ({
       kind: "accreditation.grant",
       standard,
       holder,

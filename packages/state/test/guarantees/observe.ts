@@ -37,6 +37,14 @@ export interface Goods {
   readonly defects: readonly string[];
 }
 
+/** A design's version, a machine or a unit. */
+export interface Asset {
+  readonly id: string;
+  readonly kind: "version" | "machine" | "unit";
+  readonly owner: string | undefined;
+  readonly assembly?: string | undefined;
+}
+
 export interface Warning {
   readonly id: string;
   readonly cause: string;
@@ -51,6 +59,7 @@ export class View {
   readonly state: State;
   readonly now: bigint;
   private cachedGoods: ReadonlyMap<string, Goods> | undefined;
+  private cachedAssets: ReadonlyMap<string, Asset> | undefined;
   private cachedWarnings: ReadonlyMap<string, Warning> | undefined;
   private cachedMarks:
     | ReadonlyMap<string, readonly (readonly [unknown, Plain<records.RecallMark>])[]>
@@ -69,6 +78,30 @@ export class View {
   /** The goods that still exist, of one owner or of all. */
   stock(owner?: string): Goods[] {
     return [...this.goods.values()].filter((it) => it.quantity > 0 && (owner ?? it.owner) === it.owner);
+  }
+
+  get assets(): ReadonlyMap<string, Asset> {
+    if (this.cachedAssets !== undefined) return this.cachedAssets;
+    const { state } = this;
+    const assets: Asset[] = [
+      ...state
+        .all(records.designs)
+        .filter(([, it]) => state.find(records.designVersions, it.head)?.part === undefined)
+        .map(([, { head, owner }]) => ({ id: head, kind: "version", owner }) as const),
+      ...state.all(records.machines).map(([id, { owner }]) => ({ id, kind: "machine", owner }) as const),
+      ...this.stock().flatMap(({ id, kind, owner, assembly }) =>
+        kind === "unit" ? { id, kind, owner, assembly } : [],
+      ),
+    ];
+    this.cachedAssets = new Map(assets.map((it) => [it.id, it]));
+    return this.cachedAssets;
+  }
+
+  /** The companies that have appointed the assessor and have not dismissed it. */
+  clientsOf(assessor: string): (string | undefined)[] {
+    return this.state
+      .all(records.assessors)
+      .flatMap(([key, it]) => (key.assessor === assessor && it.dismissedAt === undefined ? key.company : []));
   }
 
   private lots(): Goods[] {

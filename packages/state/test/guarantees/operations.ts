@@ -1,10 +1,17 @@
 /** Builds the operations that the deal, the attackers and the oracles share, including all that produce goods. */
 import { Amount, DAY, Nanos, toId } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
-import { bidCommitment, bids, loggerReadingDigest, meterReadingDigest, PieceTree } from "../../src/index.ts";
+import {
+  bidCommitment,
+  bids,
+  designs,
+  loggerReadingDigest,
+  meterReadingDigest,
+  PieceTree,
+} from "../../src/index.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";
 import { currency, DOCUMENT, NETWORK, SIDE_CURRENCY, workshopOf } from "./network.ts";
-import type { Goods } from "./observe.ts";
+import type { Asset, Goods } from "./observe.ts";
 import { bytesOf, digest, type Fields, hex, toPlain } from "./values.ts";
 import type { World } from "./world.ts";
 
@@ -27,6 +34,7 @@ export const reason = "Defect";
 export const NEXT_NUMBERS = { reference: "DN-NEXT", ssccs: ["106141411234567897"] };
 export const CREDIT_TERMS = { period: 60n * DAY, lateInterest: { bpsPerYear: 0, capBps: 0 } };
 export const CHOICE_TIME = 5n * DAY;
+export const URGENT_DAYS = 15;
 export const LOGGER = { key: hex(keyOf("logger")), limits: [{ measure: "temperature", min: 0, max: 1 }] };
 
 /** The number of a batch from before the deal. All other batches compete for one series of serial numbers. */
@@ -225,6 +233,19 @@ export function offerCustody(world: World, unit: string, to: string): Named {
 
 export function takeCustody(unit: string): Named {
   return { kind: "unit.accept", unit, what: "custody" };
+}
+
+/** The offer and the acceptance with which the receiver gets the asset for free. */
+export function giveAway(world: World, { kind, id }: Asset, to: string): readonly [Named, Named] {
+  const [design, { current = 0 } = {}] = world.view.state.all(designs).find(([, it]) => it.head === id) ?? [];
+  const [name, terms] =
+    kind === "version"
+      ? ["design", { design }]
+      : [kind, kind === "unit" ? { unit: id, what: "both" } : { machine: id }];
+  return [
+    { kind: `${name}.offer`, ...terms, to, ...(kind !== "machine" && { until: world.inDays(1) }) },
+    { kind: `${name}.accept`, ...terms, ...(kind === "version" && { head: id, current }) },
+  ];
 }
 
 export function failLot(lot: string): Named {

@@ -62,6 +62,8 @@ export interface Scenario {
   /** The material expires soon after the maker has used it. */
   readonly isPerishable?: boolean;
   readonly isMachineSigned: boolean;
+  /** An escrow order reaches its final deadline before a registrar's suspension would end. */
+  readonly isUrgent?: boolean;
   readonly hasCarrier?: boolean;
   /** The hostile party moves its money away after the sale, so that it cannot pay a debt. */
   readonly isInsolvent?: boolean;
@@ -161,6 +163,7 @@ export function drawScenario(prng: Prng): Scenario {
     bidding: isEscrow ? prng.pick([undefined, "open", "sealed"] as const) : undefined,
     disputes: prng.chance(0.6) ? prng.pick(DISPUTES) : undefined,
     isMetered: sequels.includes("rental") && prng.chance(0.4),
+    isUrgent: isEscrow && prng.chance(0.5),
     isStalling: prng.chance(0.2),
   } as const;
   const party = prng.pick([seller, seller, "Maker", "Buyer", "Buyer"]);
@@ -171,10 +174,10 @@ export function drawScenario(prng: Prng): Scenario {
   }
   // One other role at most, so that three of the four validators are honest.
   const other = prng.pick(OTHER_ROLES);
-  // An escrow order depends on third parties, and its buyer gains if they stop it.
+  // An escrow order depends on third parties, and either side can gain if they stop it.
   const hostile =
-    isEscrow && prng.chance(0.3)
-      ? ["Buyer", prng.pick(["Lab", "Lab", "Reg"])]
+    isEscrow && prng.chance(0.45)
+      ? [prng.pick(["Buyer", "Buyer", "Maker"]), prng.pick(["Lab", "Lab", "Reg", "Reg"])]
       : prng.pick([[party], [party], [party], [party, other], [party, other], [other]]);
   return withOpponents(prng, { ...common, hostile: ["Rival", ...hostile] });
 }

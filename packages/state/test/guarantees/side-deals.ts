@@ -86,7 +86,11 @@ function verdict({ scenario }: Deal) {
 export function* tender(deal: Deal, agreement: Fields, price: number): Stages<string | undefined> {
   const { world, scenario } = deal;
   const isSealed = scenario.bidding === "sealed";
-  const op = { ...ops.requestQuotes(world, agreement, 2 * price, isSealed), bonus: TERMS.bonus };
+  const op = {
+    ...ops.requestQuotes(world, agreement, 2 * price, isSealed),
+    ...(scenario.isUrgent && { dueAt: world.inDays(ops.URGENT_DAYS) }),
+    bonus: TERMS.bonus,
+  };
   const rfq = yield* step(deal, "Buyer", op, "rfq");
   if (rfq === undefined) return undefined;
   const bidders = Object.entries({ Rival: price + 1, Maker: price });

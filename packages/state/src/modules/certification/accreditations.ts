@@ -246,7 +246,12 @@ export const suspend = operation({
   run(ctx, { accreditation: id, reason }) {
     const record = requireGrantedAccreditation(ctx, id);
     check(accreditationStatus(record, ctx.now) === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
-    ctx.put(accreditations, id, { ...record, suspendedAt: ctx.now, status: "SUSPENDED" });
+    ctx.put(accreditations, id, {
+      ...record,
+      suspendedAt: ctx.now,
+      lastSuspendedAt: ctx.now,
+      status: "SUSPENDED",
+    });
     ctx.emit(accreditationSuspended, { accreditation: id, reason });
   },
 });
@@ -268,7 +273,7 @@ export const reinstate = operation({
     });
     // If it has expired and the timer is still pending, the timer will mark it EXPIRED.
     const status = record.status === "SUSPENDED" ? "ACTIVE" : record.status;
-    ctx.put(accreditations, id, { ...record, suspendedAt: undefined, reinstatedAt: ctx.now, status });
+    ctx.put(accreditations, id, { ...record, suspendedAt: undefined, status });
     ctx.emit(accreditationReinstated, { accreditation: id });
   },
 });

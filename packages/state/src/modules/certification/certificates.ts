@@ -32,7 +32,7 @@ import { linkCounts, recalls } from "../../records/recalls.ts";
 import { holdersOf, partChangesField, units } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { recordCertification } from "../bills/strict-output.ts";
-import { recentOwnersOf, recentOwnersOfVersion } from "../identity/former-owners.ts";
+import { recentOwnersOf, recentOwnersOfUnit, recentOwnersOfVersion } from "../identity/former-owners.ts";
 import { isImpartial, requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { putLot } from "../lot-lifecycle/lot-writer.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
@@ -201,7 +201,8 @@ function requireConsent(ctx: Context, subject: CertificateSubject, result: Certi
 /** A kit cannot be transferred, and `requireRightToFail` covers lots. */
 function formerOwnersOf(ctx: Context, { kind, id }: CertificateSubject): readonly FormerOwner[] {
   if (kind === "version") return recentOwnersOfVersion(ctx, id);
-  return kind === "unit" || kind === "machine" ? recentOwnersOf(ctx, id) : [];
+  if (kind === "unit") return recentOwnersOfUnit(ctx, id);
+  return kind === "machine" ? recentOwnersOf(ctx, id) : [];
 }
 
 function ownerOf(

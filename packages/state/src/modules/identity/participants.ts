@@ -471,7 +471,12 @@ function imposeSuspension(
   check(status === "VERIFIED" || status === "UNVERIFIED" || status === "ADMITTED", "WRONG_STATUS", {
     expected: "VERIFIED or UNVERIFIED or ADMITTED",
   });
-  updateParticipant(ctx, id, { status: "SUSPENDED", suspendedFrom: status, suspendedUntil: until });
+  updateParticipant(ctx, id, {
+    status: "SUSPENDED",
+    suspendedFrom: status,
+    suspendedUntil: until,
+    lastSuspendedAt: ctx.now,
+  });
   revokeSessions(ctx, id);
   ctx.emit(participantSuspended, { participant: id, until, by });
 }

@@ -70,10 +70,10 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   const before = ctx.require(units, id);
   const after = { ...before, ...change };
   if (after.isReworked && after.quality !== "NONE") after.isReworked = undefined;
-  const formerOwner =
-    before.status === "LIVE" && !isSameId(before.owner, after.owner) ? before.owner : undefined;
+  const formerOwner = isSameId(before.owner, after.owner) ? undefined : before.owner;
+  const isDeparture = formerOwner !== undefined && before.status === "LIVE";
   // U-4: an owner's consent does not bind the next owner.
-  if (formerOwner !== undefined && after.concession?.by === "buyer") after.concession = undefined;
+  if (isDeparture && after.concession?.by === "buyer") after.concession = undefined;
   if ("children" in change)
     after.partProblems = PART_PROBLEMS.filter((it) =>
       after.children.some(({ problems }) => problems.includes(it)),
@@ -81,11 +81,10 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   ctx.reportGoods({ kind: "unit", id, before });
   ctx.put(units, id, after);
   updateDependents(ctx, before, after);
-  if (formerOwner !== undefined) {
-    ctx.put(unitDepartures, { unit: id, owner: formerOwner }, ctx.now);
-    // the maker's assessors count whoever owns the unit.
-    if (!isSameId(formerOwner, before.maker)) recordFormerOwner(ctx, id, formerOwner);
-  }
+  if (isDeparture) ctx.put(unitDepartures, { unit: id, owner: formerOwner }, ctx.now);
+  // the maker's assessors count whoever owns the unit. Its parts can have other makers.
+  if (formerOwner !== undefined && (!isSameId(formerOwner, before.maker) || before.children.length > 0))
+    recordFormerOwner(ctx, id, formerOwner);
   const hasOtherParts = after.children.length !== before.children.length;
   if (hasOtherParts) compareWithBill(ctx, id);
   if ("quality" in change && after.parent !== undefined) compareWithBill(ctx, after.parent);

@@ -16,6 +16,7 @@ import {
   units,
 } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
+import { passFormerOwnersToPart } from "../identity/former-owners.ts";
 import { requireNotClosed } from "../identity/guards.ts";
 import { recheckAssemblyLater } from "../warnings/spread-queue.ts";
 import { requireNoContract } from "./contract-lock.ts";
@@ -162,8 +163,10 @@ export function releasePart(ctx: Context, from: Id<"unit">, id: Id<"unit">): voi
   const holders = holdersOf(ctx, part);
   endAccrual(ctx, id, from);
   passReturnToPart(ctx, from, id);
+  passFormerOwnersToPart(ctx, id);
   const noAssembly = { parent: undefined, slot: undefined, flagHandle: undefined, counterHandle: undefined };
-  changeUnit(ctx, id, { ...noAssembly, acknowledgedAt: undefined, status: "LIVE", ...holders });
+  const noTimes = { acknowledgedAt: undefined, installedAt: undefined };
+  changeUnit(ctx, id, { ...noAssembly, ...noTimes, status: "LIVE", ...holders });
   emitUnitEvent(ctx, removed, { unit: id, from, slot, ...holders });
   emitUnitEvent(ctx, partRemoved, { unit: from, part: id, slot, owner: holders.owner });
 }

@@ -370,6 +370,7 @@ export function installUnit(
     parent: into,
     slot,
     status: "INSTALLED",
+    installedAt: ctx.now,
     acknowledgedAt: acknowledgementOfUnit(ctx, id) === undefined ? undefined : ctx.now,
     ...noHolders,
     ...handlesOf(ctx.chain, into),

@@ -2,8 +2,8 @@
 import { DAY } from "@touchmark/core";
 import type { Deal } from "../deal.ts";
 import type { View } from "../observe.ts";
-import { PRODUCTION } from "../orders.ts";
-import { eventsOf, OK } from "../world.ts";
+import { INSPECTOR, PRODUCTION } from "../orders.ts";
+import { eventsOf, OK, type Step } from "../world.ts";
 import type { Violation } from "./oracle.ts";
 
 /** A maker that could have delivered keeps its bond. It does bear the risk of goods that are reported as faulty. */
@@ -27,6 +27,35 @@ function* checkBond({ world, order, victims, attacks }: Deal): Iterable<Violatio
     (production !== undefined && earlier.some((it) => it.before.fork().submit(production) === OK));
   if (couldDeliver)
     yield { outcome: "a maker loses its bond because others kept it from shipping", details: order };
+}
+
+/** Whether a company on which the maker depends has acted, or a registrar has acted against one. */
+function isInterference({ product, scenario }: Deal, step: Step): boolean {
+  const { request, accepted, before } = step;
+  const needed = ["Lab", before.assets.get(product)?.owner].filter((it) => it !== "Maker");
+  if (request?.isMove && accepted.length > 0 && needed.includes(request.by)) return true;
+  const workers = scenario.inspector === undefined ? ["Maker"] : ["Maker", INSPECTOR];
+  return (
+    eventsOf([step], "participant.suspended").some((it) => ["Maker", "Lab"].includes(it.participant)) ||
+    eventsOf([step], "participant.withdrawn").some((it) => workers.includes(it.participant))
+  );
+}
+
+/** A maker that starts work and never finishes owes its bond, unless another company has interfered since it committed. */
+function* checkDefault(deal: Deal): Iterable<Violation> {
+  const { order, world } = deal;
+  const end = world.steps.findIndex(
+    (step) =>
+      step.before.order(order)?.status === "MAKING" &&
+      eventsOf([step], "order.disputed").some((it) => it.order === order),
+  );
+  const committedAt = world.view.order(order)?.committedAt;
+  if (end < 0 || committedAt === undefined || !deal.victims.includes("Buyer")) return;
+  if (!world.steps.slice(0, end).some((it) => it.after.now >= committedAt && isInterference(deal, it)))
+    yield {
+      outcome: "a maker defaults without interference, and the buyer does not get the bond",
+      details: order,
+    };
 }
 
 /** The buyer has offered to pay for units that it had, and the maker to refund units that it had. */
@@ -55,5 +84,6 @@ function* checkAgreement({ world: { steps }, order, victims }: Deal): Iterable<V
 
 export function* orders(deal: Deal): Iterable<Violation> {
   yield* checkBond(deal);
+  yield* checkDefault(deal);
   yield* checkAgreement(deal);
 }

@@ -4,6 +4,7 @@ import { certify, despatch, failLot, NEXT_NUMBERS, reason, reportBreach } from "
 import { requiresCertificate } from "../scenario.ts";
 import { isExcepted, onShelf, sample, tryReports, tryToConvert, tryToSell } from "../trials.ts";
 import { eventsOf, OK, type World } from "../world.ts";
+import { assessors } from "./assessors.ts";
 import type { Violation } from "./oracle.ts";
 
 const DISMISSAL_NOTICE_DAYS = 90;
@@ -125,6 +126,7 @@ function* despatches(deal: Deal): Iterable<Attempt> {
 }
 
 export function* rights(deal: Deal): Iterable<Violation> {
+  yield* assessors(deal);
   const attempts = [
     { world: deal.world, results: [...reports(deal), ...refunds(deal), ...despatches(deal)] },
     ...(deal.isOver ? [] : deal.attacks).map(({ after }) => ({

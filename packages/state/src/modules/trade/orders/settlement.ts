@@ -421,21 +421,28 @@ function hasLostLotCertificate(ctx: Context, order: Order): boolean {
   });
 }
 
-/** a maker could otherwise keep such a lot as an excuse for every later order. */
-function wasLostBeforeCommitment(ctx: Context, order: Order, id: Id<"cert">): boolean {
-  const { accreditation } = ctx.require(certificates, id);
-  const { suspendedAt } = ctx.require(accreditations, accreditation);
-  const times = [suspendedAt, ctx.get(revocationTimes, id), ctx.get(revocationTimes, accreditation)];
+/** a maker could otherwise keep such a certificate as an excuse for every later order. */
+function wasLostBeforeCommitment(ctx: Reader, order: Order, id: Id<"cert">): boolean {
+  const { accreditation, until } = ctx.require(certificates, id);
+  const { suspendedAt, holder } = ctx.require(accreditations, accreditation);
+  const issuer = ctx.require(participants, holder);
+  const times = [
+    until,
+    suspendedAt,
+    issuer.status === "SUSPENDED" ? issuer.lastSuspendedAt : undefined,
+    ctx.get(revocationTimes, id),
+    ctx.get(revocationTimes, accreditation),
+  ];
   return times.some((it) => it !== undefined && it < commitTime(order));
 }
 
-/** whether the certificate's accreditation or issuer is out of good standing, or was after the commitment. */
+/** whether the certificate's accreditation or issuer is out of good standing, or was suspended after the commitment. */
 function wasFlagged(ctx: Reader, order: Order, id: Id<"cert">): boolean {
   const { accreditation } = ctx.require(certificates, id);
   if (!isInGoodStanding(ctx, accreditation)) return true;
-  const { holder, reinstatedAt } = ctx.require(accreditations, accreditation);
-  const { restrictedAt } = ctx.require(participants, holder);
-  return [reinstatedAt, restrictedAt].some((it) => it !== undefined && it >= commitTime(order));
+  const record = ctx.require(accreditations, accreditation);
+  const times = [record, ctx.require(participants, record.holder)].map((it) => it.lastSuspendedAt);
+  return times.some((it) => it !== undefined && it >= commitTime(order));
 }
 
 /** a registrar could otherwise stop the work, and so give the late penalty or the bond to the buyer. */
@@ -636,7 +643,11 @@ function isBlockedByThirdParty(ctx: Reader, order: Order): boolean {
   const isCovered = (counts: CertificateTest) => areCertified(ctx, order.units, order.terms, counts);
   // An issuer or its overseer could otherwise give the bond to the buyer by ending a certificate, or by replacing it late.
   if (obstacles.has("certificates"))
-    return isCovered((id) => certificateStatus(ctx, id, ctx.now) !== "EXPIRED" || wasFlagged(ctx, order, id));
+    return isCovered(
+      (id) =>
+        (certificateStatus(ctx, id, ctx.now) !== "EXPIRED" || wasFlagged(ctx, order, id)) &&
+        !wasLostBeforeCommitment(ctx, order, id),
+    );
   if (obstacles.size > 0 || order.wasUnblockedLate === true) return true;
   const isTimely = (id: Id<"cert">) => ctx.require(certificates, id).issuedAt + SHIPPING_TIME_MIN <= ctx.now;
   const wasUsable = (id: Id<"cert">) => isValid(ctx, id) && isTimely(id) && !wasFlagged(ctx, order, id);
