@@ -98,8 +98,11 @@ describe("Q-5 after a client has bought and sold an assembly", () => {
     sell(top, "Max", "Arb");
   });
 
-  test("its laboratory can fail a part for 90 days, wherever the part goes", () => {
+  test("its laboratory can fail an installed part", () => {
     expect(fail(part)).toBe("ok");
+  });
+
+  test("its laboratory can fail a part for 90 days, wherever the part goes", () => {
     remove("Arb", middle);
     it.mustSend("Arb", { kind: "unit.retire", unit: middle, how: "recycled" });
     sell(part, "Arb", "Sue");

@@ -83,7 +83,7 @@ const ORDER_KINDS = KINDS.filter((it) =>
   ),
 );
 
-const UNIT_KINDS = KINDS.filter((it) => it.startsWith("unit."));
+const ALL_UNIT_KINDS = KINDS.filter((it) => it.startsWith("unit."));
 
 const ROUTINE_KINDS = [...new Set(ROUTINES.flatMap(([, ...it]) => it))];
 /** The operations that change goods in stock. */
@@ -272,7 +272,7 @@ export class Attacker {
     yield this.move(stage, "Rival", accept);
     if (world.view.goods.get(asset.id)?.owner !== "Rival") return;
     const focus = focusOn([asset.id, ...partsOf(asset.id)], FOCUS.created);
-    for (const kind of prng.shuffle(UNIT_KINDS).slice(0, ACCOMPLICE_TRIES_MAX)) {
+    for (const kind of prng.shuffle(ALL_UNIT_KINDS).slice(0, ACCOMPLICE_TRIES_MAX)) {
       const request = this.attempt(deal, kind, focus, { by: "Rival", label: "", ops: [] });
       if (request !== undefined) yield this.record(stage, request);
     }
