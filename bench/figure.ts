@@ -13,6 +13,7 @@ type Unit =
   | "MB"
   | "%"
   | "handles"
+  | "tx"
   | "views";
 
 /** A bound on a figure's value, or on its ratio to the baseline. */
@@ -71,7 +72,7 @@ export interface Context {
   readonly repeats: number;
   /** The duration of a soak test. */
   readonly minutes: number;
-  /** The transfers or requests per second of a soak test. */
+  /** The transfers or requests per second of `soak` and `sync`. */
   readonly rate: number;
   readonly workload: Workload;
   /** The number of validator processes of `net`, `manufacturing` and `soak`. */

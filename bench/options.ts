@@ -23,8 +23,9 @@ Suites:
   costs           time per quota unit of every operation, against a transfer
   scale           cost per transaction as the validator set and the chain grow
   state           memory, restart time and block validation of a node with a large state (Linux only)
-  sync            a rotation of the ledger secret and a state sync, at 100 transfers per second
+  sync            a rotation of the ledger secret and a state sync, under steady load
   net             validator processes: idle, at peak throughput, overloaded and with delay
+  overload        ten times the peak load: finality, refusals and expired transfers
   manufacturing   peak rate and latency of orders, jobs, seals and passport reads
   fairness        how often transactions are reordered, also with a Byzantine leader
   flood           latency of a payment while one address floods each API endpoint
@@ -67,7 +68,7 @@ Flags:
   --seed N        seed for the inputs (default: 1)
   --runs N        runs per median (default: 5; 4 for compare; 3 for peer; 1 for search and network suites)
   --minutes N     duration of a soak test (default: 2)
-  --rate N        transfers or requests per second in a soak test (default: 50)
+  --rate N        transfers or requests per second in soak and sync (default: 50)
   --workload NAME load of a soak test: transfers (default) or manufacturing
   --no-combine    the manufacturing workload sends each transaction in its own request
   --tiny          smoke run with a few milliseconds per figure

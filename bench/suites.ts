@@ -23,6 +23,7 @@ import { walBenches } from "./micro/wal.ts";
 import { fairnessBenches } from "./net/fairness.ts";
 import { manufacturingBench } from "./net/manufacturing.ts";
 import { netBenches } from "./net/network.ts";
+import { overloadBench } from "./net/overload.ts";
 import { soakBenches } from "./net/soak.ts";
 import { searchBench } from "./search.ts";
 import { stateBench } from "./state/state.ts";
@@ -58,6 +59,7 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
   ["sync", [syncBench]],
   ["net", netBenches],
   ["manufacturing", [manufacturingBench]],
+  ["overload", [overloadBench]],
   ["fairness", fairnessBenches],
   ["flood", [floodBench]],
   ["soak", soakBenches],

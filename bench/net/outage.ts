@@ -8,14 +8,20 @@ import { viewChangesKind } from "./view-changes.ts";
 
 const [OUTAGE_MS, OUTAGE_MS_TINY] = [120_000, 500];
 /** Single transfers, because they make the lanes send the most batches. */
-const SEND_EVERY_MS = 10;
+const FULL_RATE = 100;
+const MS_PER_SECOND = 1_000;
 
 /** Sends transfers to the first `nodes` nodes until the signal is aborted. Rejected transfers are not resent. */
-export async function sendSteadily(load: Load, nodes: number, signal: AbortSignal): Promise<void> {
+export async function sendSteadily(
+  load: Load,
+  nodes: number,
+  signal: AbortSignal,
+  rate = FULL_RATE,
+): Promise<void> {
   const startedAt = performance.now();
   const requests: Promise<unknown>[] = [];
   for (let number = 0; !signal.aborted; number++) {
-    await until(startedAt + number * SEND_EVERY_MS);
+    await until(startedAt + (number * MS_PER_SECOND) / rate);
     const request = load
       .apiOf(number % nodes)
       .batch([load.transfer(number)])

@@ -45,15 +45,18 @@ async function rotate({ network }: Load): Promise<number> {
   return rotationMs;
 }
 
-async function syncNewNode({ network }: Load): Promise<number> {
+/** Y-1: a new node would replay a shorter chain, and its genesis lacks the accounts. */
+async function extendChain(load: Load): Promise<void> {
+  const { network } = load;
+  const { retainedHeights, snapshotEvery } = defaultParams(network.validators.length);
+  for (let number = 0; (await network.heightOf(0)) <= retainedHeights + snapshotEvery; number++)
+    await load.submitAll([load.transfer(number)], number);
+}
+
+async function syncNewNode(load: Load): Promise<number> {
+  await extendChain(load);
+  const { network } = load;
   const { validators } = network;
-  // Y-1: a new node would replay a shorter chain, and its genesis lacks the accounts.
-  const { retainedHeights, snapshotEvery } = defaultParams(validators.length);
-  await timeUntil(
-    network,
-    validators,
-    async () => (await network.heightOf(0)) > retainedHeights + snapshotEvery,
-  );
   const node = await network.addNode(validators);
   copySecret(network, node);
   network.start(node);
@@ -75,7 +78,7 @@ async function rotateAndSync(load: Load, buildMs: number): Promise<readonly Meas
   return [...(await measure(rotate)), ...(await measure(syncNewNode))];
 }
 
-async function run({ isTiny, entries = isTiny ? SMALL_STATE : ENTRIES, validators: nodes }: Context) {
+async function run({ isTiny, entries = isTiny ? SMALL_STATE : ENTRIES, validators: nodes, rate }: Context) {
   let buildMs = 0;
   const prepare = async (created: TestNetwork) => {
     const startedAt = performance.now();
@@ -96,7 +99,7 @@ async function run({ isTiny, entries = isTiny ? SMALL_STATE : ENTRIES, validator
     const done = new AbortController();
     const [measured] = await Promise.all([
       rotateAndSync(load, buildMs).finally(() => done.abort()),
-      sendSteadily(load, nodes, done.signal),
+      sendSteadily(load, nodes, done.signal, rate),
     ]);
     return measured;
   } finally {

@@ -37,6 +37,12 @@ test("bench net --quick prints the headline figures, and the cost of a block", a
     expect(stderr).toMatch(new RegExp(`^  ${row} +\\d`, "m"));
 });
 
+test("bench overload follows every transfer until it is final or refused", async () => {
+  const out = await bench("overload", "--tiny");
+  expect(out).toMatch(/^overload\.per-cpu-second +\d/m);
+  expect(out).toMatch(/^overload\.expired +0/m);
+});
+
 test("bench peer without Go says how to install it", async () => {
   await expect(runBench(["peer"], { PATH: scratchDirectory() })).rejects.toThrow(/Go is needed.*go\.dev/);
 });

@@ -84,6 +84,10 @@ RestartPreventExitStatus=2 3 6
 # Allow time to close the databases.
 TimeoutStopSec=60
 LimitNOFILE=65536
+# Compiled code shortens the next start.
+CacheDirectory=${NODE.name}
+CacheDirectoryMode=0700
+Environment=NODE_COMPILE_CACHE=%C/${NODE.name}
 # The running node writes snapshot exports itself.
 ReadWritePaths=-/var/backups/touchmark
 # Listening on all interfaces needs AF_NETLINK to enumerate them.

@@ -10,6 +10,8 @@ import type { ViewChanger } from "./view-change.ts";
 
 /** P-6: a skipped retransmission is reconsidered this often, because a whole interval is also the view timeout. */
 const CHECKS_PER_INTERVAL = 4n;
+/** P-9: a lost vote is still resent in time before the extended view timeout. */
+const RETRANSMISSIONS_PER_GRACE = 2n;
 
 interface LastResponse {
   readonly at: Nanos;
@@ -34,6 +36,7 @@ export class Resend {
   private newestBatch: LaneBatch | undefined;
   private lastAt: Nanos;
   private recheckAt: bigint | undefined;
+  private retransmittedAt = 0n;
   private isNewEpoch = false;
   private readonly lastResponses = new Map<string, LastResponse>();
   private readonly nextNewViewAt = new Map<ValidatorIndex, bigint>();
@@ -85,6 +88,10 @@ export class Resend {
     if (isQuiet && !this.isNewEpoch) return false;
     // A quorum has all that it needs. Any other validator stalls, retransmits, and then receives a response.
     if (isProgressing) return true;
+    // P-9: the earlier copies are probably still in a queue, and more copies would only lengthen it.
+    const pause = state.lag.stallGrace(state.now) / RETRANSMISSIONS_PER_GRACE;
+    if (state.now < this.retransmittedAt + pause && !this.isNewEpoch) return true;
+    this.retransmittedAt = state.now;
     this.isNewEpoch = false;
     this.retransmit();
     return true;

@@ -2,6 +2,7 @@ import { bytesToKey, MILLISECOND, Nanos, SECOND } from "@touchmark/core";
 import type { Committee, ValidatorKey } from "../protocol/committee.ts";
 import type { Params } from "../protocol/params.ts";
 import { compareTimes, maxTime, minTime } from "../protocol/time.ts";
+import { LagMonitor } from "../state/lag-monitor.ts";
 
 interface Sample {
   /** The peer's clock minus the local clock. */
@@ -12,7 +13,7 @@ interface Sample {
   readonly measuredAt: Nanos;
 }
 
-/** A slower round trip gives too imprecise an offset. */
+/** A slower round trip gives too imprecise an offset. A host that stalls repeatedly must allow more (P-9). */
 export const ROUND_TRIP_MAX = 2n * SECOND;
 /** The ping interval until the clock is confirmed. Peers respond to four pings per second. */
 const UNCONFIRMED_PING_INTERVAL = 300n * MILLISECOND;
@@ -23,6 +24,7 @@ const UNCONFIRMED_PING_INTERVAL = 300n * MILLISECOND;
  */
 export class PeerClocks {
   private readonly params: Params;
+  private readonly lag: LagMonitor;
   private readonly samples = new Map<string, Sample>();
   /** The send times of the pings that may still get a response, oldest first. They are also the nonces. */
   private pings: readonly Nanos[] = [];
@@ -31,15 +33,20 @@ export class PeerClocks {
   /** Whether the replica may sign timestamps and lane heads. */
   isConfirmed = false;
 
-  constructor(params: Params) {
+  constructor(params: Params, lag = new LagMonitor()) {
     this.params = params;
+    this.lag = lag;
   }
 
   /** Returns the nonce for a new ping if one is due. */
   pingDue(now: Nanos, isUrgent = false): Nanos | undefined {
     if (now < this.nextPing(isUrgent)) return undefined;
-    this.pings = [...this.pings.filter((it) => now - it <= ROUND_TRIP_MAX), now];
+    this.pings = [...this.pings.filter((it) => this.isAwaited(it, now)), now];
     return now;
+  }
+
+  private isAwaited(nonce: Nanos, now: Nanos): boolean {
+    return now - nonce <= ROUND_TRIP_MAX + this.lag.stallGrace(now);
   }
 
   nextPing(isUrgent = false): Nanos {
@@ -64,13 +71,12 @@ export class PeerClocks {
   }
 
   onPong(peer: ValidatorKey, nonce: Nanos, time: Nanos, now: Nanos): void {
-    const roundTrip = now - nonce;
-    if (!this.pings.includes(nonce) || roundTrip > ROUND_TRIP_MAX) return;
+    if (!this.pings.includes(nonce) || !this.isAwaited(nonce, now)) return;
     const key = bytesToKey(peer);
     // Only the first response counts. A delayed replay would make the peer's clock appear slow.
     if ((this.samples.get(key)?.nonce ?? -1n) >= nonce) return;
     this.cached = undefined;
-    const error = roundTrip / 2n;
+    const error = (now - nonce) / 2n;
     this.samples.set(key, { offset: time + error - now, error, nonce, measuredAt: now });
   }
 

@@ -18,6 +18,8 @@ const WINDOW_MAX = 3_000n * MILLISECOND;
 const TARGET_FRACTION = 0.5;
 /** A transaction that is not in a block after this time no longer counts as in flight. */
 const STALE_AFTER = 4_000n * MILLISECOND;
+/** A timer that is later than this shows that the host is overloaded. */
+const LATE_TIMER = 100n * MILLISECOND;
 /** N-69: the reserve admits one transaction per interval. It is a rate, so no client can keep it occupied. */
 const RESERVE_INTERVAL = 20n * MILLISECOND;
 const RESERVE_BURST = 16n;
@@ -41,6 +43,8 @@ export class InFlightLimit<T> {
   /** The limit when it last had capacity. Throughput may have collapsed since, and the limit with it. */
   private lastOpenLimit = IN_FLIGHT_MIN;
   private divisor = 1;
+  /** An overloaded host is still working on its old transactions, so none becomes stale before this time. */
+  private overloadedUntil = 0n;
   /** The last execution, if transactions have been in flight ever since. */
   private executedAt: bigint | undefined;
   /** N-69: when the reserve gains its next turn. It is in the past while the reserve has unused turns. */
@@ -52,7 +56,7 @@ export class InFlightLimit<T> {
   available(now: bigint): number {
     const { unordered, executions } = this;
     for (const [transaction, since] of unordered) {
-      if (now - since <= STALE_AFTER) break;
+      if (now - since <= STALE_AFTER || now < this.overloadedUntil) break;
       unordered.delete(transaction);
     }
     const window = () => (executions.length > WINDOW_BLOCKS ? WINDOW_MIN : WINDOW_MAX);
@@ -61,6 +65,10 @@ export class InFlightLimit<T> {
     const available = limit - this.count;
     if (available > 0) this.lastOpenLimit = limit;
     return available;
+  }
+
+  onTimer(now: bigint, scheduledAt: bigint): void {
+    if (now - scheduledAt > LATE_TIMER) this.overloadedUntil = now + STALE_AFTER;
   }
 
   private get count(): number {

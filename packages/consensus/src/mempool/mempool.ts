@@ -308,6 +308,7 @@ export class Mempool<Body> {
     this.ports.after(at > now ? at - now : 0n, () => {
       if (this.timerAt !== at) return;
       this.timerAt = undefined;
+      this.inFlight.onTimer(this.ports.elapsed(), at);
       this.run();
     });
   }

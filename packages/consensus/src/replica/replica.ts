@@ -164,7 +164,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
       held: (lane, held) => this.onHeld(lane, held),
       forked: (lane, evidence) => this.reportEvidence(lane, evidence),
     });
-    this.clocks = new PeerClocks(state.params);
+    this.clocks = new PeerClocks(state.params, state.lag);
     this.open = new OpenChain(state, this.lanes, initializeFrom(start.checkpoint, state, this.lanes));
     const { lanes, clocks, instances, open } = this;
 
@@ -244,15 +244,21 @@ export class Incarnation implements StateMachine<Input, Effect> {
     if (this.state.halted) return [];
     // Protocol time never goes backwards, even if the host's clock does.
     if (input.now > this.state.now) this.state.now = input.now;
-    if (this.wakeAt !== undefined) this.state.lag.onWake(this.state.now, this.wakeAt);
-    // S-7: a late wake means that the host was suspended or that its clock jumped.
-    if (this.wakeAt !== undefined && input.now > this.wakeAt + this.state.params.clockAheadMax) {
-      this.clocks.reset();
-      this.reviewClock();
-    }
+    if (this.wakeAt !== undefined) this.measureLateness(this.wakeAt);
     const hasChanged = this.handle(input);
     if ((hasChanged || this.isDue) && !this.state.halted && this.successor === undefined) this.advance();
     return this.state.out.take();
+  }
+
+  private measureLateness(wakeAt: Nanos): void {
+    const { lag, now, params } = this.state;
+    if (now <= wakeAt) return;
+    // S-7: unless earlier stalls explain a late wake, the host was suspended or its clock jumped.
+    if (now > wakeAt + params.clockAheadMax + lag.stallGrace(wakeAt)) {
+      this.clocks.reset();
+      this.reviewClock();
+    }
+    lag.onWake(now, wakeAt);
   }
 
   /** Whether the scheduled wake has been reached, or an earlier one is now needed. */

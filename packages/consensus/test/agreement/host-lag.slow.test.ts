@@ -137,7 +137,13 @@ describe("host lag", () => {
     expect(sent.filter((it) => it.at > T0 + 5_000n * MS)).toEqual([]);
   });
 
-  test("P-9 lag is capped at 250 ms", () => {
-    expect(lateBy(600_000).at(at(600_000))).toBe(250n * MS);
+  test("P-9 one stall counts as 250 ms, further stalls double that up to 1 s, and it then decays", () => {
+    const lag = new LagMonitor();
+    const lags = [1, 2, 3, 4].map((count) => {
+      lag.onWake(at(count * 60_000), at((count - 1) * 60_000));
+      return lag.at(at(count * 60_000)) / MS;
+    });
+    expect(lags).toEqual([250n, 500n, 1_000n, 1_000n]);
+    expect([248_000, 256_000].map((ms) => lag.at(at(ms)) / MS)).toEqual([500n, 0n]);
   });
 });

@@ -108,13 +108,13 @@ describe("the view timer", () => {
     expect(rig.pacemaker.nextAt).toBe(undefined);
   });
 
-  test("P-5, P-9 lag that begins while the timer runs extends it, by at most 1 s", () => {
+  test("P-5, P-9 one stall that begins while the timer runs extends it, by at most 1 s", () => {
     const rig = new Rig().at(0n).due(1);
     rig.tick();
     const { lag } = rig.context.state;
     lag.onWake(at(1_500n * MS), at(100n * MS));
     expect(rig.at(1_500n * MS).tick()).toBe(false);
-    lag.onWake(at(2_000n * MS), at(1_600n * MS));
+    lag.onWake(at(2_000n * MS), at(1_750n * MS));
     expect(rig.at(2_000n * MS).tick()).toBe(true);
   });
 
@@ -355,13 +355,13 @@ describe("complaints", () => {
     expect(rig.complained).toEqual([]);
   });
 
-  test("P-8, P-9 slow heights under full overload count for 34 s, even if the grace then shrinks", () => {
+  test("P-8, P-9 slow heights with a grace of 4 s count for 34 s, even if the grace then shrinks", () => {
     const rig = waiting();
     const { lag } = rig.context.state;
     lag.onBlockStarted(T0);
     for (const height of [1, 2]) {
       const { now } = rig.at(BigInt(height) * 9_000n * MS).context.state;
-      lag.onWake(now, T0);
+      lag.onWake(now, core.Nanos.of(now - 250n * MS));
       slow(rig, height);
     }
     expect(rig.complained).toEqual([]);

@@ -72,6 +72,16 @@ test("N-68 slow blocks lower the minimum limit to an eighth, and fast blocks res
   expect(limits).toEqual([256, 128, 64, 32, 32, 32, 64, 128, 256, 256]);
 });
 
+test("N-68 an overloaded host admits nothing more while its old transactions are in no block", () => {
+  const limit = new InFlightLimit<number>();
+  const seconds = (count: number) => BigInt(count) * 1_000n * MILLISECOND;
+  for (let number = 0; number < IN_FLIGHT_MIN; number++) limit.add(number, 0n);
+  limit.onTimer(seconds(5), seconds(4));
+  expect(limit.available(seconds(8))).toBe(0);
+  limit.onTimer(seconds(8), seconds(8));
+  expect(limit.available(seconds(9))).toBe(IN_FLIGHT_MIN);
+});
+
 test("N-68 idle time after an invalid transaction does not count as a slow block", () => {
   const limit = new InFlightLimit<string>();
   limit.add("forged", 0n);

@@ -8,7 +8,6 @@ import { privateKeyFromRaw } from "@libp2p/crypto/keys";
 import type { GossipSubComponents } from "@libp2p/gossipsub";
 import { identify } from "@libp2p/identify";
 import type { Libp2p } from "@libp2p/interface";
-import { ping } from "@libp2p/ping";
 import { tcp } from "@libp2p/tcp";
 import { concatBytes, toSecretKey } from "@touchmark/core";
 import {
@@ -19,6 +18,7 @@ import {
   x25519SharedKey,
 } from "@touchmark/core/native";
 import { createLibp2p } from "libp2p";
+import { KEEP_ALIVE_MS } from "./keep-alive.ts";
 import { joinWrites, withMuxerPatches } from "./libp2p-patches.ts";
 import type { TransportLimits } from "./transport.ts";
 
@@ -35,18 +35,9 @@ export interface Libp2pNodeOptions {
 /** libp2p shares its components only with services. This one keeps them for gossipsub, which starts later. */
 export type Libp2pNode = Libp2p<{ internals: { readonly components: GossipSubComponents } }>;
 
-/** Streams other than requests: consensus, content, gossip, identify, ping, and some that are closing. */
+/** Streams other than requests: consensus, content, gossip, identify, and some that are closing. */
 const OTHER_STREAMS_MAX = 16;
 const UPGRADES_MAX = 64;
-/**
- * N-620: after 13 s without acknowledgement, TCP waits another 13 s before it retransmits. A stalled connection
- * must be replaced well before that, or the chain stays stopped long after a partition has ended.
- */
-const PING_INTERVAL_MS = 4_000;
-/** Long enough that a node that is busy for a few seconds is not disconnected. */
-const PING_TIMEOUT_MS = 15_000;
-/** Pings overlap while a peer is slow, and one that exceeds the limit on streams closes the connection. */
-const PINGS_MAX = Math.ceil(PING_TIMEOUT_MS / PING_INTERVAL_MS) + 1;
 
 const NOISE_CRYPTO: ICryptoInterface = {
   ...pureJsCrypto,
@@ -59,7 +50,7 @@ const NOISE_CRYPTO: ICryptoInterface = {
     chaChaDecrypt(sealed.subarray(), { key, nonce, associatedData }),
 };
 
-/** Creates a stopped libp2p node with TCP (no delay), noise, yamux, identify and ping. */
+/** Creates a stopped libp2p node with TCP (no delay), noise, yamux and identify. */
 export async function createNode(options: Libp2pNodeOptions): Promise<Libp2pNode> {
   const { limits, nodeSeed } = options;
   // libp2p would derive this key in JavaScript, and first build a large table.
@@ -81,6 +72,7 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2pNode
     streamMuxers: [
       withMuxerPatches(
         yamux({
+          keepAliveInterval: KEEP_ALIVE_MS,
           maxInboundStreams: streamsMax,
           maxOutboundStreams: streamsMax,
           streamOptions: {
@@ -104,15 +96,10 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2pNode
       // N-55: `Dialler` handles reconnection.
       reconnectRetries: 0,
     },
-    connectionMonitor: {
-      pingInterval: PING_INTERVAL_MS,
-      // Fixed, so that a slow peer cannot raise the adaptive timeout for all peers.
-      pingTimeout: { minTimeout: PING_TIMEOUT_MS, maxTimeout: PING_TIMEOUT_MS },
-    },
+    connectionMonitor: { enabled: false },
     // Responds to libp2p's identify protocol but never starts it. Our handshake identifies peers (N-51).
     services: {
       identify: identify({ runOnConnectionOpen: false }),
-      ping: ping({ maxInboundStreams: PINGS_MAX, maxOutboundStreams: PINGS_MAX }),
       internals: (components: GossipSubComponents) => ({ components }),
     },
   });

@@ -7,6 +7,7 @@
  * without `avoidExceptions`.
  */
 import type { ConnectionProtector, MessageStream, Stream, StreamMuxerFactory } from "@libp2p/interface";
+import { closeWhenSilent } from "./keep-alive.ts";
 
 /** A message as noise passes it to the socket: length, ciphertext and tag. */
 interface MessageParts extends Iterable<Uint8Array> {
@@ -116,7 +117,7 @@ function discardLateWrites(muxer: object, connection: MessageStream): void {
   };
 }
 
-/** Applies `avoidExceptions` and `discardLateWrites` when the multiplexer receives an encrypted connection. */
+/** Applies the patches and N-620 when the multiplexer receives an encrypted connection. */
 export function withMuxerPatches(createFactory: () => StreamMuxerFactory): () => StreamMuxerFactory {
   return () => {
     const factory = createFactory();
@@ -125,6 +126,8 @@ export function withMuxerPatches(createFactory: () => StreamMuxerFactory): () =>
       avoidExceptions(stream);
       const muxer = createStreamMuxer(stream);
       discardLateWrites(muxer, stream);
+      // Only now, because a listener that is added before the multiplexer's would consume its data.
+      closeWhenSilent(stream);
       return muxer;
     };
     return factory;

@@ -5,6 +5,7 @@ import type { Connection } from "@libp2p/interface";
 import { compareBytes, Epoch, must } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
 import type { KeyChangeHandler } from "../../src/p2p/handshake.ts";
+import { KEEP_ALIVE_MS } from "../../src/p2p/keep-alive.ts";
 import { type Libp2pNode, makeNode, portOf } from "./libp2p-nodes.ts";
 import { keyOf, numbered, numberOf, pauseMs, signerOf, turns, until } from "./nodes.ts";
 import { makeHello, makeProof, RawPeer, RawStream } from "./raw-peer.ts";
@@ -277,20 +278,27 @@ test("an address that stays unreachable is reported once", async () => {
   expect(reported).toEqual([proxy.address]);
 });
 
-test("N-620 pings that overlap, as they do while a peer is paused, leave the connection open", async () => {
+test("N-620 a connection stays open while data arrives, and closes after four silent intervals", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   closers.push(() => Promise.resolve(void vi.useRealTimers()));
   const [a, b] = [await started(1), await started(2)];
+  const proxy = await proxyTo(b);
   b.transport.admit([{ key: keyOf(1), addresses: [] }]);
-  a.transport.admit([{ key: keyOf(2), addresses: b.transport.addresses }]);
+  a.transport.admit([{ key: keyOf(2), addresses: [proxy.address] }]);
   await until(() => areConnected(a, b));
   const { connection } = must(a.transport.connections[0], "a connection");
-  const newStream = vi.spyOn(connection, "newStream");
-  vi.advanceTimersByTime(16_000);
-  await until(() => newStream.mock.calls.length === 4);
-  const streams = await Promise.all(newStream.mock.results.map((it) => it.value));
-  await until(() => streams.every((it) => it.status !== "open" || it.writeStatus === "closed"));
+  for (let count = 1; count <= 3; count++) {
+    vi.advanceTimersByTime(4 * KEEP_ALIVE_MS);
+    a.transport.send(keyOf(2), "consensus", numbered(count, 10));
+    b.transport.send(keyOf(1), "consensus", numbered(count, 10));
+    await until(() => a.node.received.length === count && b.node.received.length === count);
+  }
   expect(connection.status).toBe("open");
+  proxy.freeze();
+  await until(() => {
+    vi.advanceTimersByTime(KEEP_ALIVE_MS);
+    return connection.status !== "open";
+  });
 });
 
 test("N-64 a listener fetches set changes from a dialler with an unknown key, and can then admit it", async () => {

@@ -4,6 +4,7 @@ import { finalityCertificate } from "@touchmark/consensus";
 import { nativeHasher } from "@touchmark/core/native";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { connectToProver } from "@touchmark/node/execution/prover";
+import { lowerThreadPriority } from "@touchmark/node/runtime/thread-priority";
 import { decodeTrusted, serializeError, workerPort } from "@touchmark/node/runtime/worker-rpc";
 import { executeFileAdmin } from "../files/file-admin.ts";
 import type { ReadFile } from "../indexer/catalogue/metadata-reader.ts";
@@ -64,6 +65,7 @@ const link = connectToNode(workerPort(), connectToProver(proofPort), limits.link
       server.metrics.sampledGauge("index_lag_blocks", "Final blocks that the index has not applied", () =>
         Math.max(0, server.finality.finalHeight - indexedHeight),
       );
+    lowerThreadPriority();
     const metricsServer = await startMetricsServer({
       ...(config.clientTimePercent && { clientTimePercent: config.clientTimePercent }),
       listen: metrics,

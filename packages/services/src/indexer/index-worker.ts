@@ -1,6 +1,7 @@
 /** The entry point of the index thread. */
 import { workerData } from "node:worker_threads";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { lowerThreadPriority } from "@touchmark/node/runtime/thread-priority";
 import { WorkerRpc, workerPort } from "@touchmark/node/runtime/worker-rpc";
 import type { IndexHost, IndexMethods, IndexThreadData } from "./index-thread.ts";
 import { Indexer } from "./indexer.ts";
@@ -10,6 +11,7 @@ const REPLAY_WAIT_MS = 300_000;
 
 const { chainPath, origin, ...settings }: IndexThreadData = workerData;
 const chain = await ChainReader.open(chainPath);
+lowerThreadPriority();
 const handlers: IndexMethods = {
   final: (height) => indexer.final(height),
   reach: (height, ms) => indexer.reach(height, ms),

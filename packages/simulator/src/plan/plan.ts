@@ -15,6 +15,7 @@ export type Fault = { readonly at: SimTime } & (
   /** Disconnects links in one direction. */
   | { readonly kind: "disconnect"; readonly from: readonly number[]; readonly to: readonly number[] }
   | { readonly kind: "reconnect"; readonly from: readonly number[]; readonly to: readonly number[] }
+  | { readonly kind: "slowHost"; readonly host: number; readonly factor: number }
   | { readonly kind: "slowDisk"; readonly host: number; readonly factor: number }
   | { readonly kind: "slowExecution"; readonly host: number; readonly factor: number }
   | { readonly kind: "bias"; readonly bias: Bias }

@@ -325,6 +325,9 @@ export class Cluster {
       case "reconnect":
         network.reconnect(fault.from, fault.to);
         break;
+      case "slowHost":
+        this.hostAt(fault.host).slow(fault.factor);
+        break;
       case "slowDisk":
         this.hostAt(fault.host).disk.slow(fault.factor);
         break;
@@ -349,6 +352,7 @@ export class Cluster {
   private heal(): void {
     this.world.network.heal();
     for (const host of this.hosts) {
+      host.slow(1);
       host.disk.slow(1);
       host.executor.slow(1);
       host.start(host.hasLostWal ? "wiped" : "restart");

@@ -92,7 +92,7 @@ function parseAction(tokens: Tokens, maxHost: number): BareStep {
 }
 
 function parseSlowdown(tokens: Tokens, maxHost: number): BareStep {
-  const kind = tokens.accept("disk") ? "slowDisk" : "slowExecution";
+  const kind = tokens.accept("disk") ? "slowDisk" : tokens.accept("host") ? "slowHost" : "slowExecution";
   if (kind === "slowExecution") tokens.expect("execution");
   const factor = tokens.number("a slowdown factor", FACTOR_MAX);
   tokens.expect("times at");

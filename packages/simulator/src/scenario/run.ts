@@ -185,6 +185,7 @@ export class ScenarioRun {
         break;
       case "slowExecution":
       case "slowDisk":
+      case "slowHost":
         for (const host of step.hosts) cluster.apply({ kind: step.kind, host, factor: step.factor, at });
         break;
       case "clock":

@@ -82,7 +82,7 @@ export type Step = { readonly line: number; readonly text: string } & (
   | { readonly kind: "heal" }
   | { readonly kind: "crash" | "restart"; readonly hosts: readonly number[] }
   | {
-      readonly kind: "slowExecution" | "slowDisk";
+      readonly kind: "slowExecution" | "slowDisk" | "slowHost";
       readonly hosts: readonly number[];
       readonly factor: number;
     }

@@ -17,7 +17,16 @@ import {
   startingPoint,
   type ValidatorKey,
 } from "@touchmark/consensus";
-import { assert, assertNever, Epoch, equalBytes, isRejection, type Nanos, type Prng } from "@touchmark/core";
+import {
+  assert,
+  assertNever,
+  Epoch,
+  equalBytes,
+  isRejection,
+  MILLISECOND,
+  type Nanos,
+  type Prng,
+} from "@touchmark/core";
 import { CORRECT_HOST, type HostBehaviour, type PlantedFault } from "../planted-faults/planted-faults.ts";
 import { type Adversary, type AdversaryContext, type CreateAdversary, isOutgoing } from "./adversary.ts";
 import { type BodyOrigin, BodyStore, type BodyStorePorts, type BodyTiming } from "./body-store.ts";
@@ -100,6 +109,10 @@ export class Host implements Endpoint {
   /** M-5: the number of epochs whose end is on this host's disk. */
   private endedEpochs = 0;
   private adoptedHeight = 0;
+  /** P-9: the time between the turns of a slow host, or zero. */
+  private turnInterval: SimTime = 0;
+  /** The inputs that wait for the next turn. */
+  private queued: (() => void)[] = [];
 
   constructor(world: World, number: number, setup: HostSetup) {
     const { traits, plantedFault } = setup;
@@ -134,7 +147,9 @@ export class Host implements Endpoint {
     this.truncation = new WalTruncator(this.disk, this.executor, this.prng, (delay, run) =>
       this.after(delay, run),
     );
-    this.wake = new WakeTimer(scheduler, this.clock, () => this.step({ kind: "tick", now: this.time }));
+    this.wake = new WakeTimer(scheduler, this.clock, () =>
+      this.inTurn(() => this.step({ kind: "tick", now: this.time })),
+    );
     this.committees = new CommitteeHistory(world, this.key);
   }
 
@@ -205,8 +220,27 @@ export class Host implements Endpoint {
     this.wake.clockJumped();
   }
 
-  receive(from: Endpoint, message: Message): void {
+  /** P-9: the host handles messages, transactions and timers only once in `factor` milliseconds. */
+  slow(factor: number): void {
+    this.turnInterval = factor > 1 ? factor * toSimTime(MILLISECOND) : 0;
+    if (factor <= 1) this.takeTurn();
+  }
+
+  private inTurn(run: () => void): void {
     if (!this.isUp) return;
+    if (this.turnInterval === 0) run();
+    else if (this.queued.push(run) === 1) this.after(this.turnInterval, () => this.takeTurn());
+  }
+
+  private takeTurn(): void {
+    for (const run of this.queued.splice(0)) if (this.isUp) run();
+  }
+
+  receive(from: Endpoint, message: Message): void {
+    this.inTurn(() => this.handleMessage(from, message));
+  }
+
+  private handleMessage(from: Endpoint, message: Message): void {
     const { events, verification } = this.world;
     const verified =
       from === this ? ownMessage(message) : verification.verifyCached(message, this.committees.known);
@@ -238,11 +272,11 @@ export class Host implements Endpoint {
 
   /** Receives a transaction from a client. */
   submit(transaction: SimTransaction): void {
-    if (this.isUp) this.bodies.submit(transaction);
+    this.inTurn(() => this.bodies.submit(transaction));
   }
 
   receiveBody(from: Endpoint, transaction: SimTransaction, origin: BodyOrigin): void {
-    if (this.isUp) this.bodies.receive(from.key, transaction, origin);
+    this.inTurn(() => this.bodies.receive(from.key, transaction, origin));
   }
 
   onBodyRequest(by: Endpoint, transaction: SimTransaction): void {
@@ -462,6 +496,7 @@ export class Host implements Endpoint {
     this.status = status;
     this.incarnation += 1;
     this.replica = undefined;
+    this.queued = [];
     this.wake.cancel();
   }
 
