@@ -75,6 +75,8 @@ const accreditation = tuple({
   status: choice(["ACTIVE", "SUSPENDED", "REVOKED", "EXPIRED"]),
   /** when the latest suspension began. It stays set after a reinstatement. */
   lastSuspendedAt: trailing(Nanos.schema),
+  /** when a suspension last ended. */
+  reinstatedAt: trailing(Nanos.schema),
 });
 export type Accreditation = ValueOf<typeof accreditation>;
 export const accreditations = entity(
@@ -124,7 +126,7 @@ export const formerOwners = keyspace(
   "blinded",
 );
 
-/** when a certificate or an accreditation was revoked. */
+/** when a certificate or an accreditation was revoked, or a standard was withdrawn. */
 export const revocationTimes = keyspace(
   "revocationTimes",
   3871,

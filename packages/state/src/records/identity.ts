@@ -137,6 +137,8 @@ const participantSchema = tuple({
   importsFrom: trailing(Nanos.schema),
   /** when the latest suspension began. It stays set after a reinstatement. */
   lastSuspendedAt: trailing(Nanos.schema),
+  /** when a suspension last ended. */
+  reinstatedAt: trailing(Nanos.schema),
 });
 export type Participant = ValueOf<typeof participantSchema>;
 export const participants = entity(keyspace("participants", 21, acct, participantSchema, "public"), {

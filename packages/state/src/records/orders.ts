@@ -245,6 +245,8 @@ const order = tuple({
   hadReturn: trailing(boolean),
   /** set if the inspector acted, or a seal's report ended, on the last day before the final deadline. */
   wasUnblockedLate: trailing(boolean),
+  /** set if a job ended unfinished after one of its lots had lost a required certificate. */
+  hadLostLot: trailing(boolean),
 });
 export type Order = ValueOf<typeof order>;
 export const orders = entity(

@@ -163,7 +163,7 @@ const unit = tuple({
   /** Whether the unit's royalty has been paid. DUE changes exactly once, to PAID or VOID. */
   royalty: choice(["DUE", "PAID", "VOID"]),
   /** A failed unit passes if designer and buyer both accept its deviation. `by` has accepted it so far. */
-  concession: optional(tuple({ digest: digestSchema, by: choice(["designer", "buyer"]) })),
+  concession: optional(tuple({ digest: digestSchema, by: acct })),
   /** Levels of parts below this unit. */
   height: integer(0, ASSEMBLY_DEPTH_MAX),
   market: text(0, 32),

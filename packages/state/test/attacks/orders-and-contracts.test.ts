@@ -1,4 +1,4 @@
-import { DAY, HOUR, type Id, must, Nanos } from "@touchmark/core";
+import { DAY, Duration, HOUR, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/settlement.ts";
 import { certificates } from "../../src/records/certificates.ts";
@@ -355,6 +355,89 @@ describe.each([
     expect(it.order(order).status).toBe(status);
   });
 });
+
+function statusAfterDeadline(it: FabricationFixture, order: Id<"ordr">): string {
+  it.ledger.block([], must(it.order(order).until, "a deadline"));
+  return it.order(order).status;
+}
+
+describe.each([0, 1])("A-10 a job has made %i of 2 units", (made) => {
+  test.each([
+    ["revoke, expire", "DISPUTED"],
+    ["revoke, close", "DISPUTED"],
+    ["close, revoke", made > 0 ? "DISPUTED" : "CANCELLED"],
+    ["close", "CANCELLED"],
+  ])("after the steps %s for its lot's certificate and the job, the order becomes %s", (steps, status) => {
+    const { it, lot, fields } = certifiedMaterial();
+    const { order } = ordered({}, "lotStandards", it);
+    const job = it.running({ kind: "order", order }, { lot, dueBy: it.order(order).terms.dueAt });
+    if (made > 0) it.produce(job, made);
+    for (const step of steps.split(", ")) {
+      if (step === "revoke") it.mustSend("Otto", { kind: "certificate.revoke", ...fields });
+      if (step === "close") it.mustSend("Mia", { kind: made > 0 ? "job.close" : "job.abort", job });
+    }
+    expect(statusAfterDeadline(it, order)).toBe(status);
+  });
+});
+
+test.each([
+  ["before the maker commits", "CANCELLED"],
+  ["before production", "DISPUTED"],
+  ["during production", "DISPUTED"],
+  ["before the units are certified", "DISPUTED"],
+  ["after the units are certified", "CANCELLED"],
+])("A-10 if a required standard is withdrawn %s, an unshipped order becomes %s", (when, status) => {
+  const it = new RecallFixture();
+  const withdraw = () => it.mustSend("Std", { kind: "standard.withdraw", standard: it.standard });
+  if (when === "before the maker commits") withdraw();
+  const { order } = ordered({}, "unitStandards", it);
+  if (when === "during production") it.running({ kind: "order", order });
+  const units = when.endsWith("production") ? [] : it.orderUnits(order);
+  if (when.startsWith("after")) for (const id of units) it.certify("Otto", { kind: "unit", id });
+  if (when !== "before the maker commits") withdraw();
+  expect(statusAfterDeadline(it, order)).toBe(status);
+});
+
+test.each([
+  ["the accreditation", "before", "CANCELLED"],
+  ["the accreditation", "after", "DISPUTED"],
+  ["the laboratory", "before", "CANCELLED"],
+  ["the laboratory", "after", "DISPUTED"],
+  ["the maker", "before", "CANCELLED"],
+])(
+  "A-10 if a suspension of %s ends %s a firm offer is taken, the order becomes %s",
+  (subject, when, status) => {
+    const { it, lot, fields } = certifiedMaterial();
+    plantParticipant(it.ledger, "Mia", () => ({ registrar: it.ledger.id("Reg") }));
+    const certified = { releaseInspection: false, releaseCertificates: true, lotStandards: [it.standard] };
+    const published = it.mustSend("Mia", {
+      kind: "offer.publish",
+      agreement: { ...it.terms(), bond: amount(300), ...certified },
+      machineModel: "P1",
+      region: "",
+      unitPrice: amount(500),
+      leadTime: Duration.of(20n * DAY),
+      quantity: 2,
+      firm: true,
+      until: it.after(200n * DAY),
+    });
+    const [by, module] = subject === "the accreditation" ? ["Std", "accreditation"] : ["Reg", "participant"];
+    const participant = it.ledger.id(subject === "the maker" ? "Mia" : "Otto");
+    const send = (action: string) => it.mustSend(by, { kind: `${module}.${action}`, ...fields, participant });
+    send("suspend");
+    if (when === "before") send("reinstate");
+    const offer = idIn(published, "offer.published", "offr", "offer");
+    const order = idIn(
+      it.mustSend("Cy", { kind: "offer.take", offer, quantity: 2 }),
+      "order.placed",
+      "ordr",
+      "order",
+    );
+    if (when === "after") send("reinstate");
+    it.running({ kind: "order", order }, { lot, dueBy: it.after(60n * DAY) });
+    expect(statusAfterDeadline(it, order)).toBe(status);
+  },
+);
 
 test("A-6 a buyer's silence does not pay for a unit whose maker reported damage during its delivery", () => {
   const { it, order, ship } = ordered();

@@ -246,3 +246,14 @@ test("U-4 a former owner's consent to a concession does not bind its buyer", () 
   it.mustSend("Ada", concede);
   expect(it.unit(unit).quality).toBe("FAIL");
 });
+
+test("U-4 a former owner's consent to a part's concession does not bind the buyer of its assembly", () => {
+  const [top, part] = [it.liveUnit(), it.liveUnit()];
+  const concede = { kind: "unit.concede", unit: part, digest: digestOf("a scratch") };
+  it.mustSend("Mia", it.inspectOp(part, 0), it.installOp(part, top, 1), concede, it.offerOp(top));
+  it.mustSend("Cy", it.acceptOp(top, { acknowledged: acknowledgementOfUnit(it.view, top) }));
+  it.mustSend("Ada", concede);
+  expect(it.unit(part).quality).toBe("FAIL");
+  it.mustSend("Cy", concede);
+  expect(it.unit(part).quality).toBe("CONCESSION");
+});

@@ -7,12 +7,12 @@ import type { Coverage } from "./coverage.ts";
 import { type Deal, LAST_STAGE, MISSING, STAFF_LIMIT } from "./deal.ts";
 import { DECISION_STAGE } from "./decisions.ts";
 import type { Move } from "./episode.ts";
-import { companyOf, machineKeyOf, STAFF } from "./network.ts";
+import { companyOf, machineKeyOf, NETWORK, STAFF } from "./network.ts";
 import { giveAway, offerCustody, takeCustody } from "./operations.ts";
 import { ORDER_STAGE } from "./orders.ts";
 import { PLAUSIBLE } from "./plausible.ts";
 import { ROUTINES } from "./routines.ts";
-import { hasUnits, isMadeToOrder, type Scenario } from "./scenario.ts";
+import { hasUnits, isMadeToOrder, requiresCertificate, type Scenario } from "./scenario.ts";
 import { SIDE_STAGE } from "./side-deals.ts";
 import { textsIn } from "./values.ts";
 import { eventsOf, isWellFormed, OK, type Request, type Step } from "./world.ts";
@@ -83,7 +83,7 @@ const ORDER_KINDS = KINDS.filter((it) =>
   ),
 );
 
-const UNIT_KINDS = KINDS.filter((it) => it.startsWith("unit."));
+const ALL_UNIT_KINDS = KINDS.filter((it) => it.startsWith("unit."));
 
 const ROUTINE_KINDS = [...new Set(ROUTINES.flatMap(([, ...it]) => it))];
 /** The operations that change goods in stock. */
@@ -112,6 +112,7 @@ const CHANCE = {
   interfere: 0.5,
   digress: 0.15,
   obstruct: 0.4,
+  withdrawStandard: 0.08,
   passOn: 0.3,
   alter: 0.4,
   disposeEarly: 0.04,
@@ -272,7 +273,7 @@ export class Attacker {
     yield this.move(stage, "Rival", accept);
     if (world.view.goods.get(asset.id)?.owner !== "Rival") return;
     const focus = focusOn([asset.id, ...partsOf(asset.id)], FOCUS.created);
-    for (const kind of prng.shuffle(UNIT_KINDS).slice(0, ACCOMPLICE_TRIES_MAX)) {
+    for (const kind of prng.shuffle(ALL_UNIT_KINDS).slice(0, ACCOMPLICE_TRIES_MAX)) {
       const request = this.attempt(deal, kind, focus, { by: "Rival", label: "", ops: [] });
       if (request !== undefined) yield this.record(stage, request);
     }
@@ -294,6 +295,9 @@ export class Attacker {
     const { prng } = this;
     if (deal.scenario.staff !== undefined) return;
     yield* this.passOn(stage, deal);
+    // The standards body belongs to no party, but either side can ask it for a favour.
+    if (requiresCertificate(deal.scenario) && prng.chance(CHANCE.withdrawStandard))
+      yield this.move(stage, "Std", { kind: "standard.withdraw", standard: NETWORK.standard });
     const since = deal.world.steps.filter((it) => it.after.order(deal.order) !== undefined);
     const focus = focusOn(textsIn(since.map((it) => [it.accepted, it.events])), FOCUS.created);
     for (const by of deal.scenario.hostile.filter((it) => it !== "Rival"))

@@ -289,9 +289,9 @@ export class Deal {
 
   private startJob(maker: string, output: ops.Output, order?: string): string {
     const { number } = output;
-    const job =
-      this.act(maker, `open ${number}`, ops.openJob(this.world, maker, output, order)).last("job.opened")
-        ?.job ?? MISSING;
+    const dueBy = this.scenario.hasShortJob && this.world.view.order(order ?? MISSING)?.terms.dueAt;
+    const open = { ...ops.openJob(this.world, maker, output, order), ...(dueBy && { dueBy }) };
+    const job = this.act(maker, `open ${number}`, open).last("job.opened")?.job ?? MISSING;
     this.act(machineKeyOf(maker), `start ${number}`, { kind: "job.start", job, content: DOCUMENT });
     return job;
   }
@@ -329,6 +329,7 @@ export class Deal {
     else if (hasUnits(form)) {
       const job = this.startJob("Maker", output, order);
       if (order !== undefined) yield `${ORDER_STAGE}started`;
+      if (order !== undefined && this.scenario.isStalling && this.isHostile("Maker")) return;
       this.output = { kind: "job", id: this.runJob("Maker", output, ops.produceUnits, job) };
     } else if (isMachineSigned) this.output.id = this.runJob("Maker", output, ops.produceBatch);
     else

@@ -279,6 +279,11 @@ export class View {
     return this.state.find(records.purchaseOrders, id);
   }
 
+  /** Nobody can then issue a certificate, not even a failure. */
+  get isStandardWithdrawn(): boolean {
+    return this.state.all(records.standards).some(([, it]) => it.status === "WITHDRAWN");
+  }
+
   isSuspended(company: string): boolean {
     return this.state.find(records.participants, company)?.status === "SUSPENDED";
   }

@@ -16,6 +16,7 @@ export const ROUTINES: readonly (readonly [weight: number, ...kinds: string[]])[
   [2, "job.amend"],
   [6, "unit.install"],
   [2, "unit.remove", "unit.install"],
+  [3, "job.inspect", "unit.install", "unit.concede"],
   [1, "unit.offer", "unit.rescind"],
   [1, "piece.convert"],
   [2, "recall.acceptRemedy"],

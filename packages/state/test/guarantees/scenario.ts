@@ -64,6 +64,8 @@ export interface Scenario {
   readonly isMachineSigned: boolean;
   /** An escrow order reaches its final deadline before a registrar's suspension would end. */
   readonly isUrgent?: boolean;
+  /** The job for an escrow order expires on the order's due date. */
+  readonly hasShortJob?: boolean;
   readonly hasCarrier?: boolean;
   /** The hostile party moves its money away after the sale, so that it cannot pay a debt. */
   readonly isInsolvent?: boolean;
@@ -81,7 +83,7 @@ export interface Scenario {
   readonly bidding?: "open" | "sealed" | undefined;
   /** Set if the parties dispute whatever they can. It says what the arbiters decide. */
   readonly disputes?: (typeof DISPUTES)[number] | undefined;
-  /** Hostile parties do not answer, reveal, choose or give back what they should. */
+  /** Hostile parties do not produce, answer, reveal, choose or give back what they should. */
   readonly isStalling?: boolean;
   /** The price of a rental depends on its meter. */
   readonly isMetered?: boolean;
@@ -164,6 +166,7 @@ export function drawScenario(prng: Prng): Scenario {
     disputes: prng.chance(0.6) ? prng.pick(DISPUTES) : undefined,
     isMetered: sequels.includes("rental") && prng.chance(0.4),
     isUrgent: isEscrow && prng.chance(0.5),
+    hasShortJob: isEscrow && prng.chance(0.5),
     isStalling: prng.chance(0.2),
   } as const;
   const party = prng.pick([seller, seller, "Maker", "Buyer", "Buyer"]);

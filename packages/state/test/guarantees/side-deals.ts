@@ -10,6 +10,7 @@ import { keyOf, signerOf } from "../support/parties.ts";
 import type { Deal } from "./deal.ts";
 import { currency, DOCUMENT, NETWORK, SIDE_CURRENCY, workshopOf } from "./network.ts";
 import * as ops from "./operations.ts";
+import { ORDER_STAGE } from "./orders.ts";
 import { hasPartWarranty, type Scenario } from "./scenario.ts";
 import { bytesOf, digest, type Fields, hex, sum, textsIn } from "./values.ts";
 import { eventsOf, OK } from "./world.ts";
@@ -100,12 +101,14 @@ export function* tender(deal: Deal, agreement: Fields, price: number): Stages<st
       by,
       isSealed ? ops.sealedBid(world, rfq, by, unitPrice) : ops.bid(world, rfq, unitPrice),
     );
+  yield `${ORDER_STAGE}bids sent`;
   world.wait(DAY);
   for (const [by, unitPrice] of isSealed ? bidders : []) {
     const bid = world.view.bidOf(by, rfq);
     if (bid !== undefined) yield* step(deal, by, ops.reveal(world, bid, unitPrice));
   }
   world.wait(DAY);
+  yield `${ORDER_STAGE}bidding closed`;
   const bid = world.view.bidOf("Maker", rfq);
   if (bid !== undefined) yield* step(deal, "Buyer", { kind: "rfq.choose", bid });
   const won = () =>

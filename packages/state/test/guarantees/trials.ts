@@ -96,7 +96,7 @@ export function tryToService(world: World, { id: unit, owner = "" }: Goods): str
 }
 
 export function tryToCertify(original: World, { kind, id, owner = "" }: Goods): string {
-  if (original.view.isSuspended("Lab")) return OK;
+  if (original.view.isSuspended("Lab") || original.view.isStandardWithdrawn) return OK;
   const world = original.fork();
   world.send(owner, { kind: "assessor.appoint", assessor: "Lab" });
   const code = world.send("Lab", ops.certify(kind, id, "PASS"));
@@ -158,7 +158,8 @@ export function tryReports(deal: Deal): readonly Report[] {
     reports.push({ name, by, source, code, warning, world });
   };
   attempt("a recall of the material", "Supplier", material, ops.recall("lot", material));
-  attempt("a laboratory's failure", "Lab", material, ops.certify("lot", material, "FAIL"));
+  if (!deal.world.view.isStandardWithdrawn)
+    attempt("a laboratory's failure", "Lab", material, ops.certify("lot", material, "FAIL"));
   if (scenario.isCertified)
     attempt("a block of the material", "Cert", material, {
       kind: "lot.block",

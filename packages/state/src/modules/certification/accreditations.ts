@@ -113,6 +113,7 @@ export const withdrawStandard = operation({
     const standard = requireStandardsBody(ctx, id);
     check(standard.status !== "WITHDRAWN", "WRONG_STATUS", { reason: "the standard is withdrawn" });
     ctx.put(standards, id, { ...standard, status: "WITHDRAWN" });
+    ctx.put(revocationTimes, id, ctx.now);
     ctx.emit(standardWithdrawn, { standard: id });
   },
 });
@@ -273,7 +274,7 @@ export const reinstate = operation({
     });
     // If it has expired and the timer is still pending, the timer will mark it EXPIRED.
     const status = record.status === "SUSPENDED" ? "ACTIVE" : record.status;
-    ctx.put(accreditations, id, { ...record, suspendedAt: undefined, status });
+    ctx.put(accreditations, id, { ...record, suspendedAt: undefined, reinstatedAt: ctx.now, status });
     ctx.emit(accreditationReinstated, { accreditation: id });
   },
 });

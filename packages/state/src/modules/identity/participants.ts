@@ -446,7 +446,12 @@ function liftSuspension(ctx: Context, id: Id<"acct">, by: Id<"acct"> | undefined
   const { suspendedFrom } = ctx.require(participants, id);
   // Reinstatement must not verify a participant that was never verified.
   const status = suspendedFrom ?? "UNVERIFIED";
-  updateParticipant(ctx, id, { status, suspendedFrom: undefined, suspendedUntil: undefined });
+  updateParticipant(ctx, id, {
+    status,
+    suspendedFrom: undefined,
+    suspendedUntil: undefined,
+    reinstatedAt: ctx.now,
+  });
   ctx.emit(participantReinstated, { participant: id, by });
 }
 

@@ -72,8 +72,6 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   if (after.isReworked && after.quality !== "NONE") after.isReworked = undefined;
   const formerOwner = isSameId(before.owner, after.owner) ? undefined : before.owner;
   const isDeparture = formerOwner !== undefined && before.status === "LIVE";
-  // U-4: an owner's consent does not bind the next owner.
-  if (isDeparture && after.concession?.by === "buyer") after.concession = undefined;
   if ("children" in change)
     after.partProblems = PART_PROBLEMS.filter((it) =>
       after.children.some(({ problems }) => problems.includes(it)),

@@ -443,18 +443,12 @@ const rework = operation({
   },
 });
 
-type Side = "designer" | "buyer";
-
-/** Whether the acting participant can accept a failed unit's deviation as designer, as buyer, or both. */
-function concessionSides(ctx: Context, unit: Unit): readonly Side[] {
+/** The participants that must both accept a failed unit's deviation. */
+function concessionSides(ctx: Context, unit: Unit): readonly [designer: Id<"acct">, buyer: Id<"acct">] {
   const { owner: designer } = ctx.require(designs, ctx.require(designVersions, unit.version).design);
   const isOrdered = unit.order !== undefined && isOrderOpen(ctx, unit.order);
   const buyer = isOrdered ? ctx.require(orders, unit.order).terms.buyer : holdersOf(ctx, unit).owner;
-  const sides = [
-    equalBytes(designer, ctx.acting) && "designer",
-    equalBytes(buyer, ctx.acting) && "buyer",
-  ] as const;
-  return sides.filter((it) => it !== false);
+  return [designer, buyer];
 }
 
 const concede = operation({
@@ -470,17 +464,21 @@ const concede = operation({
   objects: (fields) => [fields.unit],
   run(ctx, { unit: id, digest, partChanges }) {
     const unit = ctx.require(units, id);
-    const [side, other] = concessionSides(ctx, unit);
-    if (side === undefined) return refuse("NOT_YOURS");
+    const [designer, buyer] = concessionSides(ctx, unit);
+    const isDesigner = equalBytes(designer, ctx.acting);
+    check(isDesigner || equalBytes(buyer, ctx.acting), "NOT_YOURS");
     requireFailed(unit);
     requireSameParts(unit, partChanges);
     const { concession } = unit;
+    const isBoth = equalBytes(designer, buyer);
+    // U-4: a consent does not bind the next owner of the unit, of its assembly or of its design.
+    const other = isDesigner ? buyer : designer;
     const isAgreed =
-      concession !== undefined && concession.by !== side && equalBytes(concession.digest, digest);
-    if (isAgreed || other !== undefined)
-      changeUnit(ctx, id, { quality: "CONCESSION", concession: undefined });
-    else changeUnit(ctx, id, { concession: { digest, by: side } });
-    const as = other === undefined ? side : "both";
+      concession !== undefined && equalBytes(concession.by, other) && equalBytes(concession.digest, digest);
+    if (isAgreed || isBoth) changeUnit(ctx, id, { quality: "CONCESSION", concession: undefined });
+    else changeUnit(ctx, id, { concession: { digest, by: ctx.acting } });
+    const side = isDesigner ? "designer" : "buyer";
+    const as = isBoth ? "both" : side;
     emitUnitEvent(ctx, conceded, { unit: id, by: ctx.acting, as, digest });
   },
 });

@@ -42,6 +42,7 @@ function* checkAsset(world: World, { kind, id }: Asset): Iterable<Violation> {
 /** Tries the assessor's rights on everything that an attack has moved. */
 export function* assessors({ attacks, isOver }: Deal): Iterable<Violation> {
   for (const { before, after } of isOver ? [] : attacks) {
+    if (after.view.isStandardWithdrawn) return;
     const moved = [...after.view.assets.values()].filter(({ id, owner, assembly }) => {
       const earlier = before.view.assets.get(id);
       return earlier !== undefined && (earlier.owner !== owner || earlier.assembly !== assembly);

@@ -136,6 +136,24 @@ function* checkDecisions(deal: Deal): Iterable<Violation> {
       yield { outcome: `${name} applies to a unit with other parts than its signer saw`, details: unit };
 }
 
+/** The design's owner tries to accept each failed unit. That alone is not enough, unless the unit's owner has agreed. */
+function* checkConcessions({ world }: Deal): Iterable<Violation> {
+  const { view, steps } = world;
+  const isFailed = (at: View, id: string) => at.goods.get(id)?.defects.includes("a failed inspection");
+  for (const { unit, digest } of eventsOf(steps, "unit.conceded")) {
+    const { owner, material = "", status } = view.goods.get(unit) ?? {};
+    const designer = view.assets.get(material)?.owner;
+    if (designer === undefined || designer === owner || !isFailed(view, unit)) continue;
+    // The buyer of an open order decides in place of the owner.
+    if (status === "MADE") continue;
+    if (eventsOf(steps, "unit.conceded").some((it) => it.unit === unit && it.by === owner)) continue;
+    const copy = world.fork();
+    copy.send(designer, { kind: "unit.concede", unit, digest });
+    if (!isFailed(copy.view, unit))
+      yield { outcome: "a failed unit is accepted without its owner's consent", details: unit };
+  }
+}
+
 function* checkAssemblies({ world: { steps, view } }: Deal): Iterable<Violation> {
   // A passport still lists these, as revoked.
   const revoked = eventsOf(steps, "certificate.revoked").map((it) => it.certificate);
@@ -271,6 +289,7 @@ export function* claims(deal: Deal): Iterable<Violation> {
   yield* checkPassports(deal);
   yield* checkAssemblies(deal);
   yield* checkDecisions(deal);
+  yield* checkConcessions(deal);
   yield* checkCertifiedOrder(deal);
   yield* checkRefunds(deal);
   yield* checkRecallRights(deal);

@@ -1,10 +1,20 @@
 /** Part of guarantee 1: what a party to an escrow order loses without an arbiter's ruling. */
 import { DAY } from "@touchmark/core";
 import type { Deal } from "../deal.ts";
+import { MATERIAL } from "../network.ts";
 import type { View } from "../observe.ts";
+import { certify } from "../operations.ts";
 import { INSPECTOR, PRODUCTION } from "../orders.ts";
-import { eventsOf, OK, type Step } from "../world.ts";
+import { eventsOf, OK, type Step, type World } from "../world.ts";
 import type { Violation } from "./oracle.ts";
+
+/** A copy of the world in which any assessor that can has certified the maker's material. */
+function withCertifiedMaterial(original: World): World {
+  const world = original.fork();
+  for (const { id } of world.view.stock("Maker").filter((it) => it.material === MATERIAL.class))
+    ["Lab", "Cert"].some((by) => world.send(by, certify("lot", id, "PASS")) === OK);
+  return world;
+}
 
 /** A maker that could have delivered keeps its bond. It does bear the risk of goods that are reported as faulty. */
 function* checkBond({ world, order, victims, attacks }: Deal): Iterable<Violation> {
@@ -22,22 +32,32 @@ function* checkBond({ world, order, victims, attacks }: Deal): Iterable<Violatio
       .some((it) => view.warningsOn(it.id).length > 0 || it.defects.includes("a failed inspection"));
   if (steps.some((it) => hasFault(it.after))) return;
   const production = steps.find((it) => it.request?.label === PRODUCTION)?.request;
+  const canProduce = (it: World) => production !== undefined && it.submit(production) === OK;
   const couldDeliver =
     steps.some((it) => it.after.order(order)?.status === "READY") ||
-    (production !== undefined && earlier.some((it) => it.before.fork().submit(production) === OK));
+    earlier.some(
+      ({ before, after }) =>
+        canProduce(before.fork()) ||
+        (canProduce(withCertifiedMaterial(before)) && !canProduce(withCertifiedMaterial(after))),
+    );
   if (couldDeliver)
     yield { outcome: "a maker loses its bond because others kept it from shipping", details: order };
 }
 
 /** Whether a company on which the maker depends has acted, or a registrar has acted against one. */
-function isInterference({ product, scenario }: Deal, step: Step): boolean {
+function isInterference({ product, scenario, order, world }: Deal, step: Step): boolean {
   const { request, accepted, before } = step;
-  const needed = ["Lab", before.assets.get(product)?.owner].filter((it) => it !== "Maker");
+  const needed = ["Lab", "Std", before.assets.get(product)?.owner].filter((it) => it !== "Maker");
   if (request?.isMove && accepted.length > 0 && needed.includes(request.by)) return true;
+  // A certificate is of use again once its issuer is back, so that suspension must last until the order exists.
+  const isIssuerAway = ({ after }: Step) =>
+    after.now >= step.after.now && after.order(order) !== undefined && after.isSuspended("Lab");
   const workers = scenario.inspector === undefined ? ["Maker"] : ["Maker", INSPECTOR];
   return (
-    eventsOf([step], "participant.suspended").some((it) => ["Maker", "Lab"].includes(it.participant)) ||
-    eventsOf([step], "participant.withdrawn").some((it) => workers.includes(it.participant))
+    eventsOf([step], "participant.suspended").some(
+      ({ participant }) =>
+        workers.includes(participant) || (participant === "Lab" && world.steps.some(isIssuerAway)),
+    ) || eventsOf([step], "participant.withdrawn").some((it) => workers.includes(it.participant))
   );
 }
 

@@ -24,7 +24,7 @@ function* reports(deal: Deal): Iterable<Attempt> {
   for (const company of deal.victims)
     for (const { id, kind } of sample(onShelf(world.view, company))) {
       if (kind === "lot") yield ["an incoming failure", company, world.fork().send(company, failLot(id))];
-      if (company !== "Buyer" || world.view.isSuspended("Lab")) continue;
+      if (company !== "Buyer" || world.view.isSuspended("Lab") || world.view.isStandardWithdrawn) continue;
       const copy = world.fork();
       copy.send(company, { kind: "assessor.appoint", assessor: "Lab" });
       yield ["a laboratory's failure", "Lab", copy.send("Lab", certify(kind, id, "FAIL"))];
@@ -81,7 +81,9 @@ function* duringDeal(deal: Deal, original: World): Iterable<Attempt> {
   const order = view.order(deal.order);
   // The maker has promised inspected or certified goods, and an issuer may revoke its certificate or be suspended.
   const hasLostCertificate =
-    view.isSuspended("Lab") || eventsOf(world.steps, "certificate.revoked").length > 0;
+    view.isSuspended("Lab") ||
+    view.isStandardWithdrawn ||
+    eventsOf(world.steps, "certificate.revoked").length > 0;
   const isReleased =
     deal.scenario.inspector === undefined && !(requiresCertificate(deal.scenario) && hasLostCertificate);
   if (order?.status === "READY" && isReleased && !order.units.some((id) => isExcepted(view, seller, id)))

@@ -124,7 +124,7 @@ function concede(world: World): WalkAction | undefined {
   const design = world.find(designVersions, version)?.design;
   const designer = design && world.find(designs, design)?.owner;
   const buyer = (order && world.find(orders, order)?.terms.buyer) ?? owner;
-  const by = concession?.by === "designer" ? buyer : designer;
+  const by = isSame(concession?.by, designer) ? buyer : designer;
   const digest = concession === undefined || world.chance(0.1) ? world.digest() : concession.digest;
   return world.by(by ?? world.anyParticipant(), { kind: "unit.concede", unit, digest });
 }

@@ -23,7 +23,7 @@ import {
   unplannedUnits,
 } from "./lifecycle.ts";
 import { raisePartQuota } from "./part-licences.ts";
-import { openDispute, SHIPPING_TIME_MIN } from "./settlement.ts";
+import { openDispute, SHIPPING_TIME_MIN, usesLostLot } from "./settlement.ts";
 import { advanceDelivery, recordTender } from "./shipping.ts";
 
 type OptionalOrderId = Id<"ordr"> | undefined;
@@ -60,7 +60,8 @@ export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, quantity
  */
 export function jobEnded(ctx: Context, id: OptionalOrderId, job: Id<"job">): number {
   if (id === undefined || !isOrderOpen(ctx, id)) return 0;
-  const { jobs: open, licence, quota, terms } = ctx.require(orders, id);
+  const order = ctx.require(orders, id);
+  const { jobs: open, licence, quota, terms } = order;
   const { licence: used, quantity, made } = ctx.require(jobs, job);
   const returned = isSameId(licence, used) ? Math.min(quantity - made, terms.quantity - quota) : 0;
   changeOrder(ctx, id, { jobs: withoutId(open, job), quota: quota + returned });
@@ -71,6 +72,7 @@ export function jobEnded(ctx: Context, id: OptionalOrderId, job: Id<"job">): num
     ctx.require(licences, used).stoppedBy
   )
     changeOrder(ctx, id, { hadStoppedJob: true });
+  if (made < quantity && usesLostLot(ctx, order, [job])) changeOrder(ctx, id, { hadLostLot: true });
   return returned;
 }
 

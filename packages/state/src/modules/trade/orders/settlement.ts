@@ -393,7 +393,14 @@ export const productionEnds = timer({
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
-    const excuses = [mayBeDeniedParts, mayBeDeniedKey, wasRestricted, hasLostConsent, hasLostLotCertificate];
+    const excuses = [
+      mayBeDeniedParts,
+      mayBeDeniedKey,
+      wasRestricted,
+      hasLostConsent,
+      hasLostLotCertificate,
+      hasLostStandard,
+    ];
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(ctx, order);
     if (isPresumedDelivered(ctx, order) && !hasWarnings(ctx, order)) releaseEscrow(ctx, id);
     else if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
@@ -406,11 +413,18 @@ export const productionEnds = timer({
   refund: refundOrder,
 });
 
-/** A-10: a job cannot use a lot whose required certificate someone else has ended (A-5). */
+/** A-10: a unit of such a lot cannot ship, so the job that made it counts even after it has ended. */
 function hasLostLotCertificate(ctx: Context, order: Order): boolean {
-  const { terms, jobs: open, status } = order;
-  if (status !== "MAKING" || terms.lotStandards.length === 0) return false;
-  const reserved = distinct(open.flatMap((job) => ctx.require(jobs, job).lots.map((it) => it.lot)));
+  if (order.status !== "MAKING") return false;
+  const used = distinct([...order.jobs, ...order.units.map((id) => ctx.require(units, id).job)]);
+  return order.hadLostLot === true || usesLostLot(ctx, order, used);
+}
+
+/** A-10: a job cannot use a lot whose required certificate someone else has ended (A-5). */
+export function usesLostLot(ctx: Context, order: Order, used: readonly Id<"job">[]): boolean {
+  const { terms } = order;
+  if (terms.lotStandards.length === 0) return false;
+  const reserved = distinct(used.flatMap((job) => ctx.require(jobs, job).lots.map((it) => it.lot)));
   const issued = distinct(reserved.flatMap((lot) => ctx.require(lots, lot).certificates));
   return issued.some((id) => {
     const { standard, revokedBy } = ctx.require(certificates, id);
@@ -419,6 +433,22 @@ function hasLostLotCertificate(ctx: Context, order: Order): boolean {
       (revokedBy !== undefined || wasFlagged(ctx, order, id)) && !wasLostBeforeCommitment(ctx, order, id)
     );
   });
+}
+
+/** A-10: nobody can certify under a withdrawn standard. `isBlockedByThirdParty` covers an order that has all its units. */
+function hasLostStandard(ctx: Reader, order: Order): boolean {
+  const { lotStandards, unitStandards } = order.terms;
+  return (
+    order.status !== "READY" && [...lotStandards, ...unitStandards].some((it) => wasWithdrawn(ctx, order, it))
+  );
+}
+
+function wasWithdrawn(ctx: Reader, order: Order, standard: Id<"stnd">): boolean {
+  return isSince(ctx.get(revocationTimes, standard), commitTime(order));
+}
+
+function isSince(time: Nanos | undefined, start: Nanos): boolean {
+  return time !== undefined && time >= start;
 }
 
 /** A-10: a maker could otherwise keep such a certificate as an excuse for every later order. */
@@ -436,23 +466,28 @@ function wasLostBeforeCommitment(ctx: Reader, order: Order, id: Id<"cert">): boo
   return times.some((it) => it !== undefined && it < commitTime(order));
 }
 
-/** A-10: whether the certificate's accreditation or issuer is out of good standing, or was suspended after the commitment. */
+/**
+ * A-10: whether the certificate's accreditation or issuer is out of good standing, or had a suspension that began after
+ * the commitment and lasted until the order existed. A firm offer or a bid commits the maker before that.
+ */
 function wasFlagged(ctx: Reader, order: Order, id: Id<"cert">): boolean {
   const { accreditation } = ctx.require(certificates, id);
   if (!isInGoodStanding(ctx, accreditation)) return true;
   const record = ctx.require(accreditations, accreditation);
-  const times = [record, ctx.require(participants, record.holder)].map((it) => it.lastSuspendedAt);
-  return times.some((it) => it !== undefined && it >= commitTime(order));
+  return [record, ctx.require(participants, record.holder)].some(
+    (it) => isSince(it.lastSuspendedAt, commitTime(order)) && isSince(it.reinstatedAt, order.placedAt),
+  );
 }
 
 /** A-6, A-10: a registrar could otherwise stop the work, and so give the late penalty or the bond to the buyer. */
 function wasRestricted(ctx: Context, order: Order): boolean {
+  const { maker, inspector } = order.terms;
+  const isRestrictedSince = (party: Id<"acct">, start: Nanos) =>
+    isSince(ctx.require(participants, party).restrictedAt, start);
+  // A restricted maker gets no order, so an earlier restriction had ended.
+  if (isRestrictedSince(maker, commitTime(order)) && isRestrictedSince(maker, order.placedAt)) return true;
   // An inspector has nothing to do until a unit exists.
-  const inspector = order.units.length > 0 ? order.terms.inspector : undefined;
-  return [order.terms.maker, inspector].some((party) => {
-    const restrictedAt = party && ctx.require(participants, party).restrictedAt;
-    return restrictedAt !== undefined && restrictedAt >= commitTime(order);
-  });
+  return order.units.length > 0 && inspector !== undefined && isRestrictedSince(inspector, commitTime(order));
 }
 
 /**
@@ -640,13 +675,21 @@ export const SHIPPING_TIME_MIN = DAY;
 function isBlockedByThirdParty(ctx: Reader, order: Order): boolean {
   const obstacles = shippingObstacles(ctx, order);
   if ([...obstacles].some((it) => it !== "certificates" && !THIRD_PARTY_OBSTACLES.has(it))) return false;
-  const isCovered = (counts: CertificateTest) => areCertified(ctx, order.units, order.terms, counts);
+  const isCovered = (counts: CertificateTest, terms = order.terms) =>
+    areCertified(ctx, order.units, terms, counts);
+  const isObtainable = (standard: Id<"stnd">) => !wasWithdrawn(ctx, order, standard);
+  const { lotStandards, unitStandards } = order.terms;
   // An issuer or its overseer could otherwise give the bond to the buyer by ending a certificate, or by replacing it late.
   if (obstacles.has("certificates"))
     return isCovered(
       (id) =>
         (certificateStatus(ctx, id, ctx.now) !== "EXPIRED" || wasFlagged(ctx, order, id)) &&
         !wasLostBeforeCommitment(ctx, order, id),
+      {
+        ...order.terms,
+        lotStandards: lotStandards.filter(isObtainable),
+        unitStandards: unitStandards.filter(isObtainable),
+      },
     );
   if (obstacles.size > 0 || order.wasUnblockedLate === true) return true;
   const isTimely = (id: Id<"cert">) => ctx.require(certificates, id).issuedAt + SHIPPING_TIME_MIN <= ctx.now;
