@@ -112,6 +112,7 @@ const CHANCE = {
   interfere: 0.5,
   digress: 0.15,
   obstruct: 0.4,
+  reinstate: 0.4,
   withdrawStandard: 0.08,
   passOn: 0.3,
   alter: 0.4,
@@ -305,7 +306,11 @@ export class Attacker {
         const mayTry = !/^(certificate|participant)/.test(kind) || SPECIALITIES[by]?.test(kind);
         if (!mayTry || !hasRecordsFor(deal, kind) || !prng.chance(CHANCE.obstruct)) continue;
         const request = this.attempt(deal, kind, focus, { by, label: "", ops: [] });
-        if (request !== undefined) yield this.record(stage, request);
+        if (request === undefined) continue;
+        yield this.record(stage, request);
+        const participant = request.ops[0]?.["participant"];
+        if (kind === "participant.suspend" && prng.chance(CHANCE.reinstate))
+          yield this.move(stage, by, { kind: "participant.reinstate", participant });
       }
   }
 
