@@ -81,9 +81,7 @@ function* duringDeal(deal: Deal, original: World): Iterable<Attempt> {
   const order = view.order(deal.order);
   // The maker has promised inspected or certified goods, and an issuer may revoke its certificate or be suspended.
   const hasLostCertificate =
-    view.isSuspended("Lab") ||
-    view.isStandardWithdrawn ||
-    eventsOf(world.steps, "certificate.revoked").length > 0;
+    view.isSuspended("Lab") || eventsOf(world.steps, "certificate.revoked").length > 0;
   const isReleased =
     deal.scenario.inspector === undefined && !(requiresCertificate(deal.scenario) && hasLostCertificate);
   if (order?.status === "READY" && isReleased && !order.units.some((id) => isExcepted(view, seller, id)))
