@@ -7,12 +7,12 @@ import type { Coverage } from "./coverage.ts";
 import { type Deal, LAST_STAGE, MISSING, STAFF_LIMIT } from "./deal.ts";
 import { DECISION_STAGE } from "./decisions.ts";
 import type { Move } from "./episode.ts";
-import { companyOf, machineKeyOf, STAFF } from "./network.ts";
+import { companyOf, machineKeyOf, NETWORK, STAFF } from "./network.ts";
 import { giveAway, offerCustody, takeCustody } from "./operations.ts";
 import { ORDER_STAGE } from "./orders.ts";
 import { PLAUSIBLE } from "./plausible.ts";
 import { ROUTINES } from "./routines.ts";
-import { hasUnits, isMadeToOrder, type Scenario } from "./scenario.ts";
+import { hasUnits, isMadeToOrder, requiresCertificate, type Scenario } from "./scenario.ts";
 import { SIDE_STAGE } from "./side-deals.ts";
 import { textsIn } from "./values.ts";
 import { eventsOf, isWellFormed, OK, type Request, type Step } from "./world.ts";
@@ -112,6 +112,8 @@ const CHANCE = {
   interfere: 0.5,
   digress: 0.15,
   obstruct: 0.4,
+  reinstate: 0.4,
+  withdrawStandard: 0.08,
   passOn: 0.3,
   alter: 0.4,
   disposeEarly: 0.04,
@@ -294,6 +296,9 @@ export class Attacker {
     const { prng } = this;
     if (deal.scenario.staff !== undefined) return;
     yield* this.passOn(stage, deal);
+    // The standards body belongs to no party, but either side can ask it for a favour.
+    if (requiresCertificate(deal.scenario) && prng.chance(CHANCE.withdrawStandard))
+      yield this.move(stage, "Std", { kind: "standard.withdraw", standard: NETWORK.standard });
     const since = deal.world.steps.filter((it) => it.after.order(deal.order) !== undefined);
     const focus = focusOn(textsIn(since.map((it) => [it.accepted, it.events])), FOCUS.created);
     for (const by of deal.scenario.hostile.filter((it) => it !== "Rival"))
@@ -301,7 +306,11 @@ export class Attacker {
         const mayTry = !/^(certificate|participant)/.test(kind) || SPECIALITIES[by]?.test(kind);
         if (!mayTry || !hasRecordsFor(deal, kind) || !prng.chance(CHANCE.obstruct)) continue;
         const request = this.attempt(deal, kind, focus, { by, label: "", ops: [] });
-        if (request !== undefined) yield this.record(stage, request);
+        if (request === undefined) continue;
+        yield this.record(stage, request);
+        const participant = request.ops[0]?.["participant"];
+        if (kind === "participant.suspend" && prng.chance(CHANCE.reinstate))
+          yield this.move(stage, by, { kind: "participant.reinstate", participant });
       }
   }
 

@@ -24,7 +24,7 @@ function* reports(deal: Deal): Iterable<Attempt> {
   for (const company of deal.victims)
     for (const { id, kind } of sample(onShelf(world.view, company))) {
       if (kind === "lot") yield ["an incoming failure", company, world.fork().send(company, failLot(id))];
-      if (company !== "Buyer" || world.view.isSuspended("Lab")) continue;
+      if (company !== "Buyer" || world.view.isSuspended("Lab") || world.view.isStandardWithdrawn) continue;
       const copy = world.fork();
       copy.send(company, { kind: "assessor.appoint", assessor: "Lab" });
       yield ["a laboratory's failure", "Lab", copy.send("Lab", certify(kind, id, "FAIL"))];
