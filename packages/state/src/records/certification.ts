@@ -49,6 +49,8 @@ const standard = tuple({
   /** The maximum age of an audit used to certify a programme. */
   auditMaxAge: Duration.schema,
   status: choice(["CURRENT", "SUPERSEDED", "WITHDRAWN"]),
+  /** when the body last suspended or revoked an active certifier or laboratory. */
+  lostAssessorAt: trailing(Nanos.schema),
 });
 export type Standard = ValueOf<typeof standard>;
 export const standards = entity(keyspace("standards", 30, standardId, standard, "public"), {

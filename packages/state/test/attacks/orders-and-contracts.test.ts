@@ -399,6 +399,21 @@ test.each([
 });
 
 test.each([
+  ["accreditation.suspend", "before", "CANCELLED"],
+  ["accreditation.suspend", "after", "DISPUTED"],
+  ["accreditation.revoke", "after", "DISPUTED"],
+])("A-10 with %s of a laboratory %s the placement, an uncertified order becomes %s", (kind, when, status) => {
+  const it = new RecallFixture();
+  const accreditation = it.accredit("Moe", "lab");
+  const end = () => it.mustSend("Std", { kind, accreditation, reason: digestOf("audit") });
+  if (when === "before") end();
+  const { order } = ordered({}, "unitStandards", it);
+  it.orderUnits(order);
+  if (when === "after") end();
+  expect(statusAfterDeadline(it, order)).toBe(status);
+});
+
+test.each([
   ["the accreditation", "before", "CANCELLED"],
   ["the accreditation", "after", "DISPUTED"],
   ["the laboratory", "before", "CANCELLED"],

@@ -235,6 +235,13 @@ function requireGrantedAccreditation(ctx: Context, id: Id<"accr">): Accreditatio
   return record;
 }
 
+/** a maker that waits for a certificate may have relied on this assessor. */
+function recordLossOfAssessor(ctx: Context, record: Accreditation): void {
+  if (record.status !== "ACTIVE" || record.office === "auditor") return;
+  const standard = ctx.require(standards, record.standard);
+  ctx.put(standards, record.standard, { ...standard, lostAssessorAt: ctx.now });
+}
+
 export const suspend = operation({
   name: "accreditation.suspend",
   number: 211,
@@ -253,6 +260,7 @@ export const suspend = operation({
       lastSuspendedAt: ctx.now,
       status: "SUSPENDED",
     });
+    recordLossOfAssessor(ctx, record);
     ctx.emit(accreditationSuspended, { accreditation: id, reason });
   },
 });
@@ -298,6 +306,7 @@ export const revoke = operation({
     }
     ctx.put(accreditations, id, { ...record, status: "REVOKED" });
     ctx.put(revocationTimes, id, ctx.now);
+    recordLossOfAssessor(ctx, record);
     ctx.emit(accreditationRevoked, { accreditation: id, reason });
   },
 });

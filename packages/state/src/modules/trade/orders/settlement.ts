@@ -21,7 +21,12 @@ import { check } from "../../../engine/refusal.ts";
 import { bpsOf } from "../../../engine/split.ts";
 import { postponeUntil } from "../../../engine/timers/outages.ts";
 import { certificates } from "../../../records/certificates.ts";
-import { accreditations, revocationTimes, unitCertificates } from "../../../records/certification.ts";
+import {
+  accreditations,
+  revocationTimes,
+  standards,
+  unitCertificates,
+} from "../../../records/certification.ts";
 import { BPS, designs, designVersions, ownerOfVersion, partShares } from "../../../records/designs.ts";
 import { jobs } from "../../../records/fabrication.ts";
 import {
@@ -677,7 +682,9 @@ function isBlockedByThirdParty(ctx: Reader, order: Order): boolean {
   if ([...obstacles].some((it) => it !== "certificates" && !THIRD_PARTY_OBSTACLES.has(it))) return false;
   const isCovered = (counts: CertificateTest, terms = order.terms) =>
     areCertified(ctx, order.units, terms, counts);
-  const isObtainable = (standard: Id<"stnd">) => !wasWithdrawn(ctx, order, standard);
+  const isObtainable = (standard: Id<"stnd">) =>
+    !wasWithdrawn(ctx, order, standard) &&
+    !isSince(ctx.require(standards, standard).lostAssessorAt, order.placedAt);
   const { lotStandards, unitStandards } = order.terms;
   // An issuer or its overseer could otherwise give the bond to the buyer by ending a certificate, or by replacing it late.
   if (obstacles.has("certificates"))
