@@ -99,8 +99,13 @@ const reworkField = { isReworked: trailing(boolean) } as const;
 const deviationField = { hasDeviation: trailing(boolean) } as const;
 /** MT-1: its version had a service plan before the unit was ordered or its job started. */
 const planField = { hasPlanLimits: trailing(boolean) } as const;
-/** RC-6: a fault of MT-8, for a receiver that may not read the usage record. It ignores an assembly above the unit. */
-const serviceField = { isUnserviceable: trailing(boolean) } as const;
+/** RC-6: for a receiver that may not read the usage record. They ignore an assembly above the unit. */
+const serviceFields = {
+  /** Set while the unit has a fault of MT-8. */
+  isUnserviceable: trailing(boolean),
+  /** How often its usage record has changed and then shown a fault. It never decreases. */
+  faultChanges: trailing(countSchema),
+} as const;
 
 /** U-21: the restricted passport, which anyone with the unit's id may read. */
 const publicUnit = tuple({
@@ -108,7 +113,7 @@ const publicUnit = tuple({
   ...reworkField,
   partName: recordedPartName,
   ...deviationField,
-  ...serviceField,
+  ...serviceFields,
 });
 export type PublicUnit = ValueOf<typeof publicUnit>;
 export const publicUnits = keyspace("publicUnits", 123, unitId, publicUnit, "label");
@@ -183,7 +188,9 @@ const unit = tuple({
   partName: recordedPartName,
   ...deviationField,
   ...planField,
-  ...serviceField,
+  /** set if only the receivers of its order have required an inspection of the unit or its parts. */
+  hasOnlyReceiverDamage: trailing(boolean),
+  ...serviceFields,
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

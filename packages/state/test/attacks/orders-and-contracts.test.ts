@@ -5,7 +5,7 @@ import { certificates } from "../../src/records/certificates.ts";
 import type { Terms } from "../../src/records/orders.ts";
 import { sealCases } from "../../src/records/seals.ts";
 import { unitDetails } from "../../src/records/units.ts";
-import { idIn } from "../modules/certification/world.ts";
+import { idIn, plantRole } from "../modules/certification/world.ts";
 import { ContractFixture, op, RENTAL } from "../modules/contracts/contract-fixture.ts";
 import type { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import { RecallFixture } from "../modules/recalls/recall-fixture.ts";
@@ -324,6 +324,73 @@ test("A-6 a buyer's silence does not pay for a unit whose maker reported damage 
   expect(it.trySend("Cy", { kind: "order.confirm", order })).toBe("WARNING_UNACKNOWLEDGED");
   it.ledger.block([], must(it.order(order).until, "a deadline"));
   expect(it.order(order).status).toBe("DISPUTED");
+});
+
+describe("A-6 damage that others report after the maker has handed a unit over", () => {
+  function withCarrier(changes: Partial<Terms> = {}) {
+    const it = new RecallFixture();
+    plantRole(it.ledger, "Max", "carrier");
+    const { order, ship } = ordered({ carrier: it.ledger.id("Max"), ...changes }, undefined, it);
+    const units = it.orderUnits(order);
+    const unit = must(units[0], "a unit");
+    const report = { reason: "Dropped", evidence: digestOf("a photo"), needsInspection: true };
+    const damage = (by: string) => it.mustSend(by, { kind: "service.reportDamage", unit, ...report });
+    /** Each of the reporters reports damage while it holds the unit. */
+    const deliver = (...reporters: readonly string[]) => {
+      const reportIfListed = (by: string) => reporters.includes(by) && damage(by);
+      expect(ship()).toBe("ok");
+      reportIfListed("Mia");
+      for (const id of units) it.mustSend("Max", it.acceptOp(id, { what: "custody" }));
+      reportIfListed("Max");
+      for (const id of units) handOver(it, id, "Max", "Cy");
+      reportIfListed("Cy");
+    };
+    const statusAfterReview = () => {
+      it.ledger.block([], must(it.order(order).until, "a deadline"));
+      return it.order(order).status;
+    };
+    return { it, order, units, unit, damage, deliver, statusAfterReview };
+  }
+
+  test.each([
+    [["Cy"], "SETTLED"],
+    [["Max"], "SETTLED"],
+    [["Max", "Cy"], "SETTLED"],
+    [["Mia", "Cy"], "DISPUTED"],
+  ])("reports by %j leave the order %s after its review window", (reporters, status) => {
+    const { deliver, statusAfterReview } = withCarrier();
+    deliver(...reporters);
+    expect(statusAfterReview()).toBe(status);
+  });
+
+  test("a report by the buyer's friend does not delay the payment", () => {
+    const { it, unit, damage, deliver, statusAfterReview } = withCarrier();
+    deliver();
+    handOver(it, unit, "Cy", "Moe");
+    damage("Moe");
+    handOver(it, unit, "Moe", "Cy");
+    expect(statusAfterReview()).toBe("SETTLED");
+  });
+
+  test.each([
+    [["Cy"], "SETTLED"],
+    [["Cy", "Mia"], "DISPUTED"],
+  ])("reports by %j while the buyer holds an unshipped unit leave the order %s", (reporters, status) => {
+    const { it, unit, damage, deliver, statusAfterReview } = withCarrier();
+    handOver(it, unit, "Mia", "Cy");
+    for (const by of reporters) damage(by);
+    handOver(it, unit, "Cy", "Mia");
+    deliver();
+    expect(statusAfterReview()).toBe(status);
+  });
+
+  test("the buyer can dispute a carrier's report, even if the release conditions are met", () => {
+    const { it, order, units, deliver } = withCarrier({ releaseInspection: true });
+    for (const id of units) it.mustSend("Ivo", it.inspectOp(id, 100, it.gauge));
+    deliver("Max");
+    expect(it.trySend("Cy", { kind: "order.confirm", order })).toBe("WARNING_UNACKNOWLEDGED");
+    expect(it.trySend("Cy", { kind: "order.dispute", order, digest: digestOf("a photo") })).toBe("ok");
+  });
 });
 
 test("MT-9 a maker can neither report nor clear damage to an order's unit that its buyer holds", () => {

@@ -159,7 +159,35 @@ describe("RC-6 MT-11 a buyer must acknowledge damage", () => {
     expect(it.trySend("Cy", it.acceptOp(unit))).toBe("WARNING_UNACKNOWLEDGED");
     const acknowledged = acknowledgementOfUnit(it.view, unit);
     it.mustSend("Cy", it.acceptOp(unit, { acknowledged }), { kind: "unit.remove", unit: middle });
-    expect([unit, middle].map((id) => acknowledgementOfUnit(it.view, id))).toEqual([undefined, acknowledged]);
+    expect([unit, middle].map((id) => acknowledgementOfUnit(it.view, id))).toEqual([
+      undefined,
+      expect.any(Number),
+    ]);
+  });
+
+  test.each([
+    ["the unit", "the unit"],
+    ["the unit", "a part"],
+    ["a part", "the unit"],
+    ["a part", "a part"],
+  ] as const)("again if it saw damage to %s, and the seller then reports damage to %s", (seen, added) => {
+    const [unit, middle, part] = [it.liveUnit(), it.liveUnit(), it.liveUnit()];
+    const named = { "the unit": unit, "a part": part };
+    it.mustSend("Mia", it.installOp(part, middle), it.installOp(middle, unit));
+    it.mustSend("Mia", it.offerOp(unit), damageOp(named[seen]));
+    const acceptOp = () => it.acceptOp(unit, { acknowledged: acknowledgementOfUnit(it.view, unit) });
+    const signed = acceptOp();
+    it.mustSend("Mia", damageOp(named[added]));
+    expect([signed, acceptOp()].map((op) => it.trySend("Cy", op))).toEqual(["WARNING_UNACKNOWLEDGED", "ok"]);
+  });
+
+  test("again if the seller clears the damage that it saw, and reports other damage", () => {
+    const world = new MeterFixture();
+    const unit = world.make();
+    world.mustSend("Mia", world.offerOp(unit), damageOp(unit));
+    const signed = world.acceptOp(unit, { acknowledged: acknowledgementOfUnit(world.view, unit) });
+    world.mustSend("Mia", world.serviceOp(unit, { work: "inspection" }), damageOp(unit));
+    expect(world.trySend("Cy", signed)).toBe("WARNING_UNACKNOWLEDGED");
   });
 
   test("to a unit in transit, which its passport shows", () => {
@@ -189,6 +217,30 @@ test("RC-6 MT-8 a buyer must acknowledge that a reading has ended the life of a 
   world.report(engine, 1);
   expect(world.trySend("Cy", world.acceptOp(engine))).toBe("WARNING_UNACKNOWLEDGED");
 });
+
+describe.each(["on offer", "installed in a unit on offer"])(
+  "RC-6 MT-8 an engine %s has an expired part",
+  (place) => {
+    test.each([
+      ["ends the life of another part", 1, "WARNING_UNACKNOWLEDGED"],
+      ["shows no use", 0, "ok"],
+    ])("after a reading that %s, an earlier acceptance has the expected result", (_, rise, code) => {
+      const world = new MeterFixture();
+      const engine = world.engine();
+      world.fanIn(engine);
+      world.run(engine, 1);
+      world.fanIn(engine, "second fan");
+      const unit = place === "on offer" ? engine : world.make();
+      if (unit !== engine)
+        world.mustSend("Mia", { kind: "unit.install", unit: engine, into: unit, slot: "engine" });
+      world.run(engine, 99);
+      world.mustSend("Mia", world.offerOp(unit));
+      const signed = world.acceptOp(unit, { acknowledged: acknowledgementOfUnit(world.view, unit) });
+      world.report(engine, rise);
+      expect(world.trySend("Cy", signed)).toBe(code);
+    });
+  },
+);
 
 test("U-4 a former owner's consent to a concession does not bind its buyer", () => {
   const unit = it.liveUnit();

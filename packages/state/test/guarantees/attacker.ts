@@ -78,7 +78,7 @@ const SIDE_KINDS = /^(rfq|offer|reward|contract|meter|warranty|core|file|design|
 
 /** What the parties to an order, and those on whom it depends, can do while it is open. */
 const ORDER_KINDS = KINDS.filter((it) =>
-  /^(unit\.(offer|accept|rescind)|order\.approve|seal\.report|certificate\.(issue|revoke)|participant\.(suspend|reinstate))$/.test(
+  /^(unit\.(offer|accept|rescind)|order\.approve|seal\.report|service\.reportDamage|certificate\.(issue|revoke)|participant\.(suspend|reinstate))$/.test(
     it,
   ),
 );
@@ -88,7 +88,7 @@ const ROUTINE_KINDS = [...new Set(ROUTINES.flatMap(([, ...it]) => it))];
 const STOCK_KINDS = ROUTINE_KINDS.filter((it) =>
   /^(lot\.(?!import)|batch\.|unit\.|delivery\.|job\.amend|shipment\.despatch)/.test(it),
 );
-const UNIT_KINDS = STOCK_KINDS.filter((it) => it.startsWith("unit."));
+const UNIT_KINDS = [...STOCK_KINDS.filter((it) => it.startsWith("unit.")), "service.reportDamage"];
 
 const KINDS_TRIED_MAX = 14;
 const CANDIDATES = 4;

@@ -4,7 +4,7 @@
  */
 import { DAY, HOUR, ID_BYTES } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
-import { concede, type Decision, decide, replace } from "./decisions.ts";
+import { concede, type Decision, decide, PURCHASE, replace } from "./decisions.ts";
 import {
   COMPANIES,
   currency,
@@ -457,6 +457,9 @@ export class Deal {
       price: { currency, amount: PRICE },
       partChanges,
     }));
+    const [first, ...others] = offers;
+    if (first === undefined) return;
+    if (this.scenario.isDamaged) this.act(seller, "report damage", ops.reportDamage(first.unit));
     for (const { partChanges: _, ...it } of offers)
       this.act(seller, `offer ${it.unit}`, {
         kind: "unit.offer",
@@ -465,7 +468,8 @@ export class Deal {
         until: this.world.inDays(10),
       });
     yield "despatched";
-    for (const it of offers) this.act("Buyer", `accept ${it.unit}`, { kind: "unit.accept", ...it });
+    yield* decide(this, "Buyer", PURCHASE, first.unit, { kind: "unit.accept", ...first });
+    for (const it of others) this.act("Buyer", `accept ${it.unit}`, { kind: "unit.accept", ...it });
   }
 
   private escrowOrder(): Named {
@@ -519,6 +523,7 @@ export class Deal {
     for (const unit of this.world.view.order(order)?.units ?? [])
       this.act("Buyer", `accept ${unit}`, ops.takeCustody(unit));
     yield "delivered";
+    yield `${ORDER_STAGE}in review`;
     yield* offerPayment(this);
     this.review(order);
     yield* arbitrateOrder(this);

@@ -1,14 +1,15 @@
 /** Decisions that an honest company makes about one unit. The attackers may act between its signing and its execution. */
+import { must } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
 import type { Deal } from "./deal.ts";
 import { DOCUMENT } from "./network.ts";
 import type { View } from "./observe.ts";
 import * as ops from "./operations.ts";
-import { OK } from "./world.ts";
 
 /** Starts the name of each stage. */
 export const DECISION_STAGE = "signed, ";
 export const REPLACEMENT = "a replacement";
+export const PURCHASE = "a purchase";
 
 export interface Decision {
   readonly name: string;
@@ -23,7 +24,7 @@ export interface Decision {
 type Stages = Generator<string, void>;
 
 function withParts(op: Named, view: View, unit: string): Named {
-  return { ...op, partChanges: view.goods.get(unit)?.partChanges };
+  return { partChanges: view.goods.get(unit)?.partChanges, ...op };
 }
 
 /** If the ledger refuses the signed operation, the company looks at the unit again. */
@@ -31,9 +32,12 @@ export function* decide(deal: Deal, by: string, name: string, unit: string, op: 
   const { world } = deal;
   const decision: Decision = { name, by, unit, seen: world.view };
   deal.decisions.push(decision);
+  // The preview adds the acknowledgement of the warnings that the unit has now.
+  const preview = world.fork();
+  preview.submit({ by, label: `signed ${name}`, ops: [withParts(op, world.view, unit)] });
+  const signed = must(preview.steps.at(-1)?.request, "the previewed request");
   yield DECISION_STAGE + name;
-  if (world.submit({ by, label: `signed ${name}`, ops: [withParts(op, decision.seen, unit)] }) === OK)
-    decision.executed = world.view;
+  if (world.block([signed])[0]?.refusal === undefined) decision.executed = world.view;
   else deal.act(by, name, withParts(op, world.view, unit));
 }
 

@@ -100,6 +100,7 @@ describe("the oracles", () => {
       staff: { of: "Maker", role: "production", grants: [{ effect: "transfer", pieces: 1 }] },
     },
     { form: "units", deal: "rate card", product: "design" },
+    { form: "assembly", deal: "direct sale", isDamaged: true },
     { form: "assembly", product: "design", isConceded: true, sequels: ["replacement"] },
     { form: "units", deal: "escrow", product: "design", inspector: "slow", hostile: ["Buyer", "Lab"] },
     { form: "units", isInspected: true, sequels: ["resale", "rental"], isSentBack: true, hostile: ["Buyer"] },

@@ -28,6 +28,8 @@ export interface Goods {
   readonly offeredTo?: string | undefined;
   /** Whether a unit's passport shows a passed inspection. */
   readonly hasPassed?: boolean;
+  /** Whether a unit or one of its parts needs an inspection or has no life left. */
+  readonly isUnserviceable?: boolean;
   readonly bestBefore?: bigint | undefined;
   /** The label of a unit that is no longer new, such as "repaired". */
   readonly condition?: string | undefined;
@@ -69,6 +71,12 @@ export class View {
   /** The goods that still exist, of one owner or of all. */
   stock(owner?: string): Goods[] {
     return [...this.goods.values()].filter((it) => it.quantity > 0 && (owner ?? it.owner) === it.owner);
+  }
+
+  /** The unit and its parts, at any depth. */
+  withParts(unit: string): Goods[] {
+    const all = [...this.goods.values()];
+    return all.flatMap((it) => (it.id === unit ? it : it.assembly === unit ? this.withParts(it.id) : []));
   }
 
   private lots(): Goods[] {
@@ -123,6 +131,7 @@ export class View {
       partChanges: it.partChanges ?? 0,
       offeredTo: it.offer?.to,
       hasPassed: it.quality === "PASS",
+      isUnserviceable: it.isUnserviceable === true,
       condition: this.state.find(records.unitConditions, id)?.label,
       claims: this.state.find(records.unitCertificates, id) ?? [],
       defects: namesOfTrue({

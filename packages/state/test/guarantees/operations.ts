@@ -162,6 +162,10 @@ export function receive({ view }: World, shipment: string): Named {
   return { kind: "shipment.receive", shipment, differences };
 }
 
+export function reportDamage(unit: string): Named {
+  return { kind: "service.reportDamage", unit, reason: "Dropped", evidence: DOCUMENT, needsInspection: true };
+}
+
 export function reportBreach(world: World, shipment: string, at: bigint): Named {
   const reading = {
     shipment: toId("ship", bytesOf(shipment)),

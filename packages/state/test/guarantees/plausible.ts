@@ -320,6 +320,7 @@ const SERVICE: Readonly<Record<string, Draw>> = {
       ? { recall: draw.deal.fund.recall, remedy: REFUND }
       : {},
   "code.register": () => ({ key: hex(keyOf("code")) }),
+  "service.reportDamage": () => ({ needsInspection: true }),
   "service.plan": () => ({ meters: [], conditions: [], standard: NETWORK.standard }),
   "contract.offer": () => ({
     usagePrice: 0,

@@ -51,6 +51,8 @@ export interface Scenario {
   readonly isInspected?: boolean;
   /** The first unit of a design has a defect, which the design's owner accepts. */
   readonly isConceded?: boolean;
+  /** The seller reports damage to a unit before it sells the unit directly. */
+  readonly isDamaged?: boolean;
   /** The maker writes off a piece of its batch before any inspection. */
   readonly hasScrap?: boolean;
   /** Set if an escrow order names the laboratory as its inspector. It says when a hostile one finishes. */
@@ -147,6 +149,7 @@ export function drawScenario(prng: Prng): Scenario {
     product: isMadeToOrder(deal) || prng.chance(0.25) ? "design" : "part",
     hasCarrier,
     inspector: isEscrow && !hasCarrier && prng.chance(0.4) ? prng.pick(PACES) : undefined,
+    isDamaged: deal === "direct sale" && prng.chance(0.6),
     hasScrap: prng.chance(0.25),
     isSentBack: prng.chance(0.5),
     isInsolvent: prng.chance(0.3),

@@ -54,15 +54,16 @@ const UNSERVICEABLE_WEIGHT = 1_000_000;
 
 /**
  * RC-6: the number that acknowledges a unit's warnings, if it has any. It counts the marks that the unit and its
- * version have ever had, one for a failed inspection, and `UNSERVICEABLE_WEIGHT` for a fault of MT-8.
+ * version have ever had, one for a failed inspection, and `UNSERVICEABLE_WEIGHT` for each of its `faultChanges`
+ * while it has a fault of MT-8.
  */
 export function acknowledgementOfUnit(
   state: StateView,
   id: Id<"unit">,
   unit: KnownUnit = state.get(units, id),
 ): number | undefined {
-  const defects =
-    Number(hasFailedInspection(state, unit)) + (unit?.isUnserviceable ? UNSERVICEABLE_WEIGHT : 0);
+  const faults = unit?.isUnserviceable ? (unit.faultChanges ?? 0) : 0;
+  const defects = Number(hasFailedInspection(state, unit)) + faults * UNSERVICEABLE_WEIGHT;
   if (defects === 0 && !isAffected(state, id, unit)) return undefined;
   return subjectsOf(id, unit).reduce((sum, it) => sum + countsOf(state, it).added, defects);
 }

@@ -3,6 +3,7 @@
  * docs/spec/modules/meters.md.
  */
 import { durationBetween, type Id, type Nanos, SECOND } from "@touchmark/core";
+import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -30,7 +31,8 @@ import {
   unitUsage,
   usageChainOf,
 } from "../../records/meters.ts";
-import { installedParts, units } from "../../records/units.ts";
+import { orders } from "../../records/orders.ts";
+import { installedParts, type Unit, units } from "../../records/units.ts";
 import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
 import { inspectionRequired } from "./meter-events.ts";
 import { publishAssembly } from "./passports.ts";
@@ -66,8 +68,11 @@ export function shiftMeter(entry: MeterUsage, total: number, unmetered: number):
   };
 }
 
-/** Stores the record. Units that have nothing to do with meters get no entry. */
-export function putUsage(ctx: Context, id: Id<"unit">, record: UnitUsage): void {
+/**
+ * Stores the record. Units that have nothing to do with meters get no entry. RC-6: a record does not show a second
+ * fault of the same kind, so every change that may add one ends the earlier acknowledgements.
+ */
+export function putUsage(ctx: Context, id: Id<"unit">, record: UnitUsage, mayAddFault = true): void {
   const { meters, partFaults, device, installedAt, inspection, lastService } = record;
   const isEmpty =
     meters.length + partFaults.length === 0 &&
@@ -78,7 +83,9 @@ export function putUsage(ctx: Context, id: Id<"unit">, record: UnitUsage): void 
   const unit = ctx.require(units, id);
   const plan = planOfUnit(ctx.get(servicePlans, unit.version), unit);
   const isUnserviceable = faultsOf([record], plan).length > 0 || undefined;
-  if (unit.isUnserviceable !== isUnserviceable) changeUnit(ctx, id, { isUnserviceable });
+  if (isUnserviceable && mayAddFault)
+    changeUnit(ctx, id, { isUnserviceable, faultChanges: (unit.faultChanges ?? 0) + 1 });
+  else if (unit.isUnserviceable !== isUnserviceable) changeUnit(ctx, id, { isUnserviceable });
   if (unit.children.length > 0) publishAssembly(ctx, id);
 }
 
@@ -179,12 +186,35 @@ export function updateAncestors(ctx: Context, id: Id<"unit">): void {
   updateAncestors(ctx, parent);
 }
 
+/** A-6: records on the top-level assembly whether its damage so far, and the damage now reported, come from receivers. */
+function attributeDamage(ctx: Context, id: Id<"unit">): void {
+  const unit = ctx.require(units, id);
+  if (unit.parent !== undefined) {
+    attributeDamage(ctx, unit.parent);
+    return;
+  }
+  const isFirst = !faultsOf(usageChainOf(ctx, id), undefined).includes("inspectionRequired");
+  const hasOnlyReceiverDamage =
+    (actsAsReceiver(ctx, unit) && (isFirst || unit.hasOnlyReceiverDamage)) || undefined;
+  if (unit.hasOnlyReceiverDamage !== hasOnlyReceiverDamage) changeUnit(ctx, id, { hasOnlyReceiverDamage });
+}
+
+/** After shipping every holder but the maker counts, because the buyer or carrier can pass the unit to a friend. */
+function actsAsReceiver(ctx: Context, { status, order: id, maker, custodian }: Unit): boolean {
+  if (status !== "MADE" || id === undefined || isSameId(maker, ctx.acting)) return false;
+  const { terms, shippedAt } = ctx.require(orders, id);
+  const isReceiver =
+    shippedAt !== undefined || [terms.buyer, terms.carrier].some((it) => isSameId(it, ctx.acting));
+  return isReceiver && isSameId(custodian, ctx.acting);
+}
+
 /** MT-11: the caller must declare the event `service.inspectionRequired`. */
 export function requireInspection(ctx: Context, unit: Id<"unit">, reason: string): void {
+  attributeDamage(ctx, unit);
   const [record] = usageChainOf(ctx, unit);
   const added = { reason, standard: servicePlanOf(ctx, unit)?.standard };
   putUsage(ctx, unit, { ...record, inspection: stricterInspection(record.inspection, added) });
-  if (record.inspection === undefined) updateAncestors(ctx, unit);
+  updateAncestors(ctx, unit);
   emitUnitEvent(ctx, inspectionRequired, { unit, reason });
 }
 

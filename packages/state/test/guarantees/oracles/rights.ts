@@ -1,4 +1,5 @@
 /** 6. Nobody else can prevent a rightful recall, failure report, refund claim or despatch. */
+import { HOUR } from "@touchmark/core";
 import { type Deal, REFUND } from "../deal.ts";
 import { certify, despatch, failLot, NEXT_NUMBERS, reason, reportBreach } from "../operations.ts";
 import { requiresCertificate } from "../scenario.ts";
@@ -124,7 +125,36 @@ function* despatches(deal: Deal): Iterable<Attempt> {
       ];
 }
 
+/** The ledger after the review window of a delivered order, if nobody does anything more. */
+function afterReview(original: World, order: string): World | undefined {
+  const { status, until } = original.view.order(order) ?? {};
+  if (status !== "DELIVERED" || until === undefined) return undefined;
+  const world = original.fork();
+  world.wait(until - world.now + HOUR);
+  return world;
+}
+
+/** A buyer that keeps the goods and opens no dispute pays for them, unless they have an accountable warning or a defect. */
+function* checkPayment({ attacks, order, victims, isOver }: Deal): Iterable<Violation> {
+  for (const { before, after } of victims.includes("Maker") && !isOver ? attacks : []) {
+    const end = afterReview(after, order);
+    if (end?.view.order(order)?.status !== "DISPUTED") continue;
+    const { units = [], hadReturn } = end.view.order(order) ?? {};
+    const isContested = [after.view, end.view].some((view) =>
+      units
+        .flatMap((it) => view.withParts(it))
+        .some((it) => it.offeredTo === "Maker" || it.defects.length + view.warningsOn(it.id).length > 0),
+    );
+    // A registrar is an exception to this guarantee.
+    const hasRegistrarActed = after.steps.some((it) => it.request?.isMove && it.request.by === "Reg");
+    if (hadReturn || isContested || hasRegistrarActed) continue;
+    if (afterReview(before, order)?.view.order(order)?.status === "SETTLED")
+      yield { outcome: "a maker's payment waits for a dispute that nobody has opened", details: order };
+  }
+}
+
 export function* rights(deal: Deal): Iterable<Violation> {
+  yield* checkPayment(deal);
   const attempts = [
     { world: deal.world, results: [...reports(deal), ...refunds(deal), ...despatches(deal)] },
     ...(deal.isOver ? [] : deal.attacks).map(({ after }) => ({

@@ -3,6 +3,7 @@
  * and a vote can withdraw it.
  */
 import type { Deal } from "../deal.ts";
+import { PURCHASE } from "../decisions.ts";
 import { Lineage } from "../lineage.ts";
 import { companyOf } from "../network.ts";
 import type { Goods } from "../observe.ts";
@@ -30,7 +31,9 @@ function* checkUse(world: World, goods: Goods, when: string): Iterable<Violation
     used: goods.kind === "lot" ? tryToUse(world, goods) : OK,
     "converted to units": goods.pieces.length > 0 ? tryToConvert(world, goods).code : OK,
     certified:
-      goods.defects.includes("a deviation") && goods.owner === "Buyer" ? tryToCertify(world, goods) : OK,
+      goods.defects.includes("a deviation") && goods.owner === "Buyer" && !goods.isUnserviceable
+        ? tryToCertify(world, goods)
+        : OK,
   };
   for (const [use, code] of Object.entries(results))
     if (code !== OK) yield { outcome: `goods cannot be ${use}${when} (${code})`, details };
@@ -71,6 +74,17 @@ function* checkFormerHolder(deal: Deal): Iterable<Violation> {
           };
       }
     }
+}
+
+/** A buyer agrees only to the damage that it has seen. */
+function* checkDamage(deal: Deal): Iterable<Violation> {
+  for (const { name, by, unit, seen, executed } of deal.decisions) {
+    if (name !== PURCHASE || deal.isHostile(by) || executed === undefined) continue;
+    const unseen = deal.world.steps.filter(({ after }) => seen.now < after.now && after.now <= executed.now);
+    const damaged = eventsOf(unseen, "service.inspectionRequired").map((it) => it.unit);
+    if (executed.withParts(unit).some((it) => it.isUnserviceable && damaged.includes(it.id)))
+      yield { outcome: "a buyer gets a unit with damage that it has not seen", details: unit };
+  }
 }
 
 /** A design's owner declares a service plan at any time. */
@@ -149,6 +163,7 @@ export function* usable(deal: Deal): Iterable<Violation> {
   yield* checkAuthors(deal);
   yield* checkFormerHolder(deal);
   yield* checkService(deal);
+  yield* checkDamage(deal);
   const bought = deal.victims.filter((it) => it !== "Supplier").flatMap((it) => sample(onShelf(view, it)));
   const voted = withdrawHostileWarnings(deal, bought);
   for (const goods of bought) {

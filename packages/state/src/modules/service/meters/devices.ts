@@ -182,12 +182,11 @@ export const submit = operation({
       if (rise > 0) requireBoundedTotal(entry.total.offset + rise);
       return shiftMeter(entry, rise, 0);
     });
-    putUsage(ctx, unit, record);
+    const hasRisen = meters.some((it) => it.value !== valueFor(device.meters, it.meter));
+    putUsage(ctx, unit, record, hasRisen);
     // A reading can only add faults, and the ancestors depend on the unit's own meters only through those.
     const own = meters.map((it) => it.meter);
-    const plan = servicePlanOf(ctx, unit);
-    if (faultsOf([record], plan, own).length > faultsOf([before], plan, own).length)
-      updateAncestors(ctx, unit);
+    if (hasRisen && faultsOf([record], servicePlanOf(ctx, unit), own).length > 0) updateAncestors(ctx, unit);
     emitUnitEvent(ctx, meterRead, { unit, at, totals: totalsOf(usageChainOf(ctx, unit)) });
   },
 });

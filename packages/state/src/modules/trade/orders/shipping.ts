@@ -40,7 +40,7 @@ import {
   releaseEscrow,
   shippingObstacles,
 } from "./settlement.ts";
-import { hasWarnings, requireUnitsAcknowledged } from "./warnings.ts";
+import { hasWarnings, needsReview, requireUnitsAcknowledged } from "./warnings.ts";
 
 /** the maker writes the terms, so it could otherwise be paid before the buyer has missed the parcel. */
 const REPORTING_PERIOD_MIN = Duration.of(14n * DAY);
@@ -123,7 +123,7 @@ export function advanceDelivery(ctx: Context, id: Id<"ordr">): void {
   const before = ctx.require(orders, id);
   if (isInTransit(before) && before.received.length === before.units.length) markDelivered(ctx, id);
   const order = ctx.require(orders, id);
-  if (order.status === "DELIVERED" && isEvidenceComplete(ctx, id, order) && !hasWarnings(ctx, order))
+  if (order.status === "DELIVERED" && isEvidenceComplete(ctx, id, order) && !needsReview(ctx, order))
     releaseEscrow(ctx, id);
 }
 
@@ -175,7 +175,7 @@ export const windowEnds = timer({
   ...TIMERS.windowEnds,
   number: 612,
   description:
-    "Settle a delivered order in full when its review window ends. If a unit has a warning or has been returned or offered to the maker, or a registrar may have caused a late penalty, open a dispute instead.",
+    "Settle a delivered order in full when its review window ends. If a unit has a warning other than damage that its receivers reported, or has been returned or offered to the maker, or a registrar may have caused a late penalty, open a dispute instead.",
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);

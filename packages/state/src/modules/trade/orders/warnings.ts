@@ -3,6 +3,7 @@
 import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import type { Context } from "../../../engine/module.ts";
 import { jobs } from "../../../records/fabrication.ts";
+import { faultsOf, servicePlanOf, usageChainOf } from "../../../records/meters.ts";
 import type { AcknowledgedUnits, Order } from "../../../records/orders.ts";
 import {
   jobAcknowledgements,
@@ -11,7 +12,7 @@ import {
   recalls,
   subjectsOfUnit,
 } from "../../../records/recalls.ts";
-import { installedParts, unitEvents, units } from "../../../records/units.ts";
+import { installedParts, type Unit, unitEvents, units } from "../../../records/units.ts";
 import { isImpartial } from "../../identity/guards.ts";
 import { hasFailedInspection, isAffected, requireAcknowledged } from "../../unit-lifecycle/unit-warnings.ts";
 import { isMarked, isRepaired, marksOf } from "../../warnings/marks.ts";
@@ -25,11 +26,21 @@ export function hasWarnings(ctx: Context, order: Order): boolean {
     return cause !== "seal" || openedAt <= shippedAt || ctx.get(qualitySources, recall)?.seal === undefined;
   };
   return order.units.some((id) => {
-    const unit = ctx.get(units, id);
-    return (
-      unit?.isUnserviceable === true || hasFailedInspection(ctx, unit) || isAffected(ctx, id, unit, counts)
-    );
+    const unit = ctx.require(units, id);
+    return hasFault(ctx, id, unit) || hasFailedInspection(ctx, unit) || isAffected(ctx, id, unit, counts);
   });
+}
+
+/** A damage report costs nothing, so a receiver's report must not replace the dispute that the buyer can open. */
+function hasFault(ctx: Context, id: Id<"unit">, { isUnserviceable, hasOnlyReceiverDamage }: Unit): boolean {
+  if (!isUnserviceable) return false;
+  const faults = faultsOf(usageChainOf(ctx, id), servicePlanOf(ctx, id));
+  return !hasOnlyReceiverDamage || faults.some((it) => it !== "inspectionRequired");
+}
+
+/** Any damage keeps the review window open, so that the buyer can still dispute what a carrier has reported. */
+export function needsReview(ctx: Context, order: Order): boolean {
+  return order.units.some((id) => ctx.require(units, id).isUnserviceable) || hasWarnings(ctx, order);
 }
 
 /** Refuses unless the list has the current number of each of these units that has a warning. */
