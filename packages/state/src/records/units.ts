@@ -191,6 +191,8 @@ const unit = tuple({
   /** set if only the receivers of its order have required an inspection of the unit or its parts. */
   hasOnlyReceiverDamage: trailing(boolean),
   ...serviceFields,
+  /** set while the unit is installed. */
+  installedAt: trailing(Nanos.schema),
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

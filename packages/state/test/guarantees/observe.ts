@@ -39,6 +39,14 @@ export interface Goods {
   readonly defects: readonly string[];
 }
 
+/** A design's version, a machine or a unit. */
+export interface Asset {
+  readonly id: string;
+  readonly kind: "version" | "machine" | "unit";
+  readonly owner: string | undefined;
+  readonly assembly?: string | undefined;
+}
+
 export interface Warning {
   readonly id: string;
   readonly cause: string;
@@ -53,6 +61,7 @@ export class View {
   readonly state: State;
   readonly now: bigint;
   private cachedGoods: ReadonlyMap<string, Goods> | undefined;
+  private cachedAssets: ReadonlyMap<string, Asset> | undefined;
   private cachedWarnings: ReadonlyMap<string, Warning> | undefined;
   private cachedMarks:
     | ReadonlyMap<string, readonly (readonly [unknown, Plain<records.RecallMark>])[]>
@@ -77,6 +86,30 @@ export class View {
   withParts(unit: string): Goods[] {
     const all = [...this.goods.values()];
     return all.flatMap((it) => (it.id === unit ? it : it.assembly === unit ? this.withParts(it.id) : []));
+  }
+
+  get assets(): ReadonlyMap<string, Asset> {
+    if (this.cachedAssets !== undefined) return this.cachedAssets;
+    const { state } = this;
+    const assets: Asset[] = [
+      ...state
+        .all(records.designs)
+        .filter(([, it]) => state.find(records.designVersions, it.head)?.part === undefined)
+        .map(([, { head, owner }]) => ({ id: head, kind: "version", owner }) as const),
+      ...state.all(records.machines).map(([id, { owner }]) => ({ id, kind: "machine", owner }) as const),
+      ...this.stock().flatMap(({ id, kind, owner, assembly }) =>
+        kind === "unit" ? { id, kind, owner, assembly } : [],
+      ),
+    ];
+    this.cachedAssets = new Map(assets.map((it) => [it.id, it]));
+    return this.cachedAssets;
+  }
+
+  /** The companies that have appointed the assessor and have not dismissed it. */
+  clientsOf(assessor: string): (string | undefined)[] {
+    return this.state
+      .all(records.assessors)
+      .flatMap(([key, it]) => (key.assessor === assessor && it.dismissedAt === undefined ? key.company : []));
   }
 
   private lots(): Goods[] {
