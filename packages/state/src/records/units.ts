@@ -188,8 +188,8 @@ const unit = tuple({
   partName: recordedPartName,
   ...deviationField,
   ...planField,
-  /** set if only the receivers of its order have required an inspection of the unit or its parts. */
-  hasOnlyReceiverDamage: trailing(boolean),
+  /** set if all faults of the unit and its parts arose while receivers of its order held it. */
+  hasOnlyReceiverFaults: trailing(boolean),
   ...serviceFields,
   /** set while the unit is installed. */
   installedAt: trailing(Nanos.schema),

@@ -8,6 +8,7 @@ import { unitDetails } from "../../src/records/units.ts";
 import { idIn, plantParticipant, plantRole } from "../modules/certification/world.ts";
 import { ContractFixture, op, RENTAL } from "../modules/contracts/contract-fixture.ts";
 import type { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
+import { HOUR_METER, hours, MeterFixture } from "../modules/meters/meter-fixture.ts";
 import { RecallFixture } from "../modules/recalls/recall-fixture.ts";
 import { reportOp, SealFixture } from "../modules/seals/seal-fixture.ts";
 import { amount } from "../support/money.ts";
@@ -22,18 +23,26 @@ function handOver(it: FabricationFixture, unit: Id<"unit">, from: string, to: st
   it.mustSend(to, it.acceptOp(unit, { what: "custody" }));
 }
 
-/** Mia has accepted Cy's order of two units, with a bond. Ivo is its inspector. */
+function passDeadline(it: FabricationFixture, order: Id<"ordr">): void {
+  it.ledger.block([], must(it.order(order).until, "a deadline"));
+}
+
+/** Mia accepts Cy's order of two units, with a bond. Ivo is its inspector. */
+function placeOrder(it: FabricationFixture, changes: Partial<Terms> = {}) {
+  const agreement = { ...it.terms(), bond: amount(300), releaseInspection: false, ...changes };
+  const placed = it.mustSend("Cy", { ...agreement, kind: "order.place", agreement });
+  const order = idIn(placed, "order.placed", "ordr", "order");
+  it.mustSend("Mia", { kind: "order.accept", order });
+  return { order, ship: () => it.trySend("Mia", { kind: "order.ship", order }) };
+}
+
 function ordered(
   changes: Partial<Terms> = {},
   certified?: "lotStandards" | "unitStandards",
   it = new RecallFixture(),
 ) {
   const standards = certified && { releaseCertificates: true, [certified]: [it.standard] };
-  const agreement = { ...it.terms(), bond: amount(300), releaseInspection: false, ...standards, ...changes };
-  const placed = it.mustSend("Cy", { ...agreement, kind: "order.place", agreement });
-  const order = idIn(placed, "order.placed", "ordr", "order");
-  it.mustSend("Mia", { kind: "order.accept", order });
-  return { it, order, ship: () => it.trySend("Mia", { kind: "order.ship", order }) };
+  return { it, ...placeOrder(it, { ...standards, ...changes }) };
 }
 
 test("SC-7 a provider cannot leave the unit with a friend to end an outage and bill the whole term", () => {
@@ -415,14 +424,14 @@ describe("A-6 damage that others report after the maker has handed a unit over",
   });
 
   test.each([
-    [["Cy"], "SETTLED"],
-    [["Cy", "Mia"], "DISPUTED"],
-  ])("reports by %j while the buyer holds an unshipped unit leave the order %s", (reporters, status) => {
+    [[], "SETTLED"],
+    [["Mia"], "DISPUTED"],
+  ])("the buyer's report on an unshipped unit, and later ones by %j, leave the order %s", (later, status) => {
     const { it, unit, damage, deliver, statusAfterReview } = withCarrier();
     handOver(it, unit, "Mia", "Cy");
-    for (const by of reporters) damage(by);
+    damage("Cy");
     handOver(it, unit, "Cy", "Mia");
-    deliver();
+    deliver(...later);
     expect(statusAfterReview()).toBe(status);
   });
 
@@ -447,4 +456,119 @@ test("MT-9 a maker can neither report nor clear damage to an order's unit that i
   expect(it.trySend("Mia", { kind: "service.record", unit, report: evidence, ...work })).toBe(
     "SERVICE_NOT_AUTHORISED",
   );
+});
+
+describe("a maker cannot change a unit that it has handed over before shipping", () => {
+  test("MT-9 the buyer's damage report stays, and keeps the review window open", () => {
+    const it = new MeterFixture();
+    const { order, ship } = placeOrder(it, { releaseInspection: true });
+    const units = it.orderUnits(order);
+    const unit = must(units[0], "a unit");
+    it.mustSend("Ivo", ...units.map((id) => it.inspectOp(id, 100, it.gauge)));
+    for (const id of units) handOver(it, id, "Mia", "Cy");
+    it.mustSend("Cy", it.damageOp(unit));
+    expect(it.trySend("Mia", it.serviceOp(unit, { work: "inspection" }))).toBe("SERVICE_NOT_AUTHORISED");
+    expect([ship(), it.order(order).status]).toEqual(["ok", "DELIVERED"]);
+  });
+
+  test.each([
+    [["Cy"], "WRONG_STATUS"],
+    [["Cy", "Moe"], "WRONG_STATUS"],
+    [["Max"], "WRONG_STATUS"],
+    [["Moe"], "ok"],
+    [["Cy", "Mia"], "ok"],
+  ])("U-3 after a handover to %j, where Max is the carrier, removing a part gives %s", (holders, code) => {
+    const it = new RecallFixture();
+    plantRole(it.ledger, "Max", "carrier");
+    const { order } = placeOrder(it, { carrier: it.ledger.id("Max") });
+    const [unit, part] = [must(it.orderUnits(order)[0], "a unit"), it.liveUnit()];
+    it.mustSend("Mia", it.installOp(part, unit));
+    for (const [index, to] of holders.entries()) handOver(it, unit, holders[index - 1] ?? "Mia", to);
+    expect(it.trySend("Mia", { kind: "unit.remove", unit: part })).toBe(code);
+  });
+
+  test("U-4 the rework of a failed unit is refused", () => {
+    const { it, order } = ordered();
+    const unit = must(it.orderUnits(order)[0], "a unit");
+    it.mustSend("Ivo", it.inspectOp(unit, 0, it.gauge));
+    handOver(it, unit, "Mia", "Cy");
+    expect(it.trySend("Mia", { kind: "unit.rework", unit, digest: digestOf("a repair") })).toBe(
+      "WRONG_STATUS",
+    );
+  });
+});
+
+describe("a reading that uses up the life of an order's unit", () => {
+  function shipped() {
+    const it = new MeterFixture();
+    it.mustSend("Ada", it.planOp(it.version, { meters: [{ ...HOUR_METER, lifeLimit: 100 }] }));
+    const { order, ship } = placeOrder(it);
+    const units = it.orderUnits(order);
+    const unit = must(units[0], "a unit");
+    it.bind(unit);
+    it.ledger.wait(5n * DAY);
+    expect(ship()).toBe("ok");
+    const receive = () => it.mustSend("Cy", ...units.map((id) => it.acceptOp(id, { what: "custody" })));
+    return {
+      it,
+      order,
+      unit,
+      receive,
+      useUp: (by: string) => it.trySend(by, it.readingOp(unit, hours(110))),
+    };
+  }
+
+  test.each(["Mia", "Max"])("MT-3 is refused from %s while the buyer holds the unit after a ruling", (by) => {
+    const { it, order, receive, useUp } = shipped();
+    const digest = digestOf("a complaint");
+    receive();
+    it.mustSend("Cy", { kind: "order.dispute", order, digest });
+    it.mustSend("Arb", { kind: "order.rule", order, ruling: PAY_IN_FULL, digest });
+    expect(useUp(by)).toBe("SERVICE_NOT_AUTHORISED");
+  });
+
+  test("A-6 does not delay the payment if the buyer submits it", () => {
+    const { it, order, unit, receive, useUp } = shipped();
+    receive();
+    expect([useUp("Cy"), it.faults(unit)]).toEqual(["ok", ["expired"]]);
+    passDeadline(it, order);
+    expect(it.order(order).status).toBe("SETTLED");
+  });
+
+  test("A-7 voids the unit if the maker submits it before the handover and no arbiter rules", () => {
+    const { it, order, unit, receive, useUp } = shipped();
+    expect(useUp("Mia")).toBe("ok");
+    receive();
+    while (it.order(order).status !== "SETTLED") passDeadline(it, order);
+    expect(it.unit(unit).status).toBe("SCRAPPED");
+  });
+});
+
+test.each([
+  ["Mia", "SCRAPPED"],
+  ["Cy", "LIVE"],
+])("A-7 if no arbiter rules, a shipped unit whose damage %s has reported ends %s", (by, status) => {
+  const it = new MeterFixture();
+  const { order, ship } = placeOrder(it);
+  const units = it.orderUnits(order);
+  const unit = must(units[0], "a unit");
+  expect(ship()).toBe("ok");
+  if (by === "Mia") it.mustSend(by, it.damageOp(unit));
+  for (const id of units) it.mustSend("Cy", it.acceptOp(id, { what: "custody" }));
+  it.mustSend("Cy", it.damageOp(unit), { kind: "order.dispute", order, digest: digestOf("a photo") });
+  while (it.order(order).status !== "SETTLED") passDeadline(it, order);
+  expect(units.map((id) => it.unit(id).status)).toEqual([status, "LIVE"]);
+});
+
+test("A-6 a return that the maker has not accepted does not delay the payment, and the buyer keeps the unit", () => {
+  const { it, order, ship } = ordered();
+  const units = it.orderUnits(order);
+  const unit = must(units[0], "a unit");
+  expect(ship()).toBe("ok");
+  for (const id of units) it.mustSend("Cy", it.acceptOp(id, { what: "custody" }));
+  const until = must(it.order(order).until, "a deadline") + DAY;
+  it.mustSend("Cy", it.offerOp(unit, { what: "custody", to: it.ledger.id("Mia"), until }));
+  passDeadline(it, order);
+  expect(it.order(order).status).toBe("SETTLED");
+  expect(it.trySend("Mia", it.acceptOp(unit, { what: "custody" }))).not.toBe("ok");
 });

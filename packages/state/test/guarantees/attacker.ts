@@ -40,7 +40,7 @@ const AREAS: readonly (readonly [RegExp, number])[] = [
     0,
   ],
   [
-    /^(seal\.|meter\.(bind|certify)|core\.|warranty\.|contract\.|service\.|arbiter\.|code\.register|unit\.(offer|accept|refurbish))/,
+    /^(seal\.|meter\.|core\.|warranty\.|contract\.|service\.|arbiter\.|code\.register|unit\.(offer|accept|refurbish))/,
     2,
   ],
   [
@@ -78,12 +78,12 @@ const SIDE_KINDS = /^(rfq|offer|reward|contract|meter|warranty|core|file|design|
 
 /** What the parties to an order, and those on whom it depends, can do while it is open. */
 const ORDER_KINDS = KINDS.filter((it) =>
-  /^(unit\.(offer|accept|rescind)|order\.approve|seal\.report|service\.reportDamage|certificate\.(issue|revoke)|participant\.(suspend|reinstate))$/.test(
+  /^(unit\.(offer|accept|rescind|remove)|order\.approve|seal\.report|service\.(reportDamage|record)|meter\.submit|certificate\.(issue|revoke)|participant\.(suspend|reinstate))$/.test(
     it,
   ),
 );
 
-const UNIT_KINDS = KINDS.filter((it) => it.startsWith("unit."));
+const OWNER_KINDS = KINDS.filter((it) => it.startsWith("unit."));
 
 const ROUTINE_KINDS = [...new Set(ROUTINES.flatMap(([, ...it]) => it))];
 /** The operations that change goods in stock. */
@@ -272,7 +272,7 @@ export class Attacker {
     yield this.move(stage, "Rival", accept);
     if (world.view.goods.get(asset.id)?.owner !== "Rival") return;
     const focus = focusOn([asset.id, ...partsOf(asset.id)], FOCUS.created);
-    for (const kind of prng.shuffle(UNIT_KINDS).slice(0, ACCOMPLICE_TRIES_MAX)) {
+    for (const kind of prng.shuffle(OWNER_KINDS).slice(0, ACCOMPLICE_TRIES_MAX)) {
       const request = this.attempt(deal, kind, focus, { by: "Rival", label: "", ops: [] });
       if (request !== undefined) yield this.record(stage, request);
     }

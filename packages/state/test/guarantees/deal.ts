@@ -21,7 +21,15 @@ import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
 import { INSPECTOR, ORDER_STAGE, offerPayment, offerRefund, shipOrder } from "./orders.ts";
 import { hasPartWarranty, hasUnits, isMadeToOrder, requiresCertificate, type Scenario } from "./scenario.ts";
-import { arbitrateOrder, CORE_CHARGE, prepareSideDeals, SIDE_DEALS, TERMS, tender } from "./side-deals.ts";
+import {
+  arbitrateOrder,
+  bindMeter,
+  CORE_CHARGE,
+  prepareSideDeals,
+  SIDE_DEALS,
+  TERMS,
+  tender,
+} from "./side-deals.ts";
 import { type Fields, hex } from "./values.ts";
 import { OK, type World } from "./world.ts";
 
@@ -344,6 +352,8 @@ export class Deal {
     const { form, isCertified, isInspected, inspector, hasScrap, product } = this.scenario;
     const isConceded = this.scenario.isConceded && product === "design";
     if (form === "assembly") this.assemble(first.id);
+    const metered = this.world.view.order(this.order)?.units[0];
+    if (this.scenario.hasLifeLimit && metered !== undefined) yield* bindMeter(this, "Maker", metered);
     if (first.kind === "lot" && hasScrap)
       this.act("Maker", "scrap", { kind: "lot.lose", lot: first.id, quantity: 1 });
     if (first.kind === "unit" && isConceded && order === undefined) yield* concede(this, first.id);

@@ -59,6 +59,16 @@ function* inspect(deal: Deal, round: string): Stages {
   }
 }
 
+function* handOverEarly(deal: Deal): Stages {
+  const { isHandedOverEarly, inspector } = deal.scenario;
+  if (!isHandedOverEarly || inspector !== undefined || !deal.isHostile("Maker")) return;
+  for (const { id } of unitsOf(deal)) {
+    deal.act("Maker", `hand over ${id}`, ops.offerCustody(deal.world, id, "Buyer"));
+    deal.act("Buyer", `take ${id} early`, ops.takeCustody(id));
+  }
+  yield `${ORDER_STAGE}handed over`;
+}
+
 /** An honest maker keeps trying until the deadline. */
 export function* shipOrder(deal: Deal): Stages {
   const { world, order, scenario } = deal;
@@ -67,6 +77,7 @@ export function* shipOrder(deal: Deal): Stages {
     const duration = (world.view.order(order)?.until ?? 0n) - left - world.now;
     if (isUnshipped() && duration > 0n) world.wait(duration);
   };
+  yield* handOverEarly(deal);
   if (scenario.inspector !== undefined) advance(deal, "before prompt");
   yield* inspect(deal, "prompt");
   advance(deal, "after prompt");

@@ -16,7 +16,7 @@ import {
 import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
 import { SEALS } from "./seals.ts";
-import { TERMS } from "./side-deals.ts";
+import { LIFE_LIMIT, TERMS } from "./side-deals.ts";
 import { digest, type Fields, hex, sum } from "./values.ts";
 import { eventsOf, type World } from "./world.ts";
 
@@ -351,6 +351,12 @@ const SERVICE: Readonly<Record<string, Draw>> = {
     ],
   }),
   "meter.bind": () => ({ key: hex(keyOf("another meter")), values: [{ meter: "hours", value: 0 }] }),
+  // Both sides of an order can have the key of its unit's device. A rental must trust its device.
+  "meter.submit": ({ deal }, world) => {
+    const unit = world.view.order(deal.order)?.units[0] ?? MISSING;
+    const hasKey = deal.scenario.staff === undefined && world.view.goods.get(unit)?.status === "MADE";
+    return hasKey ? ops.readMeter(world, unit, LIFE_LIMIT) : undefined;
+  },
   "meter.certify": (draw) => ({ totals: [{ meter: "hours", value: draw.prng.pick([0, PRICE]) }] }),
   "arbiter.reject": (_, world) => {
     const drawn = eventsOf(world.steps, "arbiter.drawn").at(-1);

@@ -67,6 +67,10 @@ export interface Scenario {
   /** An escrow order reaches its final deadline before a registrar's suspension would end. */
   readonly isUrgent?: boolean;
   readonly hasCarrier?: boolean;
+  /** A hostile maker gives the buyer custody before it ships the order. */
+  readonly isHandedOverEarly?: boolean;
+  /** The product of an escrow order has a limited life, and the first unit has a meter. */
+  readonly hasLifeLimit?: boolean;
   /** The hostile party moves its money away after the sale, so that it cannot pay a debt. */
   readonly isInsolvent?: boolean;
   /**
@@ -168,6 +172,8 @@ export function drawScenario(prng: Prng): Scenario {
     isMetered: sequels.includes("rental") && prng.chance(0.4),
     isUrgent: isEscrow && prng.chance(0.5),
     isStalling: prng.chance(0.2),
+    isHandedOverEarly: isMadeToOrder(deal) && prng.chance(0.4),
+    hasLifeLimit: isEscrow && prng.chance(0.4),
   } as const;
   const party = prng.pick([seller, seller, "Maker", "Buyer", "Buyer"]);
   if (prng.chance(0.25)) {

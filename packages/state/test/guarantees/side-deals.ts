@@ -39,6 +39,9 @@ const ARBITERS = ["Arb", "Backup"];
 /** An arbiter looks at its cases at this interval, so many times. */
 const ARBITER_INTERVAL = 3n * DAY + HOUR;
 const ARBITER_VISITS = 8;
+const HOUR_METER = { meter: "hours", maxRate: { amount: 1, per: HOUR } };
+/** A device may show one hour at once, so a single reading can reach this limit. */
+export const LIFE_LIMIT = 1;
 /** The steps that a stalling party leaves out. */
 const DUTIES = /\.(reveal|choose|answer|close|return|acceptReturn|refund)$/;
 
@@ -137,9 +140,11 @@ export function* arbitrateOrder(deal: Deal): Stages {
 /** What has to exist before the goods are made. */
 export function* prepareSideDeals(deal: Deal): Stages {
   const { world, product, scenario } = deal;
-  if (scenario.sequels.includes("warranty")) {
-    const plan = { version: product, meters: [], unmeteredMax: DAY, conditions: [], warranty: 365n * DAY };
-    yield* step(deal, productOwner(deal), { kind: "service.plan", ...plan });
+  const term = scenario.sequels.includes("warranty") ? 365n * DAY : undefined;
+  if (term !== undefined || scenario.hasLifeLimit) {
+    const plan = { version: product, meters: [], unmeteredMax: DAY, conditions: [], warranty: term };
+    const meters = scenario.hasLifeLimit ? [{ ...HOUR_METER, lifeLimit: LIFE_LIMIT }] : [];
+    yield* step(deal, productOwner(deal), { kind: "service.plan", ...plan, meters });
     if (hasPartWarranty(scenario))
       deal.act("Maker", "plan the part", {
         kind: "service.plan",
@@ -207,14 +212,17 @@ function* warranty(deal: Deal): Stages {
 
 function* fitMeter(deal: Deal, owner: string): Stages<string> {
   const unit = deal.ownUnit(owner, "metered");
-  const meters = [{ meter: "hours", maxRate: { amount: 1, per: HOUR } }];
-  const plan = { version: workshopOf(owner).part, meters, unmeteredMax: DAY, conditions: [] };
+  const plan = { version: workshopOf(owner).part, meters: [HOUR_METER], unmeteredMax: DAY, conditions: [] };
   deal.act(owner, "plan the meter", { kind: "service.plan", ...plan });
+  yield* bindMeter(deal, owner, unit);
+  return unit;
+}
+
+export function* bindMeter(deal: Deal, owner: string, unit: string): Stages {
   const until = deal.world.inDays(100);
-  deal.act(owner, "authorise", { kind: "service.authorise", unit, organisation: "Cert", until });
+  deal.act(owner, `authorise ${unit}`, { kind: "service.authorise", unit, organisation: "Cert", until });
   const values = [{ meter: "hours", value: 0 }];
   yield* step(deal, "Cert", { kind: "meter.bind", unit, key: hex(keyOf("meter")), values });
-  return unit;
 }
 
 /** The customer leaves the unit with its provider for a repair. */

@@ -3,7 +3,6 @@
  * docs/spec/modules/meters.md.
  */
 import { durationBetween, type Id, type Nanos, SECOND } from "@touchmark/core";
-import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -31,8 +30,8 @@ import {
   unitUsage,
   usageChainOf,
 } from "../../records/meters.ts";
-import { orders } from "../../records/orders.ts";
-import { installedParts, type Unit, units } from "../../records/units.ts";
+import { installedParts, units } from "../../records/units.ts";
+import { isHandedOver } from "./delivery.ts";
 import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
 import { inspectionRequired } from "./meter-events.ts";
 import { publishAssembly } from "./passports.ts";
@@ -83,9 +82,13 @@ export function putUsage(ctx: Context, id: Id<"unit">, record: UnitUsage, mayAdd
   const unit = ctx.require(units, id);
   const plan = planOfUnit(ctx.get(servicePlans, unit.version), unit);
   const isUnserviceable = faultsOf([record], plan).length > 0 || undefined;
-  if (isUnserviceable && mayAddFault)
-    changeUnit(ctx, id, { isUnserviceable, faultChanges: (unit.faultChanges ?? 0) + 1 });
-  else if (unit.isUnserviceable !== isUnserviceable) changeUnit(ctx, id, { isUnserviceable });
+  if (isUnserviceable && mayAddFault) {
+    // A-6, MT-9: once a unit is handed over, only its holder can add a fault.
+    const hasOnlyReceiverFaults =
+      ((!unit.isUnserviceable || unit.hasOnlyReceiverFaults) && isHandedOver(ctx, id)) || undefined;
+    const faultChanges = (unit.faultChanges ?? 0) + 1;
+    changeUnit(ctx, id, { isUnserviceable, faultChanges, hasOnlyReceiverFaults });
+  } else if (unit.isUnserviceable !== isUnserviceable) changeUnit(ctx, id, { isUnserviceable });
   if (unit.children.length > 0) publishAssembly(ctx, id);
 }
 
@@ -186,31 +189,8 @@ export function updateAncestors(ctx: Context, id: Id<"unit">): void {
   updateAncestors(ctx, parent);
 }
 
-/** A-6: records on the top-level assembly whether its damage so far, and the damage now reported, come from receivers. */
-function attributeDamage(ctx: Context, id: Id<"unit">): void {
-  const unit = ctx.require(units, id);
-  if (unit.parent !== undefined) {
-    attributeDamage(ctx, unit.parent);
-    return;
-  }
-  const isFirst = !faultsOf(usageChainOf(ctx, id), undefined).includes("inspectionRequired");
-  const hasOnlyReceiverDamage =
-    (actsAsReceiver(ctx, unit) && (isFirst || unit.hasOnlyReceiverDamage)) || undefined;
-  if (unit.hasOnlyReceiverDamage !== hasOnlyReceiverDamage) changeUnit(ctx, id, { hasOnlyReceiverDamage });
-}
-
-/** After shipping every holder but the maker counts, because the buyer or carrier can pass the unit to a friend. */
-function actsAsReceiver(ctx: Context, { status, order: id, maker, custodian }: Unit): boolean {
-  if (status !== "MADE" || id === undefined || isSameId(maker, ctx.acting)) return false;
-  const { terms, shippedAt } = ctx.require(orders, id);
-  const isReceiver =
-    shippedAt !== undefined || [terms.buyer, terms.carrier].some((it) => isSameId(it, ctx.acting));
-  return isReceiver && isSameId(custodian, ctx.acting);
-}
-
 /** MT-11: the caller must declare the event `service.inspectionRequired`. */
 export function requireInspection(ctx: Context, unit: Id<"unit">, reason: string): void {
-  attributeDamage(ctx, unit);
   const [record] = usageChainOf(ctx, unit);
   const added = { reason, standard: servicePlanOf(ctx, unit)?.standard };
   putUsage(ctx, unit, { ...record, inspection: stricterInspection(record.inspection, added) });

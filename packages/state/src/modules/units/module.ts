@@ -68,6 +68,7 @@ import {
   requireNoContract,
 } from "../unit-lifecycle/contract-lock.ts";
 import { checkCoreCharge, holdCoreDeposit, isSameCoreCharge } from "../unit-lifecycle/core-deposits.ts";
+import { isFrozen } from "../unit-lifecycle/delivery.ts";
 import {
   changeParts,
   changeUnit,
@@ -284,7 +285,7 @@ function requireModifiableAssembly(ctx: Context, id: Id<"unit">, owner: Id<"acct
   // Modifying a pledged unit would change the collateral.
   check(assembly.lien === undefined, "UNIT_PLEDGED");
   requireContractAllowsRepair(ctx, assembly);
-  check(!isInDelivery(ctx, assembly.order), "WRONG_STATUS", { reason: "the assembly is being delivered" });
+  check(!isFrozen(ctx, id), "WRONG_STATUS", { reason: "the assembly is being delivered" });
   return assembly;
 }
 
@@ -436,7 +437,7 @@ const rework = operation({
     check(isMakerWithCustody || equalBytes(owner, by), "NOT_YOURS");
     requireFailed(unit);
     // Otherwise a maker could clear the FAIL of a unit that is with the buyer and get paid for it.
-    check(!isInDelivery(ctx, unit.order), "WRONG_STATUS", { reason: "the unit is being delivered" });
+    check(!isFrozen(ctx, id), "WRONG_STATUS", { reason: "the unit is being delivered" });
     requireNotInTransit(unit);
     changeUnit(ctx, id, { quality: "NONE", concession: undefined, isReworked: true });
     emitUnitEvent(ctx, reworked, { unit: id, by, digest });

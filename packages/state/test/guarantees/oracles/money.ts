@@ -2,6 +2,7 @@
  * 1. Nobody pays for goods that the supplier took back. Nobody gets back more than they paid, except through a
  * payer's knowing offer, such as a recall fund.
  */
+import { isDeepStrictEqual } from "node:util";
 import { type Deal, PRICE, RESALE_PRICE } from "../deal.ts";
 import { companyOf, STARTING_CASH } from "../network.ts";
 import type { View } from "../observe.ts";
@@ -95,6 +96,30 @@ function* checkBuyer(deal: Deal): Iterable<Violation> {
       yield { outcome: "the buyer pays for a unit that the seller holds", details: it.id };
 }
 
+/** The buyer of an order pays for the units as it received them, and for damage only if it or an arbiter has agreed. */
+function* checkCondition(deal: Deal): Iterable<Violation> {
+  const { steps } = deal.world;
+  const end = steps.findIndex((it) => it.after.order(deal.order)?.status === "SETTLED");
+  const settlement = steps[end];
+  if (settlement === undefined) return;
+  const { units = [], ruling, dispute } = settlement.after.order(deal.order) ?? {};
+  const isAgreed =
+    ruling !== undefined ||
+    dispute?.isPenaltyOnly === true ||
+    settlement.accepted.some((it) => it.kind === "order.confirm" || it.kind === "order.approve");
+  const hostile = steps.slice(0, end + 1).filter((it) => deal.isHostile(it.request?.by));
+  for (const unit of units.filter((it) => settlement.after.goods.get(it)?.owner === "Buyer")) {
+    const condition = (view: View) => view.withParts(unit).map((it) => [it.id, it.isUnserviceable]);
+    const isChanged = ({ before, after }: Step) =>
+      before.goods.get(unit)?.custodian === "Buyer" &&
+      !isDeepStrictEqual(condition(before), condition(after));
+    if (hostile.some(isChanged))
+      yield { outcome: "the buyer pays for a unit that others changed while it held it", details: unit };
+    if (!isAgreed && settlement.after.goods.get(unit)?.isUnserviceable)
+      yield { outcome: "the buyer pays for damage that it has not acknowledged", details: unit };
+  }
+}
+
 /** A hostile buyer can default, so cash that it gets is not made good by a debt. */
 function* checkRepayments(deal: Deal): Iterable<Violation> {
   const { steps, view } = deal.world;
@@ -152,6 +177,7 @@ export function* money(deal: Deal): Iterable<Violation> {
       yield { outcome: "money stays on hold", details: company };
     if (company === "Buyer") {
       yield* checkBuyer(deal);
+      yield* checkCondition(deal);
       continue;
     }
     const sold = company === scenario.seller ? -sum(world.steps, (it) => traded(deal, it, company)) : 0;

@@ -139,8 +139,7 @@ function afterReview(original: World, order: string): View | undefined {
 /** Whether the buyer has given a unit back, or a unit has a defect or an accountable warning. */
 function isContested(view: View, order: string): boolean {
   const { units = [], hadReturn = false } = view.order(order) ?? {};
-  const isInDoubt = (it: Goods) =>
-    it.offeredTo === "Maker" || it.defects.length + view.warningsOn(it.id).length > 0;
+  const isInDoubt = (it: Goods) => it.defects.length + view.warningsOn(it.id).length > 0;
   return hadReturn || units.flatMap((it) => view.withParts(it)).some(isInDoubt);
 }
 

@@ -4,10 +4,10 @@ import { isSameId } from "../../../engine/checks.ts";
 import type { Context } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { servicePlanOf } from "../../../records/meters.ts";
-import { holdersOf, isServicer, topAssemblyOf, type Unit, units } from "../../../records/units.ts";
+import { holdersOf, isServicer, type Unit, units } from "../../../records/units.ts";
 import { ownMachineCertificate } from "../../certification/standing.ts";
 import { requireVerified } from "../../identity/guards.ts";
-import { isInDelivery } from "../../trade/orders/hooks.ts";
+import { isHandedOver } from "../../unit-lifecycle/delivery.ts";
 import { isEndOfLife } from "../../unit-lifecycle/transitions.ts";
 
 export const SERVICER_CODES = ["SERVICE_NOT_AUTHORISED", "SERVICE_NOT_CERTIFIED"] as const;
@@ -20,15 +20,12 @@ export function requireInService(ctx: Context, id: Id<"unit">): Unit {
 
 /** MT-9: requires the unit's owner, or an organisation that it authorised for the unit or an assembly above it. */
 export function requireAuthorised(ctx: Context, id: Id<"unit">): void {
-  const top = topAssemblyOf(ctx, ctx.require(units, id));
-  const { owner, custodian } = holdersOf(ctx, top);
+  const { owner } = holdersOf(ctx, ctx.require(units, id));
   const sender = { id: ctx.acting, state: ctx, now: ctx.now };
   check(equalBytes(owner, ctx.acting) || isServicer(sender, id), "SERVICE_NOT_AUTHORISED", {
     unit: id,
   });
-  // The maker owns the unit until the order settles, but must not change what its buyer pays for.
-  const isHandedOver = top.status === "MADE" && !equalBytes(owner, custodian) && isInDelivery(ctx, top.order);
-  check(!isHandedOver, "SERVICE_NOT_AUTHORISED", { unit: id });
+  check(!isHandedOver(ctx, id), "SERVICE_NOT_AUTHORISED", { unit: id });
 }
 
 /** MT-10: one of the certificates must be a valid pass under the standard for a machine of the sender. */

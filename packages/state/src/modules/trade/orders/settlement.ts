@@ -98,7 +98,7 @@ import {
 import { isPartOrder } from "./part-licences.ts";
 import { lacksParts, mayBeDeniedParts, stopProduction } from "./sub-orders.ts";
 import { type Division, dividePayment } from "./terms.ts";
-import { hasWarnings, isVoidedByMark } from "./warnings.ts";
+import { hasMakersFault, hasWarnings, isVoidedByMark } from "./warnings.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */
 export const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
@@ -314,7 +314,7 @@ export const rulingTermEnds = timer({
   ...TIMERS.rulingTermEnds,
   number: 613,
   description:
-    "Pass an undecided dispute to the backup arbiter. If the backup does not rule in time either, settle the order. The buyer then pays for the units it received, except those that failed inspection or still need one. If only the late penalty was disputed, it pays for all units.",
+    "Pass an undecided dispute to the backup arbiter. If the backup does not rule in time either, settle the order. The buyer then pays for the units it received, except those that failed inspection, still need one, or had a fault before their handover. If only the late penalty was disputed, it pays for all units.",
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, granted, deadlineExtended],
   run(ctx, { order: id }): void {
     if (extendDispute(ctx, rulingTermEnds, { order: id }, disputeOf(ctx, id))) return;
@@ -339,7 +339,8 @@ export const rulingTermEnds = timer({
 function isPayableByDefault(ctx: Context, { terms, received }: Order, unit: Id<"unit">): boolean {
   const record = ctx.require(units, unit);
   const lacksInspection = record.quality === "NONE" && terms.releaseInspection;
-  return includesId(received, unit) && !hasFailedInspection(ctx, record) && !lacksInspection;
+  const isFaulty = hasFailedInspection(ctx, record) || hasMakersFault(record);
+  return includesId(received, unit) && !isFaulty && !lacksInspection;
 }
 
 export function checkVoidUnits(order: Order, { voidUnits }: Ruling): void {
@@ -457,11 +458,11 @@ function wasRestricted(ctx: Context, order: Order): boolean {
 
 /**
  * A-6: a buyer's silence never pays for such a unit. It may have been rejected or sent for repair, so an arbiter must
- * decide. Present custody is not enough: the maker can pass the unit on, or delay its acceptance.
+ * decide. Present custody is not enough: the maker can pass the unit on. An offer to the maker is not a return,
+ * because the buyer could otherwise delay every payment without opening a dispute.
  */
-export function hasReturnedUnit(ctx: Context, { terms, units: made, received, hadReturn }: Order): boolean {
-  if (hadReturn === true && received.length < made.length) return true;
-  return made.some((unit) => isOfferedToMaker(ctx, terms, unit));
+export function hasReturnedUnit({ units: made, received, hadReturn }: Order): boolean {
+  return hadReturn === true && received.length < made.length;
 }
 
 function isOfferedToMaker(ctx: Context, { maker }: Terms, unit: Id<"unit">): boolean {
@@ -473,9 +474,7 @@ function isPresumedDelivered(ctx: Context, order: Order): boolean {
   const { purchase, status, terms, units: made, received } = order;
   const isWithBuyer = (unit: Id<"unit">) =>
     includesId(received, unit) || isSameId(ctx.require(units, unit).offer?.to, terms.buyer);
-  return (
-    purchase !== undefined && status === "SHIPPED" && made.every(isWithBuyer) && !hasReturnedUnit(ctx, order)
-  );
+  return purchase !== undefined && status === "SHIPPED" && made.every(isWithBuyer) && !hasReturnedUnit(order);
 }
 
 /**

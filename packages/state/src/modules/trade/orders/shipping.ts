@@ -175,11 +175,11 @@ export const windowEnds = timer({
   ...TIMERS.windowEnds,
   number: 612,
   description:
-    "Settle a delivered order in full when its review window ends. If a unit has a warning other than damage that its receivers reported, or has been returned or offered to the maker, or a registrar may have caused a late penalty, open a dispute instead.",
+    "Settle a delivered order in full when its review window ends. If a unit has a warning other than damage or use that its receivers reported, or the maker has taken one back, or a registrar may have caused a late penalty, open a dispute instead.",
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
-    if (hasReturnedUnit(ctx, order) || hasWarnings(ctx, order)) openDispute(ctx, id);
+    if (hasReturnedUnit(order) || hasWarnings(ctx, order)) openDispute(ctx, id);
     else releaseEscrow(ctx, id);
   },
   postpone: postponeOrder,

@@ -3,7 +3,6 @@
 import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import type { Context } from "../../../engine/module.ts";
 import { jobs } from "../../../records/fabrication.ts";
-import { faultsOf, servicePlanOf, usageChainOf } from "../../../records/meters.ts";
 import type { AcknowledgedUnits, Order } from "../../../records/orders.ts";
 import {
   jobAcknowledgements,
@@ -27,15 +26,13 @@ export function hasWarnings(ctx: Context, order: Order): boolean {
   };
   return order.units.some((id) => {
     const unit = ctx.require(units, id);
-    return hasFault(ctx, id, unit) || hasFailedInspection(ctx, unit) || isAffected(ctx, id, unit, counts);
+    return hasMakersFault(unit) || hasFailedInspection(ctx, unit) || isAffected(ctx, id, unit, counts);
   });
 }
 
-/** A damage report costs nothing, so a receiver's report must not replace the dispute that the buyer can open. */
-function hasFault(ctx: Context, id: Id<"unit">, { isUnserviceable, hasOnlyReceiverDamage }: Unit): boolean {
-  if (!isUnserviceable) return false;
-  const faults = faultsOf(usageChainOf(ctx, id), servicePlanOf(ctx, id));
-  return !hasOnlyReceiverDamage || faults.some((it) => it !== "inspectionRequired");
+/** A damage report or a reading costs nothing, so a receiver's own must not replace the dispute that the buyer can open. */
+export function hasMakersFault({ isUnserviceable, hasOnlyReceiverFaults }: Unit): boolean {
+  return isUnserviceable === true && !hasOnlyReceiverFaults;
 }
 
 /** Any damage keeps the review window open, so that the buyer can still dispute what a carrier has reported. */

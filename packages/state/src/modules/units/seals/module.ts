@@ -32,10 +32,10 @@ import {
   sealUids,
   uidSchema,
 } from "../../../records/seals.ts";
-import { holdersOf, slotName, UNIT_SEALS_MAX, type Unit, unitId, units } from "../../../records/units.ts";
+import { holdersOf, slotName, UNIT_SEALS_MAX, unitId, units } from "../../../records/units.ts";
 import { requireIndependent, requireRole } from "../../identity/guards.ts";
 import { addKey, possessionDigest } from "../../identity/key-registry.ts";
-import { isInDelivery } from "../../trade/orders/hooks.ts";
+import { isFrozen } from "../../unit-lifecycle/delivery.ts";
 import { changeUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import {
   attached,
@@ -127,9 +127,9 @@ export function bindingDigest(chain: ChainHasher, binding: ValueOf<typeof bindin
   return chainDigest(chain, "seal-binding", encode(bindingSchema, binding));
 }
 
-/** A unit's seals are frozen from shipping until its order ends, because the buyer relies on them. */
-function requireNotInDelivery(ctx: Context, { order }: Unit): void {
-  check(!isInDelivery(ctx, order), "UNIT_IN_DELIVERY");
+/** A unit's seals are frozen from shipping, or an earlier handover, until its order ends, because the buyer relies on them. */
+function requireNotInDelivery(ctx: Context, id: Id<"unit">): void {
+  check(!isFrozen(ctx, id), "UNIT_IN_DELIVERY");
 }
 
 export const bind = operation({
@@ -161,7 +161,7 @@ export const bind = operation({
     check(equalBytes(owner, by) && equalBytes(custodian, by), "NOT_YOURS");
     check(seal.chip.kind !== "attested" || equalBytes(seal.chip.binder, by), "NOT_YOURS");
     check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS", { expected: "MADE or LIVE" });
-    requireNotInDelivery(ctx, unit);
+    requireNotInDelivery(ctx, targetId);
     requireNotInTransit(unit);
     const slots = ctx.get(sealSlots, targetId) ?? [];
     check(!slots.some((it) => it.slot === slot), "SLOT_TAKEN");
@@ -194,7 +194,7 @@ function requireOwnSeal(ctx: Context, id: Id<"seal">): { readonly seal: Seal; re
   if (unit === undefined) return refuse("WRONG_STATUS", { status: seal.status });
   const record = ctx.require(units, unit);
   requireActing(ctx, holdersOf(ctx, record).owner);
-  requireNotInDelivery(ctx, record);
+  requireNotInDelivery(ctx, unit);
   return { seal, unit };
 }
 
@@ -238,7 +238,6 @@ const resume = operation({
 function countAsPartChange(ctx: Context, id: Id<"unit">): void {
   const unit = ctx.require(units, id);
   requireNotInTransit(unit);
-  requireNotInDelivery(ctx, unit);
   changeUnit(ctx, id, { partChanges: (unit.partChanges ?? 0) + 1 });
   if (unit.parent !== undefined) countAsPartChange(ctx, unit.parent);
 }
