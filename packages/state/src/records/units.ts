@@ -436,7 +436,7 @@ export interface Holders {
 }
 
 /** The unit itself, unless it is installed. */
-export function topAssemblyOf(state: StateView, part: Unit): Unit {
+function topAssemblyOf(state: StateView, part: Unit): Unit {
   let root = part;
   while (root.parent !== undefined)
     root = must(state.get(units, root.parent), "the parent of an installed part");
