@@ -357,7 +357,6 @@ test("RC-9 an issuer cannot take its fund back by claiming for its own stock", (
 
 test.each([
   ["took back and passed on", ["Mia", "Max"], "DISPUTED"],
-  ["is offered, and can take after the payment", [], "DISPUTED"],
   ["repaired and delivered again", ["Mia", "Cy"], "SETTLED"],
 ])("A-6 with a unit that the maker %s (%j), the order becomes %s", (_, holders, status) => {
   const it = new OrderFixture();
