@@ -4,7 +4,7 @@
  */
 import { DAY, HOUR, ID_BYTES } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
-import { concede, type Decision, decide, replace } from "./decisions.ts";
+import { concede, type Decision, decide, PURCHASE, replace } from "./decisions.ts";
 import {
   ASSESSOR,
   COMPANIES,
@@ -21,7 +21,15 @@ import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
 import { INSPECTOR, ORDER_STAGE, offerPayment, offerRefund, shipOrder } from "./orders.ts";
 import { hasPartWarranty, hasUnits, isMadeToOrder, requiresCertificate, type Scenario } from "./scenario.ts";
-import { arbitrateOrder, CORE_CHARGE, prepareSideDeals, SIDE_DEALS, TERMS, tender } from "./side-deals.ts";
+import {
+  arbitrateOrder,
+  bindMeter,
+  CORE_CHARGE,
+  prepareSideDeals,
+  SIDE_DEALS,
+  TERMS,
+  tender,
+} from "./side-deals.ts";
 import { type Fields, hex } from "./values.ts";
 import { OK, type World } from "./world.ts";
 
@@ -345,6 +353,8 @@ export class Deal {
     const { form, isCertified, isInspected, inspector, hasScrap, product } = this.scenario;
     const isConceded = this.scenario.isConceded && product === "design";
     if (form === "assembly") this.assemble(first.id);
+    const metered = this.world.view.order(this.order)?.units[0];
+    if (this.scenario.hasLifeLimit && metered !== undefined) yield* bindMeter(this, "Maker", metered);
     if (first.kind === "lot" && hasScrap)
       this.act("Maker", "scrap", { kind: "lot.lose", lot: first.id, quantity: 1 });
     if (first.kind === "unit" && isConceded && order === undefined) yield* concede(this, first.id);
@@ -472,6 +482,9 @@ export class Deal {
       price: { currency, amount: PRICE },
       partChanges,
     }));
+    const [first, ...others] = offers;
+    if (first === undefined) return;
+    if (this.scenario.isDamaged) this.act(seller, "report damage", ops.reportDamage(first.unit));
     for (const { partChanges: _, ...it } of offers)
       this.act(seller, `offer ${it.unit}`, {
         kind: "unit.offer",
@@ -480,7 +493,8 @@ export class Deal {
         until: this.world.inDays(10),
       });
     yield "despatched";
-    for (const it of offers) this.act("Buyer", `accept ${it.unit}`, { kind: "unit.accept", ...it });
+    yield* decide(this, "Buyer", PURCHASE, first.unit, { kind: "unit.accept", ...first });
+    for (const it of others) this.act("Buyer", `accept ${it.unit}`, { kind: "unit.accept", ...it });
   }
 
   private escrowOrder(): Named {
@@ -535,6 +549,7 @@ export class Deal {
     for (const unit of this.world.view.order(order)?.units ?? [])
       this.act("Buyer", `accept ${unit}`, ops.takeCustody(unit));
     yield "delivered";
+    yield `${ORDER_STAGE}in review`;
     yield* offerPayment(this);
     this.review(order);
     yield* arbitrateOrder(this);

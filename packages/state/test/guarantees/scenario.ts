@@ -51,6 +51,8 @@ export interface Scenario {
   readonly isInspected?: boolean;
   /** The first unit of a design has a defect, which the design's owner accepts. */
   readonly isConceded?: boolean;
+  /** The seller reports damage to a unit before it sells the unit directly. */
+  readonly isDamaged?: boolean;
   /** The maker writes off a piece of its batch before any inspection. */
   readonly hasScrap?: boolean;
   /** Set if an escrow order names the laboratory as its inspector. It says when a hostile one finishes. */
@@ -67,6 +69,10 @@ export interface Scenario {
   /** The job for an escrow order expires on the order's due date. */
   readonly hasShortJob?: boolean;
   readonly hasCarrier?: boolean;
+  /** A hostile maker gives the buyer custody before it ships the order. */
+  readonly isHandedOverEarly?: boolean;
+  /** The product of an escrow order has a limited life, and the first unit has a meter. */
+  readonly hasLifeLimit?: boolean;
   /** The hostile party moves its money away after the sale, so that it cannot pay a debt. */
   readonly isInsolvent?: boolean;
   /**
@@ -151,6 +157,7 @@ export function drawScenario(prng: Prng): Scenario {
     product: isMadeToOrder(deal) || prng.chance(0.25) ? "design" : "part",
     hasCarrier,
     inspector: isEscrow && !hasCarrier && prng.chance(0.4) ? prng.pick(PACES) : undefined,
+    isDamaged: deal === "direct sale" && prng.chance(0.6),
     hasScrap: prng.chance(0.25),
     isSentBack: prng.chance(0.5),
     isInsolvent: prng.chance(0.3),
@@ -168,6 +175,8 @@ export function drawScenario(prng: Prng): Scenario {
     isUrgent: isEscrow && prng.chance(0.5),
     hasShortJob: isEscrow && prng.chance(0.5),
     isStalling: prng.chance(0.2),
+    isHandedOverEarly: isMadeToOrder(deal) && prng.chance(0.4),
+    hasLifeLimit: isEscrow && prng.chance(0.4),
   } as const;
   const party = prng.pick([seller, seller, "Maker", "Buyer", "Buyer"]);
   if (prng.chance(0.25)) {

@@ -31,6 +31,7 @@ import {
   usageChainOf,
 } from "../../records/meters.ts";
 import { installedParts, units } from "../../records/units.ts";
+import { isHandedOver } from "./delivery.ts";
 import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
 import { inspectionRequired } from "./meter-events.ts";
 import { publishAssembly } from "./passports.ts";
@@ -66,8 +67,11 @@ export function shiftMeter(entry: MeterUsage, total: number, unmetered: number):
   };
 }
 
-/** Stores the record. Units that have nothing to do with meters get no entry. */
-export function putUsage(ctx: Context, id: Id<"unit">, record: UnitUsage): void {
+/**
+ * Stores the record. Units that have nothing to do with meters get no entry. RC-6: a record does not show a second
+ * fault of the same kind, so every change that may add one ends the earlier acknowledgements.
+ */
+export function putUsage(ctx: Context, id: Id<"unit">, record: UnitUsage, mayAddFault = true): void {
   const { meters, partFaults, device, installedAt, inspection, lastService } = record;
   const isEmpty =
     meters.length + partFaults.length === 0 &&
@@ -78,7 +82,13 @@ export function putUsage(ctx: Context, id: Id<"unit">, record: UnitUsage): void 
   const unit = ctx.require(units, id);
   const plan = planOfUnit(ctx.get(servicePlans, unit.version), unit);
   const isUnserviceable = faultsOf([record], plan).length > 0 || undefined;
-  if (unit.isUnserviceable !== isUnserviceable) changeUnit(ctx, id, { isUnserviceable });
+  if (isUnserviceable && mayAddFault) {
+    // A-6, MT-9: once a unit is handed over, only its holder can add a fault.
+    const hasOnlyReceiverFaults =
+      ((!unit.isUnserviceable || unit.hasOnlyReceiverFaults) && isHandedOver(ctx, id)) || undefined;
+    const faultChanges = (unit.faultChanges ?? 0) + 1;
+    changeUnit(ctx, id, { isUnserviceable, faultChanges, hasOnlyReceiverFaults });
+  } else if (unit.isUnserviceable !== isUnserviceable) changeUnit(ctx, id, { isUnserviceable });
   if (unit.children.length > 0) publishAssembly(ctx, id);
 }
 
@@ -184,7 +194,7 @@ export function requireInspection(ctx: Context, unit: Id<"unit">, reason: string
   const [record] = usageChainOf(ctx, unit);
   const added = { reason, standard: servicePlanOf(ctx, unit)?.standard };
   putUsage(ctx, unit, { ...record, inspection: stricterInspection(record.inspection, added) });
-  if (record.inspection === undefined) updateAncestors(ctx, unit);
+  updateAncestors(ctx, unit);
   emitUnitEvent(ctx, inspectionRequired, { unit, reason });
 }
 

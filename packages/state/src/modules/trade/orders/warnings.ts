@@ -11,7 +11,7 @@ import {
   recalls,
   subjectsOfUnit,
 } from "../../../records/recalls.ts";
-import { installedParts, unitEvents, units } from "../../../records/units.ts";
+import { installedParts, type Unit, unitEvents, units } from "../../../records/units.ts";
 import { isImpartial } from "../../identity/guards.ts";
 import { hasFailedInspection, isAffected, requireAcknowledged } from "../../unit-lifecycle/unit-warnings.ts";
 import { isMarked, isRepaired, marksOf } from "../../warnings/marks.ts";
@@ -25,11 +25,19 @@ export function hasWarnings(ctx: Context, order: Order): boolean {
     return cause !== "seal" || openedAt <= shippedAt || ctx.get(qualitySources, recall)?.seal === undefined;
   };
   return order.units.some((id) => {
-    const unit = ctx.get(units, id);
-    return (
-      unit?.isUnserviceable === true || hasFailedInspection(ctx, unit) || isAffected(ctx, id, unit, counts)
-    );
+    const unit = ctx.require(units, id);
+    return hasMakersFault(unit) || hasFailedInspection(ctx, unit) || isAffected(ctx, id, unit, counts);
   });
+}
+
+/** A damage report or a reading costs nothing, so a receiver's own must not replace the dispute that the buyer can open. */
+export function hasMakersFault({ isUnserviceable, hasOnlyReceiverFaults }: Unit): boolean {
+  return isUnserviceable === true && !hasOnlyReceiverFaults;
+}
+
+/** Any damage keeps the review window open, so that the buyer can still dispute what a carrier has reported. */
+export function needsReview(ctx: Context, order: Order): boolean {
+  return order.units.some((id) => ctx.require(units, id).isUnserviceable) || hasWarnings(ctx, order);
 }
 
 /** Refuses unless the list has the current number of each of these units that has a warning. */
