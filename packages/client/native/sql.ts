@@ -13,7 +13,9 @@ export interface Sql {
 
 /** PostgreSQL rejects U+0000, which ledger strings may contain, and lone surrogates. One would stop the index. */
 export function storable(text: string): string {
-  return text.toWellFormed().replaceAll("\0", "\ufffd");
+  const wellFormed = text.toWellFormed();
+  // The index passes every string through here, and `replaceAll` is slow even without a match.
+  return wellFormed.includes("\0") ? wellFormed.replaceAll("\0", "\ufffd") : wellFormed;
 }
 
 export function toParameter(value: SqlValue): string | bigint | Uint8Array | null {

@@ -7,20 +7,21 @@ const ENTRY_OVERHEAD_BYTES = 1_024;
 
 /** Reads and decodes each entry once. It misses later changes, so use it for one group of blocks only. */
 export function cachedView(state: StateView): StateView {
-  const values = new Map<string, unknown>();
+  const spaces = new Map<number, Map<string, unknown>>();
   let bytes = 0;
   return {
     get<K, V>(space: Keyspace<K, V>, key: K) {
-      const name = `${space.number} ${bytesToKey(key instanceof Uint8Array ? key : encode(space.key, key))}`;
-      // biome-ignore lint/nursery/noUnsafeTypeAssertion: the name includes the keyspace, which determines the type.
-      if (values.has(name)) return values.get(name) as V | undefined;
       if (bytes > CACHE_BYTES_MAX) {
-        values.clear();
+        spaces.clear();
         bytes = 0;
       }
+      const values = spaces.get(space.number) ?? new Map<string, unknown>();
+      const name = bytesToKey(key instanceof Uint8Array ? key : encode(space.key, key));
+      // biome-ignore lint/nursery/noUnsafeTypeAssertion: each map has one keyspace, which determines the type.
+      if (values.has(name)) return values.get(name) as V | undefined;
       const value = state.get(space, key);
       bytes += ENTRY_OVERHEAD_BYTES + (value === undefined ? 0 : space.value.maxBytes);
-      values.set(name, value);
+      spaces.set(space.number, values.set(name, value));
       return value;
     },
   };

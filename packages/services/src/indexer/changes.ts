@@ -1,26 +1,19 @@
 /** Collects the events and the changed records of a group of blocks, and writes their rows. */
-import { bytesToKey, type Height, idToText, toId } from "@touchmark/core";
+import { type Height, toId } from "@touchmark/core";
 import { idsIn } from "@touchmark/node/execution/block-records";
 import { type EventName, type Named, type Receipt, registry, type StateView } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
 import { refreshDesigns } from "./catalogue/catalogue.ts";
-import {
-  type CompactRow,
-  categoryOf,
-  eventRow,
-  insertEvents,
-  replaceParties,
-  Strings,
-} from "./compact-rows.ts";
-import { type Condition, insert, numberIn, queryEach, type Sql, textIn } from "./database.ts";
+import { type CompactRow, eventRow, insertEvents, Strings } from "./compact-rows.ts";
+import { type Condition, insert, queryEach, type Sql, textIn } from "./database.ts";
 import { combineRules, type ReceiptRule, timeOfReceipt } from "./event-rule.ts";
 import { historyRows, type NamedId } from "./history.ts";
-import { indexedEntities, storedId } from "./ids.ts";
-import { addMetadataTitles, replaceEntries, writePartTitles } from "./lists/entries.ts";
+import { idText, indexedEntities, storedId } from "./ids.ts";
+import { addMetadataTitles, writePartTitles } from "./lists/entries.ts";
 import { type NewRow, type Reference, toMilliseconds } from "./row-rule.ts";
-import { type RecordRows, rowsOf } from "./rows.ts";
+import { rowsOf } from "./rows.ts";
 import { TABLES } from "./schema.ts";
-import { nameKey } from "./terms.ts";
+import { type FoundRecord, writeRecords } from "./record-writer.ts";
 
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
 const COUNTED_ONLY: EventName = "pay.transferred";
@@ -28,13 +21,6 @@ const COUNTED_ONLY: EventName = "pay.transferred";
 const PUBLIC_EVENTS = new Set<string>(
   registry.events.filter((it) => it.visibility === "public").map((it) => it.name),
 );
-
-/** A record found by a scan has height 0, until an event names it. */
-const KEEP_FIRST_EVENT = `ON CONFLICT (id) DO UPDATE SET
-  status = excluded.status, name = excluded.name, name_key = excluded.name_key, version = excluded.version,
-  first_position = CASE records.first_height WHEN 0 THEN excluded.first_position ELSE records.first_position END,
-  first_height = CASE records.first_height WHEN 0 THEN excluded.first_height ELSE records.first_height END
-  RETURNING id, first_height, first_position`;
 
 const dependantsOf = combineRules(DOMAINS.map((it) => it.dependants ?? {}));
 
@@ -69,12 +55,10 @@ export class Changes {
 
   /** Marks a record as changed, and returns its id as text. The first mention with a height determines its age. */
   mention({ kind, id }: Reference, height = 0, position = 0): string {
-    // An event can carry an unchecked id, which must not hide a record of another kind with the same bytes.
-    const key = `${kind} ${bytesToKey(id)}`;
-    const known = this.mentions.get(key);
-    if (known !== undefined && (known.height > 0 || height === 0)) return known.text;
-    const text = idToText(kind, toId(kind, id));
-    if (indexedEntities().has(kind)) this.mentions.set(key, { kind, id, text, height, position });
+    const text = idText(kind, toId(kind, id));
+    const known = this.mentions.get(text);
+    const isFirst = known === undefined || (known.height === 0 && height > 0);
+    if (isFirst && indexedEntities().has(kind)) this.mentions.set(text, { kind, id, text, height, position });
     return text;
   }
 
@@ -114,25 +98,10 @@ export class Changes {
         const kind = textIn(row, "kind");
         this.mention({ kind, id: storedId(kind, textIn(row, "id")) });
       }
-    const { found, removed } = this.readRecords(state);
-    await queryEach(sql, "DELETE FROM records WHERE id IN (?)", removed);
-    const written = await insert(sql, "records", found.map(recordRow), KEEP_FIRST_EVENT);
-    const firstHeights = new Map(written.map((it) => [textIn(it, "id"), numberIn(it, "first_height")]));
-    const parties = found.flatMap((it) => partyRows(it, firstHeights.get(it.text)));
-    const changed = [...removed, ...firstHeights.keys()];
-    await replaceParties(strings, changed, parties);
-    for (const { name: table, recordColumn, adjustTotals } of TABLES) {
-      if (recordColumn === undefined) continue;
-      const owners = found.filter((it) => table in it.details);
-      const stale = [...removed, ...owners.map((it) => it.text)];
-      await adjustTotals?.(sql, stale, -1);
-      await queryEach(sql, `DELETE FROM ${table} WHERE ${recordColumn} IN (?)`, stale);
-      const rows = owners.flatMap((it) => it.details[table] ?? []);
-      await insert(sql, table, rows, "ON CONFLICT DO NOTHING");
-      await adjustTotals?.(sql, stale, 1);
-    }
+    const { found, missing } = this.readRecords(state);
+    await writeRecords(strings, state, found, missing);
     const metadata = found
-      .flatMap(({ details }) => details["versions"] ?? [])
+      .flatMap((it) => it.rows.details["versions"] ?? [])
       .flatMap((it) => [it["meta_digest"], it["process_digest"]])
       .filter((digest) => digest !== undefined)
       .map((digest) => ({ digest, status: "missing", attempts: 0, retry_at: 0 }));
@@ -149,13 +118,6 @@ export class Changes {
     await writePartTitles(strings, versions);
     const ids = versions.map((it) => it.text);
     await addMetadataTitles(strings, "id", ids);
-    await replaceEntries(
-      strings,
-      state,
-      changed,
-      found,
-      new Map(written.map((it) => [textIn(it, "id"), it])),
-    );
     await refreshDesigns(
       sql,
       state,
@@ -180,43 +142,15 @@ export class Changes {
 
   private readRecords(state: StateView) {
     const found: FoundRecord[] = [];
-    const removed: string[] = [];
+    const missing: string[] = [];
     // The iteration also visits the related records that it adds.
     for (const mention of this.mentions.values()) {
       const { kind, id, text, height, position } = mention;
       const rows = rowsOf(state, mention, text);
-      if (rows === undefined) removed.push(text);
-      else found.push({ kind, id, text, height, position, ...rows });
+      if (rows === undefined) missing.push(text);
+      else found.push({ kind, id, text, height, position, rows });
       for (const it of rows?.related ?? []) this.mention(it);
     }
-    return { found, removed };
+    return { found, missing };
   }
-}
-
-type FoundRecord = Mention & RecordRows;
-
-function recordRow({ text, kind, status, name, version, height, position }: FoundRecord): NewRow {
-  return {
-    id: text,
-    kind,
-    status,
-    name,
-    name_key: name && nameKey(name),
-    version,
-    first_height: height,
-    first_position: position,
-  };
-}
-
-function partyRows(
-  { text, kind, status, parties }: FoundRecord,
-  firstHeight: number | undefined,
-): readonly CompactRow[] {
-  return parties.map(({ participant, role }) => ({
-    participant,
-    role,
-    record: text,
-    category: categoryOf(kind, role, status),
-    first_height: firstHeight,
-  }));
 }

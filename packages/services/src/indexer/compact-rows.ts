@@ -18,7 +18,6 @@ export type CompactRow = Record<string, SqlValue>;
 export class Strings {
   readonly sql: Sql;
   private readonly numbers = new Map<SqlValue, number>();
-  private firstAdded = Number.POSITIVE_INFINITY;
 
   constructor(sql: Sql) {
     this.sql = sql;
@@ -37,16 +36,14 @@ export class Strings {
       const added = missing.map((value, at) => ({ number: first + at, value }));
       await insert(sql, "strings", added);
       for (const { number, value } of added) numbers.set(value, number);
-      this.firstAdded = Math.min(this.firstAdded, first);
     }
     for (const column of columns) for (const row of rows) row[column] = numbers.get(row[column]);
   }
 
-  /** Deletes the rows that earlier writes stored for these records. A new string has none. */
-  async deleteRecords(table: string, records: readonly string[]): Promise<void> {
-    await this.load(records);
-    const stale = records.flatMap((it) => this.numbers.get(it) ?? []).filter((it) => it < this.firstAdded);
-    await queryEach(this.sql, `DELETE FROM ${table} WHERE record IN (?)`, stale);
+  /** The numbers of those values that have one. */
+  async find(values: readonly string[]): Promise<readonly number[]> {
+    await this.load(values);
+    return values.flatMap((it) => this.numbers.get(it) ?? []);
   }
 
   /** Returns the values that have no number. */
@@ -114,12 +111,7 @@ export function categoryOf(kind: string, role: string, status = ""): string {
   return `${kind} ${role} ${status}`;
 }
 
-export async function replaceParties(
-  strings: Strings,
-  records: readonly string[],
-  rows: readonly CompactRow[],
-): Promise<void> {
-  await strings.deleteRecords("party_rows", records);
+export async function insertParties(strings: Strings, rows: readonly CompactRow[]): Promise<void> {
   await strings.number(rows, ["record", "participant", "role", "category"]);
   await insert(strings.sql, "party_rows", rows, "ON CONFLICT DO NOTHING");
 }

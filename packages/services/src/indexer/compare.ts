@@ -35,6 +35,9 @@ export const UNUSABLE = "it is incomplete, or its position does not match the le
 const PAGE_ROWS = 5_000;
 /** These columns only order lists. They depend on when a node indexed a record, so two correct indexes can differ. */
 const ORDER_COLUMNS = ["records.first_height", "records.first_position", "designs.number"];
+/** No query reads these columns. A wrong value only makes the indexer write the record's rows again. */
+const DIGEST_COLUMNS = ["records.listing_digest", "records.details_digest"];
+const IGNORED_COLUMNS = [...ORDER_COLUMNS, ...DIGEST_COLUMNS];
 
 /** Part of an index. Its first column must be cheap to search by range. */
 interface Selection {
@@ -156,7 +159,7 @@ function selections({ first }: IndexedChain): readonly Selection[] {
     .filter((it) => !(isPruned && it.name === "event_counts"))
     .map((declared): Selection => {
       const { name: table, isHistory } = declared;
-      const columns = columnsOf(declared).filter((it) => !ORDER_COLUMNS.includes(`${table}.${it}`));
+      const columns = columnsOf(declared).filter((it) => !IGNORED_COLUMNS.includes(`${table}.${it}`));
       if (!isHistory) return { table, columns, conditions: [] };
       const from = isPruned && table === "movement_blocks" ? lastHeightOfSet(first) + 1 : first;
       const others = columns.filter((it) => it !== "height");

@@ -51,14 +51,20 @@ function* chunksOf<T>(items: readonly T[], size = ROWS_PER_STATEMENT): Iterable<
 type Statement = readonly [text: string, parameters: readonly SqlValue[]];
 type NewRows = readonly Readonly<Record<string, SqlValue>>[];
 
+function valuesOf(rows: NewRows, columns: readonly string[]): readonly SqlValue[] {
+  const values: SqlValue[] = [];
+  for (const row of rows) for (const it of columns) values.push(row[it]);
+  return values;
+}
+
 /** A failure discards the whole transaction. With OR FAIL, SQLite keeps no journal to undo one statement. */
 function* sqliteInserts(table: string, columns: readonly string[], rows: NewRows): Iterable<Statement> {
   const [start, values] = [`INSERT OR FAIL INTO ${table} (${columns.join(", ")})`, `(${marks(columns)})`];
-  for (const chunk of chunksOf(rows, SQLITE_ROWS_PER_INSERT)) {
-    const parameters: SqlValue[] = [];
-    for (const row of chunk) for (const it of columns) parameters.push(row[it]);
-    yield [`${start} VALUES ${chunk.map(() => values).join(", ")}`, parameters];
-  }
+  const many = `${start} VALUES ${new Array(SQLITE_ROWS_PER_INSERT).fill(values).join(", ")}`;
+  // A statement for each size of the last chunk would overflow the cache of prepared statements.
+  for (const chunk of chunksOf(rows, SQLITE_ROWS_PER_INSERT))
+    if (chunk.length === SQLITE_ROWS_PER_INSERT) yield [many, valuesOf(chunk, columns)];
+    else for (const row of chunk) yield [`${start} VALUES ${values}`, valuesOf([row], columns)];
 }
 
 /** It takes the value from `this`, because `JSON.stringify` has already converted a `Buffer`. */
@@ -77,11 +83,25 @@ function* postgresInserts(table: string, columns: readonly string[], rows: NewRo
 
 /** Inserts rows that all have the same columns. Returns the rows of a RETURNING clause in `suffix`. */
 export async function insert(sql: Sql, table: string, rows: NewRows, suffix = ""): Promise<readonly Row[]> {
+  if (rows.length === 0) return [];
   const returned: Row[] = [];
   const insertsOf = sql.dialect === "sqlite" ? sqliteInserts : postgresInserts;
   for (const [statement, parameters] of insertsOf(table, Object.keys(rows[0] ?? {}), rows))
     returned.push(...(await sql.query(`${statement} ${suffix}`, parameters)));
   return returned;
+}
+
+/** Sets the other columns of the stored rows that have the same `id`. The rows must all have the same columns. */
+export async function update(sql: Sql, table: string, rows: NewRows): Promise<void> {
+  const columns = Object.keys(rows[0] ?? {}).filter((it) => it !== "id");
+  if (sql.dialect === "sqlite") {
+    const statement = `UPDATE OR FAIL ${table} SET (${columns.join(", ")}) = (${marks(columns)}) WHERE id = ?`;
+    for (const row of rows) await sql.query(statement, valuesOf([row], [...columns, "id"]));
+    return;
+  }
+  const statement = `UPDATE ${table} SET ${columns.map((it) => `${it} = given.${it}`).join(", ")}
+    FROM json_populate_recordset(NULL::${table}, ?) given WHERE ${table}.id = given.id`;
+  for (const chunk of chunksOf(rows)) await sql.query(statement, [JSON.stringify(chunk, toJsonValue)]);
 }
 
 /** Runs a statement whose only parameter is the list in `IN (?)`, for a list of any length. */

@@ -12,25 +12,33 @@ export const indexedEntities: () => ReadonlyMap<IdKind, IndexedEntity> = derived
     ),
 );
 
-const CACHED_TEXTS_MAX = 8_192;
+/** For each kind of id. */
+const CACHED_TEXTS_MAX = 4_096;
+const cachedTexts = new Map<IdKind, Map<string, string>>();
 
-/** Most rows name the same few accounts and versions, and the checksum is slow to compute. */
-function cachedText<Kind extends IdKind>(kind: Kind): (id: Id<Kind>) => string {
-  const texts = new Map<string, string>();
-  return (id) => {
-    const key = bytesToKey(id);
-    let text = texts.get(key);
-    if (text === undefined) {
-      if (texts.size === CACHED_TEXTS_MAX) texts.clear();
-      text = idToText(kind, id);
-      texts.set(key, text);
-    }
-    return text;
-  };
+/** Like `idToText`. Events and rows repeat the same ids, and the checksum is slow to compute. */
+export function idText<Kind extends IdKind>(kind: Kind, id: Id<Kind>): string {
+  let texts = cachedTexts.get(kind);
+  if (texts === undefined || texts.size === CACHED_TEXTS_MAX) {
+    texts = new Map();
+    cachedTexts.set(kind, texts);
+  }
+  const key = bytesToKey(id);
+  let text = texts.get(key);
+  if (text === undefined) {
+    text = idToText(kind, id);
+    texts.set(key, text);
+  }
+  return text;
 }
 
-export const accountText = cachedText("acct");
-export const versionText = cachedText("vers");
+export function accountText(id: Id<"acct">): string {
+  return idText("acct", id);
+}
+
+export function versionText(id: Id<"vers">): string {
+  return idText("vers", id);
+}
 
 /** Parses an id that the indexer wrote. */
 export function storedId<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {

@@ -1,10 +1,10 @@
 /** The rows that the index holds for a record. They depend only on the ledger state. */
 
-import { assert, idToText, must, type Shape, toId } from "@touchmark/core";
+import { assert, must, type Shape, toId } from "@touchmark/core";
 import { fieldsWithIds, idsIn } from "@touchmark/node/execution/block-records";
 import { holds, type Participant, type StateView } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
-import { accountText, indexedEntities } from "./ids.ts";
+import { accountText, idText, indexedEntities, versionText, } from "./ids.ts";
 import {
   type Details,
   type NewRow,
@@ -51,7 +51,7 @@ function holdRows(state: StateView, record: string, held: NonNullable<Specifics[
   return Object.entries(held).flatMap(([purpose, id]) => {
     const hold = id && state.get(holds, id);
     return id && hold
-      ? [{ record, purpose, hold: idToText("hold", id), payer: accountText(hold.payer) }]
+      ? [{ record, purpose, hold: idText("hold", id), payer: accountText(hold.payer) }]
       : [];
   });
 }
@@ -91,7 +91,7 @@ export function rowsOf(state: StateView, { kind, id }: Reference, text: string):
     listing: { name, version, status, ...specifics.listing },
     status,
     name,
-    version: version && idToText("vers", version),
+    version: version && versionText(version),
     details: { ...details, ...(held && { holds: holdRows(state, text, held) }) },
     parties,
     related,

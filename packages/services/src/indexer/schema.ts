@@ -6,7 +6,7 @@ import type { Dialect, Sql } from "./database.ts";
 import type { Table } from "./table.ts";
 
 /** Increase this with any change to a table or its contents, also in a domain. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 25;
+export const SCHEMA_VERSION = 26;
 
 const SHARED_TABLES: readonly Table[] = [
   {
@@ -28,7 +28,7 @@ const SHARED_TABLES: readonly Table[] = [
   {
     name: "records",
     columns: `id TEXT PRIMARY KEY, kind TEXT NOT NULL, status TEXT, name TEXT, name_key TEXT, version TEXT,
-      first_height INTEGER NOT NULL, first_position INTEGER NOT NULL`,
+      first_height INTEGER NOT NULL, first_position INTEGER NOT NULL, listing_digest TEXT, details_digest TEXT`,
     indexes: {
       records_by_status: "(kind, status, first_height)",
       records_by_name: "(name_key, kind, first_height) WHERE name_key IS NOT NULL",

@@ -9,7 +9,7 @@ import { Viewer } from "../../src/access/viewer.ts";
 import { currentIndex } from "../../src/api/index-access.ts";
 import { recallEntries } from "../../src/domains/recalls/inbox.ts";
 import { findDiversions, findProgress } from "../../src/domains/recalls/reports.ts";
-import { categoryOf, replaceParties, Strings } from "../../src/indexer/compact-rows.ts";
+import { categoryOf, insertParties, Strings } from "../../src/indexer/compact-rows.ts";
 import { findTotals } from "../../src/indexer/dashboards/totals.ts";
 import { insert, type Sql } from "../../src/indexer/database.ts";
 import { indexedEntities } from "../../src/indexer/ids.ts";
@@ -69,7 +69,7 @@ async function openIndex({ count = 2_500, rowsExaminedMax = 100_000 } = {}) {
     participant: i > 0 ? owner : other,
     first_height: i,
   }));
-  await replaceParties(new Strings(writer), [], parties);
+  await insertParties(new Strings(writer), parties);
   await writer.query("COMMIT");
   const index = { ...limitedReader, reach: () => Promise.resolve("ready" as const) };
   const sql = await currentIndex({ index, finality: { finalHeight: 0 }, link: { log: () => undefined } });

@@ -1,6 +1,6 @@
-import { type Id, idToText } from "@touchmark/core";
+import { type Id } from "@touchmark/core";
 import { isPurchaseOpen, type Order, orders, purchaseOrders } from "@touchmark/state";
-import { accountText } from "../../indexer/ids.ts";
+import { accountText, versionText, } from "../../indexer/ids.ts";
 import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
 export function awaitsDelivery({ status }: Order): boolean {
@@ -13,7 +13,7 @@ function orderedParts(
   versions: readonly Id<"vers">[],
 ) {
   const companies = new Set(parties.flatMap((it) => (it ? [accountText(it)] : [])));
-  const parts = [...new Set(versions.map((it) => idToText("vers", it)))];
+  const parts = [...new Set(versions.map((it) => versionText(it)))];
   return {
     details: {
       ordered_parts: [...companies].flatMap((company) => parts.map((part) => ({ record, company, part }))),

@@ -1,4 +1,4 @@
-import { type Id, idToText } from "@touchmark/core";
+import { type Id } from "@touchmark/core";
 import {
   batchDetails,
   batches,
@@ -14,7 +14,7 @@ import {
 } from "@touchmark/state";
 import type { Activity } from "../../indexer/dashboards/activity.ts";
 import { type EventRules, eventRows } from "../../indexer/event-rule.ts";
-import { accountText } from "../../indexer/ids.ts";
+import { accountText, idText, versionText, } from "../../indexer/ids.ts";
 
 /** The units of a test job are always scrapped, so they are not output. */
 function output(state: StateView, id: Id<"job">, made: number, scrapped: number): readonly Activity[] {
@@ -45,7 +45,7 @@ function* unitVerdict(event: EventOf<"job.inspected">, state: StateView): Iterab
   const [unit, job] = [state.get(units, event.unit), state.get(jobs, event.job)];
   if (unit === undefined || job === undefined) return;
   if (event.verdict === "PASS") return yield { company: job.maker, metric: "passed" };
-  const common = { company: job.maker, record: idToText("unit", event.unit) };
+  const common = { company: job.maker, record: idText("unit", event.unit) };
   yield {
     ...common,
     metric: "failed",
@@ -61,7 +61,7 @@ function* batchVerdict(
   state: StateView,
 ): Iterable<Activity> {
   if (verdict === "PASS") return yield { company: maker, metric: "passed" };
-  const common = { company: maker, record: idToText("lot", id) };
+  const common = { company: maker, record: idText("lot", id) };
   yield { ...common, metric: "failed", note: sample && `${sample.defective} of ${sample.size} defective` };
   const [lot, batch] = [state.get(lots, id), state.get(batches, id)];
   if (lot !== undefined && batch !== undefined && batch.origin !== "imported")
@@ -86,7 +86,7 @@ export function delivery(
   partner: Id<"acct">,
 ): Activity {
   const unit = state.get(lots, id)?.unit ?? "";
-  return { company, metric: "delivered", amount, unit, record: idToText("lot", id), partner };
+  return { company, metric: "delivered", amount, unit, record: idText("lot", id), partner };
 }
 
 export const PRODUCTION_ACTIVITY: EventRules<Activity> = {
@@ -100,12 +100,12 @@ export const PRODUCTION_ACTIVITY: EventRules<Activity> = {
 function inspectionOf(event: Named, state: StateView) {
   if (isEvent(event, "job.inspected") && event.values.length > 0) {
     const job = state.get(jobs, event.job);
-    return job && { of: job, record: idToText("unit", event.unit), results: event.values };
+    return job && { of: job, record: idText("unit", event.unit), results: event.values };
   }
   if (!isEvent(event, "batch.inspected") || event.sample === undefined) return undefined;
   const [batch, { size, defective, acceptanceNumber }] = [state.get(batches, event.lot), event.sample];
   return (
-    batch && { of: batch, record: idToText("lot", event.lot), results: [size, defective, acceptanceNumber] }
+    batch && { of: batch, record: idText("lot", event.lot), results: [size, defective, acceptanceNumber] }
   );
 }
 
@@ -113,6 +113,6 @@ export const inspectionRows = eventRows(["job.inspected", "batch.inspected"], (e
   const inspection = inspectionOf(event, state);
   if (inspection === undefined) return [];
   const { of, record, results } = inspection;
-  const product = { maker: accountText(of.maker), version: idToText("vers", of.version) };
+  const product = { maker: accountText(of.maker), version: versionText(of.version) };
   return [{ ...at, ...product, record, results: results.join() }];
 });

@@ -3,10 +3,10 @@
  * that reads only a company's own rows ends at its direct suppliers and customers.
  */
 import type { TraceEdge } from "@touchmark/api";
-import { type Id, idToText, must } from "@touchmark/core";
+import { type Id, must } from "@touchmark/core";
 import { isEvent, type Named, type Positions, type Receipt } from "@touchmark/state";
 import type { ReceiptContext } from "../../indexer/event-rule.ts";
-import { accountText } from "../../indexer/ids.ts";
+import { accountText, idText, } from "../../indexer/ids.ts";
 import type { NewRow } from "../../indexer/row-rule.ts";
 
 interface Flow {
@@ -21,8 +21,8 @@ interface Flow {
 
 const GOODS_EVENT = /^(?:lot|batch|unit|shipment)\./;
 
-const lotText = (id: Id<"lot">) => idToText("lot", id);
-const unitText = (id: Id<"unit">) => idToText("unit", id);
+const lotText = (id: Id<"lot">) => idText("lot", id);
+const unitText = (id: Id<"unit">) => idText("unit", id);
 
 function sale(goods: string, quantity: number, from: Id<"acct">, to: Id<"acct">): readonly Flow[] {
   return [
@@ -47,7 +47,7 @@ function tradeFlows(event: Named, { shipped }: Relations): readonly Flow[] {
     return sale(unitText(event.unit), 1, event.from, event.to);
   if (!isEvent(event, "shipment.itemDespatched", "shipment.itemReceived")) return [];
   const { sender, receiver, goods } = event;
-  const shipment = idToText("ship", event.shipment);
+  const shipment = idText("ship", event.shipment);
   const sent = goods.kind === "lot" ? lotText(goods.id) : unitText(goods.id);
   const outgoing = { company: sender, partner: receiver, target: shipment };
   if (event.kind === "shipment.itemDespatched")
@@ -78,13 +78,13 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
     return { kind: "merged", company, source: lotText(event.lot), target, quantity: event.quantity };
   }
   if (isEvent(event, "unit.made") && !converted.has(unitText(event.unit))) {
-    const source = idToText("job", event.job);
+    const source = idText("job", event.job);
     return { kind: "made", company: event.maker, source, target: unitText(event.unit), quantity: 1 };
   }
   if (isEvent(event, "batch.made")) {
     const batch = { company: event.maker, target: lotText(event.lot), quantity: event.quantity };
     if (event.origin === "imported") return { ...batch, kind: "imported" };
-    return { ...batch, kind: "made", source: event.job && idToText("job", event.job) };
+    return { ...batch, kind: "made", source: event.job && idText("job", event.job) };
   }
   if (isEvent(event, "unit.installed"))
     return {
@@ -114,7 +114,7 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
   if (event.kind === "lot.restored")
     return { ...portion, kind: event.wasLost ? "recovered" : "restored", target: lotText(event.into) };
   if (event.kind === "lot.lost") return { ...portion, kind: "lost" };
-  return { ...portion, kind: "consumed", target: idToText("job", event.job) };
+  return { ...portion, kind: "consumed", target: idText("job", event.job) };
 }
 
 /** Serialised goods have one row for each range of pieces. */

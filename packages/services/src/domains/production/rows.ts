@@ -1,4 +1,4 @@
-import { type Id, idToText } from "@touchmark/core";
+import { type Id } from "@touchmark/core";
 import {
   batches,
   isEvent,
@@ -15,7 +15,7 @@ import {
   type StateView,
 } from "@touchmark/state";
 import { eventRows } from "../../indexer/event-rule.ts";
-import { accountText } from "../../indexer/ids.ts";
+import { accountText, idText, versionText, } from "../../indexer/ids.ts";
 import { type Listing, orderParties, type RowRule, rowRule } from "../../indexer/row-rule.ts";
 import { nameKey } from "../../indexer/terms.ts";
 import { batchKeyOf, isEntry } from "./batch-lots.ts";
@@ -29,7 +29,7 @@ export function lotName(state: StateView, lot: Lot): string {
 function stockRows(state: StateView, id: Id<"lot">, text: string, lot: Lot) {
   const { owner, status } = lot;
   const row = { id: text, owner: accountText(owner), batch_key: batchKeyOf(state, owner, id) };
-  const version = lot.version && idToText("vers", lot.version);
+  const version = lot.version && versionText(lot.version);
   const isEmpty = status === "EXHAUSTED" || status === "WITHDRAWN";
   return {
     stock: isEmpty ? [] : [{ ...row, version, name_key: nameKey(lotName(state, lot)), status }],
@@ -81,7 +81,7 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
         batchOwner: rows.stock.length + rows.batch_entries.length > 0 ? lot.owner : undefined,
       },
       details: {
-        lot_parents: lot.parents.map((it) => ({ lot: text, parent: idToText("lot", it) })),
+        lot_parents: lot.parents.map((it) => ({ lot: text, parent: idText("lot", it) })),
         ...rows,
       },
     };
@@ -91,7 +91,7 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
     listing: { isHidden: isImplicitJob(job) },
     held: { jobRoyalties: royaltyHold },
     parties: orderParties(state, order),
-    details: { job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })) },
+    details: { job_lots: used.map(({ lot }) => ({ job: text, lot: idText("lot", lot) })) },
   })),
 ];
 
@@ -99,13 +99,13 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
 function transferOf(event: Named) {
   if (isEvent(event, "shipment.itemReceived") && event.lot !== undefined)
     return {
-      record: idToText("lot", event.lot),
+      record: idText("lot", event.lot),
       seller: accountText(event.sender),
       buyer: accountText(event.receiver),
     };
   if (!isEvent(event, "unit.accepted")) return undefined;
   const parties = { seller: accountText(event.from), buyer: accountText(event.to) };
-  return event.what === "custody" ? undefined : { record: idToText("unit", event.unit), ...parties };
+  return event.what === "custody" ? undefined : { record: idText("unit", event.unit), ...parties };
 }
 
 export const transferRows = eventRows(

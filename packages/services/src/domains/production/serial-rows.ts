@@ -1,5 +1,5 @@
 /** PC-10: the rows that lead from a company's serial numbers to lots and units. A lot has one, whatever its size. */
-import { type Id, idToText } from "@touchmark/core";
+import { type Id } from "@touchmark/core";
 import {
   initialPositions,
   lotDepths,
@@ -12,7 +12,7 @@ import {
   units,
 } from "@touchmark/state";
 import { eventRows } from "../../indexer/event-rule.ts";
-import { accountText, versionText } from "../../indexer/ids.ts";
+import { accountText, idText, versionText, } from "../../indexer/ids.ts";
 import { type NewRow, type RowRule, rowRule } from "../../indexer/row-rule.ts";
 import type { Table } from "../../indexer/table.ts";
 import { nameKey } from "../../indexer/terms.ts";
@@ -33,7 +33,7 @@ export function splitSerial(serial: string) {
 function rangeOf(state: StateView, { kind, id }: Goods) {
   if (kind === "unit") {
     const { series, number } = splitSerial(state.get(units, id)?.serial ?? "");
-    return { record: idToText(kind, id), batch: "", depth: 0, series, low: number, high: number };
+    return { record: idText(kind, id), batch: "", depth: 0, series, low: number, high: number };
   }
   const { batch, positions } = state.get(lots, id) ?? {};
   const serials = batch && positions && state.get(pieceSeeds, batch)?.serials;
@@ -44,8 +44,8 @@ function rangeOf(state: StateView, { kind, id }: Goods) {
       ? splitSerial(patternSerial(serials, 0))
       : { series: LISTED_SERIES, number: 0 };
   return {
-    record: idToText(kind, id),
-    batch: idToText(kind, batch),
+    record: idText(kind, id),
+    batch: idText(kind, batch),
     depth: state.get(lotDepths, id) ?? 0,
     series,
     low: number + (ranges[0]?.first ?? 0),
@@ -110,11 +110,11 @@ const exitRows = eventRows(
       const goods: Goods = event.lot ? { kind: "lot", id: event.lot } : event.goods;
       return event.accepted === 0
         ? []
-        : exit(goods, event.sender, event.receiver, idToText("ship", event.shipment));
+        : exit(goods, event.sender, event.receiver, idText("ship", event.shipment));
     }
     const unit: Goods = { kind: "unit", id: event.unit };
     if (event.kind === "unit.installed")
-      return exit(unit, event.owner, undefined, idToText("unit", event.into));
+      return exit(unit, event.owner, undefined, idText("unit", event.into));
     return event.what === "custody" ? [] : exit(unit, event.from, event.to);
   },
 );

@@ -1,6 +1,5 @@
-import { idToText } from "@touchmark/core";
 import { bids, chargesOf, offers, orderBonuses, orders, rfqs } from "@touchmark/state";
-import { accountText } from "../../indexer/ids.ts";
+import { accountText, idText, versionText, } from "../../indexer/ids.ts";
 import { type RowRule, rowRule, toMilliseconds } from "../../indexer/row-rule.ts";
 
 export const TRADE_ROWS: readonly RowRule[] = [
@@ -29,7 +28,7 @@ export const TRADE_ROWS: readonly RowRule[] = [
     const { version, quantity, currency, unitPrice } = terms;
     const parties = { buyer: accountText(terms.buyer), maker: accountText(terms.maker) };
     const times = { placed_at: toMilliseconds(placedAt), due_at: toMilliseconds(terms.dueAt) };
-    const goods = { version: idToText("vers", version), quantity, currency, unit_price: unitPrice };
+    const goods = { version: versionText(version), quantity, currency, unit_price: unitPrice };
     const held = {
       escrow,
       arbiterReserve: reserve,
@@ -38,13 +37,13 @@ export const TRADE_ROWS: readonly RowRule[] = [
       bidBonus: state.get(orderBonuses, id)?.hold,
     };
     // the destination stays out of the index, which may be shared.
-    const charges = { rate_card: purchase && idToText("card", purchase.card), ...chargesOf(terms) };
+    const charges = { rate_card: purchase && idText("card", purchase.card), ...chargesOf(terms) };
     const row = { id: text, ...parties, ...goods, ...times, ...charges, status };
     return {
       version,
       held,
       listing: { partners: [terms.buyer, terms.maker] },
-      details: { orders: [{ ...row, parent: parent && idToText("ordr", parent) }] },
+      details: { orders: [{ ...row, parent: parent && idText("ordr", parent) }] },
     };
   }),
 ];

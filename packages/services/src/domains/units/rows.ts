@@ -1,6 +1,6 @@
-import { bytesToHex, idToText } from "@touchmark/core";
+import { bytesToHex } from "@touchmark/core";
 import { sealCases, seals, units, unitUsage } from "@touchmark/state";
-import { accountText, versionText } from "../../indexer/ids.ts";
+import { accountText, idText, versionText, } from "../../indexer/ids.ts";
 import { orderParties, type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
 export const UNIT_ROWS: readonly RowRule[] = [
@@ -8,11 +8,11 @@ export const UNIT_ROWS: readonly RowRule[] = [
     const { serial, job, maker, order, owner, children, version, parent, market } = unit;
     const row = {
       id: text,
-      job: idToText("job", job),
+      job: idText("job", job),
       maker: accountText(maker),
       serial,
       version: versionText(version),
-      parent: parent && idToText("unit", parent),
+      parent: parent && idText("unit", parent),
       market: market || undefined,
       stock_owner: unit.status === "MADE" || unit.status === "LIVE" ? owner && accountText(owner) : undefined,
     };

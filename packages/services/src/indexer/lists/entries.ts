@@ -5,10 +5,11 @@
 import { must, toId } from "@touchmark/core";
 import { audienceOf, participants, type StateView } from "@touchmark/state";
 import type { CompactRow, Strings } from "../compact-rows.ts";
-import { insert, numberIn, queryEach, type Row, textIn } from "../database.ts";
+import { insert, numberIn, queryEach, type Sql, textIn } from "../database.ts";
 import { accountText, indexedEntities, versionText } from "../ids.ts";
 import { searchText } from "../matching.ts";
-import { type Listing, type Party, partiesByRole, type Reference } from "../row-rule.ts";
+import { partiesByRole, type Reference } from "../row-rule.ts";
+import type { RecordRows } from "../rows.ts";
 import { nameKey } from "../terms.ts";
 
 /** A cursor holds the name, so lists are sorted by this much of it. */
@@ -41,15 +42,21 @@ export function sortKey(name: string): string {
   return nameKey(name).slice(0, SORTED_CHARACTERS).toWellFormed();
 }
 
-export interface ListedRecord extends Reference {
+interface ListedRecord extends Reference {
   readonly text: string;
-  readonly record: unknown;
-  readonly parties: readonly Party[];
-  readonly listing: Listing;
+  readonly rows: RecordRows;
 }
 
-function listsOf(state: StateView, listed: ListedRecord, sellers: readonly string[]): readonly List[] {
-  const { kind, id, record, parties, listing } = listed;
+/** A record in one list. */
+export interface Entry {
+  readonly list: string;
+  readonly name: string;
+  readonly words: string;
+  readonly version: string | undefined;
+}
+
+function listsOf(state: StateView, { kind, id, rows }: ListedRecord, sellers: readonly string[]): readonly List[] {
+  const { record, parties, listing } = rows;
   const { status = "", readers: replaced = {}, byLabel } = listing;
   if (listing.isHidden) return [];
   const readers = [...parties.filter((it) => !(it.role in replaced)), ...partiesByRole(replaced)];
@@ -76,41 +83,38 @@ function listsOf(state: StateView, listed: ListedRecord, sellers: readonly strin
   return lists;
 }
 
-/** Replaces the entries of the `changed` records. `ages` has the rows of `records`, by id. */
-export async function replaceEntries(
-  strings: Strings,
-  state: StateView,
-  changed: readonly string[],
-  found: readonly ListedRecord[],
-  ages: ReadonlyMap<string, Row>,
-): Promise<void> {
-  const { sql } = strings;
-  await strings.deleteRecords("list_rows", changed);
-  const lots = found.filter((it) => it.kind === "lot").map((it) => it.text);
-  const sales = Map.groupBy(
-    await queryEach(sql, "SELECT DISTINCT record, seller FROM transfers WHERE record IN (?)", lots),
-    (it) => textIn(it, "record"),
-  );
-  const rows = found.flatMap((record) => {
-    const { name = "", words = [], partners = [], version, byLabel } = record.listing;
-    const age = must(ages.get(record.text), "a written record");
-    const sellers = (sales.get(record.text) ?? []).map((it) => textIn(it, "seller"));
-    return listsOf(state, record, sellers).map((list): CompactRow => {
-      const others = partners
-        .filter((it) => it !== undefined)
-        .filter((it) => accountText(it) !== list.reader);
-      const known = list.access === "label" ? byLabel?.version : version;
-      return {
-        list: listText(list),
-        height: numberIn(age, "first_height"),
-        position: numberIn(age, "first_position"),
-        record: record.text,
-        name: sortKey(name),
-        words: searchText(name, ...words, ...others.map((it) => state.get(participants, it)?.name)),
-        version: known && versionText(known),
-      };
-    });
+/** The sellers of each lot among the records, by its id. */
+export async function sellersOf(
+  sql: Sql,
+  records: readonly ListedRecord[],
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const lots = records.filter((it) => it.kind === "lot").map((it) => it.text);
+  const sales = await queryEach(sql, "SELECT DISTINCT record, seller FROM transfers WHERE record IN (?)", lots);
+  const byLot = Map.groupBy(sales, (it) => textIn(it, "record"));
+  return new Map(Array.from(byLot, ([lot, rows]) => [lot, rows.map((it) => textIn(it, "seller"))]));
+}
+
+export function entriesOf(state: StateView, record: ListedRecord, sellers: readonly string[]): readonly Entry[] {
+  const { name = "", words = [], partners = [], version, byLabel } = record.rows.listing;
+  const named = partners.filter((it) => it !== undefined);
+  const wordsWith = (others: typeof named) =>
+    searchText(name, ...words, ...others.map((it) => state.get(participants, it)?.name));
+  const [sortedName, allWords] = [sortKey(name), wordsWith(named)];
+  return listsOf(state, record, sellers).map((list) => {
+    const others = named.filter((it) => accountText(it) !== list.reader);
+    const known = list.access === "label" ? byLabel?.version : version;
+    return {
+      list: listText(list),
+      name: sortedName,
+      words: others.length === named.length ? allWords : wordsWith(others),
+      version: known && versionText(known),
+    };
   });
+}
+
+/** An entry without a name is sorted by the title of its version. */
+export async function insertEntries(strings: Strings, rows: readonly CompactRow[]): Promise<void> {
+  const { sql } = strings;
   await strings.number(rows, ["list", "record", "version"]);
   const unnamed = rows.filter((it) => it["name"] === "" && it["version"] !== undefined);
   const titled = await queryEach(sql, "SELECT version, sort_key FROM title_rows WHERE version IN (?)", [
@@ -142,7 +146,7 @@ async function addTitles(strings: Strings, rows: CompactRow[]): Promise<readonly
 
 /** CO-18: the sort key omits the name, so that renaming a part does not rewrite the entries of all its records. */
 export async function writePartTitles(strings: Strings, versions: readonly ListedRecord[]): Promise<void> {
-  const rows = versions.flatMap(({ text, listing: { part } }) =>
+  const rows = versions.flatMap(({ text, rows: { listing: { part } } }) =>
     part === undefined ? [] : [titleRow(text, `${part.label} ${part.name}`.trim(), part.label)],
   );
   const existing = await addTitles(strings, rows);
