@@ -1,6 +1,11 @@
 import { DAY, MILLISECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { Changes, createTables, openSqlite } from "../../../packages/services/test/indexer/indexed-node.ts";
+import {
+  Changes,
+  createTables,
+  openSqlite,
+  Strings,
+} from "../../../packages/services/test/indexer/indexed-node.ts";
 import { load } from "../../../packages/state/test/stories/files.ts";
 import { playStory } from "../../../packages/state/test/stories/run.ts";
 import { outage } from "../../../packages/state/test/support/outage.ts";
@@ -12,7 +17,7 @@ test("L-54 the index follows a due date that an outage has moved without an even
   const dueAfter = async (blocks: typeof ledger.blocks) => {
     const changes = new Changes();
     for (const { height, receipts } of blocks) changes.addBlock(height, receipts, ledger.view);
-    await changes.write(database.writer, ledger.view);
+    await changes.write(new Strings(database.writer), ledger.view);
     return Number((await database.writer.query("SELECT due_at FROM orders"))[0]?.["due_at"]);
   };
   const before = await dueAfter(ledger.blocks);

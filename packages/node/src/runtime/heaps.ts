@@ -16,7 +16,7 @@ export function limitHeapGrowth(): void {
 }
 
 /** Semi-space sizes in MiB. V8's default is 16. A thread whose objects die at once gains nothing from a large one. */
-const SEMI_SPACE_MIB = { executor: 8, maintenance: 4, api: 2, index: 2, verifier: 1, database: 1, signer: 1 };
+const SEMI_SPACE_MIB = { executor: 8, maintenance: 4, index: 4, api: 2, verifier: 1, database: 1, signer: 1 };
 /** V8 divides the young generation into two semi-spaces and a space of the same size for large objects. */
 const SPACES_PER_YOUNG_GENERATION = 3;
 

@@ -4,16 +4,16 @@ import { idsIn } from "@touchmark/node/execution/block-records";
 import { type EventName, type Named, type Receipt, registry, type StateView } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
 import { refreshDesigns } from "./catalogue/catalogue.ts";
-import { type CompactRow, eventRow, insertEvents, Strings } from "./compact-rows.ts";
-import { type Condition, insert, queryEach, type Sql, textIn } from "./database.ts";
+import { type CompactRow, eventRow, insertEvents, type Strings } from "./compact-rows.ts";
+import { type Condition, insert, queryEach, textIn } from "./database.ts";
 import { combineRules, type ReceiptRule, timeOfReceipt } from "./event-rule.ts";
 import { historyRows, type NamedId } from "./history.ts";
 import { idText, indexedEntities, storedId } from "./ids.ts";
 import { addMetadataTitles, writePartTitles } from "./lists/entries.ts";
+import { type FoundRecord, writeRecords } from "./record-writer.ts";
 import { type NewRow, type Reference, toMilliseconds } from "./row-rule.ts";
 import { rowsOf } from "./rows.ts";
 import { TABLES } from "./schema.ts";
-import { type FoundRecord, writeRecords } from "./record-writer.ts";
 
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
 const COUNTED_ONLY: EventName = "pay.transferred";
@@ -81,8 +81,8 @@ export class Changes {
   }
 
   /** Events say which records changed. The rows come from `state`, which may already be at a later height. */
-  async write(sql: Sql, state: StateView): Promise<void> {
-    const strings = new Strings(sql);
+  async write(strings: Strings, state: StateView): Promise<void> {
+    const { sql } = strings;
     await insertEvents(strings, this.events);
     await strings.number(this.history, ["record"]);
     await insert(sql, "history_rows", this.history, "ON CONFLICT DO NOTHING");

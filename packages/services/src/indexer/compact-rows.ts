@@ -14,7 +14,12 @@ export const NUMBER_OF = "(SELECT number FROM strings WHERE value = ?)";
 /** A row whose text is replaced with numbers when it is written. */
 export type CompactRow = Record<string, SqlValue>;
 
-/** Remembers the strings of one write, whose tables mostly name the same ids. */
+const CACHED_STRINGS_MAX = 16_384;
+
+/**
+ * Remembers the numbers of strings, because consecutive blocks mostly name the same ids and lists. Discard it after
+ * a rollback, and when the table is cleared.
+ */
 export class Strings {
   readonly sql: Sql;
   private readonly numbers = new Map<SqlValue, number>();
@@ -26,10 +31,17 @@ export class Strings {
   /** Replaces the text in `columns` with numbers. The text must not be free text, because `strings` is never pruned. */
   async number(rows: readonly CompactRow[], columns: readonly string[]): Promise<void> {
     const { sql, numbers } = this;
-    const texts = new Set<SqlValue>();
-    for (const column of columns) for (const row of rows) texts.add(row[column]);
-    texts.delete(undefined);
-    const missing = await this.load([...texts]);
+    if (numbers.size > CACHED_STRINGS_MAX) numbers.clear();
+    const pending: [row: CompactRow, column: string][] = [];
+    for (const column of columns)
+      for (const row of rows) {
+        const text = row[column];
+        if (text === undefined) continue;
+        const known = numbers.get(text);
+        if (known === undefined) pending.push([row, column]);
+        else row[column] = known;
+      }
+    const missing = await this.load([...new Set(pending.map(([row, column]) => row[column]))]);
     if (missing.length > 0) {
       const [highest = {}] = await sql.query("SELECT COALESCE(MAX(number), 0) AS number FROM strings");
       const first = numberIn(highest, "number") + 1;
@@ -37,7 +49,7 @@ export class Strings {
       await insert(sql, "strings", added);
       for (const { number, value } of added) numbers.set(value, number);
     }
-    for (const column of columns) for (const row of rows) row[column] = numbers.get(row[column]);
+    for (const [row, column] of pending) row[column] = numbers.get(row[column]);
   }
 
   /** The numbers of those values that have one. */

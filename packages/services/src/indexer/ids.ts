@@ -12,23 +12,18 @@ export const indexedEntities: () => ReadonlyMap<IdKind, IndexedEntity> = derived
     ),
 );
 
-/** For each kind of id. */
-const CACHED_TEXTS_MAX = 4_096;
-const cachedTexts = new Map<IdKind, Map<string, string>>();
+const CACHED_TEXTS_MAX = 16_384;
+const cachedTexts = new Map<string, { readonly kind: IdKind; readonly text: string }>();
 
 /** Like `idToText`. Events and rows repeat the same ids, and the checksum is slow to compute. */
 export function idText<Kind extends IdKind>(kind: Kind, id: Id<Kind>): string {
-  let texts = cachedTexts.get(kind);
-  if (texts === undefined || texts.size === CACHED_TEXTS_MAX) {
-    texts = new Map();
-    cachedTexts.set(kind, texts);
-  }
   const key = bytesToKey(id);
-  let text = texts.get(key);
-  if (text === undefined) {
-    text = idToText(kind, id);
-    texts.set(key, text);
-  }
+  const cached = cachedTexts.get(key);
+  // An event can carry an unchecked id that has the same bytes as a record of another kind.
+  if (cached?.kind === kind) return cached.text;
+  if (cachedTexts.size === CACHED_TEXTS_MAX) cachedTexts.clear();
+  const text = idToText(kind, id);
+  cachedTexts.set(key, { kind, text });
   return text;
 }
 

@@ -7,6 +7,7 @@ import { KEYSPACE_NUMBER_BYTES, keyOf } from "@touchmark/state";
 import { cachedView } from "./cached-view.ts";
 import { type MetadataResult, storeMetadata } from "./catalogue/catalogue.ts";
 import { Changes } from "./changes.ts";
+import { Strings } from "./compact-rows.ts";
 import { insert, numberIn, type Row, type Sql, textIn } from "./database.ts";
 import { type IndexedEntity, indexedEntities } from "./ids.ts";
 import { clearTables, createTables, dropTables, hasTable, SCHEMA_VERSION, TABLES } from "./schema.ts";
@@ -54,10 +55,12 @@ export class IndexWriter {
   private scanHeight = 0;
   /** The store key after which the scan continues. Undefined once every record has been scanned. */
   private scan: Uint8Array | undefined;
+  private strings: Strings;
   private queue: Promise<unknown> = Promise.resolve();
 
   private constructor(sql: Sql, chain: IndexedChain, chainId: string) {
     this.sql = sql;
+    this.strings = new Strings(sql);
     this.chain = chain;
     this.chainId = chainId;
   }
@@ -165,6 +168,7 @@ export class IndexWriter {
   /** The scan finds the records that have no stored event: those of the genesis, a snapshot or pruned blocks. */
   private async restart(): Promise<void> {
     await clearTables(this.sql);
+    this.strings = new Strings(this.sql);
     const row = { chain_id: this.chainId, schema_version: SCHEMA_VERSION, height: 0, state_height: 0 };
     this.height = 0;
     this.scanHeight = this.chain.height;
@@ -182,7 +186,7 @@ export class IndexWriter {
     if (entries.length === 0) return await this.scanPage(nextKind);
     const changes = new Changes();
     for (const { key } of entries) changes.mention({ kind: entity.idKind, id: keyOf(entity, key) });
-    await changes.write(this.sql, cachedView(this.chain.view));
+    await changes.write(this.strings, cachedView(this.chain.view));
     await this.moveScan(entries[limit - 1]?.key ?? nextKind);
   }
 
@@ -200,7 +204,7 @@ export class IndexWriter {
     let statements = new StatementRows();
     let hasWritten = false;
     const write = async () => {
-      await changes.write(sql, state);
+      await changes.write(this.strings, state);
       await statements.write(sql);
       [changes, statements, hasWritten] = [new Changes(), new StatementRows(), true];
     };

@@ -105,7 +105,11 @@ function staleIds(revisions: readonly Revision[], removed: readonly string[]): r
 }
 
 /** An update that omits the name, the version and the age leaves the SQL indexes of names and versions alone. */
-async function writeRecordRows(sql: Sql, all: readonly Revision[], removed: readonly string[]): Promise<void> {
+async function writeRecordRows(
+  sql: Sql,
+  all: readonly Revision[],
+  removed: readonly string[],
+): Promise<void> {
   const replaced = all.filter((it) => it.hasNewKeys);
   await queryEach(sql, "DELETE FROM records WHERE id IN (?)", staleIds(replaced, removed));
   await insert(sql, "records", replaced.map(recordRow));

@@ -4,7 +4,7 @@ import { assert, must, type Shape, toId } from "@touchmark/core";
 import { fieldsWithIds, idsIn } from "@touchmark/node/execution/block-records";
 import { holds, type Participant, type StateView } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
-import { accountText, idText, indexedEntities, versionText, } from "./ids.ts";
+import { accountText, idText, indexedEntities, versionText } from "./ids.ts";
 import {
   type Details,
   type NewRow,
@@ -50,9 +50,7 @@ function specificsOf(state: StateView, { kind, id }: Reference, text: string): S
 function holdRows(state: StateView, record: string, held: NonNullable<Specifics["held"]>): readonly NewRow[] {
   return Object.entries(held).flatMap(([purpose, id]) => {
     const hold = id && state.get(holds, id);
-    return id && hold
-      ? [{ record, purpose, hold: idText("hold", id), payer: accountText(hold.payer) }]
-      : [];
+    return id && hold ? [{ record, purpose, hold: idText("hold", id), payer: accountText(hold.payer) }] : [];
   });
 }
 

@@ -30,7 +30,7 @@ const SHARED_TABLES: readonly Table[] = [
     columns: `id TEXT PRIMARY KEY, kind TEXT NOT NULL, status TEXT, name TEXT, name_key TEXT, version TEXT,
       first_height INTEGER NOT NULL, first_position INTEGER NOT NULL, listing_digest TEXT, details_digest TEXT`,
     indexes: {
-      records_by_status: "(kind, status, first_height)",
+      records_by_status: "(kind, status, first_height) WHERE status IS NOT NULL",
       records_by_name: "(name_key, kind, first_height) WHERE name_key IS NOT NULL",
       records_by_version: "(version, kind, first_height DESC) WHERE version IS NOT NULL",
     },
@@ -76,6 +76,7 @@ const SHARED_TABLES: readonly Table[] = [
       "record TEXT NOT NULL, purpose TEXT NOT NULL, hold TEXT NOT NULL, payer TEXT NOT NULL, PRIMARY KEY (record, purpose)",
     indexes: { holds_by_payer: "(payer, record, purpose)" },
     recordColumn: "record",
+    withoutRowid: true,
   },
   {
     name: "activity",
@@ -85,6 +86,7 @@ const SHARED_TABLES: readonly Table[] = [
     indexes: { activity_by_company: "(company, metric, time)" },
     isHistory: true,
     rowsOf: activityRows,
+    withoutRowid: true,
   },
   {
     name: "movement_blocks",

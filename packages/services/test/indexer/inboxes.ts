@@ -2,6 +2,7 @@ import type { Inbox } from "@touchmark/api";
 import type { Id, IdKind, Nanos } from "@touchmark/core";
 import type { AppliedBlock, StateView } from "@touchmark/state";
 import { Changes } from "../../src/indexer/changes.ts";
+import { Strings } from "../../src/indexer/compact-rows.ts";
 import { storedId } from "../../src/indexer/ids.ts";
 import { collectInbox } from "../../src/indexer/inbox.ts";
 import type { Reference } from "../../src/indexer/row-rule.ts";
@@ -20,7 +21,7 @@ export async function inboxesOf(
   const changes = new Changes();
   for (const id of people.values()) changes.mention({ kind: "acct", id });
   for (const { height, receipts } of blocks) changes.addBlock(height, receipts, view);
-  await changes.write(sql, view);
+  await changes.write(new Strings(sql), view);
   const found = new Map<string, Inbox>();
   for (const [name, id] of people) found.set(name, await collectInbox(sql, { state: view, now }, id));
   await database.close();
@@ -33,7 +34,7 @@ export async function indexedIdsOf(view: StateView, mentions: readonly Reference
   await createTables(database.writer);
   const changes = new Changes();
   for (const it of mentions) changes.mention(it);
-  await changes.write(database.writer, view);
+  await changes.write(new Strings(database.writer), view);
   const rows = await database.writer.query("SELECT id FROM records WHERE kind = ?", [kind]);
   await database.close();
   return rows.map((it) => storedId(kind, `${it["id"]}`));

@@ -10,6 +10,7 @@ import { Indexer, type IndexSettings } from "../../src/indexer/indexer.ts";
 import type { FakeChainReader } from "./fake-chain-reader.ts";
 
 export { Changes } from "../../src/indexer/changes.ts";
+export { Strings } from "../../src/indexer/compact-rows.ts";
 export { compareIndex } from "../../src/indexer/compare.ts";
 export { insert, type Row, type Sql } from "../../src/indexer/database.ts";
 export { IndexWriter } from "../../src/indexer/index-writer.ts";

@@ -27,6 +27,7 @@ export const partsDomain: Domain = {
         "record TEXT NOT NULL, company TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (record, company, part)",
       indexes: { ordered_parts_by_company: "(company, part)" },
       recordColumn: "record",
+      withoutRowid: true,
     },
   ],
   rows: PART_ROWS,

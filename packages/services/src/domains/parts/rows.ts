@@ -1,6 +1,6 @@
-import { type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import { isPurchaseOpen, type Order, orders, purchaseOrders } from "@touchmark/state";
-import { accountText, versionText, } from "../../indexer/ids.ts";
+import { accountText, versionText } from "../../indexer/ids.ts";
 import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
 export function awaitsDelivery({ status }: Order): boolean {

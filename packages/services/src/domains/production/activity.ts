@@ -1,4 +1,4 @@
-import { type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import {
   batchDetails,
   batches,
@@ -14,7 +14,7 @@ import {
 } from "@touchmark/state";
 import type { Activity } from "../../indexer/dashboards/activity.ts";
 import { type EventRules, eventRows } from "../../indexer/event-rule.ts";
-import { accountText, idText, versionText, } from "../../indexer/ids.ts";
+import { accountText, idText, versionText } from "../../indexer/ids.ts";
 
 /** The units of a test job are always scrapped, so they are not output. */
 function output(state: StateView, id: Id<"job">, made: number, scrapped: number): readonly Activity[] {

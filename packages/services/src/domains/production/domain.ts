@@ -71,6 +71,7 @@ export const productionDomain: Domain = {
       },
       isHistory: true,
       rowsOf: transferRows,
+      withoutRowid: true,
     },
     {
       name: "flows",
@@ -94,6 +95,7 @@ export const productionDomain: Domain = {
       },
       isHistory: true,
       rowsOf: inspectionRows,
+      withoutRowid: true,
     },
   ],
   rows: [...PRODUCTION_ROWS, ...SERIAL_ROWS, RESOLUTION_ROWS],

@@ -6,7 +6,7 @@ import type { TraceEdge } from "@touchmark/api";
 import { type Id, must } from "@touchmark/core";
 import { isEvent, type Named, type Positions, type Receipt } from "@touchmark/state";
 import type { ReceiptContext } from "../../indexer/event-rule.ts";
-import { accountText, idText, } from "../../indexer/ids.ts";
+import { accountText, idText } from "../../indexer/ids.ts";
 import type { NewRow } from "../../indexer/row-rule.ts";
 
 interface Flow {

@@ -1,4 +1,4 @@
-import { type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import {
   batches,
   isEvent,
@@ -15,7 +15,7 @@ import {
   type StateView,
 } from "@touchmark/state";
 import { eventRows } from "../../indexer/event-rule.ts";
-import { accountText, idText, versionText, } from "../../indexer/ids.ts";
+import { accountText, idText, versionText } from "../../indexer/ids.ts";
 import { type Listing, orderParties, type RowRule, rowRule } from "../../indexer/row-rule.ts";
 import { nameKey } from "../../indexer/terms.ts";
 import { batchKeyOf, isEntry } from "./batch-lots.ts";

@@ -1,5 +1,5 @@
 /** PC-10: the rows that lead from a company's serial numbers to lots and units. A lot has one, whatever its size. */
-import { type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import {
   initialPositions,
   lotDepths,
@@ -12,7 +12,7 @@ import {
   units,
 } from "@touchmark/state";
 import { eventRows } from "../../indexer/event-rule.ts";
-import { accountText, idText, versionText, } from "../../indexer/ids.ts";
+import { accountText, idText, versionText } from "../../indexer/ids.ts";
 import { type NewRow, type RowRule, rowRule } from "../../indexer/row-rule.ts";
 import type { Table } from "../../indexer/table.ts";
 import { nameKey } from "../../indexer/terms.ts";
@@ -146,5 +146,6 @@ export const SERIAL_TABLES: readonly Table[] = [
     indexes: { ...rangeIndexes("serial_exits"), serial_exits_by_record: "(record, company, height)" },
     isHistory: true,
     rowsOf: exitRows,
+    withoutRowid: true,
   },
 ];

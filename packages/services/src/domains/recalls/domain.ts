@@ -26,6 +26,7 @@ export const recallsDomain: Domain = {
       source TEXT NOT NULL, country TEXT NOT NULL, PRIMARY KEY (height, position)`,
       isHistory: true,
       rowsOf: locationRows,
+      withoutRowid: true,
     },
     ...WITHDRAWAL_TABLES,
   ],

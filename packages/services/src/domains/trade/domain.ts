@@ -14,6 +14,7 @@ export const tradeDomain: Domain = {
       due_at INTEGER NOT NULL, status TEXT NOT NULL, parent TEXT, rate_card TEXT, shipping INTEGER NOT NULL,
       tax INTEGER NOT NULL`,
       recordColumn: "id",
+      withoutRowid: true,
     },
   ],
   rows: TRADE_ROWS,

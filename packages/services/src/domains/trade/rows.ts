@@ -1,5 +1,5 @@
 import { bids, chargesOf, offers, orderBonuses, orders, rfqs } from "@touchmark/state";
-import { accountText, idText, versionText, } from "../../indexer/ids.ts";
+import { accountText, idText, versionText } from "../../indexer/ids.ts";
 import { type RowRule, rowRule, toMilliseconds } from "../../indexer/row-rule.ts";
 
 export const TRADE_ROWS: readonly RowRule[] = [

@@ -19,7 +19,10 @@ export const unitsDomain: Domain = {
       name: "units",
       columns: `id TEXT PRIMARY KEY, job TEXT NOT NULL, maker TEXT NOT NULL, serial TEXT NOT NULL,
       version TEXT NOT NULL, parent TEXT, market TEXT, stock_owner TEXT`,
-      indexes: { units_by_job: "(job, id)", units_in_stock: "(stock_owner, version)" },
+      indexes: {
+        units_by_job: "(job, id)",
+        units_in_stock: "(stock_owner, version) WHERE stock_owner IS NOT NULL",
+      },
       recordColumn: "id",
     },
   ],

@@ -1,6 +1,6 @@
 import { bytesToHex } from "@touchmark/core";
 import { sealCases, seals, units, unitUsage } from "@touchmark/state";
-import { accountText, idText, versionText, } from "../../indexer/ids.ts";
+import { accountText, idText, versionText } from "../../indexer/ids.ts";
 import { orderParties, type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
 export const UNIT_ROWS: readonly RowRule[] = [

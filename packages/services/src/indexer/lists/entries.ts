@@ -55,23 +55,32 @@ export interface Entry {
   readonly version: string | undefined;
 }
 
-function listsOf(state: StateView, { kind, id, rows }: ListedRecord, sellers: readonly string[]): readonly List[] {
+function listsOf(
+  state: StateView,
+  { kind, id, rows }: ListedRecord,
+  sellers: readonly string[],
+): readonly List[] {
   const { record, parties, listing } = rows;
   const { status = "", readers: replaced = {}, byLabel } = listing;
   if (listing.isHidden) return [];
   const readers = [...parties.filter((it) => !(it.role in replaced)), ...partiesByRole(replaced)];
   const all = [...readers, ...partiesByRole(byLabel?.parties ?? {})];
-  const mayRead = (reader: string) => readers.some((it) => it.participant === reader);
   const listOf = (reader: string, roles: readonly string[]): List =>
-    mayRead(reader)
+    readers.some((it) => it.participant === reader)
       ? { reader, kind, access: "record", status, roles }
       : { reader, kind, access: "label", status: byLabel?.status ?? "", roles };
+  const rolesByReader = new Map<string, string[]>();
+  for (const { participant, role } of all) {
+    const roles = rolesByReader.get(participant);
+    if (roles === undefined) rolesByReader.set(participant, [role]);
+    else if (!roles.includes(role)) roles.push(role);
+  }
   const lists: List[] = [];
-  for (const [reader, named] of Map.groupBy(all, (it) => it.participant))
+  for (const [reader, roles] of rolesByReader)
     lists.push(
       listOf(
         reader,
-        [...new Set(named.map((it) => it.role))].sort((a, b) => (a < b ? -1 : 1)),
+        roles.sort((a, b) => (a < b ? -1 : 1)),
       ),
     );
   // Sales come from the stored blocks. Their own lists keep all other lists a function of the state.
@@ -89,12 +98,20 @@ export async function sellersOf(
   records: readonly ListedRecord[],
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const lots = records.filter((it) => it.kind === "lot").map((it) => it.text);
-  const sales = await queryEach(sql, "SELECT DISTINCT record, seller FROM transfers WHERE record IN (?)", lots);
+  const sales = await queryEach(
+    sql,
+    "SELECT DISTINCT record, seller FROM transfers WHERE record IN (?)",
+    lots,
+  );
   const byLot = Map.groupBy(sales, (it) => textIn(it, "record"));
   return new Map(Array.from(byLot, ([lot, rows]) => [lot, rows.map((it) => textIn(it, "seller"))]));
 }
 
-export function entriesOf(state: StateView, record: ListedRecord, sellers: readonly string[]): readonly Entry[] {
+export function entriesOf(
+  state: StateView,
+  record: ListedRecord,
+  sellers: readonly string[],
+): readonly Entry[] {
   const { name = "", words = [], partners = [], version, byLabel } = record.rows.listing;
   const named = partners.filter((it) => it !== undefined);
   const wordsWith = (others: typeof named) =>
@@ -146,8 +163,13 @@ async function addTitles(strings: Strings, rows: CompactRow[]): Promise<readonly
 
 /** CO-18: the sort key omits the name, so that renaming a part does not rewrite the entries of all its records. */
 export async function writePartTitles(strings: Strings, versions: readonly ListedRecord[]): Promise<void> {
-  const rows = versions.flatMap(({ text, rows: { listing: { part } } }) =>
-    part === undefined ? [] : [titleRow(text, `${part.label} ${part.name}`.trim(), part.label)],
+  const rows = versions.flatMap(
+    ({
+      text,
+      rows: {
+        listing: { part },
+      },
+    }) => (part === undefined ? [] : [titleRow(text, `${part.label} ${part.name}`.trim(), part.label)]),
   );
   const existing = await addTitles(strings, rows);
   const rename = "ON CONFLICT (version) DO UPDATE SET title = excluded.title, words = excluded.words";
