@@ -12,25 +12,28 @@ export const indexedEntities: () => ReadonlyMap<IdKind, IndexedEntity> = derived
     ),
 );
 
-const CACHED_TEXTS_MAX = 8_192;
+const CACHED_TEXTS_MAX = 16_384;
+const cachedTexts = new Map<string, { readonly kind: IdKind; readonly text: string }>();
 
-/** Most rows name the same few accounts and versions, and the checksum is slow to compute. */
-function cachedText<Kind extends IdKind>(kind: Kind): (id: Id<Kind>) => string {
-  const texts = new Map<string, string>();
-  return (id) => {
-    const key = bytesToKey(id);
-    let text = texts.get(key);
-    if (text === undefined) {
-      if (texts.size === CACHED_TEXTS_MAX) texts.clear();
-      text = idToText(kind, id);
-      texts.set(key, text);
-    }
-    return text;
-  };
+/** Like `idToText`. Events and rows repeat the same ids, and the checksum is slow to compute. */
+export function idText<Kind extends IdKind>(kind: Kind, id: Id<Kind>): string {
+  const key = bytesToKey(id);
+  const cached = cachedTexts.get(key);
+  // An event can carry an unchecked id that has the same bytes as a record of another kind.
+  if (cached?.kind === kind) return cached.text;
+  if (cachedTexts.size === CACHED_TEXTS_MAX) cachedTexts.clear();
+  const text = idToText(kind, id);
+  cachedTexts.set(key, { kind, text });
+  return text;
 }
 
-export const accountText = cachedText("acct");
-export const versionText = cachedText("vers");
+export function accountText(id: Id<"acct">): string {
+  return idText("acct", id);
+}
+
+export function versionText(id: Id<"vers">): string {
+  return idText("vers", id);
+}
 
 /** Parses an id that the indexer wrote. */
 export function storedId<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {
