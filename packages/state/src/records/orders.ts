@@ -243,7 +243,7 @@ const order = tuple({
   hadStoppedJob: trailing(boolean),
   /** set once the maker has taken back a unit that was received or reported as delivered. */
   hadReturn: trailing(boolean),
-  /** set if the inspector acted, or a seal's report ended, on the last day before the final deadline. */
+  /** set if the inspector or carrier acted, or a seal's report ended, on the last day before the final deadline. */
   wasUnblockedLate: trailing(boolean),
   /** set if a job ended unfinished after one of its lots had lost a required certificate. */
   hadLostLot: trailing(boolean),

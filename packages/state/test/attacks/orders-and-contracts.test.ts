@@ -428,11 +428,14 @@ test.each([
   ["the laboratory", "before", "CANCELLED"],
   ["the laboratory", "after", "DISPUTED"],
   ["the maker", "before", "CANCELLED"],
+  ["the inspector", "before", "CANCELLED"],
+  ["the inspector", "after", "DISPUTED"],
 ])(
   "A-10 if a suspension of %s ends %s a firm offer is taken, the order becomes %s",
   (subject, when, status) => {
     const { it, lot, fields } = certifiedMaterial();
-    plantParticipant(it.ledger, "Mia", () => ({ registrar: it.ledger.id("Reg") }));
+    const name = { "the maker": "Mia", "the inspector": "Ivo" }[subject] ?? "Otto";
+    plantParticipant(it.ledger, name, () => ({ registrar: it.ledger.id("Reg") }));
     const certified = { releaseInspection: false, releaseCertificates: true, lotStandards: [it.standard] };
     const published = it.mustSend("Mia", {
       kind: "offer.publish",
@@ -446,9 +449,11 @@ test.each([
       until: it.after(200n * DAY),
     });
     const [by, module] = subject === "the accreditation" ? ["Std", "accreditation"] : ["Reg", "participant"];
-    const participant = it.ledger.id(subject === "the maker" ? "Mia" : "Otto");
+    const participant = it.ledger.id(name);
     const send = (action: string) => it.mustSend(by, { kind: `${module}.${action}`, ...fields, participant });
-    send("suspend");
+    // No order can be placed while its inspector is suspended.
+    const startsLate = name === "Ivo" && when === "after";
+    if (!startsLate) send("suspend");
     if (when === "before") send("reinstate");
     const offer = idIn(published, "offer.published", "offr", "offer");
     const order = idIn(
@@ -457,8 +462,9 @@ test.each([
       "ordr",
       "order",
     );
+    if (startsLate) send("suspend");
     if (when === "after") send("reinstate");
-    it.running({ kind: "order", order }, { lot, dueBy: it.after(60n * DAY) });
+    it.produce(it.running({ kind: "order", order }, { lot, dueBy: it.after(60n * DAY) }), 1);
     expect(statusAfterDeadline(it, order)).toBe(status);
   },
 );
@@ -633,6 +639,13 @@ describe("a reading that uses up the life of an order's unit", () => {
     expect(it.order(order).status).toBe("SETTLED");
   });
 
+  test("MT-3 is refused from the buyer while the maker holds the unit, because it would count as the maker's", () => {
+    const { it, unit, receive, useUp } = shipped();
+    receive();
+    handOver(it, unit, "Cy", "Mia");
+    expect(useUp("Cy")).toBe("SERVICE_NOT_AUTHORISED");
+  });
+
   test("A-7 voids the unit if the maker submits it before the handover and no arbiter rules", () => {
     const { it, order, unit, receive, useUp } = shipped();
     expect(useUp("Mia")).toBe("ok");
@@ -669,4 +682,51 @@ test("A-6 a return that the maker has not accepted does not delay the payment, a
   passDeadline(it, order);
   expect(it.order(order).status).toBe("SETTLED");
   expect(it.trySend("Mia", it.acceptOp(unit, { what: "custody" }))).not.toBe("ok");
+});
+
+describe("A-10 a receiver that takes a unit before shipping cannot give the maker's bond to the buyer", () => {
+  const report = { reason: "Dropped", evidence: digestOf("a photo"), needsInspection: true };
+
+  test.each([
+    ["the buyer reports damage, which prevents a certificate", "DISPUTED"],
+    ["the inspector fails the unit", "DISPUTED"],
+    ["the maker gets no certificate", "CANCELLED"],
+  ])("if %s, the order becomes %s", (cause, status) => {
+    const isInspected = cause.startsWith("the inspector");
+    const { it, order, ship } = isInspected
+      ? ordered({ releaseInspection: true })
+      : ordered({}, "unitStandards");
+    const unit = must(it.orderUnits(order)[0], "a unit");
+    handOver(it, unit, "Mia", "Cy");
+    if (isInspected) it.mustSend("Ivo", it.inspectOp(unit, 0, it.gauge));
+    if (cause.startsWith("the buyer")) it.mustSend("Cy", { kind: "service.reportDamage", unit, ...report });
+    expect([ship(), statusAfterDeadline(it, order)]).toEqual(["RELEASE_UNMET", status]);
+  });
+
+  function withCarrier() {
+    const it = new RecallFixture();
+    plantRole(it.ledger, "Max", "carrier");
+    const { order } = placeOrder(it, { carrier: it.ledger.id("Max") });
+    const unit = must(it.orderUnits(order)[0], "a unit");
+    handOver(it, unit, "Mia", "Max");
+    return { it, order, unit };
+  }
+
+  test.each([
+    ["never", "DISPUTED", undefined],
+    ["in the last hour", "DISPUTED", HOUR],
+    ["with two days left", "CANCELLED", 2n * DAY],
+  ])("if the carrier hands the unit back %s, the order becomes %s", (_, status, left) => {
+    const { it, order, unit } = withCarrier();
+    if (left !== undefined) {
+      it.ledger.block([], Nanos.of(must(it.order(order).until, "a deadline") - left));
+      handOver(it, unit, "Max", "Mia");
+    }
+    expect(statusAfterDeadline(it, order)).toBe(status);
+  });
+
+  test("the carrier cannot pass the unit to a friend, whose damage report would count as the maker's", () => {
+    const { it, unit } = withCarrier();
+    expect(offerCustody(it, unit, "Max", "Moe")).toBe("WRONG_STATUS");
+  });
 });

@@ -2,7 +2,7 @@
 import { DAY } from "@touchmark/core";
 import type { Deal } from "../deal.ts";
 import { MATERIAL } from "../network.ts";
-import type { View } from "../observe.ts";
+import type { Goods, View } from "../observe.ts";
 import { certify } from "../operations.ts";
 import { INSPECTOR, PRODUCTION } from "../orders.ts";
 import { eventsOf, OK, type Step, type World } from "../world.ts";
@@ -16,7 +16,7 @@ function withCertifiedMaterial(original: World): World {
   return world;
 }
 
-/** A maker that could have delivered keeps its bond. It does bear the risk of goods that are reported as faulty. */
+/** A maker that could have delivered keeps its bond. It does bear the risk of faulty goods, unless the buyer keeps them. */
 function* checkBond({ world, order, victims, attacks }: Deal): Iterable<Violation> {
   const end = world.steps.findIndex((step) =>
     eventsOf([step], "order.paid").some((it) => it.order === order && it.what === "default"),
@@ -30,7 +30,11 @@ function* checkBond({ world, order, victims, attacks }: Deal): Iterable<Violatio
     view
       .stock("Maker")
       .some((it) => view.warningsOn(it.id).length > 0 || it.defects.includes("a failed inspection"));
-  if (steps.some((it) => hasFault(it.after))) return;
+  const last = world.steps[end]?.before;
+  const { status, units = [] } = last?.order(order) ?? {};
+  const isKept = (it?: Goods) => it?.custodian === "Buyer" && it.defects.includes("a failed inspection");
+  const cannotRepair = status === "READY" && units.some((it) => isKept(last?.goods.get(it)));
+  if (!cannotRepair && steps.some((it) => hasFault(it.after))) return;
   const production = steps.find((it) => it.request?.label === PRODUCTION)?.request;
   const canProduce = (it: World) => production !== undefined && it.submit(production) === OK;
   const couldDeliver =
@@ -52,7 +56,9 @@ function isInterference({ product, scenario, order, world }: Deal, step: Step): 
   // A certificate is of use again once its issuer is back, so that suspension must last until the order exists.
   const isIssuerAway = ({ after }: Step) =>
     after.now >= step.after.now && after.order(order) !== undefined && after.isSuspended("Lab");
-  const workers = scenario.inspector === undefined ? ["Maker"] : ["Maker", INSPECTOR];
+  // Nobody has work to do before the order exists.
+  const parties = scenario.inspector === undefined ? ["Maker"] : ["Maker", INSPECTOR];
+  const workers = step.after.order(order) === undefined ? [] : parties;
   return (
     eventsOf([step], "participant.suspended").some(
       ({ participant }) =>

@@ -21,7 +21,7 @@ import {
 import { holdersOf, installedParts, type Unit, unitId, units } from "../../../records/units.ts";
 import { requireAppointed } from "../../certification/assessors.ts";
 import { requireIndependent, requireRole } from "../../identity/guards.ts";
-import { isHandedOver } from "../../unit-lifecycle/delivery.ts";
+import { isFrozen } from "../../unit-lifecycle/delivery.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { meterBound, meterCertified, meterRead } from "../../unit-lifecycle/meter-events.ts";
 import {
@@ -130,10 +130,10 @@ function advance(last: DeviceMeter, value: number, elapsed: Duration, { amount, 
   return { meter, value, signed: last.signed + rise, allowance: Duration.of(left < per ? left : per) };
 }
 
-/** MT-3: a former owner, or a maker that has handed the unit over, may have kept the device's key, and could use up the unit's life with it. */
+/** MT-3: a former owner, or an order's party that does not hold the unit, may have the device's key, and could use up the unit's life with it. */
 function requireSubmitter(ctx: Context, id: Id<"unit">, unit: Unit): void {
   const { owner, custodian } = holdersOf(ctx, unit);
-  if (isSameId(ctx.get(deviceOwners, id), owner) && !isHandedOver(ctx, id)) return;
+  if (isSameId(ctx.get(deviceOwners, id), owner) && !isFrozen(ctx, id)) return;
   ctx.reportGoods({ kind: "effect", effect: "downgrade" });
   if (!isSameId(custodian, ctx.acting) && !isSameId(ctx.leaseOf(unit)?.customer, ctx.acting))
     requireAuthorised(ctx, id);
@@ -143,7 +143,7 @@ export const submit = operation({
   name: "meter.submit",
   number: 1202,
   fields: signedReadingFields,
-  who: "Anyone who has the device's signature, including a machine. After a sale, only the unit's holders, its contract's customer and authorised organisations. After a maker has handed over an order's unit, only its custodian",
+  who: "Anyone who has the device's signature, including a machine. After a sale, only the unit's holders, its contract's customer and authorised organisations. While an order's unit is frozen, only its custodian and, if that is the maker, its authorised organisations",
   rights: { staff: ["integration"], session: "daily", essential: false },
   description:
     "Submit a reading that the unit's device signed. The device time must be later than the previous one and not in the future, allowing for clock skew. No value may fall, or rise faster than its maximum rate.",

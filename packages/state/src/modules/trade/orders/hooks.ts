@@ -149,12 +149,12 @@ export function dropSettlementProposal(ctx: Context, id: OptionalOrderId): void 
 export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, to: Id<"acct">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
   const { terms, purchase, status, received } = ctx.require(orders, id);
-  if (isSameId(terms.inspector, ctx.acting) && !isInDelivery(ctx, id)) {
+  if ([terms.inspector, terms.carrier].some((it) => isSameId(it, ctx.acting)) && !isInDelivery(ctx, id)) {
     // any other holder could keep the unit from shipping, and the maker would lose its bond.
     check(equalBytes(to, terms.maker), "WRONG_STATUS", {
-      reason: "an inspector can only hand the unit back",
+      reason: "before shipping, an inspector or carrier can only hand the unit back",
     });
-    inspectorActed(ctx, id);
+    obstacleEnded(ctx, id);
   }
   if (equalBytes(ctx.acting, terms.buyer)) dropSettlementProposal(ctx, id);
   if (!equalBytes(to, terms.buyer)) return;

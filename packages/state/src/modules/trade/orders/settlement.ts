@@ -68,6 +68,7 @@ import { revealPart } from "../../files/unlisted-parts.ts";
 import { addDependent, isImpartial, removeDependent } from "../../identity/guards.ts";
 import { fundAccount } from "../../payments/money.ts";
 import { recordOrderOutcome } from "../../reputation/counters.ts";
+import { isFrozen } from "../../unit-lifecycle/delivery.ts";
 import {
   endOffer,
   hasReceiptProof,
@@ -406,6 +407,7 @@ export const productionEnds = timer({
       hasLostConsent,
       hasLostLotCertificate,
       hasLostStandard,
+      cannotRepair,
     ];
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(ctx, order);
     if (isPresumedDelivered(ctx, order) && !hasWarnings(ctx, order)) releaseEscrow(ctx, id);
@@ -418,6 +420,15 @@ export const productionEnds = timer({
   postpone: postponeOrder,
   refund: refundOrder,
 });
+
+/** the maker cannot repair a frozen unit, so a buyer that took it early could keep it and get the bond too. */
+function cannotRepair(ctx: Context, { status, units: made }: Order): boolean {
+  const needsRepair = (id: Id<"unit">) => {
+    const { quality, isUnserviceable } = ctx.require(units, id);
+    return quality === "FAIL" || isUnserviceable === true;
+  };
+  return status === "READY" && made.some((id) => needsRepair(id) && isFrozen(ctx, id));
+}
 
 /** a unit of such a lot cannot ship, so the job that made it counts even after it has ended. */
 function hasLostLotCertificate(ctx: Context, order: Order): boolean {
@@ -488,12 +499,15 @@ function wasFlagged(ctx: Reader, order: Order, id: Id<"cert">): boolean {
 /** a registrar could otherwise stop the work, and so give the late penalty or the bond to the buyer. */
 function wasRestricted(ctx: Context, order: Order): boolean {
   const { maker, inspector } = order.terms;
-  const isRestrictedSince = (party: Id<"acct">, start: Nanos) =>
-    isSince(ctx.require(participants, party).restrictedAt, start);
-  // A restricted maker gets no order, so an earlier restriction had ended.
-  if (isRestrictedSince(maker, commitTime(order)) && isRestrictedSince(maker, order.placedAt)) return true;
+  // No order is placed with a restricted party, so an earlier restriction had ended.
+  const isRestricted = (party: Id<"acct">) =>
+    [commitTime(order), order.placedAt].every((it) =>
+      isSince(ctx.require(participants, party).restrictedAt, it),
+    );
   // An inspector has nothing to do until a unit exists.
-  return order.units.length > 0 && inspector !== undefined && isRestrictedSince(inspector, commitTime(order));
+  return (
+    isRestricted(maker) || (order.units.length > 0 && inspector !== undefined && isRestricted(inspector))
+  );
 }
 
 /**
@@ -627,8 +641,9 @@ function cancelForDefault(ctx: Context, id: Id<"ordr">): void {
 /** The checks before shipping only read, so a node can also apply them outside a block. */
 type Reader = Pick<Context, "get" | "require" | "now">;
 
-/** A reason why units cannot ship. The first three are outside the maker's control. */
+/** A reason why units cannot ship. The first four are outside the maker's control. */
 export type Obstacle =
+  | "custody"
   | "inspection"
   | "activation"
   | "suspectSeal"
@@ -637,13 +652,18 @@ export type Obstacle =
   | "certificates"
   | "parts";
 
-const THIRD_PARTY_OBSTACLES: ReadonlySet<Obstacle> = new Set(["inspection", "activation", "suspectSeal"]);
+const THIRD_PARTY_OBSTACLES: ReadonlySet<Obstacle> = new Set([
+  "custody",
+  "inspection",
+  "activation",
+  "suspectSeal",
+]);
 
 export function shippingObstacles(ctx: Reader, order: Order): ReadonlySet<Obstacle> {
   const { terms, units: ids, status } = order;
   const found = new Set<Obstacle>(lacksParts(ctx, order) ? ["parts"] : []);
   for (const id of ids) {
-    if (status === "READY" && isWithInspector(ctx, id, terms)) found.add("inspection");
+    if (status === "READY" && isWithheld(ctx, id, order)) found.add("custody");
     if (terms.releaseInspection) {
       const { quality } = ctx.require(units, id);
       if (quality === "NONE") found.add("inspection");
@@ -656,11 +676,13 @@ export function shippingObstacles(ctx: Reader, order: Order): ReadonlySet<Obstac
   return found;
 }
 
-/** An inspector that keeps a unit blocks shipping, unless it has offered the unit back. */
-function isWithInspector(ctx: Reader, unit: Id<"unit">, { inspector, maker }: Terms): boolean {
+/** An inspector or carrier that keeps a unit blocks shipping, unless it has offered the unit back or the buyer has had it. */
+function isWithheld(ctx: Reader, unit: Id<"unit">, { terms, received }: Order): boolean {
+  const { inspector, carrier, maker } = terms;
   const record = ctx.require(units, unit);
   const isOfferedBack = record.offer !== undefined && equalBytes(record.offer.to, maker);
-  return inspector !== undefined && isHeldBy(record, inspector) && !isOfferedBack;
+  const isKept = [inspector, carrier].some((it) => it !== undefined && isHeldBy(record, it));
+  return isKept && !isOfferedBack && !includesId(received, unit);
 }
 
 function sealObstacle(ctx: Reader, unit: Id<"unit">, terms: Terms): Obstacle | undefined {
