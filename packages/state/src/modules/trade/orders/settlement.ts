@@ -759,10 +759,10 @@ function areCertified(
       cache.set(key, counts(id) ? bytesToKey(ctx.require(certificates, id).standard) : undefined);
     return cache.get(key);
   };
-  const covers = (issued: readonly Id<"cert">[], standards: Terms["lotStandards"]) => {
-    if (standards.length === 0) return true;
+  const covers = (issued: readonly Id<"cert">[], required: Terms["lotStandards"]) => {
+    if (required.length === 0) return true;
     const met = new Set(issued.map(standardOf));
-    return standards.every((standard) => met.has(bytesToKey(standard)));
+    return required.every((standard) => met.has(bytesToKey(standard)));
   };
   return (
     ids.every((id) => covers(ctx.get(unitCertificates, id) ?? [], terms.unitStandards)) &&
