@@ -19,7 +19,7 @@ export const HELP = `Usage: pnpm bench [suite ...] [flags]
 
 Suites:
   micro           codec, hashes, signatures, ordering, Merkle tree and operations
-  block           whole blocks, without a network
+  block           whole blocks of transfers and of manufacturing orders, without a network
   costs           time per quota unit of every operation, against a transfer
   scale           cost per transaction as the validator set and the chain grow
   state           memory, restart time and block validation of a node with a large state (Linux only)

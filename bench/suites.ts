@@ -1,4 +1,5 @@
 import { blockBenches } from "./block/block.ts";
+import { manufacturingBlockBenches } from "./block/manufacturing.ts";
 import { scaleBenches } from "./block/scale.ts";
 import { cliStartBench } from "./cli-start.ts";
 import { costsBench } from "./costs.ts";
@@ -51,7 +52,7 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
       ...lightBenches,
     ],
   ],
-  ["block", blockBenches],
+  ["block", [...blockBenches, ...manufacturingBlockBenches]],
   ["costs", [costsBench]],
   ["scale", scaleBenches],
   ["state", [stateBench]],

@@ -28,10 +28,10 @@ export class Accounts {
   /** The account of each sender. They are spread evenly, and send in random order. */
   private readonly senderAccounts: readonly number[];
 
-  constructor(entries: number) {
+  constructor(entries: number, sendersMax = SENDERS_MAX) {
     const prng = new Prng(entries);
     this.accounts = Math.ceil(entries / KEYS_PER_ACCOUNT);
-    const length = Math.min(this.accounts, SENDERS_MAX);
+    const length = Math.min(this.accounts, sendersMax);
     this.senders = new Senders(prng, length);
     this.senderAccounts = prng.shuffle(
       Array.from({ length }, (_, i) => Math.floor((i * this.accounts) / length)),

@@ -12,7 +12,9 @@ test("bench measures whole blocks, and reports, plots and compares the figures",
     .trimEnd()
     .split("\n")
     .map((line) => JSON.parse(line));
-  for (const name of ["block.one-core", "block.two-core", "envelope.64"]) {
+  const manufacturing = ["small.total", "small.stage.execute", "million.stage.tree", "million.op.seal.prove"];
+  const transfers = ["block.one-core", "block.two-core", "envelope.64"];
+  for (const name of [...transfers, ...manufacturing.map((it) => `block.manufacturing.${it}`)]) {
     const figure = figures.find((it) => it.bench === name);
     expect(figure?.value, name).toBeGreaterThan(0);
     expect(figure?.baseline, name).toBeGreaterThan(0);

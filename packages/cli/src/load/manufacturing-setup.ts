@@ -113,21 +113,34 @@ export function randomName(): string {
   return `LOAD-${randomBytes(NAME_BYTES).toString("hex")}`;
 }
 
-class Setup {
+/** Sends a transaction of the setup, and throws unless it succeeds. `step` describes it for the error. */
+type SubmitStep = (transaction: SignedTransaction, step: string) => Promise<void>;
+
+export class ManufacturingSetup {
   readonly retirements: Retirement[] = [];
   private readonly options: ManufacturingOptions;
   private readonly signal: AbortSignal;
-  private readonly submitter: Submitter;
+  private readonly submit: SubmitStep;
   private readonly proofs: ProofBuilder;
 
-  constructor(options: ManufacturingOptions, signal: AbortSignal) {
+  constructor(options: ManufacturingOptions, signal: AbortSignal, submit: SubmitStep) {
     this.options = options;
     this.signal = signal;
-    this.submitter = new Submitter({ apis: apisOf(options.nodes, this.first("buyer")) });
+    this.submit = submit;
     this.proofs = new ProofBuilder(options.nodes.chainId);
   }
 
-  async addDesign(): Promise<Pick<ManufacturingPlan, "version" | "contentDigest">> {
+  async run(): Promise<ManufacturingPlan> {
+    const { options, retirements } = this;
+    const [design, fabricators, instruments] = await allEnded([
+      this.addDesign(),
+      this.addFabricators(),
+      this.addInstruments(),
+    ]);
+    return { kind: "manufacturing", ...options, ...design, fabricators, instruments, retirements };
+  }
+
+  private async addDesign(): Promise<Pick<ManufacturingPlan, "version" | "contentDigest">> {
     const designer = this.first("designer");
     const content = { contentDigest: randomDigest(), salt: randomDigest() };
     await this.send(designer, op("design.claim", { claim: this.proofs.claim(designer.id, content) }));
@@ -147,12 +160,12 @@ class Setup {
     return { version, contentDigest: content.contentDigest };
   }
 
-  addFabricators(): Promise<readonly Machine[]> {
+  private addFabricators(): Promise<readonly Machine[]> {
     const owners = Array.from({ length: MACHINES_PER_MAKER }, () => this.options.parties.maker).flat();
     return allEnded(owners.map((owner) => this.addMachine(owner, "fabricator")));
   }
 
-  async addInstruments(): Promise<readonly Machine[]> {
+  private async addInstruments(): Promise<readonly Machine[]> {
     const [body, auditor, until] = [
       this.first("standards-body"),
       this.first("auditor"),
@@ -193,15 +206,8 @@ class Setup {
 
   private async send(by: Party, operation: Op): Promise<SignedTransaction> {
     const transaction = builderOf(this.options.nodes, by.key).build(operation);
-    const {
-      kind,
-      code = kind.toUpperCase(),
-      title,
-    } = await this.submitter.submit(transaction, {
-      signal: this.signal,
-    });
-    if (kind === "ok") return transaction;
-    throw setupError(`setup ${operation.kind} by ${by.name}`, code, title);
+    await this.submit(transaction, `setup ${operation.kind} by ${by.name}`);
+    return transaction;
   }
 }
 
@@ -219,17 +225,15 @@ export async function setUpManufacturing(
   options: ManufacturingOptions,
   signal: AbortSignal,
 ): Promise<ManufacturingPlan> {
-  const setup = new Setup(options, signal);
-  const { retirements } = setup;
+  const submitter = new Submitter({ apis: apisOf(options.nodes, itemAt(options.parties.buyer, 0)) });
+  const setup = new ManufacturingSetup(options, signal, async (transaction, step) => {
+    const { kind, code = kind.toUpperCase(), title } = await submitter.submit(transaction, { signal });
+    if (kind !== "ok") throw setupError(step, code, title);
+  });
   try {
-    const [design, fabricators, instruments] = await allEnded([
-      setup.addDesign(),
-      setup.addFabricators(),
-      setup.addInstruments(),
-    ]);
-    return { kind: "manufacturing", ...options, ...design, fabricators, instruments, retirements };
+    return await setup.run();
   } catch (error) {
-    await retireRecords({ ...options, retirements });
+    await retireRecords({ ...options, retirements: setup.retirements });
     throw error;
   }
 }

@@ -12,7 +12,7 @@ import {
 import { type Height, must, type SecretKey } from "@touchmark/core";
 import { type Request, type RequestResult, resultOfError } from "./load-run.ts";
 import { type ManufacturingPlan, setupError } from "./manufacturing-setup.ts";
-import { orderSteps, type RecentBlock, type Step, type Steps } from "./order-steps.ts";
+import { type Choose, newOrderSteps, type RecentBlock, type Step, type Steps } from "./order-steps.ts";
 import { afterCleanUpTime, allEnded, apisOf, builderOf, chooseIndex, itemAt, submit } from "./workload.ts";
 import type { Workload } from "./workload-api.ts";
 
@@ -109,18 +109,8 @@ export class Manufacturing implements Workload {
     return this.refused + unsettled.filter(hasEscrow).length;
   }
 
-  private newOrder(choose: (dimension: 0 | 1 | 2, count: number) => number): OpenOrder {
-    const { parties, fabricators, instruments } = this.plan;
-    const pick = <T>(dimension: 0 | 1 | 2, items: readonly T[]) =>
-      itemAt(items, choose(dimension, items.length));
-    const issuers = parties["seal-issuer"];
-    const steps = orderSteps(this.plan, {
-      buyer: pick(0, parties.buyer),
-      carrier: pick(0, parties.carrier),
-      sealIssuer: issuers.length === 0 ? undefined : pick(0, issuers),
-      fabricator: pick(2, fabricators),
-      instrument: pick(2, instruments),
-    });
+  private newOrder(choose: Choose): OpenOrder {
+    const steps = newOrderSteps(this.plan, choose);
     return {
       startedAt: performance.now(),
       node: choose(1, this.apis.length),

@@ -59,7 +59,7 @@ export type Step = TransactionStep | PassportStep;
 /** Each step is resumed with the order's latest transaction. */
 export type Steps<Result = void> = Generator<Step, Result, SignedTransaction>;
 
-export interface OrderParties {
+interface OrderParties {
   readonly buyer: Party;
   readonly carrier: Party;
   /** Undefined if the units have no seals. */
@@ -165,7 +165,7 @@ function* sealing(plan: ManufacturingPlan, units: readonly Id<"unit">[], parties
   });
 }
 
-export function* orderSteps(plan: ManufacturingPlan, parties: OrderParties): Steps {
+function* orderSteps(plan: ManufacturingPlan, parties: OrderParties): Steps {
   const { buyer, carrier, fabricator, instrument } = parties;
   const maker = fabricator.owner;
   const order = createdId("ordr", yield step("order.place", buyer, () => [placement(plan, parties)]));
@@ -196,4 +196,22 @@ export function* orderSteps(plan: ManufacturingPlan, parties: OrderParties): Ste
     ];
     yield { action: "passport", unit, keys };
   }
+}
+
+/** Returns the index of one of `count` items. See `chooseIndex` for the dimensions. */
+export type Choose = (dimension: 0 | 1 | 2, count: number) => number;
+
+/** The steps of an order between the parties that `choose` selects. */
+export function newOrderSteps(plan: ManufacturingPlan, choose: Choose): Steps {
+  const { parties, fabricators, instruments } = plan;
+  const pick = <T>(dimension: 0 | 1 | 2, items: readonly T[]) =>
+    itemAt(items, choose(dimension, items.length));
+  const issuers = parties["seal-issuer"];
+  return orderSteps(plan, {
+    buyer: pick(0, parties.buyer),
+    carrier: pick(0, parties.carrier),
+    sealIssuer: issuers.length === 0 ? undefined : pick(0, issuers),
+    fabricator: pick(2, fabricators),
+    instrument: pick(2, instruments),
+  });
 }
