@@ -152,6 +152,14 @@ function assertKeyCheck(crypto: CryptoUnderTest): void {
     const isEqual = crypto.isRegistrableKey("ed25519", key) === (hex === ED25519_KEY);
     assert(isEqual, `native self-test: wrong registration check for key ${hex}`);
   }
+  assert(
+    crypto.isRegistrableKey("p256", P256_VALID.publicKey),
+    "native self-test: a valid P-256 key is not registrable",
+  );
+  assert(
+    !crypto.isRegistrableKey("p256", bytes(OFF_CURVE_P256_KEY)),
+    "native self-test: a P-256 key that is not on the curve is registrable",
+  );
 }
 
 /** W-29: throws if the native code gives a wrong result. Call it at startup, before using native crypto. */

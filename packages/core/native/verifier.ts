@@ -1,7 +1,7 @@
-import { createPublicKey, type KeyObject, verify } from "node:crypto";
+import { createPublicKey, ECDH, type KeyObject, verify } from "node:crypto";
 import {
   createVerifier,
-  isRegistrableKey,
+  isP256KeyWellFormed,
   type KeyCheck,
   offHeapCopier,
   PUBLIC_KEY_BYTES,
@@ -97,9 +97,22 @@ export const nativeVerifier = createVerifier({ ed25519: sodiumEd25519, p256: nod
 /** W-29: a third Ed25519 implementation (OpenSSL, half as fast), used for cross-checking. */
 export const nodeEd25519Verifier = createVerifier({ ed25519: nodeEd25519, p256: nodeP256 });
 
-/** W-26: `isRegistrableKey` using libsodium's subgroup check. */
+/** OpenSSL decompresses a key several times faster than the portable code, and throws if it is not on the curve. */
+function isOnP256Curve(publicKey: Uint8Array): boolean {
+  try {
+    ECDH.convertKey(publicKey, "prime256v1");
+    return true;
+  } catch (error) {
+    // Other errors say nothing about the key.
+    if (error instanceof Error && "code" in error && error.code === "ERR_CRYPTO_OPERATION_FAILED")
+      return false;
+    throw error;
+  }
+}
+
+/** W-26: `isRegistrableKey` using libsodium's subgroup check and OpenSSL's curve check. */
 export const nativeIsRegistrableKey: KeyCheck = (algorithm, publicKey) => {
-  if (algorithm !== "ed25519") return isRegistrableKey(algorithm, publicKey);
+  if (algorithm !== "ed25519") return isP256KeyWellFormed(publicKey) && isOnP256Curve(publicKey);
   if (publicKey.length !== PUBLIC_KEY_BYTES.ed25519) return false;
   return sodium.crypto_core_ed25519_is_valid_point(publicKey) === true;
 };

@@ -123,6 +123,20 @@ describe("the native verifiers", () => {
       }),
     );
   });
+
+  test("W-26 the native and portable key checks agree on which compressed P-256 keys are on the curve", () => {
+    const results = new Set<boolean>();
+    const coordinates = fc.oneof(seeds, fc.constantFrom(new Uint8Array(32), new Uint8Array(32).fill(255)));
+    fc.assert(
+      fc.property(fc.constantFrom(2, 3), coordinates, (prefix, x) => {
+        const key = Uint8Array.of(prefix, ...x);
+        const isAccepted = nativeIsRegistrableKey("p256", key);
+        results.add(isAccepted);
+        expect(isAccepted).toBe(isRegistrableKey("p256", key));
+      }),
+    );
+    expect(results.size).toBe(2);
+  });
 });
 
 describe("the parsed key cache", () => {

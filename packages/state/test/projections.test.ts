@@ -58,6 +58,26 @@ test("L-56 a value and its projection are encoded once, and a restart does not c
   expect(write).toHaveBeenCalledTimes(3);
 });
 
+test("L-56 a record that is written several times is measured once, and its new projection is not read", () => {
+  const project = vi.fn((it: { readonly size: number }) => it.size);
+  const space = withProjection(
+    keyspace("records", 2, small, tuple({ size: small }), "operator"),
+    shown,
+    (it) => project(it),
+  );
+  const store = new MemoryStore();
+  const get = vi.spyOn(store, "get");
+  const overlay = new Overlay(store);
+  overlay.put(space, 7, { size: 1 });
+  overlay.remove(space, 7);
+  for (const size of [2, 3]) overlay.put(space, 7, { size });
+  expect(overlay.growthSince(0, () => true)).toBe(2 * (64 + 3) + 2 + 1);
+  overlay.commit();
+  expect(overlay.takeChanges()).toHaveLength(2);
+  expect(project.mock.calls).toEqual([[{ size: 3 }]]);
+  expect(get).toHaveBeenCalledTimes(1);
+});
+
 test("L-36 a module that reads a projection fails, because it would see a stale value", () => {
   const overlay = new Overlay(new MemoryStore());
   overlay.put(records, 7, { size: 1, price: 5 });

@@ -27,7 +27,7 @@ export {
   secretKeyFromSeed,
   toSecretKey,
 } from "./keys.ts";
-export { normalizeP256 } from "./p256.ts";
+export { isP256KeyWellFormed, normalizeP256 } from "./p256.ts";
 export { portableSigner, portableVerifier } from "./portable.ts";
 export {
   createVerifier,

@@ -15,7 +15,7 @@ import {
   withEncoded,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { type ChainHasher, type Context, chainDigest, type EventDefinition } from "./module.ts";
+import { type ChainHasher, type Context, chainDigest } from "./module.ts";
 import { eventDigest, eventSalt } from "./salt.ts";
 
 /** The current hash of a digital thread, as stored in the record of the unit or job. */
@@ -57,15 +57,13 @@ export function appendToThread(
   return { head: withEncoded(preimage, fields, digestOf), seq: seq + 1 };
 }
 
-/** Appends an event that the running transaction or timer emitted. */
+/** Appends an event that the running transaction or timer emitted. `bytes` is its receipt encoding. */
 export function extendThread(
   { chain, salts, height, now: time, cause }: Context,
   thread: Thread,
-  { name: kind, schema }: EventDefinition,
-  fields: object,
+  kind: string,
+  bytes: Uint8Array,
 ): Thread {
-  const digest = withEncoded(schema(), { kind, ...fields }, (bytes) =>
-    eventDigest(chain, eventSalt(salts, cause, bytes), bytes),
-  );
+  const digest = eventDigest(chain, eventSalt(salts, cause, bytes), bytes);
   return appendToThread(chain, thread, { kind, height, time, cause, digest });
 }

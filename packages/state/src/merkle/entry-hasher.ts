@@ -58,8 +58,7 @@ export function entrySalt(keying: TreeKeying, key: Uint8Array, value: Uint8Array
 
 export class EntryHasher {
   readonly #keying: TreeKeying;
-  readonly #blinded = new PositionCache((key, spare) => positionOf(this.#keying, key, spare));
-  readonly #spareKeyHash = new Uint8Array(DIGEST_BYTES);
+  readonly #positions = new PositionCache((key, spare) => positionOf(this.#keying, key, spare));
   readonly #spare = new Uint8Array(DIGEST_BYTES);
   /** Rows of (secret, entry digest). The left half never changes. */
   readonly #saltInputs = new Uint32Array(BATCH_ENTRIES * WORDS_PER_ROW);
@@ -84,7 +83,7 @@ export class EntryHasher {
   /** Adds a change that has d in place of its value hash. Call `salt` once, after the last one. */
   addUnsalted({ key, value }: EntryChange, changes: ChangeList): void {
     const { hasher } = this.#keying;
-    const position = isBlindedKey(key) ? this.#blinded.get(key) : keyHashOf(hasher, key, this.#spareKeyHash);
+    const position = this.#positions.get(key);
     if (value === undefined) changes.remove(position, key);
     else changes.put(position, toValueHash(hasher.sha256(value, this.#spare)), key);
   }

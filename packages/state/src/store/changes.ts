@@ -12,6 +12,8 @@ export interface Change {
   readonly index: number;
   /** Undefined if the entry was removed. */
   readonly record: CachedRecord | undefined;
+  /** False for a new entry, which has no projections in the store. */
+  readonly wasStored: boolean;
 }
 
 /** The writes in ascending key order, including those to projections (L-36). `reader` is the old state. */
@@ -25,10 +27,10 @@ export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "
     if (writes === undefined) byKeyspace.set(number, [write]);
     else writes.push(write);
   };
-  const addProjections = ({ space, record }: Change, key: Uint8Array): void => {
+  const addProjections = ({ space, record, wasStored }: Change, key: Uint8Array): void => {
     for (const [at, projection] of space.projections?.entries() ?? []) {
       const write = { key: projectedKey(projection, key), value: record?.projectionsIn(space)?.[at] };
-      if (!isStored(reader, write)) add(write);
+      if (!wasStored || !isStored(reader, write)) add(write);
     }
   };
   changes.forEach((change, i) => {

@@ -144,14 +144,21 @@ export class Overlay implements StateView {
   /** L-56: the bytes that the writes since the savepoint added to the state. Negative if they freed bytes. */
   growthSince(mark: number, isCounted: (keyspace: number) => boolean): number {
     let growth = 0;
+    // A record that was written and then replaced adds nothing, and measuring it would encode it.
+    const replaced = new Map<CachedRecord, UndoRecord>();
     let record = this.journal;
     for (let length = this.journalLength; length > mark; length--) {
-      const { table, index, before, written, previous } = must(record, "a journal entry");
+      const current = must(record, "a journal entry");
+      const { table, index, before, written, previous } = current;
       if (isCounted(table.space.number)) {
-        growth += entryBytes(table, index, written) - entryBytes(table, index, before);
-        before?.release();
+        if (written !== undefined && !replaced.delete(written)) growth += entryBytes(table, index, written);
+        if (before !== undefined) replaced.set(before, current);
       }
       record = previous;
+    }
+    for (const [before, { table, index }] of replaced) {
+      growth -= entryBytes(table, index, before);
+      before.release();
     }
     return growth;
   }
@@ -179,7 +186,8 @@ export class Overlay implements StateView {
       assert(isProjectionUsed !== true, "a module must not access a projection");
       changed.forEach((wasStored, index) => {
         const record = entries.values[index];
-        if (wasStored || record !== undefined) changes.push({ space, keys: entries.keys, index, record });
+        if (wasStored || record !== undefined)
+          changes.push({ space, keys: entries.keys, index, record, wasStored });
       });
       changed.clear();
     }

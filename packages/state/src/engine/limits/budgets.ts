@@ -188,9 +188,8 @@ function dailyBudgetOf(status: Participant["status"] | undefined, limit: number)
   return status === "SUSPENDED" || status === "CLOSED" ? SMALL_BUDGET_BYTES : limit;
 }
 
-function bytesPerDayOf(state: StateView, payer: Charged): number {
+function bytesPerDayOf(state: StateView, payer: Charged, participant: Participant | undefined): number {
   if (payer !== undefined && !BUSINESS_KEYS.has(payer.by)) return SMALL_BUDGET_BYTES;
-  const participant = payer && state.get(participants, payer.account);
   return dailyBudgetOf(
     participant?.status,
     limitOf(state, payer?.account, "dailyBudgetMiB", participant) * MIB,
@@ -198,8 +197,15 @@ function bytesPerDayOf(state: StateView, payer: Charged): number {
 }
 
 /** The budget that all keys of one kind share. */
-export function budgetOf(state: StateView, payer: Charged): Budget {
-  return { id: { payer, isReserve: false, key: undefined }, bytesPerDay: bytesPerDayOf(state, payer) };
+export function budgetOf(
+  state: StateView,
+  payer: Charged,
+  participant: Participant | undefined = payer && state.get(participants, payer.account),
+): Budget {
+  return {
+    id: { payer, isReserve: false, key: undefined },
+    bytesPerDay: bytesPerDayOf(state, payer, participant),
+  };
 }
 
 function blockOverhead(state: StateView): number {
@@ -211,7 +217,7 @@ export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Arr
   const participant = charged && state.get(participants, charged.account);
   const wasAccepted = participant?.memberSince !== undefined || participant?.registrar !== undefined;
   const payer = wasAccepted ? charged : undefined;
-  const budget = budgetOf(state, payer);
+  const budget = budgetOf(state, payer, payer && participant);
   const regular = [budget];
   // L-55: one stolen key must not be able to stop the others.
   if (payer !== undefined && isShared(payer))

@@ -12,6 +12,7 @@ import {
   Quantity,
   type TupleOf,
   text,
+  withEncoded,
 } from "@touchmark/core";
 import { extendThread } from "../../engine/digital-thread.ts";
 import { type Context, type EventDefinition, event, type TimerName } from "../../engine/module.ts";
@@ -149,7 +150,9 @@ export function extendJobThread<const F extends Fields>(
   fields: JobEventFields<F>,
 ): void {
   const job = ctx.require(jobs, fields.job);
-  ctx.put(jobs, fields.job, { ...job, ...extendThread(ctx, job, definition, fields) });
+  const kind = definition.name;
+  const extend = (bytes: Uint8Array) => extendThread(ctx, job, kind, bytes);
+  ctx.put(jobs, fields.job, { ...job, ...withEncoded(definition.schema(), { kind, ...fields }, extend) });
 }
 
 export function changeJob(ctx: Context, id: Id<"job">, change: Partial<Omit<Job, "head" | "seq">>): void {

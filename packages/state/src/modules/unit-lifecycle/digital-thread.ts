@@ -33,7 +33,7 @@ export function emitUnitEvent<const F extends Fields>(
   const { height, now: time, cause } = ctx;
   const bytes = encode(event.schema(), { kind: event.name, ...fields });
   ctx.put(unitEvents, { unit: fields.unit, seq: unit.seq }, { height, time, cause, event: bytes });
-  const { head, seq } = extendThread(ctx, unit, event, fields);
+  const { head, seq } = extendThread(ctx, unit, event.name, bytes);
   ctx.put(units, fields.unit, { ...unit, head, seq });
   // Every change of a seal's status is followed by its event.
   if (unit.parent !== undefined && event.name.startsWith("seal.")) reportProblems(ctx, fields.unit);
