@@ -38,8 +38,8 @@ for times, and higher is better for rates.
 factory imports 50,000 parts, and then makes, ships and receives a million pieces. --keep saves the
 network in a new directory.
 
-peer measures Touchmark and CometBFT in turn with the same method, and prints the medians, their ranges
-and their ratios. --with adds a commit as a third system. It needs Go and Linux.
+peer measures Touchmark, a Cosmos SDK chain and bare CometBFT in turn with the same method, and prints the
+medians, their ranges and their ratios. --with adds a commit as a fourth system. It needs Go and Linux.
 
 plot writes JSON and SVG files that show how Touchmark scales. Its parts are:
   validators      net --quick with 4, 7 and 10 validator processes

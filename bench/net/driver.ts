@@ -4,7 +4,7 @@ import { BYTES_TYPE } from "@touchmark/api";
 import { bytesToHex, packList } from "@touchmark/core";
 import { atTurn } from "../figure.ts";
 import { bodyOf, HttpClient } from "./http-client.ts";
-import { BUSY_MS, type Load } from "./load.ts";
+import { BUSY_MS, type Load, type MakeTransaction } from "./load.ts";
 import type { Driver, Send } from "./method.ts";
 
 /** Not final yet, too many requests, and busy. */
@@ -44,17 +44,17 @@ function encodeBatch(client: HttpClient, transfers: readonly Uint8Array[]): Send
   };
 }
 
-export function driverOf(load: Load): Driver {
+export function driverOf(load: Load, make: MakeTransaction = (number) => load.transfer(number)): Driver {
   const clients = load.apis.map((it) => new HttpClient(Number(new URL(it.url).port)));
   return {
     prepareBatch: (numbers, turn) =>
       encodeBatch(
         atTurn(clients, turn),
-        numbers.map((it) => load.transfer(it).bytes),
+        numbers.map((it) => make(it).bytes),
       ),
     prepareOne(number, wait) {
       const client = atTurn(clients, number);
-      const { bytes, txid } = load.transfer(number);
+      const { bytes, txid } = make(number);
       const submission = client.encodePost("/v1/transactions?wait=final", BYTES_TYPE, bytes);
       const proof = client.encodeGet(`/v1/proofs/receipts/${bytesToHex(txid)}`);
       return async () => {

@@ -87,7 +87,7 @@ export interface LoadOptions {
 export class Load {
   readonly network: TestNetwork;
   readonly apis: readonly Api[];
-  private readonly senders: Sender[];
+  readonly senders: Sender[];
   /** L-99: only transactions with several transfers can exceed the limits of a block. */
   private readonly rebuilders = new WeakMap<SignedTransaction, () => SignedTransaction>();
   /** One machine per party, after `addMachines`. */

@@ -1,14 +1,34 @@
-/** `pnpm bench peer`: measures Touchmark and CometBFT on the same host, with the same method and client. */
+/** `pnpm bench peer`: measures Touchmark, a Cosmos SDK chain and bare CometBFT with the same method and client. */
 import { type Build, buildCommit, buildTree, SHORT_HASH_LENGTH } from "../commits/build.ts";
 import { atTurn } from "../figure.ts";
 import { cellOf } from "../markdown.ts";
 import { driverOf } from "../net/driver.ts";
+import type { Load } from "../net/load.ts";
 import { FULL_SIZES, type Sizes, TINY_SIZES } from "../net/method.ts";
 import { metricsOf, viewChangesIn } from "../net/view-changes.ts";
 import type { Options } from "../options.ts";
-import { buildCometBft } from "./cometbft.ts";
+import { BARE_COMETBFT, COSMOS_SDK } from "./applications.ts";
+import { payeeOf } from "./balances.ts";
+import { buildPeer } from "./cometbft.ts";
 import { type Run, reportOf } from "./report.ts";
 import { runSystem, type System } from "./run.ts";
+
+/** The validators must have the same state root, so each balance is read from only one of them. */
+async function readBalances(load: Load): Promise<readonly number[]> {
+  const { network } = load;
+  const head = Math.max(...(await Promise.all(network.validators.map((it) => network.heightOf(it)))));
+  await network.until(`node 0 to reach height ${head}`, async () => (await network.heightOf(0)) >= head);
+  await network.expectAtHead(network.validators);
+  const balances: number[] = [];
+  const queue = load.senders.entries();
+  await Promise.all(
+    load.apis.map(async (api) => {
+      for (const [account, { id }] of queue)
+        balances[account] = (await api.balances(id)).items[0]?.balance.free ?? 0;
+    }),
+  );
+  return balances;
+}
 
 export function touchmark(name: string, build: Build, { senders }: Sizes): System {
   return {
@@ -19,11 +39,14 @@ export function touchmark(name: string, build: Build, { senders }: Sizes): Syste
         await load.addSenders(senders);
         const readViews = async () => Math.max(...(await metricsOf(load)).map(viewChangesIn));
         const viewsBefore = await readViews();
+        const sign = (number: number) =>
+          load.transfersTo(number, [atTurn(load.senders, payeeOf(number, senders)).id]);
         return await measure({
-          driver: driverOf(load),
+          driver: driverOf(load, sign),
+          readBalances: () => readBalances(load),
           pids: load.network.validators.map((it) => load.network.pidOf(it)),
           prepareWithSdk(number) {
-            const transfer = load.transfer(number);
+            const transfer = sign(number);
             return () => load.submitOne(transfer, number);
           },
           viewChanges: async () => (await readViews()) - viewsBefore,
@@ -41,8 +64,8 @@ export async function compareWithPeer(
   hash: string | undefined,
 ): Promise<string> {
   const sizes = isTiny ? TINY_SIZES : FULL_SIZES;
-  const peer = buildCometBft(sizes);
-  const systems = [touchmark("Touchmark", buildTree(), sizes), peer];
+  const peers = [COSMOS_SDK, BARE_COMETBFT].map((it) => buildPeer(it, sizes));
+  const systems = [touchmark("Touchmark", buildTree(), sizes), ...peers];
   if (hash !== undefined) systems.push(touchmark(hash.slice(0, SHORT_HASH_LENGTH), buildCommit(hash), sizes));
   const columns = systems.map((it): System & { readonly runs: Run[] } => ({ ...it, runs: [] }));
   for (let round = 0; round < repeats; round++)

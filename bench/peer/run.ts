@@ -1,18 +1,17 @@
 /** One run of one system. Every system goes through the same phases, and is observed in the same way. */
 import { mean } from "../harness.ts";
 import { DelayProxy } from "../net/delay.ts";
-import { type Driver, Method, type Send, type Sizes, startCpuMeter } from "../net/method.ts";
+import { Method, type Sizes, startCpuMeter } from "../net/method.ts";
 import { processUsageOf, quantile } from "../net/node-figures.ts";
+import { type Accounts, withBalanceCheck } from "./balances.ts";
 import type { Run } from "./report.ts";
 
 /** In each direction. */
 const DELAY_MS = 20;
 const US_PER_SECOND = 1e6;
 
-interface Network {
-  readonly driver: Driver;
+interface Network extends Accounts {
   readonly pids: readonly number[];
-  readonly prepareWithSdk?: (number: number) => Send;
   readonly viewChanges?: () => Promise<number>;
 }
 
@@ -67,10 +66,12 @@ async function measureDelayed({ driver }: Network, sizes: Sizes, proxy: DelayPro
 
 /** The proxy costs CPU time even without a delay, so it gets a network of its own. */
 export async function runSystem(system: System, sizes: Sizes): Promise<Run> {
-  const direct = await system.withNetwork(undefined, (it) => measureDirect(it, sizes));
+  const run: System["withNetwork"] = (through, measure) =>
+    system.withNetwork(through, (it) => withBalanceCheck(it, measure));
+  const direct = await run(undefined, (it) => measureDirect(it, sizes));
   const proxy = new DelayProxy();
   try {
-    return { ...direct, ...(await system.withNetwork(proxy, (it) => measureDelayed(it, sizes, proxy))) };
+    return { ...direct, ...(await run(proxy, (it) => measureDelayed(it, sizes, proxy))) };
   } finally {
     proxy.close();
   }

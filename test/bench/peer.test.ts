@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { parseResponse } from "../../bench/net/http-client.ts";
-import { preparePeak, TINY_SIZES } from "../../bench/net/method.ts";
+import { type Driver, FULL_SIZES, preparePeak, TINY_SIZES } from "../../bench/net/method.ts";
+import { type Accounts, payeeOf, withBalanceCheck } from "../../bench/peer/balances.ts";
 import { reportOf } from "../../bench/peer/report.ts";
 
 test.each([
@@ -37,4 +38,51 @@ test("the report has medians, ranges and ratios, and leaves a missing measure em
   ]);
   expect(report).toContain("| 20 (10 to 90) | 40 (40 to 40) | 10 (10 to 10) | 0.50 | 2.00 |");
   expect(report).toContain("SDK, ms | 5 (5 to 5) |  | 20 (20 to 20) |  | 0.25 |");
+});
+
+/** Reports every transfer as final, but executes transfer n `timesOf(n)` times. */
+function ledgerOf(senders: number, timesOf: (number: number) => number): Accounts {
+  const balances = Array.from({ length: senders }, (_, account) => 1_000 + account);
+  const add = (account: number, amount: number) => {
+    balances[account] = (balances[account] ?? 0) + amount;
+  };
+  const prepareBatch = (numbers: readonly number[]) => async () => {
+    for (const number of numbers) {
+      add(number % senders, -timesOf(number));
+      add(payeeOf(number, senders), timesOf(number));
+    }
+  };
+  const driver: Driver = { prepareBatch, prepareOne: (it) => prepareBatch([it]) };
+  return { driver, prepareWithSdk: (it) => prepareBatch([it]), readBalances: async () => [...balances] };
+}
+
+const SINGLE = 100_001;
+const THROUGH_SDK = 100_002;
+
+async function sendEveryKind({ driver, prepareWithSdk }: Accounts): Promise<string> {
+  await preparePeak(driver, FULL_SIZES)();
+  await driver.prepareOne(SINGLE, "final")();
+  await prepareWithSdk?.(THROUGH_SDK)();
+  return "the result";
+}
+
+test("a system that executes each transfer once passes the balance check", async () => {
+  const ledger = ledgerOf(FULL_SIZES.senders, () => 1);
+  expect(await withBalanceCheck(ledger, sendEveryKind)).toBe("the result");
+});
+
+test.each<[string, (number: number) => number]>([
+  ["loses a transfer of a batch", (it) => (it === 12_345 ? 0 : 1)],
+  ["repeats a single transfer", (it) => (it === SINGLE ? 2 : 1)],
+  ["loses a transfer from the SDK", (it) => (it === THROUGH_SDK ? 0 : 1)],
+  ["loses one transfer of every sender", (it) => (it < FULL_SIZES.senders ? 0 : 1)],
+  ["executes no batch", (it) => (it < FULL_SIZES.transfers ? 0 : 1)],
+])("a system that %s fails the balance check", async (_, timesOf) => {
+  const checked = withBalanceCheck(ledgerOf(FULL_SIZES.senders, timesOf), sendEveryKind);
+  await expect(checked).rejects.toThrow(/account \d+ has \d+, but should have \d+/);
+});
+
+test("a run that changes no balance fails the balance check", async () => {
+  const ledger = ledgerOf(FULL_SIZES.senders, () => 1);
+  await expect(withBalanceCheck(ledger, async () => 0)).rejects.toThrow(/change no balance/);
 });

@@ -1,0 +1,81 @@
+/** The transfer formats of the two applications in `bench/cometbft`. */
+import { randomBytes } from "node:crypto";
+import type { Signer } from "@touchmark/core";
+
+export interface Transfer {
+  readonly signer: Signer;
+  /** The payer's position in the genesis. */
+  readonly account: number;
+  /** The number of earlier transfers of the payer. */
+  readonly sequence: number;
+  readonly from: string;
+  readonly to: string;
+  /** The validators count committed transfers by this number. */
+  readonly batch: number;
+}
+
+export interface Application {
+  readonly name: string;
+  /** In `bench/cometbft`. */
+  readonly directory: string;
+  /** If true, a mempool accepts a transfer only after it has committed the payer's previous one. */
+  readonly checksSequence: boolean;
+  sign(transfer: Transfer): Buffer;
+}
+
+const KEY_BYTES = 32;
+const SIGNED_BYTES = 136;
+
+export const BARE_COMETBFT: Application = {
+  name: "Bare CometBFT",
+  directory: "bare",
+  checksSequence: false,
+  sign({ signer, from, to, batch }) {
+    const message = randomBytes(SIGNED_BYTES);
+    message.write(from + to, "hex");
+    message.writeUInt32BE(batch, 2 * KEY_BYTES);
+    return Buffer.concat([message, signer.sign(message)]);
+  },
+};
+
+const VARINT_BASE = 128;
+const [WIRE_TYPE_BITS, LENGTH_DELIMITED] = [3, 2];
+
+function varint(value: number): readonly number[] {
+  if (value < VARINT_BASE) return [value];
+  return [VARINT_BASE + (value % VARINT_BASE), ...varint(Math.floor(value / VARINT_BASE))];
+}
+
+/** A Protobuf integer field. The encoding omits zero. */
+function integer(tag: number, value: number): Buffer {
+  return Buffer.from(value === 0 ? [] : [tag << WIRE_TYPE_BITS, ...varint(value)]);
+}
+
+/** A Protobuf field with a string, bytes or a message. */
+function field(tag: number, ...parts: readonly (Uint8Array | string)[]): Buffer {
+  const bytes = Buffer.concat(parts.map((it) => (typeof it === "string" ? Buffer.from(it) : it)));
+  const head = [(tag << WIRE_TYPE_BITS) | LENGTH_DELIMITED, ...varint(bytes.length)];
+  return Buffer.concat([Buffer.from(head), bytes]);
+}
+
+const CHAIN_ID = "peer";
+const SIGN_MODE_DIRECT = 1;
+const GAS_LIMIT = 200_000;
+
+/** The messages are those of `cosmos/tx/v1beta1/tx.proto`. */
+export const COSMOS_SDK: Application = {
+  name: "Cosmos SDK",
+  directory: "cosmos",
+  checksSequence: true,
+  sign({ signer, account, sequence, from, to, batch }) {
+    const coin = field(3, field(1, "eur"), field(2, "1"));
+    const send = field(2, field(1, from), field(2, to), coin);
+    const memo = field(2, `${batch}`);
+    const body = field(1, field(1, field(1, "/cosmos.bank.v1beta1.MsgSend"), send), memo);
+    // The public key is omitted, because the account has it.
+    const signerInfo = field(1, field(2, field(1, integer(1, SIGN_MODE_DIRECT))), integer(3, sequence));
+    const authInfo = field(2, signerInfo, field(2, integer(2, GAS_LIMIT)));
+    const signDoc = Buffer.concat([body, authInfo, field(3, CHAIN_ID), integer(4, account + 1)]);
+    return Buffer.concat([body, authInfo, field(3, signer.sign(signDoc))]);
+  },
+};

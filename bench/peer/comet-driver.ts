@@ -1,0 +1,140 @@
+/** Sends transfers to the validators of `bench/cometbft`, which defines the ports and the waiting requests. */
+import type { Signer } from "@touchmark/core";
+import { atTurn } from "../figure.ts";
+import { bodyOf, HttpClient } from "../net/http-client.ts";
+import type { Driver, Send } from "../net/method.ts";
+import type { Application } from "./applications.ts";
+import { payeeOf } from "./balances.ts";
+
+const [RPC_PORT_OFFSET, WAIT_PORT_OFFSET] = [2, 3];
+/** The batch number of single transfers. */
+const NO_BATCH = 0;
+/** A JSON-RPC error, or a result with a code other than 0. */
+const REJECTION = /"error"|"code": ?[1-9]/;
+
+interface CommitResponse {
+  readonly result: { readonly height: string };
+}
+
+export interface Account {
+  readonly signer: Signer;
+  readonly address: string;
+}
+
+interface Payer extends Account {
+  sequence: number;
+  /** A height at which the latest prepared transfer is committed. */
+  committedAt: Promise<number>;
+}
+
+async function get(client: HttpClient, path: string): Promise<string> {
+  return bodyOf(await client.send(client.encodeGet(path)));
+}
+
+export class CometDriver implements Driver {
+  private readonly application: Application;
+  private readonly clients: readonly { readonly rpc: HttpClient; readonly waits: HttpClient }[];
+  private readonly payers: readonly Payer[];
+  private batches = NO_BATCH;
+  /** Every validator has committed this height. */
+  private commonHeight = 0;
+
+  constructor(application: Application, ports: readonly number[], accounts: readonly Account[]) {
+    this.application = application;
+    this.payers = accounts.map((it) => ({ ...it, sequence: 0, committedAt: Promise.resolve(0) }));
+    this.clients = ports.map((it) => ({
+      rpc: new HttpClient(it + RPC_PORT_OFFSET),
+      waits: new HttpClient(it + WAIT_PORT_OFFSET),
+    }));
+  }
+
+  async ready(): Promise<void> {
+    await this.getFromAll("/ready");
+  }
+
+  async readBalances(): Promise<readonly number[]> {
+    await this.untilAllCommitted(this.payers.map((it) => it.committedAt));
+    const [balances = "", ...others] = await this.getFromAll("/balances");
+    if (others.some((it) => it !== balances))
+      throw new Error(`The validators of ${this.application.name} have different balances.`);
+    return JSON.parse(balances);
+  }
+
+  prepareBatch(numbers: readonly number[], turn: number): Send {
+    const { rpc, waits } = atTurn(this.clients, turn);
+    const batch = ++this.batches;
+    const submit = this.prepareCalls(rpc, "broadcast_tx_sync", numbers, batch);
+    return this.inSequence(numbers, async () => {
+      await submit();
+      return Number(await get(waits, `/committed?batch=${batch}&count=${numbers.length}`));
+    });
+  }
+
+  prepareOne(number: number, wait: "final" | "proof"): Send {
+    const { rpc, waits } = atTurn(this.clients, number);
+    const submit = this.prepareCalls(rpc, "broadcast_tx_commit", [number], NO_BATCH);
+    return this.inSequence([number], async () => {
+      const { result }: CommitResponse = JSON.parse(await submit());
+      if (wait === "proof") await get(waits, `/proof?height=${result.height}`);
+      return Number(result.height);
+    });
+  }
+
+  private prepareCalls(
+    rpc: HttpClient,
+    method: string,
+    numbers: readonly number[],
+    batch: number,
+  ): () => Promise<string> {
+    const calls = numbers.map((it, id) => ({
+      jsonrpc: "2.0",
+      id,
+      method,
+      params: { tx: this.sign(it, batch) },
+    }));
+    const request = rpc.encodePost("/", "application/json", Buffer.from(JSON.stringify(calls)));
+    return async () => {
+      const body = bodyOf(await rpc.send(request));
+      if (REJECTION.test(body)) throw new Error(`${this.application.name} rejected a transfer: ${body}`);
+      return body;
+    };
+  }
+
+  private sign(number: number, batch: number): string {
+    const { length } = this.payers;
+    const payer = atTurn(this.payers, number);
+    const transfer = {
+      signer: payer.signer,
+      account: number % length,
+      sequence: payer.sequence++,
+      from: payer.address,
+      to: atTurn(this.payers, payeeOf(number, length)).address,
+      batch,
+    };
+    return this.application.sign(transfer).toString("base64");
+  }
+
+  /** Delays `send` until every mempool can accept its transfers. `send` returns the height of their commit. */
+  private inSequence(numbers: readonly number[], send: () => Promise<number>): Send {
+    const payers = numbers.map((it) => atTurn(this.payers, it));
+    const previous = payers.map((it) => it.committedAt);
+    const { promise, resolve } = Promise.withResolvers<number>();
+    for (const payer of payers) payer.committedAt = promise;
+    return async () => {
+      if (this.application.checksSequence) await this.untilAllCommitted(previous);
+      resolve(await send());
+    };
+  }
+
+  /** Usually needs no request, so that the wait adds nothing to a latency. */
+  private async untilAllCommitted(heights: readonly Promise<number>[]): Promise<void> {
+    const height = Math.max(...(await Promise.all(new Set(heights))));
+    if (height <= this.commonHeight) return;
+    const reached = await this.getFromAll(`/height?min=${height}`);
+    this.commonHeight = Math.max(this.commonHeight, Math.min(...reached.map(Number)));
+  }
+
+  private getFromAll(path: string): Promise<readonly string[]> {
+    return Promise.all(this.clients.map(({ waits }) => get(waits, path)));
+  }
+}
