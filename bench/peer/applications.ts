@@ -6,8 +6,8 @@ export interface Transfer {
   readonly signer: Signer;
   /** The payer's position in the genesis. */
   readonly account: number;
-  /** The number of earlier transfers of the payer. */
-  readonly sequence: number;
+  /** Differs for each transfer. */
+  readonly nonce: number;
   readonly from: string;
   readonly to: string;
   /** The validators count committed transfers by this number. */
@@ -18,8 +18,6 @@ export interface Application {
   readonly name: string;
   /** In `bench/cometbft`. */
   readonly directory: string;
-  /** If true, a mempool accepts a transfer only after it has committed the payer's previous one. */
-  readonly checksSequence: boolean;
   sign(transfer: Transfer): Buffer;
 }
 
@@ -29,7 +27,6 @@ const SIGNED_BYTES = 136;
 export const BARE_COMETBFT: Application = {
   name: "Bare CometBFT",
   directory: "bare",
-  checksSequence: false,
   sign({ signer, from, to, batch }) {
     const message = randomBytes(SIGNED_BYTES);
     message.write(from + to, "hex");
@@ -61,19 +58,26 @@ function field(tag: number, ...parts: readonly (Uint8Array | string)[]): Buffer 
 const CHAIN_ID = "peer";
 const SIGN_MODE_DIRECT = 1;
 const GAS_LIMIT = 200_000;
+/** The SDK allows 600 s from the time of the latest block, which can be old. */
+const VALID_SECONDS = 480;
+const MS_PER_SECOND = 1_000;
 
-/** The messages are those of `cosmos/tx/v1beta1/tx.proto`. */
+/**
+ * The messages are those of `cosmos/tx/v1beta1/tx.proto`. Transactions are unordered, because sequence numbers
+ * would make each payer wait for its previous transfer. The timeout of an unordered transaction is also its nonce.
+ */
 export const COSMOS_SDK: Application = {
   name: "Cosmos SDK",
   directory: "cosmos",
-  checksSequence: true,
-  sign({ signer, account, sequence, from, to, batch }) {
+  sign({ signer, account, nonce, from, to, batch }) {
     const coin = field(3, field(1, "eur"), field(2, "1"));
     const send = field(2, field(1, from), field(2, to), coin);
-    const memo = field(2, `${batch}`);
-    const body = field(1, field(1, field(1, "/cosmos.bank.v1beta1.MsgSend"), send), memo);
+    const [memo, unordered] = [field(2, `${batch}`), integer(4, 1)];
+    const seconds = Math.floor(Date.now() / MS_PER_SECOND) + VALID_SECONDS;
+    const timeout = field(5, integer(1, seconds), integer(2, nonce));
+    const body = field(1, field(1, field(1, "/cosmos.bank.v1beta1.MsgSend"), send), memo, unordered, timeout);
     // The public key is omitted, because the account has it.
-    const signerInfo = field(1, field(2, field(1, integer(1, SIGN_MODE_DIRECT))), integer(3, sequence));
+    const signerInfo = field(1, field(2, field(1, integer(1, SIGN_MODE_DIRECT))));
     const authInfo = field(2, signerInfo, field(2, integer(2, GAS_LIMIT)));
     const signDoc = Buffer.concat([body, authInfo, field(3, CHAIN_ID), integer(4, account + 1)]);
     return Buffer.concat([body, authInfo, field(3, signer.sign(signDoc))]);

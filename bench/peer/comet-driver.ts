@@ -21,12 +21,6 @@ export interface Account {
   readonly address: string;
 }
 
-interface Payer extends Account {
-  sequence: number;
-  /** A height at which the latest prepared transfer is committed. */
-  committedAt: Promise<number>;
-}
-
 async function get(client: HttpClient, path: string): Promise<string> {
   return bodyOf(await client.send(client.encodeGet(path)));
 }
@@ -34,14 +28,15 @@ async function get(client: HttpClient, path: string): Promise<string> {
 export class CometDriver implements Driver {
   private readonly application: Application;
   private readonly clients: readonly { readonly rpc: HttpClient; readonly waits: HttpClient }[];
-  private readonly payers: readonly Payer[];
+  private readonly accounts: readonly Account[];
   private batches = NO_BATCH;
-  /** Every validator has committed this height. */
-  private commonHeight = 0;
+  private signed = 0;
+  /** Includes every final transfer. */
+  private finalHeight = 0;
 
   constructor(application: Application, ports: readonly number[], accounts: readonly Account[]) {
     this.application = application;
-    this.payers = accounts.map((it) => ({ ...it, sequence: 0, committedAt: Promise.resolve(0) }));
+    this.accounts = accounts;
     this.clients = ports.map((it) => ({
       rpc: new HttpClient(it + RPC_PORT_OFFSET),
       waits: new HttpClient(it + WAIT_PORT_OFFSET),
@@ -53,7 +48,7 @@ export class CometDriver implements Driver {
   }
 
   async readBalances(): Promise<readonly number[]> {
-    await this.untilAllCommitted(this.payers.map((it) => it.committedAt));
+    await this.getFromAll(`/height?min=${this.finalHeight}`);
     const [balances = "", ...others] = await this.getFromAll("/balances");
     if (others.some((it) => it !== balances))
       throw new Error(`The validators of ${this.application.name} have different balances.`);
@@ -64,20 +59,20 @@ export class CometDriver implements Driver {
     const { rpc, waits } = atTurn(this.clients, turn);
     const batch = ++this.batches;
     const submit = this.prepareCalls(rpc, "broadcast_tx_sync", numbers, batch);
-    return this.inSequence(numbers, async () => {
+    return async () => {
       await submit();
-      return Number(await get(waits, `/committed?batch=${batch}&count=${numbers.length}`));
-    });
+      this.noteFinal(await get(waits, `/committed?batch=${batch}&count=${numbers.length}`));
+    };
   }
 
   prepareOne(number: number, wait: "final" | "proof"): Send {
     const { rpc, waits } = atTurn(this.clients, number);
     const submit = this.prepareCalls(rpc, "broadcast_tx_commit", [number], NO_BATCH);
-    return this.inSequence([number], async () => {
+    return async () => {
       const { result }: CommitResponse = JSON.parse(await submit());
       if (wait === "proof") await get(waits, `/proof?height=${result.height}`);
-      return Number(result.height);
-    });
+      this.noteFinal(result.height);
+    };
   }
 
   private prepareCalls(
@@ -101,37 +96,21 @@ export class CometDriver implements Driver {
   }
 
   private sign(number: number, batch: number): string {
-    const { length } = this.payers;
-    const payer = atTurn(this.payers, number);
+    const { length } = this.accounts;
+    const payer = atTurn(this.accounts, number);
     const transfer = {
       signer: payer.signer,
       account: number % length,
-      sequence: payer.sequence++,
+      nonce: this.signed++,
       from: payer.address,
-      to: atTurn(this.payers, payeeOf(number, length)).address,
+      to: atTurn(this.accounts, payeeOf(number, length)).address,
       batch,
     };
     return this.application.sign(transfer).toString("base64");
   }
 
-  /** Delays `send` until every mempool can accept its transfers. `send` returns the height of their commit. */
-  private inSequence(numbers: readonly number[], send: () => Promise<number>): Send {
-    const payers = numbers.map((it) => atTurn(this.payers, it));
-    const previous = payers.map((it) => it.committedAt);
-    const { promise, resolve } = Promise.withResolvers<number>();
-    for (const payer of payers) payer.committedAt = promise;
-    return async () => {
-      if (this.application.checksSequence) await this.untilAllCommitted(previous);
-      resolve(await send());
-    };
-  }
-
-  /** Usually needs no request, so that the wait adds nothing to a latency. */
-  private async untilAllCommitted(heights: readonly Promise<number>[]): Promise<void> {
-    const height = Math.max(...(await Promise.all(new Set(heights))));
-    if (height <= this.commonHeight) return;
-    const reached = await this.getFromAll(`/height?min=${height}`);
-    this.commonHeight = Math.max(this.commonHeight, Math.min(...reached.map(Number)));
+  private noteFinal(height: string): void {
+    this.finalHeight = Math.max(this.finalHeight, Number(height));
   }
 
   private getFromAll(path: string): Promise<readonly string[]> {

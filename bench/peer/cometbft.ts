@@ -2,6 +2,7 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { must, Prng } from "@touchmark/core";
 import { claimPorts } from "../../test/support/ports.ts";
 import { drawSigner } from "../micro/signed.ts";
@@ -24,7 +25,12 @@ interface Validator {
 
 /** Returns when the validator listens. */
 async function startValidator(program: string, flags: readonly string[]): Promise<Validator> {
-  const child = spawn(program, ["node", ...flags], { stdio: ["pipe", "pipe", "inherit"] });
+  const child = spawn(program, ["node", ...flags]);
+  // A library of the Cosmos SDK warns at each start, so the output is shown only after a failure.
+  const errors = text(child.stderr);
+  child.on("exit", async () => {
+    if (!child.killed) console.error(await errors);
+  });
   const closed = once(child, "close");
   await Promise.race([once(child.stdout, "data"), closed]);
   if (child.exitCode !== null)
@@ -43,7 +49,11 @@ function initNetwork(program: string, flags: readonly string[], senders: number)
   const prng = new Prng(senders);
   const signers = Array.from({ length: senders }, () => drawSigner(prng, "ed25519"));
   const input = JSON.stringify(signers.map((it) => Buffer.from(it.publicKey).toString("base64")));
-  const addresses = execFileSync(program, ["init", ...flags], { input, encoding: "utf8" }).split("\n");
+  const addresses = execFileSync(program, ["init", ...flags], {
+    input,
+    stdio: "pipe",
+    encoding: "utf8",
+  }).split("\n");
   return signers.map((signer, at) => ({ signer, address: must(addresses[at], "an address") }));
 }
 
@@ -55,6 +65,7 @@ function build({ name, directory }: Application): string {
   const program = join(PROGRAMS, directory);
   // Some installations of Go default to GOTOOLCHAIN=local, which ignores the toolchain in go.mod.
   const env = { GOTOOLCHAIN: "auto", ...process.env };
+  // The tag makes PebbleDB available as a database.
   execFileSync("go", ["build", "-buildvcs=false", "-tags=pebbledb", "-o", program, `./${directory}`], {
     cwd: SOURCES,
     env,

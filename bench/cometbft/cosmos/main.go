@@ -4,6 +4,7 @@ package main
 
 import (
 	"crypto/sha256"
+	"os"
 	"runtime/debug"
 	"strconv"
 	"sync"
@@ -45,7 +46,7 @@ const (
 
 	database    = dbm.GoLevelDBBackend
 	cachedNodes = 100_000
-	gcPercent   = 200
+	gcPercent   = 200 // Trades memory for speed. Higher values gain nothing.
 )
 
 type app struct {
@@ -108,6 +109,8 @@ func fundAccounts(auth authkeeper.AccountKeeper, bank bankkeeper.Keeper) sdk.Ini
 }
 
 func open(c *cfg.Config) validator.App {
+	// Without a scope, the SDK reads the host name and its own path from the kernel for each address that it parses.
+	validator.Check(os.Setenv(sdk.EnvConfigScope, validator.ChainID))
 	debug.SetGCPercent(gcPercent)
 	c.DBBackend = string(database)
 	// The transaction index already stores each result.
@@ -145,12 +148,15 @@ func open(c *cfg.Config) validator.App {
 	authority := authtypes.NewModuleAddress("gov").String()
 	base.SetParamStore(consensuskeeper.NewKeeper(cdc, runtime.NewKVStoreService(keys["consensus"]), authority, runtime.EventService{}).ParamsStore)
 	auth := authkeeper.NewAccountKeeper(cdc, runtime.NewKVStoreService(keys["acc"]), authtypes.ProtoBaseAccount,
-		map[string][]string{authtypes.FeeCollectorName: nil}, addresses, sdk.Bech32PrefixAccAddr, authority)
+		map[string][]string{authtypes.FeeCollectorName: nil}, addresses, sdk.Bech32PrefixAccAddr, authority, authkeeper.WithUnorderedTransactions(true))
 	bank := bankkeeper.NewBaseKeeper(cdc, runtime.NewKVStoreService(keys["bank"]), auth, nil, authority, log.NewNopLogger())
 	banktypes.RegisterMsgServer(base.MsgServiceRouter(), bankkeeper.NewMsgServerImpl(bank))
 
 	options := ante.HandlerOptions{AccountKeeper: auth, BankKeeper: bank, SignModeHandler: txConfig.SignModeHandler()}
 	base.SetAnteHandler(verifyOnce(validator.Must(ante.NewAnteHandler(options))))
+	base.SetPreBlocker(func(ctx sdk.Context, _ *abci.RequestFinalizeBlock) (*sdk.ResponsePreBlock, error) {
+		return &sdk.ResponsePreBlock{}, auth.RemoveExpiredUnorderedNonces(ctx)
+	})
 	base.SetInitChainer(fundAccounts(auth, bank))
 	validator.Check(base.LoadLatestVersion())
 	return &app{Application: server.NewCometABCIWrapper(base), base: base, bank: bank}

@@ -110,9 +110,9 @@ func (o *observer) handler(n *node.Node) http.Handler {
 		batch, count := number(r, "batch"), number(r, "count")
 		fmt.Fprint(w, o.waitUntil(func() bool { return o.batches[batch] >= count }))
 	})
-	mux.HandleFunc("/height", func(w http.ResponseWriter, r *http.Request) {
+	mux.HandleFunc("/height", func(_ http.ResponseWriter, r *http.Request) {
 		height := int64(number(r, "min"))
-		fmt.Fprint(w, o.waitUntil(func() bool { return o.committed >= height }))
+		o.waitUntil(func() bool { return o.committed >= height })
 	})
 	// The hash of a block's results is in the header of the next block.
 	mux.HandleFunc("/proof", func(w http.ResponseWriter, r *http.Request) {
