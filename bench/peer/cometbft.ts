@@ -65,7 +65,7 @@ function build({ name, directory }: Application): string {
   const program = join(PROGRAMS, directory);
   // Some installations of Go default to GOTOOLCHAIN=local, which ignores the toolchain in go.mod.
   const env = { GOTOOLCHAIN: "auto", ...process.env };
-  // The tag makes PebbleDB available as a database.
+  // CometBFT supports PebbleDB only with this tag.
   execFileSync("go", ["build", "-buildvcs=false", "-tags=pebbledb", "-o", program, `./${directory}`], {
     cwd: SOURCES,
     env,

@@ -46,11 +46,12 @@ function ledgerOf(senders: number, timesOf: (number: number) => number): Account
   const add = (account: number, amount: number) => {
     balances[account] = (balances[account] ?? 0) + amount;
   };
-  const prepareBatch = (numbers: readonly number[]) => async () => {
+  const prepareBatch = (numbers: readonly number[]) => () => {
     for (const number of numbers) {
       add(number % senders, -timesOf(number));
       add(payeeOf(number, senders), timesOf(number));
     }
+    return Promise.resolve();
   };
   const driver: Driver = { prepareBatch, prepareOne: (it) => prepareBatch([it]) };
   return { driver, prepareWithSdk: (it) => prepareBatch([it]), readBalances: async () => [...balances] };

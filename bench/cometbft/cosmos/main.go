@@ -44,7 +44,7 @@ const (
 	denom          = "eur"
 	openingBalance = 1_000_000
 
-	database    = dbm.GoLevelDBBackend
+	database    = dbm.PebbleDBBackend // As fast as the default LevelDB, with less memory.
 	cachedNodes = 100_000
 	gcPercent   = 200 // Trades memory for speed. Higher values gain nothing.
 )
