@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import type { Signer } from "@touchmark/core";
 
-export interface Transfer {
+interface Transfer {
   readonly signer: Signer;
   /** The payer's position in the genesis. */
   readonly account: number;
