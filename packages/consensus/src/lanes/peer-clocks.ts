@@ -2,7 +2,6 @@ import { bytesToKey, MILLISECOND, Nanos, SECOND } from "@touchmark/core";
 import type { Committee, ValidatorKey } from "../protocol/committee.ts";
 import type { Params } from "../protocol/params.ts";
 import { compareTimes, maxTime, minTime } from "../protocol/time.ts";
-import { LagMonitor } from "../state/lag-monitor.ts";
 
 interface Sample {
   /** The peer's clock minus the local clock. */
@@ -24,7 +23,7 @@ const UNCONFIRMED_PING_INTERVAL = 300n * MILLISECOND;
  */
 export class PeerClocks {
   private readonly params: Params;
-  private readonly lag: LagMonitor;
+  private readonly stallGrace: (now: Nanos) => bigint;
   private readonly samples = new Map<string, Sample>();
   /** The send times of the pings that may still get a response, oldest first. They are also the nonces. */
   private pings: readonly Nanos[] = [];
@@ -33,9 +32,9 @@ export class PeerClocks {
   /** Whether the replica may sign timestamps and lane heads. */
   isConfirmed = false;
 
-  constructor(params: Params, lag = new LagMonitor()) {
+  constructor(params: Params, stallGrace: (now: Nanos) => bigint = () => 0n) {
     this.params = params;
-    this.lag = lag;
+    this.stallGrace = stallGrace;
   }
 
   /** Returns the nonce for a new ping if one is due. */
@@ -46,7 +45,7 @@ export class PeerClocks {
   }
 
   private isAwaited(nonce: Nanos, now: Nanos): boolean {
-    return now - nonce <= ROUND_TRIP_MAX + this.lag.stallGrace(now);
+    return now - nonce <= ROUND_TRIP_MAX + this.stallGrace(now);
   }
 
   nextPing(isUrgent = false): Nanos {

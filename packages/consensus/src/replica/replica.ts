@@ -164,7 +164,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
       held: (lane, held) => this.onHeld(lane, held),
       forked: (lane, evidence) => this.reportEvidence(lane, evidence),
     });
-    this.clocks = new PeerClocks(state.params, state.lag);
+    this.clocks = new PeerClocks(state.params, (now) => state.lag.stallGrace(now));
     this.open = new OpenChain(state, this.lanes, initializeFrom(start.checkpoint, state, this.lanes));
     const { lanes, clocks, instances, open } = this;
 

@@ -8,7 +8,7 @@ import { warrantiesModule } from "./warranties/module.ts";
 export const serviceDomain = domain({
   name: "service",
   isOptional: false,
-  dependsOn: ["certification", "designs", "identity", "payments", "trade", "units"],
+  dependsOn: ["certification", "designs", "identity", "payments", "units"],
   modules: [metersModule, warrantiesModule],
   manifests: [metersManifest, warrantiesManifest],
   parameters: serviceParameters,
