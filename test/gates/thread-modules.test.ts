@@ -28,9 +28,9 @@ const LARGE_PARTS = {
 const THREADS: Readonly<Record<string, readonly (keyof typeof LARGE_PARTS)[]>> = {
   "touchmark-node": ["ledger", "replica", "commands", "curves", "libp2p", "metrics"],
   "api-worker": ["ledger", "routes", "curves", "fastify", "metrics"],
-  "executor-worker": ["ledger", "curves"],
-  "index-worker": ["ledger", "curves"],
-  "verifier-worker": ["ledger", "curves"],
+  "executor-worker": ["ledger"],
+  "index-worker": ["ledger"],
+  "verifier-worker": ["ledger"],
   "level-worker": [],
 };
 

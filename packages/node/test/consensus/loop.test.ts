@@ -481,8 +481,10 @@ test.each([
   victim.loop = victim.createLoop();
   victim.start();
   const advanceToNextPing = () => {
-    for (let elapsed = 0n; elapsed < victim.config.params.pingInterval; elapsed += SECOND) {
-      now = Nanos.of(now + SECOND);
+    // P-9: longer steps would count as stalls.
+    const step = SECOND / 5n;
+    for (let elapsed = 0n; elapsed < victim.config.params.pingInterval; elapsed += step) {
+      now = Nanos.of(now + step);
       victim.loop.step({ kind: "tick" });
     }
   };
