@@ -21,7 +21,6 @@ const BUSY_CODES: ReadonlySet<string> = new Set(["NODE_BUSY", "NODE_UNRESPONSIVE
 
 interface Result {
   readonly status: string;
-  readonly mayExecute?: boolean;
 }
 
 class Outcomes {
@@ -31,7 +30,7 @@ class Outcomes {
   longestGapMs = 0;
   private lastFinalAt = performance.now();
 
-  /** A refused transfer is not sent again. One that may still execute is, until it has an outcome. */
+  /** A refused transfer is not sent again. An accepted one is, until it has an outcome. */
   async send(client: HttpClient, transfers: readonly Uint8Array[]): Promise<void> {
     let pending = transfers;
     for (let isFirst = true; pending.length > 0; isFirst = false) {
@@ -42,10 +41,11 @@ class Outcomes {
   }
 
   /** Returns false if the transfer has no outcome yet. */
-  private record({ status, mayExecute }: Result, isFirst: boolean): boolean {
+  private record({ status }: Result, isFirst: boolean): boolean {
     if (status === "ok") this.recordFinal();
-    else if (status === "expired") this.expired++;
-    else if (status === "busy" && isFirst && mayExecute !== true) this.refused++;
+    // A node rejects a copy that arrives after the end of its validity.
+    else if (status === "expired" || (status === "rejected" && !isFirst)) this.expired++;
+    else if (status === "busy" && isFirst) this.refused++;
     else if (status === "busy" || status === "received") return false;
     else throw new Error(`A transfer was neither accepted nor refused as busy. Its status is ${status}.`);
     return true;
@@ -67,7 +67,7 @@ async function submit(client: HttpClient, transfers: readonly Uint8Array[]): Pro
   if (response.transactions !== undefined) return response.transactions;
   if (!BUSY_CODES.has(response.code))
     throw new Error(`A request was refused with status ${status}, and not as retryable: ${body}`);
-  return [{ status: "busy", mayExecute: response.mayExecute }];
+  return [{ status: "busy" }];
 }
 
 async function measure(load: Load, { isTiny }: Context): Promise<readonly Measured[]> {
