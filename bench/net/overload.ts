@@ -118,7 +118,7 @@ export const overloadBench: Bench = {
     viewChangesKind("overload"),
   ],
   async run(context) {
-    const load = await Load.start({ nodes: context.validators });
+    const load = await Load.start({ nodes: context.isTiny ? 1 : context.validators });
     try {
       return await withViewChanges(
         () => metricsOf(load),
