@@ -80,7 +80,7 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   ctx.put(units, id, after);
   updateDependents(ctx, before, after);
   if (isDeparture) ctx.put(unitDepartures, { unit: id, owner: formerOwner }, ctx.now);
-  // the maker's assessors count whoever owns the unit. Its parts can have other makers.
+  // the maker's assessors count under every owner. Its parts can have other makers.
   if (formerOwner !== undefined && (!isSameId(formerOwner, before.maker) || before.children.length > 0))
     recordFormerOwner(ctx, id, formerOwner);
   const hasOtherParts = after.children.length !== before.children.length;
