@@ -451,6 +451,12 @@ export const arbitrationManifest = {
   name: "arbitration",
   keyspaces: [arbiterDraws, disputeExtensions],
   commands: { arbiter: "See or reject the arbiter that was drawn for a case" },
-  refusals: {},
+  refusals: {
+    ARBITER_FEE_TOO_LOW: [
+      1180,
+      "Arbiter's fee is below the chain's minimum",
+      "Raise the fee to `min` in the error details.",
+    ],
+  },
   staffAreas: { orders: { reads: ["arbiterDraws"], events: ["arbiter"] } },
 } as const satisfies Manifest;

@@ -55,9 +55,18 @@ const NO_OUTAGES = {
   value: { kind: "duration", value: PARAMETERS.outageGap.max },
 } as const;
 
-/** Adds NO_OUTAGES, unless the parameters set `outageGap` themselves. */
+/** AR-6: lets a test that is not about arbiters leave their fee out of its amounts. */
+const FREE_ARBITERS = {
+  number: PARAMETERS.arbiterFeeMin.number,
+  value: { kind: "number", value: 0 },
+} as const;
+
+/** Adds NO_OUTAGES and FREE_ARBITERS, unless the parameters have their own values. */
 export function testParameters(parameters: GenesisBody["parameters"] = []): GenesisBody["parameters"] {
-  return parameters.some((it) => it.number === NO_OUTAGES.number) ? parameters : [...parameters, NO_OUTAGES];
+  const unset = [NO_OUTAGES, FREE_ARBITERS].filter(({ number }) =>
+    parameters.every((it) => it.number !== number),
+  );
+  return [...parameters, ...unset];
 }
 
 export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {

@@ -4,6 +4,7 @@
  */
 
 import {
+  type Amount,
   DAY,
   Duration,
   type Fields,
@@ -19,6 +20,7 @@ import { type Context, event, type TimerDefinition } from "../../engine/module.t
 import { check } from "../../engine/refusal.ts";
 import { arbiterDraws, disputeCase, disputeExtensions } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
+import type { StateView } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
 import { dismissalOf } from "../identity/arbiters.ts";
 import { type DrawTerms, eligibleArbiters, type Selection, selectionOf, shareDocuments } from "./draws.ts";
@@ -38,7 +40,7 @@ export interface Dispute extends Omit<Selection, "id"> {
   readonly case: ValueOf<typeof disputeCase>;
   /** Undefined during a draw, and if any eligible arbiter may rule. */
   readonly arbiter: Id<"acct"> | undefined;
-  /** Whether a named backup takes over from `arbiter`, which then needs no successor. */
+  /** Whether a backup takes over from `arbiter`, which then needs no successor. */
   readonly hasBackup?: boolean;
   /** The arbiter must also be independent of these, but they are not notified. */
   readonly related?: readonly Id<"acct">[];
@@ -66,6 +68,29 @@ export function requireArbiter(ctx: Context, arbiter: Id<"acct"> | undefined): v
   check(code !== "ROLE_MISSING", "ROLE_MISSING", { role: "arbiter" });
 }
 
+/** AR-6: the author of the terms could otherwise make sure that no arbiter has a reason to rule. */
+export function requireArbiterFee(ctx: Context, currency: string, fee: Amount): void {
+  const min = ctx.parameter("arbiterFeeMin");
+  check(fee >= min, "ARBITER_FEE_TOO_LOW", { min, currency });
+}
+
+/**
+ * AR-6: draws the backup of a named arbiter that did not rule in time, and gives it the case's documents. The named
+ * arbiter is its own backup if no other is eligible. Can emit `granted`.
+ */
+export function drawBackup(ctx: Context, dispute: Dispute & { readonly arbiter: Id<"acct"> }): Id<"acct"> {
+  const { arbiter, sides, related = [], documents = [] } = dispute;
+  const selection = { ...dispute, id: dispute.case.id, sides: [...sides, ...related], replaced: arbiter };
+  const [backup] = eligibleArbiters(ctx, selection);
+  if (backup !== undefined) shareDocuments(ctx, documents, backup);
+  return backup ?? arbiter;
+}
+
+/** AR-5: whether the dispute has not yet used up its extensions. */
+export function canExtend(state: StateView, id: Uint8Array): boolean {
+  return (state.get(disputeExtensions, id) ?? 0n) < EXTENSION_TOTAL_MAX;
+}
+
 /**
  * Starts another period if no arbiter could rule in the one that ends now, and returns whether it did. It replaces
  * a dismissed arbiter if another is eligible. `dispute` is undefined if the timer decides no dispute by default.
@@ -79,8 +104,7 @@ export function extendDispute<F extends Fields>(
   if (dispute === undefined) return false;
   const { arbiter, sides, related = [], documents = [] } = dispute;
   const { id } = dispute.case;
-  const extended = ctx.get(disputeExtensions, id) ?? 0n;
-  if (extended >= EXTENSION_TOTAL_MAX) return false;
+  if (!canExtend(ctx, id)) return false;
   if (arbiter !== undefined) {
     const canRule = dismissalOf(ctx, arbiter) === undefined && !includesId(sides, arbiter);
     if (canRule || dispute.hasBackup) return false;
@@ -92,7 +116,7 @@ export function extendDispute<F extends Fields>(
     shareDocuments(ctx, documents, successor);
   }
   const period = ctx.parameter("rulingTerm");
-  ctx.put(disputeExtensions, id, Duration.of(extended + period));
+  ctx.put(disputeExtensions, id, Duration.of((ctx.get(disputeExtensions, id) ?? 0n) + period));
   const until = must(
     dispute.postpone?.(period) ?? timer.postpone?.(ctx, fields, period),
     "the deadline of a dispute",
