@@ -106,7 +106,7 @@ export class Orders {
         ...{ version: this.version, currency: CURRENCY, quantity: 1, configDigest: undefined },
         ...{ inspector: undefined, inspectionFee: NOTHING, carrier: undefined, lines: [] },
         ...{ lateMax: DAY, lateBpsPerDay: 0, lateCapBps: 0, window: Duration.of(7n * DAY) },
-        ...{ releaseSeal: false, releaseInspection: false, releaseCertificates: false },
+        ...{ requiresSeal: false, requiresInspection: false, releaseCertificates: false },
         ...{ lotStandards: [], unitStandards: [], activation: "maker", bond: NOTHING },
         ...{ arbiter: idOf("arbiter"), backupArbiter: idOf("backup"), arbiterFee: NOTHING },
         ...{ termsDigest: ZERO_DIGEST, jurisdiction: "", market: "" },

@@ -11,7 +11,7 @@ const CASES: readonly Case[] = [
   ["bracket-ordered", undefined, ["Mia order.make three due"]],
   ["bracket-made", "job.start", ["Mia job.start run due"]],
   ["bracket-made", "job.produce", ["Mia job.finish run due"]],
-  ["bracket-made", "RELEASE_UNMET", ["Ivo order.inspect three due"]],
+  ["bracket-made", "NOT_READY_TO_SHIP", ["Ivo order.inspect three due"]],
   ["bracket-made", "status=SHIPPED", ["Mia order.ship three due"]],
   ["bracket-made", "unit.accept", ["Moe order.deliver three @40 d"]],
   ["bracket-delivered", "unit.accept", ["Moe order.deliver three @40 d", "Cy order.receive three @40 d"]],

@@ -41,12 +41,12 @@ test("an order asks for jobs until they cover its quantity", async () => {
 });
 
 test("shipping is offered only once the ledger accepts it", async () => {
-  const order = fixture.plantOrder({}, { quantity: 1, releaseSeal: true, activation: "inspector" });
+  const order = fixture.plantOrder({}, { quantity: 1, requiresSeal: true, activation: "inspector" });
   const unit = madeUnit(order);
-  expect([await stepsOf(order), ship(order)]).toEqual([["Ivo inspect", "Mia attachSeals"], "RELEASE_UNMET"]);
+  expect([await stepsOf(order), ship(order)]).toEqual([["Ivo inspect", "Mia attachSeals"], "NOT_READY_TO_SHIP"]);
   fixture.mustSend("Ivo", fixture.inspectOp(unit, 100, fixture.gauge));
   const sealed = fixture.bound(unit);
-  expect([await stepsOf(order), ship(order)]).toEqual([["Ivo activateSeals"], "RELEASE_UNMET"]);
+  expect([await stepsOf(order), ship(order)]).toEqual([["Ivo activateSeals"], "NOT_READY_TO_SHIP"]);
   fixture.prove(sealed, "activate");
   expect([await stepsOf(order), ship(order)]).toEqual([["Mia ship"], "ok"]);
   expect(await stepsOf(order)).toEqual(["Cy receive"]);
@@ -56,7 +56,7 @@ test("steps that the terms do not require are optional, and a carrier delivers",
   const carrier = fixture.ledger.id("Sue");
   const order = fixture.plantOrder(
     {},
-    { quantity: 1, inspector: undefined, releaseInspection: false, carrier },
+    { quantity: 1, inspector: undefined, requiresInspection: false, carrier },
   );
   madeUnit(order);
   expect([await stepsOf(order), ship(order)]).toEqual([
@@ -67,9 +67,9 @@ test("steps that the terms do not require are optional, and a carrier delivers",
 });
 
 test("a failed unit must be replaced, and a tampered seal should be", async () => {
-  const failed = fixture.plantOrder({}, { quantity: 1, releaseSeal: true });
+  const failed = fixture.plantOrder({}, { quantity: 1, requiresSeal: true });
   fixture.mustSend("Ivo", fixture.inspectOp(madeUnit(failed), 200, fixture.gauge));
-  expect([await stepsOf(failed), ship(failed)]).toEqual([["Mia replace"], "RELEASE_UNMET"]);
+  expect([await stepsOf(failed), ship(failed)]).toEqual([["Mia replace"], "NOT_READY_TO_SHIP"]);
 
   const opened = fixture.plantOrder({}, { quantity: 1, activation: "inspector" });
   const unit = madeUnit(opened);

@@ -73,7 +73,7 @@ export async function manufacturingOrder(network: CountedNetwork): Promise<Workl
       ...{ version, currency, quantity: 1, configDigest: undefined },
       ...{ inspector: undefined, inspectionFee: NOTHING, carrier: undefined, lines: [] },
       ...{ lateMax: DAY, lateBpsPerDay: 0, lateCapBps: 0, window: Duration.of(7n * DAY) },
-      ...{ releaseSeal: false, releaseInspection: false, releaseCertificates: false },
+      ...{ requiresSeal: false, requiresInspection: false, releaseCertificates: false },
       ...{ lotStandards: [], unitStandards: [], activation: "maker", bond: FEE },
       ...{ arbiter: network.idOf("Arb"), backupArbiter: network.idOf("Backup"), arbiterFee: FEE },
       ...{ termsDigest: digest, jurisdiction: "DE", market: "EU" },

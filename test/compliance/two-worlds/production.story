@@ -31,7 +31,7 @@ when | who     | action | result
                  ... characteristics=[{code=D1 nominal=<500~501> lower=490 upper=510 unit=um}] -> dsgn secrets, vers secret
 =    | Mia     | offer.publish unitPrice=<901~902> leadTime=30 d quantity=9 firm=no until=@20 d machineModel=P400 region=""
                  ... agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
-                 ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
+                 ... window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                  ... activation=maker bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
                  ... jurisdiction=DE market=EU} -> offr offer
 
@@ -85,7 +85,7 @@ when | who     | action | result
 =    | Nova    | unit.accept unit=open what=both
 =    | <Cy~Ben> | order.place maker=Mia unitPrice=<4100~4200> acceptBy=@9 d dueAt=@30 d
                  ... agreement={version=bracket currency=EUR quantity=1 inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
-                 ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
+                 ... window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                  ... activation=maker bond=500 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
                  ... jurisdiction=DE market=EU} -> ordr order
 +1 s | Mia     | order.accept order=order

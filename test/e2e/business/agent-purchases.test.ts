@@ -156,7 +156,7 @@ test("an agent that stops after each transaction completes a private, certified 
   const terms = { policy: "private", price: Amount.of(100), accessFee: Amount.of(300) } as const;
   const version = await design("Valve", ["print=machine:fdm", "check=inspection"], terms);
   const lotStandards = [must(await cy.get(standardCodes, "DEV-1"), "the standard")];
-  const id = await order(version, { terms: { releaseSeal: true, activation: "maker", lotStandards } });
+  const id = await order(version, { terms: { requiresSeal: true, activation: "maker", lotStandards } });
   const agent = await agentFor([version], {}, true);
   expect(await agent.run()).toContain("must first grant a licence");
   await grantLicence(ada, { version, grantee: actors.account("mia"), quota: 1 });

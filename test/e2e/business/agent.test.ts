@@ -100,7 +100,7 @@ test("an agent skips orders that are too cheap, too urgent, too risky or need a 
   await order(version, 188);
   await order(version, 500, { dueIn: Duration.of(600n * SECOND) });
   await order(version, 501, { terms: { bond: Amount.of(5_001) } });
-  await order(version, 502, { terms: { releaseSeal: true } });
+  await order(version, 502, { terms: { requiresSeal: true } });
   await order(version, 189);
   const agent = await agentOf("mia", [version]);
   await agent.run();

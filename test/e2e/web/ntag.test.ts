@@ -54,7 +54,7 @@ function resultOf(page: Page): Promise<string> {
 
 test("the inspector activates a tag with a tap, and the next tap is fresh once, even if the verifier repeats its answer", async () => {
   const terms = {
-    releaseSeal: true,
+    requiresSeal: true,
     activation: "inspector",
     inspector: devnet.actors.account("ivo"),
   } as const;

@@ -64,7 +64,7 @@ test("an order is made, sealed, inspected, delivered and paid, and only the buye
     tolerances: parseTolerances("bore=10mm±0.05mm"),
   });
   const parties = { inspector: actors.account("ivo"), carrier: actors.account("carl") };
-  const terms = { ...parties, releaseInspection: true, releaseSeal: true, activation: "inspector" } as const;
+  const terms = { ...parties, requiresInspection: true, requiresSeal: true, activation: "inspector" } as const;
   const { order, path } = await acceptedOrder(design, { maker: "mia", terms });
   const page = await visit(path, "mia");
   await submitForm(page, "Start a job");
@@ -120,7 +120,7 @@ test("the browser accepts only a machine's own key file and a chip's current fil
 
   await createSeals(await clientOf("sealer"), { chips: [chip] });
   const oldCopy = record();
-  const { order, path } = await acceptedOrder(design, { terms: { releaseSeal: true, activation: "maker" } });
+  const { order, path } = await acceptedOrder(design, { terms: { requiresSeal: true, activation: "maker" } });
   const sealed = { units: [await produce(order)], chips: [chip] };
   await attachSeals(max, { ...sealed, slot: "body" });
   await activateSeals(max, sealed);

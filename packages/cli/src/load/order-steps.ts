@@ -109,7 +109,7 @@ function placement(plan: ManufacturingPlan, { carrier, fabricator, instrument }:
       ...{ version, currency, quantity: plan.order.units, configDigest: undefined },
       ...{ inspector: instrument.owner.id, inspectionFee: NOTHING, carrier: carrier.id, lines: [] },
       ...{ lateMax: HOUR, lateBpsPerDay: 0, lateCapBps: 0, window: REVIEW_WINDOW },
-      ...{ releaseSeal: false, releaseInspection: false, releaseCertificates: false },
+      ...{ requiresSeal: false, requiresInspection: false, releaseCertificates: false },
       ...{ lotStandards: [], unitStandards: [], activation: "maker" },
       ...{ bond: NOTHING, arbiter, backupArbiter, arbiterFee: NOTHING },
       ...{ termsDigest: randomDigest(), jurisdiction: "", market: "" },

@@ -8,6 +8,7 @@ export * from "./gtin-text.ts";
 export * from "./measurements.ts";
 export { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "./money.ts";
 export * from "./operation-text.ts";
+export { otherwiseText, settlementText } from "./order-text.ts";
 export { formatParameter, parseParameter } from "./parameter-text.ts";
 export { partLabel } from "./part-label.ts";
 export { looksLikeHandle, participantLabel } from "./participant-label.ts";

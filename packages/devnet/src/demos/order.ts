@@ -36,8 +36,8 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
     terms: {
       inspector: actors.account("ivo"),
       inspectionFee: Amount.of(1_200),
-      releaseInspection: true,
-      releaseSeal: true,
+      requiresInspection: true,
+      requiresSeal: true,
       activation: "inspector",
       bond: Amount.of(1_000),
       arbiter: actors.account("arbiter"),

@@ -255,7 +255,7 @@ export const financeManifest = {
     CONSENT_MISSING: [
       1607,
       "Financier of the order's advance has not consented",
-      "Ask the financier to consent to the proposal, or have the maker repay the advance.",
+      "Propose the change and ask the financier to consent, or have the maker repay the advance.",
     ],
   },
   staffAreas: { accounts: { reads: ["advances"], events: ["advance"] } },

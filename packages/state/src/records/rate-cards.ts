@@ -64,7 +64,6 @@ const standardTerms = tuple({
   window: Duration.schema,
   bond: Amount.schema,
   arbiter: acct,
-  backupArbiter: acct,
   arbiterFee: Amount.schema,
   termsDigest: digestSchema,
 });

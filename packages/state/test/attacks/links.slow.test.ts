@@ -252,7 +252,7 @@ describe("an order of certified material", () => {
   }
 
   function fill(lot: Id<"lot">, consumed = of(lot)) {
-    const release = { releaseInspection: false, releaseCertificates: true, lotStandards: [it.standard] };
+    const release = { requiresInspection: false, releaseCertificates: true, lotStandards: [it.standard] };
     const agreement = { ...it.terms(), inspector: undefined, ...release };
     const order = idIn(
       it.mustSend("Cy", { ...agreement, kind: "order.place", agreement }),
@@ -293,7 +293,7 @@ describe("an order of certified material", () => {
     it.plantVersion({ materials: [] });
     const lot = certified();
     const [borrowed, honest] = [fill(lot, []), fill(lot)];
-    expect([borrowed.shipped, honest.shipped]).toEqual(["RELEASE_UNMET", "ok"]);
+    expect([borrowed.shipped, honest.shipped]).toEqual(["NOT_READY_TO_SHIP", "ok"]);
     expect([borrowed, honest].map(({ job }) => it.view.get(publicJobs, job)?.lots)).toEqual([[], [lot]]);
   });
 });

@@ -271,7 +271,7 @@ test.each([
   ["repaired and delivered again", ["Mia", "Cy"], "SETTLED"],
 ])("A-6 with a unit that the maker %s (%j), the order becomes %s", (_, holders, status) => {
   const it = new OrderFixture();
-  const order = it.shipped({ releaseInspection: false });
+  const order = it.shipped({ requiresInspection: false });
   it.take(order, 3);
   const [unit, until] = [must(it.order(order).units[0], "a unit"), must(it.order(order).until, "a deadline")];
   it.mustSend("Cy", {
@@ -288,7 +288,7 @@ test.each([
 
 test("A-6 a maker cannot use an earlier offer to take back a unit that the buyer must pay for", () => {
   const it = new OrderFixture();
-  const [order, digest] = [it.shipped({ releaseInspection: false }), digestOf("dispute")];
+  const [order, digest] = [it.shipped({ requiresInspection: false }), digestOf("dispute")];
   it.take(order, 3);
   const custody = { unit: must(it.order(order).units[0], "a unit"), what: "custody" };
   const offer = { kind: "unit.offer", ...custody, to: it.ledger.id("Mia"), until: it.ledger.now + 90n * DAY };

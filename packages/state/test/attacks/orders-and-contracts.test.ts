@@ -20,7 +20,7 @@ function passDeadline(it: FabricationFixture, order: Id<"ordr">): void {
 
 /** Mia accepts Cy's order of two units, with a bond. Ivo is its inspector. */
 function placeOrder(it: FabricationFixture, changes: Partial<Terms> = {}) {
-  const agreement = { ...it.terms(), bond: amount(300), releaseInspection: false, ...changes };
+  const agreement = { ...it.terms(), bond: amount(300), requiresInspection: false, ...changes };
   const placed = it.mustSend("Cy", { ...agreement, kind: "order.place", agreement });
   const order = idIn(placed, "order.placed", "ordr", "order");
   it.mustSend("Mia", { kind: "order.accept", order });
@@ -110,7 +110,7 @@ describe("A-10 an inspector cannot give the maker's bond to the buyer", () => {
     it.mustSend("Ivo", reportOp(seal));
     pass("Ivo", "Mia");
     const end = must(it.ledger.view.get(sealCases, seal), "a case").until;
-    expect(it.code("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
+    expect(it.code("Mia", { kind: "order.ship", order })).toBe("NOT_READY_TO_SHIP");
     for (const time of [end, until]) it.ledger.block([], time);
     expect([it.seal(seal).status, it.order(order).status]).toEqual(["ACTIVE", status]);
   });
@@ -121,7 +121,7 @@ describe("A-10 an inspector cannot give the maker's bond to the buyer", () => {
       ["two days", "CANCELLED", 2n * DAY],
     ])("with %s left, an unshipped order becomes %s", (_, status, left) => {
       const isVerdict = step === "passing the units";
-      const { it, order } = ordered({ releaseInspection: isVerdict });
+      const { it, order } = ordered({ requiresInspection: isVerdict });
       const units = it.orderUnits(order);
       const [unit, until] = [must(units[0], "a unit"), must(it.order(order).until, "a deadline")];
       if (!isVerdict) handOver(it, unit, "Mia", "Ivo");
@@ -152,7 +152,7 @@ test("U-3 one good part cannot earn certificates for several assemblies", () => 
     it.certify("Otto", { kind: "unit", id });
     it.mustSend("Mia", { kind: "unit.remove", unit: good }, it.installOp(it.liveUnit(), id));
   }
-  expect(ship()).toBe("RELEASE_UNMET");
+  expect(ship()).toBe("NOT_READY_TO_SHIP");
   for (const id of units) it.certify("Otto", { kind: "unit", id });
   expect(ship()).toBe("ok");
 });
@@ -216,7 +216,7 @@ test.each([
     const certificate = it.certify("Otto", { kind: "unit", id });
     it.mustSend("Otto", { kind: "certificate.revoke", certificate, reason: digestOf("a favour") });
   }
-  expect(ship()).toBe("RELEASE_UNMET");
+  expect(ship()).toBe("NOT_READY_TO_SHIP");
   it.ledger.block([], must(it.order(order).until, "a deadline"));
   expect(it.order(order).status).toBe(status);
 });
@@ -237,7 +237,7 @@ test.each([
   else
     for (const certificate of issued)
       it.mustSend("Otto", { kind: "certificate.revoke", certificate, reason });
-  expect(ship()).toBe("RELEASE_UNMET");
+  expect(ship()).toBe("NOT_READY_TO_SHIP");
   it.ledger.block([], Nanos.of(until - (action.includes("an hour") ? HOUR : 2n * DAY)));
   if (!isSuspended) certify();
   else if (action.includes("until")) it.mustSend("Std", { kind: "accreditation.reinstate", accreditation });
@@ -415,7 +415,7 @@ test.each([
     const { it, lot, fields } = certifiedMaterial();
     const name = { "the maker": "Mia", "the inspector": "Ivo" }[subject] ?? "Otto";
     plantParticipant(it.ledger, name, () => ({ registrar: it.ledger.id("Reg") }));
-    const certified = { releaseInspection: false, releaseCertificates: true, lotStandards: [it.standard] };
+    const certified = { requiresInspection: false, releaseCertificates: true, lotStandards: [it.standard] };
     const published = it.mustSend("Mia", {
       kind: "offer.publish",
       agreement: { ...it.terms(), bond: amount(300), ...certified },
@@ -519,7 +519,7 @@ describe("A-6 damage that others report after the maker has handed a unit over",
   });
 
   test("the buyer can dispute a carrier's report, even if the release conditions are met", () => {
-    const { it, order, units, deliver } = withCarrier({ releaseInspection: true });
+    const { it, order, units, deliver } = withCarrier({ requiresInspection: true });
     for (const id of units) it.mustSend("Ivo", it.inspectOp(id, 100, it.gauge));
     deliver("Max");
     expect(it.trySend("Cy", { kind: "order.confirm", order })).toBe("WARNING_UNACKNOWLEDGED");
@@ -544,7 +544,7 @@ test("MT-9 a maker can neither report nor clear damage to an order's unit that i
 describe("a maker cannot change a unit that it has handed over before shipping", () => {
   test("MT-9 the buyer's damage report stays, and keeps the review window open", () => {
     const it = new MeterFixture();
-    const { order, ship } = placeOrder(it, { releaseInspection: true });
+    const { order, ship } = placeOrder(it, { requiresInspection: true });
     const units = it.orderUnits(order);
     const unit = must(units[0], "a unit");
     it.mustSend("Ivo", ...units.map((id) => it.inspectOp(id, 100, it.gauge)));
@@ -673,13 +673,13 @@ describe("A-10 a receiver that takes a unit before shipping cannot give the make
   ])("if %s, the order becomes %s", (cause, status) => {
     const isInspected = cause.startsWith("the inspector");
     const { it, order, ship } = isInspected
-      ? ordered({ releaseInspection: true })
+      ? ordered({ requiresInspection: true })
       : ordered({}, "unitStandards");
     const unit = must(it.orderUnits(order)[0], "a unit");
     handOver(it, unit, "Mia", "Cy");
     if (isInspected) it.mustSend("Ivo", it.inspectOp(unit, 0, it.gauge));
     if (cause.startsWith("the buyer")) it.mustSend("Cy", { kind: "service.reportDamage", unit, ...report });
-    expect([ship(), statusAfterDeadline(it, order)]).toEqual(["RELEASE_UNMET", status]);
+    expect([ship(), statusAfterDeadline(it, order)]).toEqual(["NOT_READY_TO_SHIP", status]);
   });
 
   function withCarrier() {

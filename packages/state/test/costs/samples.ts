@@ -71,7 +71,7 @@ function recordOrder(recorder: Recorder, end: "confirmation" | "agreement"): voi
   const free = {
     inspector: undefined,
     inspectionFee: zero,
-    releaseInspection: false,
+    requiresInspection: false,
     bond: zero,
     arbiterFee: zero,
   };

@@ -521,7 +521,7 @@ export class Deal {
       ...(requiresCertificate(scenario)
         ? { releaseCertificates: true, lotStandards: [NETWORK.standard] }
         : {}),
-      ...(scenario.inspector && { inspector: INSPECTOR, releaseInspection: true }),
+      ...(scenario.inspector && { inspector: INSPECTOR, requiresInspection: true }),
       carrier: scenario.hasCarrier ? CARRIER : undefined,
       paymentTerms: scenario.deal === "escrow" ? undefined : ops.CREDIT_TERMS,
     };

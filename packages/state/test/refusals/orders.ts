@@ -227,7 +227,7 @@ const FULFILMENT = casesOf(setUp, {
     NOT_FOUND: (it) => it.code("Mia", onOrder("order.ship")(NO_ORDER)),
     NOT_YOURS: (it) => it.code("Cy", onOrder("order.ship")(it.ready())),
     WRONG_STATUS: (it) => it.code("Mia", onOrder("order.ship")(it.accepted())),
-    RELEASE_UNMET: (it) => it.code("Mia", onOrder("order.ship")(it.ready({}, ["FAIL"]))),
+    NOT_READY_TO_SHIP: (it) => it.code("Mia", onOrder("order.ship")(it.ready({}, ["FAIL"]))),
   },
   "order.deliver": {
     ok: (it) => it.delivered(),
@@ -241,7 +241,7 @@ const FULFILMENT = casesOf(setUp, {
     NOT_YOURS: (it) => it.code("Mia", onOrder("order.confirm")(it.delivered())),
     WRONG_STATUS: (it) => it.code("Cy", onOrder("order.confirm")(it.shipped())),
     WARNING_UNACKNOWLEDGED: (it) => {
-      const order = it.ready({ releaseInspection: false }, ["FAIL"]);
+      const order = it.ready({ requiresInspection: false }, ["FAIL"]);
       it.mustSend("Mia", onOrder("order.ship")(order));
       it.take(order, 3);
       it.code("Cy", onOrder("order.confirm")(order));
@@ -331,7 +331,7 @@ const AGREEMENTS = casesOf(setUp, {
     WRONG_STATUS: (it) => it.code("Cy", { kind: "order.propose", order: it.accepted(), proposal: SETTLE }),
   },
   "order.approve": {
-    WARNING_UNACKNOWLEDGED: (it) => agree(it, it.ready({ releaseInspection: false }, ["FAIL"]), SETTLE),
+    WARNING_UNACKNOWLEDGED: (it) => agree(it, it.ready({ requiresInspection: false }, ["FAIL"]), SETTLE),
     ok: (it) => agree(it, it.delivered(), SETTLE),
     NOT_FOUND: (it) => it.code("Cy", { kind: "order.approve", order: NO_ORDER, proposal: SETTLE }),
     NOT_YOURS: (it) => {
@@ -355,7 +355,7 @@ const AGREEMENTS = casesOf(setUp, {
     PRICE_TOO_LOW: (it) => amend(it, { unitPrice: amount(435) }),
     PENALTY_TOO_HIGH: (it) => amend(it, {}, () => setParameter(it, "lateBpsMax", 999)),
     TERMS_INCOMPLETE: (it) => {
-      const none = { inspector: undefined, inspectionFee: amount(0), releaseInspection: false } as const;
+      const none = { inspector: undefined, inspectionFee: amount(0), requiresInspection: false } as const;
       amend(it, { inspectionFee: amount(1) }, undefined, { ...none, activation: "buyer" });
     },
     DEADLINE_PASSED: (it) => amend(it, { dueAt: Nanos.of(0n), lateMax: Duration.of(0n) }),

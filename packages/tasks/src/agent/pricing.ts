@@ -39,7 +39,7 @@ export interface Estimate {
   readonly parts: readonly PartPlan[];
 }
 
-type Conditions = Partial<Pick<Terms, "inspector" | "releaseSeal">>;
+type Conditions = Partial<Pick<Terms, "inspector" | "requiresSeal">>;
 
 /** The lowest unit price that leaves the cost and the margin after the royalties and the fund's share. */
 export function priceFor(
@@ -71,9 +71,9 @@ export function inspectionFor({ inspection }: AgentPolicy, { process }: Recipe, 
 }
 
 /** A price in the policy also states that the maker's people can perform the step. */
-function serviceCost({ pricing }: AgentPolicy, { process }: Recipe, { releaseSeal }: Conditions): number {
+function serviceCost({ pricing }: AgentPolicy, { process }: Recipe, { requiresSeal }: Conditions): number {
   const services = process.filter((it) => it.by === "service").map((it) => it.needs ?? it.name);
-  const seals = Math.max(Number(releaseSeal === true), process.filter((it) => it.by === "seal").length);
+  const seals = Math.max(Number(requiresSeal === true), process.filter((it) => it.by === "seal").length);
   return [...services, ...new Array<string>(seals).fill("seal")].reduce((sum, name) => {
     const price = pricing.services.get(name.toLowerCase());
     if (price === undefined) throw new Declined(`pricing.services has no price for "${name}"`);

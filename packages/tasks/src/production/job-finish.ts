@@ -202,8 +202,8 @@ async function stepsAfter(
   const [{ terms }, name] = [await client.require(orders, order), idToText("ordr", order)];
   const by = terms.inspector && (await participantName(client, terms.inspector));
   return [
-    ...(terms.releaseInspection ? [{ ...suggest("unit.inspect", name), by }] : []),
-    ...(terms.releaseSeal ? [suggest("unit.seal.attach", name)] : []),
+    ...(terms.requiresInspection ? [{ ...suggest("unit.inspect", name), by }] : []),
+    ...(terms.requiresSeal ? [suggest("unit.seal.attach", name)] : []),
     suggest("order.ship", name),
   ];
 }

@@ -81,8 +81,8 @@ function jobSteps({ order: { terms }, jobs: all, units }: OrderProduction): read
 }
 
 function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): readonly ProductionStep[] {
-  const { maker, inspector, releaseInspection, releaseSeal, activation } = terms;
-  const isRejected = (it: SealedUnit) => releaseInspection && it.record.quality === "FAIL";
+  const { maker, inspector, requiresInspection, requiresSeal, activation } = terms;
+  const isRejected = (it: SealedUnit) => requiresInspection && it.record.quality === "FAIL";
   const kept = units.filter((it) => !isRejected(it));
   const withSeal = (fits: (status: UnitSeal["record"]["status"]) => boolean) =>
     kept.filter((it) => it.seals.some((seal) => fits(seal.record.status)));
@@ -93,14 +93,14 @@ function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): re
     {
       kind: "inspect",
       by: inspector ?? maker,
-      isOptional: !releaseInspection,
+      isOptional: !requiresInspection,
       // Installing a part resets the inspection.
       units: units.filter((it) => it.record.quality === "NONE" && !incomplete.includes(it)),
     },
     {
       kind: "attachSeals",
       by: maker,
-      isOptional: !releaseSeal,
+      isOptional: !requiresSeal,
       units: kept.filter((it) => it.seals.length === 0),
     },
     // A buyer activates seals when it receives the units.

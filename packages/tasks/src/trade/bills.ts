@@ -431,7 +431,7 @@ export async function requireAssembled(client: TaskClient, id: Id<"ordr">, order
   throw new InputError(
     `the parts of ${incomplete.record.serial} do not match the bill of materials: it has ${counts.join(", ")}`,
     "Remove extra or failed parts, and install the missing ones.",
-    "RELEASE_UNMET",
+    "NOT_READY_TO_SHIP",
     { fix: suggest("order.assemble", idToText("ordr", id)) },
   );
 }

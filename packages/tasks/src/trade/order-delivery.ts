@@ -138,19 +138,19 @@ async function checkShippable(
   const { serial, quality } = (await client.get(publicUnits, unit)) ?? {};
   const found = await sealsOnUnits(client, [unit]);
   const unmet = async (problem: string, name: string, party: Id<"acct"> | undefined, advice = "") =>
-    new InputError(`${serial} ${problem}`, advice, "RELEASE_UNMET", {
+    new InputError(`${serial} ${problem}`, advice, "NOT_READY_TO_SHIP", {
       fix: await suggestForOrder(client, name, id, party),
     });
-  if (terms.releaseInspection && quality === "NONE")
+  if (terms.requiresInspection && quality === "NONE")
     throw await unmet("has not been inspected", "unit.inspect", terms.inspector);
-  if (terms.releaseInspection && quality === "FAIL")
+  if (terms.requiresInspection && quality === "FAIL")
     throw await unmet(
       "failed inspection",
       "production.job.start",
       terms.maker,
       "Scrap it, and then make another.",
     );
-  if (terms.releaseSeal && found.length === 0)
+  if (terms.requiresSeal && found.length === 0)
     throw await unmet("has no seal", "unit.seal.attach", terms.maker);
   if (terms.activation !== "buyer" && found.some(({ record }) => record.status === "BOUND"))
     throw await unmet("has a seal that is not activated", "unit.seal.activate", terms[terms.activation]);
@@ -340,7 +340,7 @@ export const receiveOrder = task({
       await scanSeals(client, run, { ...scan, purpose: { kind: "activate" } });
     await acceptCustody(run, arriving);
     const isOpen = async () => (await outcomeOf(client, id)).status === "DELIVERED";
-    if (order.terms.releaseSeal && (await isOpen()))
+    if (order.terms.requiresSeal && (await isOpen()))
       await scanSeals(client, run, { ...scan, purpose: { kind: "receive", order: id } });
     if (await isOpen()) await run.submit("confirm", () => confirmation);
     return await outcomeOf(client, id);

@@ -158,7 +158,7 @@ async function inspectorStep(
     task,
     otherwise: "the order goes to the arbiter",
   });
-  if (terms.releaseInspection && units.some((it) => it.quality === "NONE")) return step("unit.inspect");
+  if (terms.requiresInspection && units.some((it) => it.quality === "NONE")) return step("unit.inspect");
   if (terms.activation !== "inspector") return undefined;
   const seals = await sealsOnUnits(
     client,

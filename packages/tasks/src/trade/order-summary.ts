@@ -109,8 +109,8 @@ export async function describeTerms(
       ? "The rate card's tax is added to the price."
       : "The price includes VAT.",
     inspector !== undefined &&
-      `The terms ask ${await name(inspector)} to inspect the units.${terms.releaseInspection ? " Each one must pass before shipping." : ""}`,
-    terms.releaseSeal && `Each unit gets a seal, which the ${terms.activation} activates.`,
+      `The terms ask ${await name(inspector)} to inspect the units.${terms.requiresInspection ? " Each one must pass before shipping." : ""}`,
+    terms.requiresSeal && `Each unit gets a seal, which the ${terms.activation} activates.`,
     await certified("The material", terms.lotStandards),
     await certified("Each unit", terms.unitStandards),
     carrier !== undefined && `The terms ask ${await name(carrier)} to transport the units.`,
@@ -127,10 +127,10 @@ export async function describeTerms(
 
 /** A-6: whether the order settles as soon as the buyer has custody, so that the buyer cannot dispute it then. */
 export function settlesOnCustody(terms: Offer["agreement"]): boolean {
-  return !terms.releaseSeal && (terms.releaseInspection || terms.releaseCertificates);
+  return !terms.requiresSeal && (terms.requiresInspection || terms.releaseCertificates);
 }
 
 function releaseAction(terms: Offer["agreement"]): string {
-  if (terms.releaseSeal) return "has scanned every seal";
+  if (terms.requiresSeal) return "has scanned every seal";
   return settlesOnCustody(terms) ? "has accepted every unit" : "confirms";
 }

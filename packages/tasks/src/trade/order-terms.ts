@@ -117,7 +117,7 @@ export async function completeTerms(
     );
   if (
     terms.inspector === undefined &&
-    (terms.releaseInspection || terms.inspectionFee > 0 || terms.activation === "inspector")
+    (terms.requiresInspection || terms.inspectionFee > 0 || terms.activation === "inspector")
   )
     throw new InputError("these terms need an inspector", "Name the inspector.", "TERMS_INCOMPLETE");
   return {
@@ -141,8 +141,8 @@ async function withDefaults(client: TaskClient, chosen: OrderTerms, offered: Agr
     arbiter: chosen.arbiter ?? offered?.arbiter,
     backupArbiter: chosen.backupArbiter ?? offered?.backupArbiter,
     inspectionFee: chosen.inspectionFee ?? usual.inspectionFee,
-    releaseInspection: chosen.releaseInspection ?? usual.releaseInspection,
-    releaseSeal: chosen.releaseSeal ?? usual.releaseSeal,
+    requiresInspection: chosen.requiresInspection ?? usual.requiresInspection,
+    requiresSeal: chosen.requiresSeal ?? usual.requiresSeal,
     activation: chosen.activation ?? usual.activation,
     lotStandards: chosen.lotStandards ?? usual.lotStandards,
     unitStandards: chosen.unitStandards ?? usual.unitStandards,
@@ -165,8 +165,8 @@ async function defaultTerms(client: TaskClient) {
   const atLeastMin = review < min ? min : review;
   return {
     inspectionFee: Amount.of(0),
-    releaseInspection: false,
-    releaseSeal: false,
+    requiresInspection: false,
+    requiresSeal: false,
     activation: "buyer",
     lotStandards: [],
     unitStandards: [],
@@ -184,10 +184,10 @@ async function defaultTerms(client: TaskClient) {
 
 function impliedByInspector({
   inspector,
-}: OrderTerms): Partial<Pick<Agreement, "releaseInspection" | "inspectionFee" | "activation">> {
+}: OrderTerms): Partial<Pick<Agreement, "requiresInspection" | "inspectionFee" | "activation">> {
   if (inspector === undefined) return {};
-  if (inspector !== "none") return { releaseInspection: true };
-  return { releaseInspection: false, inspectionFee: Amount.of(0), activation: "buyer" };
+  if (inspector !== "none") return { requiresInspection: true };
+  return { requiresInspection: false, inspectionFee: Amount.of(0), activation: "buyer" };
 }
 
 type Dues = Pick<Terms, "priceSeq" | "table" | "kit" | "feeSeq" | "fee" | "fundBps">;

@@ -95,7 +95,7 @@ export const TERM_FIELDS = {
       mayBeZero: true,
     }),
   ),
-  releaseInspection: term(
+  requiresInspection: term(
     CHECKS,
     "require-inspection",
     trueOrFalse(
@@ -103,7 +103,7 @@ export const TERM_FIELDS = {
       "Whether every unit must pass inspection before shipping. Default: true with an inspector",
     ),
   ),
-  releaseSeal: term(
+  requiresSeal: term(
     CHECKS,
     "require-seal",
     trueOrFalse(

@@ -12,8 +12,8 @@ import { type OrderTerms, TERM_FIELDS } from "./term-fields.ts";
 const EXAMPLES: Readonly<Record<string, string>> = {
   inspector: "ivo",
   inspectionFee: "5.00",
-  releaseInspection: "true",
-  releaseSeal: "true",
+  requiresInspection: "true",
+  requiresSeal: "true",
   activation: "buyer",
   lotStandards: "[ISO-9001]",
   unitStandards: "[ISO-9001]",

@@ -35,8 +35,8 @@ function offerOption({ id, makerName, record }: OrderChoices["offers"][number]) 
     hint: (
       <>
         <Money amount={unitPrice} currency={agreement.currency} /> each, within {durationInWords(leadTime)}.{" "}
-        Up to {quantity} available.{agreement.releaseSeal && " Sealed."}
-        {agreement.releaseInspection && " Inspected."}
+        Up to {quantity} available.{agreement.requiresSeal && " Sealed."}
+        {agreement.requiresInspection && " Inspected."}
         {firm && " Accepted at once."}
       </>
     ),

@@ -105,7 +105,7 @@ function* productionEntries(
   yield* stepEntries(ctx, order, waiting);
   // A step of the process has its own entry, which waits for the steps before it.
   const isStep = (kind: ProcessStep["by"]) => steps.some((it) => it.by === kind);
-  const needsInspection = (terms.releaseInspection || terms.inspector !== undefined) && !isStep("inspection");
+  const needsInspection = (terms.requiresInspection || terms.inspector !== undefined) && !isStep("inspection");
   if (
     needsInspection &&
     isMe(ctx, terms.inspector ?? terms.maker) &&
@@ -117,7 +117,7 @@ function* productionEntries(
   if (isMe(ctx, activator) && made.some((it) => it.seals.some((seal) => seal.status === "BOUND")))
     yield due("order.activateSeals");
   if (!isMaker) return;
-  if (terms.releaseSeal && !isStep("seal") && made.some((it) => it.seals.length === 0))
+  if (terms.requiresSeal && !isStep("seal") && made.some((it) => it.seals.length === 0))
     yield due("order.attachSeals");
   yield* failed.map(({ id }) => about("unit", id, due("unit.replace")));
   const kept = away.find((it) => !isMe(ctx, it.offer?.to));

@@ -532,7 +532,7 @@ function requireOwnVersion(ctx: Context, id: Id<"vers">): Version {
  */
 export function shareVersion(
   ctx: Context,
-  { version, buyer, ...terms }: Pick<Terms, "version" | "buyer" | "inspector" | "arbiter" | "backupArbiter">,
+  { version, buyer, ...terms }: Pick<Terms, "version" | "buyer" | "inspector" | "arbiter">,
   makers: readonly Id<"acct">[] | "all",
 ): void {
   const record = ctx.require(designVersions, version);
@@ -541,9 +541,7 @@ export function shareVersion(
     ? ctx.get(bills, version)?.lines.some((it) => versionsOfLine(it).length > 0)
     : isVersionParty({ id: buyer, state: ctx, now: ctx.now }, version);
   if (isShared !== true) return;
-  const others = [buyer, terms.inspector, terms.arbiter, terms.backupArbiter].filter(
-    (it) => it !== undefined,
-  );
+  const others = [buyer, terms.inspector, terms.arbiter].filter((it) => it !== undefined);
   for (const reader of [...others, ...(makers === "all" ? [undefined] : makers)])
     ctx.put(versionReaders, { version, reader }, true);
 }

@@ -7,7 +7,14 @@ import { operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { evidenceCounts, evidenceFiles } from "../../records/files.ts";
 import { participants } from "../../records/identity.ts";
-import { orderDocuments, orderId, orders, PARTY_DOCUMENTS_MAX } from "../../records/orders.ts";
+import {
+  currentArbiter,
+  financierOf,
+  orderDocuments,
+  orderId,
+  orders,
+  PARTY_DOCUMENTS_MAX,
+} from "../../records/orders.ts";
 import { addGrant, granted } from "../file-lifecycle/grants.ts";
 import { addDocument } from "../file-lifecycle/order-documents.ts";
 import { CUSTODY_CODES } from "./custody.ts";
@@ -19,18 +26,18 @@ export const registerEvidence = operation({
   name: "file.registerEvidence",
   number: 3148,
   fields: { order: orderId, ...registrationFields },
-  who: "The buyer or maker of a disputed order",
+  who: "The buyer, maker or financier of a disputed order",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Register a file, even while suspended. The file becomes a document of the order, which the other party and the arbiters can read. Each party can store 16 encrypted files of 16 MiB per order.",
+    "Register a file, even while suspended. The file becomes a document of the order, which the buyer, the maker and the arbiter can read. Each party can store 16 encrypted files of 16 MiB per order.",
   codes: ["STORAGE_QUOTA", "CUSTOMER_STORAGE_FULL", "NOT_ENCRYPTED", "LIST_FULL", ...CUSTODY_CODES],
   events: [registered, granted],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id, ...fields }) {
     const [order, party, { size, encryption }] = [ctx.require(orders, id), ctx.acting, fields];
-    const { buyer, maker, arbiter, backupArbiter } = order.terms;
-    requireActing(ctx, buyer, maker);
+    const { buyer, maker } = order.terms;
+    requireActing(ctx, buyer, maker, financierOf(ctx, order));
     check(order.status === "DISPUTED" || order.status === "RULED", "WRONG_STATUS", {
       expected: "DISPUTED or RULED",
     });
@@ -42,7 +49,7 @@ export const registerEvidence = operation({
     chargeStorage(ctx, ctx.require(participants, party), size);
     const file = addFile(ctx, fields);
     ctx.put(evidenceFiles, file, true);
-    for (const reader of withoutId([buyer, maker, arbiter, backupArbiter], party))
+    for (const reader of withoutId([buyer, maker, currentArbiter(order)], party))
       addGrant(ctx, file, party, reader);
     const { plainDigest } = encryption;
     const isListed = ctx

@@ -15,8 +15,8 @@ export function requirePartFile(ctx: Context, version: Id<"vers">): Id<"file"> {
   return file;
 }
 
-/** Lets the maker and the arbiters read the file's record. Its key still needs a licence or a dispute (F-6). */
-export function revealPart(ctx: Context, { version, maker, arbiter, backupArbiter }: Terms): void {
+/** Lets the maker and the arbiter read the file's record. Its key still needs a licence or a dispute (F-6). */
+export function revealPart(ctx: Context, { version, maker, arbiter }: Terms): void {
   const file = requirePartFile(ctx, version);
-  for (const reader of [maker, arbiter, backupArbiter]) ctx.put(partReaders, { file, reader }, true);
+  for (const reader of [maker, arbiter]) ctx.put(partReaders, { file, reader }, true);
 }

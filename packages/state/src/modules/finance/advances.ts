@@ -5,7 +5,7 @@ import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { type Advance, advanceId, advances, lateInterestSchema } from "../../records/finance.ts";
 import { acct } from "../../records/identity.ts";
-import { orderId, orderProposal } from "../../records/orders.ts";
+import { orderId, orderProposal, orders } from "../../records/orders.ts";
 import { addDependent, requireIndependent, requireRole, requireVerified } from "../identity/guards.ts";
 import {
   advanceCancelled,
@@ -18,7 +18,7 @@ import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
 import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { cancelAdvanceRequest, endAdvance, loanFields } from "../trade/orders/financing.ts";
 import { changeOrder, replaceOrder, requireOrder, requireOwnOrder } from "../trade/orders/lifecycle.ts";
-import { ORDER_PROPOSAL_STATUSES, proposalDigest } from "../trade/orders/proposals.ts";
+import { proposalDigest } from "../trade/orders/proposals.ts";
 import { makerShare } from "../trade/orders/terms.ts";
 import { requireNotFrozen } from "./receivables.ts";
 
@@ -93,7 +93,7 @@ export const fund = operation({
   who: "The advance's financier",
   rights: { staff: ["finance", "integration"], session: "daily", essential: false },
   description:
-    "Pay a requested advance to the maker. The order must not be disputed. You must be independent of the maker, the inspector and both arbiters.",
+    "Pay a requested advance to the maker. The order must not be disputed. You must be independent of the maker, the inspector and the arbiter.",
   codes: HOLDING_CODES,
   events: [advanceFunded],
   objects,
@@ -103,9 +103,9 @@ export const fund = operation({
     requireActing(ctx, financier);
     requireRole(ctx, financier, "financier");
     requireVerified(ctx, maker);
-    const { inspector, arbiter, backupArbiter } = requireOrder(ctx, order, ...ADVANCE_ORDER_STATUSES).terms;
+    const { inspector, arbiter } = requireOrder(ctx, order, ...ADVANCE_ORDER_STATUSES).terms;
     // The financier gains if the maker is paid, so it must not be the one to decide that.
-    for (const party of [maker, inspector, arbiter, backupArbiter])
+    for (const party of [maker, inspector, arbiter])
       if (party !== undefined) requireIndependent(ctx, financier, party);
     requireNotFrozen(ctx, maker, currency);
     transfer(ctx, { from: financier, to: maker, currency, amount });
@@ -129,7 +129,8 @@ export const consent = operation({
   run(ctx, { advance: id, proposal }) {
     const advance = requireAdvance(ctx, id, "FUNDED");
     requireActing(ctx, advance.financier);
-    const order = requireOrder(ctx, advance.order, ...ORDER_PROPOSAL_STATUSES[proposal.kind]);
+    // A change of status discards the proposal, so only the deadline needs a check.
+    const order = requireOrder(ctx, advance.order, ctx.require(orders, advance.order).status);
     const { proposal: pending } = order;
     const digest = proposalDigest(ctx.chain, advance.order, proposal);
     if (pending === undefined || !equalBytes(pending.digest, digest)) refuse("TERMS_CHANGED");

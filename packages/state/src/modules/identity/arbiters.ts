@@ -3,7 +3,7 @@
 import { equalBytes, type Id } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { channelLink } from "../../records/channels.ts";
-import { hasRole, participants } from "../../records/identity.ts";
+import { hasRole, type Participant, participants } from "../../records/identity.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { isImpartial } from "./guards.ts";
 
@@ -14,12 +14,17 @@ export function canArbitrate(ctx: Context, id: Id<"acct">, sides: readonly Id<"a
   return isArbiter && sides.every((side) => isImpartial(ctx, id, side, ctx.now));
 }
 
-/** AR-4: the code that refuses an arbiter once a proposal has suspended it or withdrawn its role. */
+type Dismissal = "NOT_VERIFIED" | "ROLE_MISSING" | undefined;
+
 export function dismissalOf(
   ctx: Pick<Context, "require" | "acting">,
   id: Id<"acct"> = ctx.acting,
-): "NOT_VERIFIED" | "ROLE_MISSING" | undefined {
-  const { status, roles } = ctx.require(participants, id);
+): Dismissal {
+  return dismissalReason(ctx.require(participants, id));
+}
+
+/** AR-4: the code that refuses an arbiter once a proposal has suspended it or withdrawn its role. */
+export function dismissalReason({ status, roles }: Participant): Dismissal {
   if (status !== "VERIFIED") return "NOT_VERIFIED";
   // An expired role stays in the list, so the arbiter can finish the cases that name it.
   return roles.some((it) => it.role === "arbiter") ? undefined : "ROLE_MISSING";

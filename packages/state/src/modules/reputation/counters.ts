@@ -49,11 +49,11 @@ export interface EndedOrder {
   readonly isSettled: boolean;
   readonly onTime: boolean;
   readonly disputed: boolean;
-  /** The side that lost the ruling. "nobody" if the maker won a dispute that the buyer did not open. */
+  /** The side that lost the ruling. "nobody" if the sides share the arbiter's fee equally. */
   readonly ruledAgainst?: Side | "nobody" | undefined;
 }
 
-/** Called once for each order that settles or that fails because the maker did not deliver. */
+/** Called once for each order that settles. */
 export function recordOrderOutcome(ctx: Context, order: EndedOrder): void {
   const { maker, buyer, value } = order;
   if (value < ctx.parameter("reputationMinValue")) return;

@@ -79,6 +79,7 @@ export const buy = operation({
     "PRICE_NOT_AS_CARD",
     "PRICE_TOO_LOW",
     "PENALTY_TOO_HIGH",
+    "ARBITER_FEE_TOO_LOW",
     "CURRENCY_MISMATCH",
     "TERMS_CHANGED",
     ...HOLDING_CODES,

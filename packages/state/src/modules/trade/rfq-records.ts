@@ -174,8 +174,8 @@ export const bids = entity(
 
 /** Criteria on machines and standards do not restrict reading, because they depend on what a bid names. */
 function canReadRfq(member: Member, { buyer, agreement, eligibility, bids: placed }: Rfq): boolean {
-  const { inspector, carrier, arbiter, backupArbiter } = agreement;
-  if (isAmong(member, [buyer, inspector, carrier, arbiter, backupArbiter])) return true;
+  const { inspector, carrier, arbiter } = agreement;
+  if (isAmong(member, [buyer, inspector, carrier, arbiter])) return true;
   const { invited, role = "maker" } = eligibility;
   const { id, state, now } = member;
   const self = state.get(participants, id);

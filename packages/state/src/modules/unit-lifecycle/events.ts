@@ -168,7 +168,17 @@ export const rescinded = event(
 );
 export const offerLapsed = event("unit.offerLapsed", 804, { unit: unitId }, readersOf(units, "unit"));
 /** The unit's royalties were paid and it is now LIVE. */
-export const paid = event("unit.paid", 805, { unit: unitId, owner: acct }, named("owner"));
+export const paid = event(
+  "unit.paid",
+  805,
+  {
+    unit: unitId,
+    owner: acct,
+    /** A-9: the earlier custodian, if the settlement of an order gave custody to the owner. */
+    custodyFrom: trailing(acct),
+  },
+  named("owner"),
+);
 /** Emitted for the part. The assembly gets `unit.partInstalled`. */
 export const installed = event(
   "unit.installed",
@@ -307,7 +317,7 @@ export const threadEventSchema = schemaOf(THREAD_EVENTS);
 
 /**
  * An operation must declare every event that it can emit. These lists hold the events of `offerCustody`,
- * `markUnitsPaid` and `voidUnit`, in that order.
+ * `markUnitPaid` and `voidUnit`, in that order.
  */
 export const CUSTODY_EVENTS = [offered, offerLapsed] as const;
 export const PAY_UNITS_EVENTS = [paid] as const;

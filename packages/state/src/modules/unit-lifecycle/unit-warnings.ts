@@ -28,15 +28,12 @@ export function isAffected(
   state: StateView,
   id: Id<"unit">,
   unit: KnownUnit = state.get(units, id),
-  counts: (recall: Id<"rcll">) => boolean = () => true,
 ): boolean {
   return subjectsOf(id, unit).some((subject) => {
     const { open, isPending } = countsOf(state, subject);
     // Assuming the worst costs only an acknowledgement, and keeps a flood of marks from hiding an open recall.
     if (isPending || open > INHERITED_MARKS_MAX) return true;
-    return marksOf(state, subject).some(
-      (it) => counts(it.recall) && (it.isInPart || !isRepaired(state, it.recall, id)),
-    );
+    return marksOf(state, subject).some((it) => it.isInPart || !isRepaired(state, it.recall, id));
   });
 }
 

@@ -104,7 +104,7 @@ export function startWarrantiesOnSettlement(ctx: Context, ids: readonly Id<"unit
   const original = originalTermsOf(ctx, terms.version, committedAt < placedAt ? committedAt : placedAt);
   if (original === undefined) return;
   const { term, fee } = original;
-  const arbiters = [terms.arbiter, terms.backupArbiter];
+  const arbiters = [terms.arbiter];
   for (const id of ids)
     startWarranty(ctx, id, term, { basis: "original", warrantor: terms.maker, arbiters, fee });
 }

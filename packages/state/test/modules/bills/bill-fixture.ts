@@ -103,7 +103,7 @@ export class BillFixture extends DesignFixture {
         lateCapBps: 0,
         window: Duration.of(3n * DAY),
       },
-      ...{ releaseSeal: false, releaseInspection: false, releaseCertificates: false, activation: "buyer" },
+      ...{ requiresSeal: false, requiresInspection: false, releaseCertificates: false, activation: "buyer" },
       ...{ lotStandards: [], unitStandards: [], bond: amount(BOND), arbiterFee: amount(10) },
       ...{ arbiter: this.ledger.id("Arb"), backupArbiter: this.ledger.id("Backup") },
       ...{ termsDigest: ZERO_DIGEST, jurisdiction: "", market: "", configDigest: undefined },

@@ -178,7 +178,7 @@ describe("shipping", () => {
     const it = new BillFixture();
     const order = it.accepted();
     it.fit(it.make(order), ...parts.map((name) => it[name]));
-    expect(ship(it, order)).toBe("RELEASE_UNMET");
+    expect(ship(it, order)).toBe("NOT_READY_TO_SHIP");
   });
 
   test("BM-2 a part of another version of the same design, or a failed part, does not count", () => {
@@ -191,7 +191,7 @@ describe("shipping", () => {
       it.clip,
       it.clip,
     );
-    expect(ship(it, order)).toBe("RELEASE_UNMET");
+    expect(ship(it, order)).toBe("NOT_READY_TO_SHIP");
     const failed = it.stock(it.hub);
     it.fail(failed);
     it.send(
@@ -199,7 +199,7 @@ describe("shipping", () => {
       { kind: "unit.remove", unit: must(newer, "a part") },
       { ...it.installOp(failed, wheel), acknowledged: 1 },
     );
-    expect(ship(it, order)).toBe("RELEASE_UNMET");
+    expect(ship(it, order)).toBe("NOT_READY_TO_SHIP");
     it.send("Mia", { kind: "unit.remove", unit: failed });
     it.fit(wheel, it.hub);
     expect(ship(it, order)).toBe("ok");
@@ -212,7 +212,7 @@ describe("shipping", () => {
     const order = it.accepted(it.part({ bill: [{ ...clip, isOptional: true }, { ...clip, item }, clip] }));
     const unit = it.make(order);
     it.fit(unit, it.clip);
-    expect(ship(it, order)).toBe("RELEASE_UNMET");
+    expect(ship(it, order)).toBe("NOT_READY_TO_SHIP");
     it.fit(unit, it.clip);
     expect(ship(it, order)).toBe("ok");
     it.expectLedgerInvariants();
@@ -222,7 +222,7 @@ describe("shipping", () => {
     const it = new BillFixture();
     const order = it.accepted(it.wheel, 2);
     const [hub] = it.fit(it.make(order), it.hub, it.clip, it.clip);
-    expect(ship(it, order)).toBe("RELEASE_UNMET");
+    expect(ship(it, order)).toBe("NOT_READY_TO_SHIP");
     it.fit(must(it.order(order).units[0], "a unit"), it.hub, it.clip, it.clip);
     expect(ship(it, order)).toBe("ok");
     expect(it.code("Mia", { kind: "unit.remove", unit: must(hub, "a part") })).toBe("WRONG_STATUS");
@@ -344,7 +344,7 @@ describe("missed deadlines", () => {
 
   test("BM-5 a maker that could get the parts loses its bond, even if an inspection is also missing", () => {
     const it = new BillFixture();
-    const inspected = { inspector: it.ledger.id("Ivo"), releaseInspection: true };
+    const inspected = { inspector: it.ledger.id("Ivo"), requiresInspection: true };
     expect(outcome(it, () => undefined)).toEqual(["CANCELLED", BOND]);
     expect(outcome(it, (order) => it.make(order), it.wheel, inspected)).toEqual(["CANCELLED", BOND]);
   });

@@ -97,7 +97,7 @@ export class RoyaltyFixture extends DesignFixture {
       lines: [],
     };
     const late = { lateMax: day, lateBpsPerDay: 0, lateCapBps: 0, window: day, fundBps: 0 };
-    const release = { releaseSeal: false, releaseInspection: false, releaseCertificates: false };
+    const release = { requiresSeal: false, requiresInspection: false, releaseCertificates: false };
     const documents = {
       lotStandards: [],
       unitStandards: [],

@@ -93,9 +93,9 @@ describe("declared units", () => {
 
   test("J-7 a declared unit does not skip an inspection that the order requires", () => {
     const it = new FabricationFixture();
-    const order = it.plantPurchase({}, { releaseInspection: true });
+    const order = it.plantPurchase({}, { requiresInspection: true });
     declare(it, order);
-    expect(it.trySend("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
+    expect(it.trySend("Mia", { kind: "order.ship", order })).toBe("NOT_READY_TO_SHIP");
     for (const unit of it.order(order).units) it.mustSend("Mia", it.inspectOp(unit));
     expect(it.trySend("Mia", { kind: "order.ship", order })).toBe("ok");
   });

@@ -319,7 +319,7 @@ export class FabricationFixture extends CertificationWorld {
     const purchase = { ...choice, ...delivery, checkUntil: undefined };
     return this.plantOrder(
       { purchase, ...changes },
-      { inspector: undefined, releaseInspection: false, ...terms },
+      { inspector: undefined, requiresInspection: false, ...terms },
     );
   }
 
@@ -348,8 +348,8 @@ export class FabricationFixture extends CertificationWorld {
       lateBpsPerDay: 0,
       lateCapBps: 0,
       window: Duration.of(48n * HOUR),
-      releaseSeal: false,
-      releaseInspection: true,
+      requiresSeal: false,
+      requiresInspection: true,
       releaseCertificates: false,
       lotStandards: [],
       unitStandards: [],

@@ -164,7 +164,7 @@ describe("disputes without a ruling", () => {
 
   test("A-7 a buyer that passes its units to a third party still pays for them", () => {
     const fixture = new OrderFixture();
-    const order = fixture.shipped({ releaseInspection: false });
+    const order = fixture.shipped({ requiresInspection: false });
     fixture.take(order, 3);
     fixture.mustSend("Cy", { kind: "order.dispute", order, digest });
     for (const unit of fixture.order(order).units)
@@ -176,7 +176,7 @@ describe("disputes without a ruling", () => {
 
   test("A-7 units returned to the maker are not paid for", () => {
     const fixture = new OrderFixture();
-    const order = fixture.shipped({ releaseInspection: false });
+    const order = fixture.shipped({ requiresInspection: false });
     fixture.take(order, 3);
     fixture.mustSend("Cy", { kind: "order.dispute", order, digest });
     for (const unit of fixture.order(order).units)

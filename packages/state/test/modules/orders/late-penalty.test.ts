@@ -12,10 +12,10 @@ const PENALTY = 300;
 function receivedAfterSuspension({
   name = "Mia",
   duration = LONG_SUSPENSION,
-  releaseInspection = true,
+  requiresInspection = true,
 } = {}) {
   const it = new OrderFixture();
-  const order = it.accepted({ releaseInspection });
+  const order = it.accepted({ requiresInspection });
   suspendFor(it, name, duration);
   it.makeAll(order);
   for (const unit of it.order(order).units)
@@ -52,7 +52,7 @@ test.each([
 test.each(["confirming", "waiting"])(
   "A-6 attack: the buyer cannot take a suspended maker's penalty by %s",
   (how) => {
-    const { it, order } = receivedAfterSuspension({ releaseInspection: false });
+    const { it, order } = receivedAfterSuspension({ requiresInspection: false });
     if (how === "confirming") it.mustSend("Cy", { kind: "order.confirm", order });
     else it.ledger.wait(3n * DAY);
     expect(it.order(order).status).toBe("DISPUTED");
@@ -73,7 +73,7 @@ test("A-6 an order that is on time despite a suspension settles without a disput
 
 test("A-10 attack: a suspended inspector does not excuse a maker that has made nothing", () => {
   const it = new OrderFixture();
-  const order = it.accepted({ releaseInspection: true });
+  const order = it.accepted({ requiresInspection: true });
   suspendFor(it, "Ivo", DAY);
   it.ledger.wait(30n * DAY);
   expect(it.order(order)).toMatchObject({ status: "CANCELLED" });

@@ -27,7 +27,7 @@ describe("placing an order", () => {
 
   test("A-2 the terms must name every party, standard and bond they depend on", () => {
     const fixture = new OrderFixture({ buyerCash: 200_000 });
-    const none = { inspector: undefined, releaseInspection: false, inspectionFee: amount(0) } as const;
+    const none = { inspector: undefined, requiresInspection: false, inspectionFee: amount(0) } as const;
     const codeOf = (change: Parameters<OrderFixture["placeOp"]>[0]) =>
       fixture.code("Cy", fixture.placeOp(change));
     expect(codeOf({ inspector: undefined })).toBe("TERMS_INCOMPLETE");

@@ -8,7 +8,7 @@ import { OrderFixture } from "./order-fixture.ts";
 const UNINSPECTED = {
   inspector: undefined,
   inspectionFee: amount(0),
-  releaseInspection: false,
+  requiresInspection: false,
   activation: "maker",
 } as const;
 
@@ -60,11 +60,11 @@ describe("shipping", () => {
     const ship = (order: Id<"ordr">) => fixture.send("Mia", { kind: "order.ship", order }).refusal;
     const uninspected = fixture.accepted();
     fixture.makeAll(uninspected);
-    expect(ship(uninspected)).toMatchObject({ code: "RELEASE_UNMET" });
+    expect(ship(uninspected)).toMatchObject({ code: "NOT_READY_TO_SHIP" });
     const bad = fixture.ready({}, ["PASS", "FAIL", "PASS"]);
-    expect(ship(bad)).toMatchObject({ code: "RELEASE_UNMET" });
-    const unsealed = fixture.ready({ releaseSeal: true });
-    expect(ship(unsealed)).toMatchObject({ code: "RELEASE_UNMET" });
+    expect(ship(bad)).toMatchObject({ code: "NOT_READY_TO_SHIP" });
+    const unsealed = fixture.ready({ requiresSeal: true });
+    expect(ship(unsealed)).toMatchObject({ code: "NOT_READY_TO_SHIP" });
     for (const unit of fixture.order(unsealed).units)
       fixture.mustSend("Ivo", { kind: "stub.seal", unit, status: "ACTIVE", receivedFor: undefined });
     expect(ship(unsealed)).toBeUndefined();
@@ -179,7 +179,7 @@ describe("shipping", () => {
 describe("undisputed orders", () => {
   test("A-6 an order settles once the buyer has every unit and all release conditions are met", () => {
     const fixture = new OrderFixture();
-    const order = fixture.ready({ releaseSeal: true });
+    const order = fixture.ready({ requiresSeal: true });
     const seal = (by: string, unit: Id<"unit">, receivedFor?: Id<"ordr">) =>
       fixture.mustSend(by, { kind: "stub.seal", unit, status: "ACTIVE", receivedFor });
     for (const unit of fixture.order(order).units) seal("Ivo", unit);
@@ -230,7 +230,7 @@ describe("undisputed orders", () => {
     const fixture = new OrderFixture();
     const order = fixture.ready();
     fixture.mustSend("Ivo", { kind: "stub.take", order, unit: firstUnit(fixture, order) });
-    expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
+    expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("NOT_READY_TO_SHIP");
     fixture.ledger.block([], must(fixture.order(order).until, "a deadline"));
     expect(fixture.order(order).status).toBe("DISPUTED");
     fixture.expectInvariants();
@@ -287,12 +287,12 @@ describe("late orders", () => {
     const fixture = new OrderFixture({ buyerCash: 100_000, makerCash: 20_000 });
     const uninspected = fixture.accepted();
     fixture.makeAll(uninspected);
-    const unsealed = fixture.accepted({ releaseSeal: true });
+    const unsealed = fixture.accepted({ requiresSeal: true });
     fixture.makeAll(unsealed);
-    const suspect = fixture.ready({ releaseSeal: true });
+    const suspect = fixture.ready({ requiresSeal: true });
     for (const unit of fixture.order(suspect).units)
       fixture.mustSend("Ivo", { kind: "stub.seal", unit, status: "SUSPECT", receivedFor: undefined });
-    const bound = fixture.ready({ releaseSeal: true });
+    const bound = fixture.ready({ requiresSeal: true });
     for (const unit of fixture.order(bound).units)
       fixture.mustSend("Ivo", { kind: "stub.seal", unit, status: "BOUND", receivedFor: undefined });
     fixture.ledger.wait(25n * DAY);

@@ -25,7 +25,7 @@ test("A-6 attack: a recalled unit is paid for only once the buyer has acknowledg
 
 test("A-6 attack: a failed unit goes to the arbiter when the review window ends", () => {
   const it = new OrderFixture();
-  const order = it.ready({ releaseInspection: false }, ["FAIL"]);
+  const order = it.ready({ requiresInspection: false }, ["FAIL"]);
   it.mustSend("Mia", { kind: "order.ship", order });
   it.take(order, 3);
   it.ledger.wait(3n * DAY);
@@ -34,7 +34,7 @@ test("A-6 attack: a failed unit goes to the arbiter when the review window ends"
 
 test("A-7 attack: a rework without a new inspection does not make a failed unit payable by default", () => {
   const it = new OrderFixture();
-  const order = it.ready({ releaseInspection: false }, ["FAIL"]);
+  const order = it.ready({ requiresInspection: false }, ["FAIL"]);
   const [unit] = it.order(order).units;
   it.mustSend("Mia", { kind: "unit.rework", unit, digest: ZERO_DIGEST }, { kind: "order.ship", order });
   it.take(order, 3);

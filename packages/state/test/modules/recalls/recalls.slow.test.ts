@@ -203,7 +203,7 @@ describe("acknowledgement", () => {
   test("RC-6 a recalled order is shipped and received without an acknowledgement, and settled with one", () => {
     const it = new RecallFixture();
     const free = { unitPrice: amount(0), table: [{ version: it.version, amount: amount(0) }] };
-    const order = it.plantOrder({}, { releaseInspection: false, inspector: undefined, ...free });
+    const order = it.plantOrder({}, { requiresInspection: false, inspector: undefined, ...free });
     // The planted order is missing from the counters that settlement decrements.
     for (const name of ["Cy", "Mia", "Arb", "Backup"])
       change(it.ledger, name, { openObjects: 9, dependents: 9 });

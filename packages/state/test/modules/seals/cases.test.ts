@@ -137,7 +137,7 @@ describe("orders with suspect seals", () => {
     const until = must(fixture.order(order).until, "a deadline");
     fixture.ledger.wait(until - fixture.ledger.now - DAY);
     fixture.mustSend("Mia", reportOp(seal));
-    expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
+    expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("NOT_READY_TO_SHIP");
     fixture.ledger.wait(until - fixture.ledger.now + 1n);
     expect(fixture.order(order).status).toBe("DISPUTED");
     // Whatever the ruling, a maker that was blocked from shipping pays no late penalty.
@@ -151,7 +151,7 @@ describe("orders with suspect seals", () => {
 
   test("A-6 the buyer's receipt proof is cleared when the unit returns to the maker", () => {
     const fixture = new SealFixture();
-    const { order, unit, chip, seal } = fixture.shippedSealedOrder(undefined, { releaseInspection: true });
+    const { order, unit, chip, seal } = fixture.shippedSealedOrder(undefined, { requiresInspection: true });
     const take = { kind: "stub.take", order, unit } as const;
     fixture.mustSend("Cy", take);
     fixture.mustSend("Cy", reportOp(seal));
@@ -169,7 +169,7 @@ describe("seal maintenance", () => {
     const fixture = new SealFixture();
     const { order, unit, seal } = fixture.sealedOrder();
     fixture.mustSend("Mia", { kind: "seal.suspend", seal });
-    expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
+    expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("NOT_READY_TO_SHIP");
     fixture.mustSend("Mia", { kind: "seal.resume", seal });
     const chip = new TestChip("new");
     const next = fixture.provision(chip);

@@ -116,7 +116,7 @@ export class SealFixture extends OrderFixture {
 
   /** A READY order of one unit with an active seal. */
   sealedOrder(chip = new TestChip("one"), change: Parameters<OrderFixture["ready"]>[0] = {}) {
-    const order = this.ready({ quantity: 1, releaseSeal: true, ...change });
+    const order = this.ready({ quantity: 1, requiresSeal: true, ...change });
     const unit = must(this.order(order).units[0], "a unit");
     return { order, unit, chip, seal: this.sealed(chip, unit) };
   }

@@ -5,7 +5,7 @@ after: file-attached.story
 when  | who    | action                                                                           | result
 +1 s  | Cy     | order.place maker=Max unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d1 quantity=1
                  ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                 ... releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
+                 ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
                  ... bond=400 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> ordr friendly | ok
 +1 s  | Max    | order.accept order=friendly                                                      | ok

@@ -9,7 +9,7 @@ when | who                    | action                                          
 +1 s | Mia                    | job.produce job=run units=[{serial=B1 fingerprints=[]}, {serial=B2 fingerprints=[]}, {serial=B3 fingerprints=[]}]
                                 ... scrap=0 consumed=[{lot=white quantity=1500000}] -> unit b1, unit b2, unit b3  | ok; order.statusChanged status=READY
 =    | Mia                    | job.close job=run                                                                       | ok
-+1 s | Mia                    | order.ship order=three                                                                  | RELEASE_UNMET missing=inspection
++1 s | Mia                    | order.ship order=three                                                                  | NOT_READY_TO_SHIP missing=inspection
 +1 s | Ivo                    | job.inspect unit=b1 instrument=cmm values=[{code=D1 value=9990}] digest=digest(report)  | ok
 =    | Ivo                    | job.inspect unit=b2 instrument=cmm values=[{code=D1 value=10000}] digest=digest(report) | ok
 =    | Ivo                    | job.inspect unit=b3 instrument=cmm values=[{code=D1 value=10050}] digest=digest(report) | ok;

@@ -10,13 +10,13 @@ when | who    | action                               | result
                 ... bill=[{item={version version=d1 substitutes=[]} min=1 max=1 per=1 isOptional=no isInstalled=yes}] -> dsgn shelves, vers shelf | ok
 +1 s | Cy     | order.place maker=Mia unitPrice=2000 acceptBy=@9 d dueAt=due
                 ... agreement={version=shelf currency=EUR quantity=1 inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0
-                ... window=3 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
+                ... window=3 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                 ... activation=buyer bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
                 ... jurisdiction=DE market=EU} -> ordr main | ok
 +1 s | Mia    | order.accept order=main              | ok
 +1 s | Otto   | offer.publish machineModel="Jet 5" region=DE unitPrice=400 leadTime=5 d quantity=9 firm=yes until=due
                 ... agreement={version=d1 currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0
-                ... window=3 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
+                ... window=3 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                 ... activation=buyer bond=0 arbiter=Arb backupArbiter=Backup arbiterFee=0 termsDigest=digest(terms)
                 ... jurisdiction=DE market=EU} -> offr ottos | ok
 +1 s | Mia    | offer.take offer=ottos quantity=1 parent=main -> ordr sub | ok; order.placed buyer=Mia maker=Otto
@@ -34,7 +34,7 @@ when | who    | action                               | result
 +1 s | Mia    | job.open purpose={order order=main} machine=press lots=[] quantity=1 settingsDigest=digest(plain) dueBy=due -> job second | ok
 +1 s | Mia with machine press | job.start job=second content=digest(shelf) | ok
 +1 s | Mia    | job.produce job=second units=[{serial=S1 fingerprints=[]}] scrap=0 consumed=[] -> unit whole | ok
-+1 s | Mia    | order.ship order=main                | RELEASE_UNMET
++1 s | Mia    | order.ship order=main                | NOT_READY_TO_SHIP
 +1 s | Mia    | unit.install unit=part into=whole slot=left | ok
 +1 s | Mia    | order.ship order=main                | ok
 +1 s | Cy     | unit.accept unit=whole what=custody  | ok

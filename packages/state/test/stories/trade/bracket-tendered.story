@@ -21,7 +21,7 @@ when  | who                    | action                                         
 =     | SealIss                | seal.provision uid=uid(lid1) chip=chip(lid1) response=attestation(lid1, SealIss) -> seal s1 | ok
 =     | SealIss                | seal.provision uid=uid(lid2) chip=chip(lid2) response=attestation(lid2, SealIss) -> seal s2 | ok
 =     | SealIss                | seal.provision uid=uid(lid3) chip=chip(lid3) response=attestation(lid3, SealIss) -> seal s3 | ok
-+1 s  | Mia                    | order.ship order=three                                                      | RELEASE_UNMET
++1 s  | Mia                    | order.ship order=three                                                      | NOT_READY_TO_SHIP
 =     | Mia                    | seal.bind seal=s1 unit=b1 slot=lid response=binding(lid1, s1, b1, lid)      | ok
 =     | Mia                    | seal.bind seal=s2 unit=b2 slot=lid response=binding(lid2, s2, b2, lid)      | ok
 =     | Mia                    | seal.bind seal=s3 unit=b3 slot=lid response=binding(lid3, s3, b3, lid)      | ok

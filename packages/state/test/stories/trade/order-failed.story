@@ -13,7 +13,7 @@ when | who                      | action                                        
 +1 s | Mia                      | machine.register type=fabricator model=P400 serial=A1 site="" region="" tags=[] key=key(printer)
                                   ... proof=possession(machine, printer, Mia) -> mach printer | ok
 +1 s | Cy                       | order.place maker=Mia agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=0 s lateBpsPerDay=0
-                                  ... lateCapBps=0 window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
+                                  ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                                   ... activation=buyer bond=10 arbiter=Arb backupArbiter=Backup arbiterFee=10 termsDigest=digest(terms)
                                   ... jurisdiction=DE market=EU quantity=2} unitPrice=500 acceptBy=@10 d dueAt=due -> ordr two | ok
 +1 s | Mia                      | order.accept order=two                          | ok

@@ -14,7 +14,7 @@ when | who                      | action                                        
 +1 s | Mia                      | machine.register type=fabricator model=P400 serial=A1 site="" region="" tags=[] key=key(printer)
                                   ... proof=possession(machine, printer, Mia) -> mach printer | ok
 +1 s | Cy                       | order.place maker=Mia agreement={version=bracket currency=EUR inspectionFee=0 inspector=Ivo lines=[] lateMax=0 s
-                                  ... lateBpsPerDay=0 lateCapBps=0 window=2 d releaseSeal=yes releaseInspection=no releaseCertificates=no
+                                  ... lateBpsPerDay=0 lateCapBps=0 window=2 d requiresSeal=yes requiresInspection=no releaseCertificates=no
                                   ... lotStandards=[] unitStandards=[] activation=inspector bond=10 arbiter=Arb backupArbiter=Backup arbiterFee=10
                                   ... termsDigest=digest(terms) jurisdiction=DE market=EU quantity=1} unitPrice=500 acceptBy=@10 d dueAt=due
                                   ... -> ordr one | ok
@@ -23,7 +23,7 @@ when | who                      | action                                        
                                   ... | ok
 +1 s | Mia with machine printer | job.start job=batch content=digest(bracket)                                   | ok
 +1 s | Mia with machine printer | job.produce job=batch units=[{serial=B-1 fingerprints=[]}] scrap=0 consumed=[] -> unit b1 | ok; order.statusChanged status=READY
-+1 s | Mia                      | order.ship order=one                                                          | RELEASE_UNMET
++1 s | Mia                      | order.ship order=one                                                          | NOT_READY_TO_SHIP
 +1 s | SealIss                  | seal.provision uid=uid(lid) chip=chip(lid) response=attestation(lid, SealIss) -> seal s1 | ok; seal.provisioned issuer=SealIss
 +1 s | SealIss                  | seal.provision uid=uid(lid) chip=chip(lid) response=attestation(lid, SealIss) | UID_USED
 +1 s | Mia                      | seal.bind seal=s1 unit=b1 slot=lid response=binding(lid, s1, b1, lid)         | ok; seal.bound unit=b1 slot=lid by=Mia

@@ -130,7 +130,7 @@ function purchase(world: World, version: Id<"vers">) {
   const [zero, price] = [Amount.of(0), Amount.of(Math.min(Amount.max, Math.ceil(record.price * 1.2) + 1))];
   const agreement = {
     ...{ ...op.agreement, version, currency: record.currency, paymentTerms: undefined, carrier: undefined },
-    ...{ inspector: undefined, inspectionFee: zero, releaseInspection: false, releaseSeal: false },
+    ...{ inspector: undefined, inspectionFee: zero, requiresInspection: false, requiresSeal: false },
     activation: "buyer",
   } as const;
   return op.kind === "order.place"

@@ -30,6 +30,7 @@ import type { RefusalCode } from "../../../records/all.ts";
 import { acct, hasRole, participants, type Role } from "../../../records/identity.ts";
 import { licences } from "../../../records/licences.ts";
 import { agreementSchema } from "../../../records/orders.ts";
+import { requireArbiterFee } from "../../arbitration/disputes.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
 import { shareVersion } from "../../designs/versions.ts";
 import { isIndependent, openObject, requireRole } from "../../identity/guards.ts";
@@ -147,8 +148,8 @@ const publish = operation({
     checkIndependence(ctx, maxTerms);
     if (agreement.paymentTerms !== undefined) requireCreditworthy(ctx);
     requireRoleUntil(ctx, agreement.carrier, "carrier", decidedBy);
-    for (const id of [agreement.arbiter, agreement.backupArbiter])
-      requireRoleUntil(ctx, id, "arbiter", decidedBy);
+    requireRoleUntil(ctx, agreement.arbiter, "arbiter", decidedBy);
+    requireArbiterFee(ctx, currency, agreement.arbiterFee);
     openObject(ctx, buyer);
     // otherwise an arbiter or carrier could close its account, so that no order could be created.
     retainParties(ctx, agreement);

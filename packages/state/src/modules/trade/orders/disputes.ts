@@ -1,0 +1,119 @@
+/** A-7: a party asks an arbiter to replace an order's pending outcome. */
+
+import { bytesToKey, digestSchema, equalBytes, type Id, must } from "@touchmark/core";
+import { fromNow, isSameId } from "../../../engine/checks.ts";
+import { type Context, operation } from "../../../engine/module.ts";
+import { check } from "../../../engine/refusal.ts";
+import { postponeUntil } from "../../../engine/timers/outages.ts";
+import { attachments } from "../../../records/files.ts";
+import {
+  currentArbiter,
+  financierOf,
+  type Order,
+  orderDocuments,
+  orderId,
+  orders,
+  type Ruling,
+  ruling as rulingSchema,
+} from "../../../records/orders.ts";
+import { type Dispute, drawBackup, requireArbiter } from "../../arbitration/disputes.ts";
+import { shareVersion } from "../../designs/versions.ts";
+import { addDocument } from "../../file-lifecycle/order-documents.ts";
+import { revealPart } from "../../files/unlisted-parts.ts";
+import { addDependent, removeDependent } from "../../identity/guards.ts";
+import { changeOrder, disputed, reassigned, ruled, statusChanged } from "./lifecycle.ts";
+import { requireStep } from "./next-steps.ts";
+import { isPartOrder } from "./part-licences.ts";
+
+export const dispute = operation({
+  name: "order.dispute",
+  number: 617,
+  fields: { order: orderId, digest: digestSchema },
+  who: "The order's buyer or maker, or the financier of its advance",
+  rights: { staff: ["buyer", "production", "finance", "integration"], session: "daily", essential: true },
+  description:
+    "Ask the arbiter to decide an order that has shipped or is overdue, before it settles. The arbiter's fee is prepaid. The `rulingTerm` parameter sets how long the arbiter has to rule.",
+  events: [statusChanged, disputed],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.order],
+  run(ctx, { order: id, digest }) {
+    requireStep(ctx, id, "dispute");
+    addDocument(ctx, id, "dispute", digest);
+    const opened = { by: ctx.acting, at: ctx.now, backup: undefined };
+    changeOrder(ctx, id, { dispute: opened, until: fromNow(ctx, "rulingTerm"), status: "DISPUTED" });
+    ctx.emit(disputed, { order: id, by: ctx.acting, digest });
+  },
+});
+
+export function disputeOf(ctx: Context, id: Id<"ordr">): Dispute & { readonly arbiter: Id<"acct"> } {
+  const order = ctx.require(orders, id);
+  const { buyer, maker, inspector, carrier } = order.terms;
+  const financier = financierOf(ctx, order);
+  return {
+    case: { kind: "order", id },
+    sides: [buyer, maker, inspector, carrier, financier].filter((it) => it !== undefined),
+    arbiter: currentArbiter(order),
+    documents: (ctx.get(orderDocuments, id) ?? []).map((it) => [it.by, it.digest] as const),
+    appoint: (successor) => appointBackup(ctx, id, successor),
+    postpone: (by) => postponeUntil(ctx, orders, id, by),
+  };
+}
+
+/** AR-6: the named arbiter has not ruled in time. */
+export function passToBackup(ctx: Context, id: Id<"ordr">): void {
+  appointBackup(ctx, id, drawBackup(ctx, disputeOf(ctx, id)));
+  changeOrder(ctx, id, { until: fromNow(ctx, "rulingTerm") });
+}
+
+function appointBackup(ctx: Context, id: Id<"ordr">, backup: Id<"acct">): void {
+  const order = ctx.require(orders, id);
+  const opened = must(order.dispute, "the dispute of a disputed order");
+  if (opened.backup !== undefined) removeBackup(ctx, id, order, opened.backup);
+  addDependent(ctx, backup);
+  ctx.put(orders, id, { ...order, dispute: { ...opened, backup } });
+  const terms = { ...order.terms, arbiter: backup };
+  shareVersion(ctx, terms, []);
+  // A timer must not refuse, which `revealPart` does for a part without a file.
+  const hasFile = ctx.get(attachments, { kind: "version", id: terms.version })?.[0] !== undefined;
+  if (isPartOrder(ctx, order) && hasFile) revealPart(ctx, terms);
+  ctx.emit(reassigned, { order: id, backupArbiter: backup });
+}
+
+/** The list of documents has room for only one backup's notes. Their events remain. */
+function removeBackup(ctx: Context, id: Id<"ordr">, { terms }: Order, backup: Id<"acct">): void {
+  removeDependent(ctx, backup);
+  if (isSameId(backup, terms.arbiter)) return;
+  const documents = ctx.require(orderDocuments, id).filter((it) => !equalBytes(it.by, backup));
+  ctx.put(orderDocuments, id, documents);
+}
+
+export function checkVoidUnits(order: Order, { voidUnits }: Ruling): void {
+  const remaining = new Set(order.units.map(bytesToKey));
+  for (const unit of voidUnits) check(remaining.delete(bytesToKey(unit)), "INVALID_VOID_UNITS", { unit });
+}
+
+export const rule = operation({
+  name: "order.rule",
+  number: 618,
+  fields: { order: orderId, ruling: rulingSchema, digest: digestSchema },
+  who: "The order's arbiter or, if it has not ruled in time, only the backup arbiter",
+  rights: { staff: [], session: "scoped", essential: true },
+  description:
+    "Rule on a disputed order. List the units that the buyer need not pay for, and waive any part of the late penalty. Divide the maker's and the inspector's earnings, the bond and the arbiter's fee. The ruling cannot be replaced, and takes effect after the `settlementDelay` parameter.",
+  codes: ["INVALID_VOID_UNITS"],
+  events: [statusChanged, ruled],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.order],
+  run(ctx, { order: id, ruling, digest }) {
+    const order = requireStep(ctx, id, "rule");
+    const by = currentArbiter(order);
+    requireArbiter(ctx, by);
+    checkVoidUnits(order, ruling);
+    // The delay gives buyer and maker time to agree on something else.
+    const until = fromNow(ctx, "settlementDelay");
+    changeOrder(ctx, id, { ruling: { by, at: ctx.now, ruling }, until, status: "RULED" });
+    addDocument(ctx, id, "ruling", digest);
+    const { voidUnits, buyerBps } = ruling;
+    ctx.emit(ruled, { order: id, by, voided: voidUnits.length, buyerBps, digest });
+  },
+});

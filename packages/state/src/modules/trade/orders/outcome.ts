@@ -1,0 +1,92 @@
+/** the possible outcomes of an order, and their amounts. These functions read only the order's record. */
+
+import { Amount, bytesToKey, type Id, type Nanos } from "@touchmark/core";
+import { bpsOf } from "../../../engine/split.ts";
+import { BPS } from "../../../records/designs.ts";
+import type { Order, Ruling } from "../../../records/orders.ts";
+import { type Division, dividePayment, escrowTotal, finalDeadline } from "./terms.ts";
+
+/** Every unit is paid for, and the maker receives its share less the late penalty. */
+export const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
+
+type Units = Order["units"];
+
+function without(all: Units, excluded: Units): Units {
+  const keys = new Set(excluded.map(bytesToKey));
+  return all.filter((it) => !keys.has(bytesToKey(it)));
+}
+
+/** the outcome that takes effect at the end of a notice, unless a party disputes it. */
+export function pendingOutcome({ units, received, tendered, shippedAt }: Order): Ruling {
+  const voidUnits = without(units, [...received, ...tendered.map((it) => it.unit)]);
+  return { ...PAY_IN_FULL, voidUnits, bondBps: shippedAt === undefined ? BPS : 0 };
+}
+
+/** the outcome of a dispute on which no arbiter rules. It blames neither side. */
+export function outcomeWithoutRuling({ units, received }: Order): Ruling {
+  return { ...PAY_IN_FULL, voidUnits: without(units, received), waivedBps: BPS };
+}
+
+/** the time that sets the late penalty of a unit that was not tendered. A ruling's amounts must not change later. */
+export function presumedTenderTime({ terms, ruling }: Order, now: Nanos): Nanos {
+  const [decidedAt, deadline] = [ruling?.at ?? now, finalDeadline(terms)];
+  return decidedAt < deadline ? decidedAt : deadline;
+}
+
+function tenderTimes({ tendered }: Order, ids: readonly Id<"unit">[], otherwise: Nanos): readonly Nanos[] {
+  const times = new Map(tendered.map(({ unit, at }) => [bytesToKey(unit), at]));
+  return ids.map((it) => times.get(bytesToKey(it)) ?? otherwise);
+}
+
+/** Who gets what under an outcome. The rest of the escrow, the reserve and the bond returns to its payer. */
+export interface Settlement {
+  readonly ruling: Ruling;
+  /** The units that the buyer pays for. */
+  readonly payable: Units;
+  readonly division: Division;
+  /** What the inspector receives. */
+  readonly inspection: Amount;
+  /** What the buyer pays for units, shipping, tax and inspection, from the escrow or under an invoice. */
+  readonly total: Amount;
+  /** The part of the maker's bond that the buyer receives. */
+  readonly forfeited: Amount;
+  /** What each side pays the arbiter. Both amounts are zero unless an arbiter has ruled. */
+  readonly arbiterFee: { readonly buyer: Amount; readonly maker: Amount };
+}
+
+export function settlementOf(order: Order, ruling: Ruling, now: Nanos): Settlement {
+  const { terms, inspectionEarned } = order;
+  const payable = without(order.units, ruling.voidUnits);
+  const division = dividePayment(terms, tenderTimes(order, payable, presumedTenderTime(order, now)), ruling);
+  const { fund, royalties, kitFee, earned, charges } = division;
+  const inspection = Amount.of(inspectionEarned - bpsOf(inspectionEarned, ruling.inspectionBps ?? 0));
+  const extras = inspection + (charges === undefined ? 0 : charges.shipping + charges.tax);
+  const fee = order.ruling === undefined ? Amount.of(0) : terms.arbiterFee;
+  const buyer = bpsOf(fee, ruling.feeOnBuyerBps);
+  return {
+    ruling,
+    payable,
+    division,
+    inspection,
+    total: Amount.of(fund + royalties + kitFee + earned + extras),
+    // The cover for the fee is never forfeited. A maker in default could otherwise dispute at the buyer's cost.
+    forfeited: bpsOf(Amount.of(terms.bond - terms.arbiterFee), ruling.bondBps),
+    arbiterFee: { buyer, maker: Amount.of(fee - buyer) },
+  };
+}
+
+/** RP-1: whether the paid units, or all units if none is paid, reached the buyer by the due date. */
+export function isOnTime(order: Order, payable: Units, now: Nanos): boolean {
+  // Only an arbiter can excuse lateness, because a maker could buy its buyer's agreement.
+  if (order.ruling?.ruling.waivedBps === BPS) return true;
+  const { terms, units } = order;
+  const times = tenderTimes(order, payable.length === 0 ? units : payable, now);
+  return units.length === terms.quantity && times.every((it) => it <= terms.dueAt);
+}
+
+/** the part of the escrow that no outcome can pay out once production has stopped. */
+export function overdueRefund({ terms, units, inspectionEarned: inspectionFee }: Order): Amount {
+  const charges = units.length === 0 ? undefined : terms.charges;
+  const kept = escrowTotal({ ...terms, quantity: units.length, inspectionFee, charges });
+  return Amount.of(escrowTotal(terms) - kept);
+}
