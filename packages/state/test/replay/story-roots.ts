@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { bytesToHex } from "@touchmark/core";
 import { load } from "../stories/files.ts";
 import { playStory } from "../stories/run.ts";
-import { Ledger, type LedgerOptions } from "../support/ledger.ts";
+import { Ledger } from "../support/ledger.ts";
 import { probePermissions } from "./permission-probe.ts";
 import { ROOT_PREFIX_BYTES } from "./recording.ts";
 
@@ -24,14 +24,10 @@ export function recordedStories(version: number): Readonly<Record<string, StoryR
 }
 
 /** L-1024: runs a story, which must pass, on a chain of this version. */
-export function replayStory(
-  file: string,
-  ledgerVersion: number,
-  create = (options: LedgerOptions) => new Ledger(options),
-): StoryResult {
+export function replayStory(file: string, ledgerVersion: number): StoryResult {
   let endProbe = () => "";
   const { ledger } = playStory(load(file), load, {
-    create: (options) => create({ ...options, genesis: { ...options.genesis, ledgerVersion } }),
+    create: (options) => new Ledger({ ...options, genesis: { ...options.genesis, ledgerVersion } }),
     beforeLast(it) {
       endProbe = probePermissions(it, ledgerVersion);
     },

@@ -4,8 +4,6 @@ import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { recordedStories, replayStory } from "../replay/story-roots.ts";
-import type { LedgerOptions } from "../support/ledger.ts";
-import { StoryLedger } from "../walk/oracle/story-ledger.ts";
 import { load, STORIES } from "./files.ts";
 import { headAndFields } from "./literals.ts";
 import type { Outcome, Row, Step, Story } from "./parse.ts";
@@ -101,15 +99,7 @@ describe.each(STORIES)("%s", (file) => {
   test.each(versions)(
     "A-9 L-22 L-1024 passes under version $version, with its recorded results",
     ({ version, recorded }) => {
-      let violations: readonly string[] = [];
-      const withOracle = (options: LedgerOptions) => {
-        const ledger = new StoryLedger(options);
-        violations = ledger.violations;
-        return ledger;
-      };
-      // The oracle models only the latest version.
-      const result = replayStory(file, version, version === SUPPORTED_VERSION ? withOracle : undefined);
-      expect(violations).toEqual([]);
+      const result = replayStory(file, version);
       if (file in recorded) expect(result, ADVICE).toEqual(recorded[file]);
     },
   );

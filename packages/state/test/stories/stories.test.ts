@@ -6,7 +6,7 @@ import { load, readStoryText, STORIES } from "./files.ts";
 import { parseStory } from "./parse.ts";
 import { runStory } from "./run.ts";
 
-/** stories.slow.test.ts runs every story, with the oracle and the recorded results. */
+/** stories.slow.test.ts runs every story, and compares it with the recorded results. */
 const STORY_STRIDE = 8;
 
 test.each(STORIES.filter((_, at) => at % STORY_STRIDE === 0))("%s passes", (file) => {

@@ -42,7 +42,7 @@ class Table {
 }
 
 /**
- * An in-memory store that caches decoded entries, because walks, invariants and the oracle scan whole
+ * An in-memory store that caches decoded entries, because walks and invariants scan whole
  * keyspaces many times. The engine reads raw bytes, as from any store.
  */
 export class DecodedStore extends MemoryStore {

@@ -7,7 +7,7 @@ import type { PlantedFault } from "./planted-faults/planting.ts";
 export const HELP = `Usage: pnpm walk [flags]
 
 Sends random valid and invalid transactions to all ledger modules. After every block, checks the
-invariants and compares the results with an independent oracle. A seed always gives the same walk.
+invariants. A seed always gives the same walk.
 
   --hostile             let participants attack each other, and check docs/spec/consent.md
   --guarantees          attack honest deals on one thread, and check the seven guarantees

@@ -149,7 +149,7 @@ test("L-12 a seed gives the same blocks, refusals and state root for any cache s
   expect(walk(8, { ops: 120 }).root).not.toBe(once.root);
 });
 
-test("a walk of outside deliveries agrees with the oracle", () => {
+test("invariants hold in a short walk of outside deliveries", () => {
   const result = walk(1, { ops: 200, focus: "outside" });
   expect(lines(result)).toEqual([]);
   for (const kind of [

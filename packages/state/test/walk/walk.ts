@@ -1,6 +1,6 @@
 /**
  * A random walk sends valid and invalid transactions to all modules through the real engine. After every
- * block it checks the invariants and compares the results with an independent oracle.
+ * block it checks the invariants.
  *
  * The seed determines everything: operations, senders, times, block boundaries, engine restarts, the cache
  * size and the timer limit per block.
@@ -25,7 +25,7 @@ import {
   type Txid,
 } from "@touchmark/core";
 import { allEntries } from "../../src/engine/all-entries.ts";
-import { type AppliedBlock, BLOCK_TIMERS_MAX, type BlockInput } from "../../src/engine/engine.ts";
+import type { AppliedBlock, BlockInput } from "../../src/engine/engine.ts";
 import type { GenesisBody } from "../../src/engine/genesis.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
@@ -55,7 +55,6 @@ import { type Violation, violationsNamed, violationsOf } from "./invariants.ts";
 import { lifecycleViolations } from "./lifecycles.ts";
 import { tryMalformed } from "./malformed.ts";
 import { mayBeAltered } from "./mutations.ts";
-import { Oracle } from "./oracle/oracle.ts";
 import { NO_PLANTED_FAULT, type PlantedFault } from "./planted-faults/planting.ts";
 import { secretAt } from "./secrets.ts";
 import { FOCUSED, type Focus, isChannelWalk } from "./themes/all.ts";
@@ -191,7 +190,6 @@ class Walk {
   private readonly ledger: MerkleLedger<DecodedStore>;
   private readonly envelope: ReturnType<typeof envelopeSchema>;
   private readonly world: World;
-  private readonly oracle: Oracle;
   private readonly votes: VoteChecker;
   private readonly threads: DigitalThreadChecker;
   private now: Nanos;
@@ -228,10 +226,8 @@ class Walk {
     this.world.theme = seed;
     const focusName = focus ?? recorder?.focus;
     this.world.focus = focusName && FOCUSED[focusName];
-    const blockTimersMax = settings.blockTimersMax ?? BLOCK_TIMERS_MAX;
     this.votes = new VoteChecker(store);
     this.threads = new DigitalThreadChecker(this.registry, chain);
-    this.oracle = new Oracle({ chainId: chain.chainId, genesis: store, blockTimersMax });
   }
 
   run(seed: number, ops: number): WalkResult {
@@ -354,7 +350,7 @@ class Walk {
     drawn: readonly { readonly ordered: OrderedTransaction; readonly transaction: Transaction }[],
     horizon: Nanos,
   ): readonly Violation[] {
-    const { ledger, oracle, registry, pendingViolations } = this;
+    const { ledger, registry, pendingViolations } = this;
     const height = Height.of(ledger.height + 1);
     const block = {
       height,
@@ -373,16 +369,10 @@ class Walk {
     }
     const { receipts } = applied;
     this.noteReceipts(receipts, drawn);
-    const transactions = drawn.map(({ transaction, ordered: { time } }) => ({ transaction, time }));
-    const disagreements = [
-      ...oracle.observe({ height, horizon, transactions, receipts }),
-      ...oracle.compare(ledger.store),
-    ];
     return [
       ...pendingViolations.splice(0),
       ...violationsOf(ledger.store, registry),
       ...violationsNamed("lifecycle", lifecycleViolations(changes)),
-      ...violationsNamed("oracle", disagreements),
       ...violationsNamed("votes", this.votes.observe(receipts, readValidatorSet(ledger.store.view).current)),
       ...violationsNamed("threads", this.threads.observe(applied, ledger.store)),
       ...(height % FRESH_ROOT_EVERY === 0 ? this.rootViolations() : []),

@@ -1,7 +1,7 @@
 import { Amount, Duration, Nanos, Prng } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { billUsage, periodEnd, spreadUsage } from "../../../src/modules/contracts/billing.ts";
-import { chargeUpTo, NO_CONTRACT_USAGE, recordReading } from "./oracle-usage.ts";
+import { chargeUpTo, NO_CONTRACT_USAGE, recordReading } from "./reference-usage.ts";
 
 const PERIOD = 100;
 

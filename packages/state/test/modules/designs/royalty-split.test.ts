@@ -5,9 +5,9 @@ import { DEPTH_MAX, designVersions } from "../../../src/records/designs.ts";
 import { currencies } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { amount } from "../../support/money.ts";
-import { type Ancestor, payoutsOf } from "../../walk/oracle/modules/payouts.ts";
 import { idIn } from "../certification/world.ts";
 import { DesignFixture } from "./design-fixture.ts";
+import { type Ancestor, payoutsOf } from "./reference-payouts.ts";
 
 describe("D-4 hand-computed payout tables", () => {
   test("D-4 a price of 349 with a one-third share pays 116 to the parent and 233 to the version", () => {

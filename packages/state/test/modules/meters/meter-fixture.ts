@@ -26,14 +26,13 @@ import {
   type UnitFault,
   usageChainOf,
 } from "../../../src/records/meters.ts";
-import { readAll } from "../../../src/store/store.ts";
 import { meterViolations } from "../../invariants/meters.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { signerOf } from "../../walk/keys.ts";
-import { MeterModel } from "../../walk/oracle/modules/meters.ts";
 import { idIn } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
+import { MeterModel } from "./reference-usage.ts";
 
 export const EVIDENCE = digestOf("logbook");
 type Unit = Id<"unit">;
@@ -54,7 +53,7 @@ export function installOp(unit: Unit, into: Unit, slot = "fan"): Named {
 
 /**
  * Mia owns every unit, Cert binds the devices and Max is a workshop. Engines have an hour meter and fans a life
- * of 100 hours. Every receipt is also checked by the brute-force oracle.
+ * of 100 hours. Every receipt is also checked by the brute-force model.
  */
 export class MeterFixture extends FabricationFixture {
   readonly engines: Id<"vers">;
@@ -201,6 +200,6 @@ export class MeterFixture extends FabricationFixture {
   expectUsageInvariants(): void {
     const { store } = this.ledger;
     expect(meterViolations(store)).toEqual([]);
-    expect(this.model.compare({ all: (space) => readAll(store, space) })).toEqual([]);
+    expect(this.model.compare(store)).toEqual([]);
   }
 }

@@ -41,7 +41,7 @@ function draw(it: MeterFixture, prng: Prng, all: readonly Id<"unit">[]): readonl
 }
 
 test.each(SEEDS)(
-  "MT-5, MT-7 random swaps, readings and corrections match the brute-force oracle (seed %i)",
+  "MT-5, MT-7 random swaps, readings and corrections match the brute-force model (seed %i)",
   (seed) => {
     const [it, prng] = [new MeterFixture(), new Prng(seed)];
     const limited = it.design({ meters: [{ ...HOUR_METER, lifeLimit: 200 }] });

@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import type { Order, Ruling } from "../../../src/records/orders.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
-import { settlement } from "../../walk/oracle/modules/settlement.ts";
 import { OrderFixture } from "./order-fixture.ts";
+import { settlement } from "./reference-settlement.ts";
 
 const PARTIES = ["Cy", "Mia", "Ada", "Ben", "Otto", "Fund", "Ivo", "Arb", "Sue"] as const;
 const digest = digestOf("why");

@@ -183,8 +183,8 @@ function licence(world: World): Action {
 }
 
 /**
- * A fault ends a walk, so no timer is ever parked. The oracle does not model pauses. A walk starts with every
- * domain enabled, and loads no custom module.
+ * A fault ends a walk, so no timer is ever parked. A walk starts with every domain enabled, and loads no custom
+ * module.
  */
 type WalkedKind = Exclude<ActionKind, `timer.${string}` | "domain.enable" | "module.activate">;
 

@@ -16,9 +16,9 @@ export type Parents = (name: string) => readonly Ancestor[];
 const WHOLE = 10_000n;
 
 /** Splits by the largest remainder method. Ties go to the earlier weight. */
-export function splitByWeight(amount: bigint, weights: readonly bigint[], whole = WHOLE): readonly bigint[] {
-  const shares = weights.map((weight) => (amount * weight) / whole);
-  const rest = weights.map((weight) => (amount * weight) % whole);
+function splitByWeight(amount: bigint, weights: readonly bigint[]): readonly bigint[] {
+  const shares = weights.map((weight) => (amount * weight) / WHOLE);
+  const rest = weights.map((weight) => (amount * weight) % WHOLE);
   let left = amount - shares.reduce((sum, it) => sum + it, 0n);
   while (left > 0n) {
     const largest = rest.reduce((max, it) => (it > max ? it : max), -1n);

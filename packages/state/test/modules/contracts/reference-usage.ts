@@ -22,11 +22,11 @@ export interface ContractUsage extends ModelReading {
 
 export const NO_CONTRACT_USAGE: ContractUsage = { at: 0n, total: 0n, used: [] };
 
-export function least(a: bigint, b: bigint): bigint {
+function least(a: bigint, b: bigint): bigint {
   return a < b ? a : b;
 }
 
-export function endOfPeriod({ start, period }: ContractPlan, count: number): bigint {
+function endOfPeriod({ start, period }: ContractPlan, count: number): bigint {
   return start + period * BigInt(count);
 }
 
@@ -82,12 +82,4 @@ export function chargeUpTo(plan: ContractPlan, { at, used }: ContractUsage, sett
   let limit = 0n;
   for (let count = plan.periods; endOfPeriod(plan, count) < at; count++) limit += BigInt(plan.cap);
   return sum + least((used[plan.periods] ?? 0n) * BigInt(plan.usagePrice), limit);
-}
-
-/** The charges of the first `count` periods if each one from the last reading on reaches the cap. */
-export function worstCharge(plan: ContractPlan, { at, used }: ContractUsage, count: number): bigint {
-  let sum = 0n;
-  for (let index = 0; index < count; index++)
-    sum += index < indexAt(plan, at) ? priceOf(plan, used[index]) : BigInt(plan.cap);
-  return sum;
 }

@@ -13,17 +13,12 @@ export interface SettlementTerms {
   readonly lateCapBps: bigint;
   readonly arbiterFee: bigint;
   readonly bond: bigint;
-  /** absent unless the order was placed on a rate card. */
-  readonly charges?:
-    | { readonly quantity: bigint; readonly shipping: bigint; readonly taxBps: bigint }
-    | undefined;
 }
 
 export interface SettlementRuling {
   readonly buyerBps: bigint;
   readonly feeOnBuyerBps: bigint;
   readonly bondBps: bigint;
-  readonly waivedBps?: bigint;
   /** Whether an arbiter has ruled, even if the parties then settled by agreement. */
   readonly isRuled: boolean;
 }
@@ -53,19 +48,14 @@ export function settlement(
   const rest = gross - fund - royalties - kitFee;
   const late = tenderedAt > terms.dueAt ? tenderedAt - terms.dueAt : 0n;
   const days = late / DAY + (late % DAY > 0n ? 1n : 0n);
-  const fullPenalty = min(rest, bpsOf(gross, min(days * terms.lateBpsPerDay, terms.lateCapBps)));
-  const penalty = fullPenalty - bpsOf(fullPenalty, ruling.waivedBps ?? 0n);
+  const penalty = min(rest, bpsOf(gross, min(days * terms.lateBpsPerDay, terms.lateCapBps)));
   const toBuyer = bpsOf(rest - penalty, ruling.buyerBps);
   const earned = rest - penalty - toBuyer;
   const arbiter = ruling.isRuled ? terms.arbiterFee : 0n;
   const arbiterByBuyer = bpsOf(arbiter, ruling.feeOnBuyerBps);
   const bondLeft = terms.bond - (arbiter - arbiterByBuyer);
   const forfeited = bpsOf(bondLeft, ruling.bondBps);
-  const { quantity = 1n, shipping: agreed = 0n, taxBps = 0n } = terms.charges ?? {};
-  const shipped = (agreed * units) / quantity;
-  const shipping = shipped - bpsOf(shipped, ruling.buyerBps);
-  const tax = bpsOf(gross - penalty - toBuyer + shipping, taxBps);
-  const shares = {
+  return {
     gross,
     fund,
     authors,
@@ -77,5 +67,4 @@ export function settlement(
     arbiterByBuyer,
     forfeited,
   };
-  return terms.charges === undefined ? shares : { ...shares, charges: { shipping, tax } };
 }

@@ -2,14 +2,13 @@
  * MT-2 to MT-11: a brute-force model of usage. Every unit holds its absolute totals, and a reading is added to
  * each part below the device one by one. The ledger stores offsets and summaries instead.
  */
-import type { Receipt } from "../../../../src/engine/receipt.ts";
-import type { Named } from "../../../../src/engine/registry.ts";
-import type { Op } from "../../../../src/modules/all.ts";
-import { unitUsage } from "../../../../src/records/meters.ts";
-import { units } from "../../../../src/records/units.ts";
-import { show } from "../encoding.ts";
-import type { StateEntries } from "../model.ts";
-import type { OpOf } from "./payments.ts";
+import { bytesToHex } from "@touchmark/core";
+import type { Receipt } from "../../../src/engine/receipt.ts";
+import type { Named } from "../../../src/engine/registry.ts";
+import type { Op } from "../../../src/modules/all.ts";
+import { unitUsage } from "../../../src/records/meters.ts";
+import { units } from "../../../src/records/units.ts";
+import { type Reader, readAll } from "../../../src/store/store.ts";
 
 const METER_NAMES = ["hours", "cycles", "kilometres", "days"] as const;
 const SECOND = 1_000_000_000n;
@@ -20,6 +19,7 @@ const START_EVENTS: Readonly<Record<string, string>> = {
   "batch.made": "job",
 };
 
+type OpOf<Kind extends Op["kind"]> = Extract<Op, { kind: Kind }>;
 type Values = readonly { readonly meter: string; readonly value: number }[];
 type Plan = OpOf<"service.plan">;
 
@@ -42,6 +42,11 @@ interface ModelUnit {
   /** The binding and every reading since. */
   readings: Reading[];
   needsInspection: boolean;
+}
+
+/** An id as a map key. An event field that holds no id matches nothing. */
+function keyOf(id: unknown): string {
+  return id instanceof Uint8Array ? bytesToHex(id) : "";
 }
 
 function shown({ values }: Reading, meter: string): number | undefined {
@@ -90,10 +95,10 @@ export class MeterModel {
       )[0] as OpOf<Kind>;
     for (const event of receipt.events) {
       if (event.kind === "service.planned")
-        this.plans.set(show(event["version"]), { ...next("service.plan"), at: now });
+        this.plans.set(keyOf(event["version"]), { ...next("service.plan"), at: now });
       this.recordStart(event, now);
       if (event.kind === "unit.made") this.addUnit(event, now);
-      const unit = this.units.get(show(event["unit"]));
+      const unit = this.units.get(keyOf(event["unit"]));
       if (unit === undefined) continue;
       if (event.kind === "meter.bound") this.bind(unit, next("meter.bind"), now);
       if (event.kind === "meter.read") this.read(unit, next("meter.submit"));
@@ -107,15 +112,15 @@ export class MeterModel {
 
   private recordStart(event: Named, now: bigint): void {
     const field = START_EVENTS[event.kind];
-    const id = field && event[field] ? show(event[field]) : undefined;
+    const id = field && event[field] ? keyOf(event[field]) : undefined;
     if (id !== undefined && !this.starts.has(id)) this.starts.set(id, now);
   }
 
   private addUnit(event: Named, now: bigint): void {
-    const [id, version] = [show(event["unit"]), show(event["version"])];
+    const [id, version] = [keyOf(event["unit"]), keyOf(event["version"])];
     const [plan, since = now] = [
       this.plans.get(version),
-      this.starts.get(show(event["order"] ?? event["job"])),
+      this.starts.get(keyOf(event["order"] ?? event["job"])),
     ];
     const limits = plan !== undefined && plan.at <= since ? plan : undefined;
     const loose = { parent: undefined, installedAt: undefined, limits, needsInspection: false };
@@ -123,7 +128,7 @@ export class MeterModel {
   }
 
   private follow(unit: ModelUnit, event: Named, now: bigint): void {
-    if (event.kind === "unit.installed") this.install(unit, this.units.get(show(event["into"])), now);
+    if (event.kind === "unit.installed") this.install(unit, this.units.get(keyOf(event["into"])), now);
     if (event.kind === "unit.removed") this.remove(unit, now);
     if (event.kind === "unit.certified" && event["verdict"] === "PASS")
       this.requireNoFault(unit, "certified");
@@ -215,7 +220,7 @@ export class MeterModel {
 
   private checkRefusal(op: Op, code: string): void {
     const id = op.kind === "certificate.issue" ? op.subject.id : "unit" in op ? op.unit : undefined;
-    const unit = this.units.get(show(id));
+    const unit = this.units.get(keyOf(id));
     if (unit === undefined) return;
     const isFault =
       (op.kind === "unit.install" || op.kind === "certificate.issue") && FAULT_CODES.includes(code);
@@ -226,10 +231,10 @@ export class MeterModel {
   }
 
   /** MT-5, MT-6: sums the stored offsets and compares them with the model's absolute counters. */
-  compare(state: StateEntries): readonly string[] {
-    const records = new Map([...state.all(unitUsage)].map(([id, it]) => [show(id), it]));
+  compare(store: Reader): readonly string[] {
+    const records = new Map([...readAll(store, unitUsage)].map(([id, it]) => [keyOf(id), it]));
     const parents = new Map(
-      [...state.all(units)].map(([id, it]) => [show(id), it.parent && show(it.parent)]),
+      [...readAll(store, units)].map(([id, it]) => [keyOf(id), it.parent && keyOf(it.parent)]),
     );
     const stored = (id: string | undefined, meter: string, counter: "total" | "unmetered"): number => {
       if (id === undefined) return 0;
