@@ -16,7 +16,8 @@ export interface Case {
   readonly transition: string;
   /** The expected refusal code, or "ok". */
   readonly code: string;
-  run(coverage: Coverage): void;
+  /** With `options`, the case builds a new world on that kind of ledger. */
+  run(coverage: Coverage, options?: LedgerOptions): void;
 }
 
 export type BuiltInCode = Exclude<RefusalCode, CustomRefusalCode>;
@@ -44,7 +45,10 @@ export function casesOf<World>(
     Object.entries(codes).map(([code, provoke]) => ({
       transition,
       code,
-      run: (coverage: Coverage) => void provoke(worldFor(transition, coverage)),
+      run: (coverage: Coverage, options?: LedgerOptions) =>
+        void provoke(
+          options === undefined ? worldFor(transition, coverage) : createWorld({ ...options, coverage }),
+        ),
     })),
   );
 }

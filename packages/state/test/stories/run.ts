@@ -15,6 +15,7 @@ import { governanceViolations } from "../invariants/governance.ts";
 import { identityViolations } from "../invariants/identity.ts";
 import { materialViolations } from "../invariants/materials.ts";
 import { moneyViolations } from "../invariants/payments.ts";
+import { pieceViolations } from "../invariants/pieces.ts";
 import { unitViolations } from "../invariants/units.ts";
 import type { Ledger, LedgerOptions, Sent } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
@@ -42,6 +43,7 @@ const INVARIANTS = [
   billViolations,
   fabricationViolations,
   unitViolations,
+  pieceViolations,
   moneyViolations,
   governanceViolations,
   ...STORY_DOMAINS.flatMap((it) => it.violations ?? []),

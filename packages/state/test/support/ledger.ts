@@ -16,7 +16,7 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { type AppliedBlock, type BlockInput, Engine } from "../../src/engine/engine.ts";
+import { type AppliedBlock, type BlockInput, Engine, type EngineOptions } from "../../src/engine/engine.ts";
 import type { GenesisBody, InitialState } from "../../src/engine/genesis.ts";
 import { raisedLimits } from "../../src/engine/limits/budgets.ts";
 import type { Chain } from "../../src/engine/module.ts";
@@ -42,6 +42,7 @@ export interface LedgerOptions {
   readonly genesis?: Partial<GenesisBody>;
   readonly secret?: LedgerSecret;
   readonly registry?: Registry;
+  readonly createEngine?: (options: EngineOptions) => Engine;
   readonly cacheSize?: number;
   readonly blockTimersMax?: number;
   /** L-50: by default, a fault in a handler throws and so fails the test. */
@@ -127,6 +128,7 @@ export class Ledger {
   private readonly genesis: Partial<GenesisBody>;
   private readonly coverage: Coverage | undefined;
   private readonly preverifies: boolean;
+  private readonly createEngine: (options: EngineOptions) => Engine;
   /** A change applies from the next restart. */
   limits: Pick<LedgerOptions, "cacheSize" | "blockTimersMax" | "containsFaults">;
 
@@ -135,6 +137,7 @@ export class Ledger {
       genesis = {},
       secret = SECRET,
       registry = ledgerRegistry,
+      createEngine = (options) => new Engine(options),
       coverage,
       preverifies = true,
       ...limits
@@ -144,6 +147,7 @@ export class Ledger {
     const { chainId, writes, time } = cachedInitialState(genesis);
     this.chain = chainOf(chainId, secret);
     this.registry = registry;
+    this.createEngine = createEngine;
     this.limits = limits;
     this.preverifies = preverifies;
     this.coverage = coverage;
@@ -159,9 +163,9 @@ export class Ledger {
 
   /** An independent ledger with the same history. It counts its later results in `coverage`. */
   fork(coverage: Coverage): Ledger {
-    const { genesis, chain, registry, preverifies, limits } = this;
+    const { genesis, chain, registry, createEngine, preverifies, limits } = this;
     const fork = new Ledger(
-      { ...limits, genesis, secret: chain.secret, registry, preverifies, coverage },
+      { ...limits, genesis, secret: chain.secret, registry, createEngine, preverifies, coverage },
       this,
     );
     fork.blocks.push(...this.blocks);
@@ -178,7 +182,7 @@ export class Ledger {
     const recentList = (height: Height) => lists.get(height);
     const preverify = (items: readonly SignedItem[]): unknown => this.preverified.push(...items);
     const preverification = this.preverifies ? { preverify } : {};
-    return new Engine({
+    return this.createEngine({
       registry,
       chain,
       reader: store,

@@ -3,7 +3,7 @@ import type { Op } from "../../src/modules/all.ts";
 import type { DecodedStore } from "../support/decoded-store.ts";
 import type { DisputeCheck } from "./hostile/disputes.ts";
 import type { Lifecycle } from "./lifecycle.ts";
-import type { PlantedFault } from "./planted-faults/planting.ts";
+import type { DirectTest, PlantedFault } from "./planted-faults/planting.ts";
 import type { ActionTable } from "./world.ts";
 
 /** What an optional domain adds to the random walks. */
@@ -21,6 +21,8 @@ export interface WalkDomain {
   /** AR-5: checks its disputes in the hostile walks. */
   readonly disputes?: DisputeCheck;
   readonly plantedFaults?: readonly (readonly [name: string, fault: PlantedFault])[];
+  /** A test for each of its planted faults, by the fault's name. */
+  readonly directTests?: Readonly<Record<string, DirectTest>>;
   /** Actions for the walks that concentrate on making products. A repeated table has twice the weight. */
   readonly productActions?: readonly Partial<ActionTable<Op["kind"]>>[];
 }

@@ -25,6 +25,8 @@ invariants. A seed always gives the same walk.
 --guarantees accepts only --seconds, --walks, --seed, --replay and --coverage, which then lists
 the pairs of operations that succeeded on the same goods.
 
+The walks detect only the planted faults that break an invariant.
+
 Planted faults: ${[...PLANTED_FAULTS.keys()].join(", ")}.
 
 Planted faults with --hostile: ${[...HOSTILE_FAULTS.keys()].join(", ")}.

@@ -21,7 +21,7 @@ test("a passing walk prints only its statistics, and a replay prints the same on
 });
 
 test("a violation is reported with a seed that reproduces it", () => {
-  const faultArgs = ["--planted-fault", "payments-mint", "--ops", "200", "--jobs", "1"];
+  const faultArgs = ["--planted-fault", "engine-revert", "--ops", "200", "--jobs", "1"];
   const run = walk(...faultArgs, "--walks", "3");
   expect(run.status).toBe(1);
   const found = /^violation: (?<invariant>[a-z]+) seed (?<seed>\d+)$/m.exec(run.stderr);

@@ -55,6 +55,10 @@ export const channelsWalk: WalkDomain = {
     permanent(channelAnchors, (it) => [it.height, it.time]),
     permanent(disclosures, (it) => [it.height]),
   ],
+  directTests: {
+    "channels-once": { story: "channel-agreed.story" },
+    "channels-refund": { story: "channel-agreed.story" },
+  },
   plantedFaults: [
     // H-8: a transfer can be applied twice.
     [

@@ -41,6 +41,9 @@ export const contractsWalk: WalkDomain = {
           : undefined,
     }),
   ],
+  directTests: {
+    "contracts-usage": { story: "rental-metered.story" },
+  },
   plantedFaults: [
     // SC-3: a period is settled without its readings.
     [

@@ -24,6 +24,10 @@ export const financeWalk: WalkDomain = {
       },
     }),
   ],
+  directTests: {
+    "finance-pledge": { story: "invoice-paid.story" },
+    "finance-consent": { story: "advance-repaid.story" },
+  },
   plantedFaults: [
     // FI-5: a pledged receivable can be offered again.
     [

@@ -22,6 +22,9 @@ export const remanufactureWalk: WalkDomain = {
   },
   productActions: [remanufactureActions],
   disputes: disputeCheck(coreDeposits, (it) => it.dispute?.arbiter),
+  directTests: {
+    "remanufacture-share": { story: "core-remanufactured.story" },
+  },
   plantedFaults: [
     // RM-7: a unit can be recycled into more material than its share.
     [

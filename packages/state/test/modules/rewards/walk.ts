@@ -31,6 +31,9 @@ export const rewardsWalk: WalkDomain = {
       transitions: { PENDING: ["PAID", "REJECTED", "LAPSED"], PAID: [], REJECTED: [], LAPSED: [] },
     }),
   ],
+  directTests: {
+    "rewards-once": { story: "reward-claimed.story" },
+  },
   plantedFaults: [
     // RW-4: the same work can be claimed twice.
     ["rewards-once", withModule(rewardsModule, (ctx) => withAlteredReads(ctx, claimedWork, () => undefined))],

@@ -1,5 +1,5 @@
 A deposit is refunded, a member withdraws its earnings, and the members close the channel and agree on the rest
-rules: H-5, H-10, H-11, H-13, H-15
+rules: H-5, H-8, H-10, H-11, H-13, H-15
 after: channel-opened.story
 
 when | who    | action | result
@@ -8,6 +8,8 @@ when | who    | action | result
                 ... | ok; channel.transferRefunded holder=Max amount=30
 +1 s | Cy     | channel.receive channel=channel() seq=1 certificate=block(10, @2 h, sent, 1, Max, 25, EUR, @3 h)
                 ... proof=entryProof() transfer=entry() | ok; channel.transferReceived holder=Max amount=25
++1 s | Cy     | channel.receive channel=channel() seq=1 certificate=block(10, @2 h, sent, 1, Max, 25, EUR, @3 h)
+                ... proof=entryProof() transfer=entry() | DUPLICATE
 +1 s | Max    | channel.disclose channel=channel() subject=channelUnit(gear) certificate=block(11, @2 h, unit, gear)
                 ... value=entry() proof=entryProof() | ok; channel.disclosed by=Max
 +1 s | Mia    | channel.close channel=channel() approves=yes | ok

@@ -2,19 +2,14 @@ import { expect, test } from "vitest";
 import type { Focus } from "../themes/all.ts";
 import { invariantsViolatedBy } from "./detect.ts";
 
-/**
- * A sample of faults that are detected quickly, each with the first seed to try. The long test covers all
- * faults.
- */
+/** A sample of faults that break an invariant quickly, each with the first seed to try. */
 test.each<[name: string, rule: string, from: number, focus?: Focus]>([
   ["identity-suspend", "I-8", 1, "identity"],
   ["certification-accreditation", "Q-2", 16],
   ["materials-capacity", "Q-3", 1, "materials"],
-  ["payments-mint", "L-22", 1, "payments"],
   ["orders-amend", "A-8", 1],
   ["governance-open", "G-1", 1, "governance"],
   ["engine-revert", "L-5", 1],
-  ["engine-timers", "L-10", 2],
 ])("random walks detect the planted fault %s, which violates %s", (name, _rule, from, focus) => {
   expect(invariantsViolatedBy(name, from, focus)).not.toEqual([]);
 });

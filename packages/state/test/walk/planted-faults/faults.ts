@@ -1,4 +1,7 @@
-/** Planted faults: variants of the ledger with one check removed. The walks must detect every one. */
+/**
+ * Planted faults: variants of the ledger with one check removed. `direct-tests.ts` names a test that detects each.
+ * The walks detect only those that break an invariant.
+ */
 
 import { Amount, assert, Nanos, Quantity } from "@touchmark/core";
 import { Engine, type EngineOptions } from "../../../src/engine/engine.ts";

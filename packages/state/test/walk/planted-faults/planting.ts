@@ -11,6 +11,9 @@ export interface PlantedFault {
   readonly createEngine: (options: EngineOptions) => Engine;
 }
 
+/** A story, or a case in `refusals`, that passes on the real ledger and fails with a planted fault. */
+export type DirectTest = { readonly story: string } | { readonly transition: string; readonly code: string };
+
 export const NO_PLANTED_FAULT: PlantedFault = {
   registry: ledgerRegistry,
   createEngine: (options) => new Engine(options),
