@@ -50,14 +50,14 @@ export function orderViolations(reader: Reader): readonly string[] {
 }
 
 /** FI-1: payment terms leave only the royalties, the kit fee and the fund's share in escrow. */
-export function escrowPerUnit({ paymentTerms, unitPrice, table, fee, fundBps }: Order["terms"]): bigint {
+function escrowPerUnit({ paymentTerms, unitPrice, table, fee, fundBps }: Order["terms"]): bigint {
   if (paymentTerms === undefined) return BigInt(unitPrice);
   const fund = (BigInt(unitPrice) * BigInt(fundBps) + 9_999n) / 10_000n;
   return table.reduce((sum, it) => sum + BigInt(it.amount), BigInt(fee) + fund);
 }
 
 /** shipping, and the tax on it and on the units, rounded half up. */
-export function chargesIn({ charges, quantity, unitPrice }: Order["terms"]): bigint {
+function chargesIn({ charges, quantity, unitPrice }: Order["terms"]): bigint {
   if (charges === undefined) return 0n;
   const taxable = BigInt(quantity) * BigInt(unitPrice) + BigInt(charges.shipping);
   return BigInt(charges.shipping) + (taxable * BigInt(charges.taxBps) + 5_000n) / 10_000n;
