@@ -104,11 +104,11 @@ export class Orders {
       ...{ maker: idOf(MAKER), kit: undefined, unitPrice, acceptBy: dueAt, dueAt },
       agreement: {
         ...{ version: this.version, currency: CURRENCY, quantity: 1, configDigest: undefined },
-        ...{ inspector: undefined, inspectionFee: NOTHING, carrier: undefined, lines: [] },
+        ...{ inspector: undefined, inspectionFee: NOTHING, carrier: undefined },
         ...{ lateMax: DAY, lateBpsPerDay: 0, lateCapBps: 0, window: Duration.of(7n * DAY) },
-        ...{ requiresSeal: false, requiresInspection: false, releaseCertificates: false },
+        ...{ requiresSeal: false, requiresInspection: false },
         ...{ lotStandards: [], unitStandards: [], activation: "maker", bond: NOTHING },
-        ...{ arbiter: idOf("arbiter"), backupArbiter: idOf("backup"), arbiterFee: NOTHING },
+        ...{ arbiter: idOf("arbiter"), arbiterFee: NOTHING },
         ...{ termsDigest: ZERO_DIGEST, jurisdiction: "", market: "" },
       },
     });

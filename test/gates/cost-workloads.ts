@@ -71,11 +71,11 @@ export async function manufacturingOrder(network: CountedNetwork): Promise<Workl
     ...{ maker: network.idOf("Mia"), kit: undefined, unitPrice: PRICE, acceptBy: dueAt, dueAt },
     agreement: {
       ...{ version, currency, quantity: 1, configDigest: undefined },
-      ...{ inspector: undefined, inspectionFee: NOTHING, carrier: undefined, lines: [] },
+      ...{ inspector: undefined, inspectionFee: NOTHING, carrier: undefined },
       ...{ lateMax: DAY, lateBpsPerDay: 0, lateCapBps: 0, window: Duration.of(7n * DAY) },
-      ...{ requiresSeal: false, requiresInspection: false, releaseCertificates: false },
+      ...{ requiresSeal: false, requiresInspection: false },
       ...{ lotStandards: [], unitStandards: [], activation: "maker", bond: FEE },
-      ...{ arbiter: network.idOf("Arb"), backupArbiter: network.idOf("Backup"), arbiterFee: FEE },
+      ...{ arbiter: network.idOf("Arb"), arbiterFee: FEE },
       ...{ termsDigest: digest, jurisdiction: "DE", market: "EU" },
     },
   });

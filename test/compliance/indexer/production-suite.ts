@@ -10,7 +10,7 @@ function machine(owner: string, key: string, region: string, tags: string): stri
   return `+1 s | ${owner} | machine.register type=fabricator model=F serial=${key} site="" region="${region}" tags=[${tags}] key=key(${key}) proof=possession(machine, ${key}, ${owner}) -> mach ${key} | ok`;
 }
 
-const AGREEMENT = `{version=d1 currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer bond=600 arbiter=Arb backupArbiter=Backup arbiterFee=600 termsDigest=digest(terms) jurisdiction=DE market=EU quantity=1}`;
+const AGREEMENT = `{version=d1 currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer bond=600 arbiter=Arb arbiterFee=600 termsDigest=digest(terms) jurisdiction=DE market=EU quantity=1}`;
 
 /** Mia has completed an order. Only Max has a certified machine. The bids show what the ledger decides. */
 const MAKERS = [

@@ -30,9 +30,9 @@ when | who     | action | result
                  ... authors=[{payee=Mia bps=10000}] parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=<71~72>
                  ... characteristics=[{code=D1 nominal=<500~501> lower=490 upper=510 unit=um}] -> dsgn secrets, vers secret
 =    | Mia     | offer.publish unitPrice=<901~902> leadTime=30 d quantity=9 firm=no until=@20 d machineModel=P400 region=""
-                 ... agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
-                 ... window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                 ... activation=maker bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
+                 ... agreement={version=bracket currency=EUR inspectionFee=0 lateMax=1 d lateBpsPerDay=0 lateCapBps=0
+                 ... window=2 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                 ... activation=maker bond=100 arbiter=Arb arbiterFee=50 termsDigest=digest(terms)
                  ... jurisdiction=DE market=EU} -> offr offer
 
 # Suppliers. Mia holds Sue's faulty lot only in the first world.
@@ -84,9 +84,9 @@ when | who     | action | result
      | and     | licence.grant subject={version id=secret} grantee=<Moe~Otto> quota=<5~6> scrap=0 tests=0 until=@300 d
 =    | Nova    | unit.accept unit=open what=both
 =    | <Cy~Ben> | order.place maker=Mia unitPrice=<4100~4200> acceptBy=@9 d dueAt=@30 d
-                 ... agreement={version=bracket currency=EUR quantity=1 inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
-                 ... window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                 ... activation=maker bond=500 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
+                 ... agreement={version=bracket currency=EUR quantity=1 inspectionFee=0 lateMax=1 d lateBpsPerDay=0 lateCapBps=0
+                 ... window=2 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                 ... activation=maker bond=500 arbiter=Arb arbiterFee=50 termsDigest=digest(terms)
                  ... jurisdiction=DE market=EU} -> ordr order
 +1 s | Mia     | order.accept order=order
      | and     | job.open purpose={order order=order} machine=printer lots=[{lot=<faulty~powder> quantity=10}] quantity=1

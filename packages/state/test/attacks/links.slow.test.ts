@@ -252,7 +252,7 @@ describe("an order of certified material", () => {
   }
 
   function fill(lot: Id<"lot">, consumed = of(lot)) {
-    const release = { requiresInspection: false, releaseCertificates: true, lotStandards: [it.standard] };
+    const release = { requiresInspection: false, lotStandards: [it.standard] };
     const agreement = { ...it.terms(), inspector: undefined, ...release };
     const order = idIn(
       it.mustSend("Cy", { ...agreement, kind: "order.place", agreement }),

@@ -32,7 +32,7 @@ function ordered(
   certified?: "lotStandards" | "unitStandards",
   it = new RecallFixture(),
 ) {
-  const standards = certified && { releaseCertificates: true, [certified]: [it.standard] };
+  const standards = certified && { [certified]: [it.standard] };
   return { it, ...placeOrder(it, { ...standards, ...changes }) };
 }
 
@@ -415,7 +415,7 @@ test.each([
     const { it, lot, fields } = certifiedMaterial();
     const name = { "the maker": "Mia", "the inspector": "Ivo" }[subject] ?? "Otto";
     plantParticipant(it.ledger, name, () => ({ registrar: it.ledger.id("Reg") }));
-    const certified = { requiresInspection: false, releaseCertificates: true, lotStandards: [it.standard] };
+    const certified = { requiresInspection: false, lotStandards: [it.standard] };
     const published = it.mustSend("Mia", {
       kind: "offer.publish",
       agreement: { ...it.terms(), bond: amount(300), ...certified },

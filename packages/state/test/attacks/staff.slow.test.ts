@@ -126,7 +126,7 @@ describe.each(SIGNERS)("assemblies and orders: $role", ({ role, cap, refused }) 
   });
 
   test("I-33 an escrow order does not carry parts that its bill omits", () => {
-    const terms = { requiresInspection: false, requiresSeal: false, releaseCertificates: false };
+    const terms = { requiresInspection: false, requiresSeal: false };
     const [plain, stuffed] = [it.plantOrder({}, terms), it.plantOrder({}, terms)];
     it.orderUnits(plain);
     it.mustSend("Mia", installOp(it.liveUnit(), must(it.orderUnits(stuffed)[0], "a unit")));

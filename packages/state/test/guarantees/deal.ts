@@ -519,7 +519,7 @@ export class Deal {
       ...ops.agreement(product, quantity),
       arbiterFee: TERMS.arbiterFee,
       ...(requiresCertificate(scenario)
-        ? { releaseCertificates: true, lotStandards: [NETWORK.standard] }
+        ? { lotStandards: [NETWORK.standard] }
         : {}),
       ...(scenario.inspector && { inspector: INSPECTOR, requiresInspection: true }),
       carrier: scenario.hasCarrier ? CARRIER : undefined,

@@ -269,7 +269,6 @@ export function agreement(version: string, quantity?: number): Fields {
     lines: [],
     requiresSeal: false,
     requiresInspection: false,
-    releaseCertificates: false,
     lotStandards: [],
     unitStandards: [],
     activation: "maker",

@@ -97,15 +97,14 @@ export class BillFixture extends DesignFixture {
         carrier: undefined,
       },
       ...{
-        lines: [],
         lateMax: Duration.of(DAY),
         lateBpsPerDay: 0,
         lateCapBps: 0,
         window: Duration.of(3n * DAY),
       },
-      ...{ requiresSeal: false, requiresInspection: false, releaseCertificates: false, activation: "buyer" },
+      ...{ requiresSeal: false, requiresInspection: false, activation: "buyer" },
       ...{ lotStandards: [], unitStandards: [], bond: amount(BOND), arbiterFee: amount(10) },
-      ...{ arbiter: this.ledger.id("Arb"), backupArbiter: this.ledger.id("Backup") },
+      ...{ arbiter: this.ledger.id("Arb") },
       ...{ termsDigest: ZERO_DIGEST, jurisdiction: "", market: "", configDigest: undefined },
       ...changes,
     };

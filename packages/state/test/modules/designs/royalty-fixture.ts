@@ -94,17 +94,16 @@ export class RoyaltyFixture extends DesignFixture {
       unitPrice: zero,
       bond: zero,
       arbiterFee: zero,
-      lines: [],
     };
     const late = { lateMax: day, lateBpsPerDay: 0, lateCapBps: 0, window: day, fundBps: 0 };
-    const release = { requiresSeal: false, requiresInspection: false, releaseCertificates: false };
+    const release = { requiresSeal: false, requiresInspection: false };
     const documents = {
       lotStandards: [],
       unitStandards: [],
       configDigest: undefined,
       termsDigest: digestOf("terms"),
     };
-    const parties = { buyer, maker: ledger.id(by), arbiter, backupArbiter: arbiter, inspector: undefined };
+    const parties = { buyer, maker: ledger.id(by), arbiter, inspector: undefined };
     const kit = { kit: undefined, feeSeq: undefined, carrier: undefined, activation: "buyer" } as const;
     const where = { jurisdiction: "", market: "", acceptBy: soon, dueAt: soon };
     const work = { version, priceSeq, currency, table, quantity: 2 };

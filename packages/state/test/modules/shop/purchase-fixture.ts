@@ -64,7 +64,7 @@ export class PurchaseFixture extends OrderFixture {
           lateCapBps: 1_000,
           window: days(14),
         },
-        ...{ arbiter: this.ledger.id("Arb"), backupArbiter: this.ledger.id("Backup") },
+        ...{ arbiter: this.ledger.id("Arb") },
         ...{ bond: amount(1_000), arbiterFee: amount(600), termsDigest: ZERO_DIGEST },
         ...terms,
       },

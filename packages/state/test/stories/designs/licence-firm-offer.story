@@ -6,9 +6,9 @@ when  | who    | action                                                         
 +1 s  | Cy     | pay.transfer to=Ben currency=EUR amount=10000                            | ok
 +1 s  | Ben    | licence.grant subject={version id=d2} grantee=Max quota=1 scrap=0 tests=0 until=@300 d -> licn bare | ok
 +1 s  | Max    | offer.publish licence=bare machineModel="Jet 5" region="" unitPrice=5000 leadTime=29 d quantity=1 firm=yes until=due
-                 ... agreement={version=d2 currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                 ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                 ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                 ... agreement={version=d2 currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                 ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                 ... bond=1000 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> offr firm | ok
 @1 d  | Ben    | offer.take offer=firm quantity=1 -> ordr one                                  | ok
 @40 d | clock  | waits                                                                    | runs order.productionEnds order=one; order.disputed

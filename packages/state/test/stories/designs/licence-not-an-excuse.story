@@ -13,14 +13,14 @@ when  | who    | action                                                         
 # Mia cannot escape by ending the licence or by requesting the file again.
 +1 s  | Ben    | licence.grant subject={version id=d2} grantee=Mia quota=2 scrap=0 tests=0 until=@300 d -> licn bare | ok
 +1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d2 quantity=1
-                 ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                 ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                 ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                 ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                 ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                 ... bond=1000 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> ordr started | ok
 +1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@31 d agreement={version=d2 quantity=1
-                 ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                 ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                 ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                 ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                 ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                 ... bond=1000 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> ordr keyed | ok
 +1 s  | Mia    | order.accept order=started licence=bare                                  | ok
 +1 s  | Mia    | file.request file=part reason={licence licence=bare} recipient=key(laptop)           | ok
@@ -32,9 +32,9 @@ when  | who    | action                                                         
 
 +1 s  | Max    | participant.affiliate participant=Max other=Ben consent={until=@2 d signature=consent(Max, Ben, @2 d)} | ok
 +1 s  | Cy     | order.place maker=Max unitPrice=5000 acceptBy=@9 d dueAt=@32 d agreement={version=d2 quantity=1
-                 ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                 ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                 ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                 ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                 ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                 ... bond=1000 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> ordr inHouse | ok
 +1 s  | Max    | order.accept order=inHouse                                               | ok
 

@@ -5,9 +5,9 @@ after: bracket-designed.story
 when  | who    | action                                                                   | result
 +1 s  | Cy     | pay.transfer to=Ben currency=EUR amount=10000                            | ok
 +1 s  | Ben    | rfq.publish agreement={version=d2 quantity=1
-                 ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                 ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                 ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                 ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                 ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                 ... bond=1000 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... eligibility={standards=[] tags=[] regions=[] minCompleted=0 maxDisputedBps=10000 invited=[]}
                  ... maxUnitPrice=6000 dueAt=due bidding={sealed revealsBy=@11 d} closesAt=@10 d -> rfq bait | ok
 +1 s  | Max    | rfq.commit rfq=bait commitment=quote(Max, bait, 5000, due) qualifications=[] -> bid maxs | ok

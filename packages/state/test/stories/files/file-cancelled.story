@@ -4,9 +4,9 @@ after: file-attached.story
 
 when  | who    | action                                                                           | result
 +1 s  | Cy     | order.place maker=Max unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d1 quantity=1
-                 ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                 ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                 ... bond=400 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                 ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                 ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                 ... bond=400 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> ordr friendly | ok
 +1 s  | Max    | order.accept order=friendly                                                      | ok
 +1 s  | Max    | file.request file=plan reason={dispute order=friendly} recipient=key(laptop)     | NOT_ENTITLED

@@ -11,19 +11,19 @@ when  | who    | action                                                         
 +1 s  | Mia    | machine.register type=fabricator model="Jet 5" serial=M1 site="" region="" tags=[] key=key(press)
                  ... proof=possession(machine, press, Mia) -> mach press | ok
 +1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d1 quantity=1
-                 ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                 ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                 ... bond=400 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                 ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                 ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                 ... bond=400 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> ordr one | ok
 +1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d1 quantity=1
-                 ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                 ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                 ... bond=400 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                 ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                 ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                 ... bond=400 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> ordr started | ok
 +1 s  | Cy     | order.place maker=Max unitPrice=5000 acceptBy=@9 d dueAt=@31 d agreement={version=d1 quantity=1
-                 ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                 ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                 ... bond=400 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                 ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                 ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                 ... bond=400 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> ordr inHouse | ok
 +1 s  | Mia    | order.accept order=one licence=five                                              | ok
 +1 s  | Mia    | order.accept order=started licence=five                                          | ok

@@ -7,8 +7,8 @@ when | who    | action                                                          
 +1 s | Max    | advance.cancel advance=large                                                                                       | ok
 +1 s | Mia    | advance.request order=three financier=Max amount=1000 repayment=1050 lateInterest={bpsPerYear=800 capBps=500} -> advn loan | ok
 +1 s | Max    | advance.fund advance=loan                                                                                          | ok
-+1 s | Mia    | order.propose order=three proposal={amend terms={quantity=3 unitPrice=500 dueAt=due lateMax=10 d inspectionFee=1200 lines=[]}} | ok
-+1 s | Cy     | order.approve order=three proposal={amend terms={quantity=3 unitPrice=500 dueAt=due lateMax=10 d inspectionFee=1200 lines=[]}} | CONSENT_MISSING
++1 s | Mia    | order.propose order=three proposal={amend terms={quantity=3 unitPrice=500 dueAt=due lateMax=10 d inspectionFee=1200}} | ok
++1 s | Cy     | order.approve order=three proposal={amend terms={quantity=3 unitPrice=500 dueAt=due lateMax=10 d inspectionFee=1200}} | CONSENT_MISSING
 +1 s | Mia    | order.propose order=three proposal={cancel}                                                                        | ok
 +1 s | Cy     | order.approve order=three proposal={cancel}                                                                        | CONSENT_MISSING
 +1 s | Max    | advance.consent advance=loan proposal={cancel}                                                                     | ok

@@ -5,9 +5,9 @@ after: bracket-designed.story
 when | who                    | action                                                    | result
 # Escrow: 349 in royalties and 15 for the fund. The maker's 636 are due 60 days after settlement.
 +1 s | Cy                     | order.place maker=Mia unitPrice=1000 acceptBy=@9 d dueAt=due
-                                ... agreement={version=d2 currency=EUR quantity=1 inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=100
-                                ... lateCapBps=1000 window=3 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[]
-                                ... unitStandards=[] activation=buyer bond=0 arbiter=Arb backupArbiter=Backup arbiterFee=0
+                                ... agreement={version=d2 currency=EUR quantity=1 inspectionFee=0 lateMax=10 d lateBpsPerDay=100
+                                ... lateCapBps=1000 window=3 d requiresSeal=no requiresInspection=no lotStandards=[]
+                                ... unitStandards=[] activation=buyer bond=0 arbiter=Arb arbiterFee=0
                                 ... termsDigest=digest(terms) jurisdiction=DE market=EU
                                 ... paymentTerms={period=60 d lateInterest={bpsPerYear=3650 capBps=500}}} -> ordr one | ok; order.placed escrow=364
 +1 s | Mia                    | order.accept order=one licence=ten                        | ok

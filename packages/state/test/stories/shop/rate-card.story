@@ -8,7 +8,7 @@ when  | who    | action                                                         
                  ... leadTime=5 d zones=[{countries=[DE] price=500 transitTime=3 d}] taxBps=1900
                  ... location={town=Leipzig country=DE latitude=5134 longitude=1237}
                  ... terms={acceptWithin=2 d lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d bond=400 arbiter=Arb
-                 ... backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms)} -> card prices | ok; rateCard.published revision=1
+                 ... arbiterFee=100 termsDigest=digest(terms)} -> card prices | ok; rateCard.published revision=1
 +1 s  | Cy     | order.buy card=prices revision=1 version=d1 quantity=1 material=PLA colour=red country=DE unitPrice=1500 shipping=500
                  ... tax=380 addressDigest=digest(address) maxDuesPerUnit=199 -> ordr listed | ok; order.placed escrow=2380
 +1 s  | Mia    | order.accept order=listed licence=five                                           | ok

@@ -9,15 +9,15 @@ when | who    | action                               | result
                 ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=0 characteristics=[]
                 ... bill=[{item={version version=d1 substitutes=[]} min=1 max=1 per=1 isOptional=no isInstalled=yes}] -> dsgn shelves, vers shelf | ok
 +1 s | Cy     | order.place maker=Mia unitPrice=2000 acceptBy=@9 d dueAt=due
-                ... agreement={version=shelf currency=EUR quantity=1 inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0
-                ... window=3 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                ... activation=buyer bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
+                ... agreement={version=shelf currency=EUR quantity=1 inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0
+                ... window=3 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                ... activation=buyer bond=100 arbiter=Arb arbiterFee=50 termsDigest=digest(terms)
                 ... jurisdiction=DE market=EU} -> ordr main | ok
 +1 s | Mia    | order.accept order=main              | ok
 +1 s | Otto   | offer.publish machineModel="Jet 5" region=DE unitPrice=400 leadTime=5 d quantity=9 firm=yes until=due
-                ... agreement={version=d1 currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0
-                ... window=3 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                ... activation=buyer bond=0 arbiter=Arb backupArbiter=Backup arbiterFee=0 termsDigest=digest(terms)
+                ... agreement={version=d1 currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0
+                ... window=3 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                ... activation=buyer bond=0 arbiter=Arb arbiterFee=0 termsDigest=digest(terms)
                 ... jurisdiction=DE market=EU} -> offr ottos | ok
 +1 s | Mia    | offer.take offer=ottos quantity=1 parent=main -> ordr sub | ok; order.placed buyer=Mia maker=Otto
 +1 s | Mia    | offer.take offer=ottos quantity=1 parent=main | PARTS_ALREADY_ORDERED

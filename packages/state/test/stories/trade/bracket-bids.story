@@ -7,9 +7,9 @@ when  | who    | action                              | result
 +1 s  | Ben    | licence.grant subject={version id=d2} grantee=Max quota=3 scrap=0 tests=0 until=@300 d -> licn forMax | ok
 =     | Ben    | licence.grant subject={version id=d2} grantee=Moe quota=3 scrap=0 tests=0 until=@300 d -> licn forMoe | ok
 # Held: 3 x 6,000 + 1,200 inspection fee + 600 arbiter fee + 1,000 deposit = 20,800.
-+1 s  | Cy     | rfq.publish agreement={version=d2 currency=EUR inspectionFee=1200 inspector=Ivo lines=[] lateMax=10 d
-                 ... lateBpsPerDay=100 lateCapBps=1000 window=3 d requiresSeal=yes requiresInspection=yes releaseCertificates=no
-                 ... lotStandards=[] unitStandards=[] activation=inspector bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=600
++1 s  | Cy     | rfq.publish agreement={version=d2 currency=EUR inspectionFee=1200 inspector=Ivo lateMax=10 d
+                 ... lateBpsPerDay=100 lateCapBps=1000 window=3 d requiresSeal=yes requiresInspection=yes
+                 ... lotStandards=[] unitStandards=[] activation=inspector bond=1000 arbiter=Arb arbiterFee=600
                  ... termsDigest=digest(terms) jurisdiction=DE market=EU quantity=3}
                  ... maxUnitPrice=6000 dueAt=due eligibility={role=maker standards=[] tags=[] regions=[] minCompleted=0
                  ... maxDisputedBps=10000 invited=[]} bidding={sealed revealsBy=prices} closesAt=close -> rfq brackets3 | ok

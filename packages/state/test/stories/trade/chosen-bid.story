@@ -4,9 +4,9 @@ after: sealed-bids.story
 times: end = @20 d, choice = @25 d
 
 when   | who   | action               | result
-+1 s   | Cy    | rfq.publish agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0
-                 ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                 ... activation=buyer bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=10 termsDigest=digest(terms)
++1 s   | Cy    | rfq.publish agreement={version=bracket currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0
+                 ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                 ... activation=buyer bond=100 arbiter=Arb arbiterFee=10 termsDigest=digest(terms)
                  ... jurisdiction=DE market=EU quantity=1} maxUnitPrice=600 dueAt=due eligibility={standards=[] tags=[] regions=[] minCompleted=0
                  ... maxDisputedBps=10000 invited=[]} bidding={open tick=10} closesAt=end chooseBy=choice -> rfq one | ok
 +1 s   | Max   | rfq.bid rfq=one unitPrice=500 dueAt=due qualifications=[] -> bid maxs2 | ok; rfq.quoted unitPrice=500

@@ -4,9 +4,9 @@ after: bracket-designed.story
 
 # The bonus falls from 1,000 to zero in ten days.
 when  | who                    | action                                                                      | result
-@1 d  | Cy                     | rfq.publish agreement={version=d2 currency=EUR quantity=1 inspectionFee=0 lines=[] lateMax=5 d lateBpsPerDay=0 lateCapBps=0
-                                 ... window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                                 ... activation=buyer bond=600 arbiter=Arb backupArbiter=Backup arbiterFee=600 termsDigest=digest(terms)
+@1 d  | Cy                     | rfq.publish agreement={version=d2 currency=EUR quantity=1 inspectionFee=0 lateMax=5 d lateBpsPerDay=0 lateCapBps=0
+                                 ... window=2 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                                 ... activation=buyer bond=600 arbiter=Arb arbiterFee=600 termsDigest=digest(terms)
                                  ... jurisdiction=DE market=EU} maxUnitPrice=6000 dueAt=due
                                  ... eligibility={standards=[] tags=[] regions=[] minCompleted=0 maxDisputedBps=10000 invited=[]}
                                  ... bidding={open tick=1} closesAt=@11 d chooseBy=@12 d bonus=1000 -> rfq one | ok

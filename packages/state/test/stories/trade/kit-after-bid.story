@@ -4,17 +4,17 @@ after: bracket-designed.story
 
 when  | who                   | action                                                                   | result
 +1 s  | Cy                    | rfq.publish agreement={version=d2 quantity=1
-                                ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                                ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                                ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                                ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                                ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                                ... bond=1000 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                                 ... eligibility={standards=[] tags=[] regions=[] minCompleted=0 maxDisputedBps=10000 invited=[]}
                                 ... maxUnitPrice=6000 dueAt=due bidding={sealed revealsBy=@11 d} closesAt=@10 d -> rfq ask | ok
 +1 s  | Mia                   | rfq.commit rfq=ask commitment=quote(Mia, ask, 5000, due) licence=ten qualifications=[] -> bid mias | ok
 +1 s  | Cy                    | pay.transfer to=Mia currency=EUR amount=1000                             | ok
 +1 s  | Mia                   | offer.publish licence=ten machineModel="Jet 5" region="" unitPrice=5000 leadTime=30 d quantity=1 firm=yes until=due agreement={version=d2
-                                ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                                ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                                ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                                ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                                ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                                ... bond=1000 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                                 ... -> offr firm | ok
 
 # Otto publishes the settings on which Mia based both prices.
@@ -37,9 +37,9 @@ when  | who                   | action                                          
 +1 s  | Cy                    | offer.take offer=firm quantity=1 -> ordr taken                                | ok
 +1 s  | Mia                   | job.open purpose={order order=taken} machine=press lots=[] quantity=1 settingsDigest=digest(finer) dueBy=due | ok
 +1 s  | Cy                    | order.place maker=Mia unitPrice=5000 acceptBy=due dueAt=due agreement={version=d2 quantity=1
-                                ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                                ... requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
-                                ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
+                                ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
+                                ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
+                                ... bond=1000 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                                 ... -> ordr later | ok
 +1 s  | Mia                   | order.accept order=later licence=ten                                     | ok
 +1 s  | Mia                   | job.open purpose={order order=later} machine=press lots=[] quantity=1 settingsDigest=digest(finer) dueBy=due | KIT_MISMATCH

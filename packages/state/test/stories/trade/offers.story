@@ -5,14 +5,14 @@ times: last = @20 d
 
 when | who    | action                                     | result
 +1 s | Mia    | offer.publish kit=quick unitPrice=900 leadTime=30 d quantity=2 firm=yes until=last machineModel="Jet 5" region=""
-                ... agreement={version=d2 currency=EUR inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
-                ... window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                ... activation=maker bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
+                ... agreement={version=d2 currency=EUR inspectionFee=0 lateMax=1 d lateBpsPerDay=0 lateCapBps=0
+                ... window=2 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                ... activation=maker bond=100 arbiter=Arb arbiterFee=50 termsDigest=digest(terms)
                 ... jurisdiction=DE market=EU} -> offr firm                               | ok; offer.published maker=Mia unitPrice=900
 +1 s | Mia    | offer.publish kit=quick unitPrice=800 leadTime=30 d quantity=9 firm=no until=last machineModel="Jet 5" region=""
-                ... agreement={version=d2 currency=EUR inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
-                ... window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                ... activation=maker bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
+                ... agreement={version=d2 currency=EUR inspectionFee=0 lateMax=1 d lateBpsPerDay=0 lateCapBps=0
+                ... window=2 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                ... activation=maker bond=100 arbiter=Arb arbiterFee=50 termsDigest=digest(terms)
                 ... jurisdiction=DE market=EU} -> offr loose                              | ok
 +1 s | Cy     | offer.take offer=firm quantity=3                | QUANTITY_EXCEEDED
 +1 s | Cy     | offer.take offer=firm quantity=1 -> ordr one    | ok

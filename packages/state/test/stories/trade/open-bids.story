@@ -4,9 +4,9 @@ after: sealed-bids.story
 times: end = @20 d, last = @20 d 10 min, choice = @25 d
 
 when        | who    | action                                                    | result
-+1 s        | Cy     | rfq.publish agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0
-                       ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                       ... activation=buyer bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=10 termsDigest=digest(terms)
++1 s        | Cy     | rfq.publish agreement={version=bracket currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0
+                       ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                       ... activation=buyer bond=100 arbiter=Arb arbiterFee=10 termsDigest=digest(terms)
                        ... jurisdiction=DE market=EU quantity=1} maxUnitPrice=600 dueAt=due eligibility={standards=[] tags=[] regions=[] minCompleted=0
                        ... maxDisputedBps=10000 invited=[Max, Moe]} bidding={open tick=10 softClose={window=5 min closesBy=last}}
                        ... closesAt=end chooseBy=choice -> rfq one | ok
@@ -21,9 +21,9 @@ choice      | clock  | waits                                                    
                        ... rfq.compensated amount=50; rfq.compensated amount=50; rfq.statusChanged status=CANCELLED
             | expect | balance Max EUR free=150 held=0                           |
             | expect | balance Moe EUR free=250 held=0                           |
-+1 s        | Cy     | rfq.publish agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0
-                       ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                       ... activation=buyer bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=10 termsDigest=digest(terms)
++1 s        | Cy     | rfq.publish agreement={version=bracket currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0
+                       ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                       ... activation=buyer bond=100 arbiter=Arb arbiterFee=10 termsDigest=digest(terms)
                        ... jurisdiction=DE market=EU quantity=1} maxUnitPrice=600 dueAt=due eligibility={standards=[] tags=[] regions=[] minCompleted=0
                        ... maxDisputedBps=10000 invited=[]} bidding={open tick=10} closesAt=@30 d -> rfq idle | ok
 +1 s        | Cy     | rfq.cancel rfq=idle                                       | ok; rfq.statusChanged status=CANCELLED

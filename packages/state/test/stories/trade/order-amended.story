@@ -3,6 +3,6 @@ rules: A-8
 after: bracket-ordered.story
 
 when | who    | action                               | result
-+1 s | Mia    | order.propose order=three proposal={amend terms={quantity=3 unitPrice=5999 dueAt=due lateMax=10 d inspectionFee=1200 lines=[]}} | ok
-+1 s | Cy     | order.approve order=three proposal={amend terms={quantity=3 unitPrice=5999 dueAt=due lateMax=10 d inspectionFee=1200 lines=[]}} | ok
++1 s | Mia    | order.propose order=three proposal={amend terms={quantity=3 unitPrice=5999 dueAt=due lateMax=10 d inspectionFee=1200}} | ok
++1 s | Cy     | order.approve order=three proposal={amend terms={quantity=3 unitPrice=5999 dueAt=due lateMax=10 d inspectionFee=1200}} | ok
      | expect | balance Cy EUR free=10203 held=19797 |

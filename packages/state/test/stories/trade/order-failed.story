@@ -12,9 +12,9 @@ when | who                      | action                                        
                                   ... -> dsgn brackets, vers bracket | ok
 +1 s | Mia                      | machine.register type=fabricator model=P400 serial=A1 site="" region="" tags=[] key=key(printer)
                                   ... proof=possession(machine, printer, Mia) -> mach printer | ok
-+1 s | Cy                       | order.place maker=Mia agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=0 s lateBpsPerDay=0
-                                  ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                                  ... activation=buyer bond=10 arbiter=Arb backupArbiter=Backup arbiterFee=10 termsDigest=digest(terms)
++1 s | Cy                       | order.place maker=Mia agreement={version=bracket currency=EUR inspectionFee=0 lateMax=0 s lateBpsPerDay=0
+                                  ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                                  ... activation=buyer bond=10 arbiter=Arb arbiterFee=10 termsDigest=digest(terms)
                                   ... jurisdiction=DE market=EU quantity=2} unitPrice=500 acceptBy=@10 d dueAt=due -> ordr two | ok
 +1 s | Mia                      | order.accept order=two                          | ok
 +1 s | Mia                      | job.open purpose={order order=two} machine=printer lots=[] quantity=2 settingsDigest=digest(settings) dueBy=@60 d -> job batch

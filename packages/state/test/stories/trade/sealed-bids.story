@@ -11,9 +11,9 @@ when   | who    | action                                                       |
                   ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=100 characteristics=[]
                   ... -> dsgn brackets, vers bracket | ok
 # Held: 2 x 600 + 10 arbiter fee + 100 deposit.
-+1 s   | Cy     | rfq.publish agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0
-                  ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
-                  ... activation=buyer bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=10 termsDigest=digest(terms)
++1 s   | Cy     | rfq.publish agreement={version=bracket currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0
+                  ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
+                  ... activation=buyer bond=100 arbiter=Arb arbiterFee=10 termsDigest=digest(terms)
                   ... jurisdiction=DE market=EU quantity=2} maxUnitPrice=600 dueAt=due eligibility={standards=[] tags=[] regions=[] minCompleted=0
                   ... maxDisputedBps=10000 invited=[]} bidding={sealed revealsBy=prices} closesAt=close -> rfq two
                   ... | ok; rfq.published buyer=Cy maxUnitPrice=600

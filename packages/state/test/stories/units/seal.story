@@ -13,9 +13,9 @@ when | who                      | action                                        
                                   ... -> dsgn brackets, vers bracket | ok
 +1 s | Mia                      | machine.register type=fabricator model=P400 serial=A1 site="" region="" tags=[] key=key(printer)
                                   ... proof=possession(machine, printer, Mia) -> mach printer | ok
-+1 s | Cy                       | order.place maker=Mia agreement={version=bracket currency=EUR inspectionFee=0 inspector=Ivo lines=[] lateMax=0 s
-                                  ... lateBpsPerDay=0 lateCapBps=0 window=2 d requiresSeal=yes requiresInspection=no releaseCertificates=no
-                                  ... lotStandards=[] unitStandards=[] activation=inspector bond=10 arbiter=Arb backupArbiter=Backup arbiterFee=10
++1 s | Cy                       | order.place maker=Mia agreement={version=bracket currency=EUR inspectionFee=0 inspector=Ivo lateMax=0 s
+                                  ... lateBpsPerDay=0 lateCapBps=0 window=2 d requiresSeal=yes requiresInspection=no
+                                  ... lotStandards=[] unitStandards=[] activation=inspector bond=10 arbiter=Arb arbiterFee=10
                                   ... termsDigest=digest(terms) jurisdiction=DE market=EU quantity=1} unitPrice=500 acceptBy=@10 d dueAt=due
                                   ... -> ordr one | ok
 +1 s | Mia                      | order.accept order=one                                                        | ok

@@ -108,7 +108,6 @@ function agreement(world: World, id: Id<"vers">, { currency }: Version, parties:
     window: world.chance(0.03) ? Duration.of(minWindow - 1n) : world.pick([minWindow, maxWindow]),
     requiresSeal: world.chance(0.2),
     requiresInspection: inspector !== undefined && world.chance(0.5),
-    releaseCertificates: false,
     lotStandards: [],
     unitStandards: [],
     activation: world.pick(inspector === undefined ? ["buyer", "maker"] : ["inspector", "buyer", "maker"]),

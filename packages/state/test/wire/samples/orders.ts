@@ -25,7 +25,6 @@ export const sampleAgreement = {
   window: Duration.of(172_800_000_000_000n),
   requiresSeal: true,
   requiresInspection: true,
-  releaseCertificates: true,
   lotStandards: [sampleId("stnd", 13)],
   unitStandards: [],
   activation: "inspector",
