@@ -268,7 +268,7 @@ export class OrderFixture {
       this.mustSend("Cy", { kind: "stub.take", order, unit });
   }
 
-  /** Delivered by the carrier's report, so the order does not settle automatically. */
+  /** Delivered by the carrier's report, so the full notice applies. */
   delivered(change: PlaceOptions = {}): Id<"ordr"> {
     const order = this.shipped({ carrier: this.ledger.id("Moe"), ...change });
     for (const unit of this.order(order).units) this.mustSend("Moe", { kind: "stub.take", order, unit });

@@ -4,6 +4,7 @@
  */
 
 import { bytesToHex, Height, integer, must, Nanos, optional, ZERO_DIGEST } from "@touchmark/core";
+import { isSameId } from "../../../src/engine/checks.ts";
 import { type Module, operation, timer } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
@@ -19,7 +20,7 @@ import { choice } from "../../../src/records/fields.ts";
 import { acct, type Machine, machines, openJobCounts } from "../../../src/records/identity.ts";
 import { orderId, orders } from "../../../src/records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../../src/records/seals.ts";
-import { type Unit, unitId } from "../../../src/records/units.ts";
+import { type Unit, unitId, units } from "../../../src/records/units.ts";
 import { TEST_RIGHTS } from "../../support/rights.ts";
 
 const common = {
@@ -156,8 +157,10 @@ const inspect = operation({
   number: 60_104,
   fields: { order: orderId, unit: unitId, verdict: choice(["PASS", "FAIL"]) },
   run(ctx, { order, unit, verdict }) {
+    const isFirst = ctx.require(units, unit).quality === "NONE";
     changeUnit(ctx, unit, { quality: verdict });
-    hooks.unitsInspected(ctx, order, ctx.acting);
+    if (isSameId(ctx.acting, ctx.require(orders, order).terms.inspector))
+      hooks.unitInspected(ctx, order, isFirst);
   },
 });
 
@@ -216,16 +219,7 @@ const seal = operation({
     const id = ctx.get(sealSlots, unit)?.[0]?.seal ?? ctx.newId("seal");
     ctx.put(seals, id, { ...SEAL, issuer: ctx.acting, uid: id.slice(0, 7), unit, receivedFor, status });
     ctx.put(sealSlots, unit, [{ slot: "lid", seal: id }]);
-    if (receivedFor !== undefined) hooks.sealProven(ctx, receivedFor);
   },
-});
-
-const suspect = operation({
-  ...common,
-  name: "stub.suspect",
-  number: 60_109,
-  fields: { order: orderId, unit: unitId, status: choice(["REPORTED", "CLONED", "TAMPERED"]) },
-  run: (ctx, { order, unit, status }) => hooks.sealSuspected(ctx, order, unit, status),
 });
 
 const TIMERS = new Set(MODULES.flatMap((it) => it.timers.map(({ name }) => name)));
@@ -251,7 +245,6 @@ export const orderStubs = {
     "stub.tender": tender,
     "stub.take": take,
     "stub.seal": seal,
-    "stub.suspect": suspect,
   },
   timers: [offerExpires, jobOverdue].filter(({ name }) => !TIMERS.has(name)),
 } as const satisfies Module;
