@@ -35,6 +35,7 @@ export function orderViolations(reader: Reader): readonly string[] {
       ...moneyFaults(view, order, holdCount),
       ...unitFaults(view, id, order),
       ...statusFaults(order),
+      ...inspectionFaults(view, id, order),
       ...purchaseFaults(view, order),
       ...outcomeFaults(view, id, order),
     ];
@@ -83,25 +84,34 @@ function* purchaseFaults(view: StateView, order: Order): Iterable<string> {
   if (licence?.status === "ACTIVE" && isOrderEnded(order)) yield "has ended, but its part is still licensed";
 }
 
-/** A-3: each hold contains exactly the amount still owed from it, and no hold is orphaned. */
+/** A-10: an order that has not shipped can be disputed only after it became overdue. */
+function isStopped({ status, shippedAt, dispute }: Order): boolean {
+  return status === "OVERDUE" || (dispute !== undefined && shippedAt === undefined);
+}
+
+function leftIn(view: StateView, hold: Id<"hold"> | undefined): bigint {
+  return hold === undefined ? 0n : BigInt(view.get(holds, hold)?.left ?? -1);
+}
+
+/** A-3, A-10: each hold contains exactly the amount still owed from it, and no hold is orphaned. */
 function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<string> {
-  const { terms, status, escrow, reserve, bond, isInspectionPaid, shippedAt, deliveredAt } = order;
+  const { terms, status, escrow, reserve, bond, inspectionEarned } = order;
   const isBonded = !isOrderEnded(order) && status !== "PLACED";
-  const owed = terms.lines
-    .filter(({ when }) => (when === "shipped" ? shippedAt : deliveredAt) === undefined)
-    .reduce(
-      (sum, { amount }) => sum + BigInt(amount),
-      BigInt(terms.quantity) * escrowPerUnit(terms) +
-        chargesIn(terms) +
-        (isInspectionPaid ? 0n : BigInt(terms.inspectionFee)),
-    );
+  const priceOf = (quantity: number) =>
+    quantity === 0 ? 0n : BigInt(quantity) * escrowPerUnit(terms) + chargesIn({ ...terms, quantity });
+  const full = priceOf(terms.quantity) + BigInt(terms.inspectionFee);
+  const reduced = priceOf(order.units.length) + BigInt(inspectionEarned);
+  // The record of a shipped order does not show whether it was overdue before its delivery or its dispute.
+  const mayBeReduced = order.shippedAt !== undefined && status !== "SHIPPED";
+  const isReduced = isStopped(order) || (mayBeReduced && leftIn(view, escrow) === reduced);
+  const owed = isReduced ? reduced : full;
   const expected = [
     ["escrow", escrow, isOrderEnded(order) ? 0n : owed],
     ["reserve", reserve, isOrderEnded(order) ? 0n : BigInt(terms.arbiterFee)],
     ["bond", bond, isBonded ? BigInt(terms.bond) : 0n],
   ] as const;
   for (const [name, hold, amount] of expected) {
-    const left = hold === undefined ? 0n : BigInt(view.get(holds, hold)?.left ?? -1);
+    const left = leftIn(view, hold);
     if (left !== amount) yield `${name} holds ${left}, expected ${amount}`;
   }
   const referenced = [escrow, reserve, bond, order.proposal?.hold].filter((it) => it !== undefined).length;
@@ -116,6 +126,8 @@ function* unitFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<st
   if (names.size !== made.length) yield "a unit is listed twice";
   if (!received.every((unit) => names.has(bytesToKey(unit))))
     yield "a received unit was not made for this order";
+  if (!order.tendered.every((it) => names.has(bytesToKey(it.unit))))
+    yield "a tendered unit was not made for this order";
   for (const unit of made.map((it) => view.get(units, it))) {
     if (unit?.order === undefined || bytesToKey(unit.order) !== bytesToKey(id))
       yield "a unit belongs to another order";
@@ -129,10 +141,21 @@ function* unitFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<st
     yield `${made.length} made and ${planned} planned exceed the ${terms.quantity} ordered`;
   const isComplete = made.length === terms.quantity;
   const isMaking = status === "PLACED" || status === "ACCEPTED" || status === "MAKING";
-  // A-10, A-11, BM-5: an unfinished order can be disputed, which ends its jobs.
-  const isStopped = order.dispute !== undefined && open.length === 0 && order.shippedAt === undefined;
-  if (isMaking === isComplete && !isStopped)
+  if (isStopped(order) && (planned > 0 || order.quota > 0)) yield "is overdue, but can still get units";
+  if (isMaking === isComplete && !(isStopped(order) && order.shippedAt === undefined))
     yield `status ${status} with ${made.length} of ${terms.quantity} units made`;
+}
+
+/** A-4: the inspector earns at most its fee, and is paid what it has earned. */
+function* inspectionFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<string> {
+  const { terms, inspectionEarned: earned } = order;
+  if (earned > terms.inspectionFee) yield `the inspector has earned ${earned} of ${terms.inspectionFee}`;
+  const outcome = view.get(orderOutcomes, id);
+  if (outcome?.kind !== "settled") return;
+  // Only an arbiter can reduce the inspector's pay.
+  const min = order.ruling === undefined ? earned : 0;
+  if (outcome.inspection < min || outcome.inspection > earned)
+    yield `the inspector was paid ${outcome.inspection}, but had earned ${earned}`;
 }
 
 function* statusFaults(order: Order): Iterable<string> {
@@ -141,6 +164,8 @@ function* statusFaults(order: Order): Iterable<string> {
   if (!isOrderEnded(order) && (order.committedAt === undefined) !== (status === "PLACED"))
     yield `status ${status} does not match the time at which the maker committed`;
   if (status === "DISPUTED" && dispute === undefined) yield "DISPUTED without a dispute record";
+  if (dispute !== undefined && !["DISPUTED", "RULED", "SETTLED"].includes(status))
+    yield `status ${status} with a dispute record`;
   if (status === "RULED" && ruling === undefined) yield "RULED without a ruling";
   if (isOrderEnded(order) && (quota > 0 || open.length > 0)) yield "ended but still has jobs or quota";
   if (licence === undefined && quota > 0) yield "has quota but no licence";

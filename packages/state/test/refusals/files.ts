@@ -218,15 +218,4 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
     NOT_EXAMINED: (it) => rule(it, true),
   },
   "file.requestEnds": { ok: (it) => [it.request(), it.ledger.wait(4n * DAY)] },
-  "order.leave": {
-    NO_RULING: (it) =>
-      it.code("Mia", { kind: "order.leave", order: it.order("Mia", it.subject.id), request: it.request() }),
-    ok: (it) => {
-      const order = it.order("Mia", it.subject.id);
-      // A planted order is not yet counted for its parties.
-      change(it.ledger, "Cy", { openObjects: 1 });
-      for (const name of ["Mia", "Arb"]) change(it.ledger, name, { dependents: 3 });
-      it.code("Mia", { kind: "order.leave", order, request: it.refund() });
-    },
-  },
 });

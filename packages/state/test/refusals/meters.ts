@@ -163,7 +163,6 @@ const SERVICING = casesOf(setUp, {
       const [part, into] = [it.make(version), it.make(version)];
       it.ledger.plant(bills, version, {
         lines: [installedLine({ version, quantity: 1 })],
-        watched: undefined,
       });
       installDuringService(it, part, into);
     },

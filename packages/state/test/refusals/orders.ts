@@ -8,7 +8,7 @@ import { OrderFixture } from "../modules/orders/order-fixture.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { type Case, casesOf, close, exhaustOpenObjects, unverify } from "./cases.ts";
+import { type Case, casesOf, exhaustOpenObjects, unverify } from "./cases.ts";
 
 type Proposal = Extract<Op, { kind: "order.propose" }>["proposal"];
 
@@ -64,7 +64,7 @@ export function setParameter(it: OrderFixture, name: ParameterName, value: numbe
 }
 
 /** Sends the operation one nanosecond after the order's deadline. The fixture must not run timers. */
-function overdue(it: OrderFixture, order: Id<"ordr">, by: string, op: Op) {
+function afterDeadline(it: OrderFixture, order: Id<"ordr">, by: string, op: Op) {
   it.codeAt(must(it.order(order).until, "a deadline") + 1n, by, op);
 }
 
@@ -85,6 +85,7 @@ const OFFERS = casesOf(setUp, {
     NOT_VERIFIED: (it) => [unverify(it.ledger, "Mia"), it.code("Mia", it.offerOp())],
     WRONG_STATUS: (it) => [it.plantKit({ status: "RETIRED" }), it.code("Mia", it.offerOp())],
     PRICE_TOO_LOW: (it) => it.code("Mia", it.offerOp({ unitPrice: amount(435) })),
+    ARBITER_FEE_TOO_LOW: (it) => [setParameter(it, "arbiterFeeMin", 601), it.code("Mia", it.offerOp())],
     BOND_TOO_LOW: (it) => it.code("Mia", it.offerOp({ agreement: { ...it.agreement(), bond: amount(599) } })),
     PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMax", 999), it.code("Mia", it.offerOp())],
     TERMS_INCOMPLETE: (it) =>
@@ -130,6 +131,11 @@ const OFFERS = casesOf(setUp, {
       setParameter(it, "lateBpsMax", 999);
       it.code("Cy", take(offer));
     },
+    ARBITER_FEE_TOO_LOW: (it) => {
+      const offer = it.offer();
+      setParameter(it, "arbiterFeeMin", 601);
+      it.code("Cy", take(offer));
+    },
     INSUFFICIENT_FUNDS: (it) => it.code("Cy", take(it.offer({ unitPrice: amount(40_000) }))),
     FROZEN: (it) => {
       const offer = it.offer();
@@ -150,9 +156,10 @@ const PLACEMENT = casesOf(setUp, {
     ok: (it) => place(it),
     TERMS_CHANGED: (it) => it.code("Cy", { ...it.placeOp(), maxDuesPerUnit: amount(0) }),
     PRICE_TOO_LOW: (it) => place(it, { unitPrice: amount(435) }),
+    ARBITER_FEE_TOO_LOW: (it) => [setParameter(it, "arbiterFeeMin", 601), place(it)],
     BOND_TOO_LOW: (it) => place(it, { bond: amount(599) }),
     PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMax", 999), place(it)],
-    TERMS_INCOMPLETE: (it) => place(it, { releaseCertificates: true }),
+    TERMS_INCOMPLETE: (it) => place(it, { inspector: undefined }),
     CURRENCY_MISMATCH: (it) => [it.plantKit({ currency: "USD" }), place(it)],
     KIT_MISMATCH: (it) => [it.plantKit({ version: toId("vers", NO_UNIT) }), place(it)],
     WRONG_STATUS: (it) => [it.plantKit({ status: "RETIRED" }), place(it)],
@@ -163,10 +170,6 @@ const PLACEMENT = casesOf(setUp, {
     DEADLINE_PASSED: (it) => place(it, { acceptBy: it.ledger.now }),
     DEADLINE_OUT_OF_BOUNDS: (it) => place(it, { window: Duration.of(DAY) }),
     OVERFLOW: (it) => place(it, { unitPrice: amount(Number.MAX_SAFE_INTEGER) }),
-    CLOSED: (it) => {
-      close(it.ledger, "Sue");
-      place(it, { lines: [{ payee: it.ledger.id("Sue"), amount: amount(1), when: "shipped" }] });
-    },
     TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Cy"), place(it)],
     INSUFFICIENT_FUNDS: (it) => place(it, { unitPrice: amount(10_000) }),
     FROZEN: (it) => [freeze(it, "Cy"), place(it)],
@@ -221,7 +224,7 @@ const PLACEMENT = casesOf(setUp, {
 });
 
 const FULFILMENT = casesOf(setUp, {
-  "order.productionEnds": { ok: (it) => [it.accepted(), it.ledger.wait(21n * DAY)] },
+  "order.periodEnds": { ok: (it) => [it.accepted(), it.ledger.wait(21n * DAY)] },
   "order.ship": {
     ok: (it) => it.code("Mia", onOrder("order.ship")(it.ready())),
     NOT_FOUND: (it) => it.code("Mia", onOrder("order.ship")(NO_ORDER)),
@@ -247,12 +250,11 @@ const FULFILMENT = casesOf(setUp, {
       it.code("Cy", onOrder("order.confirm")(order));
     },
   },
-  "order.windowEnds": { ok: (it) => [it.delivered(), it.ledger.wait(3n * DAY)] },
   "order.dispute": {
     ok: (it) => it.code("Cy", dispute(it.delivered())),
     NOT_FOUND: (it) => it.code("Cy", dispute(NO_ORDER)),
-    NOT_YOURS: (it) => it.code("Mia", dispute(it.delivered())),
-    WRONG_STATUS: (it) => it.code("Cy", dispute(it.shipped())),
+    NOT_YOURS: (it) => it.code("Moe", dispute(it.delivered())),
+    WRONG_STATUS: (it) => it.code("Cy", dispute(it.ready())),
   },
   "order.rule": {
     ok: (it) => it.code("Arb", rule(it.disputed())),
@@ -261,8 +263,6 @@ const FULFILMENT = casesOf(setUp, {
     WRONG_STATUS: (it) => it.code("Arb", rule(it.delivered())),
     INVALID_VOID_UNITS: (it) => it.code("Arb", rule(it.disputed(), { ...RULING, voidUnits: [NO_UNIT] })),
   },
-  "order.rulingTermEnds": { ok: (it) => [it.disputed(), it.ledger.wait(15n * DAY)] },
-  "order.rulingTakesEffect": { ok: (it) => [it.code("Arb", rule(it.disputed())), it.ledger.wait(4n * DAY)] },
   "order.note": {
     ok: (it) => it.code("Ivo", { kind: "order.note", order: it.place(), digest }),
     NOT_FOUND: (it) => it.code("Ivo", { kind: "order.note", order: NO_ORDER, digest }),
@@ -271,8 +271,8 @@ const FULFILMENT = casesOf(setUp, {
 });
 
 function amendment(it: OrderFixture, order: Id<"ordr">, changes: object = {}): Proposal {
-  const { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = it.terms(order);
-  const terms = { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...changes };
+  const { quantity, unitPrice, dueAt, lateMax, inspectionFee, configDigest } = it.terms(order);
+  const terms = { quantity, unitPrice, dueAt, lateMax, inspectionFee, configDigest, ...changes };
   return { kind: "amend", terms };
 }
 
@@ -315,7 +315,7 @@ function unpaidAmendments(kind: "order.propose" | "order.approve") {
   };
 }
 
-/** An order whose inspection fee is paid and that is missing one scrapped unit. */
+/** An order whose inspection fee is earned and that is missing one scrapped unit. */
 function inspected(it: OrderFixture): Id<"ordr"> {
   const order = it.ready();
   it.mustSend("Mia", { kind: "stub.scrap", order, unit: must(it.order(order).units[0], "a unit") });
@@ -343,7 +343,7 @@ const AGREEMENTS = casesOf(setUp, {
     TERMS_CHANGED: (it) => it.code("Cy", { kind: "order.approve", order: it.delivered(), proposal: SETTLE }),
     INVALID_VOID_UNITS: (it) =>
       agree(it, it.delivered(), { kind: "settle", ruling: { ...RULING, voidUnits: [NO_UNIT] } }),
-    ALREADY_PAID: (it) => {
+    FEE_ALREADY_EARNED: (it) => {
       const order = inspected(it);
       agree(it, order, amendment(it, order, { inspectionFee: amount(1) }));
     },
@@ -370,41 +370,41 @@ const AGREEMENTS = casesOf(setUp, {
 });
 
 /** L-11: the deadline has passed but the timer is still queued. */
-const OVERDUE = casesOf(setUpWithoutTimers, {
+const PAST_DEADLINE = casesOf(setUpWithoutTimers, {
   "order.accept": {
     DEADLINE_PASSED: (it) => {
       const order = it.place();
-      overdue(it, order, "Mia", accept(order));
+      afterDeadline(it, order, "Mia", accept(order));
     },
   },
   "order.withdraw": {
     DEADLINE_PASSED: (it) => {
       const order = it.place();
-      overdue(it, order, "Cy", onOrder("order.withdraw")(order));
+      afterDeadline(it, order, "Cy", onOrder("order.withdraw")(order));
     },
   },
   "order.ship": {
     DEADLINE_PASSED: (it) => {
       const order = it.ready();
-      overdue(it, order, "Mia", onOrder("order.ship")(order));
+      afterDeadline(it, order, "Mia", onOrder("order.ship")(order));
     },
   },
   "order.confirm": {
     DEADLINE_PASSED: (it) => {
       const order = it.delivered();
-      overdue(it, order, "Cy", onOrder("order.confirm")(order));
+      afterDeadline(it, order, "Cy", onOrder("order.confirm")(order));
     },
   },
   "order.dispute": {
     DEADLINE_PASSED: (it) => {
       const order = it.delivered();
-      overdue(it, order, "Cy", dispute(order));
+      afterDeadline(it, order, "Cy", dispute(order));
     },
   },
   "order.rule": {
     DEADLINE_PASSED: (it) => {
       const order = it.disputed();
-      overdue(it, order, "Arb", rule(order));
+      afterDeadline(it, order, "Arb", rule(order));
     },
   },
   "offer.take": {
@@ -415,4 +415,4 @@ const OVERDUE = casesOf(setUpWithoutTimers, {
   },
 });
 
-export const ORDERS: readonly Case[] = [...OFFERS, ...PLACEMENT, ...FULFILMENT, ...AGREEMENTS, ...OVERDUE];
+export const ORDERS: readonly Case[] = [...OFFERS, ...PLACEMENT, ...FULFILMENT, ...AGREEMENTS, ...PAST_DEADLINE];

@@ -106,6 +106,7 @@ const BIDDING = casesOf(setUp, {
     ok: (it) => publish(it),
     TERMS_CHANGED: (it) => it.code("Cy", { ...it.publishOp(), maxDuesPerUnit: amount(0) }),
     PRICE_TOO_LOW: (it) => publish(it, { maxUnitPrice: amount(354) }),
+    ARBITER_FEE_TOO_LOW: (it) => [setParameter(it, "arbiterFeeMin", 601), publish(it)],
     BOND_TOO_LOW: (it) => publish(it, { bond: amount(599) }),
     PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMax", 999), publish(it)],
     TERMS_INCOMPLETE: (it) => publish(it, { inspector: undefined }),

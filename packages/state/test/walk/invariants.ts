@@ -167,27 +167,20 @@ function countOpenEntities(store: DecodedStore): Tally {
   return open;
 }
 
-type Terms = Omit<Order["terms"], "maker"> & Partial<Pick<Order["terms"], "maker">>;
-
-function partiesOf(
-  terms: Pick<Terms, "maker" | "inspector" | "carrier" | "arbiter" | "backupArbiter" | "lines">,
-) {
-  const { maker, inspector, carrier, arbiter, backupArbiter, lines } = terms;
-  const parties = [maker, inspector, carrier, arbiter, backupArbiter, ...lines.map((it) => it.payee)];
-  return parties.filter((it) => it !== undefined);
-}
-
 /** I-12: counts the entities that pay a participant or depend on it. */
 function countDependents(store: DecodedStore): Tally {
   const dependents = new Tally();
   for (const [, { owner }] of store.all(holds)) if (owner.kind === "parties") dependents.add(owner.payee);
   for (const [, { issuer, attestor, bridged }] of store.all(currencies))
     if (bridged !== true) for (const id of [issuer, attestor]) dependents.add(id);
-  const openTerms = [
-    ...store.all(orders).flatMap(([, order]) => (isOpen(order) ? [order.terms] : [])),
-    ...store.all(rfqs).flatMap(([, { until, agreement }]) => (until === undefined ? [] : [agreement])),
-  ];
-  for (const terms of openTerms) for (const id of partiesOf(terms)) dependents.add(id);
+  for (const [, order] of store.all(orders)) {
+    const { maker, inspector, carrier, arbiter } = order.terms;
+    for (const id of [maker, inspector, carrier, arbiter, order.dispute?.backup])
+      if (id !== undefined && isOpen(order)) dependents.add(id);
+  }
+  for (const [, { until, agreement }] of store.all(rfqs))
+    for (const id of [agreement.inspector, agreement.carrier, agreement.arbiter])
+      if (id !== undefined && until !== undefined) dependents.add(id);
   for (const domain of WALK_DOMAINS) for (const id of domain.dependents?.(store) ?? []) dependents.add(id);
   for (const id of invoiceDependents(store)) dependents.add(id);
   for (const [, { authors }] of store.all(designVersions))
@@ -219,18 +212,6 @@ function counterViolations(store: DecodedStore): readonly string[] {
 }
 
 const JOINING_ENDS = "validator.joiningEnds";
-
-/** the timer that ends each non-final order status. */
-const ORDER_TIMERS: Readonly<Partial<Record<Order["status"], string>>> = {
-  PLACED: "order.acceptanceEnds",
-  ACCEPTED: "order.productionEnds",
-  MAKING: "order.productionEnds",
-  READY: "order.productionEnds",
-  SHIPPED: "order.productionEnds",
-  DELIVERED: "order.windowEnds",
-  DISPUTED: "order.rulingTermEnds",
-  RULED: "order.rulingTakesEffect",
-};
 
 /** the timer that ends each non-final status of a request for quotes. */
 const RFQ_TIMERS: Readonly<Partial<Record<Rfq["status"], string>>> = {
@@ -272,7 +253,7 @@ function* expectedTimers(store: DecodedStore): Iterable<string> {
   for (const [id, { status, until }] of store.all(offers))
     if (status === "OPEN") yield timerName("offer.ends", until, id);
   for (const [id, { status, until }] of store.all(orders))
-    if (until !== undefined) yield timerName(ORDER_TIMERS[status] ?? status, until, id);
+    if (until !== undefined) yield timerName(status === "PLACED" ? "order.acceptanceEnds" : "order.periodEnds", until, id);
   for (const [id, { status, until }] of store.all(rfqs))
     if (until !== undefined) yield timerName(RFQ_TIMERS[status] ?? status, until, id);
   for (const [id, { status, dueAt, recourseUntil }] of store.all(invoices)) {

@@ -169,17 +169,20 @@ const LIFECYCLES: readonly Lifecycle[] = [
     statusOf: (it) => it.status,
     transitions: {
       PLACED: ["ACCEPTED", "CANCELLED"],
-      ACCEPTED: ["MAKING", "DISPUTED", "CANCELLED"],
-      MAKING: ["READY", "CANCELLED"],
-      READY: ["MAKING", "SHIPPED", "DISPUTED", "SETTLED", "CANCELLED"],
-      SHIPPED: ["DELIVERED", "DISPUTED", "SETTLED"],
+      ACCEPTED: ["MAKING", "OVERDUE", "CANCELLED"],
+      MAKING: ["READY", "OVERDUE", "CANCELLED"],
+      READY: ["MAKING", "SHIPPED", "OVERDUE", "SETTLED", "CANCELLED"],
+      SHIPPED: ["DELIVERED", "OVERDUE", "DISPUTED", "SETTLED"],
+      OVERDUE: ["DELIVERED", "DISPUTED", "SETTLED"],
       DELIVERED: ["DISPUTED", "SETTLED"],
       DISPUTED: ["RULED", "SETTLED"],
       RULED: ["SETTLED"],
       SETTLED: [],
       CANCELLED: [],
     },
-    fieldViolation: ({ terms: previous, ruling }, { terms: current, ruling: latest }) => {
+    fieldViolation: (before, after) => {
+      const [{ terms: previous, ruling }, { terms: current, ruling: latest }] = [before, after];
+      if (after.inspectionEarned < before.inspectionEarned) return "the inspector's earnings decreased";
       const isUnchanged =
         equalBytes(previous.buyer, current.buyer) && equalBytes(previous.maker, current.maker);
       if (!isUnchanged || previous.priceSeq !== current.priceSeq || previous.fee !== current.fee)

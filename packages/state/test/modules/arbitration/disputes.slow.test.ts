@@ -1,6 +1,6 @@
 import { DAY } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { PAY_IN_FULL } from "../../../src/modules/trade/orders/settlement.ts";
+import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import { versionReaders } from "../../../src/records/designs.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";

@@ -331,43 +331,8 @@ describe("sub-orders", () => {
   });
 });
 
-describe("missed deadlines", () => {
-  /** The order's status after its final deadline, and what the buyer gains beyond its refund. */
-  function outcome(it: BillFixture, act: (order: Id<"ordr">) => unknown, version = it.wheel, terms = {}) {
-    const before = free(it.ledger, "Cy");
-    const order = it.accepted(version, 1, terms);
-    act(order);
-    it.ledger.wait(11n * DAY);
-    it.expectLedgerInvariants();
-    return [it.order(order).status, Math.max(0, free(it.ledger, "Cy") - before)];
-  }
-
-  test("BM-5 a maker that could get the parts loses its bond, even if an inspection is also missing", () => {
-    const it = new BillFixture();
-    const inspected = { inspector: it.ledger.id("Ivo"), requiresInspection: true };
-    expect(outcome(it, () => undefined)).toEqual(["CANCELLED", BOND]);
-    expect(outcome(it, (order) => it.make(order), it.wheel, inspected)).toEqual(["CANCELLED", BOND]);
-  });
-
-  test.each([
-    ["retiring", (version: Id<"vers">) => ({ kind: "design.retire", version }) as const],
-    [
-      "repricing",
-      (version: Id<"vers">) => ({ kind: "design.reprice", version, price: amount(9e9) }) as const,
-    ],
-  ])("BM-5 the buyer's friend cannot win it the bond by %s a part", (_, op) => {
-    const it = new BillFixture();
-    expect(outcome(it, () => it.send("Ben", op(it.clip)))).toEqual(["DISPUTED", 0]);
-  });
-
-  test("BM-5 attack: withholding a part of a part, or a part that comes in lots, does not win the bond", () => {
-    const it = new BillFixture();
-    const retire = (version: Id<"vers">) => () => it.send("Ben", { kind: "design.retire", version });
-    expect(outcome(it, retire(it.clip), it.assembly([one(it.wheel)]))).toEqual(["DISPUTED", 0]);
-    expect(outcome(it, retire(it.hub), it.part({ bill: [partLine(it.hub, 1)] }))[0]).toBe("DISPUTED");
-  });
-
-  test("BM-5 the jobs of a half-made order are aborted, and without a ruling the buyer is refunded in full", () => {
+test("A-10 A-11 a maker whose part was retired keeps its bond only if it disputes the overdue order", () => {
+  for (const isDisputed of [false, true]) {
     const it = new BillFixture();
     const before = free(it.ledger, "Cy");
     const order = it.accepted(it.wheel, 2);
@@ -375,32 +340,13 @@ describe("missed deadlines", () => {
     const job = it.openJob({ kind: "order", order }, 1);
     it.send("Ben", { kind: "design.retire", version: it.hub });
     it.ledger.wait(11n * DAY);
-    expect([it.order(order).status, it.ledger.view.get(jobs, job)?.status]).toEqual(["DISPUTED", "ABORTED"]);
+    expect([it.order(order).status, it.ledger.view.get(jobs, job)?.status]).toEqual(["OVERDUE", "ABORTED"]);
     it.expectLedgerInvariants();
-    it.ledger.wait(400n * DAY);
-    expect([it.order(order).status, free(it.ledger, "Cy")]).toEqual(["SETTLED", before]);
+    if (isDisputed) it.send("Mia", { kind: "order.dispute", order, digest: digestOf("no hubs") });
+    for (let period = 0; period < 2; period++) it.ledger.wait(15n * DAY);
+    const { status, terms } = it.order(order);
+    const gain = free(it.ledger, "Cy") - before;
+    expect([status, gain]).toEqual(["SETTLED", isDisputed ? 0 : BOND - terms.arbiterFee]);
     it.expectLedgerInvariants();
-  });
-
-  test("BM-5 a part that needs a licence sends the order to the arbiter", () => {
-    const it = new BillFixture();
-    const version = it.assembly([one(it.part({ policy: "private" }))]);
-    expect(outcome(it, (order) => it.make(order), version)).toEqual(["DISPUTED", 0]);
-  });
-
-  test("BM-5 a retired part is no excuse if the maker has all parts, or owns the part's design", () => {
-    const it = new BillFixture();
-    const retire = (version: Id<"vers">) => ({ kind: "design.retire", version }) as const;
-    const withParts = (order: Id<"ordr">) => [
-      it.fit(it.make(order), it.hub, it.clip, it.clip),
-      it.send("Ben", retire(it.hub)),
-    ];
-    expect(outcome(it, withParts)).toEqual(["CANCELLED", BOND]);
-    plantRole(it.ledger, "Mia", "designer");
-    const own = it.register("Mia", { policy: "open" });
-    expect(outcome(it, () => it.send("Mia", retire(own)), it.assembly([one(own)]))).toEqual([
-      "CANCELLED",
-      BOND,
-    ]);
-  });
+  }
 });

@@ -119,7 +119,7 @@ export class RoyaltyFixture extends DesignFixture {
       dispute: undefined,
       ruling: undefined,
       proposal: undefined,
-      isInspectionPaid: false,
+      inspectionEarned: amount(0),
     };
     const made = { quota: 0, jobs: [], units: [], received: [] };
     const initial = {

@@ -73,7 +73,7 @@ export class FabricationFixture extends CertificationWorld {
     const ada = this.ledger.id("Ada");
     const price = Amount.of(100);
     const { materials = [{ class: "PA12", unit: "mg", min: quantity(4), max: quantity(6) }] } = changes;
-    this.ledger.plant(bills, this.version, { lines: materials.map(materialLine), watched: [] });
+    this.ledger.plant(bills, this.version, { lines: materials.map(materialLine) });
     this.ledger.plant(designVersions, this.version, {
       design,
       seq: 1,
@@ -294,7 +294,7 @@ export class FabricationFixture extends CertificationWorld {
       jobs: [],
       units: [],
       received: [],
-      isInspectionPaid: false,
+      inspectionEarned: amount(0),
       shippedAt: undefined,
       tendered: [],
       deliveredAt: undefined,

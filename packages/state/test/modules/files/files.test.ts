@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 import { TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
 import { registry } from "../../../src/modules/all.ts";
 import { initialStateOf } from "../../../src/modules/initial-state.ts";
-import { releasesMaker } from "../../../src/modules/trade/orders/settlement.ts";
 import { designOffers, designVersions } from "../../../src/records/designs.ts";
 import { VALIDATORS_MAX } from "../../../src/records/engine.ts";
 import {
@@ -293,19 +292,6 @@ test("F-14 attack: a former licensee's accepted request does not get the key of 
   fixture.ledger.send("Mia", { kind: "licence.revoke", licence: fixture.licence });
   expect(fixture.makeDirect().release(request)).toBe("WRONG_STATUS");
   expect(fixture.code("Ada", { kind: "file.accept", request })).toBe("NOT_ENTITLED");
-});
-
-test("F-14 attack: a maker cannot leave an order with a request that it hid from the owner by ending its licence", () => {
-  for (const isEnded of [false, true]) {
-    const fixture = new FileFixture().makeDirect();
-    const { ledger, licence, subject } = fixture;
-    const [order, request] = [fixture.order("Mia", subject.id), fixture.request()];
-    if (isEnded) ledger.send("Mia", { kind: "licence.revoke", licence });
-    ledger.wait(4n * DAY);
-    const accepted = must(ledger.view.get(orders, order), "an order");
-    const refunded = must(ledger.view.get(fileRequests, request), "a request");
-    expect(releasesMaker(ledger.view, accepted, refunded)).toBe(!isEnded);
-  }
 });
 
 test("D-13 attack: a rival cannot find a private design's file by its digest", () => {

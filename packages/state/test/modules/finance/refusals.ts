@@ -1,4 +1,4 @@
-import type { Id } from "@touchmark/core";
+import { DAY, type Id, must } from "@touchmark/core";
 import { type Case, casesOf } from "../../refusals/cases.ts";
 import { markOverdue, paying } from "../../refusals/invoices.ts";
 import { type Deal, FinanceFixture, NET_60, SHARE } from "./finance-fixture.ts";
@@ -100,6 +100,17 @@ export const FINANCE: readonly Case[] = casesOf((options) => new FinanceFixture(
     },
     TERMS_CHANGED: (it) =>
       it.code("Cert", { kind: "advance.consent", advance: it.funded(it.accepted()), proposal: CANCEL }),
+  },
+  "unit.accept": {
+    CONSENT_MISSING: (it) => {
+      const order = it.shipped();
+      it.funded(order);
+      it.take(order, 3);
+      const unit = must(it.order(order).units[0], "a unit");
+      const back = { unit, what: "custody", price: undefined } as const;
+      it.mustSend("Cy", { kind: "unit.offer", ...back, to: it.ledger.id("Mia"), until: it.after(DAY) });
+      it.code("Mia", { kind: "unit.accept", ...back });
+    },
   },
   "order.approve": {
     CONSENT_MISSING: (it) => {

@@ -11,6 +11,7 @@ export const PURCHASES: readonly Case[] = casesOf((options) => new PurchaseFixtu
   "rateCard.set": {
     ok: (it) => it.revise(),
     INVALID_BOUNDS: (it) => it.code("Mia", it.cardOp({ discounts: [{ minQuantity: 1, bps: 1 }] })),
+    ARBITER_FEE_TOO_LOW: (it) => [setParameter(it, "arbiterFeeMin", 601), it.code("Mia", it.cardOp())],
     BOND_TOO_LOW: (it) => it.code("Mia", it.cardOp({}, { bond: amount(599) })),
     PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMax", 999), it.code("Mia", it.cardOp())],
   },
@@ -26,6 +27,7 @@ export const PURCHASES: readonly Case[] = casesOf((options) => new PurchaseFixtu
       buy(it, { unitPrice: amount(349), tax: amount(0) });
     },
     PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMax", 999), buy(it)],
+    ARBITER_FEE_TOO_LOW: (it) => [setParameter(it, "arbiterFeeMin", 601), buy(it)],
     CURRENCY_MISMATCH: (it) => {
       it.plantVersion(it.version, "Ben", [{ version: it.version, amount: 349 }], { currency: "USD" });
       buy(it);

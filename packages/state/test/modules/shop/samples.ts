@@ -1,7 +1,7 @@
 import { Amount, DAY, Duration } from "@touchmark/core";
 import { SAMPLE_AMOUNT, type Samples, sampleDigest, sampleId } from "../../wire/samples/sample.ts";
 
-const [maker, owner, arbiter, backupArbiter] = [1, 2, 3, 4].map((it) => sampleId("acct", it));
+const [maker, owner, arbiter] = [1, 2, 3].map((it) => sampleId("acct", it));
 const [card, version, file] = [sampleId("card", 5), sampleId("vers", 6), sampleId("file", 7)];
 const days = (count: bigint) => Duration.of(count * DAY);
 
@@ -23,7 +23,7 @@ export const purchaseSamples: Samples = {
           lateCapBps: 1_000,
           window: days(14n),
         },
-        ...{ bond: 1_000, arbiter, backupArbiter, arbiterFee: 600, termsDigest: sampleDigest(8) },
+        ...{ bond: 1_000, arbiter, arbiterFee: 600, termsDigest: sampleDigest(8) },
       },
     },
     { kind: "rateCard.withdraw", card },

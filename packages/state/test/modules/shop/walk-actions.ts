@@ -21,7 +21,7 @@ function setRateCard(world: World): WalkAction | undefined {
   const deal = drawDeal(world, [maker], 400);
   if (deal === undefined) return undefined;
   const { currency, lateMax, lateBpsPerDay, lateCapBps, window, termsDigest } = deal.agreement;
-  const { bond, arbiter, backupArbiter, arbiterFee } = deal.agreement;
+  const { bond, arbiter, arbiterFee } = deal.agreement;
   const leadTime = Duration.of(BigInt(world.prng.between(20, 200)) * DAY);
   const [setupFee, minPrice, price] = [world.amountUpTo(5), world.amountUpTo(9), world.amountUpTo(20)];
   return world.by(maker, {
@@ -41,7 +41,7 @@ function setRateCard(world: World): WalkAction | undefined {
     location: { town: "Ulm", country: "DE", latitude: 4_840, longitude: 999 },
     terms: {
       ...{ acceptWithin: leadTime, lateMax, lateBpsPerDay, lateCapBps, window },
-      ...{ bond, arbiter, backupArbiter, arbiterFee, termsDigest },
+      ...{ bond, arbiter, arbiterFee, termsDigest },
     },
   });
 }

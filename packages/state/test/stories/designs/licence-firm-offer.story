@@ -1,4 +1,4 @@
-An owner that takes a firm offer and never provides the file gets no bond, even if both arbiters are idle
+An owner that takes a firm offer and never provides the file gets no bond if the maker disputes, even if no arbiter rules
 rules: A-11, A-1, A-7
 after: bracket-designed.story
 
@@ -11,8 +11,9 @@ when  | who    | action                                                         
                  ... bond=1000 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> offr firm | ok
 @1 d  | Ben    | offer.take offer=firm quantity=1 -> ordr one                                  | ok
-@40 d | clock  | waits                                                                    | runs order.productionEnds order=one; order.disputed
-@54 d | clock  | waits                                                                    | runs order.rulingTermEnds order=one
-@68 d | clock  | waits                                                                    | runs order.rulingTermEnds order=one; order.settled units=0 forfeited=0
+@40 d | clock  | waits                                                                    | runs order.periodEnds order=one; order.statusChanged status=OVERDUE
++1 d  | Max    | order.dispute order=one digest=digest(no file)                           | ok; order.disputed by=Max
+@55 d | clock  | waits                                                                    | runs order.periodEnds order=one; order.reassigned
+@69 d | clock  | waits                                                                    | runs order.periodEnds order=one; order.settled units=0 forfeited=0
       | expect | balance Max EUR free=2000 held=0                                         |
       | expect | balance Ben EUR free=10000 held=0                                        |

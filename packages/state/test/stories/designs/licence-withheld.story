@@ -1,4 +1,4 @@
-A buyer that owns the design and withholds the licence after the award pays the arbiter and does not get the bond
+A buyer that owns the design and withholds the licence after the award loses the maker's dispute and pays the arbiter
 rules: A-11, R-4
 after: bracket-designed.story
 
@@ -13,8 +13,9 @@ when  | who    | action                                                         
 +1 s  | Max    | rfq.commit rfq=bait commitment=quote(Max, bait, 5000, due) qualifications=[] -> bid maxs | ok
 @10 d | clock  | waits                                                                    | runs rfq.biddingEnds rfq=bait
 +1 s  | Max    | rfq.reveal bid=maxs unitPrice=5000 dueAt=due salt=digest(Max) -> ordr one | ok; order.placed maker=Max
-@40 d | clock  | waits                                                                    | runs order.productionEnds order=one; order.disputed by=none
+@40 d | clock  | waits                                                                    | runs order.periodEnds order=one; order.statusChanged status=OVERDUE
++1 s  | Max    | order.dispute order=one digest=digest(no licence)                        | ok; order.disputed by=Max
 +1 d  | Arb    | order.rule order=one ruling={voidUnits=[] buyerBps=0 feeOnBuyerBps=10000 bondBps=0} digest=digest(no licence) | ok
-+3 d  | clock  | waits                                                                    | runs order.rulingTakesEffect order=one; order.settled units=0 forfeited=0
++3 d  | clock  | waits                                                                    | runs order.periodEnds order=one; order.settled units=0 forfeited=0
       | expect | balance Max EUR free=2000 held=0                                         |
       | expect | balance Ben EUR free=9900 held=0                                         |

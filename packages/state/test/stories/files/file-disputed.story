@@ -1,5 +1,5 @@
 The current arbiter of a disputed order can read the design only if both sides can
-rules: F-6, A-11
+rules: F-6, A-7
 after: file-attached.story
 
 when  | who    | action                                                                           | result
@@ -16,7 +16,9 @@ when  | who    | action                                                         
 +1 s  | Mia    | order.accept order=licensed licence=five                                         | ok
 +1 s  | Max    | order.accept order=staged                                                        | ok
 +1 s  | Arb    | file.request file=plan reason={dispute order=licensed} recipient=key(laptop)     | NOT_ENTITLED
-@40 d | clock  | waits                                                                            | runs order.productionEnds; runs order.productionEnds
+@40 d | clock  | waits                                                                            | runs order.periodEnds; runs order.periodEnds
++1 s  | Mia    | order.dispute order=licensed digest=digest(no file)                              | ok
+=     | Max    | order.dispute order=staged digest=digest(no file)                                | ok
 +1 s  | Arb    | file.request file=plan reason={dispute order=staged} recipient=key(laptop)       | NOT_ENTITLED
 +1 s  | Backup | file.request file=plan reason={dispute order=licensed} recipient=key(laptop)     | NOT_ENTITLED
 +1 s  | Mia    | file.request file=plan reason={licence licence=five} recipient=key(laptop) fee={currency=EUR amount=300} | ok

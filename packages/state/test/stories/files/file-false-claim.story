@@ -4,19 +4,11 @@ after: file-attached.story
 
 when  | who    | action                                                                           | result
 +1 s  | Ada    | participant.affiliate participant=Ada other=Backup consent={until=@2 d signature=consent(Ada, Backup, @2 d)} | ok
-+1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d1 quantity=1
-                 ... currency=EUR inspectionFee=0 lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
-                 ... requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[] activation=buyer
-                 ... bond=400 arbiter=Arb arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
-                 ... -> ordr one | ok
-+1 s  | Mia    | order.accept order=one licence=five                                              | ok
 +1 s  | Mia    | file.request file=plan reason={licence licence=five} recipient=key(laptop) fee={currency=EUR amount=300} -> freq mias | ok
 +1 s  | Mia    | file.challenge request=mias digest=digest(missing)                               | ok; file.challenged
 +3 d  | clock  | waits                                                                  | runs file.requestEnds request=mias; arbiter.appointed arbiter=Arb
-+1 s  | Mia    | order.leave order=one request=mias                                               | NO_RULING
 +1 s  | Arb    | file.rule request=mias upheld=yes digest=digest(I believe her)                   | NOT_EXAMINED
 +1 s  | Arb    | file.rule request=mias upheld=no digest=digest(it decrypts)                      | ok; file.accessConfirmed payee=Ada
-+1 s  | Mia    | order.leave order=one request=mias                                               | NO_RULING
 +1 s  | Max    | licence.take version=d1 quota=1 until=@100 d -> licn maxs                        | ok
 +1 s  | Max    | file.request file=plan reason={licence licence=maxs} recipient=key(laptop) fee={currency=EUR amount=300} -> freq his | ok
 @4 d  | Max    | file.challenge request=his digest=digest(missing)                                | ok; file.challenged until=@7 d

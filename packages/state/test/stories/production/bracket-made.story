@@ -12,8 +12,8 @@ when | who                    | action                                          
 +1 s | Mia                    | order.ship order=three                                                                  | NOT_READY_TO_SHIP missing=inspection
 +1 s | Ivo                    | job.inspect unit=b1 instrument=cmm values=[{code=D1 value=9990}] digest=digest(report)  | ok
 =    | Ivo                    | job.inspect unit=b2 instrument=cmm values=[{code=D1 value=10000}] digest=digest(report) | ok
-=    | Ivo                    | job.inspect unit=b3 instrument=cmm values=[{code=D1 value=10050}] digest=digest(report) | ok;
-                                ... order.paid payee=Ivo amount=1200 what=inspection
+=    | Ivo                    | job.inspect unit=b3 instrument=cmm values=[{code=D1 value=10050}] digest=digest(report) | ok
+     | expect                 | order three inspectionEarned=1200                                                       |
 +1 d | Mia                    | order.ship order=three                                                                  | ok; order.statusChanged status=SHIPPED
 +1 h | Moe                    | unit.accept unit=b1 what=custody                                                        | ok
 =    | Moe                    | unit.accept unit=b2 what=custody                                                        | ok

@@ -1,5 +1,5 @@
 A maker declares and ships a rate-card order, and everyone is paid although the buyer never answers
-rules: A-20, J-7
+rules: A-6, A-10, J-7
 after: file-attached.story
 
 when  | who    | action                                                                           | result
@@ -16,9 +16,10 @@ when  | who    | action                                                         
 +1 s  | Mia    | job.declare output={units order=two serials=[B-1, B-2]} consumed=[] -> job batch, unit b1, unit b2          | ok; job.declared units=2
       | expect | licence five reserved=0 used=2                                                   |
 +1 s  | Mia    | order.ship order=two                                                             | ok
-# The buyer has the lead time of 5 days, the 3 days in transit and 14 more.
-+21 d | clock  | waits                                                                            | nothing
-+1 d  | clock  | waits                                                                            | runs order.productionEnds order=two; order.settled royalties=398
+# The buyer has the lead time of 5 days, the 3 days in transit and a notice of 14 days.
++8 d  | clock  | waits                                                                            | runs order.periodEnds order=two; order.statusChanged status=OVERDUE
++13 d | clock  | waits                                                                            | nothing
++1 d  | clock  | waits                                                                            | runs order.periodEnds order=two; order.settled royalties=398
       | expect | balance Cy EUR free=25835 held=0                                                 |
       | expect | balance Ada EUR free=398                                                         |
       | expect | balance Mia EUR free=5722 held=0                                                 |

@@ -1,4 +1,4 @@
-An order delivered as agreed settles at once and pays every party
+The buyer confirms an order that was delivered as agreed, which pays every party
 rules: A-5, A-6, A-9
 after: bracket-made.story
 
@@ -8,7 +8,8 @@ when | who    | action                                           | result
 =    | Moe    | unit.offer unit=b3 what=custody to=Cy until=+9 d | ok
 +1 h | Cy     | unit.accept unit=b1 what=custody                 | ok
 =    | Cy     | unit.accept unit=b2 what=custody                 | ok
-=    | Cy     | unit.accept unit=b3 what=custody                 | ok;
+=    | Cy     | unit.accept unit=b3 what=custody                 | ok; order.statusChanged status=DELIVERED
++1 s | Cy     | order.confirm order=three                        | ok; order.paid payee=Ivo amount=1200 what=inspection;
                 ... order.settled gross=14997 fund=225 royalties=1047 kitFee=240 penalty=0 earned=13485
      | expect | balance Cy EUR free=13803 held=0                 |
      | expect | balance Mia EUR free=15485 held=0                |

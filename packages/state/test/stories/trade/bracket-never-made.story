@@ -4,12 +4,10 @@ after: bracket-ordered.story
 times: over = @40 d
 
 when        | who    | action                           | result
-# Opening a job shows that Mia was ready to start, so no arbiter is needed (A-11).
-+1 s        | Mia    | job.open purpose={order order=three} machine=press lots=[] quantity=3 settingsDigest=digest(settings)
-                       ... dueBy=@9 d -> job run        | ok
-+1 s        | Mia    | job.abort job=run                | ok
 over - 1 ns | clock  | waits                            | nothing
-+1 ns       | clock  | waits                            | runs order.productionEnds order=three; order.statusChanged status=CANCELLED
-            | expect | balance Cy EUR free=31000 held=0 |
-            | expect | balance Mia EUR free=1000 held=0 |
++1 ns       | clock  | waits                            | runs order.periodEnds order=three; order.statusChanged status=OVERDUE
             | expect | licence ten reserved=0 used=0    |
+# The bond of 1,000 includes 600 for the arbiter's fee, which returns to Mia.
++14 d       | clock  | waits                            | runs order.periodEnds order=three; order.settled units=0 forfeited=400
+            | expect | balance Cy EUR free=30400 held=0 |
+            | expect | balance Mia EUR free=1600 held=0 |

@@ -1,4 +1,4 @@
-The earlier of two equal bids wins, the units are sealed, and the buyer's seal proofs settle the order
+The earlier of two equal bids wins, the units are sealed, and the buyer proves their receipt and confirms
 rules: R-3, SE-4, A-6, A-9
 after: bracket-bids.story
 
@@ -37,7 +37,9 @@ when  | who                    | action                                         
 +1 s  | Cy                     | seal.prove seal=s2 height=latestHeight() salt=salt() purpose={receive order=three} response=proof(lid2, s2, Cy, receive, three)
                                  ... | ok
 +1 s  | Cy                     | seal.prove seal=s3 height=latestHeight() salt=salt() purpose={receive order=three} response=proof(lid3, s3, Cy, receive, three)
-                                 ... | ok; order.settled gross=14997 fund=225 royalties=1047 kitFee=240 penalty=0 earned=13485
+                  ... | ok
++1 s  | Cy                     | order.confirm order=three                                                   | ok;
+                  ... order.settled gross=14997 fund=225 royalties=1047 kitFee=240 penalty=0 earned=13485
       | expect                 | balance Cy EUR free=13803 held=0                                            |
       | expect                 | balance Mia EUR free=15485 held=0                                           |
       | expect                 | balance Max EUR free=2000 held=0                                            |

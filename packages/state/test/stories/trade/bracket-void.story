@@ -12,7 +12,7 @@ when | who    | action                                            | result
                 ... | NOT_YOURS
 =    | Arb    | order.rule order=three ruling={voidUnits=[b2] buyerBps=3333 feeOnBuyerBps=0 bondBps=0} digest=digest(reasons)
                 ... | ok; order.ruled by=Arb voided=1
-+3 d | clock  | waits                                             | runs order.rulingTakesEffect order=three;
++3 d | clock  | waits                                             | runs order.periodEnds order=three;
                 ... order.settled units=2 voided=1 gross=9998 fund=150 royalties=698 kitFee=160 earned=5994
      | expect | balance Cy EUR free=21798 held=0                  |
      | expect | balance Mia EUR free=7394 held=0                  |

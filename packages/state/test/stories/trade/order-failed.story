@@ -14,7 +14,7 @@ when | who                      | action                                        
                                   ... proof=possession(machine, printer, Mia) -> mach printer | ok
 +1 s | Cy                       | order.place maker=Mia agreement={version=bracket currency=EUR inspectionFee=0 lateMax=0 s lateBpsPerDay=0
                                   ... lateCapBps=0 window=2 d requiresSeal=no requiresInspection=no lotStandards=[] unitStandards=[]
-                                  ... activation=buyer bond=10 arbiter=Arb arbiterFee=10 termsDigest=digest(terms)
+                                  ... activation=buyer bond=20 arbiter=Arb arbiterFee=10 termsDigest=digest(terms)
                                   ... jurisdiction=DE market=EU quantity=2} unitPrice=500 acceptBy=@10 d dueAt=due -> ordr two | ok
 +1 s | Mia                      | order.accept order=two                          | ok
 +1 s | Mia                      | job.open purpose={order order=two} machine=printer lots=[] quantity=2 settingsDigest=digest(settings) dueBy=@60 d -> job batch
@@ -25,8 +25,10 @@ when | who                      | action                                        
 +1 s | Mia                      | unit.offer unit=b1 what=both to=Max until=@60 d | WRONG_STATUS
 +1 s | Mia                      | unit.regularise unit=b1                         | WRONG_STATUS
 # The buyer gets the bond. The maker keeps the unit, with royalties still due.
-due  | clock                    | waits                                           | runs order.productionEnds order=two;
-                                  ... order.statusChanged status=CANCELLED; job.aborted job=batch made=1
+due  | clock                    | waits                                           | runs order.periodEnds order=two;
+                                  ... job.aborted job=batch made=1; order.statusChanged status=OVERDUE
++1 s | Mia                      | unit.regularise unit=b1                         | WRONG_STATUS
++14 d | clock                    | waits                                           | runs order.periodEnds order=two; order.settled units=0 voided=1
      | expect                   | balance Cy EUR free=5010                        |
 +1 s | Mia                      | unit.offer unit=b1 what=both to=Max until=@60 d | WRONG_STATUS
 +1 s | Mia                      | unit.regularise unit=b1                         | ok; design.royaltiesPaid version=bracket; unit.paid owner=Mia

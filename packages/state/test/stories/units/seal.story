@@ -1,4 +1,4 @@
-A seal is bound to a bracket and activated by the inspector, and the buyer's proof of receipt pays the maker
+A seal is bound to a bracket and activated by the inspector, and the buyer proves that it received the bracket
 rules: SE-1, SE-3, SE-4, A-6
 participants: Ada designer, Mia maker, Cy no role, Max sealVerifier, Ivo auditor and sealVerifier, Cert certifier, SealIss sealIssuer,
               ... Arb arbiter, Backup arbiter
@@ -36,6 +36,7 @@ when | who                      | action                                        
 +1 s | Cy                       | seal.prove seal=s1 height=latestHeight() salt=salt() purpose={receive order=one} response=proof(lid, s1, Max, receive, one)
                                   ... | PROOF_INVALID
 +1 s | Cy                       | seal.prove seal=s1 height=latestHeight() salt=salt() purpose={receive order=one} response=proof(lid, s1, Cy, receive, one)
-                                  ... | ok; seal.proven order=one; order.settled gross=500
+                                  ... | ok; seal.proven order=one
++1 s | Cy                       | order.confirm order=one                                                       | ok; order.settled gross=500
      | expect                   | unit b1 owner=Cy royalty=PAID                                                 |
-     | expect                   | seal s1 status=ACTIVE receivedFor=one                                         |
+     | expect                   | seal s1 status=ACTIVE                                                         |

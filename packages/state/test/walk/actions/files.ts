@@ -147,16 +147,14 @@ function answerWaiting(world: World): WalkAction | undefined {
   return found && answer(world, found);
 }
 
-/** The next step from a maker's request to its leaving the order. */
+/** The next step from a maker's request to the ruling on its challenge. */
 function challengeStep(
   world: World,
-  order: Id<"ordr">,
   [id, record]: Entry<Id<"freq">, FileRequest>,
 ): WalkAction | undefined {
   const { file, requester, challenge, status } = record;
   const digest = world.digest();
   if (status === "WAITING") return answer(world, [id, record]);
-  if (status === "REFUNDED") return world.by(requester, { kind: "order.leave", order, request: id });
   if (challenge === undefined) return world.by(requester, { kind: "file.challenge", request: id, digest });
   if (challenge.arbiter === undefined) return undefined;
   if (challenge.isExamined)
@@ -171,7 +169,7 @@ function challengeStep(
   });
 }
 
-/** Takes an accepted order one step towards `order.leave`. Random actions would almost never get there. */
+/** Takes the maker of an accepted order one step towards a file's refund. Random actions would almost never get there. */
 export function advanceChallenge(world: World): WalkAction | undefined {
   const found = world.all(orders).find(([, it]) => it.status === "ACCEPTED");
   if (found === undefined) return undefined;
@@ -192,9 +190,9 @@ export function advanceChallenge(world: World): WalkAction | undefined {
     (it) =>
       isSame(it.file, file) &&
       isSame(it.requester, terms.maker) &&
-      ["WAITING", "PENDING", "CHALLENGED", "REFUNDED"].includes(it.status),
+      ["WAITING", "PENDING", "CHALLENGED"].includes(it.status),
   );
-  if (open !== undefined) return challengeStep(world, order, open);
+  if (open !== undefined) return challengeStep(world, open);
   const licence = licenceOf(world, terms.maker, subject.id);
   if (licence === undefined) {
     const grant = { machine: undefined, order, quota: 1, scrap: 0, tests: 0, until: world.after(100n * DAY) };

@@ -1,20 +1,21 @@
 import { Amount, DAY, Duration, equalBytes, type Id, must, Nanos, toId } from "@touchmark/core";
 import { isIndependent } from "../../../src/modules/identity/guards.ts";
 import type { ordersModule } from "../../../src/modules/trade/orders/module.ts";
-import { proposalDigest } from "../../../src/modules/trade/orders/proposals.ts";
 import { designVersions, type Version } from "../../../src/records/designs.ts";
-import { fileRequests } from "../../../src/records/files.ts";
 import type { LateInterest, PaymentTerms } from "../../../src/records/finance.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { hasRole, keys, participants, type Role } from "../../../src/records/identity.ts";
 import { kits } from "../../../src/records/kits.ts";
 import { licences } from "../../../src/records/licences.ts";
 import {
+  currentArbiter,
+  financierOf,
   type Offer,
   type Order,
   type OrderProposal,
   offerSales,
   offers,
+  orderProposals,
   orders,
   type Ruling,
   type Terms,
@@ -86,21 +87,11 @@ function agreement(world: World, id: Id<"vers">, { currency }: Version, parties:
   const inspector = world.chance(0.6) ? pickIndependent(world, others) : undefined;
   const arbiterFee = world.chance(0.5) ? 0 : world.prng.below(6);
   const [minWindow, maxWindow] = [world.parameter("windowMin"), world.parameter("windowMax")];
-  const lines = world.chance(0.7)
-    ? []
-    : [
-        {
-          payee: world.anyParticipant(),
-          amount: world.amountUpTo(5),
-          when: world.pick(["shipped", "delivered"] as const),
-        },
-      ];
   return {
     version: id,
     currency,
     inspectionFee: Amount.of(inspector === undefined ? 0 : world.prng.below(9)),
     inspector,
-    lines,
     carrier: world.chance(0.3) ? pickIndependent(world, others, "carrier") : undefined,
     lateMax: Duration.of(BigInt(world.prng.below(30)) * DAY),
     lateBpsPerDay: world.prng.below(400),
@@ -113,7 +104,6 @@ function agreement(world: World, id: Id<"vers">, { currency }: Version, parties:
     activation: world.pick(inspector === undefined ? ["buyer", "maker"] : ["inspector", "buyer", "maker"]),
     bond: Amount.of(arbiterFee + (world.chance(0.5) ? 0 : world.prng.below(4))),
     arbiter: roster[0] ?? world.anyParticipant(),
-    backupArbiter: roster[1] ?? world.anyParticipant(),
     arbiterFee: Amount.of(arbiterFee),
     termsDigest: world.digest(),
     jurisdiction: "DE",
@@ -250,26 +240,33 @@ function orderAction(
   };
 }
 
+function dispute(world: World): WalkAction | undefined {
+  const found = orderIn(world, "SHIPPED", "DELIVERED", "OVERDUE");
+  if (found === undefined) return undefined;
+  const [id, order] = found;
+  const { buyer, maker } = order.terms;
+  const financier = financierOf(world.store.view, order);
+  const by = financier !== undefined && world.chance(0.7) ? financier : world.pick([buyer, maker]);
+  return world.by(by, { kind: "order.dispute", order: id, digest: world.digest() });
+}
+
 function drawRuling(world: World, { units }: Order): Ruling {
   const bps = () => world.pick([0, 0, 3_333, 5_000, 10_000]);
   const voidUnits = world.chance(0.5) ? [] : units.slice(0, world.prng.between(0, units.length));
-  return { voidUnits, buyerBps: bps(), feeOnBuyerBps: bps(), bondBps: bps(), waivedBps: bps() };
+  const shares = { buyerBps: bps(), feeOnBuyerBps: bps(), bondBps: bps() };
+  return { voidUnits, ...shares, waivedBps: bps(), inspectionBps: bps() };
 }
 
 const AS_AGREED: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
 
-/**
- * The proposals a walk can make for an order. The list is short so that an approver can find the open one by
- * its digest.
- */
 function proposals({ terms, units, ruling }: Order): readonly OrderProposal[] {
-  const { quantity, unitPrice: price, dueAt, lateMax, inspectionFee, lines, configDigest } = terms;
-  const unchanged = { quantity, unitPrice: price, dueAt, lateMax, inspectionFee, lines, configDigest };
+  const { quantity, unitPrice: price, dueAt, lateMax, inspectionFee, configDigest } = terms;
+  const unchanged = { quantity, unitPrice: price, dueAt, lateMax, inspectionFee, configDigest };
   const changes = [
     { quantity: Math.min(quantity + 1, 256) },
     { quantity: Math.max(quantity - 1, 1) },
     { unitPrice: Amount.of(price + 3) },
-    { unitPrice: Amount.of(Math.max(price - 2, 0)), lines: [] },
+    { unitPrice: Amount.of(Math.max(price - 2, 0)) },
     { dueAt: Nanos.of(dueAt + DAY), inspectionFee: Amount.of(inspectionFee + 1) },
   ];
   const settlements = [
@@ -290,6 +287,7 @@ const RUNNING: readonly Status[] = [
   "READY",
   "SHIPPED",
   "DELIVERED",
+  "OVERDUE",
   "DISPUTED",
   "RULED",
 ];
@@ -310,13 +308,9 @@ function approve(world: World): WalkAction | undefined {
   const found = world.pickLikely(orders, (it) => it.proposal !== undefined || it.status === "RULED");
   if (found === undefined) return undefined;
   const [id, order] = found;
-  const all = proposals(order);
   const { proposal: open, terms } = order;
-  const openProposal = all.find(
-    (it) => open !== undefined && equalBytes(proposalDigest(world.chain, id, it), open.digest),
-  );
   const other = isSame(open?.by, terms.buyer) ? terms.maker : terms.buyer;
-  const proposal = openProposal ?? must(all.at(-1), "a proposal");
+  const proposal = world.find(orderProposals, id) ?? must(proposals(order).at(-1), "a proposal");
   return world.by(world.chance(0.9) ? other : world.anyParticipant(), {
     kind: "order.approve",
     order: id,
@@ -343,17 +337,6 @@ export const orderActions: ActionTable<keyof (typeof ordersModule)["operations"]
       (order, { terms }, world) => {
         const licence = licenceOf(world, terms.maker, terms.version);
         return { kind: "order.accept", order, licence };
-      },
-    ),
-  ],
-  "order.leave": [
-    0.5,
-    orderAction(
-      ["ACCEPTED"],
-      (it) => it.maker,
-      (order, _, world) => {
-        const found = world.pickLikely(fileRequests, (it) => it.status === "REFUNDED");
-        return { kind: "order.leave", order, request: found?.[0] ?? world.unknownId("freq") };
       },
     ),
   ],
@@ -396,7 +379,7 @@ export const orderActions: ActionTable<keyof (typeof ordersModule)["operations"]
   "order.deliver": [
     15,
     orderAction(
-      ["SHIPPED"],
+      ["SHIPPED", "OVERDUE", "DISPUTED"],
       (it) => it.carrier,
       (order) => ({ kind: "order.deliver", order }),
     ),
@@ -415,19 +398,12 @@ export const orderActions: ActionTable<keyof (typeof ordersModule)["operations"]
       },
     ),
   ],
-  "order.dispute": [
-    2,
-    orderAction(
-      ["DELIVERED"],
-      (it) => it.buyer,
-      (order, _, world) => ({ kind: "order.dispute", order, digest: world.digest() }),
-    ),
-  ],
+  "order.dispute": [2, dispute],
   "order.rule": [
     2,
     orderAction(
       ["DISPUTED"],
-      (terms, { dispute }) => (dispute?.isBackup === true ? terms.backupArbiter : terms.arbiter),
+      (_, order) => currentArbiter(order),
       (order, record, world) => {
         return { kind: "order.rule", order, ruling: drawRuling(world, record), digest: world.digest() };
       },

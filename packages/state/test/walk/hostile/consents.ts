@@ -18,7 +18,7 @@ type Acct = Id<"acct">;
 
 const DISPUTE_CHECKS = [
   disputeCheck(records.warrantyClaims, (it) => it.arbiters[0]),
-  disputeCheck(records.orders, (it) => it.terms.backupArbiter),
+  disputeCheck(records.orders, (it) => it.dispute?.backup),
   ...WALK_DOMAINS.flatMap((it) => it.disputes ?? []),
 ];
 

@@ -30,7 +30,7 @@ import { acceptRemedy } from "../../../src/modules/recalls/remedies.ts";
 import { submit as submitReading } from "../../../src/modules/service/meters/devices.ts";
 import { accept as acceptOrder } from "../../../src/modules/trade/orders/placement.ts";
 import { approve } from "../../../src/modules/trade/orders/proposals.ts";
-import { productionEnds } from "../../../src/modules/trade/orders/settlement.ts";
+import { periodEnds } from "../../../src/modules/trade/orders/deadlines.ts";
 import { ship } from "../../../src/modules/trade/orders/shipping.ts";
 import { bids, rfqs } from "../../../src/modules/trade/rfq-records.ts";
 import { commit } from "../../../src/modules/trade/rfqs/module.ts";
@@ -359,11 +359,14 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
   // a maker that fails to deliver gets its bond back.
   [
     "orders-fail",
-    withTimer(productionEnds, (ctx, fields) => {
+    withTimer(periodEnds, (ctx, fields) => {
       const order = ctx.require(orders, fields.order);
-      if (order.bond !== undefined) releaseHold(ctx, order.bond);
-      ctx.put(orders, fields.order, { ...order, bond: undefined });
-      productionEnds.run(ctx, fields);
+      if (order.status === "OVERDUE" && order.bond !== undefined) {
+        releaseHold(ctx, order.bond);
+        const terms = { ...order.terms, bond: order.terms.arbiterFee };
+        ctx.put(orders, fields.order, { ...order, terms, bond: undefined });
+      }
+      periodEnds.run(ctx, fields);
     }),
   ],
   // G-1: a new proposal removes its rivals from the index.

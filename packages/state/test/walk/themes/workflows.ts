@@ -12,12 +12,13 @@ const NEXT_FOR_ORDER = {
   READY: ["job.inspect", "order.ship", "order.ship"],
   SHIPPED: ["unit.accept", "unit.accept", "unit.offer", "order.deliver"],
   DELIVERED: ["order.confirm", "order.dispute"],
+  OVERDUE: ["order.dispute", "unit.accept"],
   DISPUTED: ["order.rule"],
   RULED: ["order.approve"],
   SETTLED: [],
   CANCELLED: [],
 } as const satisfies Readonly<Record<Order["status"], readonly Op["kind"][]>>;
-const LATE: ReadonlySet<Order["status"]> = new Set(["READY", "SHIPPED", "DELIVERED", "DISPUTED", "RULED"]);
+const LATE: ReadonlySet<Order["status"]> = new Set(["READY", "SHIPPED", "DELIVERED", "OVERDUE", "DISPUTED", "RULED"]);
 
 export function advanceOrder(world: World): WalkAction | undefined {
   const late = world.chance(0.6) ? world.pickMatching(orders, ({ status }) => LATE.has(status)) : undefined;

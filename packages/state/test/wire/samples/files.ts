@@ -46,7 +46,6 @@ export const fileSamples: Samples = {
     { kind: "file.challenge", request, digest },
     { kind: "file.rule", request, upheld: true, digest },
     { kind: "custodian.setKey", key },
-    { kind: "order.leave", order: sampleId("ordr", 12), request },
   ],
   timers: [{ kind: "file.requestEnds", request }],
   events: [

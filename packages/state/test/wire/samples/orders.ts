@@ -8,7 +8,6 @@ const [version, kit, licence] = [sampleId("vers", 10), sampleId("kit", 11), samp
 const digest = sampleDigest(9);
 const [until, currency] = [SAMPLE_TIME, "EUR"];
 const unitPrice = SAMPLE_AMOUNT;
-const lines = [{ payee: moe, amount: Amount.of(70), when: "delivered" }];
 const inspectionFee = Amount.of(1_200);
 const lateMax = Nanos.of(864_000_000_000_000n);
 
@@ -17,7 +16,6 @@ export const sampleAgreement = {
   currency,
   inspectionFee,
   inspector: ivo,
-  lines,
   carrier: moe,
   lateMax,
   lateBpsPerDay: 100,
@@ -30,14 +28,13 @@ export const sampleAgreement = {
   activation: "inspector",
   bond: Amount.of(1_000),
   arbiter,
-  backupArbiter,
   arbiterFee: Amount.of(600),
   termsDigest: digest,
   jurisdiction: "DE",
   market: "EU",
 };
-const ruling = { voidUnits: [unit], buyerBps: 3_333, feeOnBuyerBps: 0, bondBps: 10_000 };
-const terms = { quantity: 3, unitPrice, dueAt: until, lateMax, inspectionFee, lines, configDigest: digest };
+const ruling = { voidUnits: [unit], buyerBps: 3_333, feeOnBuyerBps: 0, bondBps: 10_000, waivedBps: 5_000, inspectionBps: 2_500 };
+const terms = { quantity: 3, unitPrice, dueAt: until, lateMax, inspectionFee, configDigest: digest };
 const deal = { version, currency, unitPrice, quantity: 3 };
 const parties = { order, buyer: cy, maker: mia };
 
@@ -83,10 +80,7 @@ export const orderSamples: Samples = {
   timers: [
     { kind: "offer.ends", offer },
     { kind: "order.acceptanceEnds", order },
-    { kind: "order.productionEnds", order },
-    { kind: "order.windowEnds", order },
-    { kind: "order.rulingTermEnds", order },
-    { kind: "order.rulingTakesEffect", order },
+    { kind: "order.periodEnds", order },
   ],
   events: [
     { kind: "offer.published", offer, maker: mia, ...deal, firm: true, until },
@@ -101,7 +95,6 @@ export const orderSamples: Samples = {
       inspector: ivo,
       carrier: undefined,
       arbiter: cy,
-      backupArbiter: ivo,
     },
     { kind: "order.statusChanged", ...parties, status: "ACCEPTED", until },
     {
@@ -114,6 +107,7 @@ export const orderSamples: Samples = {
       fromBond: inspectionFee,
     },
     { kind: "order.disputed", order, by: cy, digest },
+    { kind: "order.reassigned", order, backupArbiter },
     { kind: "order.ruled", order, by: arbiter, voided: 1, buyerBps: 3_333, digest },
     { kind: "order.proposed", order, by: cy, digest },
     { kind: "order.amended", order, ...deal, escrow: unitPrice, dueAt: until },
