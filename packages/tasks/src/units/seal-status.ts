@@ -60,7 +60,7 @@ export const reportSeal = task({
           lines: [
             { label: "Your bond", value: await client.money(await client.parameter("reportBond"), currency) },
           ],
-          notes: ["You lose the bond unless an arbiter finds in time that the seal is not genuine."],
+          notes: ["You lose the bond only if an arbiter finds that the seal is genuine."],
         });
       const arbiters = (await client.get(arbiterRoster, SINGLETON_KEY)) ?? [];
       return { readers: [issuer, ...arbiters], ops: op("seal.report", { seal, currency, digest }) };

@@ -2,6 +2,8 @@ import { DAY, HOUR, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { orders } from "../../../src/records/orders.ts";
 import { readAll } from "../../../src/store/store.ts";
+import { exhaustOpenObjects, unverify } from "../../refusals/cases.ts";
+import { freeze, pause } from "../../refusals/orders.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { participantOf, plantParticipant, plantSameLegalEntity } from "../certification/world.ts";
@@ -259,13 +261,25 @@ describe("awarding", () => {
     fixture.expectInvariants();
   });
 
-  test("R-4 a buyer at its open-object limit still gets the order", () => {
+  test.each<[string, (fixture: RfqFixture) => void]>([
+    ["exceeds its limit of open objects", ({ ledger }) => exhaustOpenObjects(ledger, "Cy")],
+    ["has a frozen balance", (fixture) => freeze(fixture, "Cy")],
+    ["has its currency paused", pause],
+    ["is no longer verified", ({ ledger }) => unverify(ledger, "Cy")],
+  ])("R-4 attack: a buyer that %s after the bids still gets the order", (_, obstruct) => {
     const fixture = new RfqFixture();
     const { rfq, mia } = threeBids(fixture);
-    plantParticipant(fixture.ledger, "Cy", () => ({ openObjects: 10_000 }));
     fixture.reveal("Mia", mia, MIA);
+    obstruct(fixture);
     fixture.passDeadline(rfq);
     expect(fixture.rfq(rfq).status).toBe("AWARDED");
+  });
+
+  test("R-4 attack: a buyer cannot keep out further bids by exceeding its limit of open objects", () => {
+    const fixture = new RfqFixture();
+    const rfq = fixture.auction();
+    exhaustOpenObjects(fixture.ledger, "Cy");
+    expect(fixture.code("Mia", fixture.bidOp(rfq, MIA))).toBe("ok");
   });
 });
 

@@ -22,14 +22,14 @@ describe("suspect seals", () => {
     fixture.expectInvariants();
   });
 
-  test("SE-6 an undecided case reactivates the seal and pays the bond to the owner", () => {
+  test("SE-6 an undecided case reactivates the seal and returns the bond", () => {
     const fixture = new SealFixture();
     const { seal } = fixture.shippedSealedOrder();
-    const before = fixture.free("Mia")[0] ?? 0;
+    const before = fixture.free("Mia", "Cy");
     fixture.mustSend("Cy", reportOp(seal));
     fixture.ledger.wait(14n * DAY);
     expect(fixture.seal(seal).status).toBe("ACTIVE");
-    expect(fixture.free("Mia")).toEqual([before + 1_000]);
+    expect(fixture.free("Mia", "Cy")).toEqual(before);
     fixture.expectInvariants();
   });
 
@@ -56,7 +56,7 @@ describe("suspect seals", () => {
     const { seal } = fixture.shippedSealedOrder();
     const before = fixture.free("Mia")[0] ?? 0;
     fixture.mustSend("Mia", reportOp(seal));
-    fixture.ledger.wait(14n * DAY);
+    fixture.mustSend("Arb", clearOp(seal, true));
     expect(fixture.free("Mia", "Fund")).toEqual([before - 1_000, 1_000]);
     fixture.expectInvariants();
   });

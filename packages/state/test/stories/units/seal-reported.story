@@ -9,7 +9,7 @@ when   | who     | action                                                    | r
 +1 s   | Max     | seal.report seal=s1 currency=EUR digest=digest(looks odd) | ok; seal.suspected by=Max isCloned=no
        | expect  | balance Max EUR free=1000 held=1000                       |
 +14 d  | clock   | waits                                                     | runs seal.caseEnds seal=s1; seal.cleared by=none
-       | expect  | balance Max EUR free=1000 held=0                          |
+       | expect  | balance Max EUR free=2000 held=0                          |
 +1 s   | Cy      | seal.suspend seal=s1                                      | ok; seal.suspended by=Cy
 +1 s   | SealIss | seal.resume seal=s1                                       | NOT_YOURS
 +1 s   | Cy      | seal.resume seal=s1                                       | ok; seal.resumed by=Cy

@@ -192,11 +192,10 @@ export function termsOfBid(rfq: Rfq, { bidder, resources, feeSeq, fee }: Bid, qu
   return { ...agreement, ...price, buyer, maker: bidder, ...quote, dueAt, acceptBy: dueAt };
 }
 
-/** Creates the order. It replaces the RFQ among the buyer's open objects, so the limit cannot block it. */
+/** must not depend on any limit, balance or status of the buyer, which could then back out for free. */
 export function placeOrderForBid(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote): Id<"ordr"> {
-  const { budget, buyer, parent } = rfq;
+  const { budget, parent } = rfq;
   const { deposit, bidder, resources, priorityAt: committedAt } = bid;
-  closeObject(ctx, buyer);
   requireRole(ctx, bidder, "maker");
   const sources = {
     budget,
