@@ -1,8 +1,13 @@
 /** The client's and the node's view of metered contracts that the real ledger rules produced. */
+import { DAY } from "@touchmark/core";
 import { usageByPeriod } from "@touchmark/tasks/internal/contracts";
 import { expect, test } from "vitest";
 import { inboxesOf } from "../../packages/services/test/indexer/inboxes.ts";
-import { ContractFixture } from "../../packages/state/test/modules/contracts/contract-fixture.ts";
+import {
+  ContractFixture,
+  disputeOp,
+  RENTAL,
+} from "../../packages/state/test/modules/contracts/contract-fixture.ts";
 import { plantAccount } from "../../packages/state/test/support/accounts.ts";
 
 async function actionsOf({ ledger }: ContractFixture, name: string) {
@@ -41,6 +46,24 @@ test("a customer is asked for a reading after a period without one", async () =>
   expect(await actionsOf(it, "Cy")).toEqual(["contract.report"]);
   it.read(2);
   expect(await actionsOf(it, "Cy")).toEqual([]);
+});
+
+test("SC-13 both sides and the arbiter are told when a dispute ends, and with what result", async () => {
+  const it = new ContractFixture();
+  const id = it.started({ ...RENTAL, periods: 40 }, 2_000);
+  it.mustSend("Cy", disputeOp(id));
+  const itemsOf = async (name: string) =>
+    (await inboxesOf(it.ledger, new Map([[name, it.ledger.id(name)]]), it.ledger.now)).get(name)?.items;
+  const told = (action: string, text: RegExp) => [
+    { action, deadline: it.contract(id).dispute?.until, otherwise: expect.stringMatching(text) },
+  ];
+  for (const name of ["Mia", "Cy"])
+    expect(await itemsOf(name)).toMatchObject(told("contract.reviewDispute", /a backup arbiter takes over/));
+  it.ledger.wait(15n * DAY);
+  expect(await itemsOf("Arb")).toEqual([]);
+  expect(await itemsOf("Backup")).toMatchObject(
+    told("contract.rule", /^Without a ruling, the provider gets the held charges/),
+  );
 });
 
 test("A-7 the inbox stops offering contract.rule to a dismissed arbiter", async () => {

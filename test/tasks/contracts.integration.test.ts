@@ -53,6 +53,25 @@ taskStories("contracts", {
     expect(await files()).toBe(before);
   },
 
+  async "an arbiter refunds the charges for a dead unit, and ends the term"(story) {
+    await makeBike(story);
+    const changes = await story.watchBalances("mia", "cy");
+    await story.example(contracts.createContract);
+    await story.example(contracts.acceptContract);
+    await story.run("dispute create --kind contract BIKE-1 --reason Dead --as cy");
+    story.advance("1d");
+    expect(await story.read(contracts.showContract)).toMatch(
+      /Ruling due.*a backup arbiter takes over.*Held until the dispute ends +12.00 EUR/s,
+    );
+    const ruling =
+      "dispute rule --kind contract BIKE-1 --winner customer --end-term --reason Dead --as arbiter";
+    expect(await story.failure(ruling)).toMatch(/up to 24.00 EUR of charges are in dispute/);
+    await story.run(`${ruling} --waive 24`);
+    await story.example(contracts.returnContractUnit);
+    await story.example(contracts.closeContract);
+    expect(await changes()).toEqual({ mia: -500, cy: 0 });
+  },
+
   async "an arbiter awards the provider a part of the deposit"(story) {
     await returnBike(story);
     const changes = await story.watchBalances("mia", "cy");

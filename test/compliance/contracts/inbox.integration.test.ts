@@ -8,5 +8,9 @@ test.each<Case>([
   ["rental", "endsAt=@3 d", ["Mia contract.terminate lease @3 d"]],
   ["rental", "contract.return", ["Cy contract.return lease @10 d"]],
   ["rental", "contract.acceptReturn", ["Mia contract.close lease"]],
-  ["rental-damaged", "AWARD_TOO_HIGH", ["Arb contract.rule lease"]],
+  [
+    "rental-damaged",
+    "AWARD_TOO_HIGH",
+    ["Mia contract.reviewDispute lease", "Cy contract.reviewDispute lease", "Arb contract.rule lease"],
+  ],
 ])("each inbox has exactly its own tasks in %s before %s", expectInboxes);

@@ -11,7 +11,7 @@ const { productOf, failingOn } = passportSources(fixture);
 
 test("a passport proves the label, the warranty and the recycled content, or shows no product", async () => {
   plantRole(fixture.ledger, "Mia", "supplier");
-  const [mia, arbiter, backupArbiter] = ["Mia", "Arb", "Backup"].map((it) => fixture.ledger.id(it));
+  const [mia, arbiter] = ["Mia", "Arb"].map((it) => fixture.ledger.id(it));
   const recycle = {
     kind: "unit.recycle",
     unit: fixture.liveUnit(),
@@ -37,7 +37,7 @@ test("a passport proves the label, the warranty and the recycled content, or sho
     "licn",
     "licence",
   );
-  const warranty = { term: 365n * DAY, arbiter, backupArbiter, fee: undefined };
+  const warranty = { term: 365n * DAY, arbiter, fee: undefined };
   const work = {
     instrument: fixture.calliper,
     values: [{ code: "D1", value: 99 }],
@@ -52,7 +52,7 @@ test("a passport proves the label, the warranty and the recycled content, or sho
       warranties: [
         {
           warrantor: { name: "Mia" },
-          arbiters: [{ name: "Arb" }, { name: "Backup" }],
+          arbiter: { name: "Arb" },
           warrantorUnhonoured: 0,
         },
       ],

@@ -8,7 +8,7 @@ import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 
 const { actors } = await webDevnet();
 
-test("a rental is offered and accepted, and gives a right-of-use file that verifies", async () => {
+test("a rental is offered and accepted, gives a right-of-use file that verifies, and is disputed", async () => {
   const { units, serials } = await makeStock(
     actors,
     await publishProduct(actors, { title: uniqueName("Pump") }),
@@ -28,4 +28,7 @@ test("a rental is offered and accepted, and gives a right-of-use file that verif
   const file = JSON.parse((await downloaded(page, () => press(page, "Right-of-use file"))).toString());
   const cy = await clientOf("cy");
   expect(verifyRightOfUse(cy.options.trusted, file, { unit, now: cy.now() }).holder).toEqual(await cy.me());
+
+  await submitForm(page, "Open a dispute", { Reason: "The pump does not start" });
+  await page.getByText("The contract is in dispute, so its charges stay in escrow.").waitFor();
 });

@@ -9,7 +9,6 @@ async function addRecords({ world, send, until, order: { terms, units } }: Recor
   const warranty = {
     term: HOUR,
     arbiter: terms.arbiter,
-    backupArbiter: terms.backupArbiter,
     fee: undefined,
   };
   await send("cy", op("unit.refurbish", { unit, work: "repaired", digest: ZERO_DIGEST, warranty }));

@@ -10,8 +10,9 @@ export const contractsDomain = {
     "contract.terminate",
     "contract.return",
     "contract.close",
+    "contract.reviewDispute",
     "contract.rule",
   ],
   movementReasons: ["contract"],
-  holdPurposes: ["contractEscrow", "contractBond"],
+  holdPurposes: ["contractEscrow", "contractBond", "contractReserve"],
 } as const satisfies Domain;

@@ -1,4 +1,4 @@
-import type { Contract } from "@touchmark/state/contracts";
+import { type Contract, hasOpenDispute } from "@touchmark/state/contracts";
 
 export interface ContractStep {
   readonly by: "provider" | "customer" | "arbiter";
@@ -22,9 +22,24 @@ const STEPS: Readonly<Partial<Record<Contract["status"], ContractStep>>> = {
   },
 };
 
-/** The step that the contract waits for. An ACTIVE contract waits for none. */
-export function nextContractStep({ status, account }: Contract): ContractStep | undefined {
-  if (status !== "DISPUTED") return STEPS[status];
-  const otherwise = `The deposit goes to the ${account?.returnedAt === undefined ? "provider" : "customer"}.`;
-  return { by: "arbiter", otherwise };
+/** What happens at the deadline of the open dispute, as sentences. Undefined if there is none. */
+export function contractDisputeDefault({ status, account, dispute }: Contract): string | undefined {
+  if (dispute?.until === undefined) return undefined;
+  const deposit = account?.returnedAt === undefined ? "provider" : "customer";
+  const outcome =
+    status === "DISPUTED"
+      ? `the provider gets any held charges and arrears, and the deposit goes to the ${deposit}`
+      : `the provider gets the held charges, and the contract continues`;
+  return dispute.hasBackup
+    ? `Without a ruling, a backup arbiter takes over. If it does not rule either, ${outcome}.`
+    : `Without a ruling, ${outcome}.`;
+}
+
+/** The step that the contract's status waits for. An ACTIVE contract waits for none. */
+export function nextContractStep(contract: Contract): ContractStep | undefined {
+  const { status } = contract;
+  if (status === "RETURNED" && hasOpenDispute(contract))
+    return { by: "provider", otherwise: "The review is extended, until the open dispute has ended." };
+  const otherwise = contractDisputeDefault(contract);
+  return status === "DISPUTED" && otherwise !== undefined ? { by: "arbiter", otherwise } : STEPS[status];
 }

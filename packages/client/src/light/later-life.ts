@@ -19,9 +19,9 @@ export interface LaterLifeWork<Party> {
   readonly at: Nanos;
 }
 
-export interface LaterLifeWarranty<Party> extends Omit<Warranty, "warrantor" | "arbiters" | "pausedBefore"> {
+export interface LaterLifeWarranty<Party> extends Omit<Warranty, "warrantor" | "arbiter" | "pausedBefore"> {
   readonly warrantor: Party;
-  readonly arbiters: readonly Party[];
+  readonly arbiter: Party | undefined;
   /** How many of the warrantor's warranties, on any unit, have an unhonoured claim. */
   readonly warrantorUnhonoured: number;
 }
@@ -52,12 +52,12 @@ export async function readLaterLife<Party>(
     return it === undefined ? [] : [{ ...it, label }];
   }).sort((a, b) => Number(b.at - a.at));
   const describe = async ({ pausedBefore: _, ...it }: Warranty): Promise<LaterLifeWarranty<Party>> => {
-    const [warrantor, arbiters, warrantorUnhonoured = 0] = await Promise.all([
+    const [warrantor, arbiter, warrantorUnhonoured = 0] = await Promise.all([
       partyOf(it.warrantor),
-      Promise.all(it.arbiters.map(partyOf)),
+      it.arbiter && partyOf(it.arbiter),
       get(unhonouredWarranties, it.warrantor),
     ]);
-    return { ...it, warrantor, arbiters, warrantorUnhonoured };
+    return { ...it, warrantor, arbiter, warrantorUnhonoured };
   };
   const [work, warranties] = await Promise.all([
     Promise.all(done.map(async (it) => ({ ...it, by: await partyOf(it.by) }))),

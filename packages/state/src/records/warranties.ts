@@ -21,16 +21,11 @@ import { priceSchema } from "./materials.ts";
 import { passportReaders, unitId } from "./units.ts";
 
 export const UNIT_WARRANTIES_MAX = 4;
-/** An arbiter and a backup. */
-const WARRANTY_ARBITERS_MAX = 2;
-
-const arbiters = list(acct, 0, WARRANTY_ARBITERS_MAX);
 
 /** The warranty that a remanufacturer or repairer gives with its work. */
 export const warrantyTerms = tuple({
   term: Duration.schema,
   arbiter: acct,
-  backupArbiter: acct,
   fee: priceSchema,
 });
 export type WarrantyTerms = ValueOf<typeof warrantyTerms>;
@@ -57,7 +52,8 @@ export const warrantyFields = {
   number: countSchema,
   basis: choice(["original", "remanufactured", "reconditioned", "repaired"]),
   warrantor: acct,
-  arbiters,
+  /** Absent if each dispute draws its own. */
+  arbiter: optional(acct),
   /** The arbiter's fee. The side that loses a ruling pays it. */
   fee: priceSchema,
   until: Nanos.schema,
@@ -87,14 +83,14 @@ export const CLAIM_OUTCOMES = ["HONOURED", "REJECTED", "UNHONOURED", "UNDECIDED"
 
 const warrantyClaim = tuple({
   unit: unitId,
-  /** The warranty's number. Its warrantor, arbiters and fee are copied, because a later warranty can replace it. */
+  /** The warranty's number. Its warrantor, arbiter and fee are copied, because a later warranty can replace it. */
   warranty: countSchema,
   claimant: acct,
   warrantor: acct,
-  /** While the claim is DISPUTED, the first of these is the one that may rule. Empty during a draw. */
-  arbiters,
-  /** Whether a backup is drawn if the drawn arbiter does not rule in time. */
-  drawsBackup: boolean,
+  /** Absent during a draw. */
+  arbiter: optional(acct),
+  /** AR-6: whether a backup takes over if the arbiter does not rule in time. */
+  hasBackup: boolean,
   fee: priceSchema,
   /** Identifies the claimant's description of the defect. */
   digest: digestSchema,
@@ -114,8 +110,8 @@ export const warrantyClaims = entity(
     246,
     warrantyClaimId,
     warrantyClaim,
-    recordParties("The claimant, the warrantor and the arbiters", (member, it) =>
-      isAmong(member, [it.claimant, it.warrantor, ...it.arbiters]),
+    recordParties("The claimant, the warrantor and the arbiter", (member, it) =>
+      isAmong(member, [it.claimant, it.warrantor, it.arbiter]),
     ),
   ),
   {

@@ -59,7 +59,7 @@ export function pause({ ledger }: { readonly ledger: Ledger }) {
   ledger.plant(currencies, "EUR", { ...must(ledger.view.get(currencies, "EUR"), "EUR"), paused: true });
 }
 
-export function setParameter(it: OrderFixture, name: ParameterName, value: number) {
+export function setParameter(it: { readonly ledger: Ledger }, name: ParameterName, value: number) {
   it.ledger.plant(parameters, parameterOf(name).number, { kind: "number", value });
 }
 

@@ -1,9 +1,21 @@
-/** Returning the unit of a service contract, and disputes about its deposit. */
+/** Returning the unit of a service contract, and disputes. */
 
-import { op } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
 import { durationInWords } from "@touchmark/client/text";
-import { Amount, type Digest, type Id } from "@touchmark/core";
-import { awardLimit, type Contract, contracts, periodEnd } from "@touchmark/state/contracts";
+import { Amount, type Digest, equalBytes, type Id } from "@touchmark/core";
+import {
+  awardLimit,
+  type Contract,
+  canAcceptReturn,
+  contracts,
+  disputants,
+  divideCharges,
+  feePayer,
+  hasOpenDispute,
+  isContractRunning,
+  periodEnd,
+  unreadReserve,
+} from "@touchmark/state/contracts";
 import { field } from "../fields/field.ts";
 import { storeDocuments, textFile } from "../files/order-documents.ts";
 import { task } from "../reads/task.ts";
@@ -14,7 +26,6 @@ import type { BuildStep, Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import {
   acceptedAccount,
-  type ContractParty,
   contractField,
   contractOutput,
   requireContractIn,
@@ -65,11 +76,14 @@ export const returnContractUnit = task({
 });
 
 /** SC-11: what closing the contract pays to each party from the customer's escrow. */
-async function closingLines(client: TaskClient, contract: Contract, award: number, fee: number) {
-  const { currency, deposit, arbiterFee, provider, customer } = contract.terms;
-  const { funds, arrears, overpaid } = acceptedAccount(contract);
-  const held = funds + deposit + arbiterFee - fee;
-  const paid = Math.min(held, Math.max(0, arrears + award - overpaid));
+async function closingLines(client: TaskClient, contract: Contract, award: number, waiver: number) {
+  const { currency, deposit, provider, customer } = contract.terms;
+  const account = acceptedAccount(contract);
+  const { funds, arrears, overpaid } = account;
+  const { cancelledArrears, toProvider } = divideCharges(account, waiver);
+  const owed = Math.max(0, arrears - cancelledArrears + award - overpaid);
+  const held = funds + deposit + account.held;
+  const paid = toProvider + Math.min(funds + deposit, owed);
   return [
     await moneyLine(client, `To ${await participantName(client, provider)}`, paid, currency),
     await moneyLine(client, `Back to ${await participantName(client, customer)}`, held - paid, currency),
@@ -83,11 +97,7 @@ export const closeContract = task({
   summary: "Accept the returned unit and release the deposit",
   examples: ["BIKE-1 --as mia"],
   input: {
-    contract: contractField(
-      ["provider"],
-      ["RETURNED", "DISPUTED"],
-      (it) => it.account?.returnedAt !== undefined,
-    ),
+    contract: contractField(["provider"], ["RETURNED", "DISPUTED"], canAcceptReturn),
   },
   inbox: ["contract.close"],
   execute: (client, { contract: id }, run) =>
@@ -122,8 +132,19 @@ async function submitWithReason(
   await storeDocuments(client, run, [file], [provider, customer, arbiter]);
 }
 
-function disputant({ status }: Contract): ContractParty {
-  return status === "RETURNED" ? "provider" : "customer";
+const OTHER_SIDE = { provider: "customer", customer: "provider" } as const;
+const DISPUTABLE = ["ACTIVE", "SUSPENDED", "ENDED", "RETURNED"] as const;
+
+function disputeNotes(contract: Contract): readonly string[] {
+  if (!isContractRunning(contract))
+    return [
+      `Without a ruling, the deposit goes to the ${contract.status === "RETURNED" ? "customer" : "provider"}.`,
+    ];
+  return [
+    "The contract continues, and needs funds as before. Its charges stay in escrow until the dispute ends.",
+    "The arbiter can refund those charges, cancel arrears and end the term. Earlier payments are final.",
+    "Without a ruling, the provider gets the held charges.",
+  ];
 }
 
 export const disputeContract = task({
@@ -131,12 +152,13 @@ export const disputeContract = task({
   localReason: "severalSteps",
   operations: ["contract.dispute"],
   title: "Open a dispute",
-  summary: "Ask the arbiter to decide on the deposit",
-  details: "The customer can dispute before the return, and the provider after it.",
+  summary: "Ask the arbiter to decide on the charges, the term or the deposit",
+  details:
+    "Either side can dispute during the term. Afterwards, the customer can dispute before the return, and the provider after it.",
   examples: ['BIKE-1 --reason "The frame is cracked" --as mia'],
   input: {
-    contract: contractField(["provider", "customer"], ["ENDED", "RETURNED"], (it, { isMe }) =>
-      isMe(it.terms[disputant(it)]),
+    contract: contractField(["provider", "customer"], DISPUTABLE, (it, { isMe }) =>
+      disputants(it).some((side) => isMe(it.terms[side])),
     ),
     reason: REASON,
   },
@@ -145,14 +167,18 @@ export const disputeContract = task({
     submitWithReason(client, run, input, async (digest) => {
       const { contract: id } = input;
       const contract = await client.require(contracts, id);
-      const { terms } = contract;
+      const { terms, fees } = contract;
       const term = durationInWords(await client.parameter("rulingTerm"));
+      const side = equalBytes(await client.me(), terms.provider) ? "provider" : "customer";
+      const label = `The arbiter's fee, ${fees[side] === undefined ? "which you prepay now" : "already prepaid"}`;
+      const payer = fees[OTHER_SIDE[side]] === undefined ? "even if you win" : "only if you lose";
       await client.confirm({
         title: `Dispute the contract for ${await unitSerial(client, terms.unit)}`,
-        lines: [await moneyLine(client, "The arbiter's fee, if you lose", terms.arbiterFee, terms.currency)],
+        lines: [await moneyLine(client, label, terms.arbiterFee, terms.currency)],
         notes: [
-          `${await participantName(client, terms.arbiter)} has ${term} to rule.`,
-          `Without a ruling, the deposit goes to the ${disputant(contract) === "provider" ? "customer" : "provider"}.`,
+          `${await participantName(client, terms.arbiter)} has ${term} to rule, and then a backup arbiter has as long.`,
+          `You pay the fee for a ruling ${payer}.`,
+          ...disputeNotes(contract),
         ],
       });
       return op("contract.dispute", { contract: id, digest });
@@ -162,29 +188,65 @@ export const disputeContract = task({
   output: (out) => contractOutput(out),
 });
 
+/** SC-13: the most that a ruling can waive. Ending the term bills the current period and any late usage. */
+function chargesInDispute(contract: Contract, endsTerm: boolean): number {
+  const account = acceptedAccount(contract);
+  const unbilled = endsTerm ? contract.terms.cap + unreadReserve(contract.terms, account) : 0;
+  return account.held + account.arrears + unbilled;
+}
+
+/** What a ruling does if it does not close the contract. */
+async function chargeLines(client: TaskClient, contract: Contract, waiver: number, endsTerm: boolean) {
+  const line = (label: string, amount: number) => moneyLine(client, label, amount, contract.terms.currency);
+  if (endsTerm)
+    return [
+      await line("Charges in dispute with the current period, at most", chargesInDispute(contract, true)),
+      await line("The customer does not pay, at most", waiver),
+    ];
+  const { cancelledArrears, refunded, toProvider } = divideCharges(acceptedAccount(contract), waiver);
+  return [
+    await line("Arrears cancelled", cancelledArrears),
+    await line("Held charges back to the customer", refunded),
+    await line("Held charges to the provider", toProvider),
+  ];
+}
+
 export const ruleOnContract = task({
   name: "dispute.rule.contract",
   localReason: "severalSteps",
   operations: ["contract.rule"],
   audience: ["arbiter"],
   title: "Rule on the dispute",
-  summary: "Rule on a disputed contract and close it",
-  examples: ['BIKE-1 --winner provider --award 60 --reason "Cost of repair" --as arbiter'],
+  summary: "Rule on the charges, the term or the deposit of a contract",
+  details:
+    "A ruling on the deposit closes the contract. Any other ruling lets it continue, or ends its term.",
+  examples: [
+    'BIKE-1 --winner provider --award 60 --reason "Cost of repair" --as arbiter',
+    'BIKE-1 --winner customer --waive 24 --end-term --reason "The bike never worked" --as arbiter',
+  ],
   input: {
-    contract: contractField(["arbiter"], ["DISPUTED"]),
+    contract: contractField(["arbiter"], [...DISPUTABLE, "DISPUTED"], hasOpenDispute),
     winner: field.choice("Winner", "The other party pays your fee", ["provider", "customer"]),
+    waive: field
+      .money("Charges to waive", "Cancels arrears first, and then refunds held charges", { mayBeZero: true })
+      .optional(),
+    endTerm: field.boolean(
+      "End the term now",
+      "The current period is billed at once, and you can waive it too",
+    ),
     award: field
       .money(
         "Award to the provider",
-        "By default, a provider that wins gets the deposit, and the cap for periods without readings",
+        "Only after the term. By default, a provider that wins gets the deposit, and the cap for periods without readings",
         { mayBeZero: true },
       )
       .optional(),
     custody: field
-      .choice("Custody", "By default, it passes to the provider if the return was declared", [
-        "provider",
-        "unchanged",
-      ])
+      .choice(
+        "Custody",
+        "Only after the term. By default, it passes to the provider if the return was declared",
+        ["provider", "unchanged"],
+      )
       .optional(),
     reason: REASON,
   },
@@ -192,23 +254,42 @@ export const ruleOnContract = task({
   execute: (client, input, run) =>
     submitWithReason(client, run, input, async (digest) => {
       const { contract: id, winner, custody } = input;
-      const contract = await requireContractIn(client, id, ["DISPUTED"]);
+      const contract = await client.require(contracts, id);
       const { terms } = contract;
-      const { award = winner === "provider" ? awardLimit(contract) : Amount.of(0) } = input;
+      const endsTerm = input.endTerm && isContractRunning(contract);
+      const charges = chargesInDispute(contract, endsTerm);
+      if (winner === "customer" && charges > 0 && input.waive === undefined)
+        throw new InputError(
+          `up to ${await client.money(charges, terms.currency)} of charges are in dispute`,
+          "Give the amount to waive, which may be zero.",
+        );
+      const { waive: waiver = Amount.of(0) } = input;
+      const isClosing = contract.status === "DISPUTED";
+      const defaultAward = winner === "provider" ? awardLimit(contract) : Amount.of(0);
+      const award = input.award ?? (isClosing ? defaultAward : undefined);
       const isReturned =
         custody === undefined ? acceptedAccount(contract).returnedAt !== undefined : custody === "provider";
-      const feeFrom = winner === "provider" ? "customer" : "provider";
+      const feeFrom = OTHER_SIDE[winner];
+      const payer = feePayer(contract, feeFrom);
+      const closingNote = isReturned ? "Custody passes to the provider." : "Custody stays where it is.";
+      const termNote = endsTerm
+        ? "The term ends now, and the customer must return the unit."
+        : "The contract continues.";
       await client.confirm({
         title: `Rule for the ${winner} of ${await unitSerial(client, terms.unit)}`,
         lines: [
-          ...(await closingLines(client, contract, award, feeFrom === "customer" ? terms.arbiterFee : 0)),
-          await moneyLine(client, `Your fee, from the ${feeFrom}`, terms.arbiterFee, terms.currency),
+          ...(await (isClosing
+            ? closingLines(client, contract, award ?? 0, waiver)
+            : chargeLines(client, contract, waiver, endsTerm))),
+          ...(payer
+            ? [await moneyLine(client, `Your fee, from the ${payer}`, terms.arbiterFee, terms.currency)]
+            : []),
         ],
-        notes: [isReturned ? "Custody passes to the provider." : "Custody stays where it is."],
+        notes: [isClosing ? closingNote : termNote],
       });
-      return op("contract.rule", { contract: id, award, feeFrom, isReturned, digest });
+      return op("contract.rule", { contract: id, waiver, endsTerm, award, isReturned, feeFrom, digest });
     }),
   fixes: SHOW_CONTRACT,
-  report: withContractStatus("Your ruling closed the contract."),
+  report: withContractStatus("Your ruling ended the dispute."),
   output: (out) => contractOutput(out),
 });

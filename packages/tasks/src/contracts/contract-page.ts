@@ -1,6 +1,6 @@
 /** A service contract, its statements and its next step, from proven records. */
 
-import { type ContractStep, nextContractStep } from "@touchmark/api/contracts";
+import { type ContractStep, contractDisputeDefault, nextContractStep } from "@touchmark/api/contracts";
 import type { Suggestion } from "@touchmark/client";
 import { FAULT_TEXT, isUnrepaired, unlessRestricted, verifyAuthenticity } from "@touchmark/client/light";
 import { durationInWords, shortId } from "@touchmark/client/text";
@@ -58,7 +58,7 @@ export async function describeContractTerms(
     meter !== undefined && "A period without readings costs the minimum until its usage is reported.",
     availabilityCredit > 0 && `Downtime is credited at ${await money(availabilityCredit)} per period.`,
     deposit > 0 && `The deposit of ${await money(deposit)} returns after the unit does.`,
-    `Disputes go to ${await participantName(client, terms.arbiter)}.${fee}`,
+    `Either side can dispute during the term. Disputes go to ${await participantName(client, terms.arbiter)}.${fee}`,
     !equalBytes(terms.termsDigest, ZERO_DIGEST) && "A contract document also applies.",
   ];
   return sentences.filter((it) => it !== false);
@@ -97,11 +97,11 @@ const NEXT_TASKS: Readonly<Partial<Record<Contract["status"], string>>> = {
   SUSPENDED: "fund",
   ENDED: "return",
   RETURNED: "close",
-  DISPUTED: "rule",
 };
 
 /** The task that the contract waits for, or the command that shows it. */
 export function nextContractTask(id: Id<"ctrt">, { status }: Contract): Suggestion {
+  if (status === "DISPUTED") return suggest("dispute.rule.contract", idToText("ctrt", id));
   return suggest(`trade.contract.${NEXT_TASKS[status] ?? "show"}`, idToText("ctrt", id));
 }
 
@@ -121,18 +121,20 @@ export interface ContractPage {
   readonly reserved: number;
   readonly documents: readonly ListedDocument[];
   readonly next: ContractStep | undefined;
+  /** What happens at the deadline of an open dispute. */
+  readonly disputeDefault: string | undefined;
 }
 
-async function documentsOf(client: TaskClient, { terms, dispute, outcome }: Contract) {
+async function documentsOf(client: TaskClient, { terms, dispute }: Contract) {
   const me = await readerOf(client);
   const canOpen = [terms.provider, terms.customer, terms.arbiter].some((it) => me && equalBytes(it, me));
   const documents: ListedDocument[] = [];
   for (const [purpose, by, digest] of [
     ["contract", terms.provider, terms.termsDigest],
-    ["dispute", dispute?.by, dispute?.digest],
-    ["ruling", terms.arbiter, outcome?.ruling],
+    ...(dispute?.filings ?? []).map((it) => ["dispute", it.by, it.digest] as const),
+    ["ruling", terms.arbiter, dispute?.ruling],
   ] as const)
-    if (by !== undefined && digest !== undefined && !equalBytes(digest, ZERO_DIGEST))
+    if (digest !== undefined && !equalBytes(digest, ZERO_DIGEST))
       documents.push({
         purpose,
         by,
@@ -167,6 +169,7 @@ export async function readContractPage(client: TaskClient, id: Id<"ctrt">): Prom
     reserved,
     documents,
     next,
+    disputeDefault: contractDisputeDefault(contract),
   };
 }
 

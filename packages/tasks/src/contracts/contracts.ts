@@ -139,21 +139,21 @@ const PRICE_FIELDS = {
   deposit: amountField("Deposit", "Held from the customer until the unit is returned"),
   arbiterFee: amountField(
     "Arbiter's fee",
-    "Held from both parties, and paid by the one that loses a dispute",
+    "Held from both parties, and paid by the one that loses a dispute. The default is the network's minimum",
   ),
 };
 
 function pricesOf(input: Values<typeof PRICE_FIELDS>) {
   const zero = Amount.of(0);
   const { meter, usagePrice = zero, periodPrice = zero, minimum = periodPrice, cap = minimum } = input;
-  const { availabilityCredit = zero, deposit = zero, arbiterFee = zero } = input;
+  const { availabilityCredit = zero, deposit = zero } = input;
   if (meter !== undefined && input.cap === undefined)
     throw new InputError(
       "a metered contract needs a cap",
       "Give the highest charge for a period.",
       "CONTRACT_TERMS_INVALID",
     );
-  return { meter, usagePrice, periodPrice, minimum, cap, availabilityCredit, deposit, arbiterFee };
+  return { meter, usagePrice, periodPrice, minimum, cap, availabilityCredit, deposit };
 }
 
 async function warningNotes(client: TaskClient, unit: Id<"unit">): Promise<readonly string[]> {
@@ -199,6 +199,7 @@ export const createContract = task({
         periods,
         arbiter,
         termsDigest: document,
+        arbiterFee: input.arbiterFee ?? Amount.of(await client.parameter("arbiterFeeMin")),
         ...pricesOf(input),
       };
       await client.confirm({

@@ -19,6 +19,10 @@ export const contractsDomain: Domain = {
     "contract.terminate": { summary: "Consider a request to end a service contract early" },
     "contract.return": { summary: "Return a unit whose contract has ended" },
     "contract.close": { summary: "Accept or dispute the return of a unit" },
+    "contract.reviewDispute": {
+      summary: "Follow the dispute about a service contract, and give the arbiter your evidence",
+      commands: ["trade.contract.show"],
+    },
     "contract.rule": { summary: "Rule on a disputed service contract", commands: ["trade.contract.show"] },
   } satisfies InboxTexts<"contracts">,
 };

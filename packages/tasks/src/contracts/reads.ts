@@ -55,6 +55,7 @@ export const STATEMENT_COLUMNS = tableColumns<NumberedStatement>((out) => {
       .wide(),
     credits: money("Credits", (it) => it.credit + it.correction).wide(),
     paid: money("Paid", (it) => it.paid),
+    held: money("Held in dispute", (it) => it.held || undefined).optional(),
     fundsLeft: money("Funds and reserve", (it) => it.funds).wide(),
     currency: out.currency((it) => it.terms.currency),
   };
@@ -100,6 +101,9 @@ export const showContract = read({
       deadline: out
         .time("Deadline", (it) => it.until)
         .note((it) => it.next?.otherwise ?? "The current period settles."),
+      rulingBy: out
+        .time("Ruling due", (it) => (it.status === "DISPUTED" ? undefined : it.dispute?.until))
+        .note((it) => it.disputeDefault),
       money: out
         .group("Money", {
           currency: out.currency((it) => it.terms.currency),
@@ -108,6 +112,8 @@ export const showContract = read({
             it.outcome ? undefined : it.account && it.account.funds - it.reserved,
           ),
           reserved: money("Reserved for unreported usage", (it) => it.reserved || undefined),
+          held: money("Held until the dispute ends", (it) => it.account?.held || undefined),
+          waived: money("Waived by rulings", (it) => it.account?.waived || undefined),
           deposit: money("Deposit", (it) => (it.account && !it.outcome && it.terms.deposit) || undefined),
           overpaid: money("Overpaid", (it) => (!it.outcome && it.account?.overpaid) || undefined),
           arrears: money("Arrears", (it) => it.account?.arrears || undefined),

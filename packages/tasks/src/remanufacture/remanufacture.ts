@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { durationInWords, formatMeasurement, quantityIn, timeToText } from "@touchmark/client/text";
-import { addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
+import { Amount, addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   designVersions,
   type Licence,
@@ -37,7 +37,7 @@ import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { type AnyTask, suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
-import { chooseArbiters } from "../trade/arbiters.ts";
+import { chooseArbiter } from "../trade/arbiters.ts";
 
 /** The fields for a unit that the viewer owns and holds, and on which its role lets it work. */
 function unitInHandFields(role: Role) {
@@ -62,11 +62,10 @@ function workFields(defaultTerm: string) {
       )
       .optional()
       .under("Disputes"),
-    backupArbiter: field
-      .participant("Backup arbiter", "Rules if the arbiter does not. The default is the next one", "arbiter")
-      .optional()
-      .under("Disputes"),
-    arbiterFee: priceField("Arbiter's fee", "What the loser of a dispute pays the arbiter").under("Disputes"),
+    arbiterFee: priceField(
+      "Arbiter's fee",
+      "What the loser of a dispute pays the arbiter. The default is the network's minimum",
+    ).under("Disputes"),
   };
 }
 
@@ -76,7 +75,7 @@ async function warrantyTermsOf(
   client: TaskClient,
   { version }: PublicUnit,
   work: Work,
-  { warranty: chosen, arbiterFee, arbiter, backupArbiter }: Values<ReturnType<typeof workFields>>,
+  { warranty: chosen, arbiterFee, arbiter }: Values<ReturnType<typeof workFields>>,
 ): Promise<WarrantyTerms> {
   const full =
     (await client.get(servicePlans, version))?.warranty ?? (await client.parameter("defaultWarranty"));
@@ -90,20 +89,22 @@ async function warrantyTermsOf(
         : `Give a warranty of ${durationToText(max)} or less.`,
       "WARRANTY_TERM",
     );
-  const fee = arbiterFee?.amount === 0 ? undefined : arbiterFee;
+  const fee = arbiterFee ?? {
+    currency: (await client.require(designVersions, version)).currency,
+    amount: Amount.of(await client.parameter("arbiterFeeMin")),
+  };
   return {
     term,
-    fee,
-    ...(await chooseArbiters(client, { maker: await client.me(), arbiter, backupArbiter })),
+    fee: fee.amount === 0 ? undefined : fee,
+    arbiter: arbiter ?? (await chooseArbiter(client, [await client.me()])),
   };
 }
 
 async function warrantyLines(client: TaskClient, terms: WarrantyTerms): Promise<readonly SummaryLine[]> {
-  const { term, arbiter, backupArbiter, fee } = terms;
-  const names = await Promise.all([arbiter, backupArbiter].map((it) => participantName(client, it)));
+  const { term, arbiter, fee } = terms;
   return [
     { label: "You owe a warranty of", value: durationInWords(term) },
-    { label: "Arbiters", value: names.join(", ") },
+    { label: "Arbiter", value: await participantName(client, arbiter) },
     {
       label: "Arbiter's fee",
       value: fee === undefined ? "none" : await client.money(fee.amount, fee.currency),

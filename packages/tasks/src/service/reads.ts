@@ -233,10 +233,7 @@ export const showWarrantyClaim = read({
     ...warrantyClaimList.columns,
     defect: out.reference("Defect", "file", (it) => it.defect),
     explanation: out.reference("Explanation", "file", (it) => it.explanation),
-    arbiters: out.list(
-      (it) => it.record.arbiters,
-      (item) => item.participant("Arbiters", (it) => it),
-    ),
+    arbiter: out.participant("Arbiter", (it) => it.record.arbiter),
     fee: out.price("Arbiter's fee", (it) => it.record.fee),
   }),
 });

@@ -1,4 +1,4 @@
-/** Warranty claims (RM-12 to RM-14). The other side and the warranty's arbiters can read every document. */
+/** Warranty claims (RM-12 to RM-14). The other side and the warranty's arbiter can read every document. */
 
 import { InputError, op, type Suggestion } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
@@ -104,9 +104,9 @@ export const createWarrantyClaim = task({
         throw new InputError("you already have an open claim for this unit", "", "DUPLICATE", {
           fix: showClaim(open),
         });
-      const { number, warrantor, arbiters } = warranty;
+      const { number, warrantor, arbiter } = warranty;
       return {
-        readers: [warrantor, ...arbiters],
+        readers: arbiter ? [warrantor, arbiter] : [warrantor],
         ops: op("warranty.claim", { unit, warranty: number, digest }),
       };
     });
@@ -150,7 +150,7 @@ export const answerWarrantyClaim = task({
     const document =
       remedy === "none" || (input.note ?? input.report) !== undefined ? noteDocument(input) : undefined;
     return submitWithDocument(client, run, document, async (digest) => {
-      const { claimant, arbiters, fee } = await client.require(warrantyClaims, input.claim);
+      const { claimant, arbiter, fee } = await client.require(warrantyClaims, input.claim);
       const name = await participantName(client, claimant);
       const lines = [
         ...(await priceLines(client, `You pay ${name}`, refund)),
@@ -159,7 +159,7 @@ export const answerWarrantyClaim = task({
       const title = remedy === "none" ? `Reject ${name}'s claim` : `Answer ${name}'s claim with a ${remedy}`;
       if (lines.length > 0) await client.confirm({ title, lines });
       return {
-        readers: [claimant, ...arbiters],
+        readers: arbiter ? [claimant, arbiter] : [claimant],
         ops: op("warranty.answer", { claim, remedy, refund, digest }),
       };
     });
@@ -212,7 +212,7 @@ export const disputeWarrantyAnswer = task({
     }),
   fixes,
   async report({ client, input }) {
-    const [arbiter] = (await client.require(warrantyClaims, input.claim)).arbiters;
+    const { arbiter } = await client.require(warrantyClaims, input.claim);
     const message =
       arbiter === undefined
         ? "Disputed the answer. An arbiter will be drawn."
@@ -229,7 +229,7 @@ export const ruleOnWarrantyClaim = task({
   summary: "Decide a disputed warranty claim",
   examples: ['WHEEL-HUB-1 --uphold --reason "A casting defect" --as arbiter'],
   input: {
-    claim: claimField((it, { isMe }) => it.status === "DISPUTED" && isMe(it.arbiters[0])),
+    claim: claimField((it, { isMe }) => it.status === "DISPUTED" && isMe(it.arbiter)),
     ...rulingFields("the warranty is publicly recorded as not honoured", "the answer stands"),
   },
   inbox: ["warranty.rule"],

@@ -57,12 +57,18 @@ function DownloadRight({ page: { id: contract, serial } }: PageProps) {
 
 function Progress({ page, party }: PageProps & { readonly party: ContractParty | undefined }) {
   const { contract } = page;
-  const { status, account, until } = contract;
+  const { status, account, dispute, until } = contract;
   return (
     <Card title={HEADLINES[status]}>
       {account?.outageSince !== undefined && (
         <Notice tone="warning">
           The customer reported an outage on <Time value={account.outageSince} />.
+        </Notice>
+      )}
+      {dispute?.until !== undefined && status !== "DISPUTED" && (
+        <Notice tone="warning">
+          The contract is in dispute, so its charges stay in escrow. The arbiter can rule until{" "}
+          <Time value={dispute.until} />. {page.disputeDefault}
         </Notice>
       )}
       {account?.terminationBy && (
@@ -77,7 +83,7 @@ function Progress({ page, party }: PageProps & { readonly party: ContractParty |
             entity={contracts}
             id={page.id}
             record={contract}
-            primary={status === "ACTIVE" ? [] : PRIMARY}
+            primary={status === "ACTIVE" ? [tasks.ruleOnContract] : PRIMARY}
           />
           {party === "customer" && status === "ACTIVE" && <DownloadRight page={page} />}
         </div>

@@ -4,6 +4,8 @@ import type { Domain } from "../declarations/domain.ts";
 import { kind } from "../records/record-kind.ts";
 import { UNIT_FACTS } from "../units/slots.ts";
 
+const PREPAID_FEE = ["Prepaid arbiter's fee", "Returns to you unless it pays for a ruling"] as const;
+
 export const contractsDomain: Domain = {
   name: "contracts",
   routes: {
@@ -32,7 +34,8 @@ export const contractsDomain: Domain = {
   statementLabels: { contract: "Service contract" },
   holdLabels: {
     contractEscrow: ["Service contract", "Pays for each period, and the rest returns with the deposit"],
-    contractBond: ["Refundable deposit", "Returns to you unless you lose a dispute"],
+    contractBond: PREPAID_FEE,
+    contractReserve: PREPAID_FEE,
   },
   parameterLabels: {
     contractPeriodMin: { group: "orders", label: "Shortest period of a service contract" },

@@ -59,7 +59,7 @@ export function Condition({ product: { laterLife, unit } }: { readonly product: 
 }
 
 function Warranty(props: LaterLifeWarranty<PassportParty> & { readonly isInForce: boolean }) {
-  const { basis, warrantor, arbiters, from, until, isUnhonoured, warrantorUnhonoured, isInForce } = props;
+  const { basis, warrantor, arbiter, from, until, isUnhonoured, warrantorUnhonoured, isInForce } = props;
   return (
     <div class="stack-tight entry">
       <div class="row-between">
@@ -71,9 +71,9 @@ function Warranty(props: LaterLifeWarranty<PassportParty> & { readonly isInForce
       </div>
       <p class="muted small">
         Owed by <Party party={warrantor} /> from <Time value={from} /> to <Time value={until} />.{" "}
-        {arbiters.length > 0 && (
+        {arbiter && (
           <>
-            Disputes go to <Parties parties={arbiters} />.{" "}
+            Disputes go to <Party party={arbiter} />.{" "}
           </>
         )}
         {warrantorUnhonoured > 0 &&

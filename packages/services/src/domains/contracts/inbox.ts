@@ -1,11 +1,12 @@
 /** Inbox rules for service contracts. */
-import { nextContractStep } from "@touchmark/api/contracts";
+import { contractDisputeDefault, nextContractStep } from "@touchmark/api/contracts";
 import { dismissalOf } from "@touchmark/state";
 import {
   CONTRACT_STATUSES,
   type Contract,
   contractReadingOf,
   contracts,
+  isContractRunning,
   periodEnd,
   rightsOfUse,
 } from "@touchmark/state/contracts";
@@ -17,16 +18,25 @@ const ACTIONS: Readonly<Partial<Record<Contract["status"], InboxEntry["action"]>
   SUSPENDED: "contract.fund",
   ENDED: "contract.return",
   RETURNED: "contract.close",
-  DISPUTED: "contract.rule",
 };
+
+function* disputeEntries(ctx: InboxContext, contract: Contract): Iterable<InboxEntry> {
+  const { terms, dispute } = contract;
+  const otherwise = contractDisputeDefault(contract);
+  if (otherwise === undefined) return;
+  if (isMe(ctx, terms.provider, terms.customer))
+    yield entry("contract.reviewDispute", dispute?.until, otherwise);
+  if (isMe(ctx, terms.arbiter) && dismissalOf(ctx) === undefined)
+    yield entry("contract.rule", dispute?.until, otherwise);
+}
 
 function* contractEntries(ctx: InboxContext, contract: Contract): Iterable<InboxEntry> {
   const { terms, status, until, account } = contract;
   const [step, action] = [nextContractStep(contract), ACTIONS[status]];
-  const isDismissed = action === "contract.rule" && dismissalOf(ctx) !== undefined;
-  if (step !== undefined && action !== undefined && !isDismissed && isMe(ctx, terms[step.by]))
+  if (step !== undefined && action !== undefined && isMe(ctx, terms[step.by]))
     yield entry(action, until, step.otherwise);
-  if (account === undefined || (status !== "ACTIVE" && status !== "SUSPENDED")) return;
+  yield* disputeEntries(ctx, contract);
+  if (account === undefined || !isContractRunning(contract)) return;
   const { outageSince, terminationBy, settled, periods } = account;
   if (terminationBy !== undefined && isMe(ctx, terms.provider, terms.customer) && !isMe(ctx, terminationBy))
     yield entry("contract.terminate", until, "The request lapses, and the contract continues.");

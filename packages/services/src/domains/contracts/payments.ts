@@ -3,7 +3,10 @@ import type { EventOf } from "@touchmark/state";
 import type { EventRules } from "../../indexer/event-rule.ts";
 import type { Payment, PaymentsOf } from "../../indexer/statements/payment-rule.ts";
 
-function contractPayment(it: EventOf<"contract.billed" | "contract.closed">, amount: number): Payment {
+function contractPayment(
+  it: EventOf<"contract.billed" | "contract.disputeEnded" | "contract.closed">,
+  amount: number,
+): Payment {
   const parties = { from: it.customer, to: it.provider };
   return {
     currency: it.currency,
@@ -14,12 +17,13 @@ function contractPayment(it: EventOf<"contract.billed" | "contract.closed">, amo
   };
 }
 
-const contractClosing: PaymentsOf<"contract.closed"> = (it) => {
+const disputePayments: PaymentsOf<"contract.disputeEnded"> = (it) => {
   const payment = contractPayment(it, it.toProvider);
   return [payment, { ...payment, reason: "arbiter", amount: it.fee, from: it.feeFrom, to: it.arbiter }];
 };
 
 export const CONTRACT_PAYMENTS: EventRules<Payment> = {
   "contract.billed": (it) => [contractPayment(it, it.paid)],
-  "contract.closed": contractClosing,
+  "contract.disputeEnded": disputePayments,
+  "contract.closed": (it) => [contractPayment(it, it.toProvider)],
 };

@@ -5,7 +5,7 @@ import { accountText } from "../../indexer/ids.ts";
 import { type RowRule, rowRule, toMilliseconds } from "../../indexer/row-rule.ts";
 
 export const CONTRACT_ROWS: readonly RowRule[] = [
-  rowRule("ctrt", contracts, ({ terms, account, status, escrow, bond }, { state, text }) => {
+  rowRule("ctrt", contracts, ({ terms, account, status, escrow, fees }, { state, text }) => {
     const { unit, meter, currency } = terms;
     const parties = { provider: accountText(terms.provider), customer: accountText(terms.customer) };
     const { start, periods = terms.periods, settled = 0, paid = 0, arrears = 0 } = account ?? {};
@@ -17,7 +17,7 @@ export const CONTRACT_ROWS: readonly RowRule[] = [
     const row = { id: text, unit: idToText("unit", unit), ...parties, meter, ...progress };
     return {
       name: state.get(units, unit)?.serial,
-      held: { contractEscrow: escrow, contractBond: bond },
+      held: { contractEscrow: escrow, contractBond: fees.provider, contractReserve: fees.customer },
       details: { contracts: [{ ...row, currency, paid, arrears, status }] },
     };
   }),

@@ -9,18 +9,16 @@ import { type ExaminedUnit, examineFleet, hasUnknownLife, limitsOfUnit } from ".
 
 function* warrantyEntries(ctx: InboxContext, claim: WarrantyClaim, id: Id<"wclm">): Iterable<InboxEntry> {
   yield* drawEntries(ctx, { kind: "warranty", id });
-  const { status, claimant, warrantor, arbiters, until } = claim;
+  const { status, claimant, warrantor, arbiter, until } = claim;
   if (status === "OPEN" && isMe(ctx, warrantor))
     yield entry("warranty.answer", until, "Your warranty is publicly recorded as not honoured.");
   if (status === "ANSWERED" && isMe(ctx, claimant))
     yield entry("warranty.review", until, "The answer stands.");
-  if (status === "DISPUTED" && isMe(ctx, arbiters[0]))
+  if (status === "DISPUTED" && isMe(ctx, arbiter))
     yield entry(
       "warranty.rule",
       until,
-      arbiters.length > 1 || claim.drawsBackup
-        ? "The claim passes to the backup arbiter."
-        : "The claim ends undecided.",
+      claim.hasBackup ? "The claim passes to a backup arbiter." : "The claim ends undecided.",
     );
 }
 

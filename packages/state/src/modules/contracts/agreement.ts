@@ -1,5 +1,5 @@
 /** SC-1: offering, cancelling and accepting a service contract. */
-import { Amount, Duration, durationToText, equalBytes, type Id, Nanos, optional } from "@touchmark/core";
+import { Amount, Duration, durationToText, equalBytes, Nanos, optional } from "@touchmark/core";
 import { includesId, isSameId, requireActing, requireWithin } from "../../engine/checks.ts";
 import { repeatedTimerBytes } from "../../engine/limits/budgets.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
@@ -9,6 +9,7 @@ import { arbiterRoster } from "../../records/governance.ts";
 import { currencies } from "../../records/payments.ts";
 import type { Unit } from "../../records/units.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { requireArbiterFee } from "../arbitration/disputes.ts";
 import {
   addDependent,
   openObject,
@@ -16,7 +17,7 @@ import {
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
-import { addAmounts, HOLDING_CODES, multiplyAmount, releaseHold, takeHold } from "../payments/money.ts";
+import { addAmounts, HOLDING_CODES, multiplyAmount } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { contractStarted, offerLapsed } from "../unit-lifecycle/events.ts";
 import {
@@ -34,6 +35,7 @@ import {
   contractObject,
   endContract,
   funded,
+  holdFor,
   offered,
   partiesOf,
   requireContract,
@@ -73,6 +75,7 @@ function checkTerms(ctx: Context, terms: ContractTerms): void {
     max: durationToText(Duration.of(termMax / BigInt(periods))),
   });
   ctx.require(currencies, terms.currency);
+  requireArbiterFee(ctx, terms.currency, arbiterFee);
   check(meter === undefined || readingOf(ctx, terms) !== undefined, "CONTRACT_READING_MISSING");
 }
 
@@ -90,11 +93,6 @@ function checkCustody({ custodian }: Unit, { provider, customer }: ContractTerms
   check(isSameId(custodian, provider) || isSameId(custodian, customer), "CUSTODY_MISMATCH");
 }
 
-function holdFor(ctx: Context, id: ContractId, currency: string, amount: Amount): Id<"hold"> | undefined {
-  if (amount === 0) return undefined;
-  return takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id } });
-}
-
 export const offer = operation({
   name: "contract.offer",
   number: 1500,
@@ -107,6 +105,7 @@ export const offer = operation({
     ...SELLABLE_CODES,
     ...HOLDING_CODES,
     "SAME_PARTY",
+    "ARBITER_FEE_TOO_LOW",
     "CUSTODY_MISMATCH",
     "CONTRACT_TERMS_INVALID",
     "CONTRACT_READING_MISSING",
@@ -126,9 +125,9 @@ export const offer = operation({
     openObject(ctx, terms.provider);
     ctx.chargeLaterWork(terms.provider, repeatedTimerBytes(ctx));
     const id = ctx.newId("ctrt");
-    const bond = holdFor(ctx, id, terms.currency, terms.arbiterFee);
+    const fees = { provider: holdFor(ctx, id, terms.currency, terms.arbiterFee), customer: undefined };
     const unset = { escrow: undefined, account: undefined, dispute: undefined, outcome: undefined };
-    ctx.put(contracts, id, { terms, offeredAt: ctx.now, bond, ...unset, until, status: "OFFERED" });
+    ctx.put(contracts, id, { terms, offeredAt: ctx.now, fees, ...unset, until, status: "OFFERED" });
     ctx.setTimer(TIMERS.offerExpires, until, { contract: id });
     changeUnit(ctx, terms.unit, { contract: id });
     ctx.emit(offered, { ...partiesOf(id, terms), arbiter: terms.arbiter, item: terms.unit, until });
@@ -136,8 +135,6 @@ export const offer = operation({
 });
 
 function cancelOffer(ctx: Context, id: ContractId): void {
-  const { bond } = ctx.require(contracts, id);
-  if (bond !== undefined) releaseHold(ctx, bond);
   endContract(ctx, id, { status: "CANCELLED", account: undefined, outcome: undefined });
 }
 
@@ -172,13 +169,16 @@ function newAccount(start: Nanos, periods: number, total: number, funds: Amount)
   return {
     start,
     periods,
+    endedAt: undefined,
     settled: 0,
     statements: 0,
     billed: { at: start, total, inPeriod: 0 },
     funds,
+    held: zero,
     arrears: zero,
     overpaid: zero,
     paid: zero,
+    waived: zero,
     outageSince: undefined,
     downtime: Duration.of(0n),
     terminationBy: undefined,
@@ -205,7 +205,7 @@ export const accept = operation({
   events: [statusChanged, funded, contractStarted, offerLapsed],
   objects: contractObject,
   run(ctx, { contract: id, funds, reading }) {
-    const { terms } = requireContract(ctx, id, "OFFERED");
+    const { terms, fees: offeredFees } = requireContract(ctx, id, "OFFERED");
     const { customer, currency, cap } = terms;
     requireActing(ctx, customer);
     checkParties(ctx, terms);
@@ -217,10 +217,11 @@ export const accept = operation({
     check(reading === total, "TERMS_CHANGED");
     check(funds >= cap, "CONTRACT_UNDERFUNDED", { min: cap });
     for (const party of [customer, terms.arbiter]) addDependent(ctx, party);
-    const escrow = holdFor(ctx, id, currency, addAmounts(funds, terms.deposit + terms.arbiterFee));
+    const escrow = holdFor(ctx, id, currency, addAmounts(funds, terms.deposit));
+    const fees = { ...offeredFees, customer: holdFor(ctx, id, currency, terms.arbiterFee) };
     const account = newAccount(ctx.now, terms.periods, total ?? 0, funds);
     const status = updateRightOfUse(ctx, id, terms, account);
-    changeContract(ctx, id, { escrow, account, status, until: periodEnd(terms, account, 1) });
+    changeContract(ctx, id, { escrow, fees, account, status, until: periodEnd(terms, account, 1) });
     ctx.emit(funded, { ...partiesOf(id, terms), currency, amount: funds });
     endOffer(ctx, terms.unit);
     changeUnit(ctx, terms.unit, { custodian: customer });

@@ -6,7 +6,7 @@ import { Amount, Duration, Nanos } from "@touchmark/core";
 import type { BilledUsage, ContractAccount, ContractTerms } from "./records.ts";
 
 export type Prices = Pick<ContractTerms, "usagePrice" | "periodPrice" | "minimum" | "cap" | "period">;
-type Schedule = Pick<ContractAccount, "start" | "periods">;
+type Schedule = Pick<ContractAccount, "start" | "periods" | "endedAt">;
 
 /** A meter's total at a device time. */
 export interface MeterPoint {
@@ -26,13 +26,16 @@ export function clampAmount(value: bigint): Amount {
 }
 
 /** The end of the period with this number. The "end" of period 0 is the start of the contract. */
-export function periodEnd({ period }: Pick<Prices, "period">, { start }: Schedule, number: number): Nanos {
-  return Nanos.of(start + BigInt(number) * period);
+export function periodEnd({ period }: Pick<Prices, "period">, schedule: Schedule, number: number): Nanos {
+  const { start, periods, endedAt } = schedule;
+  return endedAt !== undefined && number === periods ? endedAt : Nanos.of(start + BigInt(number) * period);
 }
 
 /** The number of the period that contains the time. All time after the term counts as one more period. */
-function periodAt({ period }: Pick<Prices, "period">, { start, periods }: Schedule, time: Nanos): number {
-  return time <= start ? 1 : Number(min((time - start + period - 1n) / period, BigInt(periods + 1)));
+function periodAt(prices: Pick<Prices, "period">, schedule: Schedule, time: Nanos): number {
+  const { start, periods } = schedule;
+  if (time > periodEnd(prices, schedule, periods)) return periods + 1;
+  return time <= start ? 1 : Number((time - start + prices.period - 1n) / prices.period);
 }
 
 /** SC-3: the charge for a period with this usage. */

@@ -1,16 +1,19 @@
 /**
- * SC-2: the state machine of a service contract. Every status except CLOSED and CANCELLED expires at `until`, so
- * an open contract has exactly one timer. All updates go through `changeContract`, which keeps that timer in sync.
+ * SC-2: the state machine of a service contract. Every status except CLOSED and CANCELLED expires at `until`. An
+ * open dispute has its own timer. All updates go through `changeContract`, which keeps both timers in sync.
  */
-import { Amount, Duration, type Id, must, Nanos, optional } from "@touchmark/core";
+import { Amount, Duration, digestSchema, type Id, must, Nanos, optional } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, type TimerName } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { choice, countSchema, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
+import { holds } from "../../records/payments.ts";
 import { unitId } from "../../records/units.ts";
+import type { StateView } from "../../store/keyspace.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { closeObject, removeDependent } from "../identity/guards.ts";
+import { releaseHold, takeHold } from "../payments/money.ts";
 import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import {
   CONTRACT_STATUSES,
@@ -41,7 +44,7 @@ const TIMER_BY_STATUS = {
   SUSPENDED: TIMERS.periodEnds,
   ENDED: TIMERS.returnEnds,
   RETURNED: TIMERS.reviewEnds,
-  DISPUTED: TIMERS.rulingTermEnds,
+  DISPUTED: undefined,
   CLOSED: undefined,
   CANCELLED: undefined,
 } as const satisfies Readonly<Record<Contract["status"], TimerName<typeof contractField> | undefined>>;
@@ -69,28 +72,60 @@ export function accountOf({ account }: Contract): ContractAccount {
   return must(account, "the account of an accepted contract");
 }
 
+/** Whether the term has started and has not ended. */
+export function isRunning({ status }: Contract): boolean {
+  return status === "ACTIVE" || status === "SUSPENDED";
+}
+
+export function hasOpenDispute({ dispute }: Contract): boolean {
+  return dispute?.until !== undefined;
+}
+
+/** Holds the acting participant's money for the contract. */
+export function holdFor(
+  ctx: Context,
+  id: ContractId,
+  currency: string,
+  amount: Amount,
+): Id<"hold"> | undefined {
+  if (amount === 0) return undefined;
+  return takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id } });
+}
+
+/** An emptied hold is deleted. */
+export function remainingHold(state: StateView, hold: Id<"hold"> | undefined): Id<"hold"> | undefined {
+  return hold !== undefined && state.get(holds, hold) !== undefined ? hold : undefined;
+}
+
+type Deadline = readonly [timer: TimerName<typeof contractField> | undefined, due: Nanos | undefined];
+
+function moveTimer(ctx: Context, contract: ContractId, [last, was]: Deadline, [next, due]: Deadline): void {
+  if (last === next && was === due) return;
+  if (last !== undefined && was !== undefined) ctx.cancelTimer(last, was, { contract });
+  if (next !== undefined && due !== undefined) ctx.setTimer(next, due, { contract });
+}
+
 export function changeContract(ctx: Context, id: ContractId, change: Partial<Omit<Contract, "terms">>): void {
   const before = ctx.require(contracts, id);
   const after = { ...before, ...change };
-  const { status, until } = after;
-  const [last, next] = [TIMER_BY_STATUS[before.status], TIMER_BY_STATUS[status]];
+  const { status, until, dispute } = after;
+  const { rulingTermEnds } = TIMERS;
   ctx.put(contracts, id, after);
-  if (last !== next || before.until !== until) {
-    if (last !== undefined && before.until !== undefined)
-      ctx.cancelTimer(last, before.until, { contract: id });
-    if (next !== undefined && until !== undefined) ctx.setTimer(next, until, { contract: id });
-  }
+  moveTimer(ctx, id, [TIMER_BY_STATUS[before.status], before.until], [TIMER_BY_STATUS[status], until]);
+  moveTimer(ctx, id, [rulingTermEnds, before.dispute?.until], [rulingTermEnds, dispute?.until]);
   if (before.status !== status) ctx.emit(statusChanged, { ...partiesOf(id, after.terms), status, until });
 }
 
-/** Ends the contract and frees its unit and its parties. The caller must empty both holds. */
+/** Ends the contract and frees its unit, its parties and their prepaid fees. The caller must empty the escrow. */
 export function endContract(
   ctx: Context,
   id: ContractId,
   change: Pick<Contract, "outcome" | "account"> & { readonly status: "CLOSED" | "CANCELLED" },
 ): void {
-  const { terms, account } = ctx.require(contracts, id);
-  changeContract(ctx, id, { ...change, escrow: undefined, bond: undefined, until: undefined });
+  const { terms, account, fees } = ctx.require(contracts, id);
+  for (const hold of [fees.provider, fees.customer]) if (hold !== undefined) releaseHold(ctx, hold);
+  const released = { escrow: undefined, fees: { provider: undefined, customer: undefined } };
+  changeContract(ctx, id, { ...change, ...released, until: undefined });
   changeUnit(ctx, terms.unit, { contract: undefined });
   closeObject(ctx, terms.provider);
   if (account !== undefined) for (const party of [terms.customer, terms.arbiter]) removeDependent(ctx, party);
@@ -140,18 +175,28 @@ export const terminationRequested = event(
   { ...contractField, by: acct, endsAt: optional(Nanos.schema) },
   readers,
 );
-/** `toProvider` and `refunded` come from the customer's escrow. `feeFrom` paid `fee` to the arbiter. */
-export const closed = event(
-  "contract.closed",
-  1507,
+const payouts = { ...payment, toProvider: Amount.schema, refunded: Amount.schema } as const;
+
+/** `toProvider` and `refunded` come from the customer's escrow. */
+export const closed = event("contract.closed", 1507, { ...payouts, reason: closingReason }, readers);
+/** `arbiter` can rule until `until`. Also emitted when a backup takes over, or the deposit joins the dispute. */
+export const rulingRequested = event(
+  "contract.rulingRequested",
+  1508,
+  { ...parties, arbiter: acct, until: Nanos.schema },
+  readers,
+);
+/** `toProvider` and `refunded` divide the held charges. `feeFrom` paid `fee` to the arbiter. */
+export const disputeEnded = event(
+  "contract.disputeEnded",
+  1509,
   {
-    ...payment,
-    reason: closingReason,
-    toProvider: Amount.schema,
-    refunded: Amount.schema,
+    ...payouts,
+    cancelledArrears: Amount.schema,
     arbiter: acct,
     fee: Amount.schema,
     feeFrom: optional(acct),
+    ruling: optional(digestSchema),
   },
   readers,
 );

@@ -2,27 +2,21 @@
 import type { Context, Lease, Module } from "../../engine/module.ts";
 import type { Unit } from "../../records/units.ts";
 import { accept, cancel, offer, offerExpires } from "./agreement.ts";
-import {
-  acceptReturn,
-  dispute,
-  refundablePeriodEnds,
-  returnEnds,
-  returnUnit,
-  reviewEnds,
-  rule,
-  rulingTermEnds,
-} from "./closing.ts";
+import { acceptReturn, refundablePeriodEnds, returnUnit, reviewEnds } from "./closing.ts";
+import { dispute, returnEnds, rule, rulingTermEnds } from "./disputes.ts";
+import { isRunning } from "./lifecycle.ts";
 import { fund, reportOutage, restore, terminate } from "./periods.ts";
 import { contracts } from "./records.ts";
 
 function leaseOf(ctx: Context, unit: Unit): Lease | undefined {
   if (unit.contract === undefined) return undefined;
-  const { terms, status, account } = ctx.require(contracts, unit.contract);
+  const contract = ctx.require(contracts, unit.contract);
+  const { terms, status, account } = contract;
   return {
     customer: terms.customer,
     isMetered: terms.meter !== undefined && status !== "OFFERED",
     hasOutage: account?.outageSince !== undefined,
-    isRunning: status === "ACTIVE" || status === "SUSPENDED",
+    isRunning: isRunning(contract),
   };
 }
 

@@ -7,7 +7,6 @@ import { companyBudgetOf } from "../../engine/limits/queued-work.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { meterStateOf, NO_UNIT_USAGE, unitUsage } from "../../records/meters.ts";
-import { holds } from "../../records/payments.ts";
 import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { addAmounts, addToHold, DEBIT_CODES, postHold, takeHold } from "../payments/money.ts";
@@ -28,8 +27,10 @@ import {
   contractField,
   contractObject,
   funded,
+  hasOpenDispute,
   outageReported,
   partiesOf,
+  remainingHold,
   requireContract,
   restored,
   statusChanged,
@@ -97,24 +98,24 @@ export function updateRightOfUse(
   return "ACTIVE";
 }
 
-/** An emptied hold is deleted. */
-function remainingHold(state: StateView, hold: Id<"hold"> | undefined): Id<"hold"> | undefined {
-  return hold !== undefined && state.get(holds, hold) !== undefined ? hold : undefined;
-}
-
-/** Adds a charge, which may be negative, and pays as much of the total owed as the funds allow. */
-function payFromFunds(ctx: Context, { terms, escrow }: Contract, account: ContractAccount, charge: bigint) {
+/** Adds a charge, which may be negative, and takes as much of the total owed as the funds allow. */
+function payFromFunds(ctx: Context, contract: Contract, account: ContractAccount, charge: bigint) {
+  const { terms, escrow } = contract;
   const owed = BigInt(account.arrears) - BigInt(account.overpaid) + charge;
-  const paid = Amount.of(Math.min(clampAmount(owed), account.funds));
+  const taken = Amount.of(Math.min(clampAmount(owed), account.funds));
+  // SC-13: held charges leave the funds too, so a dispute never extends the right of use.
+  const held = hasOpenDispute(contract) ? taken : Amount.of(0);
+  const paid = Amount.of(taken - held);
   if (paid > 0) postHold(ctx, must(escrow, "the escrow of a contract with funds"), terms.provider, paid);
   const after: ContractAccount = {
     ...account,
-    funds: Amount.of(account.funds - paid),
-    arrears: clampAmount(owed - BigInt(paid)),
+    funds: Amount.of(account.funds - taken),
+    held: Amount.of(account.held + held),
+    arrears: clampAmount(owed - BigInt(taken)),
     overpaid: clampAmount(-owed),
     paid: clampAmount(BigInt(account.paid) + BigInt(paid)),
   };
-  return { after, paid };
+  return { after, paid, held };
 }
 
 /**
@@ -139,7 +140,7 @@ export function writeStatement(ctx: Context, id: ContractId): ContractAccount {
   const number = settled + 1;
   const next = { ...account, billed: bill.billed, settled: Math.min(number, periods), statements: number };
   const total = charge + bill.late.surcharge - bill.correction - BigInt(credit);
-  const { after, paid } = payFromFunds(ctx, contract, next, total);
+  const { after, paid, held } = payFromFunds(ctx, contract, next, total);
   const { funds, arrears } = after;
   ctx.put(
     contractStatements,
@@ -148,7 +149,7 @@ export function writeStatement(ctx: Context, id: ContractId): ContractAccount {
       ...{ from: periodEnd(terms, account, settled), to, before, after: bill.billed },
       ...{ usage: bill.current.usage, charge: clampAmount(charge) },
       ...{ lateUsage: bill.late.usage, lateCharge: clampAmount(bill.late.surcharge) },
-      ...{ correction: clampAmount(bill.correction), downtime, credit, paid, funds, arrears },
+      ...{ correction: clampAmount(bill.correction), downtime, credit, paid, held, funds, arrears },
     },
   );
   const usage = bill.current.usage + bill.late.usage;
@@ -157,26 +158,29 @@ export function writeStatement(ctx: Context, id: ContractId): ContractAccount {
   return after;
 }
 
+/** Bills the current period, and starts the next one or ends the term. */
+export function settlePeriod(ctx: Context, id: ContractId): void {
+  const { terms } = ctx.require(contracts, id);
+  const account = { ...writeStatement(ctx, id), downtime: NO_DOWNTIME, terminationBy: undefined };
+  if (account.settled < account.periods) {
+    // L-102: the provider pays, and its debt stops its further offers.
+    chargeBudget(ctx, companyBudgetOf(ctx, terms.provider, "queue"), repeatedTimerBytes(ctx), ctx.now);
+    const status = updateRightOfUse(ctx, id, terms, account);
+    changeContract(ctx, id, { account, status, until: periodEnd(terms, account, account.settled + 1) });
+    return;
+  }
+  ctx.remove(rightsOfUse, terms.unit);
+  const until = fromNow(ctx, "contractReturnTerm");
+  changeContract(ctx, id, { account: { ...account, outageSince: undefined }, status: "ENDED", until });
+}
+
 export const periodEnds = timer({
   ...TIMERS.periodEnds,
   number: 1501,
   description:
-    "Settle a period from the meter's latest signed reading and pay the provider. Suspend the contract if its funds do not cover the next period. After the last period, end the right of use and wait for the unit's return.",
+    "Settle a period from the meter's latest signed reading and pay the provider, or hold the charge during a dispute. Suspend the contract if its funds do not cover the next period. After the last period, end the right of use and wait for the unit's return.",
   events: [billed, statusChanged],
-  run(ctx, { contract: id }) {
-    const { terms } = ctx.require(contracts, id);
-    const account = { ...writeStatement(ctx, id), downtime: NO_DOWNTIME, terminationBy: undefined };
-    if (account.settled < account.periods) {
-      // L-102: the provider pays, and its debt stops its further offers.
-      chargeBudget(ctx, companyBudgetOf(ctx, terms.provider, "queue"), repeatedTimerBytes(ctx), ctx.now);
-      const status = updateRightOfUse(ctx, id, terms, account);
-      changeContract(ctx, id, { account, status, until: periodEnd(terms, account, account.settled + 1) });
-      return;
-    }
-    ctx.remove(rightsOfUse, terms.unit);
-    const until = fromNow(ctx, "contractReturnTerm");
-    changeContract(ctx, id, { account: { ...account, outageSince: undefined }, status: "ENDED", until });
-  },
+  run: (ctx, { contract }) => settlePeriod(ctx, contract),
 });
 
 export const fund = operation({

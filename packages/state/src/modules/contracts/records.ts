@@ -4,10 +4,12 @@
  */
 import {
   Amount,
+  boolean,
   Duration,
   digestSchema,
   idSchema,
   integer,
+  list,
   Nanos,
   optional,
   tuple,
@@ -26,7 +28,7 @@ export const contractId = idSchema("ctrt");
 /** Ten years of daily periods. */
 export const CONTRACT_PERIODS_MAX = 3_660;
 
-/** SC-1: the terms that the provider offers. They never change. */
+/** SC-1: the terms that the provider offers. Only the arbiter can change, if it does not rule. */
 export const contractTermsFields = {
   unit: unitId,
   customer: acct,
@@ -77,18 +79,24 @@ const account = tuple({
   start: Nanos.schema,
   /** The agreed number of periods, or fewer after an early termination. */
   periods: integer(1, CONTRACT_PERIODS_MAX),
+  /** SC-13: when a ruling ended the term, before the end of its last period. */
+  endedAt: optional(Nanos.schema),
   settled: integer(0, CONTRACT_PERIODS_MAX),
   /** The number of statements: one for each settled period, and one for the final reading. */
   statements: integer(0, CONTRACT_PERIODS_MAX + 1),
   billed: billedUsage,
-  /** The part of the escrow that pays for periods. The rest is the deposit and the arbiter's fee. */
+  /** The part of the escrow that pays for periods. The rest is the deposit and the held charges. */
   funds: Amount.schema,
+  /** Charges that stay in escrow until the open dispute ends. */
+  held: Amount.schema,
   /** Charges that the funds did not cover. */
   arrears: Amount.schema,
   /** An overpayment, which is set against later charges. */
   overpaid: Amount.schema,
   /** The total paid to the provider so far. */
   paid: Amount.schema,
+  /** The total of the charges that rulings have cancelled or refunded. */
+  waived: Amount.schema,
   /** The start of the current outage. */
   outageSince: optional(Nanos.schema),
   /** The length of the outages that ended in the current period, counted from the start of that period. */
@@ -107,23 +115,37 @@ const outcome = tuple({
   reason: closingReason,
   toProvider: Amount.schema,
   refunded: Amount.schema,
+});
+export type ContractOutcome = ValueOf<typeof outcome>;
+
+/** One that opened the dispute during the term, and one about the deposit. */
+const FILINGS_MAX = 2;
+
+const dispute = tuple({
+  at: Nanos.schema,
+  /** The parties' statements. A missed return opens a dispute without one. */
+  filings: list(tuple({ by: acct, digest: digestSchema }), 0, FILINGS_MAX),
+  /** AR-6: whether a backup takes over if the arbiter does not rule. */
+  hasBackup: boolean,
+  /** The deadline for the ruling. Absent once the dispute has ended. */
+  until: optional(Nanos.schema),
   /** The digest of the arbiter's reasons. */
   ruling: optional(digestSchema),
 });
-export type ContractOutcome = ValueOf<typeof outcome>;
+export type ContractDispute = ValueOf<typeof dispute>;
 
 const contract = tuple({
   terms,
   offeredAt: Nanos.schema,
-  /** The customer's funds, deposit and cover for the arbiter's fee. */
+  /** The customer's funds, deposit and held charges. */
   escrow: optional(idSchema("hold")),
-  /** The provider's cover for the arbiter's fee. */
-  bond: optional(idSchema("hold")),
+  /** SC-15: the arbiter's fee that each side has prepaid. A ruling spends one of them. */
+  fees: tuple({ provider: optional(idSchema("hold")), customer: optional(idSchema("hold")) }),
   account: optional(account),
-  /** `by` is absent if the customer missed the deadline for the return. */
-  dispute: optional(tuple({ by: optional(acct), at: Nanos.schema, digest: optional(digestSchema) })),
+  /** The latest dispute. */
+  dispute: optional(dispute),
   outcome: optional(outcome),
-  /** When the contract's one timer is due. */
+  /** The deadline of the status. Absent once the contract has ended. */
   until: optional(Nanos.schema),
   status: choice(CONTRACT_STATUSES),
 });
@@ -157,8 +179,9 @@ const statement = tuple({
   correction: Amount.schema,
   downtime: Duration.schema,
   credit: Amount.schema,
-  /** The payment to the provider, and the funds and arrears after it. */
+  /** The payment, which is held instead during a dispute, and the funds and arrears after it. */
   paid: Amount.schema,
+  held: Amount.schema,
   funds: Amount.schema,
   arrears: Amount.schema,
 });
@@ -211,7 +234,7 @@ export const contractsManifest = {
     AWARD_TOO_HIGH: [
       1504,
       "Award is above the limit",
-      "Award at most the deposit, plus the cap for periods without readings.",
+      "Award at most the deposit, plus the cap for periods without readings. Award nothing unless the contract is DISPUTED.",
     ],
     PROVIDER_HAS_CUSTODY: [
       1505,

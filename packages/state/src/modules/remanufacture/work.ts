@@ -26,10 +26,10 @@ import { type Unit, unitId, units } from "../../records/units.ts";
 import { type WarrantyTerms, warrantyTermRange, warrantyTerms } from "../../records/warranties.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { readersOf } from "../../store/visibility.ts";
+import { requireArbiterFee } from "../arbitration/disputes.ts";
 import { addLicence, granted as licenceGranted } from "../designs/licences/module.ts";
 import { postRoyalties, royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
 import { requireNotOffered } from "../designs/versions.ts";
-import { isOwnBackup } from "../identity/arbiters.ts";
 import { requireImpartial, requireNotClosed, requireRole, requireVerified } from "../identity/guards.ts";
 import { HOLDING_CODES, takeHold } from "../payments/money.ts";
 import {
@@ -141,28 +141,27 @@ function completeWork(
   ctx: Context,
   id: Id<"unit">,
   basis: "remanufactured" | "reconditioned" | "repaired",
-  { term, arbiter, backupArbiter, fee }: WarrantyTerms,
+  { term, arbiter, fee }: WarrantyTerms,
 ): void {
   const warrantor = ctx.acting;
   const plan = servicePlanOf(ctx, id);
   const { min, max } = warrantyTermRange(basis, plan?.warranty ?? ctx.parameter("defaultWarranty"));
   check(min <= term && term <= max, "WARRANTY_TERM", { min: durationToText(min), max: durationToText(max) });
   const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
-  const arbiters = [arbiter, backupArbiter];
-  for (const it of arbiters) {
-    check(includesId(roster, it), "ROLE_MISSING", { role: "arbiter" });
-    requireImpartial(ctx, it, warrantor);
-  }
-  if (!isOwnBackup(ctx, arbiter, backupArbiter)) requireImpartial(ctx, arbiter, backupArbiter);
+  check(includesId(roster, arbiter), "ROLE_MISSING", { role: "arbiter" });
+  requireImpartial(ctx, arbiter, warrantor);
+  const unit = ctx.require(units, id);
+  const currency = fee?.currency ?? ctx.require(designVersions, unit.version).currency;
+  requireArbiterFee(ctx, currency, fee?.amount ?? Amount.of(0));
   if (fee !== undefined) {
     check(fee.amount > 0, "AMOUNT_ZERO");
     ctx.require(currencies, fee.currency);
   }
   recordCondition(ctx, id, basis);
   // I-32: the label is permanent.
-  if (isSameId(ctx.require(units, id).owner, warrantor))
+  if (isSameId(unit.owner, warrantor))
     ctx.reportGoods({ kind: "effect", effect: "downgrade", id, size: { quantity: 1, unit: "pcs" } });
-  startWarranty(ctx, id, term, { basis, warrantor, arbiters, fee });
+  startWarranty(ctx, id, term, { basis, warrantor, arbiter, fee });
 }
 
 /** An offered unit must stay as its receiver expects it. */
@@ -208,6 +207,7 @@ export const remanufacture = operation({
     "MEASUREMENTS_MISMATCH",
     "OUT_OF_SPECIFICATION",
     "WARRANTY_TERM",
+    "ARBITER_FEE_TOO_LOW",
   ],
   events: [remanufactured, licenceUsed, royaltiesPaid, royaltiesWithheld, warrantyStarted, offerLapsed],
   objects: ({ unit, licence }) => [unit, licence],
@@ -235,7 +235,7 @@ export const refurbish = operation({
   rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
     "Record that a LIVE, unflagged unit was reconditioned or repaired, and label it so. No licence is needed, and the inspection result is unchanged. You owe a warranty that is shorter than the full term. Earlier warranties continue.",
-  codes: ["SERVICE_NOT_AUTHORISED", "UNIT_FLAGGED", "AMOUNT_ZERO", "WARRANTY_TERM"],
+  codes: ["SERVICE_NOT_AUTHORISED", "UNIT_FLAGGED", "AMOUNT_ZERO", "WARRANTY_TERM", "ARBITER_FEE_TOO_LOW"],
   events: [refurbished, warrantyStarted, offerLapsed],
   objects: (fields) => [fields.unit],
   run(ctx, { unit: id, work, digest, warranty }) {

@@ -13,7 +13,7 @@ import { boundedTerm, UNIT_WARRANTIES_MAX, unitWarranties, type Warranty } from 
 import { emitUnitEvent } from "./digital-thread.ts";
 import { warrantyStarted } from "./later-life-events.ts";
 
-type NewWarranty = Pick<Warranty, "basis" | "warrantor" | "arbiters" | "fee">;
+type NewWarranty = Pick<Warranty, "basis" | "warrantor" | "arbiter" | "fee">;
 
 /** L-54: the owner can claim after `until` for as long as the chain was paused during the warranty. */
 export function isClaimable({ until, pausedBefore }: Warranty, time: BusinessTime): boolean {
@@ -68,7 +68,7 @@ function originalTermsOf(ctx: Context, version: Id<"vers">, committedAt: Nanos |
   };
 }
 
-/** RM-10: the maker's first sale from stock. No arbiters were agreed, so each dispute draws its own. */
+/** RM-10: the maker's first sale from stock. No arbiter was agreed, so each dispute draws its own. */
 export function startWarrantyOnSale(ctx: Context, id: Id<"unit">, unit: Unit): void {
   if (isSameId(unit.owner, unit.maker)) startOriginalWarranty(ctx, id, unit, ctx.now);
 }
@@ -91,12 +91,12 @@ function startOriginalWarranty(
   startWarranty(ctx, id, Duration.of(left), {
     basis: "original",
     warrantor: maker,
-    arbiters: [],
+    arbiter: undefined,
     fee: original.fee,
   });
 }
 
-/** RM-10: the units that a buyer paid for get the order's arbiters. */
+/** RM-10: the units that a buyer paid for get the order's arbiter. */
 export function startWarrantiesOnSettlement(ctx: Context, ids: readonly Id<"unit">[], order: Order): void {
   const { terms, placedAt, committedAt = placedAt } = order;
   // A bid or a firm offer commits the maker before the placement. Otherwise the placement counts, so that a plan
@@ -104,7 +104,6 @@ export function startWarrantiesOnSettlement(ctx: Context, ids: readonly Id<"unit
   const original = originalTermsOf(ctx, terms.version, committedAt < placedAt ? committedAt : placedAt);
   if (original === undefined) return;
   const { term, fee } = original;
-  const arbiters = [terms.arbiter, terms.backupArbiter];
   for (const id of ids)
-    startWarranty(ctx, id, term, { basis: "original", warrantor: terms.maker, arbiters, fee });
+    startWarranty(ctx, id, term, { basis: "original", warrantor: terms.maker, arbiter: terms.arbiter, fee });
 }

@@ -40,7 +40,7 @@ function* deposits(deal: Deal): Iterable<Due> {
   for (const { request, before, after, accepted } of steps)
     for (const { kind, seal } of accepted) {
       const by = request?.by ?? "";
-      if (kind === "seal.report" && sent(deal, "seal.clear", String(seal))?.["isGenuine"] !== false)
+      if (kind === "seal.report" && sent(deal, "seal.clear", String(seal))?.["isGenuine"] === true)
         yield [by, before.held(by, SIDE_CURRENCY) - after.held(by, SIDE_CURRENCY)];
     }
 }

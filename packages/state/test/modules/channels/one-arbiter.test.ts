@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { accountOf } from "../../support/accounts.ts";
 import { channelGenesisOf } from "../../support/channel-genesis.ts";
-import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";
 import { LaterLifeFixture } from "../remanufacture/later-life-fixture.ts";
@@ -16,16 +15,10 @@ describe.each([
   ["in a channel", IN_CHANNEL, true],
   ["on the main chain", {}, false],
 ])("%s", (_, options, isAllowed) => {
-  test("H-16 an order, RFQ or warranty can have one arbiter only in a channel", () => {
+  test("H-16 an order or RFQ can have one arbiter only in a channel", () => {
     const trade = new RfqFixture({ ...options, buyerCash: 100_000 });
     const one = { backupArbiter: trade.ledger.id("Arb") };
-    const repair = new LaterLifeFixture(options);
-    const warranty = repair.warranty(DAY, { backupArbiter: repair.ledger.id("Arb") });
-    const codes = [
-      trade.code("Cy", trade.placeOp(one)),
-      trade.code("Cy", trade.publishOp(one)),
-      codeOf(repair.ledger.sendAny({ by: "Mia", ops: [repair.repairOp(undefined, warranty)] })),
-    ];
+    const codes = [trade.code("Cy", trade.placeOp(one)), trade.code("Cy", trade.publishOp(one))];
     expect(codes).toEqual(codes.map(() => (isAllowed ? "ok" : "NOT_INDEPENDENT")));
   });
 });
@@ -55,7 +48,7 @@ test("H-16 A-7 a single arbiter can rule in the backup's term, and is paid once"
 test("H-16 a single arbiter rules on a warranty claim", () => {
   const it = new LaterLifeFixture(IN_CHANNEL);
   const unit = it.liveUnit();
-  it.mustSend("Mia", it.repairOp(unit, it.warranty(90n * DAY, { backupArbiter: it.ledger.id("Arb") })));
+  it.mustSend("Mia", it.repairOp(unit, it.warranty(90n * DAY)));
   it.sell(unit, "Mia", "Cy");
   const claim = it.claim(unit);
   it.mustSend("Mia", it.answerOp(claim));

@@ -41,8 +41,10 @@ export function disputeOp(contract: ContractId): Named {
   return op("dispute", contract, { digest: digestOf("complaint") });
 }
 
-export function ruleOp(contract: ContractId, award: number, changes: object = {}): Named {
+export function ruleOp(contract: ContractId, award: number | undefined, changes: object = {}): Named {
   return op("rule", contract, {
+    waiver: 0,
+    endsTerm: false,
     award,
     feeFrom: "customer",
     isReturned: true,

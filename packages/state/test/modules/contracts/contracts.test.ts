@@ -244,7 +244,7 @@ describe("attack: withhold readings, pay minimums, recover the deposit", () => {
     const id = withheld();
     it.mustSend("Cy", disputeOp(id));
     expect(it.trySend("Mia", op("acceptReturn", id))).toBe("WRONG_STATUS");
-    it.passDeadline(id);
+    it.passDeadline(id, 2);
     expectClosed(id, "undecided", "Cy");
     expect(gains()).toEqual([5 * 200 + 500, -1_500, 0]);
   });
@@ -256,7 +256,7 @@ describe("attack: withhold readings, pay minimums, recover the deposit", () => {
     it.mustSend("Cy", op("return", id));
     expect(it.account(id).arrears).toBe(400);
     it.mustSend("Mia", op("acceptReturn", id));
-    expect(it.contract(id).outcome).toMatchObject({ toProvider: 400, refunded: 130 });
+    expect(it.contract(id).outcome).toMatchObject({ toProvider: 400, refunded: 100 });
   });
 });
 
@@ -276,7 +276,7 @@ describe("a party that does nothing", () => {
     const id = it.started({}, 200);
     it.ledger.wait(100n * DAY);
     expectClosed(id, "undecided", "Cy");
-    expect(gains()).toEqual([730, -730, 0]);
+    expect(gains()).toEqual([700, -700, 0]);
   });
 
   test("SC-9 a provider that ignores the return cannot keep the deposit", () => {
@@ -288,7 +288,7 @@ describe("a party that does nothing", () => {
 
   test("SC-10 a provider gains nothing from a dispute that the arbiter ignores", () => {
     const id = it.disputed();
-    it.passDeadline(id);
+    it.passDeadline(id, 2);
     expectClosed(id, "undecided", "Cy");
     expect(gains()).toEqual([50, -50, 0]);
   });

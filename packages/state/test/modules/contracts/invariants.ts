@@ -53,18 +53,22 @@ export function contractViolations(reader: Reader): readonly string[] {
 }
 
 function* moneyFaults(view: StateView, contract: Contract, owned: number): Iterable<string> {
-  const { terms, status, until, account, escrow, bond, outcome } = contract;
+  const { terms, status, until, account, escrow, fees, dispute, outcome } = contract;
   const isOpen = CONTRACT_TIMERS[status] !== undefined;
   if (isOpen !== (until !== undefined)) yield `status ${status} does not match the deadline`;
   if ((status === "CLOSED") !== (outcome !== undefined)) yield `status ${status} does not match the outcome`;
+  if (dispute?.until === undefined && account?.held) yield "charges are held without an open dispute";
+  if (dispute?.until !== undefined && !isOpen) yield "a dispute outlasts the contract";
+  if (status === "DISPUTED" && dispute?.until !== until) yield "its dispute has another deadline";
   for (const [name, hold, expected] of [
-    ["escrow", escrow, isOpen && account ? account.funds + terms.deposit + terms.arbiterFee : 0],
-    ["bond", bond, isOpen ? terms.arbiterFee : 0],
+    ["escrow", escrow, isOpen && account ? account.funds + account.held + terms.deposit : 0],
+    ["the provider's fee", fees.provider, isOpen && fees.provider ? terms.arbiterFee : 0],
+    ["the customer's fee", fees.customer, isOpen && fees.customer ? terms.arbiterFee : 0],
   ] as const) {
     const left = hold === undefined ? 0 : (view.get(holds, hold)?.left ?? -1);
     if (left !== expected) yield `${name} holds ${left}, expected ${expected}`;
   }
-  const referenced = [escrow, bond].filter((it) => it !== undefined).length;
+  const referenced = [escrow, fees.provider, fees.customer].filter((it) => it !== undefined).length;
   if (referenced !== owned) yield `owns ${owned} holds but references ${referenced}`;
 }
 
@@ -89,7 +93,7 @@ function* statementFaults(
   { terms, account, status }: Contract,
 ): Iterable<string> {
   if (account === undefined) return;
-  let [time, paid, charged] = [account.start, 0n, 0n];
+  let [time, paid, held, charged] = [account.start, 0n, 0n, 0n];
   for (let number = 1; number <= account.statements; number++) {
     const it = view.get(contractStatements, { contract: id, number });
     if (it === undefined || it.from !== time) return yield `statement ${number} is missing or leaves a gap`;
@@ -97,10 +101,13 @@ function* statementFaults(
       yield `statement ${number} charges ${it.charge}, outside the minimum and the cap`;
     time = it.to;
     paid += BigInt(it.paid);
+    held += BigInt(it.held);
     charged += BigInt(it.charge) + BigInt(it.lateCharge) - BigInt(it.correction) - BigInt(it.credit);
   }
-  if (paid !== BigInt(account.paid)) yield `the statements paid ${paid}, and the account ${account.paid}`;
-  if (status !== "CLOSED" && charged !== paid + BigInt(account.arrears) - BigInt(account.overpaid))
+  if (account.paid < paid || account.paid + account.held > paid + held)
+    yield `the statements paid ${paid} and held ${held}, and the account paid ${account.paid}`;
+  const accounted = account.paid + account.held + account.waived + account.arrears - account.overpaid;
+  if (status !== "CLOSED" && charged !== BigInt(accounted))
     yield `the statements charge ${charged}, which does not match the payments and arrears`;
   if (account.statements === account.settled && charged > BigInt(terms.cap) * BigInt(account.settled))
     yield `the statements charge ${charged}, more than the cap for every period`;

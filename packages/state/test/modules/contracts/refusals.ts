@@ -1,5 +1,6 @@
 import { DAY, HOUR, Nanos, toId } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
+import { balances } from "../../../src/records/payments.ts";
 import { units } from "../../../src/records/units.ts";
 import {
   type Case,
@@ -9,7 +10,7 @@ import {
   mergeLegalEntities,
   unverify,
 } from "../../refusals/cases.ts";
-import { freeze, pause } from "../../refusals/orders.ts";
+import { freeze, pause, setParameter } from "../../refusals/orders.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { plantRole } from "../certification/world.ts";
@@ -58,6 +59,17 @@ function fund(before: (it: World) => unknown, amount = 5) {
   };
 }
 
+/** The customer's first dispute has spent its prepaid fee. */
+function disputeAgain(before: (it: World) => unknown) {
+  return (it: World) => {
+    const id = it.started();
+    it.mustSend("Cy", disputeOp(id));
+    it.mustSend("Arb", ruleOp(id, undefined));
+    before(it);
+    it.trySend("Cy", disputeOp(id));
+  };
+}
+
 function inOutage(it: World): ContractId {
   const id = it.started();
   it.mustSend("Cy", op("reportOutage", id));
@@ -102,6 +114,7 @@ const OPERATIONS = casesOf(setUp, {
     CUSTODY_MISMATCH: (it) => [lendToMax(it), offer(it)],
     CONTRACT_TERMS_INVALID: (it) => offer(it, { cap: 49 }),
     CONTRACT_READING_MISSING: (it) => offer(it, { meter: "cycles" }),
+    ARBITER_FEE_TOO_LOW: (it) => [setParameter(it, "arbiterFeeMin", 31), offer(it)],
     OVERFLOW: (it) => offer(it, { cap: 2 ** 52 }),
     DEADLINE_OUT_OF_BOUNDS: (it) => offer(it, { period: DAY - 1n }),
     DEADLINE_PASSED: (it) => offer(it, { acceptBy: it.ledger.now }),
@@ -176,7 +189,15 @@ const OPERATIONS = casesOf(setUp, {
     (it) => it.returned(),
     (id) => op("acceptReturn", id),
   ),
-  "contract.dispute": step("Mia", (it) => it.returned(), disputeOp),
+  "contract.dispute": {
+    ...step("Mia", (it) => it.returned(), disputeOp),
+    INSUFFICIENT_FUNDS: disputeAgain((it) => {
+      const amount = it.view.get(balances, { account: it.ledger.id("Cy"), currency: "EUR" })?.free;
+      it.mustSend("Cy", { kind: "pay.transfer", currency: "EUR", amount, to: it.ledger.id("Max") });
+    }),
+    FROZEN: disputeAgain((it) => freeze(it, "Cy")),
+    CURRENCY_PAUSED: disputeAgain(pause),
+  },
   "contract.rule": {
     ...step(
       "Arb",
@@ -192,7 +213,7 @@ const TIMERS = casesOf(setUp, {
   "contract.periodEnds": { ok: (it) => it.ended() },
   "contract.returnEnds": { ok: (it) => it.passDeadline(it.ended()) },
   "contract.reviewEnds": { ok: (it) => it.passDeadline(it.returned()) },
-  "contract.rulingTermEnds": { ok: (it) => it.passDeadline(it.disputed()) },
+  "contract.rulingTermEnds": { ok: (it) => it.passDeadline(it.disputed(), 2) },
 });
 
 /** L-11: the timer is overdue, but has not run. */

@@ -6,7 +6,7 @@ export const contractsReviewed: ReviewedDomain = {
   deniedToIntegrations: {
     contract: "accept acceptReturn cancel dispute offer reportOutage restore return rule terminate",
   },
-  impossibleCodes: [["AMOUNT_ZERO", "contract.offer contract.accept", "It skips zero."]],
+  impossibleCodes: [["AMOUNT_ZERO", "contract.offer contract.accept contract.dispute", "It skips zero."]],
   routineOperations: ["contract.fund"],
   unmovedTimers: ["contract.offerExpires", "contract.periodEnds"],
   acceptances: ["contract.accept"],

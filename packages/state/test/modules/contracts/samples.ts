@@ -29,7 +29,9 @@ const terms = {
   },
   ...{ period: DAY, periods: 30, arbiter, arbiterFee: Amount.of(300), termsDigest: digest },
 };
-const payouts = { toProvider: SAMPLE_AMOUNT, refunded: Amount.of(7), arbiter, fee: Amount.of(300) };
+const payouts = { toProvider: SAMPLE_AMOUNT, refunded: Amount.of(7) };
+const arbitration = { arbiter, fee: Amount.of(300), feeFrom: customer, ruling: digest };
+const ruling = { waiver: Amount.of(9), endsTerm: true, award: SAMPLE_AMOUNT, isReturned: true };
 
 function ofContract(...verbs: readonly string[]) {
   return verbs.map((verb) => ({ kind: `contract.${verb}`, contract }));
@@ -42,7 +44,7 @@ export const contractSamples: Samples = {
     { kind: "contract.fund", contract, amount: SAMPLE_AMOUNT },
     ...ofContract("cancel", "reportOutage", "restore", "terminate", "return", "acceptReturn"),
     { kind: "contract.dispute", contract, digest },
-    { kind: "contract.rule", contract, award: SAMPLE_AMOUNT, feeFrom: "customer", isReturned: true, digest },
+    { kind: "contract.rule", contract, ...ruling, feeFrom: "customer", digest },
   ],
   timers: ofContract("offerExpires", "periodEnds", "returnEnds", "reviewEnds", "rulingTermEnds"),
   events: [
@@ -53,7 +55,9 @@ export const contractSamples: Samples = {
     { kind: "contract.outageReported", contract },
     { kind: "contract.restored", contract, by: provider, outage: HOUR },
     { kind: "contract.terminationRequested", contract, by: customer, endsAt: SAMPLE_TIME },
-    { kind: "contract.closed", ...payment, reason: "ruled", ...payouts, feeFrom: customer },
+    { kind: "contract.closed", ...payment, reason: "ruled", ...payouts },
+    { kind: "contract.rulingRequested", ...parties, arbiter, until: SAMPLE_TIME },
+    { kind: "contract.disputeEnded", ...payment, ...payouts, cancelledArrears: Amount.of(5), ...arbitration },
     { kind: "unit.contractStarted", unit, contract },
     { kind: "unit.contractEnded", unit, contract },
   ],

@@ -41,6 +41,29 @@ function* repair(deal: Deal, unit: string): Stages {
   if (!(scenario.isStalling && deal.isHostile(scenario.seller))) handOver(scenario.seller, "Buyer");
 }
 
+/** Nobody repairs the unit in this deal, so a provider that ends the outage lies. */
+function wasOutageDenied({ world, scenario }: Deal, contract: string): boolean {
+  return eventsOf(world.steps, "contract.restored").some(
+    (it) => it.contract === contract && it.by === scenario.seller,
+  );
+}
+
+function* disputeDeadUnit(deal: Deal, contract: string): Stages {
+  yield* step(deal, "Buyer", { kind: "contract.dispute", contract, digest: DOCUMENT });
+  const ruling = {
+    waiver: 2 * TERMS.periods * TERMS.rent,
+    endsTerm: true,
+    isReturned: false,
+    feeFrom: "provider",
+  };
+  yield* arbitrate(deal, `${contract} term`, {
+    kind: "contract.rule",
+    contract,
+    ...ruling,
+    digest: DOCUMENT,
+  });
+}
+
 /** The seller rents a further unit to the buyer. With a meter, each hour of use costs 1 more. */
 function* rental(deal: Deal): Stages {
   const { world, scenario } = deal;
@@ -80,6 +103,9 @@ function* rental(deal: Deal): Stages {
   yield* step(deal, "Buyer", { kind: "contract.fund", contract, amount: TERMS.periods * prices.cap });
   yield* step(deal, "Buyer", { kind: "contract.reportOutage", contract });
   if (scenario.isSentBack) yield* repair(deal, unit);
+  if (scenario.isStalling && deal.isHostile(seller))
+    yield* step(deal, seller, { kind: "contract.restore", contract });
+  if (wasOutageDenied(deal, contract)) yield* disputeDeadUnit(deal, contract);
   world.wait(BigInt(TERMS.periods) * DAY + HOUR);
   read(TERMS.hoursUsed);
   yield* step(deal, "Buyer", { kind: "contract.return", contract });
@@ -95,6 +121,8 @@ function* rental(deal: Deal): Stages {
     kind: "contract.rule",
     contract,
     ...ruling,
+    waiver: 0,
+    endsTerm: false,
     isReturned: true,
     digest: DOCUMENT,
   });
@@ -107,7 +135,9 @@ function wasSuspended({ world }: Deal, company: string): boolean {
 function* rentals(deal: Deal): Iterable<Due> {
   for (const { contract, provider, customer } of eventsOf(deal.world.steps, "contract.offered")) {
     if (!deal.records.has(contract) || sent(deal, "contract.accept", contract) === undefined) continue;
-    yield [customer, -TERMS.periods * TERMS.rent - (deal.scenario.isMetered ? TERMS.hoursUsed : 0)];
+    const isRentWaived = wasOutageDenied(deal, contract) && deal.scenario.disputes !== "undecided";
+    yield [customer, isRentWaived ? 0 : -TERMS.periods * TERMS.rent];
+    yield [customer, -(deal.scenario.isMetered ? TERMS.hoursUsed : 0)];
     yield [provider, TERMS.rent - TERMS.outageCredit];
     const ruling = sent(deal, "contract.rule", contract);
     const isReturned = ["contract.return", "contract.acceptReturn"].some((it) => sent(deal, it, contract));

@@ -112,11 +112,19 @@ const fund = step(RUNNING, ["customer"], (contract, world, { terms }) => {
   return (terms.meter !== undefined && world.chance(0.3) ? submitReading(world, terms) : undefined) ?? op;
 });
 
-const rule = step(["DISPUTED"], ["arbiter"], (contract, world, { terms }) => ({
-  ...{ kind: "contract.rule", contract, digest: world.digest(), isReturned: world.chance(0.7) },
-  award: world.amountNear(terms.deposit + world.pick([0, 0, terms.cap])),
-  feeFrom: world.pick(["provider", "customer"] as const),
-}));
+function rule(world: World): WalkAction | undefined {
+  const found = world.pickLikely(contracts, (it) => world.now <= (it.dispute?.until ?? 0n));
+  if (found === undefined) return undefined;
+  const [contract, { terms, status }] = found;
+  const hasAward = (status === "DISPUTED") === world.chance(0.95);
+  return world.by(terms.arbiter, {
+    ...{ kind: "contract.rule", contract, digest: world.digest(), isReturned: world.chance(0.7) },
+    waiver: world.chance(0.3) ? Amount.of(0) : world.amountUpTo(3 * terms.cap),
+    endsTerm: world.chance(0.4),
+    award: hasAward ? world.amountNear(terms.deposit + world.pick([0, 0, terms.cap])) : undefined,
+    feeFrom: world.pick(["provider", "customer"] as const),
+  });
+}
 
 function plain<Kind extends string>(kind: Kind) {
   return (contract: Id<"ctrt">) => ({ kind, contract });
@@ -159,7 +167,7 @@ export const contractActions: ActionTable<keyof (typeof contractsModule)["operat
   "contract.acceptReturn": [0.7, step(["RETURNED"], ["provider"], plain("contract.acceptReturn"))],
   "contract.dispute": [
     0.7,
-    step(["ENDED", "RETURNED"], ["provider", "customer"], (contract, world) => {
+    step([...RUNNING, "ENDED", "RETURNED"], ["provider", "customer"], (contract, world) => {
       return { kind: "contract.dispute", contract, digest: world.digest() };
     }),
   ],
@@ -168,8 +176,15 @@ export const contractActions: ActionTable<keyof (typeof contractsModule)["operat
 
 const NEXT_FOR_CONTRACT = {
   OFFERED: ["contract.accept", "contract.accept", "contract.accept", "contract.accept", "contract.cancel"],
-  ACTIVE: ["contract.fund", "contract.reportOutage", "contract.restore", "meter.submit", "meter.certify"],
-  SUSPENDED: ["contract.fund", "contract.fund", "contract.terminate", "meter.bind"],
+  ACTIVE: [
+    "contract.fund",
+    "contract.reportOutage",
+    "contract.restore",
+    "contract.dispute",
+    "meter.submit",
+    "meter.certify",
+  ],
+  SUSPENDED: ["contract.fund", "contract.fund", "contract.terminate", "contract.dispute", "meter.bind"],
   ENDED: ["contract.return"],
   RETURNED: ["contract.acceptReturn", "contract.dispute", "contract.offer", "contract.offer"],
   DISPUTED: ["contract.rule"],
@@ -182,6 +197,7 @@ const LIVE_UNITS_WANTED = 8;
 export function kindsForContracts(world: World): readonly Op["kind"][] {
   if (world.all(contracts).some(([, it]) => isDown(it)) && world.chance(0.3)) return ["contract.restore"];
   const open = world.pickMatching(contracts, (it) => world.now <= (it.until ?? 0n));
+  if (open?.[1].dispute?.until !== undefined && world.chance(0.15)) return ["contract.rule"];
   if (open !== undefined && world.chance(0.5)) return NEXT_FOR_CONTRACT[open[1].status];
   const live = world.all(units).filter(([, it]) => it.status === "LIVE");
   if (world.chance(live.length / LIVE_UNITS_WANTED) || (live.length > 0 && world.chance(0.4)))

@@ -18,8 +18,11 @@ export const contractsWalk: WalkDomain = {
       if (account !== undefined && until !== undefined) yield* [terms.customer, terms.arbiter];
   },
   *timers(store) {
-    for (const [id, { status, until }] of store.all(contracts))
-      if (until !== undefined) yield timerName(CONTRACT_TIMERS[status] ?? status, until, id);
+    for (const [id, { status, until, dispute }] of store.all(contracts)) {
+      if (until !== undefined && status !== "DISPUTED")
+        yield timerName(CONTRACT_TIMERS[status] ?? status, until, id);
+      if (dispute?.until !== undefined) yield timerName("contract.rulingTermEnds", dispute.until, id);
+    }
   },
   lifecycles: [
     // SC-2

@@ -51,8 +51,7 @@ export class LaterLifeFixture extends FabricationFixture {
   }
 
   warranty(term: bigint, changes: Partial<Named> = {}) {
-    const [arbiter, backupArbiter] = [this.ledger.id("Arb"), this.ledger.id("Backup")];
-    return { term, arbiter, backupArbiter, fee: euro(25), ...changes };
+    return { term, arbiter: this.ledger.id("Arb"), fee: euro(25), ...changes };
   }
 
   remanufactureOp(changes: Partial<Named> = {}): Named {

@@ -5,8 +5,8 @@ import { NO_UNIT_USAGE, unitUsage } from "../../../src/records/meters.ts";
 import { coreDeposits } from "../../../src/records/remanufacture.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
-import { type Case, casesOf, dropRoles } from "../../refusals/cases.ts";
-import { freeze, pause } from "../../refusals/orders.ts";
+import { type Case, casesOf, dropRoles, mergeLegalEntities } from "../../refusals/cases.ts";
+import { freeze, pause, setParameter } from "../../refusals/orders.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { NO_UNIT } from "../fabrication/fabrication-fixture.ts";
 import { digest, euro, LaterLifeFixture } from "./later-life-fixture.ts";
@@ -82,6 +82,10 @@ const WORK = casesOf(setUp, {
     ...debitRefusals("Mia", (it) => it.remanufactureOp()),
     AMOUNT_ZERO: remanufacture((it) => ({ warranty: it.warranty(365n * DAY, { fee: euro(0) }) })),
     WARRANTY_TERM: remanufacture((it) => ({ warranty: it.warranty(364n * DAY) })),
+    ARBITER_FEE_TOO_LOW: (it) => [
+      setParameter(it, "arbiterFeeMin", 26),
+      it.trySend("Mia", it.remanufactureOp()),
+    ],
     LICENCE_MISMATCH: remanufacture((it) => ({ licence: it.plantLicence() })),
     LIFE_EXPIRED: remanufacture((it) => ({ unit: expired(it) })),
     NOT_CALIBRATED: remanufacture((it) => ({ instrument: it.printer })),
@@ -96,7 +100,11 @@ const WORK = casesOf(setUp, {
     AMOUNT_ZERO: repair(() => ({ fee: euro(0) })),
     WARRANTY_TERM: repair(() => ({ term: 0n })),
     ROLE_MISSING: repair((it) => ({ arbiter: it.ledger.id("Max") })),
-    NOT_INDEPENDENT: repair((it) => ({ backupArbiter: it.ledger.id("Arb") })),
+    NOT_INDEPENDENT: (it) => [mergeLegalEntities(it.ledger, "Arb", "Mia"), it.trySend("Mia", it.repairOp())],
+    ARBITER_FEE_TOO_LOW: (it) => [
+      setParameter(it, "arbiterFeeMin", 1),
+      repair(() => ({ fee: undefined }))(it),
+    ],
   },
   "unit.recycle": {
     ...inHandRefusals("Mia", (it) => it.recycleOp()),

@@ -14,7 +14,7 @@ function remanufactureOp(company: string): Named {
     instrument: workshopOf(company).instrument,
     values: [],
     digest: DOCUMENT,
-    warranty: { term: 730n * DAY, arbiter: "Arb", backupArbiter: "Backup" },
+    warranty: { term: 730n * DAY, arbiter: "Arb" },
   };
 }
 
@@ -61,7 +61,7 @@ export const remanufactureSearch: SearchDomain = {
   ],
   plausible: {
     "unit.remanufacture": (draw) => remanufactureOp(draw.company),
-    "unit.refurbish": () => ({ warranty: { term: 90n * DAY, arbiter: "Arb", backupArbiter: "Backup" } }),
+    "unit.refurbish": () => ({ warranty: { term: 90n * DAY, arbiter: "Arb" } }),
     "licence.grantRemanufacture": (draw) => ({ version: draw.deal.product, quota: 2, period: 30n * DAY }),
   },
   routines: [[1, "licence.grantRemanufacture", "unit.remanufacture"]],

@@ -18,9 +18,9 @@ function warrantyFor(world: World, by: Id<"acct">, { version }: Unit, isFull: bo
   const full = world.find(servicePlans, version)?.warranty ?? world.parameter("defaultWarranty");
   const term = isFull === world.chance(0.9) ? full : full / world.pick([2n, 2n, 4n, 400n]);
   const roster = (world.find(arbiterRoster, SINGLETON_KEY) ?? []).filter((it) => !isSame(it, by));
-  const [arbiter = by, backupArbiter = by] = world.prng.shuffle(roster);
+  const [arbiter = by] = world.prng.shuffle(roster);
   const fee = world.chance(0.7) ? { currency: stockCurrency(world), amount: world.amountUpTo(4) } : undefined;
-  return { term: Duration.of(term), arbiter, backupArbiter, fee };
+  return { term: Duration.of(term), arbiter, fee };
 }
 
 function grant(world: World): WalkAction | undefined {

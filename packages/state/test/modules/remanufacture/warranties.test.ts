@@ -39,20 +39,20 @@ test("RM-10 the maker's first sale starts the original warranty, and no later sa
   it.sell(unit, "Cy", "Mia");
   it.sell(unit, "Mia", "Max");
   expect(it.warrantiesOf(unit)).toMatchObject([original]);
-  expect(it.warrantiesOf(unit)[0]?.arbiters).toEqual([]);
+  expect(it.warrantiesOf(unit)[0]?.arbiter).toBeUndefined();
 });
 
-test("RM-14 AR-1 a dispute under a warranty without arbiters draws one, and a backup if that one is silent", () => {
+test("RM-14 AR-1 a dispute under a warranty without an arbiter draws one, and a backup if that one is silent", () => {
   it.plan();
   const unit = it.liveUnit();
   it.sell(unit, "Mia", "Cy");
   const claim = it.claim(unit);
   it.mustSend("Mia", it.answerOp(claim));
   it.mustSend("Cy", { kind: "warranty.dispute", claim });
+  expect(it.warrantyClaim(claim)).toMatchObject({ status: "DISPUTED", arbiter: undefined });
+  endDraw(it.ledger, { kind: "warranty", id: claim });
   const arbiters = [1, 2].map(() => {
-    expect(it.warrantyClaim(claim)).toMatchObject({ status: "DISPUTED", arbiters: [] });
-    endDraw(it.ledger, { kind: "warranty", id: claim });
-    const name = arbiterName(it.ledger, it.warrantyClaim(claim).arbiters[0]);
+    const name = arbiterName(it.ledger, it.warrantyClaim(claim).arbiter);
     it.ledger.wait(14n * DAY);
     return name;
   });
@@ -64,16 +64,16 @@ test("RM-10 attack: a token repair before the first sale does not avoid the orig
   expect(it.warrantiesOf(it.warranted()).map(({ basis }) => basis)).toEqual(["repaired", "original"]);
 });
 
-test("RM-10 settlement starts a warranty with the order's arbiters but not its private fee, whatever period the plan states", () => {
+test("RM-10 settlement starts a warranty with the order's arbiter but not its private fee, whatever period the plan states", () => {
   const market = new OrderFixture();
   const order = market.delivered();
   plantPlan(market, market.order(order).placedAt, 2n ** 63n - 1n);
   market.mustSend("Cy", { kind: "order.confirm", order });
   const { terms, units } = market.order(order);
-  const { maker: warrantor, arbiter, backupArbiter } = terms;
+  const { maker: warrantor, arbiter } = terms;
   const warranty = {
     warrantor,
-    arbiters: [arbiter, backupArbiter],
+    arbiter,
     fee: euro(500),
     until: market.after(100n * YEAR),
   };

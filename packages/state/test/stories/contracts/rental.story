@@ -18,6 +18,6 @@ when  | who    | action                                   | result
 +1 h  | Mia    | contract.terminate contract=lease        | ok; contract.terminationRequested endsAt=@3 d
 @3 d  | clock  | waits                                    | runs contract.periodEnds; contract.billed number=2 paid=100; contract.statusChanged status=ENDED
 +1 h  | Cy     | contract.return contract=lease           | ok; contract.statusChanged status=RETURNED
-+1 h  | Mia    | contract.acceptReturn contract=lease     | ok; contract.closed toProvider=0 refunded=482; unit.contractEnded unit=b1
++1 h  | Mia    | contract.acceptReturn contract=lease     | ok; contract.closed toProvider=0 refunded=462; unit.contractEnded unit=b1
       | expect | unit b1 owner=Mia custodian=Mia          |
       | expect | balance Cy EUR free=812 held=0           |

@@ -14,9 +14,9 @@ when | who    | action                                                          
      | expect | balance Cy EUR free=1000                                                                    |
 +1 s | Ada    | licence.grantRemanufacture version=bracket grantee=Mia quota=1 period=30 d royalty=20 until=@90 d -> licn again | ok
 +1 s | Mia    | unit.remanufacture unit=b1 licence=again instrument=gauge values=[{code=D1 value=106}] digest=digest(sheet)
-                ... warranty={term=365 d arbiter=Arb backupArbiter=Backup}                                  | OUT_OF_SPECIFICATION
+                ... warranty={term=365 d arbiter=Arb}                                  | OUT_OF_SPECIFICATION
 +1 s | Mia    | unit.remanufacture unit=b1 licence=again instrument=gauge values=[{code=D1 value=101}] digest=digest(sheet)
-                ... warranty={term=365 d arbiter=Arb backupArbiter=Backup} | ok; design.royaltiesPaid; unit.remanufactured; warranty.started warrantor=Mia
+                ... warranty={term=365 d arbiter=Arb} | ok; design.royaltiesPaid; unit.remanufactured; warranty.started warrantor=Mia
      | expect | condition b1 label=remanufactured                                                           |
      | expect | balance Ada EUR free=220                                                                    |
 # The batch consumed 15 mg for two brackets and one piece of scrap.

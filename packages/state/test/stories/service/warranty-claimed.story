@@ -4,7 +4,7 @@ after: made-for-stock.story
 
 when  | who    | action                                                                              | result
 +1 s  | Mia    | unit.refurbish unit=b1 work=reconditioned digest=digest(work)
-                 ... warranty={term=90 d arbiter=Arb backupArbiter=Backup fee={currency=EUR amount=10}} | ok; unit.refurbished; warranty.started number=1
+                 ... warranty={term=90 d arbiter=Arb fee={currency=EUR amount=10}} | ok; unit.refurbished; warranty.started number=1
 +1 s  | Mia    | unit.offer unit=b1 what=both to=Cy until=@10 d                                      | ok
 +1 s  | Cy     | unit.accept unit=b1 what=both                                                       | ok
 +1 s  | Cy     | warranty.claim unit=b1 warranty=1 digest=digest(a crack) -> wclm crack              | ok; warranty.claimed warrantor=Mia

@@ -58,5 +58,5 @@ export const warrantyActions: ActionTable<keyof (typeof warrantiesModule)["opera
     4,
     onClaim(["ANSWERED"], claimant, (_, id) => ({ kind: "warranty.dispute", claim: id })),
   ],
-  "warranty.rule": [2, onClaim(["DISPUTED"], (it) => it.arbiters[0], rule)],
+  "warranty.rule": [2, onClaim(["DISPUTED"], (it) => it.arbiter, rule)],
 };

@@ -17,7 +17,7 @@ import { changesOf, createdIn, idsIn, names, recordsOf, type Step } from "./step
 type Acct = Id<"acct">;
 
 const DISPUTE_CHECKS = [
-  disputeCheck(records.warrantyClaims, (it) => it.arbiters[0]),
+  disputeCheck(records.warrantyClaims, (it) => it.arbiter),
   disputeCheck(records.orders, (it) => it.terms.backupArbiter),
   ...WALK_DOMAINS.flatMap((it) => it.disputes ?? []),
 ];

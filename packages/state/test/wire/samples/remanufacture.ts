@@ -8,7 +8,7 @@ const digest = sampleDigest(11);
 const until = SAMPLE_TIME;
 const term = Duration.of(365n * DAY);
 const fee = { currency: "EUR", amount: SAMPLE_AMOUNT };
-const warranty = { term, arbiter, backupArbiter, fee };
+const warranty = { term, arbiter, fee };
 const held = { deposit, buyer: cy, seller: mia, ...fee };
 const about = { unit, claim, claimant: cy, warrantor: mia };
 
@@ -63,7 +63,7 @@ export const remanufactureSamples: Samples = {
       number: 2,
       basis: "remanufactured",
       warrantor: mia,
-      arbiters: [arbiter, backupArbiter],
+      arbiter,
       fee,
       until,
     },

@@ -30,6 +30,7 @@ import {
 import {
   type Dispute,
   deadlineExtended,
+  drawBackup,
   drawnDispute,
   extendDispute,
   requireArbiter,
@@ -40,7 +41,6 @@ import {
   DRAW_EVENTS,
   type DrawTerms,
   drawStarted,
-  hasEligibleArbiter,
   hasOutsideArbiter,
   postponeDraw,
   requireAnyArbiter,
@@ -69,14 +69,11 @@ function about(id: Id<"wclm">, { unit, claimant, warrantor }: WarrantyClaim) {
   return { unit, claim: id, claimant, warrantor };
 }
 
-function disputeOf(ctx: Context, id: Id<"wclm">): Dispute | undefined {
-  const record = ctx.require(warrantyClaims, id);
-  const [current, backup] = record.arbiters;
-  if (record.status !== "DISPUTED") return undefined;
-  const drawn = drawnDispute(ctx, drawTermsOf(id, record), current, (arbiter) =>
-    ctx.put(warrantyClaims, id, { ...record, arbiters: [arbiter] }),
+function disputeOf(ctx: Context, id: Id<"wclm">, record: WarrantyClaim): Dispute {
+  const drawn = drawnDispute(ctx, drawTermsOf(id, record), record.arbiter, (arbiter) =>
+    ctx.put(warrantyClaims, id, { ...record, arbiter }),
   );
-  return { ...drawn, hasBackup: backup !== undefined };
+  return { ...drawn, hasBackup: record.hasBackup };
 }
 
 const claimEnds = timer({
@@ -84,18 +81,16 @@ const claimEnds = timer({
   number: 1450,
   fields: { claim: warrantyClaimId },
   description:
-    "Record an unanswered claim as unhonoured, or let an undisputed answer stand. Draw the arbiter of a dispute that has none. A dispute without a ruling passes to the backup arbiter, and then ends undecided. All stakes are returned.",
-  events: [claimEnded, claimReassigned, drawStarted, ...DRAW_EVENTS, deadlineExtended],
+    "Record an unanswered claim as unhonoured, or let an undisputed answer stand. Draw the arbiter of a dispute that has none. A dispute without a ruling passes to a drawn backup, and then ends undecided. All stakes are returned.",
+  events: [claimEnded, claimReassigned, ...DRAW_EVENTS, deadlineExtended],
   run(ctx, { claim: id }): void {
-    if (extendDispute(ctx, claimEnds, { claim: id }, disputeOf(ctx, id))) return;
     const record = ctx.require(warrantyClaims, id);
-    if (record.status === "OPEN") endClaim(ctx, id, record, "UNHONOURED");
-    else if (record.status === "ANSWERED") endClaim(ctx, id, record, outcomeOfAnswer(record));
-    else {
-      const next = continueDispute(ctx, id, record);
-      if (next === undefined) endClaim(ctx, id, record, "UNDECIDED");
-      else enterStatus(ctx, id, { ...record, ...next }, next.until);
-    }
+    if (record.status === "OPEN") return endClaim(ctx, id, record, "UNHONOURED");
+    if (record.status === "ANSWERED") return endClaim(ctx, id, record, outcomeOfAnswer(record));
+    if (extendDispute(ctx, claimEnds, { claim: id }, disputeOf(ctx, id, record))) return;
+    const next = continueDispute(ctx, id, record);
+    if (next === undefined) endClaim(ctx, id, record, "UNDECIDED");
+    else enterStatus(ctx, id, { ...record, ...next }, next.until);
   },
   postpone(ctx, { claim: id }, by) {
     postponeDraw(ctx, { kind: "warranty", id }, by);
@@ -116,25 +111,15 @@ function drawTermsOf(id: Id<"wclm">, record: WarrantyClaim): DrawTerms {
   return { case: { kind: "warranty", id }, filer: claimant, respondent: warrantor, documents };
 }
 
-type DisputePeriod = Pick<WarrantyClaim, "arbiters" | "drawsBackup"> & { readonly until: Nanos };
+type DisputePeriod = Partial<WarrantyClaim> & { readonly until: Nanos };
 
 /** The next period of a dispute whose deadline has passed. Undefined if no arbiter is left to rule. */
 function continueDispute(ctx: Context, id: Id<"wclm">, record: WarrantyClaim): DisputePeriod | undefined {
-  const {
-    arbiters: [current, backup],
-    drawsBackup,
-  } = record;
-  const terms = drawTermsOf(id, record);
-  if (current === undefined) {
-    const step = advanceDraw(ctx, terms, "rulingTerm");
-    return step && { arbiters: step.arbiter ? [step.arbiter] : [], drawsBackup, until: step.until };
-  }
-  if (backup !== undefined) {
-    emitUnitEvent(ctx, claimReassigned, { ...about(id, record), arbiter: backup });
-    return { arbiters: [backup], drawsBackup, until: fromNow(ctx, "rulingTerm") };
-  }
-  if (!drawsBackup || !hasEligibleArbiter(ctx, terms, current)) return undefined;
-  return { arbiters: [], drawsBackup: false, until: startDraw(ctx, terms, current) };
+  if (record.arbiter === undefined) return advanceDraw(ctx, drawTermsOf(id, record), "rulingTerm");
+  if (!record.hasBackup) return undefined;
+  const arbiter = drawBackup(ctx, { ...disputeOf(ctx, id, record), arbiter: record.arbiter });
+  emitUnitEvent(ctx, claimReassigned, { ...about(id, record), arbiter });
+  return { arbiter, hasBackup: false, until: fromNow(ctx, "rulingTerm") };
 }
 
 function outcomeOfAnswer(record: WarrantyClaim): Outcome {
@@ -231,16 +216,16 @@ const claim = operation({
     check(!isEndOfLife(claimed), "WRONG_STATUS", { reason: "the unit is scrapped or retired" });
     const warranty = ctx.get(unitWarranties, unit)?.warranties.find((it) => it.number === number);
     if (warranty === undefined || !isClaimable(warranty, businessTime(ctx, ctx.now))) refuse("NO_WARRANTY");
-    const { warrantor, arbiters, fee } = warranty;
+    const { warrantor, arbiter, fee } = warranty;
     check(!equalBytes(warrantor, claimant), "SAME_PARTY");
     check(ctx.get(openWarrantyClaims, { unit, claimant }) === undefined, "DUPLICATE");
     openObject(ctx, claimant, ESSENTIAL_OBJECTS);
     const id = ctx.newId("wclm");
     ctx.put(openWarrantyClaims, { unit, claimant }, id);
     const record: WarrantyClaim = {
-      ...{ unit, warranty: number, claimant, warrantor, arbiters, fee, digest, openedAt: ctx.now },
+      ...{ unit, warranty: number, claimant, warrantor, arbiter, fee, digest, openedAt: ctx.now },
       ...{ answer: undefined, warrantorStake: undefined, claimantStake: undefined, until: undefined },
-      drawsBackup: false,
+      hasBackup: true,
       status: "OPEN",
     };
     const until = fromNow(ctx, "claimAnswerTerm");
@@ -309,7 +294,7 @@ const dispute = operation({
   who: "The claimant",
   rights: { staff: ["buyer", "integration"], session: "daily", essential: true },
   description:
-    "Take an answered claim to the warranty's arbiter, because it was rejected or the remedy was not delivered. The arbiter's fee is held. If no named arbiter is still eligible and independent of both sides, one is drawn.",
+    "Take an answered claim to the warranty's arbiter, because it was rejected or the remedy was not delivered. The arbiter's fee is held. If the warranty names no arbiter that is still eligible and independent of both sides, one is drawn.",
   codes: HOLDING_CODES,
   events: [claimDisputed, drawStarted],
   alwaysAllowed: true,
@@ -318,16 +303,13 @@ const dispute = operation({
     const record = ctx.require(warrantyClaims, id);
     requireActing(ctx, record.claimant);
     leaveStatus(ctx, id, record, "ANSWERED");
-    // RM-14: the warranty's arbiters may have left, or joined one of the sides, since it started.
-    const arbiters = record.arbiters.filter((it) =>
-      canArbitrate(ctx, it, [record.claimant, record.warrantor]),
-    );
-    const [arbiter] = arbiters;
+    const { arbiter: named, claimant, warrantor } = record;
+    // RM-14: the warranty's arbiter may have left, or joined one of the sides, since it started.
+    const arbiter = named && canArbitrate(ctx, named, [claimant, warrantor]) ? named : undefined;
     const terms = drawTermsOf(id, record);
-    const isDrawn = arbiter === undefined;
-    if (isDrawn) requireAnyArbiter(hasOutsideArbiter(ctx, terms));
-    const until = isDrawn ? startDraw(ctx, terms) : fromNow(ctx, "rulingTerm");
-    const disputed = { arbiters, drawsBackup: isDrawn, claimantStake: stakeFee(ctx, id, record) };
+    if (arbiter === undefined) requireAnyArbiter(hasOutsideArbiter(ctx, terms));
+    const until = arbiter === undefined ? startDraw(ctx, terms) : fromNow(ctx, "rulingTerm");
+    const disputed = { arbiter, claimantStake: stakeFee(ctx, id, record) };
     enterStatus(ctx, id, { ...record, ...disputed, status: "DISPUTED" }, until);
     emitUnitEvent(ctx, claimDisputed, { ...about(id, record), arbiter, fee: record.fee });
   },
@@ -346,7 +328,7 @@ const rule = operation({
   objects: (fields) => [fields.claim],
   run(ctx, { claim: id, upheld, digest }) {
     const record = ctx.require(warrantyClaims, id);
-    requireArbiter(ctx, record.arbiters[0]);
+    requireArbiter(ctx, record.arbiter);
     leaveStatus(ctx, id, record, "DISPUTED");
     endClaim(ctx, id, record, upheld ? "UNHONOURED" : outcomeOfAnswer(record), {
       arbiter: ctx.acting,
