@@ -9,7 +9,7 @@ import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { capitalize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
-import { Parties, Party } from "./party.tsx";
+import { Party } from "./party.tsx";
 
 const MEANINGS = {
   remanufactured: "Restored under licence, and measured against the original specification.",

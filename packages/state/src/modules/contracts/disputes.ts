@@ -43,8 +43,8 @@ import { settlePeriod, updateRightOfUse, writeStatement } from "./periods.ts";
 import { type Contract, type ContractAccount, type ContractDispute, contracts } from "./records.ts";
 
 /** The deadline of the status DISPUTED is that of its dispute. */
-function withDispute({ status }: Pick<Contract, "status">, dispute: ContractDispute) {
-  return status === "DISPUTED" ? { status, dispute, until: dispute.until } : { dispute };
+function withDispute({ status }: Pick<Contract, "status">, opened: ContractDispute) {
+  return { dispute: opened, ...(status === "DISPUTED" && { status, until: opened.until }) };
 }
 
 /** Gives the arbiter a whole ruling term. */
@@ -52,10 +52,10 @@ function requestRuling(
   ctx: Context,
   id: ContractId,
   status: Contract["status"],
-  dispute: ContractDispute,
+  opened: ContractDispute,
 ): void {
   const until = fromNow(ctx, "rulingTerm");
-  changeContract(ctx, id, withDispute({ status }, { ...dispute, until }));
+  changeContract(ctx, id, withDispute({ status }, { ...opened, until }));
   const { terms } = ctx.require(contracts, id);
   ctx.emit(rulingRequested, { ...partiesOf(id, terms), arbiter: terms.arbiter, until });
 }

@@ -19,7 +19,7 @@ test("SC-4 billing in constant time equals a period-by-period model, for random 
       },
       ...{ cap: Amount.of(numbers.cap), period: Duration.of(BigInt(PERIOD)) },
     };
-    const schedule = { start: Nanos.of(1_000n), periods: prng.between(1, 20) };
+    const schedule = { start: Nanos.of(1_000n), periods: prng.between(1, 20), endedAt: undefined };
     const plan = { ...prices, ...schedule };
     let billed = { at: schedule.start, total: 50, inPeriod: 0 };
     let reading = { at: Nanos.of(990n), total: 50 };

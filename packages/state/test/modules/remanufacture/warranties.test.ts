@@ -195,6 +195,7 @@ test("RM-14 attack: an arbiter that the warrantor has since acquired is passed o
   mergeLegalEntities(it.ledger, "Arb", "Mia");
   it.mustSend("Cy", { kind: "warranty.dispute", claim });
   expect(it.trySend("Arb", { kind: "warranty.rule", claim, upheld: false, digest })).toBe("NOT_YOURS");
+  endDraw(it.ledger, { kind: "warranty", id: claim });
   expect(it.trySend("Backup", { kind: "warranty.rule", claim, upheld: true, digest })).toBe("ok");
 });
 

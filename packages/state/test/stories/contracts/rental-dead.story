@@ -4,7 +4,7 @@ after: made-for-stock.story
 
 when  | who    | action                                     | result
 +1 s  | Mia    | contract.offer unit=b1 customer=Cy currency=EUR usagePrice=0 periodPrice=100 minimum=100 cap=100
-                 ... availabilityCredit=48 deposit=300 period=1 d periods=9 arbiter=Arb arbiterFee=20 termsDigest=digest(lease) acceptBy=@2 d -> ctrt lease | ok
+                 ... availabilityCredit=48 deposit=300 period=1 d periods=365 arbiter=Arb arbiterFee=20 termsDigest=digest(lease) acceptBy=@2 d -> ctrt lease | ok
 @1 d  | Cy     | contract.accept contract=lease funds=350   | ok
 @30 h | Cy     | contract.dispute contract=lease digest=digest(it never starts) | ok; contract.rulingRequested arbiter=Arb
 @2 d  | clock  | waits                                      | runs contract.periodEnds; contract.billed number=1 paid=0 arrears=0
