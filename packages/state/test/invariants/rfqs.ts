@@ -34,11 +34,8 @@ function isFinal({ status }: Rfq): boolean {
 /** R-1: the budget covers the most expensive possible order, and the buyer's deposit equals the bond. */
 function* moneyFaults(view: StateView, rfq: Rfq): Iterable<string> {
   const { agreement, maxUnitPrice, budget, deposit, until } = rfq;
-  const { quantity, inspectionFee, lines, arbiterFee, bond } = agreement;
-  const fees = lines.reduce(
-    (sum, { amount }) => sum + BigInt(amount),
-    BigInt(inspectionFee) + BigInt(arbiterFee),
-  );
+  const { quantity, inspectionFee, arbiterFee, bond } = agreement;
+  const fees = BigInt(inspectionFee) + BigInt(arbiterFee);
   const maxTotal = BigInt(quantity) * BigInt(maxUnitPrice) + fees;
   const [budgetLeft, depositLeft] = [balanceOf(view, budget), balanceOf(view, deposit)];
   if (budgetLeft !== (isFinal(rfq) ? 0n : maxTotal)) yield `unexpected budget balance ${budgetLeft}`;

@@ -4,6 +4,7 @@ import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { MODULES } from "../../src/modules/all.ts";
 import { type Coverage, timesOf } from "../support/transition-table.ts";
 import { SERIES_ACTIONS } from "./actions/all.ts";
+import { DISPUTE_STEPS } from "./dispute-steps.ts";
 import { Summary, uncoveredTransitions, violationLines } from "./report.ts";
 import { type Focus, isChannelWalk } from "./themes/all.ts";
 import { type WalkResult, walk } from "./walk.ts";
@@ -46,6 +47,17 @@ test("RT-1 RT-5 RT-7 invariants hold in short walks that return and credit goods
   let missing = ["shipment.adjust", "credit.issue"];
   for (let seed = 1; missing.length > 0 && seed <= FOCUSED_WALKS_MAX; seed++) {
     const result = walk(seed, { ops: 400, focus: "returns" });
+    summary.add(result);
+    expect(lines(result)).toEqual([]);
+    missing = missing.filter((it) => timesOf(result.coverage, it, "ok") === 0);
+  }
+  expect(missing).toEqual([]);
+});
+
+test("A-7 A-10 AR-6 invariants hold in short walks that reach every step of an order's dispute", () => {
+  let missing: readonly string[] = DISPUTE_STEPS;
+  for (let seed = 1; missing.length > 0 && seed <= FOCUSED_WALKS_MAX; seed++) {
+    const result = walk(seed, { ops: OPS, focus: "disputes" });
     summary.add(result);
     expect(lines(result)).toEqual([]);
     missing = missing.filter((it) => timesOf(result.coverage, it, "ok") === 0);

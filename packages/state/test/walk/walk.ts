@@ -50,6 +50,7 @@ import { type EngineSettings, MerkleLedger } from "../support/merkle-ledger.ts";
 import { digestOf } from "../support/parties.ts";
 import { type Coverage, noteBlock, noteRefused, noteTaken } from "../support/transition-table.ts";
 import { DigitalThreadChecker } from "./digital-threads.ts";
+import { disputeStepOf } from "./dispute-steps.ts";
 import { drawTransaction, PRELUDE, repeatFlood } from "./generator.ts";
 import { type Violation, violationsNamed, violationsOf } from "./invariants.ts";
 import { lifecycleViolations } from "./lifecycles.ts";
@@ -404,7 +405,11 @@ class Walk {
     for (const receipt of receipts) {
       if (receipt.kind === "timer") this.noteTimer(receipt);
       else this.noteTransaction(must(left.next().value, "a transaction").transaction, receipt);
-      for (const event of receipt.events) this.noteEvent(event);
+      for (const event of receipt.events) {
+        this.noteEvent(event);
+        const step = disputeStepOf(this.ledger.store, receipt, event);
+        if (step !== undefined) noteTaken(this.coverage, step);
+      }
     }
     if (left.next().done !== true)
       this.pendingViolations.push(...violationsNamed("receipts", ["a transaction has no receipt"]));

@@ -1,10 +1,8 @@
 /** Checks on the arbiters of a case. */
 
-import { equalBytes, type Id } from "@touchmark/core";
+import { type Id } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
-import { channelLink } from "../../records/channels.ts";
 import { hasRole, type Participant, participants } from "../../records/identity.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { isImpartial } from "./guards.ts";
 
 /** Whether the arbiter can be given a new case between these sides. */
@@ -28,9 +26,4 @@ export function dismissalReason({ status, roles }: Participant): Dismissal {
   if (status !== "VERIFIED") return "NOT_VERIFIED";
   // An expired role stays in the list, so the arbiter can finish the cases that name it.
   return roles.some((it) => it.role === "arbiter") ? undefined : "ROLE_MISSING";
-}
-
-/** H-16: in a channel, an arbiter may be its own backup, because three members have only one independent party. */
-export function isOwnBackup(ctx: Context, arbiter: Id<"acct">, backupArbiter: Id<"acct">): boolean {
-  return equalBytes(arbiter, backupArbiter) && ctx.get(channelLink, SINGLETON_KEY) !== undefined;
 }

@@ -1,41 +1,31 @@
 import { DAY, must } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { arbiterRoster } from "../../../src/records/governance.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { accountOf } from "../../support/accounts.ts";
 import { channelGenesisOf } from "../../support/channel-genesis.ts";
 import { digestOf } from "../../support/parties.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";
 import { LaterLifeFixture } from "../remanufacture/later-life-fixture.ts";
-import { RfqFixture } from "../rfqs/rfq-fixture.ts";
 
 const IN_CHANNEL = { genesis: channelGenesisOf() };
 const digest = digestOf("reasons");
-
-describe.each([
-  ["in a channel", IN_CHANNEL, true],
-  ["on the main chain", {}, false],
-])("%s", (_, options, isAllowed) => {
-  test("H-16 an order or RFQ can have one arbiter only in a channel", () => {
-    const trade = new RfqFixture({ ...options, buyerCash: 100_000 });
-    const one = { backupArbiter: trade.ledger.id("Arb") };
-    const codes = [trade.code("Cy", trade.placeOp(one)), trade.code("Cy", trade.publishOp(one))];
-    expect(codes).toEqual(codes.map(() => (isAllowed ? "ok" : "NOT_INDEPENDENT")));
-  });
-});
 
 test("H-16 the single arbiter must still be independent of the buyer and the maker", () => {
   for (const party of ["Cy", "Mia"]) {
     const it = new OrderFixture(IN_CHANNEL);
     mergeLegalEntities(it.ledger, "Arb", party);
-    expect(it.code("Cy", it.placeOp({ backupArbiter: it.ledger.id("Arb") }))).toBe("NOT_INDEPENDENT");
+    expect(it.code("Cy", it.placeOp())).toBe("NOT_INDEPENDENT");
   }
 });
 
-test("H-16 A-7 a single arbiter can rule in the backup's term, and is paid once", () => {
+test("H-16 AR-6 a single arbiter can rule in the backup's term, and is paid once", () => {
   const it = new OrderFixture(IN_CHANNEL);
   const arbiter = it.ledger.id("Arb");
   const { dependents } = accountOf(it.ledger.view, arbiter);
-  const order = it.disputed({ backupArbiter: arbiter });
+  it.ledger.plant(arbiterRoster, SINGLETON_KEY, [arbiter]);
+  const order = it.disputed();
   it.ledger.wait(must(it.order(order).until, "a deadline") + 1n - it.ledger.now);
   const ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 10_000, bondBps: 0 };
   it.mustSend("Arb", { kind: "order.rule", order, ruling, digest });

@@ -294,7 +294,7 @@ export class FabricationFixture extends CertificationWorld {
       jobs: [],
       units: [],
       received: [],
-      inspectionEarned: amount(0),
+      inspectionEarned: Amount.of(0),
       shippedAt: undefined,
       tendered: [],
       deliveredAt: undefined,

@@ -16,10 +16,10 @@ function settleWith(buyerBps: number): { readonly kind: "settle"; readonly rulin
 }
 
 function cheaper(it: FinanceFixture, order: Id<"ordr">): OrderProposal {
-  const { quantity, dueAt, lateMax, inspectionFee, lines, configDigest } = it.terms(order);
+  const { quantity, dueAt, lateMax, inspectionFee, configDigest } = it.terms(order);
   return {
     kind: "amend",
-    terms: { quantity, unitPrice: amount(500), dueAt, lateMax, inspectionFee, lines, configDigest },
+    terms: { quantity, unitPrice: amount(500), dueAt, lateMax, inspectionFee, configDigest },
   };
 }
 

@@ -105,23 +105,22 @@ describe("payment terms", () => {
     );
     const other = new FinanceFixture();
     const order = other.accepted({ paymentTerms: NET_60 });
-    const { quantity, dueAt, lateMax, inspectionFee, lines, configDigest } = other.terms(order);
+    const { quantity, dueAt, lateMax, inspectionFee, configDigest } = other.terms(order);
     // One more per unit leaves the escrow as it is.
-    const terms = { quantity, unitPrice: amount(5_000), dueAt, lateMax, inspectionFee, lines, configDigest };
+    const terms = { quantity, unitPrice: amount(5_000), dueAt, lateMax, inspectionFee, configDigest };
     const approval = { kind: "order.approve", order, proposal: { kind: "amend", terms } } as const;
     other.mustSend("Mia", { ...approval, kind: "order.propose" });
     expect(other.code(session(other.ledger, "Cy", 620), approval)).toBe("NOT_PERMITTED");
     expect(other.code("Cy", approval)).toBe("ok");
   });
 
-  test("FI-3 attack: a session cannot propose to move the deferred share into a payment to a third party", () => {
+  test("FI-3 attack: a session cannot propose to move the deferred share into the inspector's fee", () => {
     const it = new FinanceFixture();
     const order = it.accepted({ paymentTerms: NET_60 });
     // The total stays the same, but the escrow grows.
-    const lines = [{ payee: it.ledger.id("Sue"), amount: amount(12_000), when: "shipped" }] as const;
     const op = {
       kind: "order.propose",
-      ...it.amendmentOf(order, { unitPrice: amount(999), lines }),
+      ...it.amendmentOf(order, { unitPrice: amount(999), inspectionFee: amount(13_200) }),
     } as const;
     expect(it.code(session(it.ledger, "Cy", 619), op)).toBe("SPENDING_LIMIT");
     expect(it.code("Cy", op)).toBe("ok");

@@ -22,8 +22,8 @@ export class InvoiceFixture extends OrderFixture {
   }
 
   amendmentOf(order: Id<"ordr">, change: Partial<Amendment>): Omit<Propose, "kind"> {
-    const { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = this.terms(order);
-    const terms = { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...change };
+    const { quantity, unitPrice, dueAt, lateMax, inspectionFee, configDigest } = this.terms(order);
+    const terms = { quantity, unitPrice, dueAt, lateMax, inspectionFee, configDigest, ...change };
     return { order, proposal: { kind: "amend", terms } };
   }
 

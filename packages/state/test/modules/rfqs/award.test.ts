@@ -219,9 +219,9 @@ describe("awarding", () => {
 
   test("R-4 a party named in an RFQ cannot close its account while the RFQ is active", () => {
     const fixture = new RfqFixture({ buyerCash: 60_000 });
-    const lines = [{ payee: fixture.ledger.id("Sue"), amount: amount(1), when: "shipped" }] as const;
+    const inspector = fixture.ledger.id("Sue");
     const sue = () => participantOf(fixture.ledger, "Sue");
-    const [rfq, idle] = [fixture.publish({ lines }), fixture.publish({ lines })];
+    const [rfq, idle] = [fixture.publish({ inspector }), fixture.publish({ inspector })];
     expect(sue()).toMatchObject({ openObjects: 0, balances: 0, dependents: 2 });
     expect(fixture.code("Sue", { kind: "participant.close" })).toBe("STILL_OPEN");
     fixture.mustSend("Cy", { kind: "rfq.cancel", rfq: idle });

@@ -10,13 +10,13 @@ import { TestChip } from "./chips.ts";
 import { clearOp, reportCloneOp, reportOp, SealFixture } from "./seal-fixture.ts";
 
 describe("suspect seals", () => {
-  test("SE-6 a report during delivery disputes the order and does not change the unit's owner", () => {
+  test("SE-6 A-11 a report during delivery changes neither the order's status nor the unit's owner", () => {
     const fixture = new SealFixture();
     const { order, unit, seal } = fixture.shippedSealedOrder();
     expect(fixture.code("Max", reportOp(seal))).toBe("NOT_YOURS");
     fixture.mustSend("Cy", reportOp(seal));
     expect(fixture.seal(seal).status).toBe("SUSPECT");
-    expect(fixture.order(order).status).toBe("DISPUTED");
+    expect(fixture.order(order).status).toBe("SHIPPED");
     expect(fixture.unit(unit).owner).toEqual(fixture.ledger.id("Mia"));
     expect(fixture.held("Cy")).toEqual([6_599]);
     fixture.expectInvariants();
@@ -71,7 +71,7 @@ describe("suspect seals", () => {
 
   test("SE-6 two messages with one counter prove a clone, and an open report's bond is returned", () => {
     const fixture = new SealFixture();
-    const { order, seal, chip } = fixture.shippedSealedOrder();
+    const { seal, chip } = fixture.shippedSealedOrder();
     const before = fixture.free("Cy");
     fixture.mustSend("Cy", reportOp(seal));
     const cloneReport = reportCloneOp(fixture, seal, chip);
@@ -82,7 +82,6 @@ describe("suspect seals", () => {
     expect(fixture.code("Max", cloneReport)).toBe("WRONG_STATUS");
     fixture.ledger.wait(15n * DAY);
     expect(fixture.seal(seal).status).toBe("SUSPECT");
-    expect(fixture.order(order).status).toBe("DISPUTED");
     fixture.mustSend("Arb", clearOp(seal, false));
     fixture.expectInvariants();
   });
@@ -91,19 +90,16 @@ describe("suspect seals", () => {
 describe("orders with suspect seals", () => {
   const lateBps = { lateBpsPerDay: 100, lateCapBps: 1_000 } as const;
 
-  test("A-5 a disputed order still records tender and delivery, and pays the carrier", () => {
+  test("A-5 a disputed order still records tender and delivery", () => {
     const fixture = new SealFixture();
     const moe = fixture.ledger.id("Moe");
-    const lines = [{ payee: moe, amount: amount(30), when: "delivered" as const }];
     for (const isRefused of [false, true]) {
       const { order, unit, seal } = fixture.shippedSealedOrder(new TestChip(`${isRefused}`), {
         carrier: moe,
-        lines,
         ...lateBps,
       });
       fixture.mustSend("Moe", { kind: "stub.take", order, unit });
-      const before = fixture.free("Moe")[0] ?? 0;
-      fixture.mustSend("Cy", reportOp(seal));
+      fixture.mustSend("Cy", reportOp(seal), { kind: "order.dispute", order, digest: digestOf("why") });
       const to = fixture.ledger.id("Cy");
       fixture.mustSend("Moe", { kind: "stub.tender", order, to });
       const { tendered } = fixture.order(order);
@@ -113,7 +109,6 @@ describe("orders with suspect seals", () => {
       if (isRefused) fixture.mustSend("Moe", { kind: "order.deliver", order });
       else fixture.mustSend("Cy", { kind: "stub.take", order, unit });
       expect(fixture.order(order)).toMatchObject({ status: "DISPUTED", tendered });
-      expect(fixture.free("Moe")).toEqual([before + 30]);
       expect(fixture.code("Moe", { kind: "order.deliver", order })).toBe("WRONG_STATUS");
       fixture.expectInvariants();
     }
@@ -131,7 +126,7 @@ describe("orders with suspect seals", () => {
     fixture.expectInvariants();
   });
 
-  test("A-10 a reported seal that blocks shipping does not cost the maker its bond", () => {
+  test("A-5 A-7 a reported seal blocks shipping, and an arbiter can then spare the maker its bond and the penalty", () => {
     const fixture = new SealFixture();
     const { order, seal } = fixture.sealedOrder(undefined, lateBps);
     const until = must(fixture.order(order).until, "a deadline");
@@ -139,27 +134,12 @@ describe("orders with suspect seals", () => {
     fixture.mustSend("Mia", reportOp(seal));
     expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("NOT_READY_TO_SHIP");
     fixture.ledger.wait(until - fixture.ledger.now + 1n);
-    expect(fixture.order(order).status).toBe("DISPUTED");
-    // Whatever the ruling, a maker that was blocked from shipping pays no late penalty.
-    const ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
+    fixture.mustSend("Mia", { kind: "order.dispute", order, digest: digestOf("the seal was reported") });
+    const ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0, waivedBps: 10_000 };
     fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
     fixture.ledger.wait(4n * DAY);
     const events = fixture.ledger.blocks.flatMap(({ receipts }) => receipts).flatMap((it) => it.events);
-    expect(events.find((it) => it.kind === "order.settled")).toMatchObject({ penalty: 0 });
-    fixture.expectInvariants();
-  });
-
-  test("A-6 the buyer's receipt proof is cleared when the unit returns to the maker", () => {
-    const fixture = new SealFixture();
-    const { order, unit, chip, seal } = fixture.shippedSealedOrder(undefined, { requiresInspection: true });
-    const take = { kind: "stub.take", order, unit } as const;
-    fixture.mustSend("Cy", take);
-    fixture.mustSend("Cy", reportOp(seal));
-    fixture.mustSend("Arb", clearOp(seal, true));
-    expect(fixture.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
-    expect(fixture.seal(seal).receivedFor).toEqual(order);
-    fixture.mustSend("Mia", take);
-    expect(fixture.seal(seal).receivedFor).toBeUndefined();
+    expect(events.find((it) => it.kind === "order.settled")).toMatchObject({ units: 1, penalty: 0, forfeited: 0 });
     fixture.expectInvariants();
   });
 });

@@ -124,10 +124,10 @@ export class PurchaseFixture extends OrderFixture {
   }
 
   amendQuantity(order: Id<"ordr">, quantity: number): void {
-    const { unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = this.terms(order);
+    const { unitPrice, dueAt, lateMax, inspectionFee, configDigest } = this.terms(order);
     this.agree(order, {
       kind: "amend",
-      terms: { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest },
+      terms: { quantity, unitPrice, dueAt, lateMax, inspectionFee, configDigest },
     });
   }
 

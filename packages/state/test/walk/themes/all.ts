@@ -136,6 +136,10 @@ export const FOCUSED = {
     actionsMatching(/^(?:programme\.|assessor\.|audit\.|certificate\.|accreditation\.grant)/),
   ),
   payments: new ActionPicker(paymentActions),
+  disputes: new ActionPicker(
+    actionsMatching(/^(?:design\.(?:claim|register)|currency\.mint|advance\.(?:request|fund))$/),
+    actionsMatching(/^order\.(?:place|accept|dispute|rule)$/),
+  ),
   returns: new ActionPicker(
     actionsMatching(
       /^(?:part\.register|lot\.import|purchase\.(?:create|confirm)|shipment\.despatch|credit\.)/,
