@@ -1,7 +1,8 @@
 import { DAY, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PieceTree, patternSerial } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
-import { PAY_IN_FULL } from "../../src/modules/trade/orders/settlement.ts";
+import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
+import { orderOutcomes } from "../../src/records/orders.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";
@@ -267,9 +268,9 @@ test("RC-9 an issuer cannot take its fund back by claiming for its own stock", (
 });
 
 test.each([
-  ["took back and passed on", ["Mia", "Max"], "DISPUTED"],
-  ["repaired and delivered again", ["Mia", "Cy"], "SETTLED"],
-])("A-6 with a unit that the maker %s (%j), the order becomes %s", (_, holders, status) => {
+  ["took back and passed on", ["Mia", "Max"], 2],
+  ["repaired and delivered again", ["Mia", "Cy"], 3],
+])("A-6 with a unit that the maker %s (%j), the buyer pays for %i", (_, holders, units) => {
   const it = new OrderFixture();
   const order = it.shipped({ requiresInspection: false });
   it.take(order, 3);
@@ -282,8 +283,8 @@ test.each([
     until: until + DAY,
   });
   for (const name of holders) it.mustSend(name, { kind: "stub.take", order, unit });
-  it.ledger.block([], until);
-  expect(it.order(order).status).toBe(status);
+  it.ledger.wait(3n * DAY);
+  expect(it.ledger.view.get(orderOutcomes, order)).toMatchObject({ kind: "settled", units });
 });
 
 test("A-6 a maker cannot use an earlier offer to take back a unit that the buyer must pay for", () => {

@@ -341,7 +341,7 @@ describe("keys that a former owner has kept", () => {
     const world = new SealFixture();
     const { order, unit, chip, seal } = world.shippedSealedOrder();
     world.mustSend("Cy", { kind: "stub.take", order, unit });
-    world.prove(chip, seal, { purpose: { kind: "receive", order } });
+    world.mustSend("Cy", { kind: "order.confirm", order });
     const sellToMax = () => {
       const terms = { unit, what: "both" };
       world.ledger.sendAny({
@@ -390,9 +390,9 @@ describe("keys that a former owner has kept", () => {
   test("SE-7 U-2 a seller cannot hide a seal's retirement by installing the unit meanwhile", () => {
     const world = new SealFixture();
     const [sold, dummy] = ["one", "two"].map((name) => {
-      const { order, unit, chip, seal } = world.shippedSealedOrder(new TestChip(name));
+      const { order, unit, seal } = world.shippedSealedOrder(new TestChip(name));
       world.mustSend("Cy", { kind: "stub.take", order, unit });
-      world.prove(chip, seal, { purpose: { kind: "receive", order } });
+      world.mustSend("Cy", { kind: "order.confirm", order });
       return { id: unit, seal };
     });
     const { id, seal: checked } = must(sold, "a unit");
@@ -443,7 +443,7 @@ describe("keys that a former owner has kept", () => {
   });
 
   test.each(["reported", "opened", "cloned"])(
-    "A-5 A-6 a seal that its issuer has %s stops no shipping, but the buyer does not pay unknowingly",
+    "A-5 A-6 a seal that its issuer has %s stops no shipping, but the buyer cannot confirm unknowingly",
     (how) => {
       const world = new SealFixture();
       const { order, unit, chip, seal } = world.sealedOrder();
@@ -454,12 +454,9 @@ describe("keys that a former owner has kept", () => {
       world.mustSend("SealIss", how === "reported" ? reportOp(seal) : result);
       world.mustSend("Mia", { kind: "order.ship", order });
       world.mustSend("Cy", { kind: "stub.take", order, unit });
-      if (how === "reported") world.prove(chip, seal, { purpose: { kind: "receive", order } });
       expect(world.code("Cy", { kind: "order.confirm", order, acknowledged: undefined })).toBe(
         "WARNING_UNACKNOWLEDGED",
       );
-      world.ledger.wait(must(world.order(order).until, "a deadline") - world.ledger.now + 1n);
-      expect(world.order(order).status).toBe("DISPUTED");
     },
   );
 

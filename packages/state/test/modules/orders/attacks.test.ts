@@ -1,7 +1,6 @@
 import { DAY, Duration, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
-import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { OrderFixture } from "./order-fixture.ts";
 
@@ -20,8 +19,8 @@ describe("attacks on orders", () => {
     const unit = must(fixture.order(order).units[0], "a unit");
     fixture.mustSend("Mia", { kind: "stub.scrap", order, unit });
     expect(fixture.code("Cy", { kind: "order.propose", order, proposal: SETTLE })).toBe("WRONG_STATUS");
-    fixture.ledger.wait(25n * DAY);
-    expect(fixture.free("Ada", "Ben", "Fund", "Mia")).toEqual([0, 0, 0, 1_000]);
+    fixture.ledger.wait(40n * DAY);
+    expect(fixture.free("Ada", "Ben", "Fund", "Mia")).toEqual([0, 0, 0, 1_600]);
     fixture.expectInvariants();
   });
 
@@ -40,8 +39,8 @@ describe("attacks on orders", () => {
       { kind: "stub.open", order, quantity: 2 },
       { kind: "stub.make", order, count: 1 },
     );
-    const { unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = fixture.terms(order);
-    const same = { unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest };
+    const { unitPrice, dueAt, lateMax, inspectionFee, configDigest } = fixture.terms(order);
+    const same = { unitPrice, dueAt, lateMax, inspectionFee, configDigest };
     const agree = (change: object) => {
       const proposal = { kind: "amend", terms: { ...same, quantity: 3, ...change } } as const;
       fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
@@ -65,8 +64,8 @@ describe("attacks on orders", () => {
       { kind: "stub.open", order, quantity: 1 },
       { kind: "stub.make", order, count: 1 },
     );
-    const { unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = fixture.terms(order);
-    const terms = { quantity: 1, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest };
+    const { unitPrice, dueAt, lateMax, inspectionFee, configDigest } = fixture.terms(order);
+    const terms = { quantity: 1, unitPrice, dueAt, lateMax, inspectionFee, configDigest };
     fixture.mustSend("Mia", { kind: "order.propose", order, proposal: { kind: "amend", terms } });
     fixture.mustSend("Cy", { kind: "order.approve", order, proposal: { kind: "amend", terms } });
     expect(fixture.order(order).status).toBe("READY");
@@ -77,8 +76,7 @@ describe("attacks on orders", () => {
     const fixture = new OrderFixture();
     const order = fixture.shipped();
     fixture.mustSend("Mia", { kind: "order.propose", order, proposal: SETTLE });
-    const unit = must(fixture.order(order).units[0], "a unit");
-    fixture.mustSend("Sue", { kind: "stub.suspect", order, unit, status: "REPORTED" });
+    fixture.mustSend("Cy", { kind: "order.dispute", order, digest: digestOf("why") });
     expect(fixture.code("Cy", { kind: "order.approve", order, proposal: SETTLE })).toBe("TERMS_CHANGED");
   });
 
@@ -97,43 +95,5 @@ describe("attacks on orders", () => {
     expect(fixture.code("Mia", { kind: "order.approve", order, proposal: { kind: "cancel" } })).toBe(
       "WRONG_STATUS",
     );
-  });
-
-  test("A-10 a stalling inspector does not cost the maker its bond", () => {
-    const fixture = new OrderFixture();
-    const order = fixture.accepted();
-    fixture.makeAll(order);
-    fixture.ledger.wait(25n * DAY);
-    expect(fixture.order(order).status).toBe("DISPUTED");
-    expect(fixture.held("Mia")).toEqual([1_000]);
-    fixture.expectInvariants();
-  });
-
-  test("A-3 no funds stay held after an order ends from any status", () => {
-    const digest = digestOf("why");
-    const lines = [
-      { payee: new OrderFixture().ledger.id("Sue"), amount: amount(7), when: "delivered" },
-    ] as const;
-    const exits: readonly ((fixture: OrderFixture) => unknown)[] = [
-      (it) => it.place({ lines }),
-      (it) => it.accepted({ lines }),
-      (it) => it.makeAll(it.accepted({ lines })),
-      (it) => it.ready({ lines }),
-      (it) => it.ready({ lines }, ["FAIL"]),
-      (it) => it.shipped({ lines }),
-      (it) => it.delivered({ lines }),
-      (it) => it.disputed({ lines }),
-      (it) => {
-        const ruling = { voidUnits: [], buyerBps: 1, feeOnBuyerBps: 1, bondBps: 1 };
-        return it.mustSend("Arb", { kind: "order.rule", order: it.disputed({ lines }), ruling, digest });
-      },
-    ];
-    for (const exit of exits) {
-      const fixture = new OrderFixture();
-      exit(fixture);
-      fixture.ledger.wait(90n * DAY);
-      expect(fixture.held("Cy", "Mia")).toEqual([0, 0]);
-      fixture.expectInvariants();
-    }
   });
 });

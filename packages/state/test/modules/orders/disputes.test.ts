@@ -1,6 +1,7 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { reputationOf } from "../../../src/modules/reputation/counters.ts";
+import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import type { Ruling } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
 import { plantAccount } from "../../support/accounts.ts";
@@ -9,7 +10,6 @@ import { digestOf } from "../../support/parties.ts";
 import { OrderFixture } from "./order-fixture.ts";
 
 const digest = digestOf("why");
-const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
 
 function ruleOp(order: Id<"ordr">, ruling: Partial<Ruling> = {}) {
   return { kind: "order.rule", order, ruling: { ...PAY_IN_FULL, ...ruling }, digest } as const;
@@ -82,10 +82,10 @@ describe("rulings", () => {
   });
 
   test.each([
-    ["the bond", { bondBps: 10_000 }, { disputed: 1, ruledAgainst: 1 }, { completed: 1 }],
-    ["nothing", {}, { completed: 1 }, { disputed: 1, ruledAgainst: 1 }],
+    ["maker", {}, { disputed: 1, ruledAgainst: 1 }, { completed: 1 }],
+    ["buyer", { feeOnBuyerBps: 10_000 }, { completed: 1 }, { disputed: 1, ruledAgainst: 1 }],
   ])(
-    "RP-1 a ruling that awards the buyer %s decides both reputations, even if the parties then agree otherwise",
+    "RP-1 a ruling that charges its fee to the %s decides both reputations, even if the parties then agree otherwise",
     (_, ruling, makerCounts, buyerCounts) => {
       const fixture = new OrderFixture();
       const order = fixture.disputed();
@@ -119,9 +119,9 @@ describe("rulings", () => {
     const order = fixture.disputed({ bond: amount(1_001), arbiterFee: amount(601) });
     fixture.mustSend("Arb", ruleOp(order, { feeOnBuyerBps: 5_000, bondBps: 3_333 }));
     fixture.ledger.wait(3n * DAY);
-    // The buyer pays 301 of the 601 fee because it is first in the split. It receives a third (234) of the
-    // remaining bond of 701.
-    expect(fixture.free("Arb", "Cy", "Mia")).toEqual([601, 13_803 - 301 + 234, 15_485 - 300 - 234]);
+    // The buyer pays 301 of the 601 fee because it is first in the split. It receives a third (133) of the
+    // 400 by which the bond exceeds the fee.
+    expect(fixture.free("Arb", "Cy", "Mia")).toEqual([601, 13_803 - 301 + 133, 15_485 - 300 - 133]);
     fixture.expectInvariants();
   });
 
@@ -147,19 +147,28 @@ describe("rulings", () => {
 });
 
 describe("disputes without a ruling", () => {
-  test("A-7 the buyer pays for received units that did not fail, and no arbiter is paid", () => {
+  test("A-7 the buyer pays only for received units, all deposits return and no arbiter is paid", () => {
     const fixture = new OrderFixture();
     const order = fixture.shipped();
-    fixture.take(order, 2);
-    const [, failed] = fixture.order(order).units;
-    // Planted directly, because units cannot be inspected after shipping.
-    const id = must(failed, "a unit");
-    fixture.ledger.plant(units, id, { ...must(fixture.ledger.view.get(units, id), "it"), quality: "FAIL" });
+    fixture.take(order, 1);
+    fixture.mustSend("Mia", { kind: "order.dispute", order, digest });
     fixture.ledger.wait(60n * DAY);
     expect(fixture.order(order).status).toBe("SETTLED");
     // One unit of 4,999: 75 for the fund, 116 and 233 royalties, 80 for the kit, and the rest for Mia.
     expect(fixture.free("Fund", "Ada", "Ben", "Otto", "Mia", "Arb")).toEqual([75, 116, 233, 80, 6_495, 0]);
+    expect(fixture.free("Cy")).toEqual([30_000 - 4_999 - 1_200]);
     fixture.expectInvariants();
+  });
+
+  test("A-7 the maker pays no late penalty", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.ready();
+    fixture.ledger.wait(15n * DAY);
+    fixture.mustSend("Mia", { kind: "order.ship", order });
+    fixture.take(order, 3);
+    fixture.mustSend("Mia", { kind: "order.dispute", order, digest });
+    fixture.ledger.wait(60n * DAY);
+    expect(fixture.free("Mia")).toEqual([15_485]);
   });
 
   test("A-7 a buyer that passes its units to a third party still pays for them", () => {
@@ -187,58 +196,20 @@ describe("disputes without a ruling", () => {
   });
 });
 
-describe("suspect seals", () => {
-  function statusAfterSuspicion(status: "REPORTED" | "TAMPERED", taken: number): string {
-    const fixture = new OrderFixture();
-    const order = fixture.shipped();
-    fixture.take(order, taken);
-    const unit = must(fixture.order(order).units[0], "a unit");
-    fixture.mustSend("Sue", { kind: "stub.suspect", order, unit, status });
-    fixture.expectInvariants();
-    return fixture.order(order).status;
-  }
-
-  test("A-7 a suspect seal opens a dispute, except for tampering after the buyer received the unit", () => {
-    expect(statusAfterSuspicion("REPORTED", 0)).toBe("DISPUTED");
-    expect(statusAfterSuspicion("REPORTED", 1)).toBe("DISPUTED");
-    expect(statusAfterSuspicion("TAMPERED", 0)).toBe("DISPUTED");
-    expect(statusAfterSuspicion("TAMPERED", 1)).toBe("SHIPPED");
-  });
-
-  test("A-7 a suspect seal does not open a dispute before shipping or after settlement", () => {
-    const fixture = new OrderFixture();
-    const order = fixture.ready();
-    const unit = must(fixture.order(order).units[0], "a unit");
-    const report = { kind: "stub.suspect", order, unit, status: "REPORTED" } as const;
-    fixture.mustSend("Sue", report);
-    expect(fixture.order(order).status).toBe("READY");
-    fixture.mustSend("Mia", { kind: "order.ship", order });
-    fixture.take(order, 3);
-    fixture.mustSend("Sue", report);
-    expect(fixture.order(order).status).toBe("SETTLED");
-  });
-});
-
 test.each([
-  { side: "buyer", ruling: { feeOnBuyerBps: 10_000 }, free: [29_400, 2_000, 600], ruledAgainst: 0 },
-  { side: "maker", ruling: { bondBps: 10_000 }, free: [30_400, 1_000, 600], ruledAgainst: 1 },
-])(
-  "A-11 a ruling against the $side over a missing licence decides the bond and the maker's reputation",
-  (it) => {
-    const fixture = new OrderFixture();
-    const { ledger, version } = fixture;
-    fixture.plantVersion(version, "Ben", [{ version, amount: 349 }], { policy: "private" });
-    fixture.plantDesign("Cy");
-    const order = fixture.accepted();
-    expect(fixture.codeAt(untilOf(fixture, order) + 1n, "Arb", ruleOp(order, it.ruling))).toBe("ok");
-    fixture.expectInvariants();
-    ledger.wait(4n * DAY);
-    expect(fixture.free("Cy", "Mia", "Arb")).toEqual(it.free);
-    expect(reputationOf(ledger.view, ledger.id("Mia"), "maker")).toMatchObject({
-      completed: 0,
-      late: 0,
-      ruledAgainst: it.ruledAgainst,
-    });
-    fixture.expectInvariants();
-  },
-);
+  [10_000, 0],
+  [5_000, 150],
+])("A-7 a ruling that waives %i bps of a penalty of 300 leaves %i", (waivedBps, penalty) => {
+  const fixture = new OrderFixture();
+  const { ledger } = fixture;
+  const order = fixture.ready();
+  ledger.wait(11n * DAY);
+  fixture.mustSend("Mia", { kind: "order.ship", order }, { kind: "order.dispute", order, digest });
+  fixture.mustSend("Arb", ruleOp(order, { waivedBps, feeOnBuyerBps: 10_000 }));
+  const withoutWaiver = { kind: "settle", ruling: { ...PAY_IN_FULL, feeOnBuyerBps: 10_000 } } as const;
+  expect(fixture.code("Cy", { kind: "order.approve", order, proposal: withoutWaiver })).toBe("TERMS_CHANGED");
+  ledger.wait(4n * DAY);
+  expect(fixture.free("Mia")).toEqual([15_485 - penalty]);
+  expect(reputationOf(ledger.view, ledger.id("Mia"), "maker").late).toBe(penalty > 0 ? 1 : 0);
+  fixture.expectInvariants();
+});

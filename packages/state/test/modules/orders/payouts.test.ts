@@ -1,146 +1,77 @@
-import { DAY, Duration, type Id, must, Nanos, Prng, toId } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
-import type { Order, Ruling } from "../../../src/records/orders.ts";
+import { DAY, Duration, type Id, must, Prng, toId } from "@touchmark/core";
+import { expect, test } from "vitest";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { OrderFixture } from "./order-fixture.ts";
-import { settlement } from "./reference-settlement.ts";
 
-const PARTIES = ["Cy", "Mia", "Ada", "Ben", "Otto", "Fund", "Ivo", "Arb", "Sue"] as const;
+const PARTIES = ["Cy", "Mia", "Fund", "Ada", "Ben", "Otto", "Ivo", "Arb"] as const;
 const digest = digestOf("why");
-const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
-
-function versionOf(name: string): Id<"vers"> {
-  return toId("vers", digestOf(name).slice(0, 20));
-}
 
 /** Plants a version with 32 ancestors, authored alternately by Ada and Ben, with random payouts. */
-function plantLineage(fixture: OrderFixture, random: Prng): Id<"vers"> {
+function plantLineage(fixture: OrderFixture, random: Prng) {
   const rows = Array.from({ length: 33 }, (_, i) => ({
-    version: versionOf(`ancestor ${i}`),
+    version: toId("vers", digestOf(`ancestor ${i}`).slice(0, 20)),
     amount: random.below(40),
+    author: i % 2 === 0 ? "Ada" : "Ben",
   }));
-  for (const [i, { version }] of rows.entries())
-    fixture.plantVersion(version, i % 2 === 0 ? "Ada" : "Ben", rows, { depth: Math.min(i, 8) });
-  fixture.plantKit({ version: must(rows[0], "a version").version, fee: amount(random.below(90)) });
-  return must(rows[0], "a version").version;
+  for (const [i, { version, author }] of rows.entries())
+    fixture.plantVersion(version, author, rows, { depth: Math.min(i, 8) });
+  const [version, kitFee] = [must(rows[0], "a version").version, random.below(90)];
+  fixture.plantKit({ version, fee: amount(kitFee) });
+  const royaltyOf = (name: string) => rows.reduce((sum, it) => sum + (it.author === name ? it.amount : 0), 0);
+  return { version, dues: [royaltyOf("Ada"), royaltyOf("Ben"), kitFee] };
 }
 
-function randomRuling({ units }: Order, random: Prng): Ruling {
-  const bps = () => random.below(10_001);
+/** Settles with a random outcome, which an arbiter rules or the parties agree. Returns the number of paid units. */
+function settle(fixture: OrderFixture, order: Id<"ordr">, isRuled: boolean, random: Prng): number {
+  const { units } = fixture.order(order);
+  const bps = () => random.pick([0, 10_000, random.below(10_001)]);
   const voidUnits = units.slice(0, random.below(units.length + 1));
-  return { voidUnits, buyerBps: bps(), feeOnBuyerBps: bps(), bondBps: bps() };
-}
-
-/** The balance change of each party from placement to settlement, according to the reference model. */
-function expectedGains(order: Order, ruling: Ruling, isRuled: boolean, endedAt: bigint): readonly bigint[] {
-  const { terms, tendered, units } = order;
-  const big = (value: number | bigint) => BigInt(value);
-  const deal = {
-    unitPrice: big(terms.unitPrice),
-    fundBps: big(terms.fundBps),
-    table: terms.table.map((it) => big(it.amount)),
-    fee: big(terms.fee),
-    dueAt: terms.dueAt,
-    lateBpsPerDay: big(terms.lateBpsPerDay),
-    lateCapBps: big(terms.lateCapBps),
-    arbiterFee: big(terms.arbiterFee),
-    bond: big(terms.bond),
-  };
-  const { buyerBps, feeOnBuyerBps, bondBps, voidUnits } = ruling;
-  const verdict = {
-    buyerBps: big(buyerBps),
-    feeOnBuyerBps: big(feeOnBuyerBps),
-    bondBps: big(bondBps),
-    isRuled,
-  };
-  const paidUnits = big(units.length - voidUnits.length);
-  const shares = settlement(deal, paidUnits, tendered.at(-1)?.at ?? endedAt, verdict);
-  const authors = (odd: 0 | 1) =>
-    shares.authors.filter((_, i) => i % 2 === odd).reduce((sum, one) => sum + one, 0n);
-  const [inspector, line] = [big(terms.inspectionFee), big(terms.lines[0]?.amount ?? 0)];
-  const spent =
-    shares.fund + shares.royalties + shares.kitFee + shares.earned + inspector + line + shares.arbiterByBuyer;
-  return [
-    shares.forfeited - spent,
-    shares.earned - (shares.arbiter - shares.arbiterByBuyer) - shares.forfeited,
-    authors(0),
-    authors(1),
-    shares.kitFee,
-    shares.fund,
-    inspector,
-    shares.arbiter,
-    line,
-  ];
-}
-
-/** Ways to settle a delivered order. Each returns the outcome and whether an arbiter ruled. */
-const SETTLEMENTS: readonly ((
-  fixture: OrderFixture,
-  id: Id<"ordr">,
-  random: Prng,
-) => readonly [Ruling, boolean])[] = [
-  (fixture, order) => {
-    fixture.mustSend("Cy", { kind: "order.confirm", order });
-    return [PAY_IN_FULL, false];
-  },
-  (fixture, order, random) => {
-    const ruling = randomRuling(fixture.order(order), random);
-    fixture.mustSend("Cy", { kind: "order.propose", order, proposal: { kind: "settle", ruling } });
-    fixture.mustSend("Mia", { kind: "order.approve", order, proposal: { kind: "settle", ruling } });
-    return [ruling, false];
-  },
-  (fixture, order, random) => {
-    const ruling = randomRuling(fixture.order(order), random);
+  const ruling = { voidUnits, buyerBps: bps(), feeOnBuyerBps: bps(), bondBps: bps(), waivedBps: bps() };
+  const proposal = { kind: "settle", ruling } as const;
+  if (isRuled) {
     fixture.mustSend("Cy", { kind: "order.dispute", order, digest });
     fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest });
-    fixture.mustSend(random.pick(["Cy", "Mia"]), {
-      kind: "order.approve",
-      order,
-      proposal: { kind: "settle", ruling },
-    });
-    return [ruling, true];
-  },
-];
+  } else fixture.mustSend("Cy", { kind: "order.propose", order, proposal });
+  fixture.mustSend("Mia", { kind: "order.approve", order, proposal });
+  return units.length - voidUnits.length;
+}
 
-describe("payouts", () => {
-  test.each([1, 2, 3, 4])(
-    "A-9 payouts match the reference model and add up exactly for random amounts, seed %i",
-    (seed) => {
-      const random = new Prng(seed);
-      const fixture = new OrderFixture({ buyerCash: 900_000, makerCash: 50_000 });
-      const version = plantLineage(fixture, random);
-      for (let round = 0; round < 9; round++) {
-        const before = fixture.free(...PARTIES);
-        const arbiterFee = random.below(700);
-        const late = Nanos.of(BigInt(random.below(13)) * DAY + BigInt(random.below(3)));
-        const order = fixture.ready({
-          version,
-          quantity: random.between(1, 4),
-          unitPrice: amount(random.between(1_450, 9_999)),
-          inspectionFee: amount(random.below(500)),
-          lines: [{ payee: fixture.ledger.id("Sue"), amount: amount(random.below(99)), when: "shipped" }],
-          carrier: fixture.ledger.id("Moe"),
-          lateMax: Duration.of(60n * DAY),
-          lateBpsPerDay: random.below(2_500),
-          lateCapBps: random.below(10_001),
-          arbiterFee: amount(arbiterFee),
-          bond: amount(arbiterFee + random.below(500)),
-        });
-        fixture.codeAt(fixture.terms(order).dueAt + late, "Mia", { kind: "order.ship", order });
-        for (const unit of fixture.order(order).units)
-          fixture.mustSend("Moe", { kind: "stub.take", order, unit });
-        fixture.mustSend("Moe", { kind: "order.deliver", order });
-        const delivered = fixture.order(order);
-        const [ruling, isRuled] = random.pick(SETTLEMENTS)(fixture, order, random);
-        expect(fixture.order(order).status).toBe("SETTLED");
-        const after = fixture.free(...PARTIES);
-        const gained = after.map((it, i) => BigInt(it - (before[i] ?? 0)));
-        expect(gained).toEqual(expectedGains(delivered, ruling, isRuled, fixture.ledger.now));
-        // Money is conserved.
-        expect(gained.reduce((sum, it) => sum + it, 0n)).toBe(0n);
-        fixture.expectInvariants();
-      }
-    },
-  );
-});
+test.each([1, 2, 3, 4])(
+  "A-9 penalties and rulings never reduce the pay of third parties, or cost a side more than it agreed, seed %i",
+  (seed) => {
+    const random = new Prng(seed);
+    const fixture = new OrderFixture({ buyerCash: 900_000, makerCash: 50_000 });
+    const { version, dues } = plantLineage(fixture, random);
+    for (let round = 0; round < 9; round++) {
+      const before = fixture.free(...PARTIES);
+      const [price, inspectionFee] = [random.between(1_450, 9_999), random.below(500)];
+      const [arbiterFee, compensation] = [random.below(700), random.below(500)];
+      const order = fixture.ready({
+        version,
+        quantity: random.between(1, 4),
+        unitPrice: amount(price),
+        inspectionFee: amount(inspectionFee),
+        lateMax: Duration.of(60n * DAY),
+        lateBpsPerDay: random.below(2_500),
+        lateCapBps: random.below(10_001),
+        arbiterFee: amount(arbiterFee),
+        bond: amount(arbiterFee + compensation),
+      });
+      fixture.ledger.wait(BigInt(random.between(9, 22)) * DAY);
+      fixture.mustSend("Mia", { kind: "order.ship", order });
+      const isRuled = random.pick([false, true]);
+      const paid = settle(fixture, order, isRuled, random);
+
+      const gains = fixture.free(...PARTIES).map((it, i) => it - (before[i] ?? 0));
+      const [buyer = 0, maker = 0, fund = 0, ...others] = gains;
+      const fee = isRuled ? arbiterFee : 0;
+      expect(others).toEqual([...dues.map((it) => it * paid), inspectionFee, fee]);
+      expect(Math.abs(1_000 * fund - 15 * price * paid)).toBeLessThanOrEqual(500);
+      expect(-buyer).toBeLessThanOrEqual(price * paid + inspectionFee + fee);
+      expect(-maker).toBeLessThanOrEqual(compensation + fee);
+      expect(gains.reduce((sum, it) => sum + it, 0)).toBe(0);
+      fixture.expectInvariants();
+    }
+  },
+);

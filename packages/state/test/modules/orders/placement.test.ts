@@ -25,7 +25,7 @@ describe("placing an order", () => {
     expect(fixture.code("Cy", fixture.placeOp({ unitPrice: amount(436) }))).toBe("ok");
   });
 
-  test("A-2 the terms must name every party, standard and bond they depend on", () => {
+  test("A-2 the terms must name every party and bond they depend on", () => {
     const fixture = new OrderFixture({ buyerCash: 200_000 });
     const none = { inspector: undefined, requiresInspection: false, inspectionFee: amount(0) } as const;
     const codeOf = (change: Parameters<OrderFixture["placeOp"]>[0]) =>
@@ -34,7 +34,6 @@ describe("placing an order", () => {
     expect(codeOf({ ...none, activation: "inspector" })).toBe("TERMS_INCOMPLETE");
     expect(codeOf({ ...none, inspectionFee: amount(1), activation: "maker" })).toBe("TERMS_INCOMPLETE");
     expect(codeOf({ ...none, activation: "maker" })).toBe("ok");
-    expect(codeOf({ releaseCertificates: true })).toBe("TERMS_INCOMPLETE");
     expect(codeOf({ bond: amount(599) })).toBe("BOND_TOO_LOW");
     expect(codeOf({ bond: amount(600) })).toBe("ok");
   });
@@ -66,7 +65,7 @@ describe("placing an order", () => {
     const codeOf = (change: Parameters<OrderFixture["placeOp"]>[0]) =>
       fixture.code("Cy", fixture.placeOp(change));
     expect(codeOf({ inspector: id("Mia") })).toBe("NOT_INDEPENDENT");
-    expect(codeOf({ backupArbiter: id("Arb") })).toBe("NOT_INDEPENDENT");
+    expect(codeOf({ inspector: id("Arb") })).toBe("NOT_INDEPENDENT");
     expect(fixture.code("Mia", fixture.placeOp())).toBe("NOT_INDEPENDENT");
     plantSameLegalEntity(fixture.ledger, "Ivo", "Cy");
     expect(codeOf({})).toBe("NOT_INDEPENDENT");
@@ -149,13 +148,11 @@ describe("before acceptance", () => {
 
   test("A-3 parties cannot close their accounts while the order is open", () => {
     const fixture = new OrderFixture();
-    const order = fixture.place({
-      lines: [{ payee: fixture.ledger.id("Sue"), amount: amount(5), when: "shipped" }],
-    });
-    for (const name of ["Mia", "Arb", "Backup", "Ivo", "Sue"])
+    const order = fixture.place({ carrier: fixture.ledger.id("Moe") });
+    for (const name of ["Mia", "Arb", "Ivo", "Moe"])
       expect(fixture.code(name, { kind: "participant.close" }), name).toBe("STILL_OPEN");
     fixture.mustSend("Cy", { kind: "order.withdraw", order });
     expect(fixture.code("Ivo", { kind: "participant.close" })).toBe("ok");
-    expect(fixture.code("Sue", { kind: "participant.close" })).toBe("ok");
+    expect(fixture.code("Moe", { kind: "participant.close" })).toBe("ok");
   });
 });

@@ -1,6 +1,7 @@
 import { DAY, Duration, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
+import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import {
   orderDocuments,
   orderProposals,
@@ -14,7 +15,6 @@ import { sessionGrant } from "../identity/world.ts";
 import { OrderFixture } from "./order-fixture.ts";
 
 type Proposal = Extract<Op, { kind: "order.propose" }>["proposal"];
-const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
 const CANCEL: Proposal = { kind: "cancel" };
 
 function settleProposal(ruling: Partial<Ruling> = {}): Proposal {
@@ -22,8 +22,8 @@ function settleProposal(ruling: Partial<Ruling> = {}): Proposal {
 }
 
 function amendProposal(fixture: OrderFixture, order: Id<"ordr">, change: object): Proposal {
-  const { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = fixture.terms(order);
-  const terms = { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...change };
+  const { quantity, unitPrice, dueAt, lateMax, inspectionFee, configDigest } = fixture.terms(order);
+  const terms = { quantity, unitPrice, dueAt, lateMax, inspectionFee, configDigest, ...change };
   return { kind: "amend", terms };
 }
 
@@ -197,7 +197,7 @@ describe("amendments", () => {
     fixture.ledger.block([], Nanos.of(dueAt + 10n * DAY - 1n));
     expect(fixture.order(order).status).toBe("ACCEPTED");
     fixture.ledger.block([], Nanos.of(dueAt + 10n * DAY));
-    expect(fixture.order(order).status).toBe("CANCELLED");
+    expect(fixture.order(order).status).toBe("OVERDUE");
     fixture.expectInvariants();
   });
 

@@ -9,6 +9,7 @@ describe("worked example: a direct order of three units", () => {
     const fixture = new OrderFixture();
     const order = fixture.shipped();
     fixture.take(order, 3);
+    fixture.mustSend("Cy", { kind: "order.confirm", order });
     expect(fixture.order(order).status).toBe("SETTLED");
     expect(fixture.free(...PARTIES)).toEqual([13_803, 15_485, 348, 699, 240, 225, 1_200]);
     expect(fixture.held("Cy", "Mia")).toEqual([0, 0]);
@@ -22,6 +23,7 @@ describe("worked example: a direct order of three units", () => {
     const time = addNanos(dueAt, Duration.of((23n * DAY) / 10n));
     fixture.ledger.sendAny({ by: "Mia", ops: [{ kind: "order.ship", order }], time });
     fixture.take(order, 3);
+    fixture.ledger.wait(2n * DAY);
     expect(fixture.free(...PARTIES)).toEqual([14_253, 15_035, 348, 699, 240, 225, 1_200]);
     fixture.expectInvariants();
   });
@@ -39,12 +41,12 @@ describe("worked example: a direct order of three units", () => {
     fixture.expectInvariants();
   });
 
-  test("A-10 a maker that never delivers loses its bond, and the buyer is fully refunded", () => {
+  test("A-10 a maker that never delivers loses its bond except the cover for the fee, and the buyer is refunded", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    fixture.ledger.wait(21n * DAY);
-    expect(fixture.order(order).status).toBe("CANCELLED");
-    expect(fixture.free("Cy", "Mia")).toEqual([31_000, 1_000]);
+    fixture.ledger.wait(35n * DAY);
+    expect(fixture.order(order).status).toBe("SETTLED");
+    expect(fixture.free("Cy", "Mia")).toEqual([30_400, 1_600]);
     fixture.expectInvariants();
   });
 });

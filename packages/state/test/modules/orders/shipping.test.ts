@@ -1,16 +1,8 @@
 import { DAY, HOUR, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { orderProposals } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
-import { eventsOf } from "../../support/ledger.ts";
-import { amount } from "../../support/money.ts";
 import { OrderFixture } from "./order-fixture.ts";
-
-const UNINSPECTED = {
-  inspector: undefined,
-  inspectionFee: amount(0),
-  requiresInspection: false,
-  activation: "maker",
-} as const;
 
 function firstUnit(fixture: OrderFixture, order: Id<"ordr">): Id<"unit"> {
   return must(fixture.order(order).units[0], "a unit");
@@ -35,27 +27,26 @@ describe("making", () => {
     fixture.expectInvariants();
   });
 
-  test("A-4 the named inspector is paid once, when every unit has a verdict, pass or fail", () => {
+  test("A-4 the inspector earns once for each unit, pass or fail, and is paid when the order ends", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
     fixture.makeAll(order);
-    const inspect = (by: string, at: number, verdict: string) => {
-      const unit = must(fixture.order(order).units[at], "a unit");
-      return fixture.mustSend(by, { kind: "stub.inspect", order, unit, verdict });
-    };
-    inspect("Ivo", 0, "PASS");
-    inspect("Ivo", 1, "FAIL");
+    const [one, two] = fixture.order(order).units;
+    const inspect = (unit: Id<"unit"> | undefined, verdict: string) =>
+      fixture.mustSend("Ivo", { kind: "stub.inspect", order, unit, verdict });
+    inspect(one, "PASS");
+    inspect(two, "FAIL");
+    inspect(one, "PASS");
+    fixture.ledger.wait(25n * DAY);
     expect(fixture.free("Ivo")).toEqual([0]);
-    expect(eventsOf(inspect("Ivo", 2, "PASS"))).toContain("order.paid");
-    expect(fixture.free("Ivo")).toEqual([1_200]);
-    inspect("Ivo", 1, "PASS");
-    expect(fixture.free("Ivo")).toEqual([1_200]);
+    fixture.ledger.wait(10n * DAY);
+    expect(fixture.free("Ivo")).toEqual([800]);
     fixture.expectInvariants();
   });
 });
 
 describe("shipping", () => {
-  test("A-5 an order cannot ship until its release conditions are met", () => {
+  test("A-5 an order cannot ship without the inspections and seals that its terms require", () => {
     const fixture = new OrderFixture({ buyerCash: 100_000, makerCash: 20_000 });
     const ship = (order: Id<"ordr">) => fixture.send("Mia", { kind: "order.ship", order }).refusal;
     const uninspected = fixture.accepted();
@@ -66,38 +57,20 @@ describe("shipping", () => {
     const unsealed = fixture.ready({ requiresSeal: true });
     expect(ship(unsealed)).toMatchObject({ code: "NOT_READY_TO_SHIP" });
     for (const unit of fixture.order(unsealed).units)
-      fixture.mustSend("Ivo", { kind: "stub.seal", unit, status: "ACTIVE", receivedFor: undefined });
+      fixture.mustSend("Ivo", { kind: "stub.seal", unit, status: "ACTIVE" });
     expect(ship(unsealed)).toBeUndefined();
     fixture.expectInvariants();
   });
 
-  test("A-5 lines are paid on shipping and on delivery", () => {
-    const fixture = new OrderFixture();
-    const payee = fixture.ledger.id("Sue");
-    const carrier = fixture.ledger.id("Moe");
-    const order = fixture.ready({
-      carrier,
-      lines: [
-        { payee, amount: amount(70), when: "shipped" },
-        { payee: carrier, amount: amount(30), when: "delivered" },
-      ],
-    });
-    expect(fixture.free("Sue", "Moe")).toEqual([0, 0]);
-    fixture.mustSend("Mia", { kind: "order.ship", order });
-    expect(fixture.free("Sue", "Moe")).toEqual([70, 0]);
-    fixture.expectInvariants();
-    for (const unit of fixture.order(order).units)
-      fixture.mustSend("Moe", { kind: "stub.take", order, unit });
-    expect(fixture.code("Mia", { kind: "order.deliver", order })).toBe("NOT_YOURS");
-    fixture.mustSend("Moe", { kind: "order.deliver", order });
-    expect(fixture.free("Sue", "Moe")).toEqual([70, 30]);
-    fixture.expectInvariants();
-  });
-
-  test("A-5 a carrier without custody cannot report delivery", () => {
+  test("A-5 only a carrier that has custody of every unit can report delivery", () => {
     const fixture = new OrderFixture();
     const order = fixture.shipped({ carrier: fixture.ledger.id("Moe") });
-    expect(fixture.code("Moe", { kind: "order.deliver", order })).toBe("NOT_YOURS");
+    for (const unit of fixture.order(order).units) {
+      expect(fixture.code("Moe", { kind: "order.deliver", order })).toBe("NOT_YOURS");
+      fixture.mustSend("Moe", { kind: "stub.take", order, unit });
+    }
+    expect(fixture.code("Mia", { kind: "order.deliver", order })).toBe("NOT_YOURS");
+    expect(fixture.code("Moe", { kind: "order.deliver", order })).toBe("ok");
   });
 
   test("A-5 with a carrier, only the carrier's offer to the buyer stops the lateness clock", () => {
@@ -131,10 +104,10 @@ describe("shipping", () => {
     fixture.ledger.wait(fixture.terms(order).dueAt - fixture.ledger.now + HOUR);
   }
 
-  test("A-5 lateness is measured on the last payable unit and ignores void units", () => {
+  test("A-5 only the late unit has a penalty, and none if it is void", () => {
     for (const [comesLate, isVoid, penalty] of [
-      [true, false, 150],
-      [false, false, 150],
+      [true, false, 50],
+      [false, false, 50],
       [true, true, 0],
       [false, true, 0],
     ] as const) {
@@ -168,6 +141,7 @@ describe("shipping", () => {
       const order = fixture.ready({ lateCapBps: 900 });
       fixture.codeAt(fixture.terms(order).dueAt + late, "Mia", { kind: "order.ship", order });
       fixture.take(order, 3);
+      fixture.ledger.wait(2n * DAY);
       fixture.expectInvariants();
       return 15_485 - (fixture.free("Mia")[0] ?? 0);
     });
@@ -177,27 +151,23 @@ describe("shipping", () => {
 });
 
 describe("undisputed orders", () => {
-  test("A-6 an order settles once the buyer has every unit and all release conditions are met", () => {
+  test("A-6 with a late penalty, a confirmation settles only once the maker approves it", () => {
     const fixture = new OrderFixture();
-    const order = fixture.ready({ requiresSeal: true });
-    const seal = (by: string, unit: Id<"unit">, receivedFor?: Id<"ordr">) =>
-      fixture.mustSend(by, { kind: "stub.seal", unit, status: "ACTIVE", receivedFor });
-    for (const unit of fixture.order(order).units) seal("Ivo", unit);
+    const order = fixture.ready();
+    fixture.ledger.wait(11n * DAY);
     fixture.mustSend("Mia", { kind: "order.ship", order });
     fixture.take(order, 3);
-    const [one, two, three] = fixture.order(order).units;
+    fixture.mustSend("Cy", { kind: "order.confirm", order });
     expect(fixture.order(order).status).toBe("DELIVERED");
-    seal("Cy", must(one, "one"), order);
-    seal("Cy", must(two, "two"), order);
-    expect(fixture.order(order).status).toBe("DELIVERED");
-    seal("Cy", must(three, "three"), order);
-    expect(fixture.order(order).status).toBe("SETTLED");
+    const proposal = fixture.ledger.view.get(orderProposals, order);
+    fixture.mustSend("Mia", { kind: "order.approve", order, proposal });
+    expect(fixture.free("Mia")).toEqual([15_485 - 300]);
     fixture.expectInvariants();
   });
 
-  test("A-6 without release conditions, an order settles only on confirmation or at the end of the window", () => {
+  test("A-6 an order settles only on confirmation or at the end of the window", () => {
     const fixture = new OrderFixture({ buyerCash: 100_000, makerCash: 20_000 });
-    const [one, two] = [fixture.shipped(UNINSPECTED), fixture.shipped(UNINSPECTED)];
+    const [one, two] = [fixture.shipped(), fixture.shipped()];
     fixture.take(one, 3);
     fixture.take(two, 3);
     expect(fixture.order(one).status).toBe("DELIVERED");
@@ -210,40 +180,26 @@ describe("undisputed orders", () => {
     fixture.expectInvariants();
   });
 
-  test("A-6 a unit that is back with the maker at the end of the window opens a dispute", () => {
+  test("A-6 the buyer does not pay for a unit that is back with the maker at the end of the window", () => {
     const fixture = new OrderFixture();
-    const order = fixture.shipped(UNINSPECTED);
+    const order = fixture.shipped();
     fixture.take(order, 3);
     const unit = firstUnit(fixture, order);
     fixture.mustSend("Mia", { kind: "stub.take", order, unit });
     fixture.ledger.block([], must(fixture.order(order).until, "a deadline"));
-    expect(fixture.order(order).status).toBe("DISPUTED");
-    // Neither arbiter rules, so the buyer pays only for the units it has.
-    fixture.ledger.wait(60n * DAY);
     expect(fixture.ledger.view.get(units, unit)).toMatchObject({ status: "MADE", royalty: "DUE" });
     const events = fixture.ledger.blocks.flatMap(({ receipts }) => receipts).flatMap((it) => it.events);
     expect(events.find((it) => it.kind === "order.settled")).toMatchObject({ units: 2, voided: 1 });
     fixture.expectInvariants();
   });
 
-  test("A-10 an inspector that keeps the units does not cost the maker its bond", () => {
-    const fixture = new OrderFixture();
-    const order = fixture.ready();
-    fixture.mustSend("Ivo", { kind: "stub.take", order, unit: firstUnit(fixture, order) });
-    expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("NOT_READY_TO_SHIP");
-    fixture.ledger.block([], must(fixture.order(order).until, "a deadline"));
-    expect(fixture.order(order).status).toBe("DISPUTED");
-    fixture.expectInvariants();
-  });
-
   test("A-7 the buyer cannot accept a unit that a ruling has voided", () => {
     const fixture = new OrderFixture();
-    const order = fixture.shipped(UNINSPECTED);
+    const order = fixture.shipped();
     const [unit, ...others] = fixture.order(order).units;
-    fixture.ledger.block([], must(fixture.order(order).until, "a deadline"));
-    expect(fixture.order(order).status).toBe("DISPUTED");
     const ruling = { voidUnits: [must(unit, "a unit")], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
     const digest = fixture.agreement().termsDigest;
+    fixture.mustSend("Cy", { kind: "order.dispute", order, digest });
     fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest });
     const take = (it: Id<"unit"> | undefined) =>
       fixture.code("Cy", { kind: "stub.take", order, unit: must(it, "a unit") });
@@ -276,32 +232,8 @@ describe("late orders", () => {
     const [last, over] = [one, two].map((it) => must(fixture.order(it).until, "a deadline"));
     const ship = (order: Id<"ordr">) => ({ kind: "order.ship", order }) as const;
     expect(fixture.codeAt(must(last, "a deadline"), "Mia", ship(one))).toBe("ok");
-    fixture.codeAt(must(over, "a deadline") + 1n, "Mia", ship(two));
-    fixture.expectInvariants();
-    // The shipped order goes to the arbiter. The unshipped one is the maker's default.
-    expect([fixture.order(one).status, fixture.order(two).status]).toEqual(["DISPUTED", "CANCELLED"]);
-    fixture.expectInvariants();
-  });
-
-  test("A-10 an order blocked only by the inspector or a suspect seal is disputed instead of cancelled", () => {
-    const fixture = new OrderFixture({ buyerCash: 100_000, makerCash: 20_000 });
-    const uninspected = fixture.accepted();
-    fixture.makeAll(uninspected);
-    const unsealed = fixture.accepted({ requiresSeal: true });
-    fixture.makeAll(unsealed);
-    const suspect = fixture.ready({ requiresSeal: true });
-    for (const unit of fixture.order(suspect).units)
-      fixture.mustSend("Ivo", { kind: "stub.seal", unit, status: "SUSPECT", receivedFor: undefined });
-    const bound = fixture.ready({ requiresSeal: true });
-    for (const unit of fixture.order(bound).units)
-      fixture.mustSend("Ivo", { kind: "stub.seal", unit, status: "BOUND", receivedFor: undefined });
-    fixture.ledger.wait(25n * DAY);
-    expect([uninspected, unsealed, suspect, bound].map((it) => fixture.order(it).status)).toEqual([
-      "DISPUTED",
-      "CANCELLED",
-      "DISPUTED",
-      "DISPUTED",
-    ]);
+    expect(fixture.codeAt(must(over, "a deadline") + 1n, "Mia", ship(two))).toBe("WRONG_STATUS");
+    expect([fixture.order(one).status, fixture.order(two).status]).toEqual(["OVERDUE", "OVERDUE"]);
     fixture.expectInvariants();
   });
 });

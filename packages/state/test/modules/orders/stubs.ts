@@ -197,7 +197,7 @@ const take = operation({
   },
 });
 
-const SEAL: Omit<Seal, "issuer" | "uid" | "unit" | "receivedFor" | "status"> = {
+const SEAL: Omit<Seal, "issuer" | "uid" | "unit" | "status"> = {
   chip: { kind: "challenge", algorithm: "ed25519", key: ZERO_DIGEST },
   slot: "lid",
   boundBy: undefined,
@@ -214,10 +214,10 @@ const seal = operation({
   ...common,
   name: "stub.seal",
   number: 60_108,
-  fields: { unit: unitId, status: choice(["BOUND", "ACTIVE", "SUSPECT"]), receivedFor: optional(orderId) },
-  run(ctx, { unit, status, receivedFor }) {
+  fields: { unit: unitId, status: choice(["BOUND", "ACTIVE", "SUSPECT"]) },
+  run(ctx, { unit, status }) {
     const id = ctx.get(sealSlots, unit)?.[0]?.seal ?? ctx.newId("seal");
-    ctx.put(seals, id, { ...SEAL, issuer: ctx.acting, uid: id.slice(0, 7), unit, receivedFor, status });
+    ctx.put(seals, id, { ...SEAL, issuer: ctx.acting, uid: id.slice(0, 7), unit, status });
     ctx.put(sealSlots, unit, [{ slot: "lid", seal: id }]);
   },
 });
