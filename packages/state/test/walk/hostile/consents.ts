@@ -17,8 +17,8 @@ import { changesOf, createdIn, idsIn, names, recordsOf, type Step } from "./step
 type Acct = Id<"acct">;
 
 const DISPUTE_CHECKS = [
-  disputeCheck(records.warrantyClaims, (it) => it.arbiters[0]),
-  disputeCheck(records.orders, (it) => it.terms.backupArbiter),
+  disputeCheck(records.warrantyClaims, (it) => it.arbiter),
+  disputeCheck(records.orders, (it) => it.dispute?.backup),
   ...WALK_DOMAINS.flatMap((it) => it.disputes ?? []),
 ];
 
