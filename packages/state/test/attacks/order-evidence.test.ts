@@ -122,6 +122,9 @@ const ATTACKS: readonly Attack[] = [
     inspected,
   ),
   obstruction("the inspector keeps the units", 2, (deal) => expectCannotShip(deal.make().hand("Mia", "Ivo"))),
+  obstruction("the inspector passes the units to a friend", 2, (deal) =>
+    expectCannotShip(deal.make().hand("Mia", "Ivo").hand("Ivo", "Max")),
+  ),
   obstruction(
     "the carrier takes the units early and returns them in the last hour",
     2,
@@ -195,6 +198,7 @@ const ATTACKS: readonly Attack[] = [
       const it = new SealFixture();
       const { order, unit, seal } = it.sealedOrder(undefined, NO_INSPECTION_FEE);
       it.ledger.wait(10n * DAY);
+      it.mustSend("Iss", { kind: "currency.mint", currency: "EUR", to: it.ledger.id("Ivo"), amount: 10_000 });
       it.mustSend("Ivo", { kind: "stub.take", order, unit }, reportOp(seal));
       it.mustSend("Mia", { kind: "stub.take", order, unit });
       expect(it.code("Mia", { kind: "order.ship", order })).toBe("NOT_READY_TO_SHIP");

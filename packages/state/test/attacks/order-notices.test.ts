@@ -78,13 +78,12 @@ describe("delays that the buyer's helpers cause", () => {
 
 describe("payments to third parties", () => {
   test.each([
-    ["a payment to itself on shipping, which terms cannot express", 0],
+    ["its own word that it has shipped", 0],
     ["the fee of a friendly inspector", 3_000],
   ])("A-9 a maker that sends nothing keeps no money through %s", (_, inspectionFee) => {
     const it = new RecallFixture();
     const { ledger } = it;
-    const lines = [{ payee: ledger.id("Mia"), amount: 3_000, when: "shipped" }];
-    const agreement = { ...dealTerms(it), inspectionFee, lines };
+    const agreement = { ...dealTerms(it), inspectionFee };
     const offered = { machineModel: "P1", region: "", unitPrice: 500, quantity: 2, firm: true };
     const times = { leadTime: Duration.of(20n * DAY), until: it.after(DAY) };
     const published = it.mustSend("Mia", { kind: "offer.publish", agreement, ...offered, ...times });

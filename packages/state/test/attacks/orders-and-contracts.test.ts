@@ -77,14 +77,6 @@ describe("A-8 a proposal to settle does not outlast the situation in which it wa
   });
 });
 
-test.each(["Max", "Cy"])("A-5 an inspector cannot prevent shipping by passing a unit to %s", (friend) => {
-  const { it, order, ship } = ordered();
-  const unit = must(it.orderUnits(order)[0], "a unit");
-  handOver(it, unit, "Mia", "Ivo");
-  expect(offerCustody(it, unit, "Ivo", friend)).toBe("WRONG_STATUS");
-  handOver(it, unit, "Ivo", "Mia");
-  expect(ship()).toBe("ok");
-});
 
 test("A-5 a certificate for the rest of a lot cannot cover material that an order has already used", () => {
   const { it, order, ship } = ordered({}, "lotStandards");
@@ -300,11 +292,3 @@ test("A-6 a return that the maker has not accepted does not delay the payment, a
   expect(it.trySend("Mia", it.acceptOp(unit, { what: "custody" }))).not.toBe("ok");
 });
 
-test("A-5 a carrier that takes a unit before shipping cannot pass it to a friend", () => {
-  const it = new RecallFixture();
-  plantRole(it.ledger, "Max", "carrier");
-  const { order } = placeOrder(it, { carrier: it.ledger.id("Max") });
-  const unit = must(it.orderUnits(order)[0], "a unit");
-  handOver(it, unit, "Mia", "Max");
-  expect(offerCustody(it, unit, "Max", "Moe")).toBe("WRONG_STATUS");
-});

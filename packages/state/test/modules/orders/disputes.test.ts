@@ -47,9 +47,12 @@ describe("rulings", () => {
   test("A-7, AR-5 the order settles if the successor of a dismissed backup does not rule either", () => {
     const fixture = new OrderFixture();
     const order = fixture.disputed();
+    const passTerm = () => fixture.ledger.wait(untilOf(fixture, order) + 1n - fixture.ledger.now);
+    passTerm();
     plantAccount(fixture.ledger, fixture.ledger.id("Backup"), { roles: [] });
-    for (let term = 0; term < 3; term++)
-      fixture.ledger.wait(untilOf(fixture, order) + 1n - fixture.ledger.now);
+    passTerm();
+    expect(fixture.order(order).dispute?.backup).toEqual(fixture.ledger.id("Arb"));
+    passTerm();
     expect(fixture.order(order).status).toBe("SETTLED");
     expect(fixture.held("Cy", "Mia")).toEqual([0, 0]);
     fixture.expectInvariants();

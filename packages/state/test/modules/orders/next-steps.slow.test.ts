@@ -74,8 +74,8 @@ function carrierHasUnits(it: RandomOrder): boolean {
 function checkSteps(it: RandomOrder, by: string, seen: Seen): void {
   const { ledger, order, record } = it;
   const steps = nextStepsFor(it, by)?.steps ?? [];
-  const time = Nanos.of(ledger.now + 1n);
-  const trials = ACTIONS.flatMap((action) => {
+  const trials = ACTIONS.flatMap((action, at) => {
+    const time = Nanos.of(ledger.now + BigInt(at + 1));
     const [op, isListed] = [OPERATIONS[action](it), canTakeStep(steps, action, ledger.id(by))];
     // A carrier is told to deliver while it still has to collect the units.
     const isPremature = isListed && action === "deliver" && !carrierHasUnits(it);
