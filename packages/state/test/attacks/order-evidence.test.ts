@@ -254,7 +254,7 @@ function gainOf(name: string, it: OrderCase, finish: (it: OrderCase) => void): n
 }
 
 test.each(ATTACKS)(
-  "A-11 if $name, no payment changes, but $victim is told in time and loses nothing by disputing",
+  "A-11 if $name, no payment changes, but $victim is notified in time and loses nothing by disputing",
   ({ victim, ifSilent, ifDisputed, run }) => {
     expect(gainOf(victim, run(), waitForEnd)).toBe(ifSilent);
 

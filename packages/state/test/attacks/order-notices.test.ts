@@ -180,7 +180,7 @@ describe("changes to a pending outcome", () => {
     expect(disputed.gains("Mia")).toEqual([2 * SHARE]);
   });
 
-  test("A-6 a refusal during the notice does not take the pay that the maker was told of", () => {
+  test("A-6 a refusal during the notice does not take the pay that the maker was notified of", () => {
     const deal = accepted().make().ship();
     passDeadline(deal);
     expect(expectNotice(deal, "Mia", NOTICE).division.earned).toBe(2 * SHARE);

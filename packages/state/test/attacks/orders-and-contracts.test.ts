@@ -77,7 +77,6 @@ describe("A-8 a proposal to settle does not outlast the situation in which it wa
   });
 });
 
-
 test("A-5 a certificate for the rest of a lot cannot cover material that an order has already used", () => {
   const { it, order, ship } = ordered({}, "lotStandards");
   const lot = it.giveLot("Mia", 13);
@@ -291,4 +290,3 @@ test("A-6 a return that the maker has not accepted does not delay the payment, a
   expect(it.order(order).status).toBe("SETTLED");
   expect(it.trySend("Mia", it.acceptOp(unit, { what: "custody" }))).not.toBe("ok");
 });
-

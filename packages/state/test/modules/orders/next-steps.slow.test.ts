@@ -1,4 +1,4 @@
-/** A-19: compares what `nextSteps` tells each party with what the ledger then does. */
+/** A-19: compares what `nextSteps` shows each party with what the ledger then does. */
 import { equalBytes, must, Nanos, Prng, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
@@ -70,14 +70,14 @@ function carrierHasUnits(it: RandomOrder): boolean {
   return unitsOf(it).every(({ id, custodian }) => isReceived(id) || it.nameOf(custodian) === "Moe");
 }
 
-/** The participant tries every action. Exactly the steps that it was told of must be open to it. */
+/** The participant tries every action. Exactly the steps that it was notified of must be open to it. */
 function checkSteps(it: RandomOrder, by: string, seen: Seen): void {
   const { ledger, order, record } = it;
   const steps = nextStepsFor(it, by)?.steps ?? [];
   const trials = ACTIONS.flatMap((action, at) => {
     const time = Nanos.of(ledger.now + BigInt(at + 1));
     const [op, isListed] = [OPERATIONS[action](it), canTakeStep(steps, action, ledger.id(by))];
-    // A carrier is told to deliver while it still has to collect the units.
+    // A carrier is asked to deliver while it still has to collect the units.
     const isPremature = isListed && action === "deliver" && !carrierHasUnits(it);
     if (op === undefined || isPremature || (!isListed && GENERAL_ACTIONS.includes(action))) return [];
     return [{ action, isListed, by, time, ops: [{ order, ...op }, REVERT] }];
@@ -92,32 +92,32 @@ function checkSteps(it: RandomOrder, by: string, seen: Seen): void {
   expect(wrong).toEqual([]);
 }
 
-/** Expects that every party is told the same as a node, except where it cannot read a record. */
+/** Expects that every party is shown the same as a node, except where it cannot read a record. */
 function announcement(it: RandomOrder, seen: Seen): NextSteps {
   const { ledger, order, record } = it;
   const full = must(nextSteps(ledger.view, order, record, "full"), "the next steps");
   const backup = it.nameOf(record.dispute?.backup);
   for (const name of READERS) {
-    const told = nextStepsFor(it, name);
-    if (told === undefined) {
+    const shown = nextStepsFor(it, name);
+    if (shown === undefined) {
       expect(full.steps.map(({ by }) => by)).not.toContainEqual(ledger.id(name));
       continue;
     }
-    expect(told.until).toBe(full.until);
-    if (told.otherwise.kind === "unknown") {
+    expect(shown.until).toBe(full.until);
+    if (shown.otherwise.kind === "unknown") {
       seen.add("unknown outcome");
       const member = { id: ledger.id(name), state: ledger.view, now: ledger.now };
       const entry = { key: order, value: ledger.view.get(disputeExtensions, order) };
       expect(allows(disputeExtensions.visibility, member, entry)).toBe(false);
       // That record matters only while the backup cannot rule.
       expect([record.status, it.dismissed.has(backup ?? "")]).toEqual(["DISPUTED", true]);
-    } else expect(told.otherwise).toEqual(full.otherwise);
-    if (told.steps.some(({ by }) => by === "unknown")) {
+    } else expect(shown.otherwise).toEqual(full.otherwise);
+    if (shown.steps.some(({ by }) => by === "unknown")) {
       seen.add("unknown financier");
       expect(viewFor(ledger, name).get(advances, must(record.advance, "an advance"))).toBeUndefined();
       const ofOthers = ({ steps }: NextSteps) => steps.filter(({ role }) => role !== "financier");
-      expect(ofOthers(told)).toEqual(ofOthers(full));
-    } else expect(told.steps).toEqual(full.steps);
+      expect(ofOthers(shown)).toEqual(ofOthers(full));
+    } else expect(shown.steps).toEqual(full.steps);
   }
   return full;
 }
@@ -245,7 +245,7 @@ const SITUATIONS = [
   ...ACTIONS.map((it) => `can ${it}`),
 ];
 
-test("A-19 in random orders, each party is told its real options and what the deadline really does", () => {
+test("A-19 in random orders, each party is shown its real options and what the deadline really does", () => {
   const seen: Seen = new Set();
   for (let seed = 1; seed <= ORDERS; seed++) {
     try {

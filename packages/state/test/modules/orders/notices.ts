@@ -1,4 +1,4 @@
-/** What the parties of an order are told, and how they react. These helpers work with every fixture's ledger. */
+/** What the parties of an order are shown, and how they react. These helpers work with every fixture's ledger. */
 import { type Id, must } from "@touchmark/core";
 import { expect } from "vitest";
 import { canTakeStep, type NextSteps, nextSteps } from "../../../src/modules/trade/orders/next-steps.ts";
@@ -52,7 +52,7 @@ export function moneyOf(ledger: Ledger, name: string): number {
   return free(ledger, name) + held(ledger, name);
 }
 
-/** Expects that the participant is told of a pending outcome, and has about `notice` left to dispute it. */
+/** Expects that the participant is notified of a pending outcome, and has about `notice` left to dispute it. */
 export function expectNotice(it: OrderCase, name: string, notice: bigint): Settlement {
   const { steps, until, otherwise } = must(nextStepsFor(it, name), "the next steps");
   expect(canTakeStep(steps, "dispute", it.ledger.id(name))).toBe(true);
@@ -61,7 +61,7 @@ export function expectNotice(it: OrderCase, name: string, notice: bigint): Settl
   return must("settlement" in otherwise ? otherwise.settlement : undefined, "a settlement");
 }
 
-/** The participant disputes at the last moment that it was told. The arbiter rules, and the order settles. */
+/** The participant disputes at the last moment of its notice. The arbiter rules, and the order settles. */
 export function disputeAndRule(it: OrderCase, name: string, change: Partial<Ruling>): void {
   const { ledger, order } = it;
   const [digest, ruling] = [digestOf("the evidence"), { ...PAY_IN_FULL, ...change }];
