@@ -3,6 +3,7 @@
 import {
   Amount,
   boolean,
+  DAY,
   idSchema,
   list,
   Nanos,
@@ -12,13 +13,27 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { choice, currencyCode, notifiers, orders } from "@touchmark/state";
+import { choice, currencyCode, notifiers, ORDER_UNITS_MAX, orders } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import { INDEX_PROBLEMS, idText } from "../declaration/pages.ts";
 import { idParameter } from "../declaration/parameters.ts";
 import { INBOX_ACTIONS } from "../domains.ts";
 
 export const INBOX_ITEMS_MAX = 500;
+
+/** A notice is ending when this much time or less remains. Webhooks and emails then repeat it. */
+export const NOTICE_ENDING_TERM = 2n * DAY;
+const OTHERWISE_LENGTH_MAX = 1_024;
+
+/** I-24: the part of a notice that a participant's registrar can read. It names no order, party or design. */
+const announcement = {
+  /** Who pays and receives how much, in complete sentences. */
+  outcome: text(1, OTHERWISE_LENGTH_MAX),
+  isEnding: boolean,
+} as const;
+
+const orderNotice = tuple({ ...announcement, unitsWithWarnings: list(idSchema("unit"), 0, ORDER_UNITS_MAX) });
+export type OrderNotice = ValueOf<typeof orderNotice>;
 
 const inboxItem = tuple({
   action: choice(INBOX_ACTIONS),
@@ -28,11 +43,13 @@ const inboxItem = tuple({
   name: optional(text(1, 256)),
   deadline: optional(Nanos.schema),
   /** What happens at the deadline or, without one, until the participant acts. */
-  otherwise: text(1, 256),
+  otherwise: text(1, OTHERWISE_LENGTH_MAX),
   /** The other party, and its role in the record, such as "creditor". */
   party: trailing(tuple({ role: text(1, 32), id: idSchema("acct") })),
   /** What is due, or the price. */
   price: trailing(tuple({ currency: currencyCode, amount: Amount.schema })),
+  /** A-6: the order's outcome, which takes effect at the deadline unless a party disputes it. */
+  notice: trailing(orderNotice),
 });
 export type InboxItem = ValueOf<typeof inboxItem>;
 
@@ -52,13 +69,17 @@ export const getInbox = get("/v1/inbox", {
   problems: INDEX_PROBLEMS,
 });
 
-const inboxNotice = tuple({ action: choice(INBOX_ACTIONS), deadline: optional(Nanos.schema) });
+const inboxNotice = tuple({
+  action: choice(INBOX_ACTIONS),
+  deadline: optional(Nanos.schema),
+  notice: trailing(tuple(announcement)),
+});
 export type InboxNotice = ValueOf<typeof inboxNotice>;
 
 export const getInboxNotices = get("/v1/inbox/notices", {
   visibility: visibilityOf(notifiers),
   description:
-    "Lists the kind and deadline of each item in a participant's inbox, for the registrar that the participant has named with `notification.set`.",
+    "Lists the kind and deadline of each item in a participant's inbox, and the pending outcome of each order in its notice. Only the registrar that the participant has named with `notification.set` can read this list.",
   query: { participant: idParameter("acct"), registrar: idParameter("acct") },
   response: jsonResponse("The items.", tuple({ items: list(inboxNotice, 0, INBOX_ITEMS_MAX) })),
   problems: INDEX_PROBLEMS,

@@ -1,6 +1,6 @@
 /** An inbox rule is a pure function from one record to the entries that it gives a participant. */
 
-import type { InboxAction } from "@touchmark/api";
+import type { InboxAction, OrderNotice } from "@touchmark/api";
 import { equalBytes, type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
 import { type Bidder, hasRole, type Participant, type Role } from "@touchmark/state";
 
@@ -13,6 +13,7 @@ export interface InboxEntry {
   readonly otherwise: string;
   /** The id of the record to act on, if it is not the one that the rule examined. */
   readonly record?: string;
+  readonly notice?: OrderNotice;
 }
 
 export function entry(action: InboxAction, deadline: Nanos | undefined, otherwise: string): InboxEntry {

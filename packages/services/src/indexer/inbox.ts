@@ -27,6 +27,10 @@ function byPriority(a: Item, b: Item): number {
   return Number(isUrgentAction(b.action)) - Number(isUrgentAction(a.action)) || byDeadline(a, b);
 }
 
+function isKeptFirst({ action, notice }: Item): boolean {
+  return notice !== undefined || isUrgentAction(action);
+}
+
 /** An unknown participant or a closed account has an empty inbox. */
 export async function collectInbox(
   sql: Sql,
@@ -38,7 +42,8 @@ export async function collectInbox(
   const inbox = new Collector(sql, bidderOf(state, participant, now));
   await collectStage("own", inbox, me);
   // Anyone can publish RFQs and proposals, so they must not push the participant's own entries past the limit.
-  inbox.items.sort(byPriority);
+  // Notices are kept first, because webhooks and emails depend on them.
+  inbox.items.sort((a, b) => Number(isKeptFirst(b)) - Number(isKeptFirst(a)) || byPriority(a, b));
   await collectStage("incoming", inbox, me);
   await collectStage("open", inbox, me);
   const items = inbox.items.slice(0, INBOX_ITEMS_MAX).sort(byPriority);

@@ -137,8 +137,8 @@ export class Mailboxes {
       participant?.memberSince !== undefined ? "verified" : isAdmitted ? admitted : "unverified";
     if (store.total("author", author, pool) + bytes > quotas.author[standing]) return false;
     if (topic.kind === "order") {
-      const { arbiter, backupArbiter } = must(state.get(orders, topic.id), "a checked order").terms;
-      const isToArbiter = [arbiter, backupArbiter].some((it) => equalBytes(it, recipient));
+      const { terms, dispute } = must(state.get(orders, topic.id), "a checked order");
+      const isToArbiter = [terms.arbiter, dispute?.backup].some((it) => it && equalBytes(it, recipient));
       return fits(conversationOf(header), isToArbiter ? quotas.toArbiter : quotas.orderConversation);
     }
     return (

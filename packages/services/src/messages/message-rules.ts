@@ -33,6 +33,7 @@ import {
   managedAccounts,
   messageKeyAt,
   messageKeys,
+  namedParties,
   orderOutcomes,
   orders,
   participants,
@@ -128,7 +129,10 @@ function isSignedByDevice(
   return devices.some((it) => now <= it.until && isSignedBy({ signingKey: it.key }, message, signature));
 }
 
-/** The parties of an order and the owner of a secret never change, so these rules also hold for copies. */
+/**
+ * These rules also hold for copies. The only party that can change is a backup arbiter that was dismissed (AR-5),
+ * and its messages need no further copies.
+ */
 function fitsTopic({ state }: RuleContext, { topic, from, to, author }: MessageHeader): boolean {
   const isToSelf = equalBytes(from, to);
   if (!equalBytes(author, from) && !isOrderTopic(topic.kind)) return false;
@@ -141,12 +145,11 @@ function fitsTopic({ state }: RuleContext, { topic, from, to, author }: MessageH
     return buyer !== undefined && [from, to].some((it) => equalBytes(it, buyer));
   }
   if (topic.kind !== "order" && topic.kind !== "address") return true;
-  const terms = state.get(orders, topic.id)?.terms;
-  if (terms === undefined) return false;
-  const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = terms;
-  if (topic.kind === "address") return equalBytes(from, buyer) && equalBytes(to, maker);
-  const parties = [buyer, maker, inspector, carrier, arbiter, backupArbiter];
-  return [from, to].every((id) => parties.some((it) => it !== undefined && equalBytes(it, id)));
+  const order = state.get(orders, topic.id);
+  if (order === undefined) return false;
+  if (topic.kind === "address")
+    return equalBytes(from, order.terms.buyer) && equalBytes(to, order.terms.maker);
+  return [from, to].every((id) => namedParties(order).some((it) => equalBytes(it, id)));
 }
 
 /** Roles, statuses and delegations change, so only the validators that receive a new message check them. */

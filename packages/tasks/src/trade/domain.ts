@@ -10,7 +10,7 @@ export const tradeDomain: Domain = {
   records: { ordr: { titlePrefix: "Order for", isSearched: true }, rfq: { isSearched: true } },
   currencyLinks: { rfq: "rfq" },
   events: {
-    "order.settled": "Order completed",
+    "order.settled": "Order settled",
     "rfq.committed": "Sealed bid placed",
     "rfq.quoted": "Bid placed",
   },
@@ -22,7 +22,6 @@ export const tradeDomain: Domain = {
       commands: ["order.show"],
     },
     "order.assemble": { summary: "Install the parts of an order's units" },
-    "order.leave": { summary: "Leave an order whose file was ruled unusable" },
     "order.inspect": { summary: "Inspect the units of an order", departments: ["quality"] },
     "order.reviewWarning": {
       summary: "Replace an order's units that have a warning, or ship them with it",
@@ -51,9 +50,14 @@ export const tradeDomain: Domain = {
     "order.ship": { summary: "Ship an order", departments: ["warehouse"] },
     "order.deliver": { summary: "Deliver an order", departments: ["warehouse"] },
     "order.receive": { summary: "Receive an order", departments: ["warehouse"] },
-    "order.confirm": { summary: "Confirm or dispute a delivered order" },
+    "order.confirm": { summary: "Confirm or dispute a delivered order", departments: ["finance"] },
+    "order.reviewOutcome": {
+      summary: "Check how an order will settle, and dispute the outcome if it is wrong",
+      commands: ["order.show"],
+      departments: ["finance"],
+    },
     "order.approveProposal": { summary: "Consider a proposal about an order" },
-    "order.giveEvidence": { summary: "Give evidence in a disputed order" },
+    "order.giveEvidence": { summary: "Give evidence in a disputed order", departments: ["finance"] },
     "order.rule": { summary: "Rule on a disputed order", commands: ["order.show"] },
     "order.approveRuling": {
       summary: "Read a ruling, and approve it to settle at once",

@@ -91,6 +91,12 @@ export const RECORD_ROUTES: readonly Route[] = [
   route(getInboxNotices, async (service, { query: { participant, registrar }, viewer }) => {
     viewer.requireNotifier(participant, registrar);
     const { items } = await collectInbox(await currentIndex(service), presentOf(service), participant);
-    return { items: items.map(({ action, deadline }) => ({ action, deadline })) };
+    return {
+      items: items.map(({ action, deadline, notice }) => ({
+        action,
+        deadline,
+        notice: notice && { outcome: notice.outcome, isEnding: notice.isEnding },
+      })),
+    };
   }),
 ];

@@ -12,7 +12,8 @@ import {
   receivables,
 } from "@touchmark/state";
 import type { InboxStages } from "../../indexer/inbox-collector.ts";
-import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { OrderSteps } from "../trade/order-steps.ts";
 
 function* receivableEntries(ctx: InboxContext, receivable: Receivable): Iterable<InboxEntry> {
   const { status, dueAt, recourseUntil } = ctx.require(invoices, receivable.invoice);
@@ -24,11 +25,18 @@ function* receivableEntries(ctx: InboxContext, receivable: Receivable): Iterable
     yield entry("receivable.claim", recourseUntil, "Your recourse ends, and only the debtor owes you.");
 }
 
-function* advanceEntries(ctx: InboxContext, { financier, status, order: id }: Advance): Iterable<InboxEntry> {
+function* advanceEntries(ctx: InboxContext, advance: Advance): Iterable<InboxEntry> {
+  const { financier, status, order: id } = advance;
   if (!isMe(ctx, financier)) return;
   if (status === "REQUESTED") yield entry("advance.fund", undefined, "The request ends with the order.");
+  if (status !== "FUNDED") return;
   const [order, proposal] = [ctx.require(orders, id), ctx.get(orderProposals, id)];
-  if (proposal === undefined || order.proposal?.hasConsent === true || status !== "FUNDED") return;
+  const next = new OrderSteps(ctx, id, order);
+  if (next.pending !== undefined && next.pending.division.earned < advance.repayment)
+    yield about("ordr", id, next.announce("order.reviewOutcome"));
+  if (next.can("giveEvidence") && order.ruling === undefined)
+    yield about("ordr", id, next.entry("order.giveEvidence"));
+  if (proposal === undefined || order.proposal?.hasConsent === true) return;
   if (needsConsent(ctx, order, earnedUnder(order, proposal, ctx.now)))
     yield entry(
       "advance.consent",

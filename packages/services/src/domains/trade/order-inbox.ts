@@ -3,14 +3,13 @@ import type { ProcessStep } from "@touchmark/client/files";
 import { equalBytes, type Id } from "@touchmark/core";
 import {
   acknowledgementOfUnit,
-  currentArbiter,
   dismissalOf,
-  type FileRequest,
   isComplete,
+  isOrderEnded,
   jobRequirement,
   jobs,
   type Order,
-  releasesMaker,
+  type Settlement,
   sealsOf,
   shippingObstacles,
   subOrders,
@@ -18,58 +17,64 @@ import {
 } from "@touchmark/state";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 import { nextStep } from "./order-process.ts";
+import { OrderSteps } from "./order-steps.ts";
 
-/** `refunds` are the participant's file requests whose challenge was upheld. */
+const PRODUCTION_STATUSES: readonly Order["status"][] = ["ACCEPTED", "MAKING", "READY"];
+
+/** The entries of the parties that the order names. Its financier finds the order through the advance. */
 export function* orderEntries(
   ctx: InboxContext,
   order: Order,
-  refunds: readonly FileRequest[],
+  id: Id<"ordr">,
   steps: readonly ProcessStep[],
 ): Iterable<InboxEntry> {
+  // The index can be behind the state.
+  if (isOrderEnded(order)) return;
   const { terms, status, until, proposal, purchase } = order;
-  const isParty = isMe(ctx, terms.buyer, terms.maker);
-  if (proposal !== undefined && isParty && !isMe(ctx, proposal.by))
+  const next = new OrderSteps(ctx, id, order);
+  const isSide = isMe(ctx, terms.buyer, terms.maker);
+  if (proposal !== undefined && isSide && !isMe(ctx, proposal.by))
     yield entry(
       "order.approveProposal",
       until,
       "The proposal lapses, or earlier if the order's status changes.",
     );
-  if (status === "ACCEPTED" && isMe(ctx, terms.maker) && refunds.some((it) => releasesMaker(ctx, order, it)))
-    yield entry("order.leave", until, "An arbiter decides who receives your bond.");
-  if (status === "ACCEPTED" || status === "MAKING" || status === "READY")
-    yield* productionEntries(ctx, order, steps);
-  else if (status === "DISPUTED") yield* disputeEntries(ctx, order);
-  else if (purchase !== undefined && (status === "SHIPPED" || status === "DELIVERED")) {
-    if (isMe(ctx, terms.buyer)) yield entry("shop.receive", until, "The maker is paid in full.");
-  } else if (status === "SHIPPED") yield* transitEntries(ctx, order);
-  else if (status === "PLACED" && isMe(ctx, terms.maker))
-    yield entry(
-      purchase ? "shop.accept" : "order.accept",
-      until,
-      "The order is cancelled and the buyer refunded.",
-    );
-  else if (status === "DELIVERED" && isMe(ctx, terms.buyer))
-    yield entry("order.confirm", until, "The order settles and you pay in full.");
-  else if (status === "RULED" && isParty)
-    yield entry("order.approveRuling", until, "The ruling takes effect.");
+  if (next.can("accept")) yield next.entry(purchase ? "shop.accept" : "order.accept");
+  // The entry ends with the first sub-order or job, because the maker may make the parts itself.
+  if (next.can("make") && status === "ACCEPTED" && order.hasBill && ctx.get(subOrders, id) === undefined)
+    yield beforeShipping(ctx, next, "order.sourceParts");
+  if (PRODUCTION_STATUSES.includes(status)) yield* productionEntries(ctx, next, steps);
+  if (next.can("deliver")) yield next.entry("order.deliver");
+  if (isMe(ctx, terms.buyer)) yield* buyerEntries(ctx, next);
+  if (isMe(ctx, terms.maker) && next.pending !== undefined && costsMaker(order, next.pending))
+    yield next.announce("order.reviewOutcome");
+  if (next.can("rule") && dismissalOf(ctx) === undefined) yield next.entry("order.rule");
+  if (next.can("approveRuling")) yield next.entry("order.approveRuling");
+  else if (next.can("giveEvidence") && isSide) yield next.entry("order.giveEvidence");
 }
 
-/** Applies until the maker opens a sub-order or a job, because it may make the parts itself. */
-export function* sourcingEntries(ctx: InboxContext, order: Order, id: Id<"ordr">): Iterable<InboxEntry> {
-  const isNew = order.hasBill && order.status === "ACCEPTED" && ctx.get(subOrders, id) === undefined;
-  if (isNew && isMe(ctx, order.terms.maker)) yield beforeShipping(ctx, order, "order.sourceParts");
+function costsMaker({ terms }: Order, { payable, division, forfeited }: Settlement): boolean {
+  return payable.length < terms.quantity || division.penalty > 0 || forfeited > 0;
 }
 
-/** The due date while it lies ahead, and then the final deadline. */
-function beforeShipping(
-  ctx: InboxContext,
-  { terms, until }: Order,
-  action: InboxEntry["action"],
-): InboxEntry {
-  if (until !== undefined && ctx.now <= terms.dueAt && terms.dueAt < until)
-    return entry(action, terms.dueAt, "The order is late.");
-  const loss = isMe(ctx, terms.maker) ? ", and you may lose your bond" : "";
-  return entry(action, until, `The order is cancelled or disputed${loss}.`);
+/** A buyer always gets the notice, because it either pays or goes without the goods. */
+function* buyerEntries(ctx: InboxContext, next: OrderSteps): Iterable<InboxEntry> {
+  const { purchase, dispute, units: made } = next.order;
+  if (purchase !== undefined && dispute === undefined && (next.can("receive") || next.can("confirm")))
+    yield next.announce("shop.receive");
+  else if (next.can("confirm")) yield next.announce("order.confirm");
+  else {
+    if (next.pending !== undefined) yield next.announce("order.reviewOutcome");
+    if (next.can("receive") && made.some((id) => isMe(ctx, ctx.require(units, id).offer?.to)))
+      yield next.entry("order.receive");
+  }
+}
+
+/** The due date while it lies ahead, because the late penalty starts there. After that, the order's deadline. */
+function beforeShipping(ctx: InboxContext, next: OrderSteps, action: InboxEntry["action"]): InboxEntry {
+  const { terms, until } = next.order;
+  const isAhead = until !== undefined && ctx.now <= terms.dueAt && terms.dueAt < until;
+  return isAhead ? entry(action, terms.dueAt, "The order is late.") : next.entry(action);
 }
 
 function makingAction(ctx: InboxContext, order: Order): InboxEntry["action"] {
@@ -78,11 +83,12 @@ function makingAction(ctx: InboxContext, order: Order): InboxEntry["action"] {
 
 function* productionEntries(
   ctx: InboxContext,
-  order: Order,
+  next: OrderSteps,
   steps: readonly ProcessStep[],
 ): Iterable<InboxEntry> {
-  const { terms, status } = order;
-  const due = (action: InboxEntry["action"]) => beforeShipping(ctx, order, action);
+  const { order } = next;
+  const { terms } = order;
+  const due = (action: InboxEntry["action"]) => beforeShipping(ctx, next, action);
   const isMaker = isMe(ctx, terms.maker);
   const planned = order.jobs
     .map((id) => ctx.require(jobs, id))
@@ -93,7 +99,7 @@ function* productionEntries(
   const complete = order.hasBill ? made.filter((it) => isComplete(ctx, it.id)) : made;
   if (isMaker && complete.length < made.length) yield due("order.assemble");
   const failed = made.filter((it) => it.quality === "FAIL");
-  // A-10 protects the bond only from an inspector that the terms name.
+  // A laboratory that the terms do not name has no entry for this order, so the maker must ask it.
   const away = made.filter(
     ({ quality, custodian = terms.maker }) =>
       quality === "PASS" && ![terms.maker, terms.inspector].some((it) => it && equalBytes(it, custodian)),
@@ -102,10 +108,11 @@ function* productionEntries(
     const step = unit.quality === "FAIL" ? undefined : nextStep(ctx, steps, unit);
     return step === undefined || (step.by === "seal" && away.includes(unit)) ? [] : [{ unit: unit.id, step }];
   });
-  yield* stepEntries(ctx, order, waiting);
+  yield* stepEntries(ctx, next, waiting);
   // A step of the process has its own entry, which waits for the steps before it.
   const isStep = (kind: ProcessStep["by"]) => steps.some((it) => it.by === kind);
-  const needsInspection = (terms.requiresInspection || terms.inspector !== undefined) && !isStep("inspection");
+  const needsInspection =
+    (terms.requiresInspection || terms.inspector !== undefined) && !isStep("inspection");
   if (
     needsInspection &&
     isMe(ctx, terms.inspector ?? terms.maker) &&
@@ -126,7 +133,7 @@ function* productionEntries(
     (it) => it.quality !== "FAIL" && acknowledgementOfUnit(ctx, it.id, it) !== undefined,
   );
   if (hasWarning) yield due("order.reviewWarning");
-  if (status !== "READY") return;
+  if (!next.can("ship")) return;
   const obstacles = shippingObstacles(ctx, order);
   const isSealBroken = made.some((it) =>
     it.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
@@ -139,41 +146,18 @@ function* productionEntries(
 /** At most one entry for each kind of step, however many units wait for it. */
 function* stepEntries(
   ctx: InboxContext,
-  order: Order,
+  next: OrderSteps,
   waiting: readonly { readonly unit: Id<"unit">; readonly step: ProcessStep }[],
 ): Iterable<InboxEntry> {
-  const { maker, inspector } = order.terms;
+  const { maker, inspector } = next.order.terms;
   const first = (kind: ProcessStep["by"]) => waiting.find((it) => it.step.by === kind);
   if (first("inspection") && isMe(ctx, inspector ?? maker))
-    yield beforeShipping(ctx, order, inspector ? "order.inspect" : "order.getInspection");
+    yield beforeShipping(ctx, next, inspector ? "order.inspect" : "order.getInspection");
   if (!isMe(ctx, maker)) return;
-  if (first("seal")) yield beforeShipping(ctx, order, "order.attachSeals");
+  if (first("seal")) yield beforeShipping(ctx, next, "order.attachSeals");
   const service = first("service");
   if (service === undefined) return;
-  const due = beforeShipping(ctx, order, "unit.performStep");
+  const due = beforeShipping(ctx, next, "unit.performStep");
   const otherwise = `The step ${JSON.stringify(service.step.name)} is missing. ${due.otherwise}`;
   yield about("unit", service.unit, { ...due, otherwise });
-}
-
-function isOfferedTo(ctx: InboxContext, id: Id<"unit">, party: Id<"acct">): boolean {
-  const { offer } = ctx.require(units, id);
-  return offer !== undefined && equalBytes(offer.to, party);
-}
-
-function* transitEntries(ctx: InboxContext, { terms, units: made, until }: Order): Iterable<InboxEntry> {
-  const otherwise = "The order goes to the arbiter.";
-  if (isMe(ctx, terms.carrier)) yield entry("order.deliver", until, otherwise);
-  else if (isMe(ctx, terms.buyer) && made.some((id) => isOfferedTo(ctx, id, terms.buyer)))
-    yield entry("order.receive", until, otherwise);
-}
-
-function* disputeEntries(ctx: InboxContext, order: Order): Iterable<InboxEntry> {
-  const { terms, until, dispute } = order;
-  const otherwise =
-    dispute?.isBackup === true
-      ? "Without a ruling, the buyer pays for the acceptable units that it received."
-      : "Without a ruling, the dispute passes to the backup arbiter.";
-  if (isMe(ctx, currentArbiter(order)) && dismissalOf(ctx) === undefined)
-    yield entry("order.rule", until, otherwise);
-  else if (isMe(ctx, terms.buyer, terms.maker)) yield entry("order.giveEvidence", until, otherwise);
 }

@@ -21,10 +21,8 @@ const settlement: PaymentsOf<"order.settled"> = (it, state) => {
 
 const orderPayment: PaymentsOf<"order.paid"> = (it, state) => {
   const terms = state.get(orders, it.order)?.terms;
-  const reason = (["inspection", "line", "arbiter"] as const).find((name) => name === it.what) ?? "bond";
-  const { currency, amount, fromBond } = it;
-  const record = idToText("ordr", it.order);
-  const common = { currency, reason, record, to: it.payee, isPayerHidden: reason === "line" } as const;
+  const { currency, amount, fromBond, what: reason } = it;
+  const common = { currency, reason, record: idToText("ordr", it.order), to: it.payee };
   return [
     { ...common, from: terms?.buyer, amount: amount - fromBond },
     { ...common, from: terms?.maker, amount: fromBond },

@@ -40,14 +40,14 @@ type Reason = MakerMatch["reasons"][number];
 function participantReasons(rfq: Rfq, candidate: Candidate): readonly Reason[] {
   const { bidder, participant } = candidate;
   const { role, invited, minCompleted, maxDisputedBps } = rfq.eligibility;
-  const { inspector, carrier, arbiter, backupArbiter } = rfq.agreement;
+  const { inspector, carrier, arbiter } = rfq.agreement;
   const reasons: Reason[] = [];
   const add = (criterion: string, isMet: boolean, detail: string) =>
     reasons.push({ criterion, isMet, detail });
-  const isOwnParty = [rfq.buyer, inspector, carrier, arbiter, backupArbiter].some(
+  const isOwnParty = [rfq.buyer, inspector, carrier, arbiter].some(
     (it) => it !== undefined && !isIndependent(bidder, it, bidder.acting, bidder.now),
   );
-  if (isOwnParty) add("independence", false, "independent of the buyer, inspector, carrier and arbiters");
+  if (isOwnParty) add("independence", false, "independent of the buyer, inspector, carrier and arbiter");
   if (!hasRole(participant, "maker", rfq.decidedBy)) add("role", false, "role maker until the award");
   if (role !== undefined) add("role", hasRole(participant, role, bidder.now), `role ${role}`);
   if (invited.length > 0)

@@ -6,7 +6,7 @@ export const TRADE_ROWS: readonly RowRule[] = [
   rowRule("offr", offers, ({ agreement, bonds }) => ({
     version: agreement.version,
     listing: {
-      readers: { inspector: undefined, carrier: undefined, arbiter: undefined, backupArbiter: undefined },
+      readers: { inspector: undefined, carrier: undefined, arbiter: undefined },
     },
     held: { offerBonds: bonds },
   })),

@@ -5,6 +5,7 @@ import { equalBytes, type Id } from "@touchmark/core";
 import {
   accreditations,
   arbiterRoster,
+  canTakeStep,
   decodeStored,
   holdersOf,
   isAppointed,
@@ -15,6 +16,7 @@ import {
   SINGLETON_KEY,
   sealCases,
   seals,
+  stepsOf,
   threadEventSchema,
   type Unit,
   unitEvents,
@@ -34,8 +36,8 @@ function* unitEntries(ctx: InboxContext, { offer, order: id }: Unit): Iterable<I
   if (offer === undefined || !isMe(ctx, offer.to)) return;
   // One entry of the order covers all the units that are on their way to its buyer.
   const order = id && ctx.require(orders, id);
-  const isInTransit = order?.status === "SHIPPED" || order?.status === "DELIVERED";
-  if (!(isInTransit && isMe(ctx, order.terms.buyer, order.terms.carrier)))
+  const steps = order === undefined ? [] : stepsOf(ctx, order);
+  if (!canTakeStep(steps, "receive", ctx.acting) && !canTakeStep(steps, "deliver", ctx.acting))
     yield entry("unit.accept", offer.until, OFFER_EXPIRES);
 }
 
