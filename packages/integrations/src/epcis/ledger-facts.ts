@@ -128,7 +128,7 @@ export class StoredFacts implements LedgerFacts {
     const statement = "INSERT OR IGNORE INTO epcis_gtins VALUES (?, ?, ?, ?, 0)";
     const insert = (record: string, identifier: string, { prefix, brand }: GtinOrigin) =>
       this.db.run(statement, [record, identifier, prefix, brand]);
-    if (isEvent(event, "unit.accepted")) {
+    if (isEvent(event, "unit.accepted") || (isEvent(event, "unit.paid") && event.custodyFrom !== undefined)) {
       const it = await unitGtin(client, event.unit);
       if (it) insert(recordUri("unit", event.unit), gtinIdentifier(it.gtin, "21", it.serial), it);
     } else if (isEvent(event, "shipment.itemReceived") && event.lot !== undefined) {

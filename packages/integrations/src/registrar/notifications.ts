@@ -1,4 +1,4 @@
-/** I-24: emails that say only that something waits, and I-7: the warning about a recovery. */
+/** I-24: emails about the inbox and the notices of orders, and I-7: the warning about a recovery. */
 import { getInboxNotices, type InboxAction, type InboxNotice } from "@touchmark/api";
 import { ApiError, ignoreDenial } from "@touchmark/client";
 import { bytesToHex, type Id, toId } from "@touchmark/core";
@@ -9,7 +9,7 @@ import type { Database } from "../server/database.ts";
 import type { ServerContext } from "../server/integration.ts";
 import type { Mail, Mailer } from "./mailer.ts";
 
-/** A person gets at most one email about the inbox in this time. A warning about a recovery is never held back. */
+/** A person gets at most one email about the inbox in this time. Notices and warnings are never held back. */
 export const INBOX_MAIL_INTERVAL_MS = 15 * 60_000;
 const ROUND_PAUSE_MS = 15_000;
 const BUSY_PAUSE_MS = 1_000;
@@ -22,14 +22,23 @@ const CHECKOUT: InboxAction = "shop.checkout";
 
 const TABLE = `CREATE TABLE IF NOT EXISTS notifications (
   account BLOB PRIMARY KEY REFERENCES people (account) ON DELETE CASCADE,
-  items TEXT NOT NULL DEFAULT '', mailed_at INTEGER NOT NULL DEFAULT 0, recovery TEXT NOT NULL DEFAULT '')`;
+  items TEXT NOT NULL DEFAULT '', mailed_at INTEGER NOT NULL DEFAULT 0, recovery TEXT NOT NULL DEFAULT '',
+  notices TEXT NOT NULL DEFAULT '')`;
 
 /** Equal items are numbered, so that a second one counts as new. */
-function namesOf(notices: readonly InboxNotice[]): readonly string[] {
-  const names = notices
-    .filter((it) => !IGNORED.includes(it.action))
-    .map((it) => `${it.action}:${it.deadline}`);
-  return [...Map.groupBy(names, (it) => it).values()].flatMap((same) => same.map((it, at) => `${it}:${at}`));
+function numbered(names: readonly string[]): readonly string[] {
+  const counts = new Map<string, number>();
+  return names.map((name) => {
+    const count = counts.get(name) ?? 0;
+    counts.set(name, count + 1);
+    return `${name}:${count}`;
+  });
+}
+
+/** An order's notice has its own email. */
+function namesOf(items: readonly InboxNotice[]): readonly string[] {
+  const others = items.filter((it) => it.notice === undefined && !IGNORED.includes(it.action));
+  return numbered(others.map((it) => `${it.action}:${it.deadline}`));
 }
 
 export class Notifications {
@@ -57,7 +66,7 @@ export class Notifications {
       [account],
     );
     const query =
-      "SELECT email, items, mailed_at, recovery FROM notifications JOIN people USING (account) WHERE account = ?";
+      "SELECT email, items, mailed_at, recovery, notices FROM notifications JOIN people USING (account) WHERE account = ?";
     return this.db.get(query, [account]);
   }
 
@@ -79,6 +88,29 @@ export class Notifications {
       subject: "Someone is recovering your Touchmark account",
       text: `${stage}\n\nIf you did not ask for this, sign in and choose "Stop the recovery": ${this.origin}/account`,
     };
+  }
+
+  /**
+   * A-6: sends an email when a notice starts, gets another deadline or is ending. It lists all running notices, because
+   * the registrar cannot tell two orders with one deadline apart. Like a warning, it is recorded after sending.
+   */
+  async announce(account: Id<"acct">, items: readonly InboxNotice[]): Promise<void> {
+    const running = items.flatMap(({ deadline, notice }) => (notice && deadline ? [{ ...notice, deadline }] : []));
+    const [row, names] = [this.row(account), numbered(running.map((it) => `${it.deadline}:${it.isEnding}`))];
+    const known = new Set(String(row?.["notices"]).split(" "));
+    if (row === undefined || names.every((it) => known.has(it))) return;
+    const paragraphs = [
+      ...running.map(
+        (it) => `One of your orders settles at ${formatDeadline(it.deadline)}, unless it is disputed. ${it.outcome}`,
+      ),
+      `To dispute an outcome, sign in before that time, open the order from your inbox, and report the problem. The inbox also shows any warnings about the units: ${this.origin}/inbox`,
+      `You can turn these emails off at ${this.origin}/account`,
+    ];
+    const subject = running.some((it) => it.isEnding)
+      ? "Your order settles soon, unless you dispute it"
+      : "Check how your order will settle";
+    await this.mailer.send({ to: String(row["email"]), subject, text: paragraphs.join("\n\n") });
+    this.db.run("UPDATE notifications SET notices = ? WHERE account = ?", [names.join(" "), account]);
   }
 
   /** Every recipient gets the same links, so a reader of the email can do nothing with them. */
@@ -150,6 +182,7 @@ async function notify(
   const { recovery } = await server.client.require(participants, account);
   if (recovery !== undefined) await notifications.warn(account, recovery);
   const notices = await readNotices(server, account);
+  await notifications.announce(account, notices);
   const others = notices.filter((it) => recovery === undefined || it.action !== "participant.object");
   await notifications.remind(account, others, Date.now());
 }

@@ -1,4 +1,4 @@
-/** Delivers each webhook's events one at a time, in ledger order. */
+/** Delivers each webhook's messages one at a time: new notices first, and then events in ledger order. */
 import { setMaxListeners } from "node:events";
 import { setImmediate } from "node:timers/promises";
 import type { FeedEvent } from "@touchmark/api";
@@ -6,9 +6,10 @@ import type { RetryTimer } from "@touchmark/client";
 import type { ApiKeys } from "../server/api-keys.ts";
 import type { EventLog } from "../server/event-log.ts";
 import type { Logger } from "../server/integration.ts";
-import { matches } from "./filter.ts";
+import { matches, matchesNotice } from "./filter.ts";
 import { hiddenIn, type JobLookup } from "./implicit-jobs.ts";
-import { headersOf, messageOf } from "./message.ts";
+import { headersOf, type Message, messageOf } from "./message.ts";
+import type { Notice } from "./notices.ts";
 import type { Failure, Sender } from "./send.ts";
 import type { Webhook, WebhookStore } from "./store.ts";
 
@@ -17,10 +18,12 @@ export interface DeliveryOptions {
   readonly store: WebhookStore;
   readonly keys: ApiKeys;
   readonly events: EventLog;
+  /** The notices that are running now. */
+  notices(): readonly Notice[];
   readonly jobs: JobLookup;
   readonly sender: Sender;
   readonly log: Logger;
-  /** How long one event is retried before its webhook fails. */
+  /** How long one message is retried before its webhook fails. */
   readonly retryForMs: number;
   readonly timer: RetryTimer & { nowMs(): number };
 }
@@ -42,9 +45,30 @@ function nextAttemptMs({ retryForMs, timer }: DeliveryOptions, webhook: Webhook,
   return nowMs + Math.min(RETRY_MAX_MS, Math.max(backoffMs, failure.retryAfterMs ?? 0));
 }
 
+/** Returns whether the receiver has accepted the message. Otherwise it records the failure. */
+async function send(options: DeliveryOptions, webhook: Webhook, message: Message, name: string, signal: AbortSignal) {
+  const { store, sender, log, timer } = options;
+  const headers = headersOf(message, store.secretsOf(webhook, timer.nowMs()), timer.nowMs());
+  const failure = await sender.send({ url: webhook.url, headers, body: message.body }, signal);
+  if (failure === undefined) {
+    if (webhook.attempts > 0) log.info(`Webhook ${webhook.id} is delivering again.`);
+    return true;
+  }
+  if (signal.aborted) return false;
+  const next = nextAttemptMs(options, webhook, failure);
+  const reason = `${name}: ${failure.reason}`;
+  store.recordFailure(webhook, reason, timer.nowMs(), next);
+  if (next === undefined)
+    log.warn(
+      `Webhook ${webhook.id} failed at ${reason}. Run \`touchmark integrations webhook resume ${webhook.id}\`.`,
+    );
+  else if (webhook.attempts === 0) log.warn(`Webhook ${webhook.id} is retrying ${reason}.`);
+  return false;
+}
+
 /** Returns whether the webhook has moved past the event. */
 async function attempt(options: DeliveryOptions, webhook: Webhook, event: FeedEvent, signal: AbortSignal) {
-  const { chainId, store, sender, log, timer } = options;
+  const { chainId, store, log, timer } = options;
   const hidden = await hiddenIn(event, options.jobs).catch(() => "unknown" as const);
   if (hidden === "unknown") {
     // An unavailable node must not count as a failure of the receiver, or stop other webhooks.
@@ -57,31 +81,35 @@ async function attempt(options: DeliveryOptions, webhook: Webhook, event: FeedEv
     return true;
   }
   const message = messageOf(chainId, event, hidden === "job");
-  const headers = headersOf(message, store.secretsOf(webhook, timer.nowMs()), timer.nowMs());
-  const failure = await sender.send({ url: webhook.url, headers, body: message.body }, signal);
-  if (failure === undefined) {
-    store.advance(webhook, event.cursor, 1);
-    if (webhook.attempts > 0) log.info(`Webhook ${webhook.id} is delivering again.`);
-    return true;
-  }
-  if (signal.aborted) return false;
-  const next = nextAttemptMs(options, webhook, failure);
-  const reason = `event ${event.cursor}: ${failure.reason}`;
-  store.recordFailure(webhook, reason, timer.nowMs(), next);
-  if (next === undefined)
-    log.warn(
-      `Webhook ${webhook.id} failed at ${reason}. Run \`touchmark integrations webhook resume ${webhook.id}\`.`,
-    );
-  else if (webhook.attempts === 0) log.warn(`Webhook ${webhook.id} is retrying ${reason}.`);
-  return false;
+  if (!(await send(options, webhook, message, `event ${event.cursor}`, signal))) return false;
+  store.advance(webhook, event.cursor, 1);
+  return true;
 }
 
-/** Delivers events until there are no more, an attempt fails, or the webhook is changed or removed. */
+/** Returns whether the webhook has received every running notice that it selects. */
+async function deliverNotices(options: DeliveryOptions, start: Webhook, signal: AbortSignal): Promise<boolean> {
+  const { store, keys } = options;
+  const running = options.notices().filter((it) => matchesNotice(start, it.order));
+  const known = new Set(running.length === 0 ? [] : store.deliveredNotices(start));
+  for (const notice of running.filter((it) => !known.has(it.id))) {
+    await store.removeRevoked(keys, [start]);
+    const webhook = store.get(start.id);
+    if (webhook === undefined || !(await send(options, webhook, notice, `the notice of ${notice.order}`, signal)))
+      return false;
+    known.add(notice.id);
+    store.recordNotice(webhook, running.map((it) => it.id).filter((it) => known.has(it)));
+  }
+  return true;
+}
+
+/** Delivers messages until there are no more, an attempt fails, or the webhook is changed or removed. */
 async function drain(options: DeliveryOptions, start: Webhook, signal: AbortSignal): Promise<void> {
   const { store, keys, events } = options;
   let { cursor } = start;
   const current = () => [store.get(start.id)].find((it) => it?.cursor === cursor && !signal.aborted);
-  for (let page = events.readAfter(cursor, EVENTS_PER_READ); page.length > 0; ) {
+  // Notices have deadlines, so they wait for at most one page of events.
+  while (await deliverNotices(options, start, signal)) {
+    const page = events.readAfter(cursor, EVENTS_PER_READ);
     for (const event of page.filter((it) => matches(start, it))) {
       // Many events can be sent between two polls.
       await store.removeRevoked(keys, [start]);
@@ -92,10 +120,11 @@ async function drain(options: DeliveryOptions, start: Webhook, signal: AbortSign
     const webhook = current();
     if (webhook === undefined) return;
     cursor = page.at(-1)?.cursor ?? cursor;
-    if (cursor !== webhook.cursor) store.advance(webhook, cursor, 0);
+    // A notice can end while it is being retried. Nothing is then left of that failure.
+    if (cursor !== webhook.cursor || webhook.attempts > 0) store.advance(webhook, cursor, 0);
+    if (page.length === 0) return;
     // A long history without selected events must not block the server.
     await setImmediate();
-    page = events.readAfter(cursor, EVENTS_PER_READ);
   }
 }
 

@@ -14,6 +14,9 @@ export interface Filter {
 
 const ITEMS_MAX = 100;
 
+/** The only type of message that is not a ledger event. */
+export const NOTICE_TYPE = "order.notice";
+
 function matchesName(pattern: string, name: string): boolean {
   return pattern.endsWith(".*") ? name.startsWith(pattern.slice(0, -1)) : pattern === name;
 }
@@ -27,7 +30,7 @@ function contains(json: unknown, ids: readonly string[]): boolean {
 export function checkFilter({ events, about }: Filter): void {
   if (events.length > ITEMS_MAX || about.length > ITEMS_MAX)
     throw new InputError(`a filter has more than ${ITEMS_MAX} items`, "Use prefixes such as order.*.");
-  const names = registry.events.map((it) => it.name);
+  const names = [...registry.events.map((it) => it.name), NOTICE_TYPE];
   for (const pattern of events.filter((it) => !names.some((name) => matchesName(it, name)))) {
     const match = closestMatch(pattern, [...names, ...names.map((it) => it.replace(/\..*/, ".*"))]);
     throw new InputError(
@@ -40,7 +43,15 @@ export function checkFilter({ events, about }: Filter): void {
     throw new InputError(`${JSON.stringify(invalid)} is not an id`, "Give a complete id, such as unit1….");
 }
 
-export function matches({ events, about }: Filter, { event }: FeedEvent): boolean {
-  if (events.length > 0 && !events.some((it) => matchesName(it, event.kind))) return false;
-  return about.length === 0 || contains(toJson(registry.eventSchema, event), about);
+export function selects({ events }: Filter, type: string): boolean {
+  return events.length === 0 || events.some((it) => matchesName(it, type));
+}
+
+export function matches(filter: Filter, { event }: FeedEvent): boolean {
+  const { about } = filter;
+  return selects(filter, event.kind) && (about.length === 0 || contains(toJson(registry.eventSchema, event), about));
+}
+
+export function matchesNotice(filter: Filter, order: string): boolean {
+  return selects(filter, NOTICE_TYPE) && (filter.about.length === 0 || filter.about.includes(order));
 }

@@ -5,6 +5,7 @@ import type { ApiKey } from "../server/api-keys.ts";
 import type { Call, Integration, Route } from "../server/integration.ts";
 import { startCursor } from "./cursor.ts";
 import { type DeliveryOptions, deliverWebhooks } from "./delivery.ts";
+import { followNotices, type Notice } from "./notices.ts";
 import { retainUndeliveredEvents } from "./retention.ts";
 import { Sender } from "./send.ts";
 import { readWebhookSettings } from "./settings.ts";
@@ -90,16 +91,18 @@ export const webhooks: Integration = {
   scopes: { [SCOPE]: "Subscribe to every ledger event that your organisation may read" },
   configure(config) {
     const { policy, retryForMs } = readWebhookSettings(config);
-    return ({ db, keys, events, log, client, route, background }) => {
+    return ({ db, keys, events, log, client, clientWith, route, background }) => {
       const store = new WebhookStore(db);
       retainUndeliveredEvents(store, events, log);
       for (const it of routesOf(store, policy)) route(it);
       const timer = { ...systemTimer, nowMs: () => Date.now() };
+      let notices: readonly Notice[] = [];
       const options: DeliveryOptions = {
         chainId: client.chainId,
         store,
         keys,
         events,
+        notices: () => notices,
         log,
         retryForMs,
         jobs: {
@@ -112,6 +115,11 @@ export const webhooks: Integration = {
         sender: new Sender(policy),
       };
       background("webhooks", (signal) => deliverWebhooks(options, signal));
+      background("notices", (signal) =>
+        followNotices(clientWith({ signal }), store, (running) => {
+          notices = running;
+        }),
+      );
     };
   },
 };

@@ -1,9 +1,10 @@
 /** The body and the signature of a message, as the Standard Webhooks specification defines them. */
 import { createHash, createHmac, randomBytes } from "node:crypto";
-import type { FeedEvent } from "@touchmark/api";
+import type { FeedEvent, OrderNotice } from "@touchmark/api";
 import { shownJson } from "@touchmark/client/text";
-import { MILLISECOND, toJson } from "@touchmark/core";
+import { idToText, MILLISECOND, type Nanos, toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
+import { NOTICE_TYPE } from "./filter.ts";
 
 export interface Message {
   /** The same for every attempt, and on every server of the chain. */
@@ -19,6 +20,15 @@ export function newSecret(): string {
   return SECRET_PREFIX + randomBytes(SECRET_BYTES).toString("base64");
 }
 
+function isoTime(time: Nanos): string {
+  return new Date(Number(time / MILLISECOND)).toISOString();
+}
+
+/** An id must not contain a full stop, which separates the signed fields. */
+function messageId(chainId: string, key: string): string {
+  return `msg_${createHash("sha256").update(`${chainId} ${key}`).digest("hex").slice(0, ID_DIGITS)}`;
+}
+
 export function messageOf(
   chainId: string,
   { cursor, height, time, txid, event }: FeedEvent,
@@ -27,13 +37,30 @@ export function messageOf(
   const data = shownJson(registry.eventSchema.shape, toJson(registry.eventSchema, event));
   const body = {
     type: event.kind,
-    timestamp: new Date(Number(time / MILLISECOND)).toISOString(),
+    timestamp: isoTime(time),
     data: hidesJob ? { ...Object(data), job: undefined } : data,
     ledger: { chainId, cursor, height, time: String(time), txid: txid && Buffer.from(txid).toString("hex") },
   };
-  // An id must not contain a full stop, which separates the signed fields.
-  const id = `msg_${createHash("sha256").update(`${chainId} ${cursor}`).digest("hex").slice(0, ID_DIGITS)}`;
-  return { id, body: JSON.stringify(body) };
+  return { id: messageId(chainId, cursor), body: JSON.stringify(body) };
+}
+
+interface DatedNotice extends OrderNotice {
+  readonly order: string;
+  readonly deadline: Nanos;
+  readonly text: string;
+}
+
+/** The id changes with the deadline, and when the notice is ending. Each change causes a new delivery. */
+export function noticeMessageOf(chainId: string, notice: DatedNotice, nowMs: number): Message {
+  const { order, deadline, isEnding, outcome, text } = notice;
+  const unitsWithWarnings = notice.unitsWithWarnings.map((it) => idToText("unit", it));
+  const body = {
+    type: NOTICE_TYPE,
+    timestamp: new Date(nowMs).toISOString(),
+    data: { order, deadline: isoTime(deadline), isEnding, outcome, unitsWithWarnings, text },
+    ledger: { chainId },
+  };
+  return { id: messageId(chainId, `${order} ${deadline} ${isEnding}`), body: JSON.stringify(body) };
 }
 
 export function headersOf(

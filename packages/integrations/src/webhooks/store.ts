@@ -17,7 +17,7 @@ export interface Webhook extends Filter {
   /** Every selected event up to this cursor has been delivered. */
   readonly cursor: string;
   readonly delivered: number;
-  /** The failed attempts for the next event. */
+  /** The failed attempts for the next message. */
   readonly attempts: number;
   readonly error: string | undefined;
   /** ISO 8601 times. */
@@ -64,7 +64,8 @@ export class WebhookStore {
       id TEXT PRIMARY KEY, url TEXT NOT NULL, owner TEXT, events TEXT NOT NULL, about TEXT NOT NULL,
       secret TEXT NOT NULL, previous_secret TEXT, previous_until INTEGER NOT NULL DEFAULT 0,
       cursor TEXT NOT NULL, delivered INTEGER NOT NULL DEFAULT 0, attempts INTEGER NOT NULL DEFAULT 0,
-      error TEXT, failing_since TEXT, next_attempt TEXT, is_expired INTEGER NOT NULL DEFAULT 0)`);
+      error TEXT, failing_since TEXT, next_attempt TEXT, is_expired INTEGER NOT NULL DEFAULT 0,
+      notices TEXT NOT NULL DEFAULT '')`);
   }
 
   add({ url, owner, events, about, cursor }: NewWebhook): Webhook & { readonly secret: string } {
@@ -155,6 +156,19 @@ export class WebhookStore {
       `UPDATE webhooks SET ${HEALTHY}, cursor = ?, delivered = delivered + ? WHERE id = ? AND cursor = ?`,
       [cursor, delivered, webhook.id, webhook.cursor],
     );
+  }
+
+  /** The message ids of the running notices that the webhook has received. */
+  deliveredNotices({ id }: Webhook): readonly string[] {
+    return String(this.db.get("SELECT notices FROM webhooks WHERE id = ?", [id])?.["notices"]).split(" ");
+  }
+
+  /** Counts one more delivery. `messageIds` replaces the list, so that it does not grow with ended notices. */
+  recordNotice({ id }: Webhook, messageIds: readonly string[]): void {
+    this.db.run(`UPDATE webhooks SET ${HEALTHY}, notices = ?, delivered = delivered + 1 WHERE id = ?`, [
+      messageIds.join(" "),
+      id,
+    ]);
   }
 
   /** Without `nextAttemptMs`, the webhook has failed. */

@@ -218,11 +218,23 @@ export const BATCH_MAPPINGS: Mappings = {
     measuredLotEvent(facts, it, { ...step("receiving", "active"), ...heldBy(it.buyer), ...transactions(it) }),
 };
 
+const ENDED = { action: "DELETE", ...step("other") };
+
 const ORDER_STEPS: Partial<Record<EventOf<"order.statusChanged">["status"], JsonObject>> = {
   SHIPPED: step("shipping", "in_transit"),
   DELIVERED: step("arriving", "in_progress"),
-  CANCELLED: { action: "DELETE", ...step("other") },
+  CANCELLED: ENDED,
 };
+
+function orderEvent(it: Omit<EventOf<"order.statusChanged">, "kind" | "until">, fields: JsonObject, facts: LedgerFacts) {
+  return transactionEvent("OBSERVE", {
+    epcList: facts.orderUnits(it.order).map((unit) => facts.gs1Identifier(unit) ?? unit),
+    ...fields,
+    ...transactions(it),
+    ...transfer("ownership", it.maker, it.buyer),
+    "touchmark:status": it.status,
+  });
+}
 
 export const ORDER_MAPPINGS: Mappings = {
   "order.placed": (it) =>
@@ -232,17 +244,11 @@ export const ORDER_MAPPINGS: Mappings = {
       ...transactions(it),
       ...transfer("ownership", it.maker, it.buyer),
     }),
+  // An order that pays for no unit ends the transaction, as a cancellation does.
+  "order.settled": (it, facts) =>
+    it.units > 0 ? undefined : orderEvent({ ...it, status: "SETTLED" }, ENDED, facts),
   "order.statusChanged": (it, facts) => {
     const fields = ORDER_STEPS[it.status];
-    return (
-      fields &&
-      transactionEvent("OBSERVE", {
-        epcList: facts.orderUnits(it.order).map((unit) => facts.gs1Identifier(unit) ?? unit),
-        ...fields,
-        ...transactions(it),
-        ...transfer("ownership", it.maker, it.buyer),
-        "touchmark:status": it.status,
-      })
-    );
+    return fields && orderEvent(it, fields, facts);
   },
 };

@@ -65,11 +65,16 @@ export const UNIT_MAPPINGS: Mappings = {
     }),
   "unit.rescinded": observed("other", "active"),
   "unit.offerLapsed": observed("other", "active"),
-  "unit.paid": (it, facts) =>
-    unitEvent(facts, it.unit, {
-      ...step("accepting"),
-      destinationList: [{ type: "owning_party", destination: recordUri("acct", it.owner) }],
-    }),
+  "unit.paid": ({ unit, owner, custodyFrom }, facts) => {
+    const owning = { type: "owning_party", destination: recordUri("acct", owner) };
+    if (custodyFrom === undefined) return unitEvent(facts, unit, { ...step("accepting"), destinationList: [owning] });
+    return unitEvent(facts, unit, {
+      ...step("accepting", "active"),
+      ...heldBy(owner),
+      ...transfer("custody", custodyFrom, owner),
+      destinationList: [owning, { ...owning, type: "possessing_party" }],
+    });
+  },
   "unit.flagged": (it, facts) => unitEvent(facts, it.unit, step("other", FLAG_DISPOSITIONS[it.flag])),
   "unit.certified": (it, facts) =>
     unitEvent(facts, it.unit, {

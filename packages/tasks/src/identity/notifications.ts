@@ -12,7 +12,7 @@ export const enableNotifications = task({
   title: "Turn on emails",
   summary: "Get an email from your registrar when something waits for you",
   details:
-    "The registrar must have your email address. It sees the kind and deadline of each item in your inbox, and nothing else.",
+    "The registrar must have your email address. It sees the kind and deadline of each item in your inbox, and the amounts with which your orders will settle. It sees no names.",
   examples: ["--registrar registrar --as cy"],
   input: {
     registrar: field

@@ -11,7 +11,7 @@ export function NotificationCard({ me }: { readonly me: Me }) {
   return (
     <Card
       title="Emails"
-      description="An email says only that something waits. Your registrar sees the kind of each item and its deadline, and nothing else. It always warns you if someone tries to recover your account."
+      description="An email says that something waits, or how an order will settle. Your registrar sees the kind of each item, its deadline and those amounts, but no names. It always warns you if someone tries to recover your account."
     >
       <Read
         live

@@ -16,7 +16,7 @@ const ITEMS: readonly DataItem[] = [
     where:
       "On the server of the registrar with which you signed up. This browser also keeps your name, and your passkey is labelled with your email address. While you sign up, this tab keeps what you entered.",
     readers:
-      "The registrar. If email notifications are on, it also learns the kind and the deadline of anything that waits for you.",
+      "The registrar. If email notifications are on, it also learns the kind and the deadline of anything that waits for you, and the amounts with which your orders will settle.",
     erasure: (
       <>
         Whenever you choose, under <a href="/account">Personal data</a> on your account page. You can download

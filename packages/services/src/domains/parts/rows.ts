@@ -3,7 +3,8 @@ import { isPurchaseOpen, type Order, orders, purchaseOrders } from "@touchmark/s
 import { accountText, versionText } from "../../indexer/ids.ts";
 import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
-export function awaitsDelivery({ status }: Order): boolean {
+export function awaitsDelivery({ status, shippedAt, deliveredAt }: Order): boolean {
+  if (status === "OVERDUE") return shippedAt !== undefined && deliveredAt === undefined;
   return ["PLACED", "ACCEPTED", "MAKING", "READY", "SHIPPED"].includes(status);
 }
 

@@ -16,7 +16,7 @@ export const setNotifier = operation({
   who: "The participant",
   rights: { staff: [], session: "daily", essential: true },
   description:
-    "Let a registrar see the kind and deadline of each item in your inbox, and nothing else. This replaces any earlier grant. Without `registrar`, it ends the grant.",
+    "Let a registrar see the kind and deadline of each item in your inbox, and the amounts with which your orders will settle. It sees no names. This replaces any earlier grant. Without `registrar`, it ends the grant.",
   events: [notifierSet],
   by: ["key", "session"],
   run(ctx, { registrar }) {
