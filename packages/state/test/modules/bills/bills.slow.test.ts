@@ -1,4 +1,4 @@
-import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
+import { DAY, Duration, HOUR, type Id, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { bills, installedLine, materialLine, partLine, subOrders } from "../../../src/records/bills.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
@@ -284,6 +284,24 @@ describe("sub-orders", () => {
     it.send("Mia", { kind: "order.withdraw", order: idIn(placed, "order.placed", "ordr", "order") });
     it.ledger.wait(HOUR);
     expect([take(4), take(3)]).toEqual(["PARTS_ALREADY_ORDERED", "ok"]);
+    it.expectLedgerInvariants();
+  });
+
+  test("BM-4 a maker can replace a supplier that has not shipped by its final deadline, during the notice", () => {
+    const it = new BillFixture();
+    const parent = it.accepted(it.wheel, 1, { lateMax: Duration.of(5n * DAY) });
+    const placed = it.send("Mia", it.subOrderOp("order.place", parent, it.hub, 1));
+    const order = idIn(placed, "order.placed", "ordr", "order");
+    it.send("Max", { kind: "order.accept", order, licence: undefined });
+    const replace = () => it.code("Mia", it.subOrderOp("order.place", parent, it.hub, 1));
+    it.ledger.wait(10n * DAY);
+    expect(replace()).toBe("PARTS_ALREADY_ORDERED");
+    it.ledger.wait(2n * DAY);
+    expect([it.order(order).status, replace(), replace()]).toEqual([
+      "OVERDUE",
+      "ok",
+      "PARTS_ALREADY_ORDERED",
+    ]);
     it.expectLedgerInvariants();
   });
 
