@@ -31,15 +31,15 @@ import type { BlockRecord, OutcomeRecord } from "@touchmark/node/execution/table
 import type { LedgerSecret } from "@touchmark/state";
 import { RAISED_BUDGET, TestNetwork } from "../../test/support/network.ts";
 import { factoryOptions } from "../net/factory.ts";
-import { FACTORY_PARTICIPANTS } from "../net/factory-participants.ts";
+import { FACTORY_PARAMETERS, FACTORY_PARTICIPANTS } from "../net/factory-participants.ts";
 import { Accounts } from "../state/accounts.ts";
 import { makeDirectory, removeDirectory } from "../temporary.ts";
 
 /** Each open order takes one step in every block, so a block has every kind of step this many times. */
 const NEW_ORDERS_PER_BLOCK = 5;
-const BUYER_BALANCE = 100_000;
+const BALANCE = 100_000;
 /** L-9: one process produces blocks much faster than a network does. */
-const PARAMETERS = { ...RAISED_BUDGET, quotaOps: "1000000" };
+const PARAMETERS = { ...RAISED_BUDGET, ...FACTORY_PARAMETERS, quotaOps: "1000000" };
 
 export interface ProducedBlock {
   readonly block: BlockRecord;
@@ -136,18 +136,19 @@ class Producer {
 
 function funding(
   { genesis, attestor, parties: [issuer] }: TestNetwork,
-  buyers: ManufacturingPlan["parties"]["buyer"],
+  { buyer, maker }: ManufacturingPlan["parties"],
 ) {
   assert(issuer !== undefined, "the network has an issuer");
   const { chainId } = genesis;
+  const funded = [...buyer, ...maker];
   const attestation = op("currency.attest", {
     currency: "EUR",
-    amount: Amount.of(BUYER_BALANCE * buyers.length),
+    amount: Amount.of(BALANCE * funded.length),
     until: addNanos(now(), Duration.of(HOUR)),
     digest: ZERO_DIGEST,
   });
-  const amount = Amount.of(BUYER_BALANCE);
-  const mints = buyers.map(({ id: to }) => op("currency.mint", { currency: "EUR", to, amount }));
+  const amount = Amount.of(BALANCE);
+  const mints = funded.map(({ id: to }) => op("currency.mint", { currency: "EUR", to, amount }));
   return [
     new TransactionBuilder({ chainId, signer: attestor }).build(attestation),
     new TransactionBuilder({ chainId, signer: issuer }).build(...mints),
@@ -174,7 +175,7 @@ export async function produceChain(
   return await withExecutor(start, async (executor) => {
     const producer = new Producer(executor);
     const options = factoryOptions(network.genesis, [], false);
-    producer.add(funding(network, options.parties.buyer));
+    producer.add(funding(network, options.parties));
     const submit = (transaction: SignedTransaction) => Promise.resolve(producer.add([transaction]));
     const plan = await new ManufacturingSetup(options, new AbortController().signal, submit).run();
     const setup = producer.blocks.splice(0);

@@ -30,4 +30,7 @@ export const FACTORY = {
   auditor: partOf("auditor", 1),
 } as const;
 export const FACTORY_ARBITERS = membersOf("arbiter", 2, "arbiter");
+/** A small deposit, so that the balances never limit the number of open orders. */
+export const FACTORY_ARBITER_FEE = 1;
+export const FACTORY_PARAMETERS = { arbiterFeeMin: `${FACTORY_ARBITER_FEE}` };
 export const FACTORY_PARTICIPANTS = [...Object.values(FACTORY).flat(), ...FACTORY_ARBITERS];

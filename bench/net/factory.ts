@@ -8,11 +8,11 @@ import {
 } from "@touchmark/cli/load";
 import { type BuiltGenesis, op, TransactionBuilder } from "@touchmark/client";
 import { Amount, must } from "@touchmark/core";
-import { FACTORY, FACTORY_ARBITERS } from "./factory-participants.ts";
+import { FACTORY, FACTORY_ARBITER_FEE, FACTORY_ARBITERS } from "./factory-participants.ts";
 import type { Load } from "./load.ts";
 
 /** Enough for a soak test of many hours. */
-const BUYER_BALANCE = Amount.of(500_000);
+const BALANCE = Amount.of(500_000);
 const TIMEOUT_MS = 30_000;
 
 /** The workload's options for a genesis that has the `FACTORY_PARTICIPANTS`. */
@@ -32,25 +32,24 @@ export function factoryOptions(
     ...{ designer: withIds(FACTORY.designer), "standards-body": withIds(FACTORY["standards-body"]) },
     auditor: withIds(FACTORY.auditor),
   };
-  const arbiterAt = (at: number) => idOf(must(FACTORY_ARBITERS[at], "an arbiter").signer);
   return {
     nodes: { urls, chainId, timeoutMs: TIMEOUT_MS, combineSubmissions },
     currency: "EUR",
     order: DEFAULT_ORDER,
     parties,
-    arbiter: arbiterAt(0),
-    backupArbiter: arbiterAt(1),
+    arbiter: idOf(must(FACTORY_ARBITERS[0], "an arbiter").signer),
+    arbiterFee: Amount.of(FACTORY_ARBITER_FEE),
   };
 }
 
-/** Funds the buyers, runs the workload's setup and completes trial orders. */
+/** Funds the buyers and makers, runs the workload's setup and completes trial orders. */
 export async function openFactory(load: Load, combineSubmissions: boolean): Promise<Manufacturing> {
   const { genesis, parties: payers } = load.network;
   const urls = load.apis.map((it) => it.url);
   const options = factoryOptions(genesis, urls, combineSubmissions);
-  const payments = options.parties.buyer.map(({ id: to }, at) =>
+  const payments = [...options.parties.buyer, ...options.parties.maker].map(({ id: to }, at) =>
     new TransactionBuilder({ chainId: genesis.chainId, signer: must(payers[at], "a payer") }).build(
-      op("pay.transfer", { to, currency: "EUR", amount: BUYER_BALANCE }),
+      op("pay.transfer", { to, currency: "EUR", amount: BALANCE }),
     ),
   );
   await load.submitAll(payments, 0);

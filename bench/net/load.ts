@@ -15,7 +15,7 @@ import { OPS_MAX } from "@touchmark/state";
 import { RAISED_BUDGET, TestNetwork } from "../../test/support/network.ts";
 import { atTurn } from "../figure.ts";
 import { drawSigner } from "../micro/signed.ts";
-import { FACTORY_PARTICIPANTS } from "./factory-participants.ts";
+import { FACTORY_PARAMETERS, FACTORY_PARTICIPANTS } from "./factory-participants.ts";
 
 /** The default number of validators. */
 export const NODES = 4;
@@ -113,7 +113,7 @@ export class Load {
       isTimed: true,
       parties: PARTIES,
       others: FACTORY_PARTICIPANTS,
-      parameters: RAISED_BUDGET,
+      parameters: { ...RAISED_BUDGET, ...FACTORY_PARAMETERS },
       peerPortOffset: proxy?.port,
     });
     const load = new Load(network);

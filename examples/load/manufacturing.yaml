@@ -13,9 +13,8 @@ keys:
   designer: ada
   standards-body: bureau
   auditor: auditor
-# Key names or account ids. The arbiters sign nothing.
+# A key name or account id. The arbiter signs nothing.
 arbiter: arbiter
-backup-arbiter: backup
 
 order:
   units: 2

@@ -42,6 +42,7 @@ const PARAMETERS = {
   recoveryDelay: "1m",
   recoveryCooldown: "10m",
   suspensionTerm: "10m",
+  noticeTerm: "10m",
   rulingTerm: "1h",
   contestTerm: "1h",
   caseAnswerTerm: "1s",

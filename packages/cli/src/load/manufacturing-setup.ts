@@ -63,7 +63,8 @@ export interface ManufacturingOptions {
   readonly currency: string;
   readonly parties: Readonly<Record<Part, readonly Party[]>>;
   readonly arbiter: Id<"acct">;
-  readonly backupArbiter: Id<"acct">;
+  /** Held from the buyer and from the maker until each order settles. */
+  readonly arbiterFee: Amount;
   readonly order: OrderShape;
 }
 

@@ -101,17 +101,17 @@ function newChip(algorithm: SignatureAlgorithm): SealChip {
 }
 
 function placement(plan: ManufacturingPlan, { carrier, fabricator, instrument }: OrderParties): Op {
-  const { version, currency, arbiter, backupArbiter } = plan;
+  const { version, currency, arbiter, arbiterFee } = plan;
   const dueAt = fromNow(HOUR);
   return op("order.place", {
     ...{ maker: fabricator.owner.id, kit: undefined, unitPrice: UNIT_PRICE, acceptBy: dueAt, dueAt },
     agreement: {
       ...{ version, currency, quantity: plan.order.units, configDigest: undefined },
-      ...{ inspector: instrument.owner.id, inspectionFee: NOTHING, carrier: carrier.id, lines: [] },
+      ...{ inspector: instrument.owner.id, inspectionFee: NOTHING, carrier: carrier.id },
       ...{ lateMax: HOUR, lateBpsPerDay: 0, lateCapBps: 0, window: REVIEW_WINDOW },
-      ...{ requiresSeal: false, requiresInspection: false, releaseCertificates: false },
+      ...{ requiresSeal: false, requiresInspection: false },
       ...{ lotStandards: [], unitStandards: [], activation: "maker" },
-      ...{ bond: NOTHING, arbiter, backupArbiter, arbiterFee: NOTHING },
+      ...{ bond: arbiterFee, arbiter, arbiterFee },
       ...{ termsDigest: randomDigest(), jurisdiction: "", market: "" },
     },
   });

@@ -1,7 +1,7 @@
 /** Turns the key names of a workload into accounts and secret keys, and runs the workload's setup. */
-import { bytesToHex, type Id, idFromText, isRejection } from "@touchmark/core";
+import { Amount, bytesToHex, type Id, idFromText, isRejection } from "@touchmark/core";
 import { setUpLine } from "@touchmark/devnet/series";
-import { currencies, type Role } from "@touchmark/state";
+import { currencies, PARAMETERS, parameters, type Role } from "@touchmark/state";
 import { accountOfKey } from "../session/accounts.ts";
 import type { Session } from "../session/session.ts";
 import { didYouMean, EXIT, notFoundError, toCliError, usageError } from "../terminal/errors.ts";
@@ -139,6 +139,13 @@ async function arbiterOf(session: Session, { names, source }: KeyNames): Promise
   return id;
 }
 
+/** Without a genesis nothing can be proven, so this assumes the default. */
+async function minArbiterFee(session: Session): Promise<Amount> {
+  const { number, defaultValue } = PARAMETERS.arbiterFeeMin;
+  const proven = await (await session.light())?.read(parameters, number);
+  return Amount.of(Number(proven?.value?.value ?? defaultValue));
+}
+
 async function requireCurrency({ api }: Session, code: string): Promise<void> {
   const { items, next } = await api.list(currencies);
   const codes = items.map((it) => it.id);
@@ -157,10 +164,12 @@ async function prepareManufacturing(session: Session, nodes: Nodes, settings: Ma
     auditor: await load("auditor"),
   };
   const arbiter = await arbiterOf(session, settings.arbiter);
-  const backupArbiter = await arbiterOf(session, settings.backupArbiter);
-  session.io.err(`Each order costs its buyer ${order.units} minor units of ${currency}.\n`);
+  const arbiterFee = await minArbiterFee(session);
+  session.io.err(
+    `Each order costs its buyer ${order.units} minor units of ${currency}. Until it settles, the buyer and the maker also deposit ${arbiterFee} each.\n`,
+  );
   session.io.err("Registering a design, machines and instruments.\n");
-  const options = { nodes, currency, order, parties, arbiter, backupArbiter };
+  const options = { nodes, currency, order, parties, arbiter, arbiterFee };
   return await setUpManufacturing(options, session.io.interrupted);
 }
 

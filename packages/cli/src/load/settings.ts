@@ -45,7 +45,6 @@ export interface ManufacturingSettings {
   readonly currency: string;
   readonly keys: Readonly<Record<Part, KeyNames>>;
   readonly arbiter: KeyNames;
-  readonly backupArbiter: KeyNames;
   readonly order: OrderShape;
 }
 
@@ -122,10 +121,8 @@ function readManufacturing(file: ConfigSection, currency: string): Manufacturing
   const part = (name: Part) =>
     keyNamesOf(keys, name) ??
     keys.missing(name, `Add "${name}: KEY" under keys. \`touchmark key list\` shows your keys.`);
-  const arbiter = (key: string) => ({
-    names: [file.text(key) ?? file.missing(key, `Add "${key}: NAME", with a key name or an account id.`)],
-    source: file.sourceOf(key),
-  });
+  const arbiter =
+    file.text("arbiter") ?? file.missing("arbiter", 'Add "arbiter: NAME", with a key name or an account id.');
   const needsIssuer = keys.has("seal-issuer") || order.seals !== "none";
   return {
     kind: "manufacturing",
@@ -140,8 +137,7 @@ function readManufacturing(file: ConfigSection, currency: string): Manufacturing
       "seal-issuer": needsIssuer ? part("seal-issuer") : { names: [], source: keys.sourceOf("seal-issuer") },
       ...{ designer: part("designer"), "standards-body": part("standards-body"), auditor: part("auditor") },
     },
-    arbiter: arbiter("arbiter"),
-    backupArbiter: arbiter("backup-arbiter"),
+    arbiter: { names: [arbiter], source: file.sourceOf("arbiter") },
     order,
   };
 }

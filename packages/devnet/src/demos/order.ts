@@ -39,9 +39,8 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
       requiresInspection: true,
       requiresSeal: true,
       activation: "inspector",
-      bond: Amount.of(1_000),
+      bond: Amount.of(1_600),
       arbiter: actors.account("arbiter"),
-      backupArbiter: actors.account("backup"),
       arbiterFee: Amount.of(600),
     },
   });

@@ -10,7 +10,6 @@ import {
   publicSeals,
   publicUnits,
   sealSlots,
-  seals,
 } from "@touchmark/state";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -114,16 +113,8 @@ function requireSound(found: readonly UnitSeal[]): void {
   );
 }
 
-async function isScanDue(
-  client: TaskClient,
-  { seal, record }: Omit<UnitSeal, "serial">,
-  purpose: ProofPurpose,
-) {
-  if (record.profile === "attested") return false;
-  if (record.status !== (purpose.kind === "activate" ? "BOUND" : "ACTIVE")) return false;
-  if (purpose.kind !== "receive") return true;
-  const { receivedFor } = await client.require(seals, seal);
-  return receivedFor === undefined || !equalBytes(receivedFor, purpose.order);
+function isScanDue({ profile, status }: PublicSeal, purpose: ProofPurpose): boolean {
+  return profile !== "attested" && status === (purpose.kind === "activate" ? "BOUND" : "ACTIVE");
 }
 
 /** An earlier attempt's transaction does not cover the seals that have become due since. */
@@ -131,7 +122,7 @@ async function scanRemaining(client: TaskClient, run: Run, scans: readonly Scan[
   const left: Scan[] = [];
   for (const it of scans) {
     const record = await client.get(publicSeals, it.seal);
-    if (record !== undefined && (await isScanDue(client, { seal: it.seal, record }, purpose))) left.push(it);
+    if (record !== undefined && isScanDue(record, purpose)) left.push(it);
   }
   const step = `remaining ${purpose.kind} ${left.map((it) => bytesToHex(it.seal))}`;
   if (left.length > 0) await submitScans(client, run, step, left, purpose);
@@ -160,7 +151,7 @@ export async function scanSeals(
   requireSound(found);
   const scans: Scan[] = [];
   for (const it of found)
-    if (await isScanDue(client, it, purpose)) scans.push({ seal: it.seal, chip: chipOf(it, chips) });
+    if (isScanDue(it.record, purpose)) scans.push({ seal: it.seal, chip: chipOf(it, chips) });
   const scanned: Id<"seal">[] = [];
   // A step is named after all seals of its batch, so that a retry finds it after some have changed their status.
   for (const batch of batchesOf(

@@ -14,6 +14,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDay } from "../runtime/summary.ts";
 import { addressLines } from "../shop/rate-card-text.ts";
 import { readOrderPage } from "../trade/order-page.ts";
+import { orderBadge } from "../trade/order-reads.ts";
 import { payoutTotal } from "../trade/payouts.ts";
 import type { PrintedDocument } from "./pdf.ts";
 
@@ -49,7 +50,8 @@ export async function orderReceipt(client: TaskClient, id: Id<"ordr">): Promise<
   const { terms, ruling } = order;
   const money = (amount: number) => client.money(amount, terms.currency);
   // Until the order ends, its payouts are only expected.
-  const refund = outcome === undefined ? 0 : payoutTotal(payouts.filter((it) => it.purpose === "refund"));
+  const refunds = payouts.filter(({ purpose }) => purpose === "refund" || purpose === "early refund");
+  const refund = outcome === undefined ? 0 : payoutTotal(refunds);
   const fee =
     outcome?.kind === "settled" && ruling !== undefined ? bpsOf(terms.arbiterFee, outcome.feeOnBuyerBps) : 0;
   const rows = await Promise.all(
@@ -66,7 +68,7 @@ export async function orderReceipt(client: TaskClient, id: Id<"ordr">): Promise<
       Order: idToText("ordr", id),
       "Paid on": formatDay(order.placedAt),
       Status: outcome
-        ? `${outcome.kind === "settled" ? "Completed" : "Cancelled"} on ${formatDay(outcome.at)}`
+        ? `${orderBadge(order)[0]} on ${formatDay(outcome.at)}`
         : "The payment is held until the order is completed",
       "Tax rate": `${(terms.charges?.taxBps ?? 0) / BPS_PER_PERCENT}%`,
     },

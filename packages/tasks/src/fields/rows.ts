@@ -99,12 +99,6 @@ export const ROWS = {
   billLine: row("part", PART, optional("|", "Substitute", PART.editor), AMOUNT, UPPER_AMOUNT),
   coAuthor: row("co-author", column("", "Co-author", PARTICIPANT), column("=", "Share", PERCENT)),
   original: row("design", DESIGN, optional("=", "Share", PERCENT)),
-  payment: row(
-    "payment",
-    column("", "Amount", MONEY),
-    column(" to ", "Payee", PARTICIPANT),
-    column(" on ", "Paid on", choice(["shipping", "delivery"])),
-  ),
   poolShare: row("member", column("", "Member"), column("=", "Amount", MONEY)),
   importColumn: row("column", column("", "Field"), column("=", "Column"), optional("|", "Fallback column")),
   cardMaterial: row("material", MATERIAL, column("=", "Price per cm³", MONEY), {

@@ -19,7 +19,6 @@ import {
 import { versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { paidFees, payoutTotal } from "../trade/payouts.ts";
 import { partyOf, purchaseCharge } from "./purchase-charges.ts";
 
 type Settlement = Extract<OrderOutcome, { readonly kind: "settled" }>;
@@ -151,11 +150,10 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
       "NOTHING_CHARGED",
     );
   }
-  const [fees, shipping] = [payoutTotal(paidFees(order)), outcome.charges?.shipping ?? 0];
+  const [fees, shipping] = [outcome.inspection, outcome.charges?.shipping ?? 0];
   const money = (amount: number) => client.money(amount, terms.currency);
   const notes = [
-    fees > 0 &&
-      `The buyer also paid ${await money(fees)} to third parties, for services such as inspection or freight. That amount is not included.`,
+    fees > 0 && `The buyer also paid ${await money(fees)} to the inspector. That amount is not included.`,
     shipping > 0 && `The price includes ${await money(shipping)} for shipping, before tax.`,
   ];
   return {

@@ -182,7 +182,7 @@ async function checkInspector(client: TaskClient, found: readonly InspectedUnit[
     const terms = await termsOf(client, id);
     if (terms?.inspector !== undefined) await requireActingAs(client, [terms.inspector], `inspect ${serial}`);
     else if (!equalBytes(maker, me)) standard ??= await accreditedStandard(client, ["lab"], input.standard);
-    readers.push(maker, terms?.buyer, terms?.arbiter, terms?.backupArbiter);
+    readers.push(maker, terms?.buyer, terms?.arbiter);
   }
   return { readers, standard };
 }

@@ -186,7 +186,7 @@ async function warnOfUncertified(
 }
 
 async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr">): Promise<JobPlan> {
-  const order = await requireOrderFor(client, id, { by: ["maker"], in: ["ACCEPTED", "MAKING"] });
+  const order = await requireOrderFor(client, id, "make");
   const { terms } = order;
   const missing = await unplannedUnits(client, order);
   const quantity = input.quantity ?? missing;
@@ -205,7 +205,7 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
   const failsAt = addNanos(terms.dueAt, terms.lateMax);
   const defaultDue = failsAt < latest ? failsAt : latest;
   const reserved = await reserveMaterial(client, input, terms.version, quantity, order);
-  if (terms.releaseCertificates) await warnOfUncertified(client, reserved, terms.lotStandards);
+  if (terms.lotStandards.length > 0) await warnOfUncertified(client, reserved, terms.lotStandards);
   return {
     purpose: { kind: "order", order: id },
     machine: await chooseMachine(client, input.machine ?? licence?.machine, terms.version, kit?.machineModel),

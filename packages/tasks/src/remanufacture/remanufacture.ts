@@ -37,7 +37,7 @@ import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { type AnyTask, suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
-import { chooseArbiters } from "../trade/arbiters.ts";
+import { arbiterFor, chooseArbiter } from "../trade/arbiters.ts";
 
 /** The fields for a unit that the viewer owns and holds, and on which its role lets it work. */
 function unitInHandFields(role: Role) {
@@ -91,10 +91,13 @@ async function warrantyTermsOf(
       "WARRANTY_TERM",
     );
   const fee = arbiterFee?.amount === 0 ? undefined : arbiterFee;
+  const maker = await client.me();
+  const named = await arbiterFor(client, { maker, arbiter });
   return {
     term,
     fee,
-    ...(await chooseArbiters(client, { maker: await client.me(), arbiter, backupArbiter })),
+    arbiter: named,
+    backupArbiter: backupArbiter ?? (await chooseArbiter(client, [maker, named])),
   };
 }
 

@@ -19,24 +19,16 @@ import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
-import {
-  type OrderAction,
-  orderField,
-  orderOutput,
-  orderReport,
-  requireOrderFor,
-} from "../trade/order-checks.ts";
+import { orderField, orderOutput, orderReport, requireOrderFor } from "../trade/order-checks.ts";
 import { describeGoods } from "../trade/order-summary.ts";
 import { licenseOrder, unplannedUnits } from "../trade/orders.ts";
 import { mayLeavePurchase, whyJobIsRequired } from "../trade/rate-card-orders.ts";
 import { declaredMaterial, MATERIAL_FIELDS } from "./declared-material.ts";
 
-const MAKE: OrderAction = { by: ["maker"], in: ["ACCEPTED", "MAKING"] };
-
-const purchaseField = orderField(MAKE, { where: isPurchase }).positional();
+const purchaseField = orderField(["make"], { where: isPurchase }).positional();
 
 async function requirePurchase(client: TaskClient, id: Id<"ordr">): Promise<PurchaseOrder> {
-  const order = await requireOrderFor(client, id, MAKE);
+  const order = await requireOrderFor(client, id, "make");
   if (isPurchase(order)) return order;
   throw new InputError(`order ${shortId("ordr", id)} was not placed in the shop`, "", "WRONG_STATUS", {
     fix: suggest("order.show", idToText("ordr", id)),

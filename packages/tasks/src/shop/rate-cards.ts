@@ -18,7 +18,8 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
-import { chooseArbiters } from "../trade/arbiters.ts";
+import { arbiterFor } from "../trade/arbiters.ts";
+import { checkArbiterFee, compensationOf } from "../trade/order-terms.ts";
 import {
   parseBuildVolume,
   parseCardMaterial,
@@ -131,6 +132,10 @@ const CARD_FIELDS = {
     "Dispute deposit",
     "Held from you and from the buyer until an order ends. It pays the arbiter if there is a dispute",
   ).under(MORE),
+  compensation: price(
+    "Compensation",
+    "Held from you until an order ends. The buyer receives it if you do not ship",
+  ).under(MORE),
   currency: field.currency().under(MORE),
 };
 
@@ -142,10 +147,11 @@ export async function defaultRateCard(
 ): Promise<RateCard> {
   const amount = (units: number) => Amount.of(Math.ceil(units * 10 ** decimals));
   const maker = await client.me();
-  const deposit = { bond: amount(2), arbiterFee: amount(2) };
+  const arbiterFee = Amount.of(Math.max(amount(2), await client.parameter("arbiterFeeMin")));
+  const deposit = { bond: Amount.of(amount(2) + arbiterFee), arbiterFee };
   const lateness = { lateMax: days(7), lateBpsPerDay: 100, lateCapBps: 1_000 };
   const periods = { acceptWithin: ACCEPT_WITHIN, window: days(7) };
-  const arbiters = await chooseArbiters(client, { maker });
+  const arbiter = await arbiterFor(client, { maker });
   return {
     ...{ maker, location, revision: 0, status: "ACTIVE", process: "FDM printing", currency: code },
     materials: [{ name: "PLA", colours: ["black", "white"], pricePerCm3: amount(0.1) }],
@@ -155,7 +161,7 @@ export async function defaultRateCard(
     leadTime: days(5),
     zones: [{ countries: [location.country], price: amount(5), transitTime: days(3) }],
     taxBps: 0,
-    terms: { ...deposit, ...lateness, ...periods, ...arbiters, termsDigest: ZERO_DIGEST },
+    terms: { ...deposit, ...lateness, ...periods, arbiter, termsDigest: ZERO_DIGEST },
   };
 }
 
@@ -190,7 +196,10 @@ export async function draftRateCard(
   const isUnmoved = current?.location.country === country && current?.location.town === town;
   const location = current !== undefined && isUnmoved ? current.location : await locate(country, town);
   const base = current ?? (await defaultRateCard(client, await client.currency(input.currency), location));
-  const { leadTime = base.leadTime, taxBps = base.taxBps, deposit } = input;
+  const { leadTime = base.leadTime, taxBps = base.taxBps, compensation = compensationOf(base.terms) } = input;
+  const min = await client.parameter("arbiterFeeMin");
+  const arbiterFee = input.deposit ?? Amount.of(Math.max(base.terms.arbiterFee, min));
+  await checkArbiterFee(client, arbiterFee, base.currency);
   if (taxBps > TAX_BPS_MAX)
     throw new InputError(
       `a tax rate of ${formatShare(taxBps)} is too high`,
@@ -211,8 +220,9 @@ export async function draftRateCard(
     terms: {
       ...base.terms,
       // Choosing again replaces an arbiter that has left since the card was published.
-      ...(current && (await chooseArbiters(client, { maker: current.maker }))),
-      ...(deposit !== undefined && { bond: deposit, arbiterFee: deposit }),
+      ...(current && { arbiter: await arbiterFor(client, { maker: current.maker }) }),
+      arbiterFee,
+      bond: Amount.of(compensation + arbiterFee),
       // Both periods start with the order, so a maker that accepts late still has half of the lead time.
       acceptWithin: leadTime / 2n < ACCEPT_WITHIN ? Duration.of(leadTime / 2n) : ACCEPT_WITHIN,
     },

@@ -4,19 +4,17 @@ import { InputError } from "@touchmark/client";
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import {
   arbiterRoster,
-  channelLink,
   hasRole,
   isImpartial,
   isIndependent,
   participants,
   SINGLETON_KEY,
   type StateView,
-  type Terms,
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { ORDER_PARTIES, type OrderParty, partyText } from "./order-checks.ts";
+import { ORDER_PARTIES, type OrderParty } from "./order-checks.ts";
 
 /** Other participants' delegations can be private. The ledger checks independence with all of them. */
 const AS_FAR_AS_READABLE = { isDenialAbsent: true };
@@ -43,61 +41,31 @@ function canArbitrate(state: StateView, id: Id<"acct">, others: readonly Id<"acc
   return isActive && others.every((other) => isImpartial(state, id, other, now));
 }
 
-/** The first arbiter on the ledger's list that is independent of both sides. */
+/** The first arbiter on the ledger's list that is independent of all sides. */
 export async function chooseArbiter(client: TaskClient, sides: readonly Id<"acct">[]): Promise<Id<"acct">> {
   const [roster, now] = [await readRoster(client), client.now()];
   const find = (state: StateView) => roster.find((id) => canArbitrate(state, id, sides, now));
   const arbiter = await withProvenState(client, find, AS_FAR_AS_READABLE);
   if (arbiter !== undefined) return arbiter;
   throw new InputError(
-    "this network has no arbiter that is independent of both parties",
+    "this network has no arbiter that is independent of the parties",
     "Ask the validators to appoint another arbiter.",
     "NOT_INDEPENDENT",
   );
 }
 
-/** Keeps the named arbiters, and otherwise takes the first on the ledger's list that the ledger would accept. */
-export async function chooseArbiters(
-  client: TaskClient,
-  parties: Parties,
-): Promise<Pick<Terms, "arbiter" | "backupArbiter">> {
-  const now = client.now();
+/** Checks the parties, and returns their named arbiter. The default is the first that the ledger would accept. */
+export async function arbiterFor(client: TaskClient, parties: Parties): Promise<Id<"acct">> {
+  const sides = ORDER_PARTIES.flatMap((name) => parties[name] ?? []);
+  const arbiter = parties.arbiter ?? (await chooseArbiter(client, sides));
   const roster = await readRoster(client);
-  const isChannel = (await client.get(channelLink, SINGLETON_KEY)) !== undefined;
-  const { arbiter, backupArbiter } = await withProvenState(
-    client,
-    (state) => {
-      const chosen = { ...parties };
-      const fits = (id: Id<"acct">) =>
-        canArbitrate(
-          state,
-          id,
-          ORDER_PARTIES.flatMap((name) => chosen[name] ?? []),
-          now,
-        );
-      chosen.arbiter ??= roster.find(fits);
-      chosen.backupArbiter ??= roster.find(fits);
-      // H-16: a channel may have only one independent arbiter.
-      if (chosen.backupArbiter === undefined && isChannel) chosen.backupArbiter = chosen.arbiter;
-      return chosen;
-    },
-    AS_FAR_AS_READABLE,
-  );
-  if (arbiter === undefined || backupArbiter === undefined)
-    throw new InputError(
-      "this network has fewer than two arbiters that are independent of the parties",
-      "Choose other parties, or ask the validators to appoint another arbiter.",
-      "NOT_INDEPENDENT",
-    );
-  for (const id of [arbiter, backupArbiter])
-    if (!roster.some((it) => equalBytes(it, id))) {
-      const names = await Promise.all(roster.map((it) => participantName(client, it)));
-      const message = `${await participantName(client, id)} is not an arbiter`;
-      throw new InputError(message, `Choose one of: ${names.join(", ")}.`, "ROLE_MISSING");
-    }
-  const isOwnBackup = isChannel && equalBytes(arbiter, backupArbiter);
-  await checkParties(client, { ...parties, arbiter, backupArbiter: isOwnBackup ? undefined : backupArbiter });
-  return { arbiter, backupArbiter };
+  if (!roster.some((it) => equalBytes(it, arbiter))) {
+    const names = await Promise.all(roster.map((it) => participantName(client, it)));
+    const message = `${await participantName(client, arbiter)} is not an arbiter`;
+    throw new InputError(message, `Choose one of: ${names.join(", ")}.`, "ROLE_MISSING");
+  }
+  await checkParties(client, { ...parties, arbiter });
+  return arbiter;
 }
 
 /** A-2: names the parties that the ledger would refuse. */
@@ -113,25 +81,12 @@ async function checkParties(client: TaskClient, parties: Parties): Promise<void>
       "ROLE_MISSING",
     );
   }
-  const named = ORDER_PARTIES.flatMap((name) =>
-    parties[name]
-      ? [
-          {
-            id: parties[name],
-            label: partyText([name]),
-            isArbiter: name === "arbiter" || name === "backupArbiter",
-          },
-        ]
-      : [],
-  );
+  const named = ORDER_PARTIES.flatMap((label) => (parties[label] ? [{ id: parties[label], label }] : []));
   const pairs = named.flatMap((a, at) => named.slice(at + 1).map((b) => [a, b] as const));
   const linked = await withProvenState(
     client,
     (state) =>
-      pairs.find(([a, b]) => {
-        if (a.isArbiter) return !isImpartial(state, a.id, b.id, now);
-        return !(b.isArbiter ? isImpartial : isIndependent)(state, b.id, a.id, now);
-      }),
+      pairs.find(([a, b]) => !(b.label === "arbiter" ? isImpartial : isIndependent)(state, b.id, a.id, now)),
     AS_FAR_AS_READABLE,
   );
   if (linked === undefined) return;

@@ -44,14 +44,7 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
-import {
-  ORDER_ACTIONS,
-  orderField,
-  orderOutput,
-  orderReport,
-  requireOrderFor,
-  suggestShowOrder,
-} from "./order-checks.ts";
+import { orderField, orderOutput, orderReport, requireOrderFor, suggestShowOrder } from "./order-checks.ts";
 
 export interface BillPart {
   readonly version: Id<"vers">;
@@ -129,7 +122,7 @@ export async function findAssemblies(
 }
 
 /** The statuses in which a maker can open sub-orders. */
-export const IN_PRODUCTION = ["ACCEPTED", "MAKING", "READY"] as const;
+const IN_PRODUCTION = ["ACCEPTED", "MAKING", "READY"] as const;
 
 export function isInProduction({ status }: Order): boolean {
   return IN_PRODUCTION.some((it) => it === status);
@@ -249,7 +242,7 @@ export async function checkSubOrder(
   }: Pick<BillPart, "version" | "quantity"> & { readonly parent?: Id<"ordr"> | undefined },
 ): Promise<void> {
   if (parent === undefined) return;
-  const record = await requireOrderFor(client, parent, { by: ["maker"], in: IN_PRODUCTION });
+  const record = await requireOrderFor(client, parent, "make", "ship");
   const installed = await installedLinesOf(client, record);
   const accepted = await addRevisions(client, installed, () => [{ version }], record.placedAt);
   const lines = accepted.filter(suppliedBy([{ version }]));
@@ -357,7 +350,9 @@ export const assembleOrder = task({
   examples: ['"Wheel module" --as mia'],
   inbox: ["order.assemble"],
   input: {
-    order: orderField(ORDER_ACTIONS.assemble, { where: (it) => it.hasBill === true }).positional(),
+    order: orderField(["make", "ship"], {
+      where: (it) => it.hasBill === true && it.status !== "ACCEPTED",
+    }).positional(),
     parts: field
       .record(units, {
         label: "Parts",
@@ -369,7 +364,7 @@ export const assembleOrder = task({
   },
   async execute(client, input, run) {
     if (await run.hasEffects()) client.reportResumed();
-    const order = await requireOrderFor(client, input.order, ORDER_ACTIONS.assemble);
+    const order = await requireOrderFor(client, input.order, "make", "ship");
     const listed = await installedLinesOf(client, order);
     if (listed.length === 0)
       throw new InputError(

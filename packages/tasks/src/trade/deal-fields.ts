@@ -17,7 +17,6 @@ import { versionField } from "../fields/version.ts";
 import { type HashedFile, hashFile } from "../files/order-documents.ts";
 import { resolve } from "../records/names.ts";
 import type { FieldContext, Viewer } from "../runtime/field.ts";
-import { IN_PRODUCTION } from "./bills.ts";
 import { orderField } from "./order-checks.ts";
 
 type VersionOf = (context: FieldContext) => Promise<Id<"vers">>;
@@ -30,10 +29,10 @@ export const quantityField = field.integer("Quantity", "The number of units", 1,
 export const currencyField = field.currency("The currency of all amounts. Default: the design's");
 export const OTHER_OPTIONS = "Other options";
 
-export const parentField = orderField(
-  { by: ["maker"], in: IN_PRODUCTION },
-  { label: "Parts for", hint: "Your own order, for which these units are parts" },
-)
+export const parentField = orderField(["make", "ship"], {
+  label: "Parts for",
+  hint: "Your own order, for which these units are parts",
+})
   .optional()
   .under(OTHER_OPTIONS);
 

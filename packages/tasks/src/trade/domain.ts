@@ -10,7 +10,7 @@ export const tradeDomain: Domain = {
   records: { ordr: { titlePrefix: "Order for", isSearched: true }, rfq: { isSearched: true } },
   currencyLinks: { rfq: "rfq" },
   events: {
-    "order.settled": "Order completed",
+    "order.settled": "Order settled",
     "rfq.committed": "Sealed bid placed",
     "rfq.quoted": "Bid placed",
   },

@@ -3,101 +3,138 @@
 import { InputError, type Suggestion } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { type Order, orderOutcomes, orders, type Terms } from "@touchmark/state";
+import {
+  canTakeStep,
+  namedParties,
+  type Order,
+  type OrderAction,
+  type OrderRole,
+  type OrderStep,
+  orderOutcomes,
+  orders,
+  rolesFor,
+  stepsOf,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { RecordOptions } from "../fields/records.ts";
 import type { ResultKinds } from "../reads/output-kinds.ts";
 import { candidates, participantName, preferring, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Field } from "../runtime/field.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
 
-export type OrderParty = keyof Pick<
-  Terms,
-  "buyer" | "maker" | "inspector" | "carrier" | "arbiter" | "backupArbiter"
->;
+export const ORDER_PARTIES = ["buyer", "maker", "inspector", "carrier", "arbiter"] as const;
+export type OrderParty = (typeof ORDER_PARTIES)[number];
+type Role = OrderParty | OrderRole;
 
-/** Who may take an action, and in which statuses. */
-export interface OrderAction {
-  readonly by: readonly OrderParty[];
-  readonly in: readonly Order["status"][];
-}
-
-export const ORDER_PARTIES = ["buyer", "maker", "inspector", "carrier", "arbiter", "backupArbiter"] as const;
-const OPEN = ["PLACED", "ACCEPTED", "MAKING", "READY", "SHIPPED", "DELIVERED", "DISPUTED", "RULED"] as const;
-const RUNNING = ["ACCEPTED", "MAKING", "READY", "SHIPPED", "DELIVERED", "DISPUTED", "RULED"] as const;
-
-export const ORDER_ACTIONS = {
-  accept: { by: ["maker"], in: ["PLACED"] },
-  reject: { by: ["maker"], in: ["PLACED"] },
-  cancel: { by: ["buyer"], in: ["PLACED"] },
-  leave: { by: ["maker"], in: ["ACCEPTED"] },
-  assemble: { by: ["maker"], in: ["MAKING", "READY"] },
-  ship: { by: ["maker"], in: ["READY"] },
-  deliver: { by: ["carrier"], in: ["SHIPPED", "DISPUTED"] },
-  receive: { by: ["buyer"], in: ["SHIPPED", "DELIVERED"] },
-  confirm: { by: ["buyer"], in: ["DELIVERED"] },
-  dispute: { by: ["buyer"], in: ["DELIVERED"] },
-  rule: { by: ["arbiter", "backupArbiter"], in: ["DISPUTED"] },
-  propose: { by: ["buyer", "maker"], in: RUNNING },
-  approve: { by: ["buyer", "maker"], in: RUNNING },
-  note: { by: ORDER_PARTIES, in: OPEN },
-} as const satisfies Readonly<Record<string, OrderAction>>;
-
-/** The part that a participant has in an order. The parties are distinct (A-2). */
+/** The part that a participant has in an order. The parties are distinct (A-2). A backup arbiter is an arbiter. */
 export function partyIn(order: Order, id: Id<"acct"> | undefined): OrderParty | undefined {
-  return id && ORDER_PARTIES.find((it) => isParty(order, id, [it]));
+  if (id === undefined || !namedParties(order).some((it) => equalBytes(it, id))) return undefined;
+  return ORDER_PARTIES.find((it) => order.terms[it] && equalBytes(order.terms[it], id)) ?? "arbiter";
 }
 
-function isParty({ terms }: Order, id: Id<"acct">, parties: readonly OrderParty[]): boolean {
-  return parties.some((name) => terms[name] !== undefined && equalBytes(terms[name], id));
+/** A-19: the actions that are possible now, as far as the caller can read. */
+export function readSteps(client: TaskClient, order: Order): Promise<readonly OrderStep[]> {
+  return withProvenState(client, (state) => stepsOf(state, order), { isDenialAbsent: true });
 }
 
-export function partyText(parties: readonly OrderParty[]): string {
-  return parties.map((it) => (it === "backupArbiter" ? "backup arbiter" : it)).join(" or ");
+/** Whether the caller can take one of the actions now. */
+export async function canAct(
+  client: TaskClient,
+  order: Order,
+  ...actions: readonly OrderAction[]
+): Promise<boolean> {
+  const [steps, me] = [await readSteps(client, order), await client.me()];
+  return actions.some((it) => canTakeStep(steps, it, me));
 }
 
-/** Reads an order in which the caller is one of these parties. */
+/** Like `partyIn` for the caller, which can also be the financier. */
+export async function roleIn(client: TaskClient, order: Order): Promise<Role | undefined> {
+  const me = await client.me();
+  const isMine = ({ by }: OrderStep) => by !== "unknown" && equalBytes(by, me);
+  return partyIn(order, me) ?? (await readSteps(client, order)).find(isMine)?.role;
+}
+
+/** Each action completes the sentence "You can ...". */
+export const ACTION_TEXTS: Readonly<Record<OrderAction, string>> = {
+  accept: "accept the order",
+  decline: "reject the order",
+  withdraw: "cancel the order",
+  make: "make the units",
+  ship: "ship the order",
+  rule: "rule on the dispute",
+  approveRuling: "approve the ruling",
+  confirm: "confirm the order",
+  deliver: "deliver the units",
+  receive: "receive the units",
+  dispute: "open a dispute",
+  giveEvidence: "give evidence",
+  amend: "propose new terms",
+  cancel: "propose to cancel",
+  settle: "propose a settlement",
+};
+
+/** Describes the statuses that a reader could take for more, or less, than they mean. */
+export function statusNote({ status, shippedAt }: Order): string | undefined {
+  if (status === "OVERDUE") return shippedAt === undefined ? "not shipped in time" : "receipt not confirmed";
+  return status === "SETTLED" && shippedAt === undefined ? "ended without shipping" : undefined;
+}
+
+/** Reads an order in which the caller has one of these roles. */
 export async function requireOwnOrder(
   client: TaskClient,
   id: Id<"ordr">,
-  parties: readonly OrderParty[],
+  roles: readonly Role[],
 ): Promise<Order> {
   const order = await client.require(orders, id);
-  const me = await client.me();
-  if (isParty(order, me, parties)) return order;
-  const role = ORDER_PARTIES.find((it) => isParty(order, me, [it]));
-  const step = nextOrderStep(order);
+  const role = await roleIn(client, order);
+  if (roles.some((it) => it === role)) return order;
+  const step = await suggestedStep(client, order);
   const names = await Promise.all(
-    parties.flatMap((it) => order.terms[it] ?? []).map((it) => participantName(client, it)),
+    roles
+      .flatMap((it) => (it === "financier" ? [] : (order.terms[it] ?? [])))
+      .map((it) => participantName(client, it)),
   );
   throw new InputError(
-    `you are not the ${partyText(parties)} of order ${shortId("ordr", id)}${role === undefined ? "" : `, but its ${partyText([role])}`}`,
+    `you are not the ${roles.join(" or ")} of order ${shortId("ordr", id)}${role === undefined ? "" : `, but its ${role}`}`,
     names.length === 0 ? "The order names none." : `Only ${names.join(" or ")} can do this.`,
     "NOT_YOURS",
-    { fix: step !== undefined && step.by === role ? suggest(step.task, idToText("ordr", id)) : undefined },
+    { fix: step !== undefined && step.role === role ? suggest(step.task, idToText("ordr", id)) : undefined },
   );
 }
 
+/** Reads an order on which the caller can take one of the actions now. An error names the first action. */
 export async function requireOrderFor(
   client: TaskClient,
   id: Id<"ordr">,
-  action: OrderAction,
+  ...actions: readonly [OrderAction, ...OrderAction[]]
 ): Promise<Order> {
-  const order = await requireOwnOrder(client, id, action.by);
-  if (action.in.includes(order.status)) return order;
-  const step = nextOrderStep(order);
-  const message = `order ${shortId("ordr", id)} is ${order.status}, not ${action.in.join(" or ")}`;
-  if (step !== undefined && action === ORDER_ACTIONS.cancel)
+  const order = await client.require(orders, id);
+  if (await canAct(client, order, ...actions)) return order;
+  const [action] = actions;
+  // A financier is not known as one before the order can be disputed.
+  if (partyIn(order, await client.me()) !== undefined || !rolesFor(action).includes("financier"))
+    await requireOwnOrder(client, id, rolesFor(action));
+  const note = statusNote(order);
+  const message = `order ${shortId("ordr", id)} is ${order.status}${note === undefined ? "" : ` (${note})`}, so you cannot ${ACTION_TEXTS[action]}`;
+  if (action === "withdraw" && (await canAct(client, order, "cancel")))
     throw new InputError(message, "The maker must now agree to a cancellation.", "WRONG_STATUS", {
       fix: suggest("order.propose", idToText("ordr", id), { isCancellation: "true" }),
     });
-  throw new InputError(message, "", "WRONG_STATUS", {
-    fix:
-      step === undefined
-        ? suggestShowOrder(id)
-        : await suggestForOrder(client, step.task, id, order.terms[step.by]),
+  const own = actionsOf(await readSteps(client, order), await client.me());
+  const step = await suggestedStep(client, order);
+  throw new InputError(message, own === "" ? "" : `You can ${own}.`, "WRONG_STATUS", {
+    fix: step === undefined ? suggestShowOrder(id) : await suggestForOrder(client, step.task, id, step.by),
   });
+}
+
+/** For example "receive the units, open a dispute or propose a settlement". */
+export function actionsOf(steps: readonly OrderStep[], who: OrderStep["by"]): string {
+  const isTheirs = ({ by }: OrderStep) =>
+    by === "unknown" || who === "unknown" ? by === who : equalBytes(by, who);
+  const texts = steps.filter(isTheirs).map((it) => ACTION_TEXTS[it.action]);
+  return new Intl.ListFormat("en-GB", { type: "disjunction" }).format(texts);
 }
 
 export function suggestShowOrder(id: Id<"ordr">): Suggestion {
@@ -121,7 +158,7 @@ export async function suggestForOrder(
 /** Reports an order's id and status, and suggests its next step. */
 export async function orderReport(client: TaskClient, id: Id<"ordr">, message: string) {
   const order = await client.require(orders, id);
-  const step = nextOrderStep(order);
+  const step = await suggestedStep(client, order);
   const outcome = order.terms.paymentTerms && (await client.get(orderOutcomes, id));
   const invoice =
     outcome?.kind === "settled" ? outcome.invoice && idToText("inv", outcome.invoice) : undefined;
@@ -131,99 +168,94 @@ export async function orderReport(client: TaskClient, id: Id<"ordr">, message: s
     status: order.status,
     invoice,
     next: [
-      ...(step === undefined ? [] : [await suggestForOrder(client, step.task, id, order.terms[step.by])]),
+      ...(step === undefined ? [] : [await suggestForOrder(client, step.task, id, step.by)]),
       ...(invoice === undefined ? [] : [suggest("finance.invoice.show", invoice)]),
       suggestShowOrder(id),
     ],
   };
 }
 
-export interface OrderStep {
-  readonly by: OrderParty;
+/** The task that moves an order forward. */
+export interface SuggestedStep {
+  readonly role: Role;
+  readonly by: Id<"acct">;
   /** The name of the task, which takes the order. */
   readonly task: string;
-  /** What the ledger does when the order's deadline passes. */
-  readonly otherwise: string;
 }
 
-/** The shop's shorter path for a rate-card order. Undefined where the order follows the usual steps. */
-function purchaseStep({ status, jobs }: Order): OrderStep | undefined {
-  if (status === "ACCEPTED" || (status === "MAKING" && jobs.length === 0))
-    return { by: "maker", task: "order.mark-made", otherwise: "the order fails" };
-  return status === "SHIPPED"
-    ? { by: "buyer", task: "order.receive", otherwise: "the payment is released" }
-    : undefined;
+const ACTION_TASKS: Partial<Readonly<Record<OrderAction, string>>> = {
+  accept: "order.accept",
+  ship: "order.ship",
+  rule: "dispute.rule.order",
+  approveRuling: "order.approve",
+  confirm: "order.receive",
+  deliver: "order.deliver",
+  receive: "order.receive",
+};
+
+function taskFor({ jobs, purchase }: Order, action: OrderAction): string | undefined {
+  if (action !== "make") return ACTION_TASKS[action];
+  if (jobs.length > 0) return "production.job.finish";
+  return purchase === undefined ? "production.job.start" : "order.mark-made";
 }
 
-/** The usual next step. Undefined once the order has ended. */
-export function nextOrderStep(order: Order): OrderStep | undefined {
-  const fails = "the order fails";
-  const isBackup = order.dispute?.isBackup === true;
-  const isWithCarrier = order.terms.carrier !== undefined;
-  const steps: Readonly<Record<Order["status"], OrderStep | undefined>> = {
-    PLACED: { by: "maker", task: "order.accept", otherwise: "the buyer is refunded" },
-    ACCEPTED: { by: "maker", task: "production.job.start", otherwise: fails },
-    MAKING: {
-      by: "maker",
-      task: order.jobs.length > 0 ? "production.job.finish" : "production.job.start",
-      otherwise: fails,
-    },
-    READY: { by: "maker", task: "order.ship", otherwise: fails },
-    SHIPPED: {
-      by: isWithCarrier ? "carrier" : "buyer",
-      task: isWithCarrier ? "order.deliver" : "order.receive",
-      otherwise: "the order goes to the arbiter",
-    },
-    DELIVERED: { by: "buyer", task: "order.receive", otherwise: "the payment is released" },
-    DISPUTED: {
-      by: isBackup ? "backupArbiter" : "arbiter",
-      task: "dispute.rule.order",
-      otherwise: isBackup
-        ? "the buyer pays for the acceptable units that it has"
-        : "the backup arbiter takes over",
-    },
-    RULED: { by: "buyer", task: "order.approve", otherwise: "the ruling takes effect" },
-    SETTLED: undefined,
-    CANCELLED: undefined,
-  };
-  return (order.purchase && purchaseStep(order)) ?? steps[order.status];
+/** Undefined if the order has ended, or only waits for its deadline. */
+export async function suggestedStep(client: TaskClient, order: Order): Promise<SuggestedStep | undefined> {
+  const [first] = await readSteps(client, order);
+  if (first === undefined || first.by === "unknown") return undefined;
+  const { action, role, by } = first;
+  // A-6: the buyer's confirmation can be a proposal, which the maker answers.
+  if (action === "confirm" && order.proposal !== undefined && equalBytes(order.proposal.by, by))
+    return { role: "maker", by: order.terms.maker, task: "order.approve" };
+  const task = taskFor(order, action);
+  return task === undefined ? undefined : { role, by, task };
 }
 
-/** Takes an order to which the viewer can apply the action. `where` adds a condition. */
+/** Takes an order on which the viewer can take one of the actions now. `where` adds a condition. */
 export function orderField(
-  action: OrderAction,
+  actions: readonly OrderAction[],
   { where = () => true, ...options }: RecordOptions<"ordr", Order> = {},
+): Field<Id<"ordr">> {
+  return ownOrderField([...new Set(actions.flatMap(rolesFor))], {
+    ...options,
+    where: async (order, viewer, id) =>
+      (await canAct(viewer.client, order, ...actions)) && (await where(order, viewer, id)),
+  });
+}
+
+/** Takes an order. A name is looked up among the orders in which the user has one of the roles. */
+export function ownOrderField(
+  roles: readonly Role[],
+  options: RecordOptions<"ordr", Order>,
 ): Field<Id<"ordr">> {
   return field.record(orders, {
     ...options,
-    where: (order, viewer, id) =>
-      action.in.includes(order.status) &&
-      action.by.some((it) => viewer.isMe(order.terms[it])) &&
-      where(order, viewer, id),
     find(text, { client }, fits) {
-      const isOwn = async (order: Order, id: Id<"ordr">) =>
-        isParty(order, await client.me(), action.by) && (await fits(order, id));
-      const that = `with you as its ${action.by.length === ORDER_PARTIES.length ? "party" : partyText(action.by)}`;
+      const isOwn = async (order: Order, id: Id<"ordr">) => {
+        const role = await roleIn(client, order);
+        return role !== undefined && roles.includes(role) && (await fits(order, id));
+      };
+      const that = `with you as its ${roles.includes("inspector") ? "party" : roles.join(" or ")}`;
       const isOpen = async (order: Order, id: Id<"ordr">) =>
         order.until !== undefined && (await isOwn(order, id));
       return preferring(resolve(client, orders, text, { where: isOpen }), () =>
         resolve(client, orders, text, { where: isOwn, that }),
       ).catch(async (error: unknown) => {
         if (error instanceof InputError && error.code === "NOT_FOUND")
-          await rejectOtherRole(client, text, action);
+          await rejectOtherRole(client, text, roles);
         throw error;
       });
     },
   });
 }
 
-/** Throws NOT_YOURS if the user is a party to orders with this name, but never the one that may take the action. */
-async function rejectOtherRole(client: TaskClient, name: string, { by }: OrderAction): Promise<void> {
+/** Throws NOT_YOURS if the user is a party to orders with this name, but never has one of the roles. */
+async function rejectOtherRole(client: TaskClient, name: string, roles: readonly Role[]): Promise<void> {
   const me = await client.me();
-  const own = (await candidates(client, orders, name)).filter((it) => isParty(it.record, me, ORDER_PARTIES));
+  const own = (await candidates(client, orders, name)).filter((it) => partyIn(it.record, me) !== undefined);
   const order = own.find((it) => it.record.until !== undefined) ?? own[0];
-  if (order !== undefined && !own.some((it) => isParty(it.record, me, by)))
-    await requireOwnOrder(client, order.id, by);
+  if (order !== undefined && !own.some(({ record }) => roles.some((it) => it === partyIn(record, me))))
+    await requireOwnOrder(client, order.id, roles);
 }
 
 export function orderOutput<T extends { readonly report: Awaited<ReturnType<typeof orderReport>> }>(

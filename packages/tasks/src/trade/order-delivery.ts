@@ -1,13 +1,15 @@
 /** A-5, A-6: shipping, delivery and receipt. */
 
 import { InputError, op, type Suggestion } from "@touchmark/client";
-import { addNanos, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
+import { formatMoney, settlementText } from "@touchmark/client/text";
+import { bytesToHex, Duration, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   acknowledgementOfUnit,
   type Op,
   type Order,
   orders,
-  PAY_IN_FULL,
+  paysMakerInFull,
+  pendingOutcome,
   publicUnits,
   settlementOf,
   type Terms,
@@ -26,29 +28,23 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
-import { moneyLine } from "../runtime/summary.ts";
+import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { requireAssembled } from "./bills.ts";
 import {
-  ORDER_ACTIONS,
-  type OrderAction,
+  canAct,
   orderField,
   orderOutput,
   orderReport,
+  ownOrderField,
   requireOrderFor,
   requireOwnOrder,
   suggestForOrder,
 } from "./order-checks.ts";
 import { describeSettlement } from "./order-disputes.ts";
-import { describeGoods, describePaymentTerms, payoutLines, settlesOnCustody } from "./order-summary.ts";
-import { linePayout } from "./payouts.ts";
-
-async function outcomeOf(client: TaskClient, id: Id<"ordr">): Promise<Pick<Order, "status">> {
-  return { status: (await client.require(orders, id)).status };
-}
-
-const SHIP_OR_TRACK: OrderAction = { by: ["maker"], in: ["READY", "SHIPPED"] };
+import { readNextSteps } from "./order-page.ts";
+import { describeGoods, describePaymentTerms } from "./order-summary.ts";
 
 function trackingField(label: string, hint: string | undefined, options?: { readonly bytesMax: number }) {
   return field.text(label, hint, options).optional().inDomain("shop");
@@ -66,8 +62,10 @@ export const shipOrder = task({
   examples: ['"Wheel hub" --as mia', '"Wheel hub" --carrier DHL --tracking 00340434161094042557 --as mia'],
   inbox: ["order.ship", "shop.ship", "order.reviewWarning"],
   input: {
-    order: orderField(SHIP_OR_TRACK, {
-      where: (it) => it.status === "READY" || it.purchase !== undefined,
+    order: ownOrderField(["maker"], {
+      where: (it, { client, isMe }) =>
+        (it.status === "SHIPPED" && it.purchase !== undefined && isMe(it.terms.maker)) ||
+        canAct(client, it, "ship"),
     }).positional(),
     carrier: trackingField("Carrier", "Such as DHL", { bytesMax: 64 }),
     number: trackingField("Tracking number", undefined, { bytesMax: 64 }).flag("tracking"),
@@ -80,7 +78,7 @@ export const shipOrder = task({
     const isCorrection =
       tracking !== undefined && (await checkTracking(client, id)) && !(await run.hasEffects());
     if (isCorrection) {
-      await requireOrderFor(client, id, SHIP_OR_TRACK);
+      await requireOwnOrder(client, id, ["maker"]);
       client.stopDryRunBefore("sending the tracking details");
     } else await run.submitOnly(() => shipmentOf(client, id));
     if (tracking !== undefined) await sendTracking(client, id, tracking);
@@ -107,7 +105,7 @@ async function checkTracking(client: TaskClient, id: Id<"ordr">): Promise<boolea
 }
 
 async function shipmentOf(client: TaskClient, id: Id<"ordr">): Promise<Op> {
-  const order = await requireOrderFor(client, id, ORDER_ACTIONS.ship);
+  const order = await requireOrderFor(client, id, "ship");
   await requireAssembled(client, id, order);
   for (const unit of order.units) await checkShippable(client, id, order.terms, unit);
   const warnings = warningsOfProcess(await readOrderProcess(client, order));
@@ -118,12 +116,11 @@ async function shipmentOf(client: TaskClient, id: Id<"ordr">): Promise<Op> {
       notes: ["The buyer sees these warnings before paying."],
       warnings,
     });
-  await confirmLines(client, "Ship", order.terms, "shipped");
   if (order.purchase !== undefined)
     await client.confirm({
       title: `Mark ${await describeGoods(client, order.terms)} as shipped`,
       lines: [],
-      notes: ["You are paid when the buyer confirms receipt, or if it reports no problem in time."],
+      notes: ["You are paid when the buyer confirms receipt, or after a notice if it reports no problem."],
     });
   return op("order.ship", { order: id });
 }
@@ -154,20 +151,6 @@ async function checkShippable(
     throw await unmet("has no seal", "unit.seal.attach", terms.maker);
   if (terms.activation !== "buyer" && found.some(({ record }) => record.status === "BOUND"))
     throw await unmet("has a seal that is not activated", "unit.seal.activate", terms[terms.activation]);
-}
-
-/** Asks only if the action pays third parties. */
-async function confirmLines(client: TaskClient, verb: string, terms: Terms, when: "shipped" | "delivered") {
-  const due = terms.lines.filter((it) => it.when === when).map(linePayout);
-  if (due.length === 0) return;
-  const total = due.reduce((sum, it) => sum + it.amount, 0);
-  await client.confirm({
-    title: `${verb} ${await describeGoods(client, terms)}`,
-    lines: [
-      await moneyLine(client, "Paid from the escrow", total, terms.currency),
-      ...(await payoutLines(client, due, terms.currency)),
-    ],
-  });
 }
 
 /** The order's units that the buyer has not accepted. */
@@ -207,20 +190,17 @@ export const deliverOrder = task({
   audience: ["carrier"],
   title: "Mark as delivered",
   summary: "Hand an order to its buyer, as its carrier",
-  details: "This starts the buyer's review window.",
+  details: "This starts a notice. The order settles when it ends, unless a party disputes it.",
   examples: ['"Wheel hub" --as carl'],
   inbox: ["order.deliver"],
   input: {
-    order: orderField(ORDER_ACTIONS.deliver, {
-      where: (it) => it.shippedAt !== undefined && it.deliveredAt === undefined,
-    }).positional(),
+    order: orderField(["deliver"]).positional(),
   },
   async execute(client, { order: id }, run) {
     if (await run.hasEffects()) client.reportResumed();
     if (!(await run.isSigned("deliver"))) {
-      const order = await requireOrderFor(client, id, ORDER_ACTIONS.deliver);
+      const order = await requireOrderFor(client, id, "deliver");
       const { terms } = order;
-      await confirmLines(client, "Deliver", terms, "delivered");
       const me = await client.me();
       const waiting = (await unitsInTransit(client, order)).filter(
         ({ record }) => !isOfferedTo(record, terms.buyer),
@@ -230,9 +210,8 @@ export const deliverOrder = task({
         waiting.filter(({ record }) => isOfferedTo(record, me)).map((it) => it.id),
       );
       const offer = { what: "custody", to: terms.buyer, price: undefined } as const;
-      // The offers outlast the review window and both arbiters' terms.
-      const rulingTerm = await client.parameter("rulingTerm");
-      const until = addNanos(addNanos(client.after(terms.window), rulingTerm), rulingTerm);
+      // The offers must outlast the notice and any dispute. The margin allows for a clock that is ahead.
+      const until = client.after(Duration.of((await client.parameter("deadlineMax")) / 2n));
       await submitForUnits(
         run,
         "offer",
@@ -246,8 +225,8 @@ export const deliverOrder = task({
   output: (out) => orderOutput(out),
 });
 
-/** A-6: the operation that releases the payment. Throws if the caller must acknowledge a warning. */
-async function confirmationOf(
+/** A-6: the operation that confirms the order. Throws if the caller must acknowledge a warning. */
+export async function confirmationOf(
   client: TaskClient,
   id: Id<"ordr">,
   order: Order,
@@ -284,11 +263,12 @@ export const receiveOrder = task({
   audience: ["participant"],
   title: "Receive the order",
   summary: "Accept the units of your order and release the payment",
-  details: "Every seal is scanned first. A cloned or tampered seal stops the payment.",
+  details:
+    "Every seal is scanned first. If one is cloned or tampered with, nothing is accepted or paid now, and you should open a dispute.",
   examples: ['"Wheel hub" --as cy', '"Wheel hub" --custody-only --as cy'],
   inbox: ["order.receive", "order.confirm", "shop.receive"],
   input: {
-    order: orderField(ORDER_ACTIONS.receive).positional(),
+    order: orderField(["receive", "confirm"]).positional(),
     isCustodyOnly: field
       .flag(
         "Take custody only",
@@ -298,29 +278,27 @@ export const receiveOrder = task({
     acknowledgeWarnings: acknowledgeWarningsField,
   },
   async execute(client, { order: id, isCustodyOnly, acknowledgeWarnings }, run) {
-    const { status, dispute } = await requireOwnOrder(client, id, ["buyer"]);
+    const { status } = await requireOwnOrder(client, id, ["buyer"]);
     const isResumed = await run.hasEffects();
     if (isResumed) client.reportResumed();
-    if ((status === "SETTLED" || dispute?.isPenaltyOnly) && isResumed) return { status };
-    const action = isCustodyOnly
-      ? ({ by: ["buyer"], in: ["SHIPPED", "DELIVERED", "DISPUTED"] } as const)
-      : ORDER_ACTIONS.receive;
-    const order = await requireOrderFor(client, id, action);
+    if (isResumed && (status === "SETTLED" || status === "DISPUTED"))
+      return { isConfirmed: status === "SETTLED" };
+    const order = await requireOrderFor(client, id, "receive", "confirm");
     const arriving = await arrivingUnits(client, id, order);
-    if (isCustodyOnly) {
-      checkCustodyOnly(id, order);
+    if (isCustodyOnly || status === "DISPUTED") {
       for (const it of warningsOfProcess(await readOrderProcess(client, order))) client.warn(it);
-      await confirmLines(
-        client,
-        "Accept",
-        { ...order.terms, lines: order.deliveredAt ? [] : order.terms.lines },
-        "delivered",
-      );
+      if (status === "DISPUTED")
+        await client.confirm({
+          title: `Accept the units of the disputed order for ${await describeGoods(client, order.terms)}`,
+          lines: [],
+          notes: ["If no arbiter rules, you pay for the units that you have accepted and kept."],
+        });
       await acceptCustody(run, arriving);
-      return await outcomeOf(client, id);
+      return { isConfirmed: false };
     }
+    const held = [...order.received, ...arriving];
     const chips = await client.chips();
-    for (const seal of await sealsOnUnits(client, order.units))
+    for (const seal of await sealsOnUnits(client, held))
       if (seal.record.profile !== "attested") chipOf(seal, chips);
       else
         client.warn(
@@ -330,31 +308,42 @@ export const receiveOrder = task({
     const confirmation = await confirmationOf(client, id, order, acknowledgeWarnings, retry);
     await confirmRelease(
       client,
-      order,
+      afterReceipt(order, arriving, client.now()),
       'To examine the units before you pay, do not confirm, and receive them with the option "custody only".',
     );
-    // A-7: a bad seal opens a dispute without a bond only before the buyer has accepted its unit.
-    const scan = { units: order.units, chips };
+    // A bad seal must stop the task before the buyer accepts its unit.
+    const scan = { units: held, chips };
     await scanSeals(client, run, { ...scan, purpose: { kind: "check" } });
     if (order.terms.activation === "buyer")
       await scanSeals(client, run, { ...scan, purpose: { kind: "activate" } });
     await acceptCustody(run, arriving);
-    const isOpen = async () => (await outcomeOf(client, id)).status === "DELIVERED";
-    if (order.terms.requiresSeal && (await isOpen()))
+    if (order.terms.requiresSeal)
       await scanSeals(client, run, { ...scan, purpose: { kind: "receive", order: id } });
-    if (await isOpen()) await run.submit("confirm", () => confirmation);
-    return await outcomeOf(client, id);
+    await run.submit("confirm", () => confirmation);
+    return { isConfirmed: true };
   },
-  report: ({ client, input, result }) =>
-    orderReport(
-      client,
-      input.order,
-      result.status === "SETTLED"
-        ? "Received the units and released the payment."
-        : "Received the units. The payment is still in escrow.",
-    ),
+  report: async ({ client, input: { order: id }, result }) =>
+    orderReport(client, id, `Received the units. ${await paymentText(client, id, result.isConfirmed)}`),
   output: (out) => orderOutput(out),
 });
+
+/** Says whether the payment was released, and otherwise what happens to it. */
+export async function paymentText(client: TaskClient, id: Id<"ordr">, isConfirmed: boolean): Promise<string> {
+  const next = await readNextSteps(client, id, await client.require(orders, id));
+  if (next === undefined) return "Released the payment.";
+  const pending = isConfirmed ? "Proposed the settlement to the maker." : "The payment is still in escrow.";
+  return `${pending} If nobody acts by ${formatDeadline(next.until)}: ${next.otherwiseText}`;
+}
+
+/** The order as it will be once the buyer has accepted these units. A unit keeps an earlier time of tender. */
+function afterReceipt(order: Order, arriving: readonly Id<"unit">[], at: Nanos): Order {
+  const added = arriving.filter((unit) => !order.tendered.some((it) => equalBytes(it.unit, unit)));
+  return {
+    ...order,
+    received: [...order.received, ...arriving],
+    tendered: [...order.tendered, ...added.map((unit) => ({ unit, at }))],
+  };
+}
 
 async function arrivingUnits(
   client: TaskClient,
@@ -364,24 +353,16 @@ async function arrivingUnits(
   const { buyer, carrier, maker } = order.terms;
   const found = await unitsInTransit(client, order);
   const missing = found.find(({ record }) => !isOfferedTo(record, buyer));
-  if (missing === undefined) return found.map((it) => it.id);
-  const isUndelivered = order.status === "SHIPPED" && carrier !== undefined;
+  // A delivered order can be confirmed without the units that went back.
+  if (missing === undefined || order.status === "DELIVERED")
+    return found.filter(({ record }) => isOfferedTo(record, buyer)).map((it) => it.id);
+  const isUndelivered = order.deliveredAt === undefined && carrier !== undefined;
   const fix = isUndelivered
     ? suggest("order.deliver", idToText("ordr", id))
     : suggest("unit.transfer", idToText("unit", missing.id));
   throw new InputError(`${missing.record.serial} has not been handed to you`, "", "NOT_RECEIVED", {
     fix: { ...fix, by: await participantName(client, carrier ?? maker) },
   });
-}
-
-function checkCustodyOnly(id: Id<"ordr">, { terms, status }: Order): void {
-  if (status === "DISPUTED" || !settlesOnCustody(terms)) return;
-  throw new InputError(
-    "under this order's terms, accepting the units releases the payment",
-    "Examine them before you accept. If they are wrong, leave them. Then wait until the order goes to the arbiter, or propose a settlement.",
-    "RELEASES_PAYMENT",
-    { fix: suggest("order.propose", idToText("ordr", id)) },
-  );
 }
 
 /** A customer sees no payouts. They are in the order's details. */
@@ -397,30 +378,31 @@ async function confirmReceipt(client: TaskClient, terms: Terms, warnings: readon
   });
 }
 
-const PENALTY_NOTE =
-  "If a registrar restricted the maker or the inspector during this order, the payment stays in escrow until the arbiter decides on the late penalty.";
-
+/** A-6: says whether the buyer's confirmation settles the order, or only proposes the pending outcome. */
 export async function confirmRelease(
   client: TaskClient,
   order: Order,
   ...notes: readonly string[]
 ): Promise<void> {
+  const { terms } = order;
   const warnings = warningsOfProcess(await readOrderProcess(client, order));
-  if (order.purchase !== undefined) return await confirmReceipt(client, order.terms, warnings);
-  // Payments that are due on delivery are made before the order settles.
-  const isDelivered = order.deliveredAt !== undefined;
-  const delivered = { ...order, deliveredAt: order.deliveredAt ?? client.now() };
-  const due = isDelivered ? [] : order.terms.lines.filter((it) => it.when === "delivered").map(linePayout);
-  const { lines } = await describeSettlement(client, delivered, PAY_IN_FULL, due);
-  const { penalty } = settlementOf(delivered, PAY_IN_FULL, client.now()).division;
+  const settlement = settlementOf(order, pendingOutcome(order), client.now());
+  const isFinal = paysMakerInFull(settlement);
+  if (order.purchase !== undefined && isFinal) return await confirmReceipt(client, terms, warnings);
+  const { lines } = await describeSettlement(client, order, settlement.ruling);
+  const currency = await client.currency(terms.currency);
   await client.confirmNow({
-    title: `Release the payment for ${await describeGoods(client, order.terms)}`,
+    title: `${isFinal ? "Release" : "Propose"} the payment for ${await describeGoods(client, terms)}`,
     lines,
     notes: [
-      ...(order.terms.paymentTerms === undefined ? [] : [describePaymentTerms(order.terms.paymentTerms)]),
-      ...(penalty > 0 ? [PENALTY_NOTE] : []),
-      "Afterwards you cannot dispute the order.",
-      ...(settlesOnCustody(order.terms) ? [] : notes),
+      ...(terms.paymentTerms === undefined ? [] : [describePaymentTerms(terms.paymentTerms)]),
+      ...(isFinal
+        ? ["This pays at once. Afterwards you cannot dispute the order."]
+        : [
+            settlementText(order, settlement, (it) => formatMoney(it, currency)),
+            "The maker is not paid in full, so this is only a proposal. The order settles as soon as the maker approves it, and you then cannot dispute it.",
+          ]),
+      ...notes,
     ],
     warnings,
   });
@@ -431,29 +413,22 @@ export const confirmOrder = task({
   operations: ["order.confirm"],
   title: "Pay without scanning",
   summary: "Release the payment for a delivered order without scanning its seals",
-  details: "Receiving an order usually releases the payment.",
+  details:
+    "Receiving an order usually does this. With a late penalty or a missing unit, it only proposes that settlement to the maker.",
   examples: ['"Wheel hub" --as cy'],
   input: {
-    order: orderField(ORDER_ACTIONS.confirm, {
-      where: (it) => it.received.length === it.units.length,
-    }).positional(),
+    order: orderField(["confirm"]).positional(),
     acknowledgeWarnings: acknowledgeWarningsField,
   },
   execute: (client, { order: id, acknowledgeWarnings }, run) =>
     run.submitOnly(async () => {
-      const order = await requireOrderFor(client, id, ORDER_ACTIONS.confirm);
+      const order = await requireOrderFor(client, id, "confirm");
       const retry = suggest("order.confirm", idToText("ordr", id));
       const confirmation = await confirmationOf(client, id, order, acknowledgeWarnings, retry);
       await confirmRelease(client, order);
       return confirmation;
     }),
-  report: async ({ client, input }) =>
-    orderReport(
-      client,
-      input.order,
-      (await outcomeOf(client, input.order)).status === "DISPUTED"
-        ? "Confirmed the order. The payment stays in escrow until the arbiter decides on the late penalty."
-        : "Released the payment.",
-    ),
+  report: async ({ client, input: { order: id } }) =>
+    orderReport(client, id, await paymentText(client, id, true)),
   output: (out) => orderOutput(out),
 });

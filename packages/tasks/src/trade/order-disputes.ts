@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
-import { durationInWords } from "@touchmark/client/text";
+import { durationInWords, formatMoney, settlementText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
 import {
   type AcknowledgedUnits,
@@ -11,15 +11,16 @@ import {
   bpsOf,
   escrowTotal,
   type Op,
-  ORDER_PROPOSAL_STATUSES,
   ORDER_UNITS_MAX,
   type Order,
   type OrderProposal,
   orderProposals,
   orders,
   orderTotal,
+  outcomeWithoutRuling,
   PARTY_DOCUMENTS_MAX,
   PAY_IN_FULL,
+  pendingOutcome,
   publicUnits,
   type Ruling,
   settlementOf,
@@ -37,26 +38,28 @@ import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Field, Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
-import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { OTHER_OPTIONS } from "./deal-fields.ts";
 import {
-  ORDER_ACTIONS,
+  canAct,
+  ORDER_PARTIES,
   orderField,
   orderOutput,
   orderReport,
+  ownOrderField,
+  partyIn,
   requireOrderFor,
-  requireOwnOrder,
   suggestShowOrder,
 } from "./order-checks.ts";
 import { describeDueDate, describeGoods, payoutLines, plannedLines } from "./order-summary.ts";
-import { checkPrice } from "./order-terms.ts";
+import { checkPrice, compensationOf } from "./order-terms.ts";
 import { documentReaders } from "./orders.ts";
-import { type OrderPayout, paidFees, payoutTotal, settlementPayouts } from "./payouts.ts";
+import { cancellationPayouts, payoutTotal, settlementPayouts } from "./payouts.ts";
 
 const PRIVACY =
-  "The text and the files are stored encrypted. The buyer, the maker and the arbiters can read them.";
+  "The text and the files are stored encrypted. The buyer, the maker and the arbiter can read them.";
 const evidenceField = field
   .file("Files", `Up to ${PARTY_DOCUMENTS_MAX - 1} photos, reports or other files`)
   .list()
@@ -64,7 +67,7 @@ const evidenceField = field
   .flag("evidence");
 
 function statementField(label: string) {
-  return field.text(label, "Stored encrypted, for the buyer, the maker and the arbiters", { isLong: true });
+  return field.text(label, "Stored encrypted, for the buyer, the maker and the arbiter", { isLong: true });
 }
 
 interface Statement {
@@ -115,11 +118,12 @@ async function submitStatement(
     ],
     { isLast: false },
   );
-  const { terms } = await client.require(orders, order);
+  const record = await client.require(orders, order);
+  const { terms } = record;
   const me = await client.me();
   if ([terms.buyer, terms.maker].some((it) => equalBytes(it, me)) && (await isSuspended(client)))
     return await storeEvidence(client, run, order, all);
-  return { files: await storeDocuments(client, run, all, documentReaders(terms)) };
+  return { files: await storeDocuments(client, run, all, documentReaders(record)) };
 }
 
 export const noteOrder = task({
@@ -131,7 +135,11 @@ export const noteOrder = task({
   examples: ['"Wheel hub" --message "They were intact when packed" --evidence packing.png --as mia'],
   inbox: ["order.giveEvidence"],
   input: {
-    order: orderField(ORDER_ACTIONS.note).positional(),
+    order: ownOrderField([...ORDER_PARTIES, "financier"], {
+      where: async (it, { client }) =>
+        (it.until !== undefined && partyIn(it, await client.me()) !== undefined) ||
+        canAct(client, it, "giveEvidence"),
+    }).positional(),
     text: statementField("Message").flag("message").optional(),
     documents: evidenceField,
   },
@@ -140,53 +148,55 @@ export const noteOrder = task({
   output: (out) => ({ ...orderOutput(out), files: out.ids("Files", "file", (it) => it.result.files) }),
 });
 
+/** A-7: what a dispute can cost the caller, compared with the outcome that it stops. */
+async function disputeSummary(client: TaskClient, order: Order): Promise<Summary> {
+  const { terms } = order;
+  const currency = await client.currency(terms.currency);
+  const money = (amount: number) => formatMoney(amount, currency);
+  const outcomeText = (ruling: Ruling) =>
+    settlementText(order, settlementOf(order, ruling, client.now()), money);
+  const party = partyIn(order, await client.me());
+  const payer = party === undefined ? "the maker or the buyer" : "you";
+  const term = durationInWords(await client.parameter("rulingTerm"));
+  return {
+    title: `Dispute the order for ${await describeGoods(client, terms)}`,
+    lines: [
+      { label: `The arbiter's fee, which the ruling may charge to ${payer}`, value: money(terms.arbiterFee) },
+      ...(party === "maker"
+        ? [
+            {
+              label: "Compensation that the ruling may take from your bond",
+              value: money(compensationOf(terms)),
+            },
+          ]
+        : []),
+    ],
+    notes: [
+      `${await participantName(client, terms.arbiter)} has ${term} to rule, and then a backup arbiter has as long. The money stays on hold until then. A ruling can leave you worse off.`,
+      `Without a dispute: ${outcomeText(pendingOutcome(order))}`,
+      `If no arbiter rules: ${outcomeText(outcomeWithoutRuling(order))}`,
+    ],
+  };
+}
+
 export const disputeOrder = task({
   name: "dispute.create.order",
   operations: ["order.dispute", "order.note", "file.registerEvidence"],
   audience: ["participant"],
   title: "Open a dispute",
-  summary: "Stop the payment for an order that is lost, damaged or wrong, and let its arbiter decide",
-  details: `First take custody of the units without releasing the payment, unless you ordered on a rate card. ${PRIVACY}`,
+  summary: "Stop an order from settling, and let its arbiter decide who gets what",
+  details: `The buyer, the maker and the financier of an advance can dispute an order that has shipped or is overdue, until it settles. ${PRIVACY}`,
   examples: ['"Wheel hub" --reason "Two hubs are cracked" --evidence photo.png --as cy'],
   inbox: ["order.confirm", "shop.receive"],
   input: {
-    order: orderField(ORDER_ACTIONS.receive, {
-      where: (it) => it.status === "DELIVERED" || it.purchase !== undefined,
-    }).positional(),
+    order: orderField(["dispute"]).positional(),
     text: statementField("What is wrong?").flag("reason"),
     documents: evidenceField,
   },
   execute: (client, input, run) =>
     submitStatement(client, run, input, async (digest) => {
       const { order: id } = input;
-      const { status, until, purchase } = await requireOwnOrder(client, id, ["buyer"]);
-      if (purchase === undefined && status === "SHIPPED" && until !== undefined)
-        throw new InputError(
-          "the order has not been delivered yet",
-          `If the units never arrive, the order goes to the arbiter at ${formatDeadline(until)}. If they have arrived, first take custody of them.`,
-          "WRONG_STATUS",
-          { fix: suggest("order.receive", idToText("ordr", id), { isCustodyOnly: "true" }) },
-        );
-      const { terms } = await requireOrderFor(
-        client,
-        id,
-        purchase ? ORDER_ACTIONS.receive : ORDER_ACTIONS.dispute,
-      );
-      const term = durationInWords(await client.parameter("rulingTerm"));
-      await client.confirm({
-        title: `Dispute the order for ${await describeGoods(client, terms)}`,
-        lines: [
-          await moneyLine(
-            client,
-            "The arbiter's fee, which the ruling may charge to you",
-            terms.arbiterFee,
-            terms.currency,
-          ),
-        ],
-        notes: [
-          `${await participantName(client, terms.arbiter)} has ${term} to rule. Your payment stays on hold until then.`,
-        ],
-      });
+      await client.confirm(await disputeSummary(client, await requireOrderFor(client, id, "dispute")));
       return op("order.dispute", { order: id, digest });
     }),
   report: ({ client, input }) => orderReport(client, input.order, "Opened a dispute."),
@@ -223,7 +233,11 @@ function outcomeFields(order: Field<Id<"ordr">>, section: string) {
   return {
     voidUnits: unit.list().flag("void").optional().under(section),
     buyerBps: percent("Refund", "The percentage of the maker's earnings that goes to the buyer", "refund"),
-    bondBps: percent("Compensation", "The percentage of the maker's bond that goes to the buyer", "forfeit"),
+    bondBps: percent(
+      "Compensation",
+      "The percentage of the maker's bond, less the arbiter's fee, that goes to the buyer",
+      "forfeit",
+    ),
     waivedBps: percent(
       "Waived penalty",
       "The percentage of the late penalty that the maker does not pay",
@@ -263,10 +277,8 @@ function rulingOf(outcome: Outcome, usual: Partial<Ruling>): Ruling {
   };
 }
 
-const disputedOrder = orderField(ORDER_ACTIONS.rule, {
-  where: ({ terms, dispute }, { isMe }) =>
-    isMe(dispute?.isBackup === true ? terms.backupArbiter : terms.arbiter),
-}).positional();
+const SPLIT = "Split the money";
+const disputedOrder = orderField(["rule"]).positional();
 
 export const ruleOnOrder = task({
   name: "dispute.rule.order",
@@ -286,26 +298,38 @@ export const ruleOnOrder = task({
     winner: field
       .choice(
         "Winner",
-        "The loser pays your fee. If the buyer wins, it pays for no unit, unless you list the unpaid ones",
+        "The loser pays your fee. If the buyer wins, it pays for no unit, unless you list the unpaid ones, and it is compensated if nothing shipped",
         ["buyer", "maker"],
       )
       .optional(),
     text: statementField("Reasons").flag("reason"),
     documents: evidenceField,
-    ...outcomeFields(disputedOrder, "Split the money"),
+    ...outcomeFields(disputedOrder, SPLIT),
+    inspectionBps: field
+      .percent("Inspection refund", "The percentage of the inspector's earnings that returns to the buyer")
+      .flag("refund-inspection")
+      .optional()
+      .under(SPLIT),
   },
   execute: (client, input, run) =>
     submitStatement(client, run, input, async (digest) => {
-      const { order: id, winner } = input;
-      if (winner === undefined && !hasOutcome(input))
+      const { order: id, winner, inspectionBps } = input;
+      if ((winner ?? inspectionBps) === undefined && !hasOutcome(input))
         throw new InputError(
           "the ruling has no outcome",
           "Give a winner, the unpaid units or a refund, which can be 0%.",
         );
-      const order = await requireOrderFor(client, id, ORDER_ACTIONS.rule);
+      const order = await requireOrderFor(client, id, "rule");
       const voidUnits = winner === "buyer" ? order.units : [];
       const feeOnBuyerBps = winner === undefined ? BPS / 2 : { buyer: 0, maker: BPS }[winner];
-      const ruling = rulingOf(input, { voidUnits, feeOnBuyerBps });
+      // A buyer that wins must not lose the compensation that it would have received without the dispute.
+      const bondBps = winner === "buyer" ? pendingOutcome(order).bondBps : 0;
+      const ruling = rulingOf(input, {
+        voidUnits,
+        feeOnBuyerBps,
+        bondBps,
+        ...(inspectionBps && { inspectionBps }),
+      });
       const ruled = { ...order, ruling: { by: await client.me(), at: client.now(), ruling } };
       const { lines, notes = [] } = await describeSettlement(client, ruled, ruling);
       const delay = durationInWords(await client.parameter("settlementDelay"));
@@ -328,14 +352,10 @@ export async function describeSettlement(
   client: TaskClient,
   order: Order,
   ruling: Ruling,
-  alsoPaid: readonly OrderPayout[] = [],
 ): Promise<Omit<Summary, "title">> {
   const { currency } = order.terms;
-  const now = client.now();
-  const payouts = [
-    ...(await withProvenState(client, (state) => settlementPayouts(state, order, ruling, now))),
-    ...alsoPaid,
-  ];
+  const settlement = settlementOf(order, ruling, client.now());
+  const payouts = await withProvenState(client, (state) => settlementPayouts(state, order, settlement));
   const notes: string[] = [];
   if (ruling.voidUnits.length > 0) {
     const serials = await Promise.all(
@@ -344,15 +364,10 @@ export async function describeSettlement(
     notes.push(`The buyer does not pay for: ${serials.join(", ")}.`);
     notes.push("Those that the buyer has received are scrapped. This cannot be undone.");
   }
-  const { penalty } = settlementOf(order, ruling, now).division;
+  const { penalty } = settlement.division;
   if (penalty > 0) notes.push(`The maker pays a late penalty of ${await client.money(penalty, currency)}.`);
   if (order.ruling !== undefined)
     notes.push(await describeArbiterFee(client, order.terms, ruling.feeOnBuyerBps));
-  const fees = payoutTotal(paidFees(order));
-  if (fees > 0)
-    notes.push(
-      `Fees of ${await client.money(fees, currency)} have already been paid to the inspector or others, and are not refunded.`,
-    );
   notes.push("The rest of the maker's bond and the buyer's deposit is returned.");
   return {
     lines: [
@@ -376,7 +391,8 @@ export async function describeArbiterFee(
   return `Of the arbiter's fee, the buyer pays ${buyer} and the maker ${maker}.`;
 }
 
-const runningOrder = orderField(ORDER_ACTIONS.propose).positional();
+const PROPOSALS = ["settle", "cancel", "amend"] as const;
+const runningOrder = orderField(PROPOSALS).positional();
 const SETTLE = "Settle now";
 
 const proposalFields = {
@@ -394,7 +410,9 @@ const proposalFields = {
     .deadline("New time until delivery", "The new time until delivery, from now")
     .flag("due")
     .optional(),
-  isCancellation: field.flag("Cancel the order", "Cancel the order and return all money").flag("cancel"),
+  isCancellation: field
+    .flag("Cancel the order", "Cancel the order and return all money, except the inspector's earnings")
+    .flag("cancel"),
   isSettlement: field
     .flag(
       "Settle the order",
@@ -440,7 +458,7 @@ export const proposeOrderChange = task({
   title: "Propose a change",
   summary: "Propose to amend, cancel or settle an order",
   details:
-    "It takes effect when the other side approves it. An order can be amended until its units are made, cancelled until it ships, and settled once its units are made.",
+    "It takes effect when the other side approves it. An order can be amended until its units are made, cancelled until it ships, and settled once its units are made or it is overdue.",
   examples: [
     '"Wheel hub" --quantity 5 --due 21d --as cy',
     '"Wheel hub" --refund 20% --as mia',
@@ -449,10 +467,7 @@ export const proposeOrderChange = task({
   input: proposalFields,
   execute: (client, change, run) =>
     run.submitOnly(async () => {
-      const order = await requireOrderFor(client, change.order, {
-        by: ["buyer", "maker"],
-        in: ORDER_PROPOSAL_STATUSES[kindOfChange(change)],
-      });
+      const order = await requireOrderFor(client, change.order, kindOfChange(change));
       const proposal = await withUnitState(client, order, proposalOf(client, order, change));
       const summary = await proposalSummary(client, "Propose", order, proposal);
       const isBound =
@@ -505,10 +520,10 @@ function proposalOf(client: TaskClient, { terms, ruling }: Order, change: OrderC
     inspectionFee = terms.inspectionFee,
   } = change;
   const dueAt = change.dueIn === undefined ? terms.dueAt : client.after(change.dueIn);
-  const { lines, configDigest } = terms;
+  const { configDigest } = terms;
   return {
     kind: "amend",
-    terms: { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest },
+    terms: { quantity, unitPrice, dueAt, lateMax, inspectionFee, configDigest },
   };
 }
 
@@ -545,15 +560,11 @@ export async function describeProposal(
   const { terms } = order;
   const { currency } = terms;
   if (proposal.kind === "cancel") {
-    const refund = escrowTotal(terms) + terms.arbiterFee - (order.isInspectionPaid ? terms.inspectionFee : 0);
-    const payouts = [
-      { payee: terms.buyer, purpose: "refund", amount: refund },
-      { payee: terms.maker, purpose: "refund", amount: terms.bond },
-    ] as const;
-    const total = await moneyLine(client, "Returned", refund + terms.bond, currency);
+    const payouts = cancellationPayouts(terms, order.inspectionEarned);
+    const total = await moneyLine(client, "Paid out", payoutTotal(payouts), currency);
     return {
       lines: [total, ...(await payoutLines(client, payouts, currency))],
-      notes: ["Open jobs are aborted."],
+      notes: ["The maker's bond and the buyer's deposit are returned. Open jobs are aborted."],
     };
   }
   const after = { ...terms, ...proposal.terms };
@@ -581,7 +592,7 @@ export const approveOrderChange = task({
   examples: ['"Wheel hub" --as mia'],
   inbox: ["order.approveProposal", "order.approveRuling"],
   input: {
-    order: orderField(ORDER_ACTIONS.approve, {
+    order: orderField(PROPOSALS, {
       where: ({ ruling, proposal }, { isMe }) =>
         ruling !== undefined || (proposal !== undefined && !isMe(proposal.by)),
     }).positional(),
@@ -591,7 +602,7 @@ export const approveOrderChange = task({
   },
   execute: (client, { order: id, what }, run) =>
     run.submitOnly(async () => {
-      const order = await requireOrderFor(client, id, ORDER_ACTIONS.approve);
+      const order = await requireOrderFor(client, id, ...PROPOSALS);
       const isTheirs = order.proposal !== undefined && !equalBytes(order.proposal.by, await client.me());
       const proposed = isTheirs && what !== "ruling" ? await client.get(orderProposals, id) : undefined;
       const ruling = what === "proposal" ? undefined : order.ruling?.ruling;

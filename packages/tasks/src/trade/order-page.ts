@@ -1,10 +1,13 @@
 /** Everything that a party needs to know about one order. All of it is proven. */
 
+import { formatMoney, otherwiseText } from "@touchmark/client/text";
 import type { Id, Nanos } from "@touchmark/core";
 import {
   type Advance,
   type CancellationReason,
   fileDigests,
+  type NextSteps,
+  nextSteps,
   type Order,
   type OrderOutcome,
   orderDocuments,
@@ -25,7 +28,7 @@ import { formatDeadline } from "../runtime/summary.ts";
 import { orderBonusNotes } from "./bid-bonus.ts";
 import { type OrderPart, readOrderParts } from "./bills.ts";
 import { consentNotes, describeAdvance, readAdvanceOf } from "./order-advance.ts";
-import { nextOrderStep, type OrderStep } from "./order-checks.ts";
+import { type SuggestedStep, suggestedStep } from "./order-checks.ts";
 import { describeArbiterFee, describeProposal, describeSettlement } from "./order-disputes.ts";
 import { describeTerms } from "./order-summary.ts";
 import { actualPayouts, type OrderPayout, plannedPayouts, settlementPayouts } from "./payouts.ts";
@@ -41,8 +44,8 @@ export interface OrderPage {
   /** Present once the order has ended. */
   readonly outcome: OrderOutcome | undefined;
   /**
-   * What the order paid. Before it ends, this is what a pending ruling pays or, without a ruling, what the order
-   * pays if every unit is delivered on time.
+   * What the order paid. Before it ends, this is what a notice or a ruling has announced or, without either, what the
+   * order pays if every unit is delivered on time.
    */
   readonly payouts: readonly OrderPayout[];
   /** Explains why an order that has ended did not pay the agreed amounts. */
@@ -55,7 +58,27 @@ export interface OrderPage {
   /** Present only for the maker and its financier. */
   readonly advance: (Found<"advn", Advance> & { readonly description: string }) | undefined;
   readonly documents: readonly ListedDocument[];
-  readonly next: OrderStep | undefined;
+  /** Undefined once the order has ended. */
+  readonly nextSteps: ShownNextSteps | undefined;
+  readonly next: SuggestedStep | undefined;
+}
+
+export interface ShownNextSteps extends NextSteps {
+  /** What happens if nobody acts before `until`, in complete sentences. */
+  readonly otherwiseText: string;
+}
+
+/** A-19: who can act on an order, until when, and what happens otherwise. */
+export async function readNextSteps(
+  client: TaskClient,
+  id: Id<"ordr">,
+  order: Order,
+): Promise<ShownNextSteps | undefined> {
+  const read = (state: StateView) => nextSteps(state, id, order, "partial");
+  const next = await withProvenState(client, read, { isDenialAbsent: true });
+  const currency = await client.currency(order.terms.currency);
+  const money = (amount: number) => formatMoney(amount, currency);
+  return next && { ...next, otherwiseText: otherwiseText(order, next.otherwise, money) };
 }
 
 export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = {
@@ -63,8 +86,6 @@ export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = 
   withdrawn: "The buyer cancelled the order.",
   unanswered: "The maker did not accept the order in time.",
   agreed: "The buyer and the maker agreed to cancel the order.",
-  left: "The maker left the order, because an arbiter ruled that its file was unusable.",
-  defaulted: "The maker did not ship in time, and lost its bond.",
   checked: "The maker checked the file and found that it cannot make the part at this price.",
   refunded: "A fault in the ledger blocked the order, and the validators voted to refund it.",
 };
@@ -74,10 +95,11 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
   const { terms } = order;
   const now = client.now();
   const outcome = order.until === undefined ? await client.get(orderOutcomes, id) : undefined;
+  const upcoming = await readNextSteps(client, id, order);
   const [units, payouts, payoutNotes, termNotes, ruling, proposal, documents, parts] = await Promise.all([
     unitsOf(client, order),
     withProvenState(client, (state) =>
-      outcome === undefined ? expectedPayouts(state, order, now) : actualPayouts(state, order, outcome),
+      outcome === undefined ? expectedPayouts(state, order, upcoming) : actualPayouts(state, order, outcome),
     ),
     outcome === undefined ? [] : describeOutcome(client, order, outcome),
     Promise.all([
@@ -90,7 +112,10 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
     documentsOf(client, id, order),
     readOrderParts(client, { id, record: order }),
   ]);
-  const next = partsStep(order, parts) ?? (await inspectorStep(client, order, units)) ?? nextOrderStep(order);
+  const next =
+    partsStep(order, parts) ??
+    (await inspectorStep(client, order, units)) ??
+    (await suggestedStep(client, order));
   const found = await readAdvanceOf(client, order);
   const advance = found && { ...found, description: await describeAdvance(client, found.record) };
   return {
@@ -105,6 +130,7 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
     proposal,
     advance,
     documents,
+    nextSteps: upcoming,
     next,
   };
 }
@@ -121,10 +147,14 @@ function purchaseNotes({ purchase, status }: Order, now: Nanos): readonly string
   ];
 }
 
-function expectedPayouts(state: StateView, order: Order, now: Nanos): readonly OrderPayout[] {
-  const { ruling, status, terms } = order;
-  if (ruling === undefined || status !== "RULED") return plannedPayouts(state, terms);
-  return settlementPayouts(state, order, ruling.ruling, now);
+function expectedPayouts(
+  state: StateView,
+  order: Order,
+  next: NextSteps | undefined,
+): readonly OrderPayout[] {
+  return next?.otherwise.kind === "settle" && next.otherwise.cause !== "noRuling"
+    ? settlementPayouts(state, order, next.otherwise.settlement)
+    : plannedPayouts(state, order.terms);
 }
 
 async function unitsOf(client: TaskClient, order: Order): Promise<OrderPage["units"]> {
@@ -141,9 +171,9 @@ async function unitsOf(client: TaskClient, order: Order): Promise<OrderPage["uni
 }
 
 /** Installing a part resets an inspection, so this step comes first. */
-function partsStep({ status }: Order, parts: readonly OrderPart[]): OrderStep | undefined {
+function partsStep({ status, terms }: Order, parts: readonly OrderPart[]): SuggestedStep | undefined {
   if (status !== "READY" || parts.every((it) => it.installed >= it.needed)) return undefined;
-  return { by: "maker", task: "order.assemble", otherwise: "the order fails" };
+  return { role: "maker", by: terms.maker, task: "order.assemble" };
 }
 
 /** The order's record does not show that its units wait for the inspector. */
@@ -151,13 +181,10 @@ async function inspectorStep(
   client: TaskClient,
   { status, terms }: Order,
   units: OrderPage["units"],
-): Promise<OrderStep | undefined> {
-  if (status !== "READY" || terms.inspector === undefined) return undefined;
-  const step = (task: string): OrderStep => ({
-    by: "inspector",
-    task,
-    otherwise: "the order goes to the arbiter",
-  });
+): Promise<SuggestedStep | undefined> {
+  const { inspector } = terms;
+  if (status !== "READY" || inspector === undefined) return undefined;
+  const step = (task: string): SuggestedStep => ({ role: "inspector", by: inspector, task });
   if (terms.requiresInspection && units.some((it) => it.quality === "NONE")) return step("unit.inspect");
   if (terms.activation !== "inspector") return undefined;
   const seals = await sealsOnUnits(
@@ -176,6 +203,7 @@ async function describeOutcome(
   const { quantity, currency, paymentTerms } = order.terms;
   const { units, penalty } = outcome;
   return [
+    order.shippedAt === undefined && "The maker did not ship the order.",
     units < quantity && `The buyer paid for ${units} of ${quantity} ${quantity === 1 ? "unit" : "units"}.`,
     penalty > 0 &&
       `${paymentTerms ? "The invoice is net of" : "The refund includes"} a late penalty of ${await client.money(penalty, currency)}.`,

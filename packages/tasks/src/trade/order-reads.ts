@@ -3,20 +3,20 @@ import { describeProcessStep } from "@touchmark/client/files";
 import { stepStatusText } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { finalDeadline, type Order, orderOutcomes, orders, orderTotal } from "@touchmark/state";
+import { canTakeStep, finalDeadline, type Order, orderOutcomes, orders, orderTotal } from "@touchmark/state";
 import { entityList } from "../reads/entity-list.ts";
-import type { Badges } from "../reads/output.ts";
+import type { Badge, Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { readerOf, subjectField } from "../reads/read-fields.ts";
-import { resolve } from "../records/names.ts";
+import { participantName, resolve } from "../records/names.ts";
 import { readShownProcess, type ShownProcess, serialsText, warningsOfProcess } from "../records/process.ts";
 import { goodsOfOrder, warningLines } from "../records/warnings.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { type OrderPart, unorderedParts } from "./bills.ts";
-import { partyIn } from "./order-checks.ts";
+import { actionsOf, partyIn, statusNote } from "./order-checks.ts";
 import { type OrderPage, readOrderPage } from "./order-page.ts";
 import { describeDueDate, describeGoods, payoutLines } from "./order-summary.ts";
 import { type OrderPayout, payoutTotal } from "./payouts.ts";
@@ -28,14 +28,15 @@ const STATUSES: Badges<Order["status"]> = {
   READY: ["Made", "info"],
   SHIPPED: ["Shipped", "info"],
   DELIVERED: ["Delivered", "info"],
+  OVERDUE: ["Overdue", "danger"],
   DISPUTED: ["Disputed", "danger"],
   RULED: ["Ruled", "warning"],
-  SETTLED: ["Completed", "success"],
+  SETTLED: ["Settled", "neutral"],
   CANCELLED: ["Cancelled", "neutral"],
 };
 
 /** An order from the shop is described in a customer's words. */
-export const SHOP_ORDER_STATUSES: Badges<Order["status"]> = {
+const SHOP_ORDER_STATUSES: Badges<Order["status"]> = {
   ...STATUSES,
   PLACED: ["Ordered", "warning"],
   MAKING: ["Being made", "info"],
@@ -43,6 +44,15 @@ export const SHOP_ORDER_STATUSES: Badges<Order["status"]> = {
   DISPUTED: ["Problem reported", "danger"],
   RULED: ["Problem decided", "warning"],
 };
+
+/** An order also settles after a default, and becomes overdue if its buyer does not confirm receipt. */
+export function orderBadge({ status, shippedAt, received, dispute, purchase, terms }: Order): Badge {
+  if (status === "OVERDUE" && shippedAt !== undefined) return ["Receipt not confirmed", "warning"];
+  if (status === "SETTLED" && shippedAt === undefined) return ["Ended without shipping", "neutral"];
+  if (status === "SETTLED" && received.length === terms.quantity && dispute === undefined)
+    return ["Completed", "success"];
+  return (purchase === undefined ? STATUSES : SHOP_ORDER_STATUSES)[status];
+}
 
 /** A title means the reader's own order, if the reader is known, and an open order before one that has ended. */
 async function findAnyOrder(client: TaskClient, name: string) {
@@ -58,19 +68,41 @@ async function findAnyOrder(client: TaskClient, name: string) {
   return await resolve(client, orders, name);
 }
 
-/** An order that has ended shows what it paid. An open one shows the agreed split, until a ruling replaces it. */
+/** An order that has ended shows what it paid. An open one shows the agreed split, until a notice or a ruling replaces it. */
 async function moneySections(client: TaskClient, page: OrderPage): Promise<readonly Summary[]> {
   const { order, outcome, payouts, payoutNotes, termNotes, ruling } = page;
   const { terms } = order;
   const agreed = await moneyLine(client, "Agreed total", orderTotal(terms), terms.currency);
   const lines = await payoutLines(client, payouts, terms.currency);
   const notes = [describeDueDate(terms), ...termNotes];
-  if (ruling !== undefined) return [{ title: "Terms", lines: [agreed], notes }];
-  if (outcome === undefined) return [{ title: "Terms", lines: [agreed, ...lines], notes }];
-  const paid = await moneyLine(client, "Paid out", payoutTotal(payouts), terms.currency);
+  const agreedOnly = { title: "Terms", lines: [agreed], notes };
+  const paid = [await moneyLine(client, "Paid out", payoutTotal(payouts), terms.currency), ...lines];
+  if (outcome !== undefined)
+    return [{ title: `Ended ${formatDeadline(outcome.at)}`, lines: paid, notes: payoutNotes }, agreedOnly];
+  if (ruling !== undefined) return [agreedOnly];
+  const otherwise = page.nextSteps?.otherwise;
+  if (otherwise?.kind !== "settle" || otherwise.cause !== "notice")
+    return [{ ...agreedOnly, lines: [agreed, ...lines] }];
+  const early = payouts.some((it) => it.purpose === "early refund") ? [EARLY_REFUND_NOTE] : [];
+  return [{ title: "Pending outcome", lines: paid, notes: early }, agreedOnly];
+}
+
+const EARLY_REFUND_NOTE = "The early refund is for the units that were not made. It has already been paid.";
+
+/** A-19: who can act, until when, and what happens otherwise. */
+async function stepSections(client: TaskClient, { nextSteps }: OrderPage): Promise<readonly Summary[]> {
+  if (nextSteps === undefined) return [];
+  const { steps, until, otherwiseText } = nextSteps;
+  const notes = await Promise.all(
+    [...new Map(steps.map((it) => [it.role, it.by]))].map(async ([role, by]) =>
+      by === "unknown"
+        ? `Whether the maker's advance is funded is unknown to you. If it is, its financier can ${actionsOf(steps, by)}.`
+        : `The ${role} (${await participantName(client, by)}) can ${actionsOf(steps, by)}.`,
+    ),
+  );
   return [
-    { title: `Ended ${formatDeadline(outcome.at)}`, lines: [paid, ...lines], notes: payoutNotes },
-    { title: "Terms", lines: [agreed], notes },
+    { title: `Until ${formatDeadline(until)}`, lines: [], notes },
+    { title: "If nobody acts by then", lines: [], notes: [otherwiseText] },
   ];
 }
 
@@ -155,6 +187,7 @@ export interface ShownOrder extends OrderPage {
   /** A page omits these two. It loads the warnings separately, so that it works without the node's index. */
   readonly warnings?: readonly string[];
   readonly sections?: readonly Summary[];
+  readonly canDispute?: boolean;
 }
 
 /** An order's page has its own sections for these outputs. */
@@ -162,7 +195,7 @@ const NOT_WEB = ["text", "csv", "json"] as const;
 
 export const showOrder = read({
   name: "order.show",
-  summary: "Show an order's status, money, deadlines, documents and next step",
+  summary: "Show an order's status, money and documents, who can act, and what happens otherwise",
   examples: ['"Wheel hub" --as cy'],
   input: {
     order: subjectField(orders, "The order's id or id prefix, or the title of its design", findAnyOrder),
@@ -172,14 +205,16 @@ export const showOrder = read({
     const [title, warnings, sections, process] = await Promise.all([
       describeGoods(client, page.order.terms),
       warningLines(client.api, goodsOfOrder(page.order)),
-      moneySections(client, page),
+      Promise.all([stepSections(client, page), moneySections(client, page)]).then((it) => it.flat()),
       readShownProcess(client, page.order),
     ]);
     // The maker's inbox names the step that must come first.
     const isPremature =
       page.next?.task === "order.ship" && process.rows?.some((it) => it.status === "missing");
+    const me = await readerOf(client);
     return {
       ...page,
+      canDispute: me !== undefined && canTakeStep(page.nextSteps?.steps ?? [], "dispute", me),
       next: isPremature ? undefined : page.next,
       id,
       title,
@@ -196,7 +231,12 @@ export const showOrder = read({
     return {
       warnings: out.warnings((it) => it.warnings),
       ...out.record(orders, ({ id, order }) => ({ id, record: order })),
-      status: out.status(STATUSES, (it) => it.order.status),
+      status: out.status(
+        STATUSES,
+        (it) => it.order.status,
+        (it) => orderBadge(it.order),
+      ),
+      meaning: out.text("Meaning", (it) => statusNote(it.order)).only("text"),
       goods: out.text("Goods", (it) => it.title).only(...NOT_WEB),
       quantity: out.integer("Quantity", (it) => it.order.terms.quantity).only("web"),
       unitPrice: money("Price per unit", (it) => it.order.terms.unitPrice),
@@ -217,7 +257,7 @@ export const showOrder = read({
       inspector: out.participant("Requested inspector", (it) => it.order.terms.inspector),
       carrier: out.participant("Requested carrier", (it) => it.order.terms.carrier),
       arbiter: out.participant("Arbiter", (it) => it.order.terms.arbiter),
-      backupArbiter: out.participant("Backup arbiter", (it) => it.order.terms.backupArbiter),
+      backupArbiter: out.participant("Backup arbiter", (it) => it.order.dispute?.backup),
       parent: out.reference("Parts for", "ordr", (it) => it.order.parent),
       received: out.integer("Units received", (it) => it.units[0] && it.order.received.length).only("text"),
       invoice: out
@@ -228,15 +268,15 @@ export const showOrder = read({
         .note((it) => it.advance?.description)
         .only(...NOT_WEB),
       next: out
-        .step(
-          "Next",
-          ({ id, next, order }) => next && [suggest(next.task, idToText("ordr", id)), order.terms[next.by]],
+        .step("Next", ({ id, next }) => next && [suggest(next.task, idToText("ordr", id)), next.by])
+        .only(...NOT_WEB),
+      dispute: out
+        .step("To dispute", ({ id, canDispute }) =>
+          canDispute ? [suggest("dispute.create.order", idToText("ordr", id))] : undefined,
         )
-        .only(...NOT_WEB),
-      deadline: out
-        .time("Deadline", (it) => it.order.until)
-        .note((it) => it.next && `after that, ${it.next.otherwise}`)
-        .only(...NOT_WEB),
+        .only("text"),
+      deadline: out.time("Deadline", (it) => it.order.until).only(...NOT_WEB),
+      otherwise: out.text("Otherwise", (it) => it.nextSteps?.otherwiseText).only("csv", "json"),
       units: out
         .table(
           "Units",
@@ -293,15 +333,16 @@ export const orderList = entityList(orders, {
     any: "Any status",
     PLACED: "New",
     "ACCEPTED,MAKING,READY,SHIPPED,DELIVERED": "In progress",
+    OVERDUE: "Overdue or unconfirmed",
     "DISPUTED,RULED": "Problems",
-    SETTLED: "Completed",
+    SETTLED: "Settled",
     CANCELLED: "Cancelled",
   },
   columns: (out) => ({
     status: out.status(
       STATUSES,
       (it) => it.record.status,
-      ({ record: it }) => it.purchase && SHOP_ORDER_STATUSES[it.status],
+      (it) => orderBadge(it.record),
     ),
     buyer: out.participant("Buyer", (it) => it.record.terms.buyer).wide(),
     maker: out.participant("Maker", (it) => it.record.terms.maker).wide(),

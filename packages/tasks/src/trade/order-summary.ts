@@ -19,7 +19,7 @@ import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { formatPercent } from "./order-terms.ts";
+import { compensationOf, formatPercent } from "./order-terms.ts";
 import { type OrderPayout, payoutTotal, plannedPayouts } from "./payouts.ts";
 
 /** For example "3 × Wheel hub". */
@@ -87,7 +87,7 @@ export async function describeCredit(client: TaskClient, debtor: Id<"acct">): Pr
 }
 
 export function describeDueDate(terms: Pick<Terms, "dueAt" | "lateMax">): string {
-  return `Due ${formatDeadline(terms.dueAt)}. The order fails if it has not shipped by ${formatDeadline(finalDeadline(terms))}.`;
+  return `Due ${formatDeadline(terms.dueAt)}. The order becomes overdue if it has not been delivered by ${formatDeadline(finalDeadline(terms))}.`;
 }
 
 /** One sentence for each term that affects who gets the money. */
@@ -101,9 +101,6 @@ export async function describeTerms(
     const codes = await Promise.all(ids.map(async (id) => (await client.require(standards, id)).code));
     return codes.length > 0 && `${subject} must be certified to ${codes.join(", ")}.`;
   };
-  const arbiters = equalBytes(terms.arbiter, terms.backupArbiter)
-    ? `Arbiter: ${await name(terms.arbiter)}`
-    : `Arbiters: ${await name(terms.arbiter)}, then ${await name(terms.backupArbiter)}`;
   const sentences = [
     "charges" in terms && terms.charges
       ? "The rate card's tax is added to the price."
@@ -116,21 +113,12 @@ export async function describeTerms(
     carrier !== undefined && `The terms ask ${await name(carrier)} to transport the units.`,
     (inspector ?? carrier) !== undefined &&
       "An inspector or carrier does not sign these terms, and may not have agreed to them.",
-    `The payment is released when the buyer ${releaseAction(terms)}, or ${durationInWords(terms.window)} after delivery.`,
+    `The payment is released when the buyer confirms, or ${durationInWords(terms.window)} after it has accepted every unit. Until then, either side can dispute.`,
     terms.paymentTerms !== undefined && describePaymentTerms(terms.paymentTerms),
-    `Late delivery costs the maker ${formatPercent(lateBpsPerDay)} per day, up to ${formatPercent(lateCapBps)}. Its bond is ${await client.money(terms.bond, currency)}.`,
-    `A ruling on a dispute costs ${await client.money(terms.arbiterFee, currency)}. ${arbiters}.`,
+    `Late delivery costs the maker ${formatPercent(lateBpsPerDay)} per day, up to ${formatPercent(lateCapBps)}.`,
+    `The maker's bond is ${await client.money(terms.bond, currency)}. If the maker does not ship, the buyer receives ${await client.money(compensationOf(terms), currency)} of it.`,
+    `A ruling on a dispute costs ${await client.money(terms.arbiterFee, currency)}. Arbiter: ${await name(terms.arbiter)}.`,
     !equalBytes(terms.termsDigest, ZERO_DIGEST) && "A contract document also applies.",
   ];
   return sentences.filter((it) => it !== false);
-}
-
-/** A-6: whether the order settles as soon as the buyer has custody, so that the buyer cannot dispute it then. */
-export function settlesOnCustody(terms: Offer["agreement"]): boolean {
-  return !terms.requiresSeal && (terms.requiresInspection || terms.releaseCertificates);
-}
-
-function releaseAction(terms: Offer["agreement"]): string {
-  if (terms.requiresSeal) return "has scanned every seal";
-  return settlesOnCustody(terms) ? "has accepted every unit" : "confirms";
 }

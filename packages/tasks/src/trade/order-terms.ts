@@ -8,14 +8,13 @@ import {
   designVersions,
   kits,
   type LateInterest,
-  LINES_MAX,
   type Offer,
   priceCoversDues,
   royaltyPerUnit,
   type Terms,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
-import { chooseArbiters } from "./arbiters.ts";
+import { arbiterFor } from "./arbiters.ts";
 import type { Charge, OrderTerms } from "./term-fields.ts";
 
 type Agreement = Offer["agreement"];
@@ -24,7 +23,7 @@ const DEFAULT_GRACE_DAYS = 7n;
 const DEFAULT_REVIEW_DAYS = 3n;
 const DEFAULT_LATE_BPS_PER_DAY = 100;
 const DEFAULT_LATE_CAP_BPS = 1_000;
-const DEFAULT_BOND: Charge = { bps: 1_000 };
+const DEFAULT_COMPENSATION: Charge = { bps: 1_000 };
 const DEFAULT_ARBITER_FEE: Charge = { bps: 500 };
 export const DEFAULT_LATE_INTEREST: LateInterest = { bpsPerYear: 800, capBps: 1_000 };
 
@@ -32,10 +31,25 @@ export function formatPercent(bps: number): string {
   return `${bps / 100}%`;
 }
 
+/** A-9: the most that the buyer can receive from the maker's bond. The rest covers the arbiter's fee. */
+export function compensationOf({ bond, arbiterFee }: Pick<Terms, "bond" | "arbiterFee">): Amount {
+  return Amount.of(bond - arbiterFee);
+}
+
+/** AR-6: throws if the fee is below the network's minimum. */
+export async function checkArbiterFee(client: TaskClient, fee: Amount, currency: string): Promise<void> {
+  const min = await client.parameter("arbiterFeeMin");
+  if (fee >= min) return;
+  throw new InputError(
+    `an arbiter's fee of ${await client.money(fee, currency)} is below this network's minimum`,
+    `Choose at least ${await client.money(min, currency)}.`,
+    "ARBITER_FEE_TOO_LOW",
+  );
+}
+
 /** Throws if a term is outside the limits of the network. */
 export async function checkLimits(client: TaskClient, terms: OrderTerms) {
-  const { window, lateBpsPerDay, lateCapBps, paymentPeriod, lines = [] } = terms;
-  if (lines.length > LINES_MAX) throw new InputError("too many payments", `List at most ${LINES_MAX}.`);
+  const { window, lateBpsPerDay, lateCapBps, paymentPeriod } = terms;
   if (typeof paymentPeriod === "bigint") {
     const max = await client.parameter("paymentPeriodMax");
     if (paymentPeriod === 0n || paymentPeriod > max)
@@ -105,10 +119,19 @@ export async function completeTerms(
   if (!Amount.is(price))
     throw new InputError("the total price is too large", "Lower the price or the quantity.");
   const amountOf = (charge: Charge) => (typeof charge === "number" ? charge : bpsOf(price, charge.bps));
-  const [fee, deposit] = [amountOf(terms.arbiterFee), amountOf(terms.bond)];
-  // The ledger requires a bond that covers the arbiter's fee. The one that the user did not choose is adjusted.
-  const bond = chosen.bond === undefined ? Amount.of(Math.max(deposit, fee)) : deposit;
-  const arbiterFee = chosen.arbiterFee === undefined ? Amount.of(Math.min(fee, bond)) : fee;
+  const chosenBond = chosen.bond === undefined ? undefined : amountOf(chosen.bond);
+  // The bond must cover the arbiter's fee, so a small chosen bond lowers the default fee.
+  const usualFee = Math.min(
+    offered?.arbiterFee ?? amountOf(DEFAULT_ARBITER_FEE),
+    chosenBond ?? Number.POSITIVE_INFINITY,
+  );
+  const arbiterFee =
+    chosen.arbiterFee === undefined
+      ? Amount.of(Math.max(usualFee, await client.parameter("arbiterFeeMin")))
+      : amountOf(chosen.arbiterFee);
+  await checkArbiterFee(client, arbiterFee, currency);
+  const compensation = offered === undefined ? amountOf(DEFAULT_COMPENSATION) : compensationOf(offered);
+  const bond = chosenBond ?? Amount.of(compensation + arbiterFee);
   if (bond < arbiterFee)
     throw new InputError(
       `the bond of ${await client.money(bond, currency)} does not cover the arbiter's fee of ${await client.money(arbiterFee, currency)}`,
@@ -122,13 +145,12 @@ export async function completeTerms(
     throw new InputError("these terms need an inspector", "Name the inspector.", "TERMS_INCOMPLETE");
   return {
     ...terms,
-    ...(await chooseArbiters(client, { ...terms, ...deal })),
+    arbiter: await arbiterFor(client, { ...terms, ...deal }),
     version,
     currency,
     bond,
     arbiterFee,
     paymentTerms: paymentTermsOf(chosen, offered),
-    releaseCertificates: terms.lotStandards.length + terms.unitStandards.length > 0,
     termsDigest: deal.contract ?? offered?.termsDigest ?? ZERO_DIGEST,
   };
 }
@@ -139,20 +161,16 @@ async function withDefaults(client: TaskClient, chosen: OrderTerms, offered: Agr
     inspector: unlessNone(chosen.inspector ?? offered?.inspector),
     carrier: unlessNone(chosen.carrier ?? offered?.carrier),
     arbiter: chosen.arbiter ?? offered?.arbiter,
-    backupArbiter: chosen.backupArbiter ?? offered?.backupArbiter,
     inspectionFee: chosen.inspectionFee ?? usual.inspectionFee,
     requiresInspection: chosen.requiresInspection ?? usual.requiresInspection,
     requiresSeal: chosen.requiresSeal ?? usual.requiresSeal,
     activation: chosen.activation ?? usual.activation,
     lotStandards: chosen.lotStandards ?? usual.lotStandards,
     unitStandards: chosen.unitStandards ?? usual.unitStandards,
-    lines: chosen.lines ?? usual.lines,
     lateMax: chosen.lateMax ?? usual.lateMax,
     lateBpsPerDay: chosen.lateBpsPerDay ?? usual.lateBpsPerDay,
     lateCapBps: chosen.lateCapBps ?? usual.lateCapBps,
     window: chosen.window ?? usual.window,
-    bond: chosen.bond ?? usual.bond,
-    arbiterFee: chosen.arbiterFee ?? usual.arbiterFee,
     jurisdiction: chosen.jurisdiction ?? usual.jurisdiction,
     market: chosen.market ?? usual.market,
   };
@@ -170,13 +188,10 @@ async function defaultTerms(client: TaskClient) {
     activation: "buyer",
     lotStandards: [],
     unitStandards: [],
-    lines: [],
     lateMax: Duration.of(DEFAULT_GRACE_DAYS * DAY),
     lateBpsPerDay: Math.min(DEFAULT_LATE_BPS_PER_DAY, lateBpsMax),
     lateCapBps: Math.min(DEFAULT_LATE_CAP_BPS, lateBpsMax),
     window: atLeastMin > max ? max : atLeastMin,
-    bond: DEFAULT_BOND,
-    arbiterFee: DEFAULT_ARBITER_FEE,
     jurisdiction: "",
     market: "",
   } as const;

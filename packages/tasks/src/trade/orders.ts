@@ -4,11 +4,10 @@ import { InputError, op } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Amount, DAY, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
+  currentArbiter,
   designs,
   designVersions,
   escrowTotal,
-  type FileRequest,
-  fileRequests,
   finalDeadline,
   jobs,
   type Licence,
@@ -19,7 +18,6 @@ import {
   offers,
   orders,
   orderTotal,
-  releasesMaker,
   royaltiesAndKitFee,
   type Terms,
 } from "@touchmark/state";
@@ -55,14 +53,7 @@ import {
   quantityField,
 } from "./deal-fields.ts";
 import { findOffers, listOffers } from "./offers.ts";
-import {
-  ORDER_ACTIONS,
-  type OrderAction,
-  orderField,
-  orderOutput,
-  orderReport,
-  requireOrderFor,
-} from "./order-checks.ts";
+import { orderField, orderOutput, orderReport, requireOrderFor } from "./order-checks.ts";
 import {
   buyerLines,
   describeCredit,
@@ -82,7 +73,7 @@ const DEFAULT_ACCEPT_DAYS = 3n;
 /** A taken licence has no scrap allowance, so its quota must cover remakes. Unused quota costs nothing. */
 const QUOTA_PER_ORDERED_UNIT = 2;
 
-const READERS = "It is stored encrypted, for the maker and the arbiters";
+const READERS = "It is stored encrypted, for the maker and the arbiter";
 
 const orderFields = {
   version: designField,
@@ -140,16 +131,17 @@ export const createOrder = task({
       return operation;
     });
     const { order } = receipt.event("order.placed");
-    const { status, terms } = await client.require(orders, order);
-    return { order, status, files: await storeDocuments(client, run, documents, documentReaders(terms)) };
+    const record = await client.require(orders, order);
+    const files = await storeDocuments(client, run, documents, documentReaders(record));
+    return { order, status: record.status, files };
   },
   report: ({ client, result }) => orderReport(client, result.order, "Placed the order."),
   output: (out) => ({ ...orderOutput(out), files: out.ids("Files", "file", (it) => it.result.files) }),
 });
 
 /** The participants that can read the documents about an order. */
-export function documentReaders({ buyer, maker, arbiter, backupArbiter }: Terms): readonly Id<"acct">[] {
-  return [buyer, maker, arbiter, backupArbiter];
+export function documentReaders(order: Order): readonly Id<"acct">[] {
+  return [order.terms.buyer, order.terms.maker, currentArbiter(order)];
 }
 
 async function draftOrder(client: TaskClient, input: OrderInput) {
@@ -301,7 +293,7 @@ async function confirmPlacement(
   });
 }
 
-const placedOrder = orderField(ORDER_ACTIONS.accept).positional();
+const placedOrder = orderField(["accept"]).positional();
 
 export const acceptOrder = task({
   name: "order.accept",
@@ -326,7 +318,7 @@ export const acceptOrder = task({
     const { status } = await client.require(orders, id);
     if (!(status === "ACCEPTED" || status === "MAKING") || (await run.isSigned("accept")))
       await run.submit("accept", async () => {
-        const order = await requireOrderFor(client, id, ORDER_ACTIONS.accept);
+        const order = await requireOrderFor(client, id, "accept");
         const licence = input.licence ?? (await usableLicence(client, id, order.terms, order.terms.quantity));
         const notes = licence === undefined ? await licenceNotes(client, order.terms.version) : [];
         if (isPurchase(order)) {
@@ -418,7 +410,7 @@ export async function licenseOrder(
   id: Id<"ordr">,
   chosen?: Id<"licn">,
 ): Promise<Id<"licn"> | undefined> {
-  const order = await requireOrderFor(client, id, { by: ["maker"], in: ["ACCEPTED", "MAKING"] });
+  const order = await requireOrderFor(client, id, "make");
   const { terms } = order;
   const { version } = terms;
   const { policy } = await client.require(designVersions, version);
@@ -440,47 +432,29 @@ export async function licenseOrder(
   return licence;
 }
 
-/** F-7, F-14: the maker's refunded request that lets it leave the order. */
-async function findReleasingRequest(client: TaskClient, order: Order): Promise<Id<"freq"> | undefined> {
-  if (order.committedAt === undefined) return undefined;
-  const { maker } = order.terms;
-  const isRefunded = (it: FileRequest) => it.status === "REFUNDED" && equalBytes(it.requester, maker);
-  for (const { id, record } of await findRelated(client, fileRequests, idToText("acct", maker), isRefunded))
-    if (
-      await withProvenState(client, (state) => releasesMaker(state, order, record), { isDenialAbsent: true })
-    )
-      return id;
-  return undefined;
-}
-
-/** F-7, A-17: the maker cancels without penalty, because of the design's or kit's file. */
+/** A-17: the maker of a rate-card order cancels without penalty, because the file is not as stated. */
 export const leaveOrder = task({
   name: "order.leave",
-  operations: ["order.leave", "order.leaveAfterCheck"],
+  operations: ["order.leaveAfterCheck"],
   audience: ["maker"],
   title: "Cancel without penalty",
-  summary: "Cancel an accepted order whose file is unusable or not as stated, as its maker",
+  summary: "Cancel an order on your rate card whose file is not as stated",
   details:
-    "The buyer is refunded, and you get your bond back. An arbiter must have upheld your challenge of the file, or its owner must have left your first request for the key unanswered. An order on your rate card needs neither soon after you accept it, but your public record then counts it.",
+    "This is possible only soon after you accept the order, and your public record counts it. The buyer is refunded, and you get your bond back.",
   examples: ['"Wheel hub" --as mia'],
-  inbox: ["order.leave"],
   input: {
-    order: orderField(ORDER_ACTIONS.leave, {
-      where: async (it, { client }) =>
-        mayLeavePurchase(it, client) || (await findReleasingRequest(client, it)) !== undefined,
-    }).positional(),
+    order: orderField(["make"], { where: (it, { client }) => mayLeavePurchase(it, client) }).positional(),
   },
   fixes: { DEADLINE_PASSED: "order.propose" },
   execute: (client, { order: id }, run) =>
     run.submitOnly(async () => {
-      const order = await requireOrderFor(client, id, ORDER_ACTIONS.leave);
+      const order = await requireOrderFor(client, id, "make");
       const { terms } = order;
-      const request = await findReleasingRequest(client, order);
-      if (request === undefined && !isPurchase(order))
+      if (!isPurchase(order))
         throw new InputError(
-          "no arbiter has upheld a challenge of this order's files since you accepted it",
-          "If a file is missing or wrong, challenge it. Otherwise propose to cancel the order.",
-          "NO_RULING",
+          "this order was not placed on a rate card",
+          "The buyer must agree to a cancellation.",
+          "WRONG_STATUS",
           { fix: suggest("order.propose", idToText("ordr", id), { isCancellation: "true" }) },
         );
       await client.confirm({
@@ -494,16 +468,11 @@ export const leaveOrder = task({
           ),
           await moneyLine(client, "Your bond, returned", terms.bond, terms.currency),
         ],
-        notes:
-          request === undefined
-            ? [
-                "Anyone can see how many orders you have cancelled in this way. An access fee is not refunded.",
-              ]
-            : [],
+        notes: [
+          "Anyone can see how many orders you have cancelled in this way. An access fee is not refunded.",
+        ],
       });
-      return request === undefined
-        ? op("order.leaveAfterCheck", { order: id })
-        : op("order.leave", { order: id, request });
+      return op("order.leaveAfterCheck", { order: id });
     }),
   report: ({ client, input }) =>
     orderReport(
@@ -514,7 +483,7 @@ export const leaveOrder = task({
   output: (out) => orderOutput(out),
 });
 
-function endPlacedOrder(action: OrderAction, operation: "order.decline" | "order.withdraw") {
+function endPlacedOrder(action: "decline" | "withdraw") {
   return (client: TaskClient, { order: id }: { readonly order: Id<"ordr"> }, run: Run) =>
     run.submitOnly(async () => {
       const { terms } = await requireOrderFor(client, id, action);
@@ -523,7 +492,7 @@ function endPlacedOrder(action: OrderAction, operation: "order.decline" | "order
         title: `Cancel the order for ${await describeGoods(client, terms)}`,
         lines: [await moneyLine(client, label, escrowTotal(terms) + terms.arbiterFee, terms.currency)],
       });
-      return op(operation, { order: id });
+      return op(`order.${action}`, { order: id });
     });
 }
 
@@ -535,8 +504,8 @@ export const rejectOrder = task({
   summary: "Reject an order, as its maker",
   examples: ['"Wheel hub" --as mia'],
   inbox: ["order.accept", "shop.accept"],
-  input: { order: orderField(ORDER_ACTIONS.reject).positional() },
-  execute: endPlacedOrder(ORDER_ACTIONS.reject, "order.decline"),
+  input: { order: orderField(["decline"]).positional() },
+  execute: endPlacedOrder("decline"),
   report: ({ client, input }) =>
     orderReport(client, input.order, "Rejected the order. The buyer was refunded."),
   output: (out) => orderOutput(out),
@@ -549,8 +518,8 @@ export const cancelOrder = task({
   summary: "Cancel your order before the maker accepts it",
   details: "After that, you can only propose to cancel it, and the maker must agree.",
   examples: ['"Wheel hub" --as cy'],
-  input: { order: orderField(ORDER_ACTIONS.cancel).positional() },
-  execute: endPlacedOrder(ORDER_ACTIONS.cancel, "order.withdraw"),
+  input: { order: orderField(["withdraw"]).positional() },
+  execute: endPlacedOrder("withdraw"),
   report: ({ client, input }) => orderReport(client, input.order, "Cancelled the order. You were refunded."),
   output: (out) => orderOutput(out),
 });

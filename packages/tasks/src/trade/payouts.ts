@@ -1,18 +1,16 @@
 /** Who receives what from an order. The amounts come from the functions that the ledger settles with. */
-import { Amount, type Id, type Nanos } from "@touchmark/core";
+import { Amount, type Id } from "@touchmark/core";
 import {
-  bpsOf,
   type Division,
   designVersions,
-  dividePayment,
   escrowTotal,
   kits,
   type Order,
   type OrderOutcome,
-  PAY_IN_FULL,
-  type Ruling,
+  overdueRefund,
+  plannedDivision,
+  type Settlement,
   type StateView,
-  settlementOf,
   splitAmongAuthors,
   type Terms,
 } from "@touchmark/state";
@@ -30,11 +28,10 @@ export interface OrderPayout {
     | "kit fee"
     | "community fund"
     | "inspection"
-    | "on shipping"
-    | "on delivery"
     | "arbiter's fee"
     | "refund"
-    | "forfeited bond";
+    | "early refund"
+    | "compensation";
   readonly amount: number;
   /** FI-2: the amount is owed under an invoice, and does not come from the escrow. */
   readonly isInvoiced?: true;
@@ -42,67 +39,52 @@ export interface OrderPayout {
 
 /** The payouts if every unit is delivered on time. They add up to the order's total. */
 export function plannedPayouts(state: StateView, terms: Terms): readonly OrderPayout[] {
-  const division = dividePayment(terms, { units: terms.quantity, tenderedAt: terms.dueAt }, PAY_IN_FULL);
-  const thirdParties = [inspectionPayout(terms), ...terms.lines.map(linePayout)];
-  return [...unitPayouts(state, terms, terms.quantity, division), ...thirdParties].filter(
-    (it) => it.amount > 0,
-  );
+  const forUnits = unitPayouts(state, terms, terms.quantity, plannedDivision(terms));
+  return [...forUnits, inspectionPayout(terms, terms.inspectionFee)].filter((it) => it.amount > 0);
 }
 
-/**
- * The payouts if the order settles at `now`. The rest of the bond and of the buyer's reserve for the arbiter's
- * fee also returns to its payer, and is not listed.
- */
+/** The rest of the bond and of the buyer's reserve for the arbiter's fee also returns to its payer, and is not listed. */
 export function settlementPayouts(
   state: StateView,
   order: Order,
-  ruling: Ruling,
-  now: Nanos,
+  { payable, division, inspection, forfeited }: Settlement,
 ): readonly OrderPayout[] {
-  const { terms } = order;
-  const { payable, division } = settlementOf(order, ruling, now);
-  const paid = unitPayouts(state, terms, payable.length, division);
-  const makersPart = arbiterFeeOf(order) - bpsOf(arbiterFeeOf(order), ruling.feeOnBuyerBps);
-  const forfeited = bpsOf(Amount.of(terms.bond - makersPart), ruling.bondBps);
-  return [...paid, ...closingPayouts(order, paid, forfeited)].filter((it) => it.amount > 0);
+  const forUnits = unitPayouts(state, order.terms, payable.length, division);
+  return closingPayouts(order, forUnits, { inspection, forfeited });
 }
 
 /** A-12: everything that an order paid until it ended, without the bond and reserve that were returned. */
 export function actualPayouts(state: StateView, order: Order, outcome: OrderOutcome): readonly OrderPayout[] {
-  const { terms } = order;
-  const isSettled = outcome.kind === "settled";
-  const paid = isSettled ? unitPayouts(state, terms, outcome.units, outcome) : [];
-  const forfeited = isSettled ? outcome.forfeited : outcome.reason === "defaulted" ? terms.bond : 0;
-  return [...paid, ...paidFees(order), ...closingPayouts(order, paid, forfeited)].filter(
-    (it) => it.amount > 0,
-  );
+  if (outcome.kind === "settled")
+    return closingPayouts(order, unitPayouts(state, order.terms, outcome.units, outcome), outcome);
+  const inspection = outcome.reason === "agreed" ? order.inspectionEarned : 0;
+  return cancellationPayouts(order.terms, inspection);
 }
 
-function arbiterFeeOf({ ruling, terms }: Order): Amount {
-  return ruling === undefined ? Amount.of(0) : terms.arbiterFee;
-}
-
-/** The payments to third parties that have already left the escrow. */
-export function paidFees({ terms, isInspectionPaid, shippedAt, deliveredAt }: Order): readonly OrderPayout[] {
-  const lines = terms.lines.filter(
-    ({ when }) => (when === "shipped" ? shippedAt : deliveredAt) !== undefined,
-  );
-  return [...(isInspectionPaid ? [inspectionPayout(terms)] : []), ...lines.map(linePayout)];
+export function cancellationPayouts(terms: Terms, inspection: number): readonly OrderPayout[] {
+  const refund = { payee: terms.buyer, purpose: "refund", amount: escrowTotal(terms) - inspection } as const;
+  return [inspectionPayout(terms, inspection), refund].filter((it) => it.amount > 0);
 }
 
 function closingPayouts(
   order: Order,
   forUnits: readonly OrderPayout[],
-  forfeited: number,
+  { inspection, forfeited }: Pick<Settlement, "inspection" | "forfeited">,
 ): readonly OrderPayout[] {
-  const { terms, ruling } = order;
-  const fromEscrow = [...paidFees(order), ...forUnits.filter((it) => !it.isInvoiced)];
-  const refund = escrowTotal(terms) - payoutTotal(fromEscrow);
-  return [
+  const { terms, ruling, units } = order;
+  // A-10: an order can settle without all of its units only after it has become overdue.
+  const early = units.length < terms.quantity ? overdueRefund(order) : 0;
+  const refund =
+    escrowTotal(terms) - early - inspection - payoutTotal(forUnits.filter((it) => !it.isInvoiced));
+  const payouts: readonly OrderPayout[] = [
+    ...forUnits,
+    inspectionPayout(terms, inspection),
+    { payee: terms.buyer, purpose: "early refund", amount: early },
     { payee: terms.buyer, purpose: "refund", amount: refund },
-    { payee: terms.buyer, purpose: "forfeited bond", amount: forfeited },
-    { payee: ruling?.by, purpose: "arbiter's fee", amount: arbiterFeeOf(order) },
+    { payee: terms.buyer, purpose: "compensation", amount: forfeited },
+    { payee: ruling?.by, purpose: "arbiter's fee", amount: ruling === undefined ? 0 : terms.arbiterFee },
   ];
+  return payouts.filter((it) => it.amount > 0);
 }
 
 export function payoutTotal(items: readonly OrderPayout[]): number {
@@ -135,10 +117,6 @@ function unitPayouts(
   ];
 }
 
-function inspectionPayout({ inspector, inspectionFee }: Terms): OrderPayout {
-  return { payee: inspector, purpose: "inspection", amount: inspectionFee };
-}
-
-export function linePayout({ payee, amount, when }: Terms["lines"][number]): OrderPayout {
-  return { payee, purpose: when === "shipped" ? "on shipping" : "on delivery", amount };
+function inspectionPayout({ inspector }: Terms, amount: number): OrderPayout {
+  return { payee: inspector, purpose: "inspection", amount };
 }

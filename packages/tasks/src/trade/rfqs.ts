@@ -160,8 +160,7 @@ export const createRfq = task({
     const { rfq } = receipt.event("rfq.published");
     const { eligibility, agreement } = await client.require(rfqs, rfq);
     const { invited } = eligibility;
-    const readers =
-      invited.length === 0 ? "public" : [...invited, agreement.arbiter, agreement.backupArbiter];
+    const readers = invited.length === 0 ? "public" : [...invited, agreement.arbiter];
     return { rfq, files: await storeDocuments(client, run, documents, readers) };
   },
   report({ result }) {

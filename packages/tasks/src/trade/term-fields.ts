@@ -1,13 +1,10 @@
 /** One field for each term of an order, offer or RFQ. Its flag is also its key in a terms file. */
 
-import { InputError } from "@touchmark/client";
 import { parseShare } from "@touchmark/client/files";
 import type { Amount } from "@touchmark/core";
-import { standards, type Terms } from "@touchmark/state";
+import { standards } from "@touchmark/state";
 import { field, parseAmount } from "../fields/field.ts";
-import { lookUpParticipant } from "../fields/records.ts";
-import { ROWS } from "../fields/rows.ts";
-import { type Entry, Field, type FieldContext, type Input } from "../runtime/field.ts";
+import { type Entry, Field, type Input } from "../runtime/field.ts";
 
 /** A fixed amount, or basis points of the price of the units. */
 export type Charge = Amount | { readonly bps: number };
@@ -57,20 +54,6 @@ function commaSeparated<V>(item: Field<V>): Field<readonly NonNullable<V>[]> {
   return new Field<readonly NonNullable<V>[]>({ ...kind, parse }, options);
 }
 
-async function parsePayment(text: string, context: FieldContext): Promise<Terms["lines"][number]> {
-  const [, amount = "", payee, event] = /^(\S+) to (.+) on (shipping|delivery)$/.exec(text) ?? [];
-  if (payee === undefined)
-    throw new InputError(
-      `invalid payment ${JSON.stringify(text)}`,
-      'Write it like "4.50 to ben on delivery".',
-    );
-  return {
-    payee: await lookUpParticipant(context, payee),
-    amount: await parseAmount(amount, context),
-    when: event === "shipping" ? "shipped" : "delivered",
-  };
-}
-
 function term<V>(section: string, flag: string, value: Field<V>): Field<V | undefined, false> {
   return value.flag(flag).under(section).optional();
 }
@@ -79,7 +62,7 @@ const [CHECKS, DELIVERY, PAYMENT, DISPUTES] = [
   "Inspection and seals",
   "Delivery",
   "Payment",
-  "Arbiters and law",
+  "Arbiter and law",
 ];
 
 export const TERM_FIELDS = {
@@ -91,9 +74,13 @@ export const TERM_FIELDS = {
   inspectionFee: term(
     CHECKS,
     "inspection-fee",
-    field.money("Inspection fee", "Paid to the inspector once every unit has a verdict. Default: 0", {
-      mayBeZero: true,
-    }),
+    field.money(
+      "Inspection fee",
+      "The inspector earns a part for each verdict, and is paid when the order ends. Default: 0",
+      {
+        mayBeZero: true,
+      },
+    ),
   ),
   requiresInspection: term(
     CHECKS,
@@ -106,10 +93,7 @@ export const TERM_FIELDS = {
   requiresSeal: term(
     CHECKS,
     "require-seal",
-    trueOrFalse(
-      "Require a seal",
-      "Whether every unit needs a seal, which the buyer scans to release the payment. Default: false",
-    ),
+    trueOrFalse("Require a seal", "Whether every unit needs a seal before shipping. Default: false"),
   ),
   activation: term(
     CHECKS,
@@ -171,19 +155,9 @@ export const TERM_FIELDS = {
   window: term(
     DELIVERY,
     "review-window",
-    field.duration("Review window", "How long after delivery the buyer can dispute. Default: 3d"),
-  ),
-  lines: term(
-    PAYMENT,
-    "payments",
-    commaSeparated(
-      field
-        .parsed(
-          "Payments to others",
-          'Payments to third parties, each as "AMOUNT to PARTICIPANT on shipping" or "… on delivery"',
-          { argument: "list", parse: parsePayment },
-        )
-        .inForm(ROWS.payment),
+    field.duration(
+      "Review window",
+      "How long either side can dispute once the buyer has accepted every unit. Default: 3d",
     ),
   ),
   paymentPeriod: term(
@@ -214,7 +188,7 @@ export const TERM_FIELDS = {
     "bond",
     charge(
       "Maker's bond",
-      "The maker's deposit, lost if it does not deliver. An amount or a percentage. Default: 10% of the price",
+      "The maker's deposit. It covers the arbiter's fee, and the buyer receives the rest if the maker does not ship. An amount or a percentage. Default: the arbiter's fee plus 10% of the price",
     ),
   ),
   arbiter: term(
@@ -226,21 +200,12 @@ export const TERM_FIELDS = {
       "arbiter",
     ),
   ),
-  backupArbiter: term(
-    DISPUTES,
-    "backup-arbiter",
-    field.participant(
-      "Backup arbiter",
-      "Who decides if the arbiter does not. Default: the next independent arbiter",
-      "arbiter",
-    ),
-  ),
   arbiterFee: term(
     DISPUTES,
     "arbiter-fee",
     charge(
       "Arbiter's fee",
-      "Paid only if an arbiter rules. An amount or a percentage. Default: 5% of the price",
+      "Paid only if an arbiter rules. An amount or a percentage. Default: 5% of the price, and at least the network's minimum",
     ),
   ),
   jurisdiction: term(

@@ -22,13 +22,11 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   lateBpsPerDay: "1%",
   lateCapBps: "10%",
   window: "3d",
-  lines: "[4.50 to ben on delivery]",
   paymentPeriod: "60d",
   bpsPerYear: "8%",
   capBps: "10%",
-  bond: "10%",
+  bond: "15%",
   arbiter: "arbiter",
-  backupArbiter: "backup",
   arbiterFee: "5%",
   jurisdiction: "DE",
   market: "EU",
@@ -60,12 +58,11 @@ interface Preset {
 
 export const TERMS_PRESETS = {
   basic: {
-    summary:
-      "No inspector or seal. The payment is released when the buyer confirms or the review window ends",
+    summary: "No inspector or seal",
     terms: { inspector: "none", "require-seal": "false" },
   },
   sealed: {
-    summary: "Every unit has a seal. The payment is released when the buyer has scanned them all",
+    summary: "Every unit has a seal, which the buyer scans on receipt",
     terms: { inspector: "none", "require-seal": "true", "seal-activation": "buyer" },
   },
   inspected: {

@@ -3,18 +3,20 @@
 import { findTappedSeal, InputError, ignoreDenial, newTapSalt, op, tapDigest } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, hexToBytes, type Id, idToText } from "@touchmark/core";
-import { orders, type ProofPurpose, publicSeals, sealUids, units } from "@touchmark/state";
+import { type Order, orders, type ProofPurpose, publicSeals, seals, sealUids, units } from "@touchmark/state";
+import { sealsOnUnits } from "../chips/seal-scans.ts";
 import { submitTap } from "../chips/submit-tap.ts";
 import { field } from "../fields/field.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
+import { acknowledgeWarningsField } from "../fields/warnings.ts";
 import { task } from "../reads/task.ts";
 import { requireStatus } from "../records/checks.ts";
 import { namedSeals, namedUnits } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
-import { ORDER_ACTIONS, requireOrderFor } from "../trade/order-checks.ts";
-import { confirmRelease } from "../trade/order-delivery.ts";
+import { canAct, requireOrderFor } from "../trade/order-checks.ts";
+import { confirmationOf, confirmRelease, paymentText } from "../trade/order-delivery.ts";
 import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
 
 const UID_BYTES = 7;
@@ -176,23 +178,32 @@ export const activateByTap = task({
   output: (out) => ({ seal: out.id("Seal", "seal", (it) => it.result) }),
 });
 
+/** Whether the buyer gave the latest proof of each of the order's other seals. */
+async function isLastSeal(client: TaskClient, order: Order, tapped: Id<"seal">): Promise<boolean> {
+  for (const { seal } of await sealsOnUnits(client, order.units)) {
+    if (equalBytes(seal, tapped)) continue;
+    const { lastProof } = await client.require(seals, seal);
+    if (lastProof === undefined || !equalBytes(lastProof.by, order.terms.buyer)) return false;
+  }
+  return true;
+}
+
 export const receiveByTap = task({
   name: "unit.ntag.receive",
   localReason: "chip",
-  operations: ["seal.attest"],
+  operations: ["seal.attest", "order.confirm"],
   title: "Confirm receipt",
   summary: "Confirm the receipt of a unit with a tap, as its buyer",
-  details: "Take custody first. The order settles once you have tapped every seal of its units.",
+  details: "Take custody first. The tap of the order's last seal also releases the payment.",
   examples: ["tap.txt --as cy"],
-  input: TAP_FIELDS,
-  async execute(client, input) {
+  input: { ...TAP_FIELDS, acknowledgeWarnings: acknowledgeWarningsField },
+  async execute(client, input, run) {
     const tap = await tapOf(input);
     const unit = await unitOfSeal(client, tap.seal, "ACTIVE");
     const { order: id, serial } = await client.require(units, unit);
     if (id === undefined)
       throw new InputError(`${serial} has no order`, "There is no receipt to confirm.", "NOT_FOUND");
-    const order = await requireOrderFor(client, id, ORDER_ACTIONS.receive);
-    // A-7: accepting the unit ends the buyer's right to a dispute without a bond, so it is a separate decision.
+    const order = await requireOrderFor(client, id, "receive", "confirm");
     if (!order.received.some((it) => equalBytes(it, unit)))
       throw new InputError(
         `you have not accepted custody of ${serial}`,
@@ -200,15 +211,23 @@ export const receiveByTap = task({
         "NOT_RECEIVED",
         { fix: suggest("order.receive", idToText("ordr", id), { isCustodyOnly: "true" }) },
       );
-    await confirmRelease(
-      client,
-      order,
-      "The payment is released once you have tapped every seal of the order.",
-    );
-    await submitSignedTap(client, tap, { kind: "receive", order: id });
-    return { status: (await client.require(orders, id)).status };
+    const purpose = { kind: "receive", order: id } as const;
+    if (!((await canAct(client, order, "confirm")) && (await isLastSeal(client, order, tap.seal)))) {
+      await submitSignedTap(client, tap, purpose);
+      return { status: order.status, payment: "Other seals of the order still need a tap." };
+    }
+    const retry = suggest("order.confirm", idToText("ordr", id));
+    const confirmation = await confirmationOf(client, id, order, input.acknowledgeWarnings, retry);
+    await confirmRelease(client, order);
+    await run.submit("confirm", async () => {
+      await submitSignedTap(client, tap, purpose);
+      return confirmation;
+    });
+    return {
+      status: (await client.require(orders, id)).status,
+      payment: await paymentText(client, id, true),
+    };
   },
-  report: ({ result: { status } }) =>
-    `Confirmed receipt. ${status === "SETTLED" ? "The order is settled." : "Other seals of the order still need a proof."}`,
+  report: ({ result }) => `Confirmed receipt. ${result.payment}`,
   output: (out) => ({ status: out.text("Status", (it) => it.result.status) }),
 });

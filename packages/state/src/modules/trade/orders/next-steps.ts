@@ -84,6 +84,10 @@ const RULES: Readonly<Record<OrderAction, ActionRule>> = {
   settle: { statuses: ["READY", "SHIPPED", "DELIVERED", "OVERDUE", "DISPUTED", "RULED"], roles: SIDES },
 };
 
+export function rolesFor(action: OrderAction): readonly OrderRole[] {
+  return RULES[action].roles;
+}
+
 export interface OrderStep {
   readonly action: OrderAction;
   readonly role: OrderRole;

@@ -75,6 +75,11 @@ export function settlementOf(order: Order, ruling: Ruling, now: Nanos): Settleme
   };
 }
 
+/** a confirmation settles at once only then, because the maker must have time to dispute any loss. */
+export function paysMakerInFull({ division, ruling }: Settlement): boolean {
+  return division.penalty === 0 && ruling.voidUnits.length === 0;
+}
+
 /** RP-1: whether the paid units, or all units if none is paid, reached the buyer by the due date. */
 export function isOnTime(order: Order, payable: Units, now: Nanos): boolean {
   // Only an arbiter can excuse lateness, because a maker could buy its buyer's agreement.
