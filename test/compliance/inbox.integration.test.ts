@@ -1,5 +1,6 @@
 import { INBOX_ITEMS_MAX, inboxResponse } from "@touchmark/api";
-import { Amount, addNanos, DAY, Duration, isRejection, must, validate } from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration, isRejection, must, type Nanos, validate } from "@touchmark/core";
+import { balances, orders } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { inboxesOf } from "../../packages/services/test/indexer/inboxes.ts";
 import { outage } from "../../packages/state/test/support/outage.ts";
@@ -34,13 +35,22 @@ const CASES: readonly Case[] = [
   [
     "licence-withheld",
     "order.rule",
-    ["Ben order.giveEvidence one @54 d", "Max order.giveEvidence one @54 d", "Arb order.rule one @54 d"],
+    ["Ben order.giveEvidence one", "Max order.giveEvidence one", "Arb order.rule one"],
   ],
+  ["licence-withheld", "order.settled", ["Ben order.approveRuling one", "Max order.approveRuling one"]],
+  ["order-overdue", "@53 d", ["Mia order.reviewOutcome three @54 d", "Cy order.reviewOutcome three @54 d"]],
   [
-    "licence-withheld",
-    "rulingTakesEffect",
-    ["Ben order.approveRuling one @44 d", "Max order.approveRuling one @44 d"],
+    "order-overdue",
+    "NOT_YOURS",
+    [
+      "Mia order.giveEvidence three @81 d",
+      "Cy order.giveEvidence three @81 d",
+      "Backup order.rule three @81 d",
+    ],
   ],
+  // A maker that is paid in full has nothing to decide.
+  ["bracket-delivered", "order.confirm", ["Cy order.confirm three"]],
+  ["bracket-late", "order.confirm", ["Mia order.reviewOutcome three", "Cy order.confirm three"]],
   [
     "licence-withheld",
     "biddingEnds",
@@ -77,21 +87,8 @@ const CASES: readonly Case[] = [
   ["contests", "design.resolve", ["Ben contest.answer d2", "Arb contest.resolve d2"]],
   ["contest-undecided", "NOT_YOURS", ["Ben arbiter.reject d2", "Ben contest.answer d2"]],
   ["contest-appealed", "NOT_YOURS", ["Ben contest.appeal d2"]],
-  [
-    "file-refunded",
-    "file.challenge",
-    ["Mia file.check plan", "Mia order.accept later @9 d", "Mia order.make one due"],
-  ],
-  [
-    "file-refunded",
-    "challenge request=mias}",
-    ["Mia order.accept later @9 d", "Mia order.make one due", "Arb file.rule mias"],
-  ],
-  [
-    "file-refunded",
-    "order.leave",
-    ["Mia order.accept later @9 d", "Mia order.make one due", "Mia order.leave one @40 d"],
-  ],
+  ["file-refunded", "file.challenge", ["Mia file.check plan"]],
+  ["file-refunded", "challenge request=mias}", ["Arb file.rule mias"]],
   ["assembly-ordered", "offer.publish", ["Mia order.sourceParts main due", "Mia order.make main due"]],
   [
     "assembly-ordered",
@@ -205,6 +202,73 @@ test("L-54 after an outage, the inbox shows the extended deadline", async () => 
   expect(await scene.lines()).toEqual(["Moe order.deliver three @40 d"]);
   outage(scene.setup.ledger, 50n * DAY);
   expect(await scene.lines()).toEqual(["Moe order.deliver three @90 d"]);
+});
+
+/** The amounts that a notice states, in minor units. */
+function announced(text: string) {
+  const amount = (pattern: RegExp) => Number(text.match(pattern)?.[1]?.replace(".", "") ?? 0);
+  return {
+    paid: amount(/buyer pays (?:only )?([\d.]+) EUR/),
+    share: amount(/maker's share is ([\d.]+) EUR/),
+    bond: amount(/buyer receives ([\d.]+) EUR/),
+  };
+}
+
+async function noticeOf(scene: Scene, name: string, now?: Nanos) {
+  return (await scene.inboxes(now)).get(name)?.items.find((it) => it.notice !== undefined);
+}
+
+test.each([
+  ["bracket-delivered", "order.confirm"],
+  ["bracket-late", "order.confirm"],
+  ["bracket-never-made", "order.settled"],
+  ["order-failed", "order.settled"],
+  ["order-window-ends", "order.confirm"],
+  ["shop-order", "nothing"],
+])(
+  "A-6 in %s, the amounts that the inbox announces are those that move at its deadline",
+  async (story, stopAt) => {
+    const scene = new Scene(story, stopAt);
+    const { ledger } = scene.setup;
+    const wealth = (name: string) => {
+      const { free = 0, held = 0 } =
+        ledger.view.get(balances, { account: ledger.id(name), currency: "EUR" }) ?? {};
+      return free + held;
+    };
+    const { otherwise, deadline } = must(await noticeOf(scene, "Cy"), "a notice");
+    const { paid, share, bond } = announced(otherwise);
+    const before = [wealth("Cy"), wealth("Mia")] as const;
+    ledger.wait(must(deadline, "a deadline") - ledger.now - 1n);
+    expect([wealth("Cy"), wealth("Mia")]).toEqual(before);
+    ledger.wait(1n);
+    expect(paid + bond).toBeGreaterThan(0);
+    expect([wealth("Cy") - before[0], wealth("Mia") - before[1]]).toEqual([bond - paid, share - bond]);
+  },
+);
+
+test("A-6 a notice lists the units' warnings, says how to dispute, and is ending in its last two days", async () => {
+  const scene = new Scene("bracket-made");
+  const { ledger } = scene.setup;
+  scene.send("Moe", { kind: "order.deliver", order: scene.id("ordr", "three") });
+  const source = { kind: "job", id: scene.id("job", "run") } as const;
+  scene.send("Mia", { kind: "recall.open", source, reason: "Cracks", certificates: [] });
+  ledger.wait(DAY);
+  const { otherwise, notice } = must(await noticeOf(scene, "Cy"), "a notice");
+  expect(otherwise).toMatch(/Warning: 3 units have an open recall\. To dispute it/);
+  expect(notice?.unitsWithWarnings).toEqual(["b1", "b2", "b3"].map((it) => scene.id("unit", it)));
+  const isEnding = async (days: bigint) =>
+    (await noticeOf(scene, "Cy", addNanos(ledger.now, Duration.of(days * DAY))))?.notice?.isEnding;
+  expect([await isEnding(10n), await isEnding(12n)]).toEqual([false, true]);
+});
+
+test("FI-13 a financier gets the notice of an outcome that does not repay its advance, and can follow the dispute", async () => {
+  const scene = new Scene("advance-repaid", "order.propose");
+  const { ledger } = scene.setup;
+  const own = async () => (await scene.lines()).filter((it) => it.startsWith("Max"));
+  ledger.wait(must(ledger.view.get(orders, scene.id("ordr", "three"))?.until, "a deadline") - ledger.now);
+  expect(await own()).toEqual(["Max order.reviewOutcome three @54 d"]);
+  scene.send("Max", { kind: "order.dispute", order: scene.id("ordr", "three"), digest });
+  expect(await own()).toEqual([expect.stringContaining("Max order.giveEvidence three")]);
 });
 
 test("the client rejects an item whose record is not an id", () => {

@@ -250,7 +250,7 @@ taskStories("identity", {
     expect(await identity.listAuditorAccess(sue)).toEqual([]);
   },
 
-  async "I-24 the grant shows a registrar the kind and deadline of inbox items and nothing else, until it ends"(
+  async "I-24 the grant shows a registrar the kind and deadline of inbox items and no record, until it ends"(
     story,
   ) {
     await story.run("participant session create till --allow pay.transfer --as cy");

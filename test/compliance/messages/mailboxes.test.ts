@@ -6,6 +6,7 @@ import { sizeOf } from "../../../packages/services/test/messages/support.ts";
 import { messageKey, rotation, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
 import { plantAccount } from "../../../packages/state/test/support/accounts.ts";
 import { digestOf } from "../../../packages/state/test/support/parties.ts";
+import { Scene } from "../inbox-scene.ts";
 import { MessageWorld, RETENTION } from "./world.ts";
 
 const SECRET = { topic: { kind: "secret", id: digestOf("slot") } } as const;
@@ -25,6 +26,16 @@ test("MS-3 a message with a changed header or box, or another's signature, is re
   );
   expect(mailboxes.add(message, "new")).toBeUndefined();
   expect(mailboxes.list(world.query("Mia"))).toEqual([message]);
+});
+
+test("AR-6 the parties can write to a backup arbiter only once it is drawn", () => {
+  const answers = ["@67 d", "NOT_YOURS"].map((stopAt) => {
+    const scene = new Scene("order-overdue", stopAt);
+    const world = new MessageWorld(scene.setup.ledger);
+    const topic = { kind: "order", id: scene.id("ordr", "three") } as const;
+    return world.mailboxes({ orderConversation: 0 }).add(world.message("Cy", "Backup", { topic }), "new");
+  });
+  expect(answers).toEqual(["MESSAGE_DENIED", undefined]);
 });
 
 test("MS-3 a new message must have the current time, and a copy must not be from the future", () => {

@@ -1,14 +1,15 @@
 /** An agent's decisions, on a devnet in members mode. Mia's agent runs in this process, one idle period at a time. */
 
 import { getBill, listAssemblies, listSubOrders } from "@touchmark/api";
-import { Api, ApiError } from "@touchmark/client";
+import { Api, ApiError, op } from "@touchmark/client";
 import { Amount, DAY, Duration, type Id, idToText, must, SECOND } from "@touchmark/core";
 import { publishProduct } from "@touchmark/devnet";
-import { installedLine, numberOfKey, orders, rfqs } from "@touchmark/state";
+import { installedLine, numberOfKey, orders, PAY_IN_FULL, rfqs } from "@touchmark/state";
 import { memoryStore } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { repriceDesign } from "@touchmark/tasks/designs";
 import {
+  acceptOrder,
   cancelRfq,
   createOrder,
   createRfq,
@@ -51,7 +52,7 @@ async function agentOf(maker: string, designs: readonly Id<"vers">[], rest = `si
     const agent = await Agent.open(client.options, { ...options, onEvent: (it) => events.push(it) });
     await agent.runUntilIdle();
   };
-  const actions = () => events.map((it) => it.kind).filter((it) => it !== "skip" && it !== "wait");
+  const actions = () => events.map((it) => it.kind).filter((it) => !["skip", "wait", "alert"].includes(it));
   const runUntil = (kind: string) => waitFor(() => run().then(() => events.some((it) => it.kind === kind)));
   return { run, runUntil, actions, messages: () => events.map((it) => it.message) };
 }
@@ -128,6 +129,12 @@ test("an agent reveals its sealed bid, waits for its machine's reports, and sees
   await startJob(mia, { target: job });
   await finishJob(mia, job);
   await agent.run();
+  const ruling = { ...PAY_IN_FULL, buyerBps: 5_000 };
+  await cy.submit("propose", [id], () => [
+    op("order.propose", { order: id, proposal: { kind: "settle", ruling } }),
+  ]);
+  await agent.runUntil("alert");
+  expect(agent.messages()).toContainEqual(expect.stringContaining("Consider a proposal"));
   await receiveOrder(cy, { order: id });
   await agent.run();
   await agent.run();
@@ -166,6 +173,34 @@ test("an agent makes a part itself if its RFQ ends without a bid, and a node tha
   await expect((await actors.as("max")).api.call(listSubOrders, { id })).rejects.toMatchObject({
     status: 404,
   });
+});
+
+test("an agent replaces a supplier that defaults, and both companies' agents alert a person", async () => {
+  const part = await design("Spring");
+  const version = await design("Catch", part);
+  const [mia, max, parent] = [await actors.as("mia"), await actors.as("max"), await order(version, 2_000)];
+  await acceptOrder(mia, { order: parent });
+  const subOrder = await createOrder(mia, {
+    ...{
+      parent,
+      version: part,
+      maker: actors.account("max"),
+      quantity: 2,
+      currency: "EUR",
+      unitPrice: Amount.of(200),
+    },
+    ...{ dueIn: Duration.of(BIDDING_SECONDS * SECOND), terms: { lateMax: Duration.of(0n) } },
+  });
+  await acceptOrder(max, subOrder);
+  const [buyer, supplier] = [await agentOf("mia", [version]), await agentOf("max", [version])];
+  await buyer.runUntil("ship");
+  await supplier.runUntil("alert");
+  await buyer.runUntil("alert");
+  for (const it of [buyer, supplier])
+    expect(it.messages()).toContainEqual(
+      expect.stringMatching(/must act by .* receives 0\.40 EUR of the maker's bond/),
+    );
+  expect((await mia.require(orders, subOrder.order)).status).toBe("OVERDUE");
 });
 
 test("a designer that raises a part's royalty cannot take more than the limit", async () => {

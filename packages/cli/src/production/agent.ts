@@ -18,7 +18,9 @@ const KIND_WIDTH = "cancelled".length;
 
 const DETAILS = `The agent bids on RFQs, accepts orders, buys material, parts and inspections, books machines, assembles and ships. It never asks for confirmation. It waits for the steps that need a person, which your inbox shows. Stop it at any time: with the same --home it continues without repeating an action.
 
-It also releases the keys of your files that have no custodians, and renews key shares. Without a policy it does only that, and needs no maker role.
+It never disputes an order, and never approves a proposal or a ruling. If one of your orders needs such a decision, it prints an alert with the outcome and the deadline, and repeats it every hour. With --until-idle, it then exits with an error.
+
+It also releases the keys of your files that have no custodians, and renews key shares. Without a policy it does only that and prints alerts, and needs no maker role.
 
 A policy is a YAML file:
 
@@ -120,6 +122,13 @@ export const addAgentCommands = command("production agent [policy]", {
     return await agent.run(Number(interval / MILLISECOND));
   }
   await agent.runUntilIdle();
+  if (agent.hasAlerts)
+    throw new CliError(
+      "AGENT_ALERT",
+      EXIT.network,
+      "an order needs your decision",
+      "See the lines marked as alerts.",
+    );
   if (agent.hasFailures)
     throw new CliError("AGENT_FAILED", EXIT.network, "a step failed", "See the lines marked as errors.");
 });

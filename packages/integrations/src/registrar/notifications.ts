@@ -95,13 +95,16 @@ export class Notifications {
    * the registrar cannot tell two orders with one deadline apart. Like a warning, it is recorded after sending.
    */
   async announce(account: Id<"acct">, items: readonly InboxNotice[]): Promise<void> {
-    const running = items.flatMap(({ deadline, notice }) => (notice && deadline ? [{ ...notice, deadline }] : []));
+    const running = items.flatMap(({ deadline, notice }) =>
+      notice && deadline ? [{ ...notice, deadline }] : [],
+    );
     const [row, names] = [this.row(account), numbered(running.map((it) => `${it.deadline}:${it.isEnding}`))];
     const known = new Set(String(row?.["notices"]).split(" "));
     if (row === undefined || names.every((it) => known.has(it))) return;
     const paragraphs = [
       ...running.map(
-        (it) => `One of your orders settles at ${formatDeadline(it.deadline)}, unless it is disputed. ${it.outcome}`,
+        (it) =>
+          `One of your orders settles at ${formatDeadline(it.deadline)}, unless it is disputed. ${it.outcome}`,
       ),
       `To dispute an outcome, sign in before that time, open the order from your inbox, and report the problem. The inbox also shows any warnings about the units: ${this.origin}/inbox`,
       `You can turn these emails off at ${this.origin}/account`,

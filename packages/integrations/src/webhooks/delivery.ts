@@ -46,7 +46,13 @@ function nextAttemptMs({ retryForMs, timer }: DeliveryOptions, webhook: Webhook,
 }
 
 /** Returns whether the receiver has accepted the message. Otherwise it records the failure. */
-async function send(options: DeliveryOptions, webhook: Webhook, message: Message, name: string, signal: AbortSignal) {
+async function send(
+  options: DeliveryOptions,
+  webhook: Webhook,
+  message: Message,
+  name: string,
+  signal: AbortSignal,
+) {
   const { store, sender, log, timer } = options;
   const headers = headersOf(message, store.secretsOf(webhook, timer.nowMs()), timer.nowMs());
   const failure = await sender.send({ url: webhook.url, headers, body: message.body }, signal);
@@ -87,17 +93,27 @@ async function attempt(options: DeliveryOptions, webhook: Webhook, event: FeedEv
 }
 
 /** Returns whether the webhook has received every running notice that it selects. */
-async function deliverNotices(options: DeliveryOptions, start: Webhook, signal: AbortSignal): Promise<boolean> {
+async function deliverNotices(
+  options: DeliveryOptions,
+  start: Webhook,
+  signal: AbortSignal,
+): Promise<boolean> {
   const { store, keys } = options;
   const running = options.notices().filter((it) => matchesNotice(start, it.order));
   const known = new Set(running.length === 0 ? [] : store.deliveredNotices(start));
   for (const notice of running.filter((it) => !known.has(it.id))) {
     await store.removeRevoked(keys, [start]);
     const webhook = store.get(start.id);
-    if (webhook === undefined || !(await send(options, webhook, notice, `the notice of ${notice.order}`, signal)))
+    if (
+      webhook === undefined ||
+      !(await send(options, webhook, notice, `the notice of ${notice.order}`, signal))
+    )
       return false;
     known.add(notice.id);
-    store.recordNotice(webhook, running.map((it) => it.id).filter((it) => known.has(it)));
+    store.recordNotice(
+      webhook,
+      running.map((it) => it.id).filter((it) => known.has(it)),
+    );
   }
   return true;
 }

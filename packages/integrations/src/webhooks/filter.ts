@@ -49,7 +49,10 @@ export function selects({ events }: Filter, type: string): boolean {
 
 export function matches(filter: Filter, { event }: FeedEvent): boolean {
   const { about } = filter;
-  return selects(filter, event.kind) && (about.length === 0 || contains(toJson(registry.eventSchema, event), about));
+  return (
+    selects(filter, event.kind) &&
+    (about.length === 0 || contains(toJson(registry.eventSchema, event), about))
+  );
 }
 
 export function matchesNotice(filter: Filter, order: string): boolean {

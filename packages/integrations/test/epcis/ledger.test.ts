@@ -98,6 +98,21 @@ test("a shipped order lists its units without the scrapped ones, and no price", 
   expect(JSON.stringify(repository.find())).not.toMatch(/\b987654\b|EUR/);
 });
 
+test("a settlement shows the custody that it moves, and ends the transaction only if no unit is paid for", () => {
+  const repository = new TestRepository();
+  const settled = { kind: "order.settled", order, buyer: bob, maker: mia };
+  repository.emit(
+    { kind: "unit.paid", unit, owner: bob, custodyFrom: mia },
+    { kind: "unit.paid", unit: other, owner: bob },
+    ...[2, 0].map((units) => ({ ...settled, units })),
+  );
+  expect(repository.find(`EQ_bizLocation=${recordUri("acct", bob)}`)).toMatchObject([
+    { epcList: [recordUri("unit", unit)], sourceList: [{ source: recordUri("acct", mia) }] },
+  ]);
+  expect(repository.values("action")).toEqual(["OBSERVE", "OBSERVE", "DELETE"]);
+  expect(validateEpcisDocument(JSON.parse(documentOf(repository.find())))).toEqual([]);
+});
+
 test("conditions become sensor data in standard units, whatever their names contain", () => {
   const repository = new TestRepository();
   const condition = { kind: "unit.conditionReported", unit, machine, from: time, to: time, digest };

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { InboxNotice } from "@touchmark/api";
-import { Nanos, toId } from "@touchmark/core";
+import { DAY, Nanos, toId } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import type { Mail } from "../../src/registrar/mailer.ts";
 import { INBOX_MAIL_INTERVAL_MS, Notifications } from "../../src/registrar/notifications.ts";
@@ -10,7 +10,7 @@ import { People } from "../../src/registrar/people.ts";
 
 const account = toId("acct", new Uint8Array(20).fill(1));
 const due = Nanos.of(1_800_000_000_000_000_000n);
-const ORDER: InboxNotice = { action: "order.confirm", deadline: due };
+const ORDER: InboxNotice = { action: "order.receive", deadline: due };
 const INVOICE: InboxNotice = { action: "invoice.pay", deadline: undefined };
 
 class Server {
@@ -55,7 +55,7 @@ test("I-24 a new item causes one email without its kind, also after a restart", 
   expect(await server.remind(1, { action: "rfq.bid", deadline: due })).toBe(0);
   expect(await server.remind(1, ORDER)).toBe(1);
   expect(server.sent[0]?.text).toContain("https://shop.example/inbox");
-  expect(JSON.stringify(server.sent)).not.toMatch(/order|confirm|2027/i);
+  expect(JSON.stringify(server.sent)).not.toMatch(/order|receive|2027/i);
   server.restart();
   expect(await server.remind(9, ORDER)).toBe(1);
   expect(await server.remind(9, ORDER, ORDER)).toBe(2);
@@ -78,6 +78,30 @@ test("I-24 an email that the mail server refused is sent later", async () => {
   await expect(server.remind(1, ORDER)).rejects.toThrow("down");
   server.isMailDown = false;
   expect(await server.remind(2, ORDER)).toBe(1);
+});
+
+test("I-24 A-6 a notice causes an email at its start, at a new deadline and before its end, whatever the rate limit", async () => {
+  const server = new Server();
+  const notice = (deadline: Nanos, isEnding: boolean): InboxNotice => ({
+    ...{ action: "shop.receive", deadline },
+    notice: { outcome: "The buyer pays 5.00 EUR.", isEnding },
+  });
+  const later = Nanos.of(due + DAY);
+  await server.remind(1, INVOICE);
+  server.isMailDown = true;
+  await expect(server.notifications.announce(account, [notice(due, false)])).rejects.toThrow("down");
+  server.isMailDown = false;
+  for (const it of [notice(due, false), notice(later, false), notice(later, true)])
+    for (const items of [[it], [], [it, INVOICE]]) {
+      await server.notifications.announce(account, items);
+      server.restart();
+    }
+  expect(await server.remind(9, INVOICE, notice(later, true))).toBe(4);
+  expect(server.sent.slice(1).map((it) => `${it.subject} ${it.text}`)).toEqual([
+    expect.stringMatching(/^Check.*2027-01-15 08:00.*pays 5\.00 EUR.*To dispute.*shop\.example\/inbox/s),
+    expect.stringMatching(/^Check.*2027-01-16 08:00/s),
+    expect.stringMatching(/settles soon.*2027-01-16 08:00/s),
+  ]);
 });
 
 test("I-7 the owner is warned once at each stage of a recovery, whatever the rate limit", async () => {

@@ -4,7 +4,7 @@ import { createServer, type IncomingHttpHeaders } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import type { FeedEvent } from "@touchmark/api";
+import type { FeedEvent, InboxItem } from "@touchmark/api";
 import { Amount, Height, idToText, Nanos, Quantity, toId } from "@touchmark/core";
 import { Webhook as Verifier } from "standardwebhooks";
 import { afterEach, expect, test, vi } from "vitest";
@@ -13,6 +13,7 @@ import { Database } from "../../src/server/database.ts";
 import { EventLog } from "../../src/server/event-log.ts";
 import { openSharedDatabase } from "../../src/server/shared-database.ts";
 import { deliverWebhooks } from "../../src/webhooks/delivery.ts";
+import { noticesIn } from "../../src/webhooks/notices.ts";
 import { Sender } from "../../src/webhooks/send.ts";
 import { type NewWebhook, WebhookStore } from "../../src/webhooks/store.ts";
 import { type Resolver, TargetPolicy } from "../../src/webhooks/targets.ts";
@@ -52,6 +53,7 @@ async function setUp(resolve?: Resolver) {
   const [store, events] = [new WebhookStore(db), new EventLog(db)];
   const received: { path: string; headers: IncomingHttpHeaders; body: string }[] = [];
   const state = { nowMs: Date.now(), polls: 0, connections: 0, statuses: [0].slice(1) };
+  const inbox: InboxItem[] = [];
   const receiver = createServer(async (request, response) => {
     received.push({
       path: `${request.url}`,
@@ -75,6 +77,7 @@ async function setUp(resolve?: Resolver) {
   const jobs = { isImplicit: vi.fn((id: Uint8Array) => Promise.resolve(id[0] === 0)) };
   const options = {
     chainId: "test",
+    notices: () => noticesIn("test", inbox, state.nowMs),
     jobs,
     store,
     keys,
@@ -94,7 +97,7 @@ async function setUp(resolve?: Resolver) {
     rmSync(directory, { recursive: true });
   });
   return {
-    ...{ jobs, keys, store, events, sender, timer, received, state, port },
+    ...{ db, inbox, jobs, keys, store, events, sender, timer, received, state, port },
     add: (more: Partial<NewWebhook> = {}) =>
       store.add({ url: `${origin}/`, owner: undefined, events: [], about: [], cursor: "0.0", ...more }),
     cursors: () => received.map((it) => JSON.parse(it.body).ledger.cursor),
@@ -186,6 +189,58 @@ test.each([[[410]], [[500, 500]]])(
     expect(cursors().slice(statuses.length)).toEqual(["1.1", "2.1", "2.1"]);
   },
 );
+
+const ORDER = idToText("ordr", toId("ordr", new Uint8Array(20)));
+
+function notice(deadline: bigint, isEnding = false): InboxItem {
+  return {
+    ...{ action: "order.confirm", record: ORDER, name: undefined, deadline: Nanos.of(deadline) },
+    otherwise: "The buyer pays 5.00 EUR. To dispute it, open the order.",
+    notice: { outcome: "The buyer pays 5.00 EUR.", unitsWithWarnings: [], isEnding },
+  };
+}
+
+test("A-6 a notice is delivered once when it starts, gets another deadline and is ending", async () => {
+  const { add, db, inbox, received, state, store, idle } = await setUp();
+  const webhook = add({ events: ["order.*"], about: [ORDER] });
+  add({ events: ["pay.*"] });
+  add({ events: ["order.notice"], about: [idToText("acct", account(1))] });
+  const [first, second] = [1_800_000_000_000_000_000n, 1_800_086_400_000_000_000n];
+  state.statuses = [500];
+  for (const [at, it] of [notice(first), notice(second), notice(second, true)].entries()) {
+    inbox[0] = it;
+    await until(() => {
+      state.nowMs += 100;
+      return store.getOrThrow(webhook.id).delivered === at + 1;
+    });
+    await idle();
+  }
+  const start = { order: ORDER, deadline: "2027-01-15T08:00:00.000Z", isEnding: false };
+  const moved = { deadline: "2027-01-16T08:00:00.000Z", text: expect.stringContaining("To dispute") };
+  expect(received.map((it) => JSON.parse(it.body).data)).toMatchObject([
+    ...[start, { ...start, outcome: "The buyer pays 5.00 EUR." }],
+    ...[
+      { ...moved, isEnding: false },
+      { ...moved, isEnding: true },
+    ],
+  ]);
+  const ids = received.map((it) => it.headers["webhook-id"]);
+  expect(new Set(ids).size).toBe(3);
+  // A restarted server has only the database.
+  expect(new WebhookStore(db).deliveredNotices(webhook)).toEqual(ids.slice(-1));
+});
+
+test("a webhook is active again if the notice that it was retrying has ended", async () => {
+  const { add, inbox, state, store } = await setUp();
+  const { id } = add();
+  state.statuses = [500];
+  inbox.push(notice(1n));
+  await until(() => store.getOrThrow(id).status === "retrying");
+  inbox.pop();
+  state.nowMs += 1_000;
+  await until(() => store.getOrThrow(id).status === "active");
+  expect(store.getOrThrow(id).delivered).toBe(0);
+});
 
 test("a name that later resolves to an internal address gets no connection", async () => {
   const { add, store, events, state, port } = await setUp(() => Promise.resolve(["127.0.0.1"]));

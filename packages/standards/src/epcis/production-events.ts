@@ -226,7 +226,11 @@ const ORDER_STEPS: Partial<Record<EventOf<"order.statusChanged">["status"], Json
   CANCELLED: ENDED,
 };
 
-function orderEvent(it: Omit<EventOf<"order.statusChanged">, "kind" | "until">, fields: JsonObject, facts: LedgerFacts) {
+function orderEvent(
+  it: Omit<EventOf<"order.statusChanged">, "kind" | "until">,
+  fields: JsonObject,
+  facts: LedgerFacts,
+) {
   return transactionEvent("OBSERVE", {
     epcList: facts.orderUnits(it.order).map((unit) => facts.gs1Identifier(unit) ?? unit),
     ...fields,

@@ -67,7 +67,8 @@ export const UNIT_MAPPINGS: Mappings = {
   "unit.offerLapsed": observed("other", "active"),
   "unit.paid": ({ unit, owner, custodyFrom }, facts) => {
     const owning = { type: "owning_party", destination: recordUri("acct", owner) };
-    if (custodyFrom === undefined) return unitEvent(facts, unit, { ...step("accepting"), destinationList: [owning] });
+    if (custodyFrom === undefined)
+      return unitEvent(facts, unit, { ...step("accepting"), destinationList: [owning] });
     return unitEvent(facts, unit, {
       ...step("accepting", "active"),
       ...heldBy(owner),

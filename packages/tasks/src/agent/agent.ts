@@ -14,6 +14,7 @@ import type { TaskClient, TaskClientOptions } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { acceptAnyTerms } from "../runtime/terms.ts";
 import { awardedOrder } from "../trade/rfqs.ts";
+import { ALERT_INTERVAL_MS, alertFor } from "./alerts.ts";
 import { considerRfq, followBid } from "./bidding.ts";
 import { Commitments } from "./commitments.ts";
 import { type AgentContext, type AgentEvent, withCheck } from "./context.ts";
@@ -22,7 +23,7 @@ import { advanceOrder } from "./fulfilment.ts";
 import type { AgentPolicy } from "./policy.ts";
 
 export interface AgentOptions {
-  /** Without one, the agent only renews and releases the keys of files. */
+  /** Without one, the agent only renews and releases the keys of files, and reports alerts. */
   readonly policy: AgentPolicy | undefined;
   /** It must be durable, and must delete entries at once. It holds the spending so far and the salts of bids. */
   readonly store: RunStore;
@@ -76,6 +77,8 @@ export class Agent {
   private readonly maker: Maker | undefined;
   private readonly onEvent: AgentOptions["onEvent"];
   private readonly setbacks = new Map<string, Setback>();
+  /** When each current alert was last reported, in milliseconds, by task. */
+  private readonly alerts = new Map<string, number>();
   private readonly visited = new Set<string>();
   private hasProgressed = false;
 
@@ -114,6 +117,11 @@ export class Agent {
     return [...this.setbacks.values()].some((it) => it.kind === "error");
   }
 
+  /** Whether an order waits for a person's decision, and can cost money without it. */
+  get hasAlerts(): boolean {
+    return this.alerts.size > 0;
+  }
+
   /** Works until the signal aborts. It looks for new work every `intervalMs`. */
   async run(intervalMs: number): Promise<void> {
     const { client } = this;
@@ -149,7 +157,8 @@ export class Agent {
           if (won !== undefined) await this.visitOrder(won);
         });
     }
-    for (const { action, record } of await this.suggestions()) {
+    const items = await this.suggestions();
+    for (const { action, record } of items) {
       const [rfq, order] = [idFromText("rfq", record), idFromText("ordr", record)];
       if (!isRejection(order)) await this.visitOrder(order);
       else if (action === "rfq.bid" && !isRejection(rfq))
@@ -159,7 +168,26 @@ export class Agent {
       else if (action === "file.release")
         await this.attempt(record, record, (log) => answerRequest(client, log, record));
     }
-    for (const task of this.setbacks.keys()) if (!this.visited.has(task)) this.setbacks.delete(task);
+    for (const item of items) await this.alert(item);
+    for (const tasks of [this.setbacks, this.alerts])
+      for (const task of tasks.keys()) if (!this.visited.has(task)) tasks.delete(task);
+  }
+
+  /** An alert does not depend on the policy, or on the progress of other work on its order. */
+  private async alert(item: InboxItem): Promise<void> {
+    const { action, record } = item;
+    const order = idFromText("ordr", record);
+    // A changed outcome is a new alert, and one node's version of an item cannot replace another's.
+    const task = `${action} ${record} ${item.deadline} ${item.otherwise}`;
+    if (isRejection(order)) return;
+    await this.attempt(task, record, async () => {
+      const message = await alertFor(this.client, order, item);
+      if (message === undefined) return void this.alerts.delete(task);
+      const last = this.alerts.get(task);
+      if (last !== undefined && Date.now() - last < ALERT_INTERVAL_MS) return;
+      this.alerts.set(task, Date.now());
+      this.onEvent({ kind: "alert", subject: record, message });
+    });
   }
 
   private visitOrder(id: Id<"ordr">): Promise<void> {

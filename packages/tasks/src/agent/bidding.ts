@@ -33,7 +33,7 @@ export function objectionTo(
     !allows(policy.buyers, terms.buyer) && "the buyer is not in the policy",
     !allows(policy.designs, terms.version) && "the design is not in the policy",
     terms.paymentTerms !== undefined && "the payment is deferred",
-    // any verified participant can be the inspector, and one FAIL gives the buyer the bond.
+    // any verified participant can be the inspector, and can keep the order from shipping.
     terms.inspector !== undefined &&
       policy.buyers === undefined &&
       !(policy.inspection && equalBytes(policy.inspection.laboratory, terms.inspector)) &&

@@ -86,8 +86,8 @@ export type Costs = Readonly<Record<string, number>>;
 interface CostRequest {
   readonly costs: Costs;
   readonly bond: Amount;
-  /** What the order pays the maker. */
-  readonly earned: Amount;
+  /** What a default costs the maker: its earnings, and the part of its bond that the buyer would receive. */
+  readonly atStake: Amount;
 }
 
 function isAbout(it: Commitment, { rfq, order }: Subject): boolean {
@@ -130,7 +130,7 @@ export class Commitments {
    * Updates a reservation before anything is bought, or throws `Declined`. Each item counts at its highest
    * cost so far. Otherwise a designer could raise one royalty after another, and collect the limit for each part.
    */
-  reserveCosts(subject: Subject, { costs, bond, earned }: CostRequest, now: Nanos): Promise<void> {
+  reserveCosts(subject: Subject, { costs, bond, atStake }: CostRequest, now: Nanos): Promise<void> {
     return this.update((all) => {
       const before = must(
         all.find((it) => isAbout(it, subject)),
@@ -142,9 +142,9 @@ export class Commitments {
       const total = [...highest.values()].reduce((sum, it) => sum + it, 0);
       const isRaised = total + bond > before.amount;
       if (isRaised) this.checkLimits(othersThan(before, all, now), total + bond, now);
-      if (isRaised && total > earned + bond)
+      if (isRaised && total > atStake)
         throw new Declined(
-          `a person must decide, because the purchases now cost ${formatMoney(total, this.currency)}, which is more than the order's earnings and bond`,
+          `a person must decide, because the purchases now cost ${formatMoney(total, this.currency)}, which is more than you would lose by not delivering`,
         );
       const after = {
         ...before,

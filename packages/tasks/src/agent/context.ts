@@ -1,12 +1,13 @@
 /** What the parts of an agent share. */
 
 import type { RunStore } from "@touchmark/client";
-import { decode, encode, type Id, isRejection, must, type Schema } from "@touchmark/core";
+import { Amount, decode, encode, type Id, isRejection, must, type Schema } from "@touchmark/core";
 import { makerShare, type Op, type Order } from "@touchmark/state";
 import type { Found } from "../records/names.ts";
 import { TaskClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { getOrCreate } from "../runtime/store.ts";
+import { compensationOf } from "../trade/order-terms.ts";
 import type { Commitments, Costs } from "./commitments.ts";
 import type { AgentPolicy } from "./policy.ts";
 
@@ -31,7 +32,7 @@ type AgentAction =
   | "release";
 
 /** Something that the agent has observed or decided without a transaction. */
-type AgentNotice = "won" | "lost" | "paid" | "cancelled" | "wait" | "skip" | "error";
+type AgentNotice = "won" | "lost" | "paid" | "unpaid" | "cancelled" | "alert" | "wait" | "skip" | "error";
 
 export interface AgentEvent {
   readonly kind: AgentAction | AgentNotice;
@@ -58,7 +59,7 @@ export function reserveCosts(
   { id, record: { terms } }: FoundOrder,
   costs: Costs,
 ): Promise<void> {
-  const request = { costs, bond: terms.bond, earned: makerShare(terms) };
+  const request = { costs, bond: terms.bond, atStake: Amount.of(makerShare(terms) + compensationOf(terms)) };
   return ctx.commitments.reserveCosts({ order: id }, request, ctx.client.now());
 }
 

@@ -83,10 +83,7 @@ async function examine(client: TaskClient, { id, record }: FoundOrder): Promise<
   );
 }
 
-/**
- * A-11: a maker that opens a job without the file can lose its bond to a designer that withholds it. Returns only
- * once the order has its licence and the agent has read the file.
- */
+/** Returns only once the order has its licence and the agent has read the file, so that it buys nothing in vain. */
 export async function obtainDesign(ctx: AgentContext, order: FoundOrder): Promise<void> {
   const { client, policy, commitments } = ctx;
   const { id, record } = order;

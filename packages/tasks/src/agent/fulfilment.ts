@@ -81,7 +81,9 @@ async function produce(
   await requireShippable(ctx, production);
   await shipOrder(client, { order: id }).catch((error: unknown) => {
     // A person may have attached a seal since the units were read, and not activated it yet.
-    throw error instanceof InputError && error.code === "NOT_READY_TO_SHIP" ? new Waiting(error.message) : error;
+    throw error instanceof InputError && error.code === "NOT_READY_TO_SHIP"
+      ? new Waiting(error.message)
+      : error;
   });
   ctx.log(
     "ship",
@@ -95,12 +97,21 @@ async function conclude(ctx: AgentContext, { id, record: { terms } }: FoundOrder
   const outcome = await client.get(orderOutcomes, id);
   if (outcome === undefined) return;
   const goods = await describeGoods(client, terms);
-  const message =
-    outcome.kind === "settled"
-      ? `Earned ${await client.money(outcome.earned, terms.currency)} for ${goods}`
-      : `The order for ${goods} is cancelled. ${CANCELLATION_TEXTS[outcome.reason]}`;
+  const money = (amount: number) => client.money(amount, terms.currency);
   await ctx.commitments.change({ order: id }, { isOpen: false });
-  ctx.log(outcome.kind === "settled" ? "paid" : "cancelled", message);
+  if (outcome.kind === "cancelled")
+    return ctx.log("cancelled", `The order for ${goods} is cancelled. ${CANCELLATION_TEXTS[outcome.reason]}`);
+  const { units, earned, penalty, forfeited } = outcome;
+  const losses = [
+    units < terms.quantity && `The buyer paid for ${units} of ${terms.quantity}.`,
+    penalty > 0 && `The late penalty was ${await money(penalty)}.`,
+    forfeited > 0 && `The buyer received ${await money(forfeited)} of your bond.`,
+  ].filter((it) => it !== false);
+  const earnings = `Earned ${await money(earned)} for ${goods}`;
+  ctx.log(
+    units === 0 ? "unpaid" : "paid",
+    losses.length === 0 ? earnings : `${earnings}. ${losses.join(" ")}`,
+  );
 }
 
 export async function advanceOrder(ctx: AgentContext, id: Id<"ordr">): Promise<void> {

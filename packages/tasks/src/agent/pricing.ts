@@ -8,8 +8,8 @@ import { Declined } from "./declined.ts";
 import type { AgentPolicy } from "./policy.ts";
 import { type Need, type Recipe, readRecipe } from "./recipe.ts";
 
-/** The terms of an agent's own RFQs, as parts of the highest price. */
-const BOND_BPS = 1_000;
+/** The terms of an agent's own RFQs, as parts of the highest price. The bond is the sum of both. */
+const COMPENSATION_BPS = 1_000;
 const ARBITER_FEE_BPS = 500;
 
 /** `value` × `multiplier` ÷ `divisor`, rounded up so that an estimate is never too low. */
@@ -37,6 +37,8 @@ export interface Estimate {
   /** Labour, materials, services and parts for one unit. */
   readonly cost: number;
   readonly parts: readonly PartPlan[];
+  /** AR-6: it applies to each RFQ for parts. */
+  readonly arbiterFeeMin: number;
 }
 
 type Conditions = Partial<Pick<Terms, "inspector" | "requiresSeal">>;
@@ -89,6 +91,7 @@ export async function estimate(ctx: AgentContext, root: Recipe, terms: Condition
   const { client, policy } = ctx;
   const { currency, pricing, sourcing } = policy;
   const fundBps = await client.parameter("fundBps");
+  const arbiterFeeMin = await client.parameter("arbiterFeeMin");
   // A version can occur many times in the levels of a bill.
   const known = new Map<string, PartPlan>();
   let visited = 1;
@@ -126,7 +129,7 @@ export async function estimate(ctx: AgentContext, root: Recipe, terms: Condition
       serviceCost(policy, recipe, conditions) +
       (inspectionFor(policy, recipe, conditions)?.fee ?? 0);
     const partsCost = parts.reduce((sum, it) => sum + it.quantity * it.budget, 0);
-    return { parts, cost: work + materialCost(policy, recipe.materials) + partsCost };
+    return { parts, arbiterFeeMin, cost: work + materialCost(policy, recipe.materials) + partsCost };
   };
   if (root.machines.length === 0)
     throw new Declined("no machine of the policy has all processes that the design needs");
@@ -134,17 +137,18 @@ export async function estimate(ctx: AgentContext, root: Recipe, terms: Condition
 }
 
 /** The amounts of an RFQ for `quantity` parts. `held` is what the ledger takes from the agent's balance. */
-export function rfqAmounts(maxUnitPrice: Amount, quantity: number) {
+export function rfqAmounts(maxUnitPrice: Amount, quantity: number, arbiterFeeMin: number) {
   const total = scaled(maxUnitPrice, quantity, 1);
-  const [bond, arbiterFee] = [scaled(total, BOND_BPS, BPS), scaled(total, ARBITER_FEE_BPS, BPS)];
+  const arbiterFee = Amount.of(Math.max(scaled(total, ARBITER_FEE_BPS, BPS), arbiterFeeMin));
+  const bond = totalOf([scaled(total, COMPENSATION_BPS, BPS), arbiterFee]);
   return { bond, arbiterFee, held: total + bond + arbiterFee };
 }
 
 /** The most that each part takes from the agent's balance for `quantity` units: its RFQ's holds, or its royalties. */
-export function partCostsOf({ parts }: Estimate, quantity: number): readonly Amount[] {
+export function partCostsOf({ parts, arbiterFeeMin }: Estimate, quantity: number): readonly Amount[] {
   return parts.map((it) =>
     it.isSourced
-      ? scaled(rfqAmounts(it.budget, it.quantity * quantity).held, 1, 1)
+      ? scaled(rfqAmounts(it.budget, it.quantity * quantity, arbiterFeeMin).held, 1, 1)
       : scaled(it.recipe.record.price, it.quantity * quantity, 1),
   );
 }

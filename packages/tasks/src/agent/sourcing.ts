@@ -19,6 +19,7 @@ import {
   jobs,
   type LotQuantities,
   ORDER_UNITS_MAX,
+  type Order,
   orders,
   units,
 } from "@touchmark/state";
@@ -60,13 +61,23 @@ const jobPlan = tuple({
   lots: list(idSchema("lot"), 0, PLAN_IDS_MAX),
 });
 
+/**
+ * Whether every unit has reached the buyer, and nobody has disputed the order or proposed anything. A person decides
+ * about any other delivery. The agent's own confirmation of a late delivery is also a proposal, so it is sent only once.
+ */
+function isUncontested({ terms, tendered, dispute, proposal }: Order): boolean {
+  return tendered.length === terms.quantity && dispute === undefined && proposal === undefined;
+}
+
 /** Accepts and pays the sub-orders that the policy's suppliers have shipped. */
 export async function receiveParts(ctx: AgentContext, parts: readonly OrderPart[]): Promise<void> {
   const { client, policy } = ctx;
   for (const { title, subOrders } of parts)
     for (const { order, details } of subOrders) {
-      if (order === undefined || (details?.status !== "SHIPPED" && details?.status !== "DELIVERED")) continue;
-      const { terms, units: shipped } = await client.require(orders, order);
+      if (order === undefined || details?.isOpen !== true) continue;
+      const record = await client.require(orders, order);
+      if (!isUncontested(record)) continue;
+      const { terms, units: shipped } = record;
       const name = `sub-order ${shortId("ordr", order)}`;
       if (!policy.sourcing?.suppliers.some((it) => equalBytes(it, terms.maker)))
         throw new Waiting(`a person must receive ${name}, because its maker is not one of the suppliers`);
@@ -78,10 +89,10 @@ export async function receiveParts(ctx: AgentContext, parts: readonly OrderPart[
       const [warning] = await processWarnings(client, order);
       if (warning !== undefined) throw new Waiting(`a person must receive or dispute ${name}. ${warning}`);
       await receiveOrder(client, { order });
-      const paid = await client.money(terms.quantity * terms.unitPrice, terms.currency);
+      const price = await client.money(terms.quantity * terms.unitPrice, terms.currency);
       ctx.log(
         "receive",
-        `Received ${terms.quantity} × ${title} from ${await participantName(client, terms.maker)} for ${paid}`,
+        `Received ${terms.quantity} × ${title} from ${await participantName(client, terms.maker)} for ${price}`,
       );
     }
 }
@@ -99,7 +110,11 @@ async function requestQuotes(
     schema: rfqPlan,
     plan: () => ({ ...wanted, quantity: unorderedParts(part) }),
     async perform(client, { quantity, maxUnitPrice, suppliers, bidding, delivery }) {
-      const { bond, arbiterFee } = rfqAmounts(maxUnitPrice, quantity);
+      const { bond, arbiterFee } = rfqAmounts(
+        maxUnitPrice,
+        quantity,
+        await client.parameter("arbiterFeeMin"),
+      );
       const { rfq } = await createRfq(client, {
         ...{ parent, version, quantity, currency, maxUnitPrice, closesIn: bidding, dueIn: delivery },
         invited: suppliers,

@@ -13,12 +13,14 @@ import {
   bills,
   designVersions,
   deviations,
+  hasDefaulted,
   isListed,
   type Material,
   matchBill,
   materialsOf,
   minimumOf,
   type Order,
+  orderOutcomes,
   orders,
   outputKeyOf,
   type PartCount,
@@ -155,7 +157,10 @@ function countOf(version: Id<"vers">, { parts }: AssemblyState): number {
 export interface SubOrderDetails {
   readonly quantity: number;
   readonly status: Order["status"] | Rfq["status"];
+  /** Whether it can still supply parts. */
   readonly isOpen: boolean;
+  /** The units that were paid for at settlement. */
+  readonly paidUnits: number;
   /** Undefined until an RFQ is awarded. The price is then the RFQ's maximum. */
   readonly maker: Id<"acct"> | undefined;
   readonly unitPrice: Amount;
@@ -167,7 +172,11 @@ async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderD
     const order = await getIfReadable(client, orders, entry.order);
     if (order === undefined) return undefined;
     const { quantity, maker, unitPrice, currency } = order.terms;
-    return { quantity, maker, unitPrice, currency, status: order.status, isOpen: order.until !== undefined };
+    const { status, until } = order;
+    const outcome = status === "SETTLED" ? await client.get(orderOutcomes, entry.order) : undefined;
+    const paidUnits = outcome?.kind === "settled" ? outcome.units : 0;
+    const isOpen = until !== undefined && !hasDefaulted(order);
+    return { quantity, maker, unitPrice, currency, status, isOpen, paidUnits };
   }
   const rfq = entry.rfq && (await getIfReadable(client, rfqs, entry.rfq));
   if (rfq === undefined) return undefined;
@@ -181,6 +190,7 @@ async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderD
     currency: agreement.currency,
     status,
     isOpen,
+    paidUnits: 0,
   };
 }
 
@@ -223,13 +233,13 @@ export async function readOrderParts(
 
 /** The number of parts that no open or settled sub-order covers, and that are not installed. */
 export function unorderedParts({ needed, installed, subOrders: entries }: OrderPart): number {
-  const total = (counts: (details: SubOrderDetails) => boolean) =>
-    entries.reduce((sum, { details }) => sum + (details && counts(details) ? details.quantity : 0), 0);
+  const total = (count: (details: SubOrderDetails) => number) =>
+    entries.reduce((sum, { details }) => sum + (details === undefined ? 0 : count(details)), 0);
   const inHand = Math.max(
     installed,
-    total((it) => it.status === "SETTLED"),
+    total((it) => it.paidUnits),
   );
-  return Math.max(0, needed - inHand - total((it) => it.isOpen));
+  return Math.max(0, needed - inHand - total((it) => (it.isOpen ? it.quantity : 0)));
 }
 
 /** The ledger checks the same (BM-4), but names neither the parts nor the fix. */

@@ -187,7 +187,7 @@ export const disputeOrder = task({
   summary: "Stop an order from settling, and let its arbiter decide who gets what",
   details: `The buyer, the maker and the financier of an advance can dispute an order that has shipped or is overdue, until it settles. ${PRIVACY}`,
   examples: ['"Wheel hub" --reason "Two hubs are cracked" --evidence photo.png --as cy'],
-  inbox: ["order.confirm", "shop.receive"],
+  inbox: ["order.confirm", "order.reviewOutcome", "shop.receive"],
   input: {
     order: orderField(["dispute"]).positional(),
     text: statementField("What is wrong?").flag("reason"),

@@ -15,11 +15,11 @@ function setUp() {
   const open = () => new Commitments(store.open("agent"), LIMITS, { code: "EUR", decimals: 2 });
   const reserve = (number: number, cents: number, at = 0n) =>
     open().reserve(rfq(number), Amount.of(cents), Nanos.of(at));
-  const reserveParts = (costs: readonly number[], earned = 1_000) => {
+  const reserveParts = (costs: readonly number[], atStake = 1_000) => {
     const parts = {
       costs: Object.fromEntries(costs.entries()),
       bond: Amount.of(50),
-      earned: Amount.of(earned),
+      atStake: Amount.of(atStake),
     };
     return open().reserveCosts(rfq(1), parts, Nanos.of(0n));
   };
@@ -77,10 +77,10 @@ test("attack: raising the royalty of one part after another cannot exceed the li
   expect(await open().open()).toMatchObject([{ amount: 600, costs: [{ amount: 500 }, { amount: 50 }] }]);
 });
 
-test("attack: a raised royalty cannot cost more than the order's earnings and bond", async () => {
+test("attack: a raised royalty cannot cost more than a default", async () => {
   const { open, reserve, reserveParts } = setUp();
   await reserve(1, 70);
-  await expect(reserveParts([141, 10], 100)).rejects.toThrow("the purchases now cost 1.51 EUR");
+  await expect(reserveParts([141, 10], 150)).rejects.toThrow("the purchases now cost 1.51 EUR");
   expect(await open().open()).toMatchObject([{ amount: 70, costs: [] }]);
-  await reserveParts([140, 10], 100);
+  await reserveParts([140, 10], 150);
 });

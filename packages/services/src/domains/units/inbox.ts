@@ -74,7 +74,10 @@ function* sealEntries(ctx: InboxContext, { status, unit }: Seal, id: Id<"seal">)
   const report = ctx.get(sealCases, id);
   const { owner } = holdersOf(ctx, ctx.require(units, unit));
   if (![owner, report?.by ?? owner].every((it) => isImpartial(ctx, ctx.acting, it, ctx.now))) return;
-  const otherwise = report === undefined ? "The seal stays suspect." : "The seal becomes active again, and the reporter gets its bond back.";
+  const otherwise =
+    report === undefined
+      ? "The seal stays suspect."
+      : "The seal becomes active again, and the reporter gets its bond back.";
   yield entry("seal.rule", report?.until, otherwise);
 }
 
