@@ -41,7 +41,7 @@ const CASES: readonly Case[] = [
   ["order-overdue", "@53 d", ["Mia order.reviewOutcome three @54 d", "Cy order.reviewOutcome three @54 d"]],
   [
     "order-overdue",
-    "NOT_YOURS",
+    "order.rule",
     [
       "Mia order.giveEvidence three @81 d",
       "Cy order.giveEvidence three @81 d",

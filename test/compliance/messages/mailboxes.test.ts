@@ -29,7 +29,7 @@ test("MS-3 a message with a changed header or box, or another's signature, is re
 });
 
 test("AR-6 the parties can write to a backup arbiter only once it is drawn", () => {
-  const answers = ["@67 d", "NOT_YOURS"].map((stopAt) => {
+  const answers = ["@67 d", "order.rule"].map((stopAt) => {
     const scene = new Scene("order-overdue", stopAt);
     const world = new MessageWorld(scene.setup.ledger);
     const topic = { kind: "order", id: scene.id("ordr", "three") } as const;

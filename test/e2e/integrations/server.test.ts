@@ -1,8 +1,10 @@
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Amount, DAY, MILLISECOND } from "@touchmark/core";
+import { Amount, DAY, Duration, MILLISECOND, SECOND } from "@touchmark/core";
+import { publishProduct } from "@touchmark/devnet";
 import { managedAccounts } from "@touchmark/state";
+import { acceptOrder, createOrder } from "@touchmark/tasks/internal/trade";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { inProcessDevnet, scratchDirectory, scratchFile, type TestDevnet } from "../../support/devnet.ts";
@@ -41,9 +43,9 @@ async function call(method: string, path: string, headers: Record<string, string
   return { status: response.status, ...JSON.parse((await response.text()) || "{}"), http: response.status };
 }
 
-test("the example receiver gets the organisation's payments, but no other event and no payment between others", async () => {
+test("the example receiver gets the organisation's payments and notices, but no other event and no payment between others", async () => {
   const url = `http://127.0.0.1:${receiverPort}/`;
-  const { secret, http } = await call("POST", "/webhooks", erp, { url, events: ["pay.*"], from: "0.0" });
+  const { secret, http } = await call("POST", "/webhooks", erp, { url, events: ["pay.*", "order.notice"], from: "0.0" });
   expect(http).toBe(201);
   const env = { ...process.env, WEBHOOK_SECRET: secret };
   const receiver = spawn(process.execPath, [join(EXAMPLE, "receiver.ts"), `${receiverPort}`], { env });
@@ -53,6 +55,12 @@ test("the example receiver gets the organisation's payments, but no other event 
     output += text;
   });
   const { actors } = devnet;
+  const { order } = await createOrder(await actors.as("cy"), {
+    ...{ version: (await publishProduct(actors, { title: "Hook", parts: [] })).version, maker: actors.account("mia") },
+    ...{ quantity: 1, currency: "EUR", unitPrice: Amount.of(500) },
+    ...{ dueIn: Duration.of(8n * SECOND), terms: { lateMax: Duration.of(0n) } },
+  });
+  await acceptOrder(await actors.as("mia"), { order });
   for (const [to, amount] of [
     ["max", 111],
     ["mia", 222],
@@ -63,9 +71,10 @@ test("the example receiver gets the organisation's payments, but no other event 
       currency: "EUR",
     });
   await eventually(() => expect(output).toContain('"amount":222'));
+  await eventually(() => expect(output).toMatch(/"order\.notice".*receives 0\.50 EUR of the maker's bond.*To dispute/));
   expect(output).not.toContain('"amount":111');
   // The webhook starts at the first block, so the organisation's registration is among the events to leave out.
-  expect(output).not.toMatch(/^\S+ \{"type":"(?!pay\.)/m);
+  expect(output).not.toMatch(/^\S+ \{"type":"(?!pay\.|order\.notice)/m);
 });
 
 test("a route needs a key with its scope, and a key sees only its own webhooks", async () => {

@@ -1,7 +1,7 @@
 /** Attacks on a checkout that is saved for other devices. */
 
 import { getInboxNotices, queryMailbox } from "@touchmark/api";
-import { Amount, must } from "@touchmark/core";
+import { Amount, idToText, must } from "@touchmark/core";
 import { balances, files } from "@touchmark/state";
 import { resolveVersion, TaskClient } from "@touchmark/tasks";
 import { enableNotifications } from "@touchmark/tasks/identity";
@@ -87,8 +87,8 @@ export const CHECKOUT_STORIES: Readonly<Record<string, (story: Story) => Promise
     }
   },
 
-  async "I-24 the registrar learns of a saved checkout only while the balance covers it"(story) {
-    const { device, save } = await openShop(story);
+  async "I-24 the registrar learns of a saved checkout only while the balance covers it, and then only the outcome of its order"(story) {
+    const { buy, device, save } = await openShop(story);
     const [cy, registrar] = [await device("cy"), await device("registrar")];
     const query = { participant: await cy.me(), registrar: await registrar.me() };
     await enableNotifications(cy, { registrar: query.registrar });
@@ -105,5 +105,13 @@ export const CHECKOUT_STORIES: Readonly<Record<string, (story: Story) => Promise
     expect(await actions()).toEqual(["shop.checkout"]);
     await shop.cancelTicket(cy, ticket);
     expect(await actions()).toEqual([]);
+
+    const order = idToText("ordr", (await buy(cy, await save("cy"))).order);
+    for (const step of ["accept", "mark-made", "ship"]) await story.run(`order ${step} ${order} --as mia`);
+    await story.run(`order receive ${order} --custody-only --as cy`);
+    const notice = { outcome: expect.stringMatching(/^The buyer pays [\d.]+ EUR for 1 unit/), isEnding: expect.any(Boolean) };
+    expect((await registrar.api.call(getInboxNotices, query)).items).toEqual([
+      { action: "shop.receive", deadline: expect.any(BigInt), notice },
+    ]);
   },
 };
