@@ -104,6 +104,19 @@ taskStories(["finance", "invoices"], {
     expect(await story.run('finance invoice show "Wheel hub" --as cy')).toMatch(/left to pay +0.00 EUR/);
   },
 
+  async "a financier disputes an overdue order, although the buyer cannot tell whether it may"(story) {
+    await acceptOrder(story);
+    await story.example(finance.createAdvance);
+    await story.example(finance.acceptAdvance);
+    story.advance("21d");
+    story.advance("1m");
+    expect(await story.run('order show "Wheel hub" --as cy')).toContain("is funded is unknown to you");
+    expect(await story.json('dispute create "Wheel hub" --reason "No licence" --as financier')).toMatchObject({
+      status: "DISPUTED",
+    });
+    await story.run('order note "Wheel hub" --message "The maker asked in time" --as financier');
+  },
+
   async "a financier funds an advance and consents to a change, and the maker repays early"(story) {
     await acceptOrder(story);
     const changes = await story.watchBalances("mia", "financier");

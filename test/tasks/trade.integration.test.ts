@@ -4,7 +4,6 @@ import type { Op } from "@touchmark/state";
 import { type AnyTask, type Entries, performTask, TaskClient } from "@touchmark/tasks";
 import * as trade from "@touchmark/tasks/trade";
 import { expect } from "vitest";
-import { drawnArbiter } from "./support/arbiters.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
 function createHub(story: Story, policy = "licensed"): Promise<string> {
@@ -82,9 +81,9 @@ taskStories("trade", {
     const changes = await story.watchBalances("cy", "mia", "ada");
     for (const end of [trade.cancelOrder, trade.rejectOrder]) {
       await story.example(trade.createOrder);
-      expect(await changes()).toEqual({ cy: -3_780, mia: 0, ada: 0 });
+      expect(await changes()).toEqual({ cy: -4_100, mia: 0, ada: 0 });
       await story.example(end);
-      expect(await changes()).toEqual({ cy: 3_780, mia: 0, ada: 0 });
+      expect(await changes()).toEqual({ cy: 4_100, mia: 0, ada: 0 });
     }
     await story.example(trade.createOrder);
     expect(await story.run("order list --as cy")).toMatch(
@@ -106,7 +105,7 @@ taskStories("trade", {
   async "the arbiter that the buyer chose rules on a delivery by a carrier"(story) {
     await createHub(story);
     const changes = await story.watchBalances("cy", "arbiter");
-    const terms = "--carrier carl --arbiter arbiter --backup-arbiter backup --arbiter-fee 1.00";
+    const terms = "--carrier carl --arbiter arbiter --arbiter-fee 6.00";
     await story.run(`order create "Wheel hub" --maker mia --quantity 2 --price 12.00 ${terms} --as cy`);
     await story.run('order accept "Wheel hub" --as mia');
     await make(story);
@@ -125,7 +124,7 @@ taskStories("trade", {
     await story.example(trade.ruleOnOrder, { "--as": "--waive-penalty 100% --as" });
     expect(JSON.stringify(await story.json('order show "Wheel hub" --as cy'))).toContain('"waivedBps":10000');
     await story.interrupted('order approve "Wheel hub" --as cy');
-    expect(await changes()).toEqual({ cy: -1_200, arbiter: 100 });
+    expect(await changes()).toEqual({ cy: -1_200, arbiter: 600 });
   },
 
   async "a buyer takes an offer, and pays without scanning the seal"(story) {
@@ -168,7 +167,7 @@ taskStories("trade", {
     expect(await story.read(trade.showRfq)).toMatch(/bids +1\n/);
     expect(await story.read(trade.showBestPrice)).toContain("No price");
     expect(await story.example(trade.revealBid)).toMatchObject({ status: "AWARDED" });
-    expect(await changes()).toEqual({ cy: -3_675 });
+    expect(await changes()).toEqual({ cy: -3_950 });
   },
 
   async "a buyer chooses a bid that is not the lowest"(story) {
@@ -181,7 +180,7 @@ taskStories("trade", {
     await story.interrupted('trade bid create "Wheel hub" --price 11 --wait --as max');
     await story.run('trade bid reveal "Wheel hub" --as mia');
     expect(await story.example(trade.chooseBid)).toMatchObject({ status: "ACCEPTED" });
-    expect(await changes()).toEqual({ cy: -1_300 });
+    expect(await changes()).toEqual({ cy: -1_700 });
   },
 
   async "an assembly ships only when its parts are installed, and a settlement states their changes"(story) {
@@ -201,20 +200,79 @@ taskStories("trade", {
     expect(err).toContain('"terms":"');
   },
 
-  async "a maker leaves an order without penalty after its challenge of the file is upheld"(story) {
-    await createHub(story, "licensed --access-fee 1.00");
-    const changes = await story.watchBalances("cy");
+  async "a maker can leave only an order on its rate card"(story) {
+    await createHub(story, "open");
+    await story.run("trade card set --town Munich --country DE --as mia");
+    const changes = await story.watchBalances("cy", "mia");
+    await story.run('order buy "Wheel hub" --name Cy --street "Torstr. 1" --town Berlin --country DE --as cy');
+    await story.run('order accept "Wheel hub" --as mia');
+    expect(await story.example(trade.leaveOrder)).toMatchObject({ status: "CANCELLED" });
+    expect(await changes()).toEqual({ cy: 0, mia: 0 });
     await story.run('order create "Wheel hub" --maker mia --price 12.00 --as cy');
     await story.run('order accept "Wheel hub" --as mia');
-    expect(await story.failure('order leave "Wheel hub" --as mia')).toContain("NO_RULING");
-    await story.run('file download "Wheel hub" --out copy.stl --as mia');
-    const { request = "" } = await story.json(
-      'dispute create --kind file "Wheel hub" --reason Broken --as mia',
+    expect(await story.failure('order leave "Wheel hub" --as mia')).toContain("not placed on a rate card");
+  },
+
+  async "a buyer gets its money back and the compensation if the maker does not ship"(story) {
+    await createHub(story);
+    const changes = await story.watchBalances("cy", "mia");
+    await story.run('order create "Wheel hub" --maker mia --quantity 2 --price 50.00 --as cy');
+    expect((await story.attempt('order accept "Wheel hub" --as mia')).err).toContain(
+      "the buyer receives 10.00 EUR",
     );
-    await story.run(
-      `dispute rule ${request} --uphold --reason Broken --as ${await drawnArbiter(story, request)}`,
-    );
-    expect(await story.example(trade.leaveOrder)).toMatchObject({ status: "CANCELLED" });
-    expect(await changes()).toEqual({ cy: 0 });
+    await make(story, "Wheel hub", "--quantity 1");
+    story.advance("21d");
+    story.advance("1m");
+    const shown = await story.run('order show "Wheel hub" --as cy');
+    expect(shown).toMatch(/not shipped in time.*to dispute +touchmark dispute create/s);
+    expect(shown).toMatch(/The maker \(mia\) can open a dispute.*The buyer pays nothing/s);
+    expect(shown).toMatch(/\(early refund\) +50.00.*\(refund\) +50.00.*\(compensation\) +10.00/s);
+    const late = await story.failure('order ship "Wheel hub" --as mia');
+    expect(late).toContain("You can open a dispute");
+    console.log(shown, late, await story.failure('order receive "Wheel hub" --as cy'), await story.run('order list --as cy'), (await story.attempt('dispute create "Wheel hub" --reason x --as mia', { typed: ["n"] })).err);
+    expect(await changes()).toEqual({ cy: -5_500, mia: -1_500 });
+    story.advance("1h");
+    expect(await changes()).toEqual({ cy: 6_500, mia: 500 });
+    expect(await story.run('order show "Wheel hub" --as cy')).toContain("ended without shipping");
+    console.log(await story.run('order show "Wheel hub" --as cy'));
+  },
+
+  async "a maker disputes a default, and the ruling refunds a part of the inspection"(story) {
+    await createHub(story);
+    const changes = await story.watchBalances("cy", "mia", "ivo", "arbiter");
+    const terms = "--inspector ivo --inspection-fee 4.00";
+    await story.run(`order create "Wheel hub" --maker mia --price 100.00 ${terms} --as cy`);
+    await story.run('order accept "Wheel hub" --as mia');
+    await make(story);
+    await story.run('unit inspect --order "Wheel hub" --as ivo');
+    story.advance("21d");
+    story.advance("1m");
+    const { err } = await story.attempt('dispute create "Wheel hub" --reason "Inspected late" --as mia');
+    expect(err).toMatch(/may charge to you +5.00 EUR.*take from your bond +10.00 EUR/s);
+    await story.run('dispute rule "Wheel hub" --winner buyer --refund-inspection 75% --reason No --as arbiter');
+    await story.run('order approve "Wheel hub" --as cy');
+    expect(await changes()).toEqual({ cy: 900, mia: -1_500, ivo: 100, arbiter: 500 });
+  },
+
+  async "a buyer that rejects a unit during the notice is told to dispute, and its confirmation of a late order is a proposal"(
+    story,
+  ) {
+    await createHub(story);
+    await story.run('order create "Wheel hub" --maker mia --price 100.00 --as cy');
+    await story.run('order accept "Wheel hub" --as mia');
+    await make(story);
+    story.advance("16d");
+    await story.run('order ship "Wheel hub" --as mia');
+    story.advance("5d");
+    story.advance("1m");
+    expect(await story.run('order show "Wheel hub" --as cy')).toContain("receipt not confirmed");
+    expect(await story.run("unit reject WHEEL-HUB-1 --as cy")).toContain("Unless you open a dispute, you pay");
+    await story.run("unit transfer WHEEL-HUB-1 --to cy --only custody --as mia");
+    const { out, err } = await story.attempt('order receive "Wheel hub" --as cy');
+    console.log(err, out);
+    expect(err).toContain("only a proposal");
+    expect(out).toContain("DELIVERED");
+    expect(await story.run('order show "Wheel hub" --as cy')).toMatch(/next +mia: touchmark order approve/);
+    expect(await story.json('order approve "Wheel hub" --as mia')).toMatchObject({ status: "SETTLED" });
   },
 });

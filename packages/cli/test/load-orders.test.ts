@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { readTransaction } from "@touchmark/client";
-import { bytesToHex, ID_BYTES, isRejection, secretKeyFromSeed, toId } from "@touchmark/core";
+import { Amount, bytesToHex, ID_BYTES, isRejection, secretKeyFromSeed, toId } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
 import { Manufacturing } from "../src/load/manufacturing.ts";
 import { randomDigest } from "../src/load/manufacturing-setup.ts";
@@ -49,7 +49,7 @@ function workloadOn(urls: readonly string[], signal = new AbortController().sign
   };
   return new Manufacturing(
     {
-      ...{ kind: "manufacturing", currency: "EUR", parties, arbiter: owner.id, backupArbiter: owner.id },
+      ...{ kind: "manufacturing", currency: "EUR", parties, arbiter: owner.id, arbiterFee: Amount.of(0) },
       nodes: { urls, chainId: "story-0011223344556677", timeoutMs: 30_000, combineSubmissions: false },
       order: ORDER,
       ...{ version: toId("vers", bytes), contentDigest: randomDigest() },

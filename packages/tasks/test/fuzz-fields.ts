@@ -30,7 +30,6 @@ const ENTRIES = [
   "A=5kg at 0.12 by 14d",
   "hours=10/30d",
   "t=-2..8.5",
-  "2.50 EUR to a on delivery",
   "DE=4:3",
   "a=10%",
 ];

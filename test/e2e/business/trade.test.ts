@@ -37,7 +37,8 @@ test("a mistake or a declined summary moves no money, and the error names the fi
     [" --price 5 --terms inspected", /need an inspector/],
     [` --price 5 --terms ${terms}`, /terms.yaml:2: review-window: 400d is outside/],
     [" --price 5 --inspector max", /maker \(max\) and the inspector \(max\) are not independent/],
-    [" --price 5 --bond 0.10 --arbiter-fee 1", /Raise the bond/],
+    [" --price 5 --bond 5 --arbiter-fee 6", /Raise the bond/],
+    [" --price 5 --arbiter-fee 1", /Choose at least 5.00 EUR/],
     [" --price 9999 --quantity 2", /INSUFFICIENT_FUNDS/],
   ] as const)
     expect(await devnet.failure(`${place}${flags}`)).toMatch(expected);
@@ -53,18 +54,18 @@ test("an order whose output was lost is not placed again", async () => {
   expect(await devnet.run(`${line} --dry-run`)).toContain(`Due ${date} 23:59:59 UTC`);
   expect((await devnet.attempt(line, { outputError: new Error("broken pipe") })).code).not.toBe(0);
   await devnet.run(line);
-  expect(await free("cy")).toBe(before - 2_100);
+  expect(await free("cy")).toBe(before - 2_500);
   await devnet.run("order reject Gear --as max");
   expect(await free("cy")).toBe(before);
 });
 
 test("a firm offer with a carrier and seals pays each party what the summary showed", async () => {
-  const terms = "--terms sealed --carrier carl --payments '3 to ben on delivery'";
-  const before = await Promise.all(["mia", "ada", "ben"].map(free));
+  const terms = "--terms sealed --carrier carl";
+  const before = await Promise.all(["mia", "ada"].map(free));
   await devnet.run(`trade offer create Gear --price 10 --quantity 2 --firm ${terms} --as mia`);
   const summary = await devnet.run("order create Gear --maker mia --quantity 2 --as cy");
   expect(summary).toMatch(
-    /mia \(maker\) +17.70.*ada \(royalty\) +2.00.*ben \(on delivery\) +3.00.*ACCEPTED/s,
+    /mia \(maker\) +17.70.*ada \(royalty\) +2.00.*ACCEPTED/s,
   );
   // The order has no licence, so `production job start` must take one.
   await make("Gear");
@@ -82,11 +83,11 @@ test("a firm offer with a carrier and seals pays each party what the summary sho
     out: expect.stringContaining("SETTLED"),
     err: expect.not.stringContaining("started earlier"),
   });
-  const after = await Promise.all(["mia", "ada", "ben"].map(free));
-  expect(after.map((it, at) => it - (before[at] ?? 0))).toEqual([1_770, 200, 300]);
+  const after = await Promise.all(["mia", "ada"].map(free));
+  expect(after.map((it, at) => it - (before[at] ?? 0))).toEqual([1_770, 200]);
 });
 
-test("a tampered seal stops the payment, and only the parties can read the evidence", async () => {
+test("a buyer is told to dispute a tampered seal, and only the parties can read the evidence", async () => {
   const order = await create("order", "order create Gear --maker mia --price 10 --terms sealed --as cy");
   await devnet.run(`order accept ${order} --as mia`);
   await make(order);
@@ -95,8 +96,8 @@ test("a tampered seal stops the payment, and only the parties can read the evide
   const { uid } = JSON.parse(await devnet.run(`unit seal show ${seal} --json --as mia`)).record;
   const chips = readdirSync(join(devnet.home, "chips")).map((it) => join(devnet.home, "chips", it));
   await devnet.run(`unit chip tamper ${chips.find((it) => readFileSync(it, "utf8").includes(uid))}`);
-  expect(await devnet.failure(`order receive ${order} --as cy`)).toContain("NOT_GENUINE");
-  await devnet.run(`order note ${order} --message 'The loop was cut' --as cy`);
+  expect(await devnet.failure(`order receive ${order} --as cy`)).toMatch(/NOT_GENUINE.*dispute create/s);
+  await devnet.run(`dispute create ${order} --reason 'The loop was cut' --as cy`);
   const { record, documents } = JSON.parse(await devnet.run(`order show ${order} --json --as arbiter`));
   expect(record).toMatchObject({ status: "DISPUTED", received: [] });
   const out = join(scratchDirectory(), "note.txt");
@@ -138,7 +139,7 @@ test("order show lists the amounts of a ruling, then those of the settlement tha
   await expectShown(531, 354);
 });
 
-test("custody alone is not accepted when it would release the payment", async () => {
+test("an order ships only after its inspection, and custody alone does not release the payment", async () => {
   const order = await create("order", "order create Gear --maker mia --price 10 --inspector ivo --as cy");
   await devnet.run(`order accept ${order} --as mia`);
   await make(order);
@@ -147,7 +148,7 @@ test("custody alone is not accepted when it would release the payment", async ()
   );
   await devnet.run(`unit inspect --order ${order} --as ivo`);
   await devnet.run(`order ship ${order} --as mia`);
-  expect(await devnet.failure(`order receive ${order} --custody-only --as cy`)).toContain("RELEASES_PAYMENT");
+  expect(await devnet.run(`order receive ${order} --custody-only --as cy`)).toContain("still in escrow");
   expect(await devnet.run(`order receive ${order} --as cy`)).toContain("SETTLED");
 });
 
@@ -173,7 +174,7 @@ test("a sealed bid is checked before it is committed, and is not revealed while 
   expect(await devnet.failure("trade bid reveal Gear --as mia")).toMatch(/^TOO_EARLY: bidding is open until/);
   expect(await devnet.run("trade rfq show Gear --as cy")).toMatch(/mia +Secret +SEALED/);
   expect(await devnet.run("trade rfq show Gear --as max")).toContain("No bids to show.");
-  expect(await devnet.run("trade rfq cancel Gear --as cy")).toMatch(/bidders \(1 so far\) +1.00 EUR/);
+  expect(await devnet.run("trade rfq cancel Gear --as cy")).toMatch(/bidders \(1 so far\) +6.00 EUR/);
 });
 
 test("a price that rises while the user reads the summary is not paid", async () => {

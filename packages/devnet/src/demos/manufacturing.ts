@@ -75,7 +75,7 @@ export async function runManufacturingDemo(
       assignDemoGtins(actors, itemOf(units), lot),
     ]),
   );
-  await step("Deliver; Cy scans the chips, which releases the payment", () => handOver(actors, order, chips));
+  await step("Deliver; Cy scans the chips and releases the payment", () => handOver(actors, order, chips));
   out.note("", `Cy paid ${formatCents(PRICE)}, which the ledger split in a single transaction:`);
   await balances.check(out, { ...PAYOUTS, cy: [-PRICE, "three hinges and their inspection"] });
   out.note(

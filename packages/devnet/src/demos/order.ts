@@ -80,7 +80,7 @@ export async function produceUnits(
   return { units, lot };
 }
 
-/** Mia ships the units, and Cy scans each seal to prove receipt. The last scan releases the payment. */
+/** Mia ships the units, and Cy scans each seal and confirms the order. */
 export async function handOver(actors: Actors, order: Id<"ordr">, chips: readonly SealChip[]): Promise<void> {
   await shipOrder(await actors.as("mia"), { order });
   const { options } = await actors.as("cy");

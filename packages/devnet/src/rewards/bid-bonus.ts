@@ -28,7 +28,6 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
     bonus: Amount.of(BONUS),
     dueIn: Duration.of(14n * DAY),
     closesIn,
-    terms: { bond: Amount.of(100), arbiterFee: Amount.of(100) },
   });
   out.note(
     "",

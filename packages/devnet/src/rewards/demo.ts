@@ -49,7 +49,7 @@ export async function runRewardsDemo(demo: Demo): Promise<void> {
   );
   const [design] = await Promise.all([
     publishProduct(actors, { title: "Bicycle lamp bracket" }),
-    issueCommunityCurrency(actors, { carol: 10_000, mia: 500, max: 500 }),
+    issueCommunityCurrency(actors, { carol: 10_000, mia: 1_000, max: 1_000 }),
     ...(["mia", "max", "otto"] as const).map((it) => equipMaker(actors, it)),
   ]);
   out.note(

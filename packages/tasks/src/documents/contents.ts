@@ -69,7 +69,7 @@ export async function orderReceipt(client: TaskClient, id: Id<"ordr">): Promise<
       "Paid on": formatDay(order.placedAt),
       Status: outcome
         ? `${orderBadge(order)[0]} on ${formatDay(outcome.at)}`
-        : "The payment is held until the order is completed",
+        : "The payment is held until the order ends",
       "Tax rate": `${(terms.charges?.taxBps ?? 0) / BPS_PER_PERCENT}%`,
     },
     parties: { Maker: maker, Customer: address ?? [await participantName(client, terms.buyer)] },

@@ -44,7 +44,7 @@ export function wherePrivate(
 /** A unit cannot be changed while it is in a shipment, or while its order is being delivered or disputed. */
 export async function isAtRest(client: TaskClient, { isInTransit, order }: Unit): Promise<boolean> {
   const status = order && (await getIfReadable(client, orders, order))?.status;
-  return !isInTransit && !["SHIPPED", "DELIVERED", "DISPUTED", "RULED"].includes(status ?? "");
+  return !isInTransit && !["SHIPPED", "DELIVERED", "OVERDUE", "DISPUTED", "RULED"].includes(status ?? "");
 }
 
 /** Neither installed, scrapped nor retired. */
@@ -107,7 +107,7 @@ function isWithMaker({ status, terms }: Order, { isMe }: Viewer): boolean {
 }
 
 function isUnderway({ status }: Order): boolean {
-  return status === "MAKING" || status === "READY" || status === "SHIPPED" || status === "DELIVERED";
+  return ["MAKING", "READY", "SHIPPED", "DELIVERED", "OVERDUE"].includes(status);
 }
 
 const orderOfUnits = record(orders, {

@@ -45,7 +45,7 @@ export const INSPECTOR_FIELDS = {
   isConfidential: field
     .flag(
       "Keep the results from the validators",
-      "Encrypt the measurements, any defect and the report to the maker, buyer and arbiters. The ledger cannot check the tolerances, so the verdict is shown as your statement",
+      "Encrypt the measurements, any defect and the report to the maker, buyer and arbiter. The ledger cannot check the tolerances, so the verdict is shown as your statement",
     )
     .flag("confidential"),
 };
@@ -358,7 +358,7 @@ export const inspectUnits = task({
     defect: field
       .text("Defect", "A defect that you observed, which fails the unit. An open passport shows it")
       .optional(),
-    report: field.file("Report", "It is stored encrypted, for the maker, buyer and arbiters").optional(),
+    report: field.file("Report", "It is stored encrypted, for the maker, buyer and arbiter").optional(),
     ...INSPECTOR_FIELDS,
   },
   inbox: ["order.inspect", "unit.inspect"],

@@ -101,7 +101,7 @@ export const JOB_OPTIONS = {
     .under("Details")
     .onlyIf("type", "stock", "test"),
   due: field
-    .deadline("Due", "When an unfinished job ends. Leave it out for when the order fails, or 30d")
+    .deadline("Due", "When an unfinished job ends. Leave it out for when the order becomes overdue, or 30d")
     .optional()
     .under("Details"),
 };

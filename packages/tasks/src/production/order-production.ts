@@ -1,13 +1,15 @@
 /** An order's jobs, units and seals, and who must do what next to make and deliver it. All of it is proven. */
-import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
+import { bytesToKey, type Id } from "@touchmark/core";
 import {
   designVersions,
   type Job,
   jobs,
   type Order,
   orders,
+  stepsOf,
   type UnitDetails,
   type Version,
+  viewOf,
 } from "@touchmark/state";
 import { sealsOnUnits, type UnitSeal } from "../chips/seal-scans.ts";
 import type { Found } from "../records/names.ts";
@@ -113,29 +115,22 @@ function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): re
   return steps.filter((it) => it.units.length > 0);
 }
 
-function deliverySteps({
-  terms,
-  status,
-  shippedAt,
-  deliveredAt,
-  units,
-  received,
-}: Order): readonly ProductionStep[] {
-  if (shippedAt === undefined) return [];
-  const isDisputed = status === "DISPUTED";
-  if (deliveredAt === undefined && terms.carrier !== undefined)
-    return [{ kind: "deliver", by: terms.carrier, isOptional: isDisputed }];
-  if (!isDisputed) return [{ kind: "receive", by: terms.buyer }];
-  const isMissing = units.some((unit) => !received.some((it) => equalBytes(it, unit)));
-  return isMissing ? [{ kind: "takeCustody", by: terms.buyer, isOptional: true }] : [];
+function deliverySteps(order: Order): readonly ProductionStep[] {
+  const { carrier, buyer } = order.terms;
+  // Only the financier's steps depend on other records.
+  const actions = stepsOf(viewOf({ get: () => undefined }), order).map((it) => it.action);
+  const isDisputed = order.status === "DISPUTED";
+  if (actions.includes("deliver") && carrier !== undefined)
+    return [{ kind: "deliver", by: carrier, isOptional: isDisputed }];
+  if (!actions.includes("receive") && !actions.includes("confirm")) return [];
+  return [isDisputed ? { kind: "takeCustody", by: buyer, isOptional: true } : { kind: "receive", by: buyer }];
 }
 
 /** The steps that can be taken now, in their usual order. The ledger checks certificates only on shipping. */
 export function productionSteps(production: OrderProduction): readonly ProductionStep[] {
   const { order } = production;
   const { status } = order;
-  if (status === "SHIPPED" || status === "DELIVERED" || status === "DISPUTED") return deliverySteps(order);
-  if (status !== "ACCEPTED" && status !== "MAKING" && status !== "READY") return [];
+  if (status !== "ACCEPTED" && status !== "MAKING" && status !== "READY") return deliverySteps(order);
   const steps = [...jobSteps(production), ...unitSteps(production)];
   const canShip = status === "READY" && steps.every((it) => it.isOptional === true);
   return canShip ? [...steps, { kind: "ship", by: order.terms.maker }] : steps;

@@ -1,5 +1,6 @@
 /** The text form of a rate card's lists, such as `PLA=0.08:black,white`. Commands and forms both use it. */
 
+import { compensationOf } from "../trade/order-terms.ts";
 import { InputError } from "@touchmark/client";
 import { formatShare, parseShare } from "@touchmark/client/files";
 import { type CurrencyFormat, formatDecimal, parseMoney } from "@touchmark/client/text";
@@ -123,6 +124,7 @@ export function rateCardEntries(card: RateCard, { decimals }: CurrencyFormat) {
     ),
     taxBps: formatShare(card.taxBps),
     deposit: amount(card.terms.arbiterFee),
+    compensation: amount(compensationOf(card.terms)),
   };
 }
 

@@ -257,7 +257,7 @@ async function confirmCard(client: TaskClient, card: RateCard): Promise<void> {
     ],
     notes: [
       `Anyone can see these prices. You have ${durationInWords(terms.acceptWithin)} to accept or reject each order, and ${durationInWords(card.leadTime)} to ship it.`,
-      `Late shipping costs you ${formatShare(terms.lateBpsPerDay)} per day, up to ${formatShare(terms.lateCapBps)}. Each order holds a deposit of ${await client.money(terms.bond, currency)} from your balance.`,
+      `Late shipping costs you ${formatShare(terms.lateBpsPerDay)} per day, up to ${formatShare(terms.lateCapBps)}. Each order holds a deposit of ${await client.money(terms.bond, currency)} from your balance. If you do not ship, the buyer receives ${await client.money(compensationOf(terms), currency)} of it.`,
     ],
   });
 }

@@ -170,7 +170,7 @@ export const createReview = task({
   operations: ["review.create"],
   audience: ["participant"],
   title: "Publish review",
-  summary: "Rate the maker of a completed order",
+  summary: "Rate the maker of an order that has settled",
   examples: ['ordr1… --stars 5 --text "Fits perfectly" --as cy'],
   input: {
     order: field

@@ -19,6 +19,7 @@ import {
   materialsOf,
   minimumOf,
   type Order,
+  orderOutcomes,
   orders,
   outputKeyOf,
   type PartCount,
@@ -160,6 +161,8 @@ export interface SubOrderDetails {
   readonly maker: Id<"acct"> | undefined;
   readonly unitPrice: Amount;
   readonly currency: string;
+  /** The units that a settled order paid for. An order also settles after a default. */
+  readonly paidUnits: number;
 }
 
 async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderDetails | undefined> {
@@ -167,7 +170,10 @@ async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderD
     const order = await getIfReadable(client, orders, entry.order);
     if (order === undefined) return undefined;
     const { quantity, maker, unitPrice, currency } = order.terms;
-    return { quantity, maker, unitPrice, currency, status: order.status, isOpen: order.until !== undefined };
+    const isOpen = order.until !== undefined;
+    const outcome = isOpen ? undefined : await client.get(orderOutcomes, entry.order);
+    const paidUnits = outcome?.kind === "settled" ? outcome.units : 0;
+    return { quantity, maker, unitPrice, currency, status: order.status, isOpen, paidUnits };
   }
   const rfq = entry.rfq && (await getIfReadable(client, rfqs, entry.rfq));
   if (rfq === undefined) return undefined;
@@ -181,6 +187,7 @@ async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderD
     currency: agreement.currency,
     status,
     isOpen,
+    paidUnits: 0,
   };
 }
 
@@ -223,13 +230,10 @@ export async function readOrderParts(
 
 /** The number of parts that no open or settled sub-order covers, and that are not installed. */
 export function unorderedParts({ needed, installed, subOrders: entries }: OrderPart): number {
-  const total = (counts: (details: SubOrderDetails) => boolean) =>
-    entries.reduce((sum, { details }) => sum + (details && counts(details) ? details.quantity : 0), 0);
-  const inHand = Math.max(
-    installed,
-    total((it) => it.status === "SETTLED"),
-  );
-  return Math.max(0, needed - inHand - total((it) => it.isOpen));
+  const total = (count: (details: SubOrderDetails) => number) =>
+    entries.reduce((sum, { details }) => sum + (details ? count(details) : 0), 0);
+  const inHand = Math.max(installed, total((it) => it.paidUnits));
+  return Math.max(0, needed - inHand - total((it) => (it.isOpen ? it.quantity : 0)));
 }
 
 /** The ledger checks the same (BM-4), but names neither the parts nor the fix. */

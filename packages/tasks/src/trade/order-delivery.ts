@@ -10,6 +10,7 @@ import {
   orders,
   paysMakerInFull,
   pendingOutcome,
+  type ProofPurpose,
   publicUnits,
   settlementOf,
   type Terms,
@@ -264,7 +265,7 @@ export const receiveOrder = task({
   title: "Receive the order",
   summary: "Accept the units of your order and release the payment",
   details:
-    "Every seal is scanned first. If one is cloned or tampered with, nothing is accepted or paid now, and you should open a dispute.",
+    "Every seal is scanned first. If one is cloned or tampered with, the task stops before it pays, and you must open a dispute.",
   examples: ['"Wheel hub" --as cy', '"Wheel hub" --custody-only --as cy'],
   inbox: ["order.receive", "order.confirm", "shop.receive"],
   input: {
@@ -312,13 +313,12 @@ export const receiveOrder = task({
       'To examine the units before you pay, do not confirm, and receive them with the option "custody only".',
     );
     // A bad seal must stop the task before the buyer accepts its unit.
-    const scan = { units: held, chips };
-    await scanSeals(client, run, { ...scan, purpose: { kind: "check" } });
-    if (order.terms.activation === "buyer")
-      await scanSeals(client, run, { ...scan, purpose: { kind: "activate" } });
+    const prove = (purpose: ProofPurpose) =>
+      scanSeals(client, run, { units: held, chips, purpose }).catch(adviseDispute(id));
+    await prove({ kind: "check" });
+    if (order.terms.activation === "buyer") await prove({ kind: "activate" });
     await acceptCustody(run, arriving);
-    if (order.terms.requiresSeal)
-      await scanSeals(client, run, { ...scan, purpose: { kind: "receive", order: id } });
+    if (order.terms.requiresSeal) await prove({ kind: "receive", order: id });
     await run.submit("confirm", () => confirmation);
     return { isConfirmed: true };
   },
@@ -326,6 +326,17 @@ export const receiveOrder = task({
     orderReport(client, id, `Received the units. ${await paymentText(client, id, result.isConfirmed)}`),
   output: (out) => orderOutput(out),
 });
+
+/** A-11: a bad seal changes no payment, so its buyer must dispute the order. */
+export function adviseDispute(id: Id<"ordr">) {
+  return (error: unknown): never => {
+    if (error instanceof InputError && error.code === "NOT_GENUINE") {
+      error.advice += " Nothing has been paid yet, but only a dispute stops the payment.";
+      error.fix = suggest("dispute.create.order", idToText("ordr", id));
+    }
+    throw error;
+  };
+}
 
 /** Says whether the payment was released, and otherwise what happens to it. */
 export async function paymentText(client: TaskClient, id: Id<"ordr">, isConfirmed: boolean): Promise<string> {

@@ -62,7 +62,7 @@ const [CHECKS, DELIVERY, PAYMENT, DISPUTES] = [
   "Inspection and seals",
   "Delivery",
   "Payment",
-  "Arbiter and law",
+  "Arbiters and law",
 ];
 
 export const TERM_FIELDS = {

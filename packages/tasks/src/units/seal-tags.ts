@@ -16,7 +16,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
 import { canAct, requireOrderFor } from "../trade/order-checks.ts";
-import { confirmationOf, confirmRelease, paymentText } from "../trade/order-delivery.ts";
+import { adviseDispute, confirmationOf, confirmRelease, paymentText } from "../trade/order-delivery.ts";
 import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
 
 const UID_BYTES = 7;
@@ -211,16 +211,16 @@ export const receiveByTap = task({
         "NOT_RECEIVED",
         { fix: suggest("order.receive", idToText("ordr", id), { isCustodyOnly: "true" }) },
       );
-    const purpose = { kind: "receive", order: id } as const;
+    const prove = () => submitSignedTap(client, tap, { kind: "receive", order: id }).catch(adviseDispute(id));
     if (!((await canAct(client, order, "confirm")) && (await isLastSeal(client, order, tap.seal)))) {
-      await submitSignedTap(client, tap, purpose);
+      await prove();
       return { status: order.status, payment: "Other seals of the order still need a tap." };
     }
     const retry = suggest("order.confirm", idToText("ordr", id));
     const confirmation = await confirmationOf(client, id, order, input.acknowledgeWarnings, retry);
     await confirmRelease(client, order);
     await run.submit("confirm", async () => {
-      await submitSignedTap(client, tap, purpose);
+      await prove();
       return confirmation;
     });
     return {

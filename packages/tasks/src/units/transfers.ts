@@ -1,7 +1,7 @@
 /** Selling, lending and pledging a unit, and reporting it as missing. */
 
 import { InputError, op } from "@touchmark/client";
-import { idToText } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { jobs, orders, type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { priceField, TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
@@ -12,6 +12,8 @@ import { task } from "../reads/task.ts";
 import { requireLive } from "../records/live-units.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { readNextSteps } from "../trade/order-page.ts";
 
 const whereOwned = (fits: (unit: Unit) => boolean) =>
   wherePrivate((it, { isMe }) => isMe(it.owner) && fits(it));
@@ -108,6 +110,15 @@ export const acceptUnit = task({
   }),
 });
 
+/** A-6: whether the caller is the order's buyer, and its pending outcome pays for the unit. */
+async function mustStillPay(client: TaskClient, id: Id<"ordr">, unit: Id<"unit">): Promise<boolean> {
+  const order = await getIfReadable(client, orders, id);
+  if (order === undefined || !equalBytes(order.terms.buyer, await client.me())) return false;
+  const { otherwise } = (await readNextSteps(client, id, order)) ?? {};
+  const isNotice = otherwise?.kind === "settle" && otherwise.cause === "notice";
+  return isNotice && otherwise.settlement.payable.some((it) => equalBytes(it, unit));
+}
+
 export const rejectUnit = task({
   name: "unit.reject",
   operations: ["unit.rescind"],
@@ -116,8 +127,18 @@ export const rejectUnit = task({
   examples: ["WHEEL-HUB-1 --as ben"],
   input: OFFERED_UNIT,
   inbox: ["unit.accept"],
-  execute: (_, { unit }, run) => run.submitOnly(() => op("unit.rescind", { unit })),
-  report: ({ shown }) => `Rejected the offer of ${shown.unit}.`,
+  async execute(client, { unit }, run) {
+    const { order } = (await getIfReadable(client, units, unit)) ?? {};
+    await run.submitOnly(() => op("unit.rescind", { unit }));
+    return order !== undefined && (await mustStillPay(client, order, unit)) ? order : undefined;
+  },
+  report: ({ shown, result: order }) =>
+    order === undefined
+      ? `Rejected the offer of ${shown.unit}.`
+      : {
+          message: `Rejected the offer of ${shown.unit}. This does not stop the payment, because the order's notice has begun. Unless you open a dispute, you pay for the unit.`,
+          next: [suggest("dispute.create.order", idToText("ordr", order))],
+        },
 });
 
 export const cancelUnitTransfer = task({
