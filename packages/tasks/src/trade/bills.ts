@@ -159,12 +159,12 @@ export interface SubOrderDetails {
   readonly status: Order["status"] | Rfq["status"];
   /** Whether it can still supply parts. */
   readonly isOpen: boolean;
-  /** The units that were paid for at settlement. */
-  readonly paidUnits: number;
   /** Undefined until an RFQ is awarded. The price is then the RFQ's maximum. */
   readonly maker: Id<"acct"> | undefined;
   readonly unitPrice: Amount;
   readonly currency: string;
+  /** The units that a settled order paid for. An order also settles after a default. */
+  readonly paidUnits: number;
 }
 
 async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderDetails | undefined> {
