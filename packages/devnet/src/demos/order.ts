@@ -39,9 +39,8 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
       requiresInspection: true,
       requiresSeal: true,
       activation: "inspector",
-      bond: Amount.of(1_000),
+      bond: Amount.of(1_600),
       arbiter: actors.account("arbiter"),
-      backupArbiter: actors.account("backup"),
       arbiterFee: Amount.of(600),
     },
   });
@@ -81,7 +80,7 @@ export async function produceUnits(
   return { units, lot };
 }
 
-/** Mia ships the units, and Cy scans each seal to prove receipt. The last scan releases the payment. */
+/** Mia ships the units, and Cy scans each seal and confirms the order. */
 export async function handOver(actors: Actors, order: Id<"ordr">, chips: readonly SealChip[]): Promise<void> {
   await shipOrder(await actors.as("mia"), { order });
   const { options } = await actors.as("cy");
