@@ -68,12 +68,12 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
   ],
   ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "order.place order.buy", "It has no licence."],
   ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "offer.take", "`offer.publish` reserved the quota."],
-  ["TERMS_INCOMPLETE", "rateCard.set order.buy", "A rate card has no release conditions."],
+  ["TERMS_INCOMPLETE", "rateCard.set order.buy", "A rate card needs no inspector."],
   ["KIT_MISMATCH IN_DEFAULT", "order.buy", "It has no kit and no payment terms."],
   ["BOND_TOO_LOW", "order.buy", "`rateCard.set` checked the bond."],
   [
     "QUANTITY_EXCEEDED",
-    "job.close job.abort job.overdue unit.accept seal.prove seal.attest order.decline order.withdraw order.leave order.leaveAfterCheck order.ship order.confirm order.acceptanceEnds order.productionEnds order.windowEnds order.rulingTermEnds order.rulingTakesEffect",
+    "job.close job.abort job.overdue unit.accept seal.prove seal.attest order.decline order.withdraw order.leaveAfterCheck order.ship order.confirm order.acceptanceEnds order.periodEnds",
     "An ending job releases only the material that it reserved.",
   ],
   [
@@ -157,8 +157,8 @@ test("L-6 a code planted in a shared function is found for the operations and ti
   }));
   const found = undeclared(tree);
   expect(found.get("pay.void NOT_FROZEN")).toBe("refundHold > releaseHold");
-  expect(["order.windowEnds", "pay.transfer"].filter((it) => found.has(`${it} NOT_FROZEN`))).toEqual([
-    "order.windowEnds",
+  expect(["order.periodEnds", "pay.transfer"].filter((it) => found.has(`${it} NOT_FROZEN`))).toEqual([
+    "order.periodEnds",
   ]);
 });
 

@@ -5,7 +5,7 @@ import type { Part } from "@touchmark/tasks/internal/shop";
 const days = (count: bigint) => Duration.of(count * DAY);
 
 /** The fields of `rateCard.set` for a workshop in Berlin. */
-export function sampleCardFields(arbiter: Id<"acct">, backupArbiter: Id<"acct">) {
+export function sampleCardFields(arbiter: Id<"acct">) {
   return {
     process: "FDM printing",
     currency: "EUR",
@@ -37,7 +37,6 @@ export function sampleCardFields(arbiter: Id<"acct">, backupArbiter: Id<"acct">)
       window: days(2n),
       bond: Amount.of(200),
       arbiter,
-      backupArbiter,
       arbiterFee: Amount.of(200),
       termsDigest: ZERO_DIGEST,
     },

@@ -104,9 +104,10 @@ test("L-17 defaults are within bounds and not stored, and values out of bounds o
       expect(isParameterValue(parameterOf(name), { kind: "duration", value: above })).toBe(false);
     }
   }
-  // The test genesis overrides only this one.
+  // The test genesis overrides only these.
   expect([...readAll(new Ledger().store, parameters)].map(([it]) => it)).toEqual([
     PARAMETERS.outageGap.number,
+    parameterOf("arbiterFeeMin").number,
   ]);
   expect(PARAMETERS.window.max + PARAMETERS.skew.max).toBeLessThanOrEqual(TIMESTAMP_TTL);
 });

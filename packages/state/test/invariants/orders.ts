@@ -164,7 +164,7 @@ function* statusFaults(order: Order): Iterable<string> {
   if (!isOrderEnded(order) && (order.committedAt === undefined) !== (status === "PLACED"))
     yield `status ${status} does not match the time at which the maker committed`;
   if (status === "DISPUTED" && dispute === undefined) yield "DISPUTED without a dispute record";
-  if (dispute !== undefined && !["DISPUTED", "RULED", "SETTLED"].includes(status))
+  if (dispute !== undefined && status !== "DISPUTED" && status !== "RULED" && !isOrderEnded(order))
     yield `status ${status} with a dispute record`;
   if (status === "RULED" && ruling === undefined) yield "RULED without a ruling";
   if (isOrderEnded(order) && (quota > 0 || open.length > 0)) yield "ended but still has jobs or quota";

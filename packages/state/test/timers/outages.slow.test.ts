@@ -35,7 +35,7 @@ function play(story: string, stopAt?: string) {
   return { ledger, id };
 }
 
-/** The order has a review window of three days. */
+/** The carrier's report of delivery starts a notice of 14 days. */
 function shippedOrder() {
   const { ledger, id } = play("bracket-made");
   const order = id("ordr", "three");
@@ -44,13 +44,13 @@ function shippedOrder() {
   return { ledger, order, deliver, dispute, read: () => must(ledger.view.get(orders, order), "the order") };
 }
 
-test("L-54 after four days down, the buyer still has the rest of its three-day review window", () => {
+test("L-54 after four days down, the buyer still has the rest of its notice", () => {
   const { ledger, deliver, dispute, read } = shippedOrder();
   ledger.send("Moe", deliver);
   ledger.wait(DAY);
   outage(ledger, GAP);
-  expect(read()).toMatchObject({ status: "DELIVERED", until: ledger.now + 2n * DAY });
-  ledger.wait(2n * DAY - SECOND);
+  expect(read()).toMatchObject({ status: "DELIVERED", until: ledger.now + 13n * DAY });
+  ledger.wait(13n * DAY - SECOND);
   expect(codeOf(ledger.send("Cy", dispute))).toBe("ok");
 });
 
@@ -65,7 +65,7 @@ test("L-54 a period that starts in the block that spans the outage runs from its
   const { ledger, deliver, read } = shippedOrder();
   const delivery = { by: "Moe", ops: [deliver], time: addNanos(ledger.now, SECOND) };
   withOutages(ledger, () => ledger.block([delivery], addNanos(ledger.now, GAP)));
-  expect(read()).toMatchObject({ status: "DELIVERED", until: ledger.now + 3n * DAY });
+  expect(read()).toMatchObject({ status: "DELIVERED", until: ledger.now + 14n * DAY });
 });
 
 test("L-54 transactions with timestamps throughout an outage do not hide it", () => {
@@ -77,7 +77,7 @@ test("L-54 transactions with timestamps throughout an outage do not hide it", ()
     time: Nanos.of(ledger.now + BigInt(i + 1) * 2n * MINUTE),
   }));
   withOutages(ledger, () => ledger.block(notes));
-  expect(read().until).toBe(ledger.now + 3n * DAY);
+  expect(read().until).toBe(ledger.now + 14n * DAY);
 });
 
 test("L-54 a gap of five minutes moves nothing, and longer gaps add up", () => {
@@ -97,7 +97,7 @@ test("L-54 an outage causes no late penalty, and does not remove one that is fin
     before(ledger);
     ledger.send("Moe", deliver);
     after(ledger);
-    ledger.send("Cy", { kind: "order.confirm", order });
+    ledger.wait(14n * DAY);
     const outcome = ledger.view.get(orderOutcomes, order);
     return outcome?.kind === "settled" ? outcome.penalty : undefined;
   };
@@ -184,7 +184,7 @@ test("L-58 a period that starts during a voted pause runs from its end", () => {
   ledger.wait(DAY);
   ledger.restart();
   ledger.send("Moe", deliver);
-  expect(read().until).toBe(end + 3n * DAY);
+  expect(read().until).toBe(end + 14n * DAY);
   expect(violations(ledger)).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 /** Copies of the ledger from the story tests: one for each kind of timer in each status of its record. */
-import type { Epoch, Nanos } from "@touchmark/core";
+import { type Epoch, equalBytes, type Nanos } from "@touchmark/core";
 import { allEntries } from "../../src/engine/all-entries.ts";
 import type { Named, TimerKey } from "../../src/engine/registry.ts";
 import { registry } from "../../src/modules/all.ts";
@@ -45,6 +45,13 @@ function restore({ entries, lists, now, epoch }: Copy, options: LedgerOptions): 
   return ledger;
 }
 
+/** An earlier timer can cancel this one. For example, an order's settlement ends the offers of its units. */
+function runsWhenDue({ open, key }: Scene): boolean {
+  const ledger = open();
+  const { receipts } = ledger.wait(key.due - ledger.now);
+  return receipts.some((it) => it.kind === "timer" && equalBytes(it.id, key.id));
+}
+
 function collectScenes(): readonly Scene[] {
   const found = new Map<string, Scene>();
   const create = (options: LedgerOptions): Ledger => {
@@ -57,7 +64,8 @@ function collectScenes(): readonly Scene[] {
         if (found.has(name)) continue;
         const { now, epoch } = ledger;
         const copy = { entries: [...allEntries(ledger.store)], lists: new Map(ledger.lists), now, epoch };
-        found.set(name, { name, key, timer, open: (more) => restore(copy, { ...options, ...more }) });
+        const scene: Scene = { name, key, timer, open: (more) => restore(copy, { ...options, ...more }) };
+        if (runsWhenDue(scene)) found.set(name, scene);
       }
       return applied;
     };

@@ -345,7 +345,7 @@ export const rule = operation({
   who: "The challenge's arbiter",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Decide a challenge before its deadline. To uphold it you must first have requested the file, unless it was released only to a certified machine. The requester then gets the fee back and may leave its orders with `order.leave`. Otherwise the file's owner receives the fee.",
+    "Decide a challenge before its deadline. To uphold it you must first have requested the file, unless it was released only to a certified machine. The requester then gets the fee back. Otherwise the file's owner receives the fee.",
   codes: ["NOT_EXAMINED"],
   events: [confirmed, refunded],
   alwaysAllowed: true,

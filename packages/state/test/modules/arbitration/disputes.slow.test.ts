@@ -1,4 +1,4 @@
-import { DAY } from "@touchmark/core";
+import { DAY, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import { versionReaders } from "../../../src/records/designs.ts";
@@ -71,31 +71,20 @@ test("AR-1 attack: one registrar's affiliations do not keep an arbiter out of an
   expect(() => it.disputed()).not.toThrow();
 });
 
-test("A-10 attack: a registrar's suspension, even if it is lifted in time, does not cost the maker its bond", () => {
+test("A-7 attack: a registrar's suspension does not keep a maker from disputing its overdue order", () => {
   const it = new OrderFixture();
   const [{ ledger }, order] = [it, it.accepted()];
+  ledger.wait(21n * DAY);
   expect(suspend(ledger, "Mia")).toBe("ok");
-  sendOk(ledger, "Reg", { kind: "participant.reinstate", participant: ledger.id("Mia") });
-  ledger.wait(21n * DAY);
-  expect(it.order(order).status).toBe("DISPUTED");
+  expect(it.code("Mia", { kind: "order.dispute", order, digest: ZERO_DIGEST })).toBe("ok");
   it.expectInvariants();
-});
-
-test("A-10 attack: a registrar that withdraws the maker's role for a time does not cost it its bond", () => {
-  const it = new OrderFixture();
-  const [{ ledger }, order] = [it, it.accepted()];
-  const role = { participant: ledger.id("Mia"), role: "maker" } as const;
-  plantAccount(ledger, role.participant, { registrar: ledger.id("Reg") });
-  sendOk(ledger, "Reg", { kind: "participant.withdraw", ...role });
-  sendOk(ledger, "Reg", { kind: "participant.grant", ...role, until: undefined });
-  ledger.wait(21n * DAY);
-  expect(it.order(order).status).toBe("DISPUTED");
 });
 
 test("AR-5 an extension does not move the due date of a late order", () => {
   const it = new OrderFixture();
   const order = it.shipped({ carrier: it.ledger.id("Moe") });
   const { dueAt } = it.terms(order);
+  it.mustSend("Cy", { kind: "order.dispute", order, digest: ZERO_DIGEST });
   for (const name of ARBITERS) plantAccount(it.ledger, it.ledger.id(name), { roles: [] });
   for (let period = 0; period < 8; period++) it.ledger.wait(RULING_TERM);
   expect(it.order(order)).toMatchObject({ status: "DISPUTED", tendered: [], terms: { dueAt } });

@@ -92,32 +92,9 @@ function orderAfterSale() {
 test("D-10 attack: the new owner can stop an order whose licence has ended, and license it again", () => {
   const { it, order, licence, grant } = orderAfterSale();
   it.send("Cy", { kind: "licence.revoke", licence });
+  expect(() => it.make(order)).toThrow("NOT_YOURS");
   const renewed = idIn(it.send("Cy", grant), "licence.granted", "licn", "licence");
   it.send("Mia", { kind: "order.useLicence", order, licence: renewed });
   it.make(order);
   expect(it.order(order).status).toBe("READY");
-});
-
-test.each([
-  [true, "DISPUTED"],
-  [false, "CANCELLED"],
-])("D-10 attack: a late order (stopped by the new owner: %s) is %s", (isStopped, status) => {
-  const { it, order, licence } = orderAfterSale();
-  if (isStopped) {
-    it.send("Cy", { kind: "licence.revoke", licence });
-    expect(() => it.make(order)).toThrow("NOT_YOURS");
-  } else it.openJob({ kind: "order", order }, 1);
-  it.ledger.wait(12n * DAY);
-  expect(it.order(order).status).toBe(status);
-});
-
-test.each(["open", "aborted"])("D-10 attack: an earlier licence is stopped, and its job is %s", (state) => {
-  const { it, order, licence, grant } = orderAfterSale();
-  const job = it.openJob({ kind: "order", order }, 1);
-  const current = idIn(it.send("Cy", grant), "licence.granted", "licn", "licence");
-  it.send("Mia", { kind: "order.useLicence", order, licence: current });
-  it.send("Cy", { kind: "licence.revoke", licence }, { kind: "licence.revoke", licence: current });
-  if (state === "aborted") it.send("Mia", { kind: "job.abort", job });
-  it.ledger.wait(12n * DAY);
-  expect(it.order(order).status).toBe("DISPUTED");
 });

@@ -68,7 +68,7 @@ test("FI-12 a disputed order cannot be funded, and neither can an arbiter fund a
   const it = new FinanceFixture();
   const order = it.delivered();
   const advance = it.requested(order);
-  mergeLegalEntities(it.ledger, "Cert", "Backup");
+  mergeLegalEntities(it.ledger, "Cert", "Arb");
   expect(it.code("Cert", { kind: "advance.fund", advance })).toBe("NOT_INDEPENDENT");
   it.mustSend("Cy", { kind: "order.dispute", order, digest: digestOf("why") });
   expect(it.code("Cert", { kind: "advance.fund", advance })).toBe("WRONG_STATUS");
@@ -120,7 +120,7 @@ test("FI-14 settlement repays the financier first, even if it is suspended and f
   pause(it);
   change(it.ledger, "Cert", { status: "SUSPENDED" });
   // Mia also gets her bond of 1,000 back.
-  expect(it.gains(PAYEES, () => it.ledger.wait(3n * DAY))).toEqual([10_300, 4_185, 348, 699, 240, 225]);
+  expect(it.gains(PAYEES, () => it.ledger.wait(14n * DAY))).toEqual([10_300, 4_185, 348, 699, 240, 225]);
   it.expectInvariants();
 });
 
@@ -142,7 +142,8 @@ test("FI-14 attack: a maker that borrows and lets the order fail still owes the 
   const it = new FinanceFixture();
   const advance = it.funded(it.accepted());
   it.ledger.wait(20n * DAY);
-  expect(it.free("Cy")).toEqual([31_000]);
+  it.ledger.wait(14n * DAY);
+  expect(it.free("Cy")).toEqual([30_400]);
   expect(it.gains(["Mia", "Cert"], () => it.ledger.wait(14n * DAY))).toEqual([-10_300, 10_300]);
   expect(it.invoice(it.advance(advance).shortfall).status).toBe("PAID");
   it.expectInvariants();

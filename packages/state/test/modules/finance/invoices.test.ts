@@ -34,8 +34,8 @@ describe("payment terms", () => {
     const it = new FinanceFixture();
     it.setCash("Cy", 3_312);
     const order = it.delivered({ paymentTerms: NET_60 });
-    // 3 × (349 + 80 + 75) in dues and the reserve of 600. The inspector already has its 1,200.
-    expect([it.free("Cy"), it.held("Cy")]).toEqual([[0], [2_112]]);
+    // 3 × (349 + 80 + 75) in dues, the inspector's 1,200 and the reserve of 600.
+    expect([it.free("Cy"), it.held("Cy")]).toEqual([[0], [3_312]]);
     const names = ["Ada", "Ben", "Otto", "Fund", "Mia", "Cy"];
     const gains = it.gains(names, () => it.mustSend("Cy", { kind: "order.confirm", order }));
     expect(gains).toEqual([348, 699, 240, 225, 1_000, 600]);
@@ -70,7 +70,8 @@ describe("payment terms", () => {
     const order = it.ready({ paymentTerms: NET_60 });
     expect(it.code("Mia", it.requestOf(order))).toBe("NOT_IN_ESCROW");
     it.ledger.wait(21n * DAY);
-    expect(it.order(order).status).toBe("CANCELLED");
+    it.ledger.wait(14n * DAY);
+    expect(it.order(order).status).toBe("SETTLED");
     expect([...readAll(it.ledger.store, invoices), ...readAll(it.ledger.store, receivables)]).toEqual([]);
   });
 

@@ -151,7 +151,7 @@ describe("the limit", () => {
 
   test("I-21 confirming an order counts the escrow that it releases", () => {
     const fixture = new OrderFixture();
-    const cy = new Company(fixture.ledger).hire("Ada", "buyer", 14_996).hire("Ben", "buyer", 14_997);
+    const cy = new Company(fixture.ledger).hire("Ada", "buyer", 16_196).hire("Ben", "buyer", 16_197);
     const confirm = { kind: "order.confirm", order: fixture.delivered() };
     expect(cy.code("Ada", confirm)).toBe("APPROVAL_NEEDED");
     expect(cy.code("Ben", confirm)).toBe("ok");

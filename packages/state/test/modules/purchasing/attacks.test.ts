@@ -39,7 +39,7 @@ test("PT-3 a part's owner cannot stop its own accepted order by withdrawing its 
   expect(() => it.make(later)).toThrow("LICENCE_MISMATCH");
 });
 
-test("PT-3 attack: another buyer's orders make nothing after the consent ends, and cost the maker no bond", () => {
+test("PT-3 attack: another buyer's orders make nothing after the consent ends, and the maker can dispute them", () => {
   const it = new BillFixture();
   const part = it.numberedPart("Max");
   it.send("Max", shareOp(it, part, "Mia", true), shareOp(it, part, "Cy", false));
@@ -71,7 +71,8 @@ test("PT-3 attack: another buyer's orders make nothing after the consent ends, a
   const units = [{ serial: "1", fingerprints: [], bestBefore: undefined }];
   expect(it.code("printer", { kind: "job.produce", job, units, scrap: 0, consumed: [] })).toBe("NOT_YOURS");
   it.ledger.wait(12n * DAY);
-  expect([it.order(earlier).status, it.order(later).status]).toEqual(["DISPUTED", "DISPUTED"]);
+  for (const order of [earlier, later])
+    expect(it.code("Mia", { kind: "order.dispute", order, digest: ZERO_DIGEST })).toBe("ok");
 });
 
 test("PO-1 staff cannot give stock away by confirming an accomplice's free order", () => {

@@ -93,7 +93,7 @@ describe("awarding", () => {
   test("R-4 affiliations formed after bidding do not release any party", () => {
     for (const [name, as] of [
       ["Mia", "Ivo"],
-      ["Ivo", "Backup"],
+      ["Ivo", "Arb"],
       ["Cy", "Arb"],
     ] as const) {
       const fixture = new RfqFixture();
@@ -186,8 +186,8 @@ describe("awarding", () => {
     fixture.expectInvariants();
   });
 
-  test("R-4 bids are refused if the inspector or an arbiter has become affiliated with the buyer", () => {
-    for (const party of ["Ivo", "Backup"]) {
+  test("R-4 bids are refused if the inspector or the arbiter has become affiliated with the buyer", () => {
+    for (const party of ["Ivo", "Arb"]) {
       const fixture = new RfqFixture();
       const rfq = fixture.publish();
       plantSameLegalEntity(fixture.ledger, party, "Cy");

@@ -141,8 +141,9 @@ test("RW-8 attack: a winner that never delivers receives no bonus", () => {
   freeze(it, "Cy");
   pause(it);
   it.ledger.wait(30n * DAY);
-  expect(it.order(order).status).toBe("CANCELLED");
-  expect([...it.free("Mia", "Cy"), ...it.held("Cy")]).toEqual([1_000, 31_000, 0]);
+  it.ledger.wait(14n * DAY);
+  expect(it.order(order).status).toBe("SETTLED");
+  expect([...it.free("Mia", "Cy"), ...it.held("Cy")]).toEqual([1_600, 30_400, 0]);
 });
 
 test("RW-8 void units and the buyer's share in a ruling reduce the bonus", () => {

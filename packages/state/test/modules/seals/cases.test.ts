@@ -18,7 +18,7 @@ describe("suspect seals", () => {
     expect(fixture.seal(seal).status).toBe("SUSPECT");
     expect(fixture.order(order).status).toBe("SHIPPED");
     expect(fixture.unit(unit).owner).toEqual(fixture.ledger.id("Mia"));
-    expect(fixture.held("Cy")).toEqual([6_599]);
+    expect(fixture.held("Cy")).toEqual([7_799]);
     fixture.expectInvariants();
   });
 
@@ -165,9 +165,8 @@ describe("seal maintenance", () => {
   test("SE-7 retiring or scrapping a unit retires its seal and returns an open case's bond", () => {
     for (const kind of ["unit.retire", "unit.scrap"] as const) {
       const fixture = new SealFixture();
-      const { order, unit, chip, seal } = fixture.shippedSealedOrder();
-      fixture.mustSend("Cy", { kind: "stub.take", order, unit });
-      expect(fixture.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
+      const { order, unit, seal } = fixture.shippedSealedOrder();
+      fixture.mustSend("Cy", { kind: "stub.take", order, unit }, { kind: "order.confirm", order });
       const before = fixture.free("Cy");
       fixture.mustSend("Cy", reportOp(seal));
       fixture.mustSend("Cy", { kind, unit, how: "recycled" });

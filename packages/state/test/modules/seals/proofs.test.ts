@@ -153,7 +153,7 @@ describe("proof purposes", () => {
     }
   });
 
-  test("SE-4 the buyer's receipt proof settles the order", () => {
+  test("SE-4 A-11 only a buyer with custody can prove receipt, and the proof pays nobody", () => {
     const fixture = new SealFixture();
     const { order, unit, chip, seal } = fixture.shippedSealedOrder();
     const purpose = { kind: "receive", order } as const;
@@ -162,21 +162,21 @@ describe("proof purposes", () => {
     expect(fixture.order(order).status).toBe("DELIVERED");
     expect(fixture.prove(chip, seal, { by: "Max", purpose })).toBe("NOT_RECEIVED");
     const receipt = fixture.send("Cy", fixture.proveOp(chip, seal, { purpose }));
-    expect(eventsOf(receipt)).toContain("order.settled");
-    expect(fixture.order(order).status).toBe("SETTLED");
+    expect(eventsOf(receipt)).toEqual(["seal.proven"]);
+    expect(fixture.order(order).status).toBe("DELIVERED");
     fixture.expectInvariants();
   });
 
-  test("SE-4 tampering before receipt is permanent and disputes the order", () => {
+  test("SE-4 tampering before receipt is permanent, and changes no payment", () => {
     const fixture = new SealFixture();
     const { order, chip, seal } = fixture.shippedSealedOrder();
     chip.tampered = true;
     expect(fixture.prove(chip, seal, { by: "Max" })).toBe("ok");
     expect(fixture.seal(seal).status).toBe("TAMPERED");
-    expect(fixture.order(order).status).toBe("DISPUTED");
+    expect(fixture.order(order).status).toBe("SHIPPED");
     chip.tampered = false;
     expect(fixture.prove(chip, seal)).toBe("WRONG_STATUS");
-    expect(fixture.held("Cy")).toEqual([5_599]);
+    expect(fixture.held("Cy")).toEqual([6_799]);
     fixture.expectInvariants();
   });
 
@@ -193,9 +193,9 @@ describe("proof purposes", () => {
   });
 
   test.each([
-    ["before receipt opens a dispute", false, "DISPUTED"],
-    ["after receipt leaves the dispute to the buyer", true, "DELIVERED"],
-  ])("SE-4, A-7 a clone detected %s, and ownership and custody are unchanged", (_, isTaken, status) => {
+    ["before receipt", false, "SHIPPED"],
+    ["after receipt", true, "DELIVERED"],
+  ])("SE-4, A-7 a clone detected %s leaves the dispute to the buyer, and moves no unit", (_, isTaken, status) => {
     const fixture = new SealFixture();
     const { order, unit, chip, seal } = fixture.shippedSealedOrder();
     if (isTaken) fixture.mustSend("Cy", { kind: "stub.take", order, unit });
@@ -205,10 +205,10 @@ describe("proof purposes", () => {
     expect(fixture.prove(chip, seal)).toBe("ok");
     expect(fixture.seal(seal).status).toBe("SUSPECT");
     expect(fixture.order(order).status).toBe(status);
-    expect(fixture.held("Cy")).toEqual([5_599]);
+    expect(fixture.held("Cy")).toEqual([6_799]);
     expect(fixture.unit(unit)).toMatchObject({ owner, custodian });
     const dispute = { kind: "order.dispute", order, digest: ZERO_DIGEST } as const;
-    expect(fixture.code("Cy", dispute)).toBe(isTaken ? "ok" : "WRONG_STATUS");
+    expect(fixture.code("Cy", dispute)).toBe("ok");
     fixture.expectInvariants();
   });
 

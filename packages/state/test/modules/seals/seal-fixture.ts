@@ -151,9 +151,8 @@ export class SealFixture extends OrderFixture {
    * Cy buys a unit and replaces its seal. After `beforeActivation` runs, `by` tries to activate the new seal.
    */
   activateLater(beforeActivation: (by: string) => unknown, by = "Cert"): string {
-    const { order, unit, chip, seal } = this.shippedSealedOrder();
-    this.mustSend("Cy", { kind: "stub.take", order, unit });
-    expect(this.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
+    const { order, unit, seal } = this.shippedSealedOrder();
+    this.mustSend("Cy", { kind: "stub.take", order, unit }, { kind: "order.confirm", order });
     const another = new TestChip("new");
     const next = this.provision(another);
     this.mustSend("Cy", { kind: "seal.retire", seal }, this.bindOp(another, next, unit));

@@ -194,7 +194,7 @@ describe("shipping and tax", () => {
     const order = it.bought();
     it.ledger.wait(10n * DAY - HOUR);
     it.take(it.ship(order), 2);
-    it.mustSend("Cy", { kind: "order.confirm", order });
+    it.ledger.wait(must(it.order(order).until, "a deadline") - it.ledger.now);
     const charges = { shipping: 500, tax: 817 };
     expect(it.ledger.view.get(orderOutcomes, order)).toMatchObject({ penalty: 200, charges });
   });
@@ -204,8 +204,8 @@ describe("shipping and tax", () => {
     ["a refusal", (it) => it.mustSend("Mia", { kind: "order.decline", order: it.buy() }), 0],
     ["no answer", (it) => [it.buy(), it.ledger.wait(3n * DAY)], 0],
     ["an agreement", (it) => it.agree(it.bought(), { kind: "cancel" }), 0],
-    ["a default", (it) => [it.bought(), it.ledger.wait(19n * DAY)], 1_000],
-  ])("A-15 cancellation by %s refunds them", (_, cancel, bond) => {
+    ["a default", (it) => [it.bought(), it.ledger.wait(19n * DAY), it.ledger.wait(14n * DAY)], 400],
+  ])("A-15 an order that ends by %s refunds them", (_, cancel, bond) => {
     const it = new PurchaseFixture();
     cancel(it);
     expect([...it.free("Cy"), ...it.held("Cy")]).toEqual([CY_START + bond, 0]);
@@ -220,17 +220,6 @@ describe("shipping and tax", () => {
     it.amendQuantity(order, 1);
     expect(it.held("Cy")).toEqual([2_500 + 475 + 600]);
     it.expectInvariants();
-  });
-
-  test("A-15 an amendment cannot move the price into a payment that leaves the escrow on shipping", () => {
-    const it = new PurchaseFixture();
-    const order = it.bought();
-    const { quantity, dueAt, lateMax, inspectionFee, configDigest } = it.terms(order);
-    const lines = [{ payee: it.ledger.id("Mia"), amount: amount(3_000), when: "shipped" }];
-    const terms = { quantity, unitPrice: amount(500), dueAt, lateMax, inspectionFee, lines, configDigest };
-    const proposal = { kind: "amend", terms };
-    it.mustSend("Mia", { kind: "order.propose", order, proposal });
-    expect(it.code("Cy", { kind: "order.approve", order, proposal })).toBe("WRONG_STATUS");
   });
 
   test("A-16 shipping and tax neither secure nor repay an advance", () => {

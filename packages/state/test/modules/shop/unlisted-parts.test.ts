@@ -147,14 +147,15 @@ test("A-18 the licence grows with an amendment and with a scrapped unit", () => 
   expect(licenceOf(it, order).quota).toBe(6);
 });
 
-test("A-11 A-18 a buyer that withholds its part's file does not win the bond without a ruling", () => {
+test("A-11 A-18 a buyer that withholds its part's file does not win the bond if the maker disputes", () => {
   const it = new PurchaseFixture();
   const { version, file } = it.part();
   const order = it.bought({ version });
   it.mustSend("Cy", { kind: "file.remove", file });
   it.ledger.wait(19n * DAY);
-  expect(it.order(order).status).toBe("DISPUTED");
-  expect(it.held("Mia")).toEqual([1_000]);
+  it.mustSend("Mia", { kind: "order.dispute", order, digest: ZERO_DIGEST });
+  for (let period = 0; period < 2; period++) it.ledger.wait(15n * DAY);
+  expect([it.order(order).status, ...it.free("Mia")]).toEqual(["SETTLED", 2_000]);
 });
 
 test("D-12 staff cannot give a maker the company's other files by ordering them as parts", () => {
@@ -184,15 +185,13 @@ test("D-12 staff can order a part that they uploaded from any maker", () => {
   expect(staff.code("Ada", it.buyOp({ version }))).toBe("ok");
 });
 
-test("AR-5 the successor of an arbiter can read the part's file record", () => {
+test("AR-6 the drawn backup arbiter can read the part's file record", () => {
   const it = new PurchaseFixture();
   const [{ ledger }, { version, file }] = [it, it.part()];
   const order = it.ship(it.bought({ version }));
   it.mustSend("Cy", { kind: "order.dispute", order, digest: ZERO_DIGEST });
   plantRole(ledger, "Max", "arbiter");
   ledger.plant(arbiterRoster, SINGLETON_KEY, [ledger.id("Max")]);
-  plantAccount(ledger, ledger.id("Backup"), { roles: [] });
-  ledger.wait(15n * DAY);
   expect(it.canRead("Max", files, file)).toBe(false);
   ledger.wait(15n * DAY);
   expect(it.canRead("Max", files, file)).toBe(true);
