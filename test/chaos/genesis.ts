@@ -26,7 +26,7 @@ export const CURRENCY = "EUR";
 export const TRADERS = ["acme", "bolt", "cast", "dyna"] as const;
 export const MAKER = "maker";
 
-const PARAMETERS = { fastPeriods: "1", publicReads: "1", fundBps: "0" };
+const PARAMETERS = { fastPeriods: "1", publicReads: "1", fundBps: "0", arbiterFeeMin: "0" };
 /** V-3: the first block is due this long after the genesis time, and nothing can be proven before it. */
 const IDLE_INTERVAL_MS = 60_000;
 

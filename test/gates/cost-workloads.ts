@@ -12,7 +12,7 @@ type Workload = () => Promise<unknown>;
 const PAYERS = ["Ada", "Ben", "Cy", "Ivo", "Max", "Mia", "Moe", "Otto", "Std", "Sue"];
 /** A design's claim must be more than a second old. */
 const CLAIM_AGE_MS = 1_000;
-const [NOTHING, FEE, PRICE, FUNDS] = [Amount.of(0), Amount.of(100), Amount.of(5_000), Amount.of(1_000_000)];
+const [NOTHING, FEE, PRICE, FUNDS] = [Amount.of(0), Amount.of(500), Amount.of(5_000), Amount.of(1_000_000)];
 const currency = "EUR";
 const digest = digestOf("document");
 

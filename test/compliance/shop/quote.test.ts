@@ -8,7 +8,7 @@ import { BRACKET, sampleCardFields } from "./sample-card.ts";
 
 function publishCard() {
   const fixture = new OrderFixture({ buyerCash: 990_000 });
-  const fields = sampleCardFields(fixture.ledger.id("Arb"), fixture.ledger.id("Backup"));
+  const fields = sampleCardFields(fixture.ledger.id("Arb"));
   const receipt = fixture.mustSend("Mia", { kind: "rateCard.set", card: undefined, ...fields });
   const id = idIn(receipt, "rateCard.published", "card", "card");
   return { fixture, id, card: must(fixture.ledger.view.get(rateCards, id), "the card") };

@@ -1,4 +1,4 @@
-import { DAY, Duration, type Id } from "@touchmark/core";
+import { DAY, Duration, type Id, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -92,9 +92,16 @@ function orderAfterSale() {
 test("D-10 attack: the new owner can stop an order whose licence has ended, and license it again", () => {
   const { it, order, licence, grant } = orderAfterSale();
   it.send("Cy", { kind: "licence.revoke", licence });
-  expect(() => it.make(order)).toThrow("NOT_YOURS");
   const renewed = idIn(it.send("Cy", grant), "licence.granted", "licn", "licence");
   it.send("Mia", { kind: "order.useLicence", order, licence: renewed });
   it.make(order);
   expect(it.order(order).status).toBe("READY");
+});
+
+test("D-10 A-7 attack: a maker whose order the new owner has stopped makes nothing, and can dispute", () => {
+  const { it, order, licence } = orderAfterSale();
+  it.send("Cy", { kind: "licence.revoke", licence });
+  expect(() => it.make(order)).toThrow("NOT_YOURS");
+  it.ledger.wait(12n * DAY);
+  expect(it.code("Mia", { kind: "order.dispute", order, digest: ZERO_DIGEST })).toBe("ok");
 });

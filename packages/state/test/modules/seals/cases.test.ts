@@ -179,9 +179,8 @@ describe("seal maintenance", () => {
 
   test("SE-3 a seal bound by a later owner must be activated by a certifier", () => {
     const fixture = new SealFixture();
-    const { order, unit, chip, seal } = fixture.shippedSealedOrder();
-    fixture.mustSend("Cy", { kind: "stub.take", order, unit });
-    expect(fixture.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
+    const { order, unit, seal } = fixture.shippedSealedOrder();
+    fixture.mustSend("Cy", { kind: "stub.take", order, unit }, { kind: "order.confirm", order });
     const another = new TestChip("new");
     const next = fixture.provision(another);
     fixture.mustSend("Cy", { kind: "seal.retire", seal }, fixture.bindOp(another, next, unit));

@@ -361,11 +361,8 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
     "orders-fail",
     withTimer(periodEnds, (ctx, fields) => {
       const order = ctx.require(orders, fields.order);
-      if (order.status === "OVERDUE" && order.bond !== undefined) {
-        releaseHold(ctx, order.bond);
-        const terms = { ...order.terms, bond: order.terms.arbiterFee };
-        ctx.put(orders, fields.order, { ...order, terms, bond: undefined });
-      }
+      if (order.bond !== undefined) releaseHold(ctx, order.bond);
+      ctx.put(orders, fields.order, { ...order, bond: undefined });
       periodEnds.run(ctx, fields);
     }),
   ],
