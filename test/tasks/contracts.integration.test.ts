@@ -29,7 +29,7 @@ taskStories("contracts", {
     await story.example(contracts.createContract);
     await story.example(contracts.acceptContract);
     await story.example(contracts.fundContract);
-    expect(await changes()).toEqual({ mia: 0, cy: -16_000 });
+    expect(await changes()).toEqual({ mia: -500, cy: -16_500 });
     expect(await story.read(contracts.showContract)).toMatch(/Funds +60.00 EUR\s+Deposit +100.00 EUR/);
 
     await story.example(contracts.reportOutage);
@@ -39,7 +39,7 @@ taskStories("contracts", {
     story.advance("1d");
     await story.example(contracts.returnContractUnit);
     expect(await story.example(contracts.closeContract)).toMatchObject({ refunded: 14_800, currency: "EUR" });
-    expect(await changes()).toMatchObject({ cy: 14_800 });
+    expect(await changes()).toMatchObject({ cy: 15_300 });
   },
 
   async "the preview refuses an invalid offer before its document is stored"(story) {
@@ -56,12 +56,13 @@ taskStories("contracts", {
   async "an arbiter refunds the charges for a dead unit, and ends the term"(story) {
     await makeBike(story);
     const changes = await story.watchBalances("mia", "cy");
-    await story.example(contracts.createContract);
+    const terms = "--period-price 12 --period 10m --periods 7 --deposit 100 --arbiter arbiter";
+    await story.run(`trade contract create BIKE-1 --to cy ${terms} --as mia`);
     await story.example(contracts.acceptContract);
     await story.run("dispute create --kind contract BIKE-1 --reason Dead --as cy");
-    story.advance("1d");
+    story.advance("10m");
     expect(await story.read(contracts.showContract)).toMatch(
-      /Ruling due.*a backup arbiter takes over.*Held until the dispute ends +12.00 EUR/s,
+      /ruling due.*a backup arbiter takes over.*Held until the dispute ends +12.00 EUR/s,
     );
     const ruling =
       "dispute rule --kind contract BIKE-1 --winner customer --end-term --reason Dead --as arbiter";
@@ -80,6 +81,6 @@ taskStories("contracts", {
       "dispute rule --kind contract BIKE-1 --winner provider --award 101 --reason Repair --as arbiter";
     expect(await story.failure(ruling)).toMatch(/AWARD_TOO_HIGH.*max: 100.00 EUR.*not signed/s);
     await story.example(contracts.ruleOnContract);
-    expect(await changes()).toEqual({ mia: 6_000, cy: 4_000 });
+    expect(await changes()).toEqual({ mia: 6_500, cy: 4_000 });
   },
 });

@@ -2,6 +2,7 @@ import { verifyRightOfUse } from "@touchmark/client/contracts";
 import { must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
 import { expect, test } from "vitest";
+import { checkLayout } from "./support/accessibility.ts";
 import { actAs, visit } from "./support/browser.ts";
 import { card, downloaded, press, submitForm } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
@@ -31,4 +32,5 @@ test("a rental is offered and accepted, gives a right-of-use file that verifies,
 
   await submitForm(page, "Open a dispute", { Reason: "The pump does not start" });
   await page.getByText("The contract is in dispute, so its charges stay in escrow.").waitFor();
+  await checkLayout(page, "disputed contract");
 });

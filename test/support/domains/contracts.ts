@@ -15,7 +15,7 @@ async function addRecords({ send, until, order: { terms, units } }: RecordWriter
       ...{
         availabilityCredit: zero,
         deposit: zero,
-        arbiterFee: zero,
+        arbiterFee: terms.arbiterFee,
         period: HOUR,
         periods: 1,
         acceptBy: until,

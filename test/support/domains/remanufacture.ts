@@ -9,7 +9,7 @@ async function addRecords({ world, send, until, order: { terms, units } }: Recor
   const warranty = {
     term: HOUR,
     arbiter: terms.arbiter,
-    fee: undefined,
+    fee: { currency: terms.currency, amount: terms.arbiterFee },
   };
   await send("cy", op("unit.refurbish", { unit, work: "repaired", digest: ZERO_DIGEST, warranty }));
   const sale = { unit, what: "ownership", price: undefined } as const;

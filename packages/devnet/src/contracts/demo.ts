@@ -53,6 +53,7 @@ const PRICES = {
   cap: Amount.of(80_000),
   availabilityCredit: Amount.of(24_000),
   deposit: Amount.of(150_000),
+  arbiterFee: Amount.of(500),
 };
 /** The hours in each period. Multiples of 60 divide evenly among any number of these periods. */
 const HOURS = [180, 480, 60, 240, 240];
@@ -74,7 +75,7 @@ async function setUp(demo: Demo): Promise<Lease> {
     publishProduct(actors, { title: "Generator" }),
     actors.as("mia"),
     actors.as("dave", 1 % apis.length),
-    fund(actors, ["dave"], PRICES.cap * HOURS.length + PRICES.deposit),
+    fund(actors, ["dave"], PRICES.cap * HOURS.length + PRICES.deposit + PRICES.arbiterFee),
   ]);
   const hours = { meter: "hours", maxRate: { amount: 1_000, per: SECOND } } as const;
   const [stock] = await Promise.all([

@@ -38,7 +38,7 @@ const PRICES = {
   remanufactured: 2_500,
   deposit: 1_000,
   royalty: 150,
-  arbiterFee: 200,
+  arbiterFee: 500,
 };
 const EXPECTED = {
   noor: [PRICES.royalty, "royalty"],

@@ -230,10 +230,7 @@ export const ruleOnContract = task({
     waive: field
       .money("Charges to waive", "Cancels arrears first, and then refunds held charges", { mayBeZero: true })
       .optional(),
-    endTerm: field.flag(
-      "End the term now",
-      "The current period is billed at once, and you can waive it too",
-    ),
+    endTerm: field.flag("End the term now", "The current period is billed at once, and you can waive it too"),
     award: field
       .money(
         "Award to the provider",
