@@ -48,21 +48,23 @@ test("a customer is asked for a reading after a period without one", async () =>
   expect(await actionsOf(it, "Cy")).toEqual([]);
 });
 
-test("SC-13 both sides and the arbiter are told when a dispute ends, and with what result", async () => {
+test("SC-13 the inbox shows both sides and the arbiter when a dispute ends, and with what result", async () => {
   const it = new ContractFixture();
   const id = it.started({ ...RENTAL, periods: 40 }, 2_000);
   it.mustSend("Cy", disputeOp(id));
   const itemsOf = async (name: string) =>
     (await inboxesOf(it.ledger, new Map([[name, it.ledger.id(name)]]), it.ledger.now)).get(name)?.items;
-  const told = (action: string, text: RegExp) => [
+  const itemsWith = (action: string, text: RegExp) => [
     { action, deadline: it.contract(id).dispute?.until, otherwise: expect.stringMatching(text) },
   ];
   for (const name of ["Mia", "Cy"])
-    expect(await itemsOf(name)).toMatchObject(told("contract.reviewDispute", /a backup arbiter takes over/));
+    expect(await itemsOf(name)).toMatchObject(
+      itemsWith("contract.reviewDispute", /a backup arbiter takes over/),
+    );
   it.ledger.wait(15n * DAY);
   expect(await itemsOf("Arb")).toEqual([]);
   expect(await itemsOf("Backup")).toMatchObject(
-    told("contract.rule", /^Without a ruling, the provider gets the held charges/),
+    itemsWith("contract.rule", /^Without a ruling, the provider gets the held charges/),
   );
 });
 
