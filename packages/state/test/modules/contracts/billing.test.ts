@@ -47,7 +47,7 @@ test("SC-4 billing in constant time equals a period-by-period model, for random 
 });
 
 test("SC-4 ten years of missed daily periods are spread in four runs that add up to the usage", () => {
-  const schedule = { start: Nanos.of(0n), periods: 3_660 };
+  const schedule = { start: Nanos.of(0n), periods: 3_660, endedAt: undefined };
   const [from, to] = [
     { at: Nanos.of(50n), total: 7 },
     { at: Nanos.of(365_950n), total: 1_000_000_000_000 },
