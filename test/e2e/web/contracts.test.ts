@@ -2,13 +2,14 @@ import { verifyRightOfUse } from "@touchmark/client/contracts";
 import { must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
 import { expect, test } from "vitest";
+import { checkLayout } from "./support/accessibility.ts";
 import { actAs, visit } from "./support/browser.ts";
 import { card, downloaded, press, submitForm } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 
 const { actors } = await webDevnet();
 
-test("a rental is offered and accepted, and gives a right-of-use file that verifies", async () => {
+test("a rental is offered and accepted, gives a right-of-use file that verifies, and is disputed", async () => {
   const { units, serials } = await makeStock(
     actors,
     await publishProduct(actors, { title: uniqueName("Pump") }),
@@ -28,4 +29,8 @@ test("a rental is offered and accepted, and gives a right-of-use file that verif
   const file = JSON.parse((await downloaded(page, () => press(page, "Right-of-use file"))).toString());
   const cy = await clientOf("cy");
   expect(verifyRightOfUse(cy.options.trusted, file, { unit, now: cy.now() }).holder).toEqual(await cy.me());
+
+  await submitForm(page, "Open a dispute", { Reason: "The pump does not start" });
+  await page.getByText("The contract is in dispute, so its charges stay in escrow.").waitFor();
+  await checkLayout(page, "disputed contract");
 });
