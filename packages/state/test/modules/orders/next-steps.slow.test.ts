@@ -177,6 +177,8 @@ function checkTimer(it: RandomOrder, earlier: Otherwise | undefined, seen: Seen)
   const { otherwise, until } = announcement(it, seen);
   const [money, freeBefore] = [balances(it), free(ledger, "Cy")];
   const advance = before.advance && ledger.view.get(advances, before.advance);
+  // the deadline ends a proposal, and the money for the buyer's amendment then returns too.
+  const proposed = before.proposal?.hold && ledger.view.get(holds, before.proposal.hold);
   ledger.block([], Nanos.of(until - 1n));
   expect(it.record).toEqual(before);
   passDeadline(it);
@@ -209,7 +211,7 @@ function checkTimer(it: RandomOrder, earlier: Otherwise | undefined, seen: Seen)
   if (otherwise.kind === "cancel") return otherwise;
   expect(after.until).toBeGreaterThan(until);
   const refund = otherwise.kind === "overdue" ? otherwise.refund : 0;
-  expect(free(ledger, "Cy") - freeBefore).toBe(refund);
+  expect(free(ledger, "Cy") - freeBefore).toBe(refund + (proposed?.left ?? 0));
   if (refund > 0) seen.add("early refund");
   const isDrawn = before.dispute?.backup === undefined && after.dispute?.backup !== undefined;
   expect(isDrawn).toBe(otherwise.kind === "backup");
