@@ -13,12 +13,14 @@ import {
   bills,
   designVersions,
   deviations,
+  hasDefaulted,
   isListed,
   type Material,
   matchBill,
   materialsOf,
   minimumOf,
   type Order,
+  orderOutcomes,
   orders,
   outputKeyOf,
   type PartCount,
@@ -44,14 +46,7 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
-import {
-  ORDER_ACTIONS,
-  orderField,
-  orderOutput,
-  orderReport,
-  requireOrderFor,
-  suggestShowOrder,
-} from "./order-checks.ts";
+import { orderField, orderOutput, orderReport, requireOrderFor, suggestShowOrder } from "./order-checks.ts";
 
 export interface BillPart {
   readonly version: Id<"vers">;
@@ -129,7 +124,7 @@ export async function findAssemblies(
 }
 
 /** The statuses in which a maker can open sub-orders. */
-export const IN_PRODUCTION = ["ACCEPTED", "MAKING", "READY"] as const;
+const IN_PRODUCTION = ["ACCEPTED", "MAKING", "READY"] as const;
 
 export function isInProduction({ status }: Order): boolean {
   return IN_PRODUCTION.some((it) => it === status);
@@ -162,11 +157,14 @@ function countOf(version: Id<"vers">, { parts }: AssemblyState): number {
 export interface SubOrderDetails {
   readonly quantity: number;
   readonly status: Order["status"] | Rfq["status"];
+  /** Whether it can still supply parts. */
   readonly isOpen: boolean;
   /** Undefined until an RFQ is awarded. The price is then the RFQ's maximum. */
   readonly maker: Id<"acct"> | undefined;
   readonly unitPrice: Amount;
   readonly currency: string;
+  /** The units that a settled order paid for. An order also settles after a default. */
+  readonly paidUnits: number;
 }
 
 async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderDetails | undefined> {
@@ -174,7 +172,11 @@ async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderD
     const order = await getIfReadable(client, orders, entry.order);
     if (order === undefined) return undefined;
     const { quantity, maker, unitPrice, currency } = order.terms;
-    return { quantity, maker, unitPrice, currency, status: order.status, isOpen: order.until !== undefined };
+    const { status, until } = order;
+    const outcome = status === "SETTLED" ? await client.get(orderOutcomes, entry.order) : undefined;
+    const paidUnits = outcome?.kind === "settled" ? outcome.units : 0;
+    const isOpen = until !== undefined && !hasDefaulted(order);
+    return { quantity, maker, unitPrice, currency, status, isOpen, paidUnits };
   }
   const rfq = entry.rfq && (await getIfReadable(client, rfqs, entry.rfq));
   if (rfq === undefined) return undefined;
@@ -188,6 +190,7 @@ async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderD
     currency: agreement.currency,
     status,
     isOpen,
+    paidUnits: 0,
   };
 }
 
@@ -230,13 +233,13 @@ export async function readOrderParts(
 
 /** The number of parts that no open or settled sub-order covers, and that are not installed. */
 export function unorderedParts({ needed, installed, subOrders: entries }: OrderPart): number {
-  const total = (counts: (details: SubOrderDetails) => boolean) =>
-    entries.reduce((sum, { details }) => sum + (details && counts(details) ? details.quantity : 0), 0);
+  const total = (count: (details: SubOrderDetails) => number) =>
+    entries.reduce((sum, { details }) => sum + (details === undefined ? 0 : count(details)), 0);
   const inHand = Math.max(
     installed,
-    total((it) => it.status === "SETTLED"),
+    total((it) => it.paidUnits),
   );
-  return Math.max(0, needed - inHand - total((it) => it.isOpen));
+  return Math.max(0, needed - inHand - total((it) => (it.isOpen ? it.quantity : 0)));
 }
 
 /** The ledger checks the same (BM-4), but names neither the parts nor the fix. */
@@ -249,7 +252,7 @@ export async function checkSubOrder(
   }: Pick<BillPart, "version" | "quantity"> & { readonly parent?: Id<"ordr"> | undefined },
 ): Promise<void> {
   if (parent === undefined) return;
-  const record = await requireOrderFor(client, parent, { by: ["maker"], in: IN_PRODUCTION });
+  const record = await requireOrderFor(client, parent, "make", "ship");
   const installed = await installedLinesOf(client, record);
   const accepted = await addRevisions(client, installed, () => [{ version }], record.placedAt);
   const lines = accepted.filter(suppliedBy([{ version }]));
@@ -357,7 +360,9 @@ export const assembleOrder = task({
   examples: ['"Wheel module" --as mia'],
   inbox: ["order.assemble"],
   input: {
-    order: orderField(ORDER_ACTIONS.assemble, { where: (it) => it.hasBill === true }).positional(),
+    order: orderField(["make", "ship"], {
+      where: (it) => it.hasBill === true && it.status !== "ACCEPTED",
+    }).positional(),
     parts: field
       .record(units, {
         label: "Parts",
@@ -369,7 +374,7 @@ export const assembleOrder = task({
   },
   async execute(client, input, run) {
     if (await run.hasEffects()) client.reportResumed();
-    const order = await requireOrderFor(client, input.order, ORDER_ACTIONS.assemble);
+    const order = await requireOrderFor(client, input.order, "make", "ship");
     const listed = await installedLinesOf(client, order);
     if (listed.length === 0)
       throw new InputError(
