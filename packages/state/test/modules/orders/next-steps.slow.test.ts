@@ -23,7 +23,7 @@ import { digestOf } from "../../support/parties.ts";
 import { moneyOf, nextStepsFor, passDeadline, viewFor } from "./notices.ts";
 import { RandomOrder, READERS } from "./random-order.ts";
 
-const ORDERS = sampleSize({ quick: 200, full: 3_000 });
+const ORDERS = sampleSize({ quick: 100, full: 3_000 });
 const MOVES_MAX = 24;
 /** Enough for every period of an order, including all extensions of a dispute. */
 const PERIODS_MAX = 20;

@@ -1,9 +1,16 @@
+import type { Id } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import { BillFixture } from "../bills/bill-fixture.ts";
 import { idIn } from "../certification/world.ts";
-import { recall } from "./interference.ts";
 import { OrderFixture } from "./order-fixture.ts";
+
+/** Recalls the order's first unit. */
+function recall(it: OrderFixture, order: Id<"ordr">, by = "Ben"): void {
+  it.plantDesign(by);
+  const source = { kind: "units", ids: it.order(order).units.slice(0, 1) };
+  it.mustSend(by, { kind: "recall.open", source, reason: "May crack", notice: undefined, certificates: [] });
+}
 
 test("A-6 attack: a recalled unit can be confirmed only by acknowledging all its marks", () => {
   const it = new OrderFixture();
