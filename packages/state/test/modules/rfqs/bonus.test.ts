@@ -1,7 +1,7 @@
 import { DAY, HOUR, type Id, must, Nanos } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
-import { PAY_IN_FULL } from "../../../src/modules/trade/orders/settlement.ts";
+import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import { orderBonuses, orders, type Ruling } from "../../../src/records/orders.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { bonusViolations } from "../../invariants/bonuses.ts";
@@ -141,8 +141,9 @@ test("RW-8 attack: a winner that never delivers receives no bonus", () => {
   freeze(it, "Cy");
   pause(it);
   it.ledger.wait(30n * DAY);
-  expect(it.order(order).status).toBe("CANCELLED");
-  expect([...it.free("Mia", "Cy"), ...it.held("Cy")]).toEqual([1_000, 31_000, 0]);
+  it.ledger.wait(14n * DAY);
+  expect(it.order(order).status).toBe("SETTLED");
+  expect([...it.free("Mia", "Cy"), ...it.held("Cy")]).toEqual([1_600, 30_400, 0]);
 });
 
 test("RW-8 void units and the buyer's share in a ruling reduce the bonus", () => {
