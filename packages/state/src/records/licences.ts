@@ -66,12 +66,15 @@ const licence = tuple({
   /** Remaining allowances for scrap and for test units. Neither counts against the quota. */
   scrapLeft: countSchema,
   testLeft: countSchema,
+  grantedAt: Nanos.schema,
   until: Nanos.schema,
   status: choice(["ACTIVE", "REVOKED", "EXPIRED"]),
   /** Set on a licence to remanufacture, whose `quota` of new units is zero. */
   remanufacture: trailing(remanufactureTerms),
   /** D-10: the later owner of the design that revoked the licence. Not even its reserved units can be made. */
   stoppedBy: trailing(acct),
+  /** N-872: the revocation or, if the licence was stopped later, the stop. */
+  revoked: trailing(tuple({ by: acct, at: Nanos.schema })),
 });
 export type Licence = ValueOf<typeof licence>;
 export const licences = entity(

@@ -31,6 +31,7 @@ import {
   firstRequests,
   isPartFile,
   isRequestAccepted,
+  refundedRequests,
   releasedKey,
 } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
@@ -179,6 +180,7 @@ function refund(ctx: Context, id: Id<"freq">, record: FileRequest, digest: Diges
   if (hold !== undefined) releaseHold(ctx, hold);
   // The next request pays again, because the owner may have repaired the file by then.
   ctx.remove(firstRequests, { file, requester });
+  ctx.put(refundedRequests, { file, requester }, id);
   ctx.emit(refunded, { ...endRequest(ctx, id, record, "REFUNDED"), fee, digest });
 }
 
@@ -345,7 +347,7 @@ export const rule = operation({
   who: "The challenge's arbiter",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Decide a challenge before its deadline. To uphold it you must first have requested the file, unless it was released only to a certified machine. The requester then gets the fee back and may leave its orders with `order.leave`. Otherwise the file's owner receives the fee.",
+    "Decide a challenge before its deadline. To uphold it you must first have requested the file, unless it was released only to a certified machine. The requester then gets the fee back. Otherwise the file's owner receives the fee.",
   codes: ["NOT_EXAMINED"],
   events: [confirmed, refunded],
   alwaysAllowed: true,

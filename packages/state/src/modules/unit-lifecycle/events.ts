@@ -26,6 +26,7 @@ import { priceSchema } from "../../records/materials.ts";
 import { orders } from "../../records/orders.ts";
 import { sealId, uidSchema } from "../../records/seals.ts";
 import {
+  CASE_ARBITERS,
   coreChargeField,
   defectText,
   offeredRight,
@@ -57,7 +58,12 @@ export const attached = event(
   { ...sealOnUnit, slot: slotName, by: acct },
   either(named("by"), readersOf(units, "unit")),
 );
-export const activated = event("seal.activated", 902, { ...sealOnUnit, by: acct }, named("by"));
+export const activated = event(
+  "seal.activated",
+  902,
+  { ...sealOnUnit, by: acct },
+  either(named("by"), CASE_ARBITERS),
+);
 /**
  * The seal's chip answered a challenge. `height` is the block whose hash the chip signed. `order` is set if
  * the buyer submitted the proof to show that it received the unit for that order.
@@ -152,13 +158,13 @@ export const offered = event(
     until: Nanos.schema,
     ...coreChargeField,
   },
-  named("by", "to"),
+  either(named("by", "to"), CASE_ARBITERS),
 );
 export const accepted = event(
   "unit.accepted",
   802,
   { unit: unitId, what: offeredRight, from: acct, to: acct, price: priceSchema },
-  named("from", "to"),
+  either(named("from", "to"), CASE_ARBITERS),
 );
 export const rescinded = event(
   "unit.rescinded",

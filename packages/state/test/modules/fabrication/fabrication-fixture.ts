@@ -270,6 +270,7 @@ export class FabricationFixture extends CertificationWorld {
       quota: 5,
       used: 0,
       reserved: 0,
+      grantedAt: this.ledger.now,
       scrapLeft: 1,
       testLeft: 2,
       until: this.after(100n * DAY),

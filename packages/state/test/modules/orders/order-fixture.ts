@@ -128,6 +128,7 @@ export class OrderFixture {
       quota,
       used: 0,
       reserved: 0,
+      grantedAt: this.ledger.now,
       scrapLeft: 0,
       testLeft: 0,
       until: this.after(30n * DAY),

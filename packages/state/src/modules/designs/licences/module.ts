@@ -62,7 +62,8 @@ const licenceExpires = timer({
 });
 
 function endLicence(ctx: Context, id: Id<"licn">, licence: Licence, by: Id<"acct"> | undefined): void {
-  ctx.put(licences, id, { ...licence, status: by === undefined ? "EXPIRED" : "REVOKED" });
+  const revoked = by && { by, at: ctx.now };
+  ctx.put(licences, id, { ...licence, revoked, status: revoked ? "REVOKED" : "EXPIRED" });
   closeObject(ctx, creatorOf(licence));
   ctx.emit(licenceEnded, { licence: id, by });
 }
@@ -83,12 +84,12 @@ function licensorOf(ctx: Context, { subject }: Pick<Licence, "subject">): Id<"ac
   return ctx.require(designs, ctx.require(designVersions, subject.id).design).owner;
 }
 
-type NewLicence = Omit<Licence, "used" | "reserved" | "status">;
+type NewLicence = Omit<Licence, "used" | "reserved" | "grantedAt" | "status">;
 
 export function addLicence(ctx: Context, licence: NewLicence): Id<"licn"> {
   const { subject, grantor, grantee, taken, quota, until } = licence;
   requireWithin(ctx, until, "deadlineMax");
-  const record: Licence = { ...licence, used: 0, reserved: 0, status: "ACTIVE" };
+  const record: Licence = { ...licence, used: 0, reserved: 0, grantedAt: ctx.now, status: "ACTIVE" };
   openObject(ctx, creatorOf(record));
   const id = ctx.newId("licn");
   ctx.setTimer(licenceExpires, until, { licence: id });
@@ -205,7 +206,9 @@ const revoke = operation({
     const stops = isNewOwner && licence.stoppedBy === undefined;
     check(licence.status === "ACTIVE" || stops, "WRONG_STATUS", { expected: "ACTIVE" });
     if (licence.status === "ACTIVE") revokeLicence(ctx, id, licence, ctx.acting);
-    if (stops) ctx.put(licences, id, { ...ctx.require(licences, id), stoppedBy: licensor });
+    if (!stops) return;
+    const revoked = { by: licensor, at: ctx.now };
+    ctx.put(licences, id, { ...ctx.require(licences, id), stoppedBy: licensor, revoked });
   },
 });
 

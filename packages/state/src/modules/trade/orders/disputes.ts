@@ -11,6 +11,7 @@ import {
   financierOf,
   type Order,
   orderDocuments,
+  orderFacts,
   orderId,
   orders,
   type Ruling,
@@ -21,6 +22,7 @@ import { shareVersion } from "../../designs/versions.ts";
 import { addDocument } from "../../file-lifecycle/order-documents.ts";
 import { revealPart } from "../../files/unlisted-parts.ts";
 import { addDependent, removeDependent } from "../../identity/guards.ts";
+import { factsOf } from "./facts.ts";
 import { changeOrder, disputed, reassigned, ruled, statusChanged } from "./lifecycle.ts";
 import { requireStep } from "./next-steps.ts";
 import { isPartOrder } from "./part-licences.ts";
@@ -37,7 +39,7 @@ export const dispute = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id, digest }) {
-    requireStep(ctx, id, "dispute");
+    ctx.put(orderFacts, id, factsOf(ctx, id, requireStep(ctx, id, "dispute")));
     addDocument(ctx, id, "dispute", digest);
     const opened = { by: ctx.acting, at: ctx.now, backup: undefined };
     changeOrder(ctx, id, { dispute: opened, until: fromNow(ctx, "rulingTerm"), status: "DISPUTED" });
