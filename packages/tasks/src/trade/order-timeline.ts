@@ -63,9 +63,8 @@ export async function readOrderTimeline(client: TaskClient, id: Id<"ordr">, orde
   const outcome = order.until === undefined ? await client.get(orderOutcomes, id) : undefined;
   const reader = new TimelineReader(client, id, order);
   reader.addMilestones(outcome);
-  if (order.dispute !== undefined) await reader.addEvidence();
-  const end = outcome?.at ?? client.now();
-  const entries = reader.entries.filter((it) => it.at <= end).toSorted((a, b) => Number(a.at - b.at));
+  if (order.dispute !== undefined) await reader.addEvidence(order.dispute.at);
+  const entries = reader.entries.filter((it) => outcome === undefined || it.at <= outcome.at).toSorted((a, b) => Number(a.at - b.at));
   return { entries: groupRepeats(entries), notes: [...reader.notes] };
 }
 
@@ -111,14 +110,14 @@ class TimelineReader {
     else this.add(outcome?.at, [undefined, "The order was cancelled"]);
   }
 
-  async addEvidence(): Promise<void> {
-    const { terms, tendered, deliveredAt } = this.order;
+  async addEvidence(disputedAt: Nanos): Promise<void> {
+    const { terms, tendered, deliveredAt = disputedAt } = this.order;
     for (const { at } of tendered) this.add(at, [undefined, "A unit was tendered to the buyer"]);
     for (const [at, name] of [
       [terms.dueAt, "due date"],
       [finalDeadline(terms), "final deadline"],
     ] as const)
-      if (deliveredAt === undefined || deliveredAt > at) this.add(at, [undefined, `The ${name} passed`]);
+      if (at < deliveredAt) this.add(at, [undefined, `The ${name} passed`]);
     this.notes.add(
       "Events and warnings come from the node's index. They have no proofs, so a node could add or hide one.",
     );
@@ -193,8 +192,8 @@ class TimelineReader {
     for (const { subject, standard, issuer, issuedAt, until, revokedBy, revokedAt } of found) {
       const name = `${codeOf(standard)} certificate of the ${subject.kind} ${shortId(subject.kind, subject.id)}`;
       this.add(issuedAt, [issuer, `certified a ${subject.kind} under ${codeOf(standard)}`]);
-      if (revokedAt === undefined) this.add(until, [undefined, `The ${name} expired`]);
-      else this.add(revokedAt, [revokedBy, `revoked the ${name}`]);
+      this.add(revokedAt, [revokedBy, `revoked the ${name}`]);
+      if (until !== undefined && until < this.client.now()) this.add(until, [undefined, `The ${name} expired`]);
     }
     const used = [...found.map((it) => it.accreditation), ...(await this.lostAccreditations(required))];
     const held = await this.records(accreditations, used, HISTORIES_MAX, "accreditations");

@@ -14,7 +14,7 @@ export const FACT_TEXTS: Readonly<Record<OrderFact["kind"], string>> = {
   fileMissing: "The design has no stored file",
   fileNotRequested: "The maker has not requested the design file under a licence",
   fileRequested: "The maker requested the design file",
-  fileNotReleased: "The design's owner has not released the file to the maker",
+  fileNotReleased: "The design's owner did not release the file's key to the maker",
   challengeOpen: "The maker has challenged the design file, and no arbiter has ruled yet",
   challengeUpheld: "The maker's challenge of the design file succeeded",
   challengeFailed: "The maker's challenge of the design file failed",

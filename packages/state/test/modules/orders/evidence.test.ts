@@ -52,7 +52,7 @@ function disputeLate(ledger: Ledger, order: Id<"ordr">) {
   return must(ledger.view.get(orderFacts, order), "the facts");
 }
 
-/** Mia accepts an order from Cy, which Arb would decide. */
+/** Mia accepts an order from Cy, which Arb would decide. `source` only builds the terms. */
 function accept(ledger: Ledger, version: Id<"vers">, licence?: Id<"licn">): Id<"ordr"> {
   const source = new BillFixture();
   const parties = { arbiter: ledger.id("Arb"), inspector: ledger.id("Ivo"), carrier: ledger.id("Moe") };
