@@ -9,6 +9,7 @@ export * from "./order-disputes.ts";
 export * from "./order-page.ts";
 export * from "./order-summary.ts";
 export { DEFAULT_LATE_INTEREST, formatPercent } from "./order-terms.ts";
+export { readOrderTimeline } from "./order-timeline.ts";
 export * from "./orders.ts";
 export * from "./payouts.ts";
 export * from "./reads.ts";

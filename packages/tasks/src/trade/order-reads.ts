@@ -19,6 +19,7 @@ import { type OrderPart, unorderedParts } from "./bills.ts";
 import { actionsOf, partyIn, statusNote } from "./order-checks.ts";
 import { type OrderPage, readOrderPage } from "./order-page.ts";
 import { describeDueDate, describeGoods, payoutLines } from "./order-summary.ts";
+import { readOrderTimeline, type Timeline, type TimelineEntry } from "./order-timeline.ts";
 import { type OrderPayout, payoutTotal } from "./payouts.ts";
 
 const STATUSES: Badges<Order["status"]> = {
@@ -180,6 +181,12 @@ const PAYOUT_COLUMNS = tableColumns<OrderPayout & { readonly currency: string }>
   isInvoiced: out.flag("Invoiced", (it) => it.isInvoiced),
 }));
 
+const TIMELINE_COLUMNS = tableColumns<TimelineEntry>((out) => ({
+  at: out.time("Time", (it) => it.at),
+  who: out.participant("Who", (it) => it.who).optional(),
+  text: out.text("What", (it) => it.text),
+}));
+
 export interface ShownOrder extends OrderPage {
   readonly id: Id<"ordr">;
   readonly title: string;
@@ -188,6 +195,8 @@ export interface ShownOrder extends OrderPage {
   readonly warnings?: readonly string[];
   readonly sections?: readonly Summary[];
   readonly canDispute?: boolean;
+  /** Only for an order that was disputed. */
+  readonly timeline?: Timeline | undefined;
 }
 
 /** An order's page has its own sections for these outputs. */
@@ -220,6 +229,7 @@ export const showOrder = read({
       title,
       sections,
       process,
+      timeline: page.order.dispute && (await readOrderTimeline(client, id, page.order)),
       warnings: [...warnings, ...shownWarnings(page.order, process)],
     };
   },
@@ -315,6 +325,14 @@ export const showOrder = read({
         .only("json"),
       money: out.summaries((it) => [...(it.sections ?? []), it.ruling, it.proposal]),
       documents: out.documents((it) => it.documents),
+      timeline: out
+        .table(
+          "Timeline",
+          (it) => it.timeline?.entries ?? [],
+          () => TIMELINE_COLUMNS,
+        )
+        .only("text", "json"),
+      timelineNotes: out.notes("", (it) => it.timeline?.notes ?? []).only("text", "json"),
     };
   },
 });

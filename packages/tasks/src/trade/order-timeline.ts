@@ -33,11 +33,11 @@ import {
   subOrders,
   unitCertificates,
 } from "@touchmark/state";
+import { versionTitle } from "../records/design-metadata.ts";
 import { describeWarning, readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDeadline } from "../runtime/summary.ts";
-import { recordTitle } from "../views/record-text.ts";
 import { FACT_TEXTS, ORDER_EVENTS, type Sentence, STANDING_EVENTS, unitCount } from "./timeline-text.ts";
 
 /** For each kind of record. Each history needs its own request, but records are read in batches. */
@@ -133,7 +133,7 @@ class TimelineReader {
         : "The entries about the licence, the design file and sub-orders end when the dispute opened.",
     );
     for (const { kind, at, by, part } of facts ?? []) {
-      const text = `${FACT_TEXTS[kind]}${part ? `: ${await this.titleOf(part)}` : ""}`;
+      const text = `${FACT_TEXTS[kind]}${part ? `: ${await versionTitle(client, part)}` : ""}`;
       this.add(at ?? order.placedAt, [by, at === undefined ? `${text} (before the order)` : text]);
     }
     const { policy, part } = await client.require(designVersions, order.terms.version);
@@ -147,7 +147,7 @@ class TimelineReader {
     const { terms, placedAt, committedAt = placedAt } = this.order;
     const parts = (await this.client.get(subOrders, this.id)) ?? [];
     for (const id of this.limit([terms.version, ...parts.map((it) => it.version)], HISTORIES_MAX, "designs"))
-      await this.addStanding("vers", id, [undefined, await this.titleOf(id)], committedAt);
+      await this.addStanding("vers", id, [undefined, await versionTitle(this.client, id)], committedAt);
   }
 
   private async addProduction(): Promise<void> {
@@ -190,7 +190,8 @@ class TimelineReader {
     const codes = new Map(named.map(([id, it]) => [bytesToKey(id), it.code]));
     const codeOf = (id: Id<"stnd">) => codes.get(bytesToKey(id)) ?? shortId("stnd", id);
     for (const { subject, standard, issuer, issuedAt, until, revokedBy, revokedAt } of found) {
-      const name = `${codeOf(standard)} certificate of the ${subject.kind} ${shortId(subject.kind, subject.id)}`;
+      const goods = subject.kind === "lot" ? `the lot ${shortId("lot", subject.id)}` : `a ${subject.kind}`;
+      const name = `${codeOf(standard)} certificate of ${goods}`;
       this.add(issuedAt, [issuer, `certified a ${subject.kind} under ${codeOf(standard)}`]);
       this.add(revokedAt, [revokedBy, `revoked the ${name}`]);
       if (until !== undefined && until < this.client.now()) this.add(until, [undefined, `The ${name} expired`]);
@@ -263,10 +264,6 @@ class TimelineReader {
   private add(at: Nanos | undefined, sentence: Sentence | undefined): void {
     if (at !== undefined && sentence !== undefined)
       this.entries.push({ at, who: sentence[0], text: sentence[1] });
-  }
-
-  private async titleOf(id: Id<"vers">): Promise<string> {
-    return (await recordTitle(this.client, idToText("vers", id))) ?? shortId("vers", id);
   }
 
   /** The first `max` distinct ids. */

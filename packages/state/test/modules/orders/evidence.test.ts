@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import { registry } from "../../../src/modules/all.ts";
 import { partShares } from "../../../src/records/designs.ts";
+import { hasFileGrant } from "../../../src/records/files.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { orderFacts, orders } from "../../../src/records/orders.ts";
@@ -53,7 +54,7 @@ function disputeLate(ledger: Ledger, order: Id<"ordr">) {
 }
 
 /** Mia accepts an order from Cy, which Arb would decide. `source` only builds the terms. */
-function accept(ledger: Ledger, version: Id<"vers">, licence?: Id<"licn">): Id<"ordr"> {
+function accept(ledger: Ledger, version: Id<"vers">, licence?: Id<"licn">, terms = {}): Id<"ordr"> {
   const source = new BillFixture();
   const parties = { arbiter: ledger.id("Arb"), inspector: ledger.id("Ivo"), carrier: ledger.id("Moe") };
   plantRole(ledger, "Moe", "carrier");
@@ -65,7 +66,7 @@ function accept(ledger: Ledger, version: Id<"vers">, licence?: Id<"licn">): Id<"
       amount: Amount.of(9_000),
     });
   const place = {
-    ...source.placeOp("Mia", source.agreement(version, 1, parties)),
+    ...source.placeOp("Mia", source.agreement(version, 1, { ...parties, ...terms })),
     ...{ maker: ledger.id("Mia"), unitPrice: Amount.of(5_000) },
   };
   const order = idIn(ledger.send("Cy", place), "order.placed", "ordr", "order");
@@ -92,6 +93,19 @@ describe("N-872 who reads the evidence", () => {
     expect(entryReaders(ledger, orderFacts, order)).toEqual(["Mia", "Arb", "Backup"]);
     expect(entryReaders(ledger, licences, licence)).toEqual(["Mia"]);
     expect(entryReaders(ledger, lots, lot)).toEqual(["Mia"]);
+  });
+
+  test("the backup gets the contract that the named arbiter could read, and no other file that the terms name", () => {
+    const it = new FileFixture();
+    const { ledger } = it;
+    const terms = { termsDigest: digestOf("contract"), configDigest: digestOf("Mia's price list") };
+    const [contract, prices] = [it.store("Cy", terms.termsDigest), it.store("Mia", terms.configDigest)];
+    ledger.send("Cy", { kind: "file.grant", file: contract, grantee: ledger.id("Arb") });
+    const order = accept(ledger, it.subject.id, it.licence, terms);
+    disputeLate(ledger, order);
+    passDeadline(ledger, order);
+    const backup = must(ledger.view.get(orders, order)?.dispute?.backup, "a backup");
+    expect([contract, prices].map((file) => hasFileGrant(ledger.view, file, backup))).toEqual([true, false]);
   });
 
   test("the arbiter reads hand-overs between the parties only during the dispute, and never a price or a subcontractor", () => {

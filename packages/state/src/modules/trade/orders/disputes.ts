@@ -5,7 +5,7 @@ import { fromNow, isSameId } from "../../../engine/checks.ts";
 import { type Context, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { postponeUntil } from "../../../engine/timers/outages.ts";
-import { attachments } from "../../../records/files.ts";
+import { attachments, fileDigests, hasFileGrant } from "../../../records/files.ts";
 import {
   currentArbiter,
   financierOf,
@@ -55,10 +55,24 @@ export function disputeOf(ctx: Context, id: Id<"ordr">): Dispute & { readonly ar
     case: { kind: "order", id },
     sides: [buyer, maker, inspector, carrier, financier].filter((it) => it !== undefined),
     arbiter: currentArbiter(order),
-    documents: (ctx.get(orderDocuments, id) ?? []).map((it) => [it.by, it.digest] as const),
+    documents: [
+      ...termDocuments(ctx, order),
+      ...(ctx.get(orderDocuments, id) ?? []).map((it) => [it.by, it.digest] as const),
+    ],
     appoint: (successor) => appointBackup(ctx, id, successor),
     postpone: (by) => postponeUntil(ctx, orders, id, by),
   };
+}
+
+/** N-872: the contract and the configuration, if the named arbiter can read them. The terms could name any file's digest. */
+function termDocuments(ctx: Context, { terms }: Order) {
+  const digests = [terms.termsDigest, terms.configDigest].filter((it) => it !== undefined);
+  return [terms.buyer, terms.maker]
+    .flatMap((party) => digests.map((digest) => [party, digest] as const))
+    .filter(([registrant, digest]) => {
+      const file = ctx.get(fileDigests, { registrant, digest });
+      return file !== undefined && hasFileGrant(ctx, file, terms.arbiter);
+    });
 }
 
 /** AR-6: the named arbiter has not ruled in time. */
