@@ -151,7 +151,6 @@ taskStories("trade", {
     await story.run(`dispute create ${order} --reason "I was suspended" --as mia`);
 
     const shown = await story.run(`order show ${order} --as arbiter`);
-    console.log(shown, JSON.stringify((await story.json(`order show ${order} --as arbiter`))["timeline"]));
     const lines = [
       "ada +granted the licence",
       "mia +made 2 units",
@@ -244,7 +243,9 @@ taskStories("trade", {
     await createHub(story, "open");
     await story.run("trade card set --town Munich --country DE --as mia");
     const changes = await story.watchBalances("cy", "mia");
-    await story.run('order buy "Wheel hub" --name Cy --street "Torstr. 1" --town Berlin --country DE --as cy');
+    await story.run(
+      'order buy "Wheel hub" --name Cy --street "Torstr. 1" --town Berlin --country DE --as cy',
+    );
     await story.run('order accept "Wheel hub" --as mia');
     expect(await story.example(trade.leaveOrder)).toMatchObject({ status: "CANCELLED" });
     expect(await changes()).toEqual({ cy: 0, mia: 0 });
@@ -269,7 +270,13 @@ taskStories("trade", {
     expect(shown).toMatch(/\(early refund\) +50.00.*\(refund\) +50.00.*\(compensation\) +10.00/s);
     const late = await story.failure('order ship "Wheel hub" --as mia');
     expect(late).toContain("You can open a dispute");
-    console.log(shown, late, await story.failure('order receive "Wheel hub" --as cy'), await story.run('order list --as cy'), (await story.attempt('dispute create "Wheel hub" --reason x --as mia', { typed: ["n"] })).err);
+    console.log(
+      shown,
+      late,
+      await story.failure('order receive "Wheel hub" --as cy'),
+      await story.run("order list --as cy"),
+      (await story.attempt('dispute create "Wheel hub" --reason x --as mia', { typed: ["n"] })).err,
+    );
     expect(await changes()).toEqual({ cy: -5_500, mia: -1_500 });
     story.advance("1h");
     expect(await changes()).toEqual({ cy: 6_500, mia: 500 });
@@ -289,7 +296,9 @@ taskStories("trade", {
     story.advance("1m");
     const { err } = await story.attempt('dispute create "Wheel hub" --reason "Inspected late" --as mia');
     expect(err).toMatch(/may charge to you +5.00 EUR.*take from your bond +10.00 EUR/s);
-    await story.run('dispute rule "Wheel hub" --winner buyer --refund-inspection 75% --reason No --as arbiter');
+    await story.run(
+      'dispute rule "Wheel hub" --winner buyer --refund-inspection 75% --reason No --as arbiter',
+    );
     await story.run('order approve "Wheel hub" --as cy');
     expect(await changes()).toEqual({ cy: 900, mia: -1_500, ivo: 100, arbiter: 500 });
   },
@@ -306,7 +315,9 @@ taskStories("trade", {
     story.advance("5d");
     story.advance("1m");
     expect(await story.run('order show "Wheel hub" --as cy')).toContain("receipt not confirmed");
-    expect(await story.run("unit reject WHEEL-HUB-1 --as cy")).toContain("Unless you open a dispute, you pay");
+    expect(await story.run("unit reject WHEEL-HUB-1 --as cy")).toContain(
+      "Unless you open a dispute, you pay",
+    );
     await story.run("unit transfer WHEEL-HUB-1 --to cy --only custody --as mia");
     const { out, err } = await story.attempt('order receive "Wheel hub" --as cy');
     console.log(err, out);

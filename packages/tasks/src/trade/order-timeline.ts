@@ -11,7 +11,7 @@ import {
   idFromText,
   idToText,
   isRejection,
-  type Nanos,
+  Nanos,
 } from "@touchmark/core";
 import {
   accreditations,
@@ -64,7 +64,9 @@ export async function readOrderTimeline(client: TaskClient, id: Id<"ordr">, orde
   const reader = new TimelineReader(client, id, order);
   reader.addMilestones(outcome);
   if (order.dispute !== undefined) await reader.addEvidence(order.dispute.at);
-  const entries = reader.entries.filter((it) => outcome === undefined || it.at <= outcome.at).toSorted((a, b) => Number(a.at - b.at));
+  const entries = reader.entries
+    .filter((it) => outcome === undefined || it.at <= outcome.at)
+    .toSorted((a, b) => Number(a.at - b.at));
   return { entries: groupRepeats(entries), notes: [...reader.notes] };
 }
 
@@ -134,7 +136,9 @@ class TimelineReader {
     );
     for (const { kind, at, by, part } of facts ?? []) {
       const text = `${FACT_TEXTS[kind]}${part ? `: ${await versionTitle(client, part)}` : ""}`;
-      this.add(at ?? order.placedAt, [by, at === undefined ? `${text} (before the order)` : text]);
+      if (at === undefined)
+        this.add(Nanos.of(order.placedAt - 1n), [by, `${text} (at some time before the order)`]);
+      else this.add(at, [by, text]);
     }
     const { policy, part } = await client.require(designVersions, order.terms.version);
     if (order.licence !== undefined || policy === "open" || part !== undefined) return;
@@ -194,7 +198,8 @@ class TimelineReader {
       const name = `${codeOf(standard)} certificate of ${goods}`;
       this.add(issuedAt, [issuer, `certified a ${subject.kind} under ${codeOf(standard)}`]);
       this.add(revokedAt, [revokedBy, `revoked the ${name}`]);
-      if (until !== undefined && until < this.client.now()) this.add(until, [undefined, `The ${name} expired`]);
+      if (until !== undefined && until < this.client.now())
+        this.add(until, [undefined, `The ${name} expired`]);
     }
     const used = [...found.map((it) => it.accreditation), ...(await this.lostAccreditations(required))];
     const held = await this.records(accreditations, used, HISTORIES_MAX, "accreditations");
