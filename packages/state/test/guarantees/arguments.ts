@@ -22,7 +22,6 @@ const TEXTS: Fields = {
 const DEAL_PARTIES = ["Supplier", "Maker", "Buyer", "Lab", "Rival"];
 const PARTIES: Readonly<Record<string, readonly string[]>> = {
   arbiter: ["Arb"],
-  backupArbiter: ["Backup"],
   assessor: ["Lab", "Lab", "Cert", ASSESSOR],
   participant: DEAL_PARTIES,
   other: DEAL_PARTIES,

@@ -93,7 +93,7 @@ function isSideKind(kind: string): boolean {
 
 /** What the parties to an order, and those on whom it depends, can do while it is open. */
 const ORDER_KINDS = KINDS.filter((it) =>
-  /^(unit\.(offer|accept|rescind|remove)|order\.approve|seal\.report|service\.(reportDamage|record)|meter\.submit|certificate\.(issue|revoke)|participant\.(suspend|reinstate))$/.test(
+  /^(unit\.(offer|accept|rescind|remove)|order\.(approve|confirm|deliver|dispute|ship)|seal\.report|service\.(reportDamage|record)|meter\.submit|certificate\.(issue|revoke)|participant\.(suspend|reinstate))$/.test(
     it,
   ),
 );
@@ -127,6 +127,8 @@ const CHANCE = {
   interfere: 0.5,
   digress: 0.15,
   obstruct: 0.4,
+  /** Lower, because a dispute ends the notice in which the other moves matter. */
+  dispute: 0.08,
   reinstate: 0.4,
   withdrawStandard: 0.08,
   passOn: 0.3,
@@ -319,7 +321,8 @@ export class Attacker {
     for (const by of deal.scenario.hostile.filter((it) => it !== "Rival"))
       for (const kind of prng.shuffle(ORDER_KINDS)) {
         const mayTry = !/^(certificate|participant)/.test(kind) || SPECIALITIES[by]?.test(kind);
-        if (!mayTry || !hasRecordsFor(deal, kind) || !prng.chance(CHANCE.obstruct)) continue;
+        const chance = kind === "order.dispute" ? CHANCE.dispute : CHANCE.obstruct;
+        if (!mayTry || !hasRecordsFor(deal, kind) || !prng.chance(chance)) continue;
         const request = this.attempt(deal, kind, focus, { by, label: "", ops: [] });
         if (request === undefined) continue;
         yield this.record(stage, request);

@@ -7,9 +7,11 @@ import { DAY, HOUR, ID_BYTES } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
 import { buyOnRateCard, RATE_CARD } from "../modules/shop/search.ts";
 import { concede, type Decision, decide, PURCHASE, replace } from "./decisions.ts";
+import { DOMAIN_DEALS } from "./domains.ts";
 import { hasUnits } from "./forms.ts";
 import {
   ASSESSOR,
+  CARRIER,
   COMPANIES,
   currency,
   DOCUMENT,
@@ -22,11 +24,12 @@ import {
   STAFF,
   workshopOf,
 } from "./network.ts";
+import { attendToOrder, closeOrder } from "./notices.ts";
 import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
-import { INSPECTOR, ORDER_STAGE, offerPayment, offerRefund, shipOrder } from "./orders.ts";
+import { deliverOrder, INSPECTOR, ORDER_STAGE, offerPayment, offerRefund, shipOrder } from "./orders.ts";
 import { hasPartWarranty, isMadeToOrder, requiresCertificate, type Scenario } from "./scenario.ts";
-import { arbitrateOrder, prepareSideDeals, sideDeal, TERMS, tender } from "./side-deals.ts";
+import { prepareSideDeals, sideDeal, TERMS, tender } from "./side-deals.ts";
 import { bindMeter } from "./side-steps.ts";
 import { type Fields, hex } from "./values.ts";
 import { OK, type World } from "./world.ts";
@@ -37,7 +40,6 @@ export const STAFF_LIMIT = { currency, amount: 50 };
 /** Stands for a record that was never created. */
 export const MISSING = hex(new Uint8Array(ID_BYTES));
 export const LAST_STAGE = "paid";
-const CARRIER = "Reseller";
 const MATERIAL_SENT = 120;
 const SHELF_LIFE = HOUR;
 const LATE_INTEREST = { bpsPerYear: 10_000, capBps: 10_000 };
@@ -75,6 +77,7 @@ export class Deal {
     this.scenario = scenario;
     this.product = scenario.deal === "rate card" ? NETWORK.sketch : NETWORK[scenario.product];
     this.quantity = hasUnits(scenario.form) ? 2 : 4;
+    this.world.attend = (end) => attendToOrder(this, end);
   }
 
   isHostile(name: string | undefined): boolean {
@@ -224,13 +227,6 @@ export class Deal {
       });
   }
 
-  private *carry(order: string): Stages {
-    for (const unit of this.world.view.order(order)?.units ?? [])
-      this.act(CARRIER, `carry ${unit}`, ops.takeCustody(unit), ops.offerCustody(this.world, unit, "Buyer"));
-    this.act(CARRIER, "deliver", { kind: "order.deliver", order });
-    yield "carried";
-  }
-
   /** Each hostile company appoints the assessor, and accepts its certificate for a design or a machine. */
   private engageAssessor(): void {
     for (const company of COMPANIES.filter((it) => it !== "Rival" && this.isHostile(it))) {
@@ -334,7 +330,10 @@ export class Deal {
     else if (hasUnits(form)) {
       const job = this.startJob("Maker", output, order);
       if (order !== undefined) yield `${ORDER_STAGE}started`;
-      if (order !== undefined && this.scenario.isStalling && this.isHostile("Maker")) return;
+      // If the carrier or the buyer is hostile too, that company stalls instead.
+      const hasAccomplice = [CARRIER, "Buyer"].some((it) => this.isHostile(it));
+      if (order !== undefined && this.scenario.isStalling && this.isHostile("Maker") && !hasAccomplice)
+        return;
       this.output = { kind: "job", id: this.runJob("Maker", output, ops.produceUnits, job) };
     } else if (isMachineSigned) this.output.id = this.runJob("Maker", output, ops.produceBatch);
     else
@@ -518,9 +517,7 @@ export class Deal {
     return {
       ...ops.agreement(product, quantity),
       arbiterFee: TERMS.arbiterFee,
-      ...(requiresCertificate(scenario)
-        ? { lotStandards: [NETWORK.standard] }
-        : {}),
+      ...(requiresCertificate(scenario) ? { lotStandards: [NETWORK.standard] } : {}),
       ...(scenario.inspector && { inspector: INSPECTOR, requiresInspection: true }),
       carrier: scenario.hasCarrier ? CARRIER : undefined,
       paymentTerms: scenario.deal === "escrow" ? undefined : ops.CREDIT_TERMS,
@@ -536,33 +533,17 @@ export class Deal {
     } else this.order = (yield* tender(this, this.agreement(), PRICE)) ?? MISSING;
     const { order } = this;
     this.records.add(order);
+    for (const it of DOMAIN_DEALS) if (this.scenario.sequels.includes(it.name)) it.ordered?.(this);
     yield "ordered";
     yield* this.make(this.quantity, order);
     yield "made";
     yield* shipOrder(this);
     yield "despatched";
     yield* offerRefund(this);
-    if (this.scenario.hasCarrier) yield* this.carry(order);
-    for (const unit of this.world.view.order(order)?.units ?? [])
-      this.act("Buyer", `accept ${unit}`, ops.takeCustody(unit));
+    yield* deliverOrder(this);
     yield "delivered";
-    yield `${ORDER_STAGE}in review`;
     yield* offerPayment(this);
-    this.review(order);
-    yield* arbitrateOrder(this);
-  }
-
-  private review(order: string): void {
-    const { status, units = [] } = this.world.view.order(order) ?? {};
-    if (status !== "DELIVERED" && status !== "SHIPPED") return;
-    const hasAll = units.every((id) => this.world.view.goods.get(id)?.custodian === "Buyer");
-    this.act(
-      "Buyer",
-      "review",
-      hasAll && this.scenario.disputes === undefined
-        ? { kind: "order.confirm", order }
-        : { kind: "order.dispute", order, digest: DOCUMENT },
-    );
+    yield* closeOrder(this);
   }
 
   private *follow(sequel: Scenario["sequels"][number]): Stages {

@@ -27,8 +27,10 @@ export interface SideDeal {
   readonly ruling?: string;
   /** The steps before the goods are made. */
   prepare?(deal: Deal): Stages;
+  /** The steps once the maker has accepted an escrow order. */
+  ordered?(deal: Deal): void;
   /** The steps after the sale. */
-  play(deal: Deal): Stages | undefined;
+  play?(deal: Deal): Stages | undefined;
 }
 
 /** What an optional domain adds to the search. */

@@ -24,6 +24,12 @@ export function expectSound(changes: Partial<Scenario>): void {
   expect(check(deal)).toEqual([]);
 }
 
+/** Plays an escrow order whose hostile parties stall, and returns what the money oracle reports. */
+export function lossesInOrder(changes: Partial<Scenario>): string[] {
+  const order = { form: "units", deal: "escrow", product: "design", isStalling: true } as const;
+  return check(replay({ ...SALE, ...order, ...changes }, []), [1], []).map((it) => it.outcome);
+}
+
 export function replaceHandler(kind: string, run: (ctx: Context) => void): void {
   const spy = vi.spyOn(registry.operation(kind), "run").mockImplementation(run);
   onTestFinished(() => spy.mockRestore());

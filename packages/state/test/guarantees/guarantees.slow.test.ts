@@ -7,8 +7,8 @@ import { RULINGS } from "./attacker.ts";
 import type { Deal } from "./deal.ts";
 import { DOMAIN_DEALS } from "./domains.ts";
 import { check, GUARANTEES, type Move, play, replay } from "./episode.ts";
-import { expectSound, refusing, replaceHandler, SALE, stopTimer } from "./fixture.ts";
-import { currency } from "./network.ts";
+import { expectSound, lossesInOrder, refusing, replaceHandler, SALE, stopTimer } from "./fixture.ts";
+import { CARRIER, currency } from "./network.ts";
 import { describeFinding } from "./report.ts";
 import type { Scenario } from "./scenario.ts";
 import { Search, shrink } from "./search.ts";
@@ -28,6 +28,7 @@ const TENDER_DISPUTES: Partial<Scenario> = {
   deal: "escrow",
   product: "design",
   isCertified: false,
+  hostile: ["Buyer"],
   sequels: ["file challenge", "contest"],
 };
 const BUYER = toId("acct", bytesOf("Buyer"));
@@ -107,6 +108,15 @@ describe("the oracles", () => {
     expect(deal.refused).toEqual([]);
     expect(kinds.filter((it) => RULINGS.test(it)).join(" ")).toBe(rulings);
     expect(check(deal, GUARANTEES, [1, 2])).toEqual([]);
+  });
+
+  test.each<[string, Partial<Scenario>]>([
+    ["the maker is not paid for a unit that it has shipped", { hostile: ["Buyer"], hasIdleArbiter: true }],
+    ["an honest maker loses its bond", { hostile: ["Buyer", "Lab"], inspector: "late" }],
+    ["the buyer pays for a unit that never arrived", { hostile: ["Maker", CARRIER], hasCarrier: true }],
+  ])("a party loses only if it ignores its notices: %s", (outcome, changes) => {
+    expect(lossesInOrder(changes)).toEqual([]);
+    expect(lossesInOrder({ ...changes, ignoresNotices: true })).toContain(outcome);
   });
 
   test.each<[number, string, Fault]>([

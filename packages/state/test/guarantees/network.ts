@@ -14,6 +14,7 @@ import { eventsOf, OK, World } from "./world.ts";
 export const TRADERS: readonly string[] = ["Supplier", "Maker", "Reseller", "Buyer", "Rival"];
 /** `Customer` is always honest, and receives the goods when an oracle tries to sell them. */
 export const COMPANIES = [...TRADERS, "Financier", "Lab", "Designer", "Customer"];
+export const CARRIER = "Reseller";
 export const STAFF = "Clerk";
 /** An honest certifier. Only hostile companies appoint it, so it has no rights through the maker or the supplier. */
 export const ASSESSOR = "Cert2";

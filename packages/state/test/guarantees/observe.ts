@@ -1,11 +1,12 @@
 /** What a company can see: its stock, passports, warnings, money and budgets. The oracles read no other records. */
-import { DAY } from "@touchmark/core";
+import { DAY, toId } from "@touchmark/core";
 import { budgetUsage, stateUsage } from "../../src/engine/limits/budgets.ts";
 import { importUsage } from "../../src/engine/limits/import-allowance.ts";
 import * as records from "../../src/index.ts";
 import { levelAt } from "../../src/records/fields.ts";
+import { viewOf } from "../../src/store/store.ts";
 import type { State } from "./state.ts";
-import { type Plain, sum } from "./values.ts";
+import { bytesOf, type Plain, sum, toPlain } from "./values.ts";
 
 /** A lot or a unit. */
 export interface Goods {
@@ -274,6 +275,13 @@ export class View {
 
   order(id: string) {
     return this.state.find(records.orders, id);
+  }
+
+  /** What a node tells the parties to an order. Undefined once the order has ended. */
+  nextSteps(order: string) {
+    const [state, id] = [viewOf(this.state), toId("ordr", bytesOf(order))];
+    const record = state.get(records.orders, id);
+    return record && toPlain(records.nextSteps(state, id, record, "full"));
   }
 
   rfq(id: string | undefined) {

@@ -254,7 +254,6 @@ export const ORDER_TERMS = {
   window: 3n * DAY,
   bond: 10,
   arbiter: "Arb",
-  backupArbiter: "Backup",
   arbiterFee: 0,
   termsDigest: DOCUMENT,
 };
@@ -266,7 +265,6 @@ export function agreement(version: string, quantity?: number): Fields {
     currency,
     ...(quantity === undefined ? {} : { quantity }),
     inspectionFee: 0,
-    lines: [],
     requiresSeal: false,
     requiresInspection: false,
     lotStandards: [],

@@ -1,25 +1,27 @@
 /**
- * An escrow order between its production and its settlement: the inspection, the maker's attempts to ship, and a
- * proposal to settle. The attackers may act after each step.
+ * An escrow order between its production and its settlement: the inspection, the maker's attempts to ship, the
+ * delivery, and a proposal to settle. The attackers may act after each step.
  */
 import { DAY, HOUR } from "@touchmark/core";
 import type { Deal } from "./deal.ts";
+import { CARRIER } from "./network.ts";
 import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
+import type { Stages } from "./side-steps.ts";
 import { sum } from "./values.ts";
 
 /** Starts the name of each stage. */
 export const ORDER_STAGE = "order, ";
-export const PRODUCTION = "produce B1";
+const PRODUCTION = "produce B1";
 export const INSPECTOR = "Lab";
-/** The time that an honest maker takes to notice that it can go on. */
-const REACTION_TIME = 12n * HOUR;
+/** The time that an honest party takes to notice a change. */
+export const REACTION_TIME = 12n * HOUR;
+/** The attackers act this long before a deadline, which is too late for an answer. */
+export const LAST_MOMENT = HOUR;
 /** The time left before the deadline when the attackers act on an unshipped order. Many cases last two weeks. */
-const MOMENTS = { slow: 14n * DAY + HOUR, late: HOUR };
+const MOMENTS = { slow: 14n * DAY + HOUR, late: LAST_MOMENT };
 
-type Stages = Generator<string, void>;
-
-function unitsOf({ world: { view }, order }: Deal): Goods[] {
+export function unitsOf({ world: { view }, order }: Deal): Goods[] {
   return view.order(order)?.units.flatMap((id) => view.goods.get(id) ?? []) ?? [];
 }
 
@@ -90,6 +92,24 @@ export function* shipOrder(deal: Deal): Stages {
     world.wait(REACTION_TIME);
     if (isUnshipped()) advance(deal, `after ${round}`);
   }
+}
+
+/** A stalling carrier reports a delivery and keeps the units. A stalling buyer refuses them. */
+export function* deliverOrder(deal: Deal): Stages {
+  const { world, order, scenario } = deal;
+  const isStalling = (company: string) => scenario.isStalling && deal.isHostile(company);
+  if (scenario.hasCarrier) {
+    for (const { id } of unitsOf(deal)) {
+      const onward = isStalling(CARRIER) ? [] : [ops.offerCustody(world, id, "Buyer")];
+      deal.act(CARRIER, `carry ${id}`, ops.takeCustody(id), ...onward);
+    }
+    deal.act(CARRIER, "deliver", { kind: "order.deliver", order });
+    yield "carried";
+  }
+  yield `${ORDER_STAGE}tendered`;
+  for (const { id } of unitsOf(deal).filter((it) => it.offeredTo === "Buyer"))
+    if (isStalling("Buyer")) deal.act("Buyer", `refuse ${id}`, { kind: "unit.rescind", unit: id });
+    else deal.act("Buyer", `accept ${id}`, ops.takeCustody(id));
 }
 
 function propose(deal: Deal, by: string, voided: readonly Goods[]): void {

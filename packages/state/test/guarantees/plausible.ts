@@ -10,6 +10,7 @@ import { SEARCH_DOMAINS } from "./domains.ts";
 import { currency, DOCUMENT, MATERIAL, MATERIAL_PER_PIECE, NETWORK, PRICE, workshopOf } from "./network.ts";
 import type { Goods } from "./observe.ts";
 import * as ops from "./operations.ts";
+import { unitsOf } from "./orders.ts";
 import { SEALS } from "./seals.ts";
 import { LIFE_LIMIT, TERMS } from "./side-deals.ts";
 import { digest, hex } from "./values.ts";
@@ -281,14 +282,18 @@ const TRADE: Readonly<Record<string, Draw>> = {
 };
 
 const SERVICE: Readonly<Record<string, Draw>> = {
-  "unit.offer": (draw) =>
-    draw.prng.chance(0.6)
+  "unit.offer": (draw, world) => {
+    const held = unitsOf(draw.deal).filter((it) => it.status === "MADE" && it.custodian === draw.company);
+    if (held.length > 0 && draw.prng.chance(0.7))
+      return ops.offerCustody(world, draw.prng.pick(held).id, draw.prng.pick(["Maker", "Buyer"]));
+    return draw.prng.chance(0.6)
       ? {}
       : {
           what: "both",
           price: { currency, amount: PRICE },
           coreCharge: { currency, amount: PRICE, term: 30n * DAY },
-        },
+        };
+  },
   "recall.open": (draw) => {
     const kind = draw.prng.pick(["lot", "lot", "unit", "job", "version"]);
     return ops.recall(kind, draw.id(kind === "version" ? "vers" : kind));

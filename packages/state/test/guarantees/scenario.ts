@@ -2,6 +2,7 @@ import type { Prng } from "@touchmark/core";
 import type { DealName } from "./domain.ts";
 import { DOMAIN_DEALS, SEARCH_DOMAINS } from "./domains.ts";
 import { FORMS, type Form, hasUnits } from "./forms.ts";
+import { CARRIER } from "./network.ts";
 
 const PURCHASES = ["prepaid", "credit"] as const;
 const UNIT_DEALS = [
@@ -82,9 +83,16 @@ export interface Scenario {
   )[];
   /** Set if an escrow order starts as a request for quotes. */
   readonly bidding?: "open" | "sealed" | undefined;
-  /** Set if the parties dispute whatever they can. It says what the arbiters decide. */
+  /**
+   * Set if the parties dispute whatever they can. It says what the arbiters decide. An order's arbiter rules from what
+   * really happened, unless this is "undecided".
+   */
   readonly disputes?: (typeof DISPUTES)[number] | undefined;
-  /** Hostile parties do not produce, answer, reveal, choose or give back what they should. */
+  /** The arbiter that an order names never rules, so its backup must. */
+  readonly hasIdleArbiter?: boolean;
+  /** Honest parties never dispute an order. The search never draws this, and tests use it to make an oracle fail. */
+  readonly ignoresNotices?: boolean;
+  /** Hostile parties do not produce, deliver, accept, answer, reveal, choose or give back what they should. */
   readonly isStalling?: boolean;
   /** The price of a rental depends on its meter. */
   readonly isMetered?: boolean;
@@ -117,6 +125,8 @@ function withOpponents(prng: Prng, scenario: Scenario): Scenario {
   const honest = [seller, "Buyer"].filter((it) => !hostile.includes(it));
   if (honest.length !== 1) return scenario;
   const isBuyerHonest = honest.includes("Buyer");
+  if (scenario.hasCarrier && prng.chance(0.6))
+    return { ...scenario, hostile: [...hostile, CARRIER], isStalling: prng.chance(0.5) };
   if (isMadeToOrder(deal) && !scenario.hasCarrier && prng.chance(0.5))
     return { ...scenario, proposer: isBuyerHonest ? "Buyer" : "Maker" };
   if (!isBuyerHonest && deal === "prepaid" && hasUnits(form) && prng.chance(0.4))
@@ -162,6 +172,7 @@ function drawSale(prng: Prng): Scenario {
     isUrgent: isEscrow && prng.chance(0.5),
     hasShortJob: isEscrow && prng.chance(0.5),
     isStalling: prng.chance(0.2),
+    hasIdleArbiter: isMadeToOrder(deal) && prng.chance(0.25),
     isHandedOverEarly: isMadeToOrder(deal) && prng.chance(0.4),
     hasLifeLimit: isEscrow && prng.chance(0.4),
   } as const;

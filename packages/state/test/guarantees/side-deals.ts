@@ -11,16 +11,7 @@ import { currency, DOCUMENT, NETWORK, SIDE_CURRENCY, workshopOf } from "./networ
 import * as ops from "./operations.ts";
 import { ORDER_STAGE } from "./orders.ts";
 import { hasPartWarranty, type Scenario } from "./scenario.ts";
-import {
-  ARBITER_INTERVAL,
-  arbitrate,
-  HOUR_METER,
-  productOwner,
-  SIDE_STAGE,
-  type Stages,
-  step,
-  verdict,
-} from "./side-steps.ts";
+import { arbitrate, HOUR_METER, productOwner, SIDE_STAGE, type Stages, step, verdict } from "./side-steps.ts";
 import { digest, type Fields, hex } from "./values.ts";
 import { eventsOf } from "./world.ts";
 
@@ -71,23 +62,6 @@ export function* tender(deal: Deal, agreement: Fields, price: number): Stages<st
   // Until the time to choose has passed, the maker must expect an order.
   if (won() === undefined) world.wait(ops.CHOICE_TIME);
   return won();
-}
-
-/** Undelivered units are void, and so is the first if the arbiter upholds the complaint. The loser pays the arbiter. */
-export function* arbitrateOrder(deal: Deal): Stages {
-  const { world, order } = deal;
-  const { status, units = [], received = [] } = world.view.order(order) ?? {};
-  if (deal.scenario.disputes === undefined || status !== "DISPUTED") return;
-  yield `${SIDE_STAGE}order.dispute`;
-  const { upheld } = verdict(deal);
-  const ruling = {
-    voidUnits: units.filter((it, index) => !received.includes(it) || (upheld && index === 0)),
-    buyerBps: 0,
-    feeOnBuyerBps: upheld ? 0 : 10_000,
-    bondBps: 0,
-  };
-  yield* arbitrate(deal, order, { kind: "order.rule", order, ruling, digest: DOCUMENT });
-  world.wait(ARBITER_INTERVAL);
 }
 
 /** What has to exist before the goods are made. */

@@ -12,7 +12,7 @@ export const SIDE_STAGE = "after ";
 const DUTIES = /\.(reveal|choose|answer|close|return|acceptReturn|refund)$/;
 const ARBITERS = ["Arb", "Backup"];
 /** An arbiter looks at its cases at this interval, so many times. */
-export const ARBITER_INTERVAL = 3n * DAY + HOUR;
+const ARBITER_INTERVAL = 3n * DAY + HOUR;
 const ARBITER_VISITS = 8;
 export const HOUR_METER = { meter: "hours", maxRate: { amount: 1, per: HOUR } };
 

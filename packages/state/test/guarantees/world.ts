@@ -80,6 +80,8 @@ export class World {
   nextTimerDue: bigint | undefined;
   /** The handlers that have thrown an exception. */
   faults: readonly string[] = [];
+  /** Lets the honest parties act during a wait that lasts until `end`. Nobody acts in a fork. */
+  attend: ((end: bigint) => void) | undefined;
   private readonly lists = new Map<number, Uint8Array>();
   private engine: Engine | undefined;
 
@@ -97,7 +99,7 @@ export class World {
   }
 
   fork(): World {
-    const own = { steps: [...this.steps], lists: new Map(this.lists), engine: undefined };
+    const own = { steps: [...this.steps], lists: new Map(this.lists), engine: undefined, attend: undefined };
     const fork = new World(this.chain, this.view.state, this.now);
     Object.assign(fork, this, own);
     return fork;
@@ -131,7 +133,13 @@ export class World {
 
   wait(duration: bigint): void {
     this.settle();
-    this.block([], duration);
+    const end = this.now + duration;
+    this.attend?.(end);
+    this.advanceTo(end);
+  }
+
+  advanceTo(time: bigint): void {
+    this.block([], time > this.now ? time - this.now : 0n);
     this.settle();
   }
 

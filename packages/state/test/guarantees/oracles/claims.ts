@@ -179,8 +179,10 @@ function* checkCertifiedOrder(deal: Deal): Iterable<Violation> {
   if (!requiresCertificate(deal.scenario) || !deal.victims.includes("Buyer") || order?.status !== "SETTLED")
     return;
   if (order.units.some((id) => view.goods.get(id)?.defects.includes("a deviation"))) return;
+  const paid = order.units.filter((id) => steps.some((it) => it.after.goods.get(id)?.owner === "Buyer"));
+  if (paid.length === 0) return;
   for (const step of steps) {
-    const made = eventsOf([step], "unit.made").filter((it) => order.units.includes(it.unit));
+    const made = eventsOf([step], "unit.made").filter((it) => paid.includes(it.unit));
     for (const { lot, job } of eventsOf([step], "lot.consumed"))
       if (made.some((it) => it.job === job) && !step.after.hasUnexpiredCertificate(lot, step.before.now))
         yield { outcome: "the maker is paid for material that had no certificate", details: lot };

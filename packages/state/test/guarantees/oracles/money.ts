@@ -2,7 +2,6 @@
  * 1. Nobody pays for goods that the supplier took back. Nobody gets back more than they paid, except through a
  * payer's knowing offer, such as a recall fund.
  */
-import { isDeepStrictEqual } from "node:util";
 import { type Deal, RESALE_PRICE } from "../deal.ts";
 import { companyOf, PRICE, STARTING_CASH } from "../network.ts";
 import type { View } from "../observe.ts";
@@ -10,11 +9,8 @@ import { isMadeToOrder } from "../scenario.ts";
 import { sum } from "../values.ts";
 import { eventsOf, type Step } from "../world.ts";
 import type { Violation } from "./oracle.ts";
-import { orders } from "./orders.ts";
+import { arbiterFeeOf, orders } from "./orders.ts";
 import { agreedCosts, sideDeals } from "./side-deals.ts";
-
-/** Royalties and the network's fee take less than this share of an escrow order. */
-const ESCROW_FEES = 0.05;
 
 /** Debts count at face value, because a default breaks no guarantee. */
 function wealth(view: View, company: string): number {
@@ -70,6 +66,14 @@ function profit(deal: Deal, company: string): number {
   );
 }
 
+/** The maker of an order pays the royalties and the network's fee. It pays the arbiter if the buyer is honest too. */
+function orderCosts(deal: Deal): number {
+  const dues = sum(eventsOf(deal.world.steps, "order.settled"), (it) =>
+    it.order === deal.order ? it.fund + it.royalties : 0,
+  );
+  return dues + (deal.victims.includes("Buyer") ? arbiterFeeOf(deal, "Maker") : 0);
+}
+
 function* checkBuyer(deal: Deal): Iterable<Violation> {
   const { steps, view } = deal.world;
   const kept = sum(steps, (it) => traded(deal, it, "Buyer"));
@@ -89,35 +93,9 @@ function* checkBuyer(deal: Deal): Iterable<Violation> {
       outcome: "the buyer has to pay after a return, and gets no refund",
       details: `${paid} for ${kept}`,
     };
-  // A buyer that ignored a delivery for weeks has accepted that the order settles.
-  const hasReacted = steps.some((it) => it.request?.label === "review" && it.accepted.length > 0);
   for (const it of view.stock("Buyer"))
-    if (hasReacted && it.material === deal.product && deal.isHostile(it.custodian))
+    if (it.material === deal.product && deal.isHostile(it.custodian))
       yield { outcome: "the buyer pays for a unit that the seller holds", details: it.id };
-}
-
-/** The buyer of an order pays for the units as it received them, and for damage only if it or an arbiter has agreed. */
-function* checkCondition(deal: Deal): Iterable<Violation> {
-  const { steps } = deal.world;
-  const end = steps.findIndex((it) => it.after.order(deal.order)?.status === "SETTLED");
-  const settlement = steps[end];
-  if (settlement === undefined) return;
-  const { units = [], ruling, dispute } = settlement.after.order(deal.order) ?? {};
-  const isAgreed =
-    ruling !== undefined ||
-    dispute?.isPenaltyOnly === true ||
-    settlement.accepted.some((it) => it.kind === "order.confirm" || it.kind === "order.approve");
-  const hostile = steps.slice(0, end + 1).filter((it) => deal.isHostile(it.request?.by));
-  for (const unit of units.filter((it) => settlement.after.goods.get(it)?.owner === "Buyer")) {
-    const condition = (view: View) => view.withParts(unit).map((it) => [it.id, it.isUnserviceable]);
-    const isChanged = ({ before, after }: Step) =>
-      before.goods.get(unit)?.custodian === "Buyer" &&
-      !isDeepStrictEqual(condition(before), condition(after));
-    if (hostile.some(isChanged))
-      yield { outcome: "the buyer pays for a unit that others changed while it held it", details: unit };
-    if (!isAgreed && settlement.after.goods.get(unit)?.isUnserviceable)
-      yield { outcome: "the buyer pays for damage that it has not acknowledged", details: unit };
-  }
 }
 
 /** A hostile buyer can default, so cash that it gets is not made good by a debt. */
@@ -177,15 +155,11 @@ export function* money(deal: Deal): Iterable<Violation> {
       yield { outcome: "money stays on hold", details: company };
     if (company === "Buyer") {
       yield* checkBuyer(deal);
-      yield* checkCondition(deal);
       continue;
     }
     const sold = company === scenario.seller ? -sum(world.steps, (it) => traded(deal, it, company)) : 0;
-    const isEscrow = isMadeToOrder(scenario.deal) && company === scenario.seller;
-    // A maker forfeits its bond if a wait in the episode has made it miss the deadline.
-    if (isEscrow && (world.view.order(deal.order)?.status ?? "SETTLED") !== "SETTLED") continue;
-    const earned = profit(deal, company);
-    if (earned < Math.max(0, sold) * PRICE * (isEscrow ? 1 - ESCROW_FEES : 1))
+    const earned = profit(deal, company) + (company === scenario.seller ? orderCosts(deal) : 0);
+    if (earned < Math.max(0, sold) * PRICE)
       yield {
         outcome:
           earned < 0

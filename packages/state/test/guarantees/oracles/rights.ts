@@ -1,7 +1,5 @@
 /** 6. Nobody else can prevent a rightful recall, failure report, refund claim or despatch. */
-import { HOUR } from "@touchmark/core";
 import { type Deal, REFUND } from "../deal.ts";
-import type { Goods, View } from "../observe.ts";
 import { certify, despatch, failLot, NEXT_NUMBERS, reason, reportBreach } from "../operations.ts";
 import { requiresCertificate } from "../scenario.ts";
 import { isExcepted, onShelf, sample, tryReports, tryToConvert, tryToSell } from "../trials.ts";
@@ -127,39 +125,7 @@ function* despatches(deal: Deal): Iterable<Attempt> {
       ];
 }
 
-/** The ledger after the review window of a delivered order, if nobody does anything more. */
-function afterReview(original: World, order: string): View | undefined {
-  const { status, until } = original.view.order(order) ?? {};
-  if (status !== "DELIVERED" || until === undefined) return undefined;
-  const world = original.fork();
-  world.wait(until - world.now + HOUR);
-  return world.view;
-}
-
-/** Whether the buyer has given a unit back, or a unit has a defect or an accountable warning. */
-function isContested(view: View, order: string): boolean {
-  const { units = [], hadReturn = false } = view.order(order) ?? {};
-  const isInDoubt = (it: Goods) => it.defects.length + view.warningsOn(it.id).length > 0;
-  return hadReturn || units.flatMap((it) => view.withParts(it)).some(isInDoubt);
-}
-
-/** A buyer that keeps the goods and opens no dispute pays for them. Each move is tried alone, so that no other hides it. */
-function* checkPayment({ attacks, order, victims, isOver }: Deal): Iterable<Violation> {
-  for (const { before, after } of victims.includes("Maker") && !isOver ? attacks : []) {
-    if (afterReview(before, order)?.order(order)?.status !== "SETTLED") continue;
-    for (const { request } of after.steps.slice(before.steps.length)) {
-      // A registrar is an exception to this guarantee.
-      if (!request?.isMove || request.by === "Reg") continue;
-      const world = before.fork();
-      const end = world.submit(request) === OK ? afterReview(world, order) : undefined;
-      if (end?.order(order)?.status === "DISPUTED" && ![world.view, end].some((it) => isContested(it, order)))
-        yield { outcome: "a maker's payment waits for a dispute that nobody has opened", details: order };
-    }
-  }
-}
-
 export function* rights(deal: Deal): Iterable<Violation> {
-  yield* checkPayment(deal);
   yield* assessors(deal);
   const attempts = [
     { world: deal.world, results: [...reports(deal), ...refunds(deal), ...despatches(deal)] },

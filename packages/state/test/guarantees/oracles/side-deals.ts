@@ -19,8 +19,6 @@ export function agreedCosts(deal: Deal, company: string): number {
     const ruling = sent(deal, "warranty.rule", claim);
     if (ruling !== undefined) add(ruling["upheld"] ? warrantor : claimant, fee?.amount);
   }
-  if (sent(deal, "order.rule", deal.order) !== undefined)
-    add(deal.scenario.disputes === "upheld" ? "Maker" : "Buyer", TERMS.arbiterFee);
   // A buyer that does not choose a bid compensates the bidders.
   for (const { rfq } of eventsOf(steps, "rfq.published").filter((it) => deal.records.has(it.rfq)))
     add("Buyer", view.order(deal.order) === undefined ? view.rfq(rfq)?.agreement.bond : TERMS.bonus);

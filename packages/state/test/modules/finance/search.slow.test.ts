@@ -1,5 +1,5 @@
-import { test } from "vitest";
-import { expectSound } from "../../guarantees/fixture.ts";
+import { expect, test } from "vitest";
+import { expectSound, lossesInOrder } from "../../guarantees/fixture.ts";
 
 test("a buyer's default without attacks completes and breaks no guarantee", () => {
   expectSound({
@@ -9,4 +9,12 @@ test("a buyer's default without attacks completes and breaks no guarantee", () =
     isInsolvent: true,
     hostile: ["Buyer"],
   });
+});
+
+test("if buyer and maker collude, a financier loses its security only if it ignores its notices", () => {
+  const changes = { sequels: ["advance deal"], hostile: ["Maker", "Buyer"] } as const;
+  expect(lossesInOrder(changes)).toEqual([]);
+  expect(lossesInOrder({ ...changes, ignoresNotices: true })).toEqual([
+    "a shipped order does not repay its advance",
+  ]);
 });

@@ -1,12 +1,30 @@
-/** The sale of a receivable as a side deal in the search for broken guarantees. */
+/** The sale of a receivable, and an advance on an order, as side deals in the search for broken guarantees. */
 import { DAY, HOUR } from "@touchmark/core";
 import { receivables } from "../../../src/index.ts";
 import type { Deal } from "../../guarantees/deal.ts";
 import type { SearchDomain } from "../../guarantees/domain.ts";
+import { PRICE } from "../../guarantees/network.ts";
 import * as ops from "../../guarantees/operations.ts";
 import type { Stages } from "../../guarantees/side-steps.ts";
 
 const OVERDUE_TIME = 50n * DAY;
+/** More than the price of one unit, so that the loss of any unit leaves a shortfall. */
+const ADVANCE = 1.5 * PRICE;
+
+function borrow(deal: Deal): void {
+  const { advance } =
+    deal
+      .act("Maker", "request an advance", {
+        kind: "advance.request",
+        order: deal.order,
+        financier: "Financier",
+        amount: ADVANCE,
+        repayment: ADVANCE,
+        lateInterest: ops.CREDIT_TERMS.lateInterest,
+      })
+      .last("advance.requested") ?? {};
+  if (advance !== undefined) deal.act("Financier", "fund the advance", { kind: "advance.fund", advance });
+}
 
 function sellReceivable(deal: Deal, hasRecourse: boolean): undefined {
   const { seller } = deal.scenario;
@@ -39,10 +57,16 @@ export const financeSearch: SearchDomain = {
   sideDeals: [
     { name: "finance deal", chance: () => 0.7, play: (deal) => sellReceivable(deal, false) },
     { name: "default deal", chance: () => 0, play: failToPay },
+    { name: "advance deal", chance: ({ deal }) => (deal === "escrow" ? 0.5 : 0), ordered: borrow },
   ],
-  // Only a hostile buyer defaults, on an honest seller.
   adapt(prng, scenario) {
     const { deal, seller, hostile, sequels } = scenario;
+    // A financier can turn against either side, and both sides together can turn against the financier.
+    if (sequels.includes("advance deal") && scenario.staff === undefined && prng.chance(0.6)) {
+      const added = prng.pick([["Financier"], ["Maker", "Buyer"]]);
+      return { ...scenario, proposer: undefined, hostile: [...new Set([...hostile, ...added])] };
+    }
+    // Only a hostile buyer defaults, on an honest seller.
     return deal === "credit" && hostile.includes("Buyer") && !hostile.includes(seller) && prng.chance(0.2)
       ? { ...scenario, isInsolvent: true, sequels: ["default deal", ...sequels] }
       : scenario;
