@@ -11,6 +11,7 @@ import { SEARCH_DOMAINS } from "./domains.ts";
 import type { Move } from "./episode.ts";
 import { hasUnits } from "./forms.ts";
 import { companyOf, machineKeyOf, NETWORK, STAFF } from "./network.ts";
+import { NOTICE_ENDS } from "./notices.ts";
 import { giveAway, offerCustody, takeCustody } from "./operations.ts";
 import { ORDER_STAGE } from "./orders.ts";
 import { PLAUSIBLE } from "./plausible.ts";
@@ -113,6 +114,7 @@ const REPETITIONS = [2, 3, 17, 17, 17, 33, 70];
 const WAITS = [2n, 2n, 4n, 15n, 31n, 100n].map((days) => days * DAY);
 const CHANCE = {
   methodical: 0.85,
+  patient: 0.4,
   routine: 0.85,
   abandon: 0.1,
   beforeGoods: 0.15,
@@ -151,6 +153,8 @@ const FOCUS = { loose: 4, named: 30, created: 3_000 };
 /** Few, because routines use up each other's goods. */
 const ROUTINES_PER_EPISODE = 4;
 const INTERFERENCES_MAX = 4;
+/** Several, because one attacker can accept what another has offered. */
+const LATE_ROUNDS = 4;
 const RACES_MAX = 5;
 const PROBES_MAX = 6;
 const ACCOMPLICE_TRIES_MAX = 6;
@@ -200,12 +204,15 @@ export class Attacker {
   private readonly preferred: ReadonlySet<string>;
   /** A methodical attacker follows routines and returns to its records. The others draw each move separately. */
   private readonly isMethodical: boolean;
+  /** A patient attacker leaves an open order alone until it is too late to answer a move. */
+  private readonly isPatient: boolean;
   private readonly routines: typeof ROUTINES;
 
   constructor(prng: Prng, coverage: Coverage, { hostile, form, deal }: Scenario) {
     this.prng = prng;
     this.coverage = coverage;
     this.isMethodical = prng.chance(CHANCE.methodical);
+    this.isPatient = isMadeToOrder(deal) && prng.chance(CHANCE.patient);
     const suits = (kind: string) =>
       /^(shipment\.adjust|receivable|recall\.open|job\.(open|amend))/.test(kind) ||
       must(NEEDS.get(kind), kind).includes("unit") === hasUnits(form);
@@ -231,6 +238,10 @@ export class Attacker {
 
   /** The caller applies each move before it asks for the next. */
   *movesAt(stage: string, deal: Deal): Iterable<Move> {
+    if (this.isPatient && (deal.order === MISSING || deal.world.view.order(deal.order)?.until !== undefined)) {
+      for (let left = stage.endsWith(NOTICE_ENDS) ? LATE_ROUNDS : 0; left > 0; left--) yield* this.obstruct(stage, deal);
+      return;
+    }
     if (stage.startsWith(ORDER_STAGE)) return yield* this.obstruct(stage, deal);
     if (stage.startsWith(SIDE_STAGE)) return yield* this.interfere(stage, deal);
     if (stage.startsWith(DECISION_STAGE)) return yield* this.alter(stage, deal);

@@ -330,10 +330,7 @@ export class Deal {
     else if (hasUnits(form)) {
       const job = this.startJob("Maker", output, order);
       if (order !== undefined) yield `${ORDER_STAGE}started`;
-      // If the carrier or the buyer is hostile too, that company stalls instead.
-      const hasAccomplice = [CARRIER, "Buyer"].some((it) => this.isHostile(it));
-      if (order !== undefined && this.scenario.isStalling && this.isHostile("Maker") && !hasAccomplice)
-        return;
+      if (order !== undefined && this.scenario.isStalling && this.isHostile("Maker")) return;
       this.output = { kind: "job", id: this.runJob("Maker", output, ops.produceUnits, job) };
     } else if (isMachineSigned) this.output.id = this.runJob("Maker", output, ops.produceBatch);
     else

@@ -24,9 +24,9 @@ export function expectSound(changes: Partial<Scenario>): void {
   expect(check(deal)).toEqual([]);
 }
 
-/** Plays an escrow order whose hostile parties stall, and returns what the money oracle reports. */
+/** Plays an escrow order in which a hostile buyer or carrier lies, and returns what the money oracle reports. */
 export function lossesInOrder(changes: Partial<Scenario>): string[] {
-  const order = { form: "units", deal: "escrow", product: "design", isStalling: true } as const;
+  const order = { form: "units", deal: "escrow", product: "design", holdUp: "lie" } as const;
   return check(replay({ ...SALE, ...order, ...changes }, []), [1], []).map((it) => it.outcome);
 }
 

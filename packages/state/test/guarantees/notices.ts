@@ -12,6 +12,9 @@ import { LAST_MOMENT, ORDER_STAGE, REACTION_TIME, unitsOf } from "./orders.ts";
 import type { Stages } from "./side-steps.ts";
 import { OK } from "./world.ts";
 
+/** Ends the name of the stage just before a notice ends. */
+export const NOTICE_ENDS = "notice ends";
+
 export function wasGivenBack({ world }: Deal, unit: string): boolean {
   return world.steps.some(({ after }) => {
     const { custodian, offeredTo, status } = after.goods.get(unit) ?? {};
@@ -41,6 +44,11 @@ function fairOutcome(deal: Deal) {
     feeOnBuyerBps: isBuyerHonest ? 0 : BPS,
     bondBps: !victims.includes("Maker") && !units.some(isOwed) ? BPS : 0,
   };
+}
+
+function isInNotice({ world, order }: Deal): boolean {
+  const { otherwise } = world.view.nextSteps(order) ?? {};
+  return otherwise?.kind === "settle" && otherwise.cause === "notice";
 }
 
 /** The honest parties that would lose if the current notice ended as announced. */
@@ -100,11 +108,12 @@ export function attendToOrder(deal: Deal, end: bigint): void {
   }
 }
 
-/** In a scenario with disputes, a hostile party disputes a notice without a reason. Otherwise a content buyer confirms. */
+/** In a scenario with disputes, a hostile party may dispute without a reason. In the others, a satisfied buyer confirms. */
 function answerNotice(deal: Deal): void {
   const { world, order, scenario } = deal;
-  const { steps = [], otherwise } = world.view.nextSteps(order) ?? {};
-  if (otherwise?.kind !== "settle") return;
+  const { steps = [] } = world.view.nextSteps(order) ?? {};
+  // A party that holds up a unit waits for the end of the notice.
+  if (!isInNotice(deal) || scenario.holdUp !== undefined) return;
   if (scenario.disputes !== undefined)
     dispute(deal, steps.find((it) => it.action === "dispute" && deal.isHostile(it.by))?.by);
   else if (steps.some((it) => it.action === "confirm") && !wrongedParties(deal).includes("Buyer"))
@@ -127,7 +136,7 @@ export function* closeOrder(deal: Deal): Stages {
     if (current()?.until === until && world.now < until - LAST_MOMENT)
       world.wait(until - LAST_MOMENT - world.now);
     if (current()?.until !== until) continue;
-    if (isNew) yield `${ORDER_STAGE}${status} ends`;
+    if (isNew) yield `${ORDER_STAGE}${status} ${isInNotice(deal) ? NOTICE_ENDS : "ends"}`;
     world.wait(LAST_MOMENT + MINUTE);
   }
 }

@@ -94,22 +94,26 @@ export function* shipOrder(deal: Deal): Stages {
   }
 }
 
-/** A stalling carrier reports a delivery and keeps the units. A stalling buyer refuses them. */
+/** A hostile carrier or buyer may hold up the last unit. */
 export function* deliverOrder(deal: Deal): Stages {
   const { world, order, scenario } = deal;
-  const isStalling = (company: string) => scenario.isStalling && deal.isHostile(company);
+  const holdUp = (company: string, unit: string) =>
+    deal.isHostile(company) && unit === unitsOf(deal).at(-1)?.id ? scenario.holdUp : undefined;
   if (scenario.hasCarrier) {
-    for (const { id } of unitsOf(deal)) {
-      const onward = isStalling(CARRIER) ? [] : [ops.offerCustody(world, id, "Buyer")];
+    const units = unitsOf(deal).map((it) => it.id);
+    for (const id of units) {
+      const onward = holdUp(CARRIER, id) === undefined ? [ops.offerCustody(world, id, "Buyer")] : [];
       deal.act(CARRIER, `carry ${id}`, ops.takeCustody(id), ...onward);
     }
-    deal.act(CARRIER, "deliver", { kind: "order.deliver", order });
+    if (units.every((id) => holdUp(CARRIER, id) !== "silence"))
+      deal.act(CARRIER, "deliver", { kind: "order.deliver", order });
     yield "carried";
   }
   yield `${ORDER_STAGE}tendered`;
-  for (const { id } of unitsOf(deal).filter((it) => it.offeredTo === "Buyer"))
-    if (isStalling("Buyer")) deal.act("Buyer", `refuse ${id}`, { kind: "unit.rescind", unit: id });
-    else deal.act("Buyer", `accept ${id}`, ops.takeCustody(id));
+  for (const { id } of unitsOf(deal).filter((it) => it.offeredTo === "Buyer")) {
+    if (holdUp("Buyer", id) === "lie") deal.act("Buyer", `refuse ${id}`, { kind: "unit.rescind", unit: id });
+    if (holdUp("Buyer", id) === undefined) deal.act("Buyer", `accept ${id}`, ops.takeCustody(id));
+  }
 }
 
 function propose(deal: Deal, by: string, voided: readonly Goods[]): void {

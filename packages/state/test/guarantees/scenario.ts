@@ -19,6 +19,7 @@ const OTHER_SIDE_DEALS = ["contest", "file challenge"] as const;
 /** What follows if the buyer is hostile and the seller is honest. */
 type BuyerSequel = "resale";
 const PACES = ["prompt", "slow", "late"] as const;
+const HOLD_UPS = ["lie", "silence"] as const;
 const DISPUTES = ["upheld", "dismissed", "undecided"] as const;
 const STAFF_ROLES = [
   "production",
@@ -88,11 +89,16 @@ export interface Scenario {
    * really happened, unless this is "undecided".
    */
   readonly disputes?: (typeof DISPUTES)[number] | undefined;
+  /**
+   * How a hostile buyer or carrier holds up one unit of an order. To lie, the buyer refuses a sound unit, and the
+   * carrier reports a delivery that it has not made.
+   */
+  readonly holdUp?: (typeof HOLD_UPS)[number] | undefined;
   /** The arbiter that an order names never rules, so its backup must. */
   readonly hasIdleArbiter?: boolean;
   /** Honest parties never dispute an order. The search never draws this, and tests use it to make an oracle fail. */
   readonly ignoresNotices?: boolean;
-  /** Hostile parties do not produce, deliver, accept, answer, reveal, choose or give back what they should. */
+  /** Hostile parties do not produce, answer, reveal, choose or give back what they should. */
   readonly isStalling?: boolean;
   /** The price of a rental depends on its meter. */
   readonly isMetered?: boolean;
@@ -126,7 +132,7 @@ function withOpponents(prng: Prng, scenario: Scenario): Scenario {
   if (honest.length !== 1) return scenario;
   const isBuyerHonest = honest.includes("Buyer");
   if (scenario.hasCarrier && prng.chance(0.6))
-    return { ...scenario, hostile: [...hostile, CARRIER], isStalling: prng.chance(0.5) };
+    return { ...scenario, hostile: [...hostile, CARRIER] };
   if (isMadeToOrder(deal) && !scenario.hasCarrier && prng.chance(0.5))
     return { ...scenario, proposer: isBuyerHonest ? "Buyer" : "Maker" };
   if (!isBuyerHonest && deal === "prepaid" && hasUnits(form) && prng.chance(0.4))
@@ -172,6 +178,7 @@ function drawSale(prng: Prng): Scenario {
     isUrgent: isEscrow && prng.chance(0.5),
     hasShortJob: isEscrow && prng.chance(0.5),
     isStalling: prng.chance(0.2),
+    holdUp: isMadeToOrder(deal) && prng.chance(0.6) ? prng.pick(HOLD_UPS) : undefined,
     hasIdleArbiter: isMadeToOrder(deal) && prng.chance(0.25),
     isHandedOverEarly: isMadeToOrder(deal) && prng.chance(0.4),
     hasLifeLimit: isEscrow && prng.chance(0.4),
