@@ -238,8 +238,12 @@ export class Attacker {
 
   /** The caller applies each move before it asks for the next. */
   *movesAt(stage: string, deal: Deal): Iterable<Move> {
-    if (this.isPatient && (deal.order === MISSING || deal.world.view.order(deal.order)?.until !== undefined)) {
-      for (let left = stage.endsWith(NOTICE_ENDS) ? LATE_ROUNDS : 0; left > 0; left--) yield* this.obstruct(stage, deal);
+    if (
+      this.isPatient &&
+      (deal.order === MISSING || deal.world.view.order(deal.order)?.until !== undefined)
+    ) {
+      for (let left = stage.endsWith(NOTICE_ENDS) ? LATE_ROUNDS : 0; left > 0; left--)
+        yield* this.obstruct(stage, deal);
       return;
     }
     if (stage.startsWith(ORDER_STAGE)) return yield* this.obstruct(stage, deal);

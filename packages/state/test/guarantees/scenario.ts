@@ -131,8 +131,7 @@ function withOpponents(prng: Prng, scenario: Scenario): Scenario {
   const honest = [seller, "Buyer"].filter((it) => !hostile.includes(it));
   if (honest.length !== 1) return scenario;
   const isBuyerHonest = honest.includes("Buyer");
-  if (scenario.hasCarrier && prng.chance(0.6))
-    return { ...scenario, hostile: [...hostile, CARRIER] };
+  if (scenario.hasCarrier && prng.chance(0.6)) return { ...scenario, hostile: [...hostile, CARRIER] };
   if (isMadeToOrder(deal) && !scenario.hasCarrier && prng.chance(0.5))
     return { ...scenario, proposer: isBuyerHonest ? "Buyer" : "Maker" };
   if (!isBuyerHonest && deal === "prepaid" && hasUnits(form) && prng.chance(0.4))
