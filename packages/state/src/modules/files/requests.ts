@@ -31,6 +31,7 @@ import {
   firstRequests,
   isPartFile,
   isRequestAccepted,
+  refundedRequests,
   releasedKey,
 } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
@@ -179,6 +180,7 @@ function refund(ctx: Context, id: Id<"freq">, record: FileRequest, digest: Diges
   if (hold !== undefined) releaseHold(ctx, hold);
   // The next request pays again, because the owner may have repaired the file by then.
   ctx.remove(firstRequests, { file, requester });
+  ctx.put(refundedRequests, { file, requester }, id);
   ctx.emit(refunded, { ...endRequest(ctx, id, record, "REFUNDED"), fee, digest });
 }
 
