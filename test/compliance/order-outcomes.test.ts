@@ -14,7 +14,7 @@ const NAMES = ["Cy", "Mia", "Ada", "Ben", "Otto", "Fund", "Ivo", "Moe", "Arb"] a
 function ruled(fixture: OrderFixture, paymentTerms?: PaymentTerms): Id<"ordr"> {
   const order = fixture.disputed({ paymentTerms });
   const voidUnits = fixture.order(order).units.slice(0, 1);
-  const ruling = { voidUnits, buyerBps: 3_333, feeOnBuyerBps: 2_500, bondBps: 5_000 };
+  const ruling = { voidUnits, buyerBps: 3_333, feeOnBuyerBps: 2_500, bondBps: 5_000, inspectionBps: 2_500 };
   fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("reasons") });
   return order;
 }
@@ -43,16 +43,8 @@ function cancelledBy(fixture: OrderFixture, name: string, kind: "order.decline" 
 
 const ENDINGS: readonly (readonly [name: string, outcome: string, play: (it: OrderFixture) => Id<"ordr">])[] =
   [
-    [
-      "a delivery with freight",
-      "settled",
-      (it) =>
-        afterDays(
-          3n,
-          it,
-          it.delivered({ lines: [{ payee: it.ledger.id("Moe"), amount: amount(450), when: "delivered" }] }),
-        ),
-    ],
+    ["a delivery", "settled", (it) => afterDays(14n, it, it.delivered())],
+    ["a dispute without a ruling", "settled", (it) => afterDays(14n, it, afterDays(14n, it, it.disputed()))],
     ["a ruling under payment terms", "settled", (it) => afterDays(3n, it, ruled(it, NET_60))],
     ["a ruling", "settled", (it) => afterDays(3n, it, ruled(it))],
     [
@@ -69,7 +61,8 @@ const ENDINGS: readonly (readonly [name: string, outcome: string, play: (it: Ord
       "agreed",
       (it) => agree(it, it.ready(), { kind: "cancel" }),
     ],
-    ["a maker's default", "defaulted", (it) => afterDays(21n, it, it.accepted())],
+    ["a maker's default", "settled", (it) => afterDays(14n, it, afterDays(21n, it, it.accepted()))],
+    ["a default after the inspection", "settled", (it) => afterDays(14n, it, afterDays(21n, it, it.ready()))],
     ["no answer", "unanswered", (it) => afterDays(2n, it, it.place())],
     ["a decline", "declined", (it) => cancelledBy(it, "Mia", "order.decline")],
     ["a withdrawal", "withdrawn", (it) => cancelledBy(it, "Cy", "order.withdraw")],
@@ -89,7 +82,7 @@ test.each(ENDINGS)("A-12 after %s, the payouts equal the changes in the balances
   const buyersFee = outcome.kind === "settled" ? (fee * outcome.feeOnBuyerBps) / 10_000 : 0;
   const paidIn: Readonly<Record<string, number>> = {
     Cy: escrowTotal(order.terms) + buyersFee,
-    Mia: fee - buyersFee + sum(payouts.filter((it) => it.purpose === "forfeited bond")),
+    Mia: fee - buyersFee + sum(payouts.filter((it) => it.purpose === "compensation")),
   };
   const shown = NAMES.map((name) => {
     const own = payouts.filter(({ payee = fixture.ledger.id("Fund") }) =>

@@ -1,7 +1,7 @@
 /** Compares the payouts that the client shows with the balances after the ledger has settled. */
 
 import { DAY, equalBytes, type Id } from "@touchmark/core";
-import { bpsOf, escrowTotal, PAY_IN_FULL } from "@touchmark/state";
+import { bpsOf, escrowTotal, PAY_IN_FULL, settlementOf } from "@touchmark/state";
 import { type OrderPayout, plannedPayouts, settlementPayouts } from "@touchmark/tasks/internal/trade";
 import { expect, test } from "vitest";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
@@ -21,14 +21,6 @@ function gains(fixture: OrderFixture, before: readonly number[]): Record<string,
   return Object.fromEntries(PAYEES.map((name, at) => [name, (after[at] ?? 0) - (before[at] ?? 0)]));
 }
 
-function freight({ ledger }: OrderFixture) {
-  return (["shipped", "delivered"] as const).map((when) => ({
-    payee: ledger.id("Moe"),
-    amount: amount(301),
-    when,
-  }));
-}
-
 test.each([
   [1, 437],
   [3, 4_999],
@@ -42,7 +34,7 @@ test.each([
     ],
   });
   const before = fixture.free(...PAYEES);
-  const order = fixture.delivered({ quantity, unitPrice: amount(price), lines: freight(fixture) });
+  const order = fixture.delivered({ quantity, unitPrice: amount(price) });
   const terms = fixture.terms(order);
   const planned = totals(fixture, plannedPayouts(fixture.ledger.view, terms));
   fixture.mustSend("Cy", { kind: "order.confirm", order });
@@ -57,7 +49,7 @@ test.each([
   "the payouts shown for a ruling that voids %i units are what every party receives",
   (voided, buyerBps, feeOnBuyerBps, bondBps) => {
     const fixture = new OrderFixture();
-    const order = fixture.disputed({ lines: freight(fixture) });
+    const order = fixture.disputed();
     const ruling = {
       voidUnits: fixture.order(order).units.slice(0, voided),
       buyerBps,
@@ -66,11 +58,12 @@ test.each([
     };
     fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("grounds") });
     const { ledger } = fixture;
-    const payouts = settlementPayouts(ledger.view, fixture.order(order), ruling, ledger.now);
+    const record = fixture.order(order);
+    const payouts = settlementPayouts(ledger.view, record, settlementOf(record, ruling, ledger.now));
     const { Cy = 0, Mia = 0, ...others } = totals(fixture, payouts);
     const { bond, arbiterFee } = fixture.terms(order);
     const makersPart = arbiterFee - bpsOf(arbiterFee, feeOnBuyerBps);
-    const forfeited = payouts.find((it) => it.purpose === "forfeited bond")?.amount ?? 0;
+    const forfeited = payouts.find((it) => it.purpose === "compensation")?.amount ?? 0;
     const before = fixture.free(...PAYEES);
     fixture.mustSend("Cy", { kind: "order.approve", order, proposal: { kind: "settle", ruling } });
     // The unused reserve and bond are returned, and are not among the payouts.
@@ -82,20 +75,23 @@ test.each([
   },
 );
 
-test("a late order that settles before shipping refunds the penalty and the unpaid freight", () => {
+test("a late order that settles before shipping refunds the penalty", () => {
   const fixture = new OrderFixture();
-  const order = fixture.ready({ lines: freight(fixture) });
+  const order = fixture.ready();
   const proposal = { kind: "settle", ruling: PAY_IN_FULL } as const;
   fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
-  const late = fixture.after(12n * DAY);
+  const [record, late] = [fixture.order(order), fixture.after(12n * DAY)];
   const {
     Cy = 0,
     Mia = 0,
     ...others
-  } = totals(fixture, settlementPayouts(fixture.ledger.view, fixture.order(order), PAY_IN_FULL, late));
+  } = totals(
+    fixture,
+    settlementPayouts(fixture.ledger.view, record, settlementOf(record, PAY_IN_FULL, late)),
+  );
   const { bond, arbiterFee } = fixture.terms(order);
   const before = fixture.free(...PAYEES);
   expect(fixture.codeAt(late, "Cy", { kind: "order.approve", order, proposal })).toBe("ok");
-  expect(Cy).toBeGreaterThan(2 * 301);
+  expect(Cy).toBeGreaterThan(0);
   expect(gains(fixture, before)).toEqual({ ...others, Cy: Cy + arbiterFee, Mia: Mia + bond });
 });

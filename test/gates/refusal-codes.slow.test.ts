@@ -31,6 +31,11 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "advance.fund advance.repay receivable.redeem",
     "A loan and what is owed on it are positive.",
   ],
+  [
+    "AMOUNT_ZERO CURRENCY_PAUSED FROZEN INSUFFICIENT_FUNDS",
+    "order.confirm",
+    "It proposes only a settlement, which holds no money.",
+  ],
   ["AMOUNT_ZERO", "design.contest", "The amount is at least a positive minimum."],
   ["CURRENCY_PAUSED FROZEN INSUFFICIENT_FUNDS", "invoice.matures", "It checks these before it debits."],
   [
@@ -73,7 +78,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
   ["BOND_TOO_LOW", "order.buy", "`rateCard.set` checked the bond."],
   [
     "QUANTITY_EXCEEDED",
-    "job.close job.abort job.overdue unit.accept seal.prove seal.attest order.decline order.withdraw order.leaveAfterCheck order.ship order.confirm order.acceptanceEnds order.periodEnds",
+    "job.close job.abort job.overdue order.decline order.withdraw order.leaveAfterCheck order.confirm order.acceptanceEnds order.periodEnds",
     "An ending job releases only the material that it reserved.",
   ],
   [

@@ -50,7 +50,7 @@ test.each([
 
     const { total, paid, allowances, lines } = await readOrderCharge(readerOf(fixture), order);
     const item = must(lines[0], "a line");
-    const inspection = fixture.order(order).isInspectionPaid ? terms.inspectionFee : 0;
+    const inspection = fixture.order(order).inspectionEarned;
     expect([before - total - inspection]).toEqual(fixture.free("Cy"));
     expect({ paid, quantity: item.quantity, reasons: allowances.map((it) => it.reason) }).toEqual({
       paid: total,

@@ -139,7 +139,11 @@ describe("orders with suspect seals", () => {
     fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
     fixture.ledger.wait(4n * DAY);
     const events = fixture.ledger.blocks.flatMap(({ receipts }) => receipts).flatMap((it) => it.events);
-    expect(events.find((it) => it.kind === "order.settled")).toMatchObject({ units: 1, penalty: 0, forfeited: 0 });
+    expect(events.find((it) => it.kind === "order.settled")).toMatchObject({
+      units: 1,
+      penalty: 0,
+      forfeited: 0,
+    });
     fixture.expectInvariants();
   });
 });

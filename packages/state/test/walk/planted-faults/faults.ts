@@ -28,9 +28,9 @@ import {
 } from "../../../src/modules/purchasing/records.ts";
 import { acceptRemedy } from "../../../src/modules/recalls/remedies.ts";
 import { submit as submitReading } from "../../../src/modules/service/meters/devices.ts";
+import { periodEnds } from "../../../src/modules/trade/orders/deadlines.ts";
 import { accept as acceptOrder } from "../../../src/modules/trade/orders/placement.ts";
 import { approve } from "../../../src/modules/trade/orders/proposals.ts";
-import { periodEnds } from "../../../src/modules/trade/orders/deadlines.ts";
 import { ship } from "../../../src/modules/trade/orders/shipping.ts";
 import { bids, rfqs } from "../../../src/modules/trade/rfq-records.ts";
 import { commit } from "../../../src/modules/trade/rfqs/module.ts";

@@ -7,12 +7,12 @@ import { type Amount, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { requireActing } from "../../../engine/checks.ts";
 import type { Context } from "../../../engine/module.ts";
 import { refuse } from "../../../engine/refusal.ts";
-import { advances } from "../../../records/finance.ts";
 import { participants } from "../../../records/identity.ts";
 import { currentArbiter, financierOf, namedParties, type Order, orders } from "../../../records/orders.ts";
 import type { StateView } from "../../../store/keyspace.ts";
 import { canExtend } from "../../arbitration/disputes.ts";
 import { dismissalReason } from "../../identity/arbiters.ts";
+import { isAdvanceHidden } from "./financing.ts";
 import { requireOrder } from "./lifecycle.ts";
 import {
   outcomeWithoutRuling,
@@ -150,8 +150,7 @@ export function stepsOf(state: StateView, order: Order): readonly OrderStep[] {
 function holderOf(state: StateView, order: Order, role: OrderRole): OrderStep["by"] | undefined {
   if (role === "arbiter") return currentArbiter(order);
   if (role !== "financier") return order.terms[role];
-  const isHidden = order.advance !== undefined && state.get(advances, order.advance) === undefined;
-  return isHidden ? "unknown" : financierOf(state, order);
+  return isAdvanceHidden(state, order) ? "unknown" : financierOf(state, order);
 }
 
 function otherwiseOf(
