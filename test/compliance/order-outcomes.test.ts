@@ -6,7 +6,6 @@ import { actualPayouts } from "@touchmark/tasks/internal/trade";
 import { expect, test } from "vitest";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
 import { NET_60 } from "../../packages/state/test/modules/orders/payment-terms.ts";
-import { amount } from "../../packages/state/test/support/money.ts";
 import { digestOf } from "../../packages/state/test/support/parties.ts";
 
 const NAMES = ["Cy", "Mia", "Ada", "Ben", "Otto", "Fund", "Ivo", "Moe", "Arb"] as const;

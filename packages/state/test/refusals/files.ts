@@ -18,7 +18,7 @@ import { admission, machineRegistration } from "../modules/identity/world.ts";
 import { endDrawPeriod } from "../support/draws.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { type Case, casesOf, change, exhaustOpenObjects, unverify } from "./cases.ts";
+import { type Case, casesOf, exhaustOpenObjects, unverify } from "./cases.ts";
 
 const digest = digestOf("document");
 const SMALL_ORDER_KEY = new Uint8Array(32);

@@ -415,4 +415,10 @@ const PAST_DEADLINE = casesOf(setUpWithoutTimers, {
   },
 });
 
-export const ORDERS: readonly Case[] = [...OFFERS, ...PLACEMENT, ...FULFILMENT, ...AGREEMENTS, ...PAST_DEADLINE];
+export const ORDERS: readonly Case[] = [
+  ...OFFERS,
+  ...PLACEMENT,
+  ...FULFILMENT,
+  ...AGREEMENTS,
+  ...PAST_DEADLINE,
+];

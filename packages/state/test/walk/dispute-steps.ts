@@ -32,5 +32,7 @@ export function disputeStepOf(
     return isUndecided ? "order: settled without a ruling" : undefined;
   }
   if (isSame(dispute?.by, terms.buyer)) return "order: disputed by the buyer";
-  return isSame(dispute?.by, terms.maker) ? "order: disputed by the maker" : "order: disputed by the financier";
+  return isSame(dispute?.by, terms.maker)
+    ? "order: disputed by the maker"
+    : "order: disputed by the financier";
 }

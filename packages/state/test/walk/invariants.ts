@@ -253,7 +253,8 @@ function* expectedTimers(store: DecodedStore): Iterable<string> {
   for (const [id, { status, until }] of store.all(offers))
     if (status === "OPEN") yield timerName("offer.ends", until, id);
   for (const [id, { status, until }] of store.all(orders))
-    if (until !== undefined) yield timerName(status === "PLACED" ? "order.acceptanceEnds" : "order.periodEnds", until, id);
+    if (until !== undefined)
+      yield timerName(status === "PLACED" ? "order.acceptanceEnds" : "order.periodEnds", until, id);
   for (const [id, { status, until }] of store.all(rfqs))
     if (until !== undefined) yield timerName(RFQ_TIMERS[status] ?? status, until, id);
   for (const [id, { status, dueAt, recourseUntil }] of store.all(invoices)) {

@@ -1,6 +1,6 @@
 /** Checks on the arbiters of a case. */
 
-import { type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { hasRole, type Participant, participants } from "../../records/identity.ts";
 import { isImpartial } from "./guards.ts";

@@ -8,7 +8,6 @@ import { plantAccount } from "../../support/accounts.ts";
 import type { Ledger } from "../../support/ledger.ts";
 import { plantRole, plantSameLegalEntity } from "../certification/world.ts";
 import { FileFixture } from "../files/file-fixture.ts";
-import { sendOk } from "../identity/world.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";
 import { clearOp, SealFixture } from "../seals/seal-fixture.ts";
 import {

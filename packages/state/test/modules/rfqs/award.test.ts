@@ -5,7 +5,6 @@ import { readAll } from "../../../src/store/store.ts";
 import { exhaustOpenObjects, unverify } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { eventsOf } from "../../support/ledger.ts";
-import { amount } from "../../support/money.ts";
 import { participantOf, plantParticipant, plantSameLegalEntity } from "../certification/world.ts";
 import { type BidOptions, RfqFixture } from "./rfq-fixture.ts";
 

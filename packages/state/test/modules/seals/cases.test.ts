@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { attestations, sealSlots, seals } from "../../../src/records/seals.ts";
 import { readAll } from "../../../src/store/store.ts";
-import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { plantParticipant, plantSameLegalEntity } from "../certification/world.ts";
 import { TestChip } from "./chips.ts";

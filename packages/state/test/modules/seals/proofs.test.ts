@@ -195,22 +195,25 @@ describe("proof purposes", () => {
   test.each([
     ["before receipt", false, "SHIPPED"],
     ["after receipt", true, "DELIVERED"],
-  ])("SE-4, A-7 a clone detected %s leaves the dispute to the buyer, and moves no unit", (_, isTaken, status) => {
-    const fixture = new SealFixture();
-    const { order, unit, chip, seal } = fixture.shippedSealedOrder();
-    if (isTaken) fixture.mustSend("Cy", { kind: "stub.take", order, unit });
-    const { owner, custodian } = fixture.unit(unit);
-    fixture.ledger.wait(SECOND);
-    chip.counter = 0;
-    expect(fixture.prove(chip, seal)).toBe("ok");
-    expect(fixture.seal(seal).status).toBe("SUSPECT");
-    expect(fixture.order(order).status).toBe(status);
-    expect(fixture.held("Cy")).toEqual([6_799]);
-    expect(fixture.unit(unit)).toMatchObject({ owner, custodian });
-    const dispute = { kind: "order.dispute", order, digest: ZERO_DIGEST } as const;
-    expect(fixture.code("Cy", dispute)).toBe("ok");
-    fixture.expectInvariants();
-  });
+  ])(
+    "SE-4, A-7 a clone detected %s leaves the dispute to the buyer, and moves no unit",
+    (_, isTaken, status) => {
+      const fixture = new SealFixture();
+      const { order, unit, chip, seal } = fixture.shippedSealedOrder();
+      if (isTaken) fixture.mustSend("Cy", { kind: "stub.take", order, unit });
+      const { owner, custodian } = fixture.unit(unit);
+      fixture.ledger.wait(SECOND);
+      chip.counter = 0;
+      expect(fixture.prove(chip, seal)).toBe("ok");
+      expect(fixture.seal(seal).status).toBe("SUSPECT");
+      expect(fixture.order(order).status).toBe(status);
+      expect(fixture.held("Cy")).toEqual([6_799]);
+      expect(fixture.unit(unit)).toMatchObject({ owner, custodian });
+      const dispute = { kind: "order.dispute", order, digest: ZERO_DIGEST } as const;
+      expect(fixture.code("Cy", dispute)).toBe("ok");
+      fixture.expectInvariants();
+    },
+  );
 
   test("SE-4 a chip without a counter must respond to a newer block each time", () => {
     const fixture = new SealFixture();

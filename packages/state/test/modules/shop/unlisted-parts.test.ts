@@ -9,7 +9,6 @@ import { payingCustomers } from "../../../src/records/identity.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { fileViolations } from "../../invariants/files.ts";
-import { plantAccount } from "../../support/accounts.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { idIn, plantRole } from "../certification/world.ts";

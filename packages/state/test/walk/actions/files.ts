@@ -148,10 +148,7 @@ function answerWaiting(world: World): WalkAction | undefined {
 }
 
 /** The next step from a maker's request to the ruling on its challenge. */
-function challengeStep(
-  world: World,
-  [id, record]: Entry<Id<"freq">, FileRequest>,
-): WalkAction | undefined {
+function challengeStep(world: World, [id, record]: Entry<Id<"freq">, FileRequest>): WalkAction | undefined {
   const { file, requester, challenge, status } = record;
   const digest = world.digest();
   if (status === "WAITING") return answer(world, [id, record]);

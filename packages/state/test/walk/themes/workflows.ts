@@ -18,7 +18,14 @@ const NEXT_FOR_ORDER = {
   SETTLED: [],
   CANCELLED: [],
 } as const satisfies Readonly<Record<Order["status"], readonly Op["kind"][]>>;
-const LATE: ReadonlySet<Order["status"]> = new Set(["READY", "SHIPPED", "DELIVERED", "OVERDUE", "DISPUTED", "RULED"]);
+const LATE: ReadonlySet<Order["status"]> = new Set([
+  "READY",
+  "SHIPPED",
+  "DELIVERED",
+  "OVERDUE",
+  "DISPUTED",
+  "RULED",
+]);
 
 export function advanceOrder(world: World): WalkAction | undefined {
   const late = world.chance(0.6) ? world.pickMatching(orders, ({ status }) => LATE.has(status)) : undefined;

@@ -33,7 +33,14 @@ export const sampleAgreement = {
   jurisdiction: "DE",
   market: "EU",
 };
-const ruling = { voidUnits: [unit], buyerBps: 3_333, feeOnBuyerBps: 0, bondBps: 10_000, waivedBps: 5_000, inspectionBps: 2_500 };
+const ruling = {
+  voidUnits: [unit],
+  buyerBps: 3_333,
+  feeOnBuyerBps: 0,
+  bondBps: 10_000,
+  waivedBps: 5_000,
+  inspectionBps: 2_500,
+};
 const terms = { quantity: 3, unitPrice, dueAt: until, lateMax, inspectionFee, configDigest: digest };
 const deal = { version, currency, unitPrice, quantity: 3 };
 const parties = { order, buyer: cy, maker: mia };

@@ -26,7 +26,7 @@ function worthOf(ctx: Context, { madeAt, order }: Original, id: Id<"cert">): str
     bytesToKey(standard),
     issuedAt <= madeAt,
     status,
-    // An order checks certificates again when it ships and when it settles.
+    // An order checks certificates again when it ships.
     order && certificateStatus(ctx, id, ctx.now),
     // One suspension can end while another stays.
     status === "FLAGGED" && bytesToKey(accreditation),
