@@ -21,6 +21,14 @@ describe("suspect seals", () => {
     fixture.expectInvariants();
   });
 
+  test("SE-6 a buyer without custody can still report a seal once its shipped order is overdue", () => {
+    const fixture = new SealFixture();
+    const { order, seal } = fixture.shippedSealedOrder();
+    fixture.ledger.wait(21n * DAY);
+    expect(fixture.order(order).status).toBe("OVERDUE");
+    expect(fixture.code("Cy", reportOp(seal))).toBe("ok");
+  });
+
   test("SE-6 an undecided case reactivates the seal and returns the bond", () => {
     const fixture = new SealFixture();
     const { seal } = fixture.shippedSealedOrder();
