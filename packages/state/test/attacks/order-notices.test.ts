@@ -153,6 +153,19 @@ test("A-9 a buyer that never accepted its delivery can use the paid units, and t
   expect(viewFor(it.ledger, "Moe").get(units, unit(3))).toBeUndefined();
 });
 
+test("A-9 settlement leaves a unit with the holder to which the buyer has passed it", () => {
+  const deal = accepted().make().ship().accept("Cy");
+  waitForEnd(deal.hand("Cy", "Max", [deal.first]));
+  const [owner, custodian] = ["Cy", "Max"].map((it) => deal.ledger.id(it));
+  expect(deal.it.unit(deal.first)).toMatchObject({ owner, custodian });
+});
+
+test("A-9 a buyer cannot accept void units after the settlement", () => {
+  const deal = accepted().make().ship();
+  disputeAndRule(deal, "Cy", { voidUnits: deal.units });
+  expect(deal.it.trySend("Cy", deal.it.acceptOp(deal.first, { what: "custody" }))).toBe("NOT_YOURS");
+});
+
 describe("changes to a pending outcome", () => {
   test("A-6 a tender in the last seconds of a notice does not make the buyer pay", () => {
     const deal = carried();
@@ -209,6 +222,19 @@ describe("changes to a pending outcome", () => {
     expect(expectNotice(deal, "Cy", REVIEW_WINDOW).division.earned).toBe(SHARE + (SHARE - 100));
     waitForEnd(deal.hand("Cy", "Mia", deal.units.slice(at, at + 1)));
     expect(deal.gains("Mia")).toEqual([pay]);
+  });
+
+  test("A-9 a buyer cannot raise the penalty by accepting a unit at the end of the notice", () => {
+    const deal = carried({ lateCapBps: 10_000 });
+    passDeadline(deal);
+    waitForEnd(
+      deal
+        .offer("Moe", "Cy")
+        .waitUntilLeft(SECOND * 5n)
+        .accept("Cy", [deal.first]),
+    );
+    // The grace period has 10 days, at 1% each.
+    expect(deal.gains("Mia")).toEqual([SHARE - 200]);
   });
 
   test("A-9 a delivery after a ruling changes no amount", () => {
@@ -327,6 +353,14 @@ describe("AR-6 a buyer that wants no ruling", () => {
       return it.trySend("Cy", { ...agreement, kind: "order.place", agreement });
     };
     expect([ARBITER_FEE - 1, ARBITER_FEE].map(place)).toEqual(["ARBITER_FEE_TOO_LOW", "ok"]);
+  });
+
+  test("cannot exclude the only other arbiter by naming it as the inspector", () => {
+    const it = new RecallFixture();
+    const deal = new Deal(it, { inspector: it.ledger.id("Backup") }).make().ship();
+    it.mustSend("Cy", { kind: "order.dispute", order: deal.order, digest });
+    passDeadline(deal);
+    expect(it.order(deal.order).dispute?.backup).toEqual(it.ledger.id("Backup"));
   });
 
   test("gains nothing from an idle arbiter, because the ledger draws a backup", () => {

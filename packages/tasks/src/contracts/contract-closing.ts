@@ -10,7 +10,6 @@ import {
   contracts,
   disputants,
   divideCharges,
-  feePayer,
   hasOpenDispute,
   isContractRunning,
   periodEnd,
@@ -66,9 +65,12 @@ export const returnContractUnit = task({
                 await moneyLine(client, "Arrears so far", arrears, terms.currency),
               ]),
         ],
-        notes: [`${refund} unless the provider opens a dispute within ${term}.`],
+        notes: [
+          `${refund} unless the provider opens a dispute within ${term}.`,
+          "You cannot dispute the charges after the return.",
+        ],
       });
-      return op("contract.return", { contract: id });
+      return op("contract.return", { contract: id, reading: total });
     }),
   fixes: SHOW_CONTRACT,
   report: withContractStatus("Declared the return."),
@@ -267,7 +269,6 @@ export const ruleOnContract = task({
       const isReturned =
         custody === undefined ? acceptedAccount(contract).returnedAt !== undefined : custody === "provider";
       const feeFrom = OTHER_SIDE[winner];
-      const payer = feePayer(contract, feeFrom);
       const closingNote = isReturned ? "Custody passes to the provider." : "Custody stays where it is.";
       const termNote = endsTerm
         ? "The term ends now, and the customer must return the unit."
@@ -278,9 +279,12 @@ export const ruleOnContract = task({
           ...(await (isClosing
             ? closingLines(client, contract, award ?? 0, waiver)
             : chargeLines(client, contract, waiver, endsTerm))),
-          ...(payer
-            ? [await moneyLine(client, `Your fee, from the ${payer}`, terms.arbiterFee, terms.currency)]
-            : []),
+          await moneyLine(
+            client,
+            `Your fee, from the ${feeFrom}`,
+            contract.fees[feeFrom] ? terms.arbiterFee : 0,
+            terms.currency,
+          ),
         ],
         notes: [isClosing ? closingNote : termNote],
       });

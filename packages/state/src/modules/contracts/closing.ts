@@ -1,9 +1,10 @@
 /** The end of a contract: the final reading, the return of the unit, and the release of the escrow. */
-import { Amount, type Digest, must } from "@touchmark/core";
+import { Amount, type Digest, must, trailing } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
+import { countSchema } from "../../records/fields.ts";
 import { units } from "../../records/units.ts";
 import { resetExtensions } from "../arbitration/disputes.ts";
 import { postHold, releaseHold } from "../payments/money.ts";
@@ -48,14 +49,6 @@ export function divideCharges({ arrears, held }: Pick<ContractAccount, "arrears"
   return { cancelledArrears, refunded, toProvider: Amount.of(held - refunded) };
 }
 
-/** SC-15: the side whose prepaid fee pays for a ruling against `loser`. */
-export function feePayer(
-  { fees }: Contract,
-  loser: keyof Contract["fees"],
-): keyof Contract["fees"] | undefined {
-  return ([loser, "provider", "customer"] as const).find((side) => fees[side] !== undefined);
-}
-
 interface Ruling {
   readonly waiver: Amount;
   readonly feeFrom: keyof Contract["fees"];
@@ -74,7 +67,8 @@ export function endDispute(ctx: Context, id: ContractId, ruling?: Ruling): void 
     postHold(ctx, escrow, provider, toProvider);
     releaseHold(ctx, escrow, refunded);
   }
-  const payer = ruling && feePayer(contract, ruling.feeFrom);
+  // SC-15: the other side never pays for a ruling that it has won.
+  const payer = ruling && fees[ruling.feeFrom] !== undefined ? ruling.feeFrom : undefined;
   const fee = payer === undefined ? ZERO : terms.arbiterFee;
   if (payer !== undefined) postHold(ctx, must(fees[payer], "a prepaid fee"), arbiter, fee);
   resetExtensions(ctx, id);
@@ -148,20 +142,23 @@ export const refundablePeriodEnds = timer({
 export const returnUnit = operation({
   name: "contract.return",
   number: 1507,
-  fields: contractField,
+  fields: { ...contractField, reading: trailing(countSchema) },
   who: "The customer",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Declare that you have returned the unit after the term. A metered contract needs a recent reading from after the term, and all usage up to it is billed.",
-  codes: ["CONTRACT_READING_MISSING"],
+    "Declare that you have returned the unit after the term. A metered contract needs a recent reading from after the term, and all usage up to it is billed and paid. `reading`, if set, must be the meter's total.",
+  codes: ["TERMS_CHANGED", "CONTRACT_READING_MISSING"],
   events: [billed, statusChanged],
   alwaysAllowed: true,
   objects: contractObject,
-  run(ctx, { contract: id }) {
+  run(ctx, { contract: id, reading }) {
     const contract = requireContract(ctx, id, "ENDED");
     const { terms } = contract;
     requireActing(ctx, terms.customer);
-    requireRecentReading(ctx, terms, periodEnd(terms, accountOf(contract), accountOf(contract).periods));
+    const termEnd = periodEnd(terms, accountOf(contract), accountOf(contract).periods);
+    const total = requireRecentReading(ctx, terms, termEnd)?.total;
+    // A provider that has the unit could otherwise add usage after the customer has signed.
+    check(reading === undefined || reading === total, "TERMS_CHANGED");
     const account = { ...writeStatement(ctx, id), returnedAt: ctx.now };
     changeContract(ctx, id, { account, status: "RETURNED", until: fromNow(ctx, "contractReturnTerm") });
   },

@@ -63,8 +63,6 @@ function requestRuling(
 /** SC-14: after the term, a dispute that is still open becomes part of the new one. */
 function openDispute(ctx: Context, id: ContractId, filings: ContractDispute["filings"]): void {
   const contract = ctx.require(contracts, id);
-  // Usage reported so far is billed first, so that the amounts before the arbiter can no longer change.
-  if (contract.status === "ENDED") writeStatement(ctx, id);
   const earlier = hasOpenDispute(contract) ? contract.dispute : undefined;
   requestRuling(ctx, id, isRunning(contract) ? contract.status : "DISPUTED", {
     at: earlier?.at ?? ctx.now,
@@ -73,6 +71,8 @@ function openDispute(ctx: Context, id: ContractId, filings: ContractDispute["fil
     until: undefined,
     ruling: undefined,
   });
+  // The final bill is held for the ruling, and the amounts before the arbiter can no longer change.
+  if (contract.status === "ENDED") writeStatement(ctx, id);
 }
 
 /** The sides that can open a dispute now. */
@@ -168,6 +168,7 @@ export const rule = operation({
       endDispute(ctx, id, ruling);
       return closeContract(ctx, id, { reason: "ruled", award, isReturned });
     }
+    check(award === undefined, "WRONG_STATUS", { reason: "the deposit is not in dispute" });
     if (endsTerm && isRunning(contract)) endTerm(ctx, id, accountOf(contract));
     endDispute(ctx, id, ruling);
     const after = ctx.require(contracts, id);

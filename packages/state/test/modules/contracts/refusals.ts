@@ -183,6 +183,7 @@ const OPERATIONS = casesOf(setUp, {
   "contract.return": {
     ...step("Cy", withFinalReading, (id) => op("return", id)),
     CONTRACT_READING_MISSING: (it) => it.trySend("Cy", op("return", it.ended())),
+    TERMS_CHANGED: (it) => it.trySend("Cy", op("return", withFinalReading(it), { reading: 999_999 })),
   },
   "contract.acceptReturn": step(
     "Mia",

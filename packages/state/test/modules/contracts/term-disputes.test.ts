@@ -1,6 +1,8 @@
 /** Disputes that open during the term. A period of the rental costs 50, the deposit is 500 and the fee is 30. */
 import { DAY, HOUR, SECOND } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { readingOf } from "../../../src/modules/contracts/periods.ts";
+import { handOver } from "../fabrication/custody.ts";
 import { freeze, setParameter } from "../../refusals/orders.ts";
 import { RULING_TERM } from "../arbitration/dispute-cases.ts";
 import { ContractFixture, type ContractId, disputeOp, op, RENTAL, ruleOp } from "./contract-fixture.ts";
@@ -184,13 +186,13 @@ describe("the arbiter's fee", () => {
     expect(gains()).toEqual([0, -90, 90]);
   });
 
-  test("SC-15 the arbiter is paid by the winner if the loser's prepaid fee is spent", () => {
+  test("SC-15 the winner does not pay the arbiter, even if the loser's prepaid fee is spent", () => {
     const id = it.started(RENTAL);
     for (let round = 0; round < 2; round++) {
       it.mustSend("Cy", disputeOp(id));
       it.mustSend("Arb", termRuling(id, FOR_CUSTOMER));
     }
-    expect(gains()).toEqual([-30, -30, 60]);
+    expect(gains()).toEqual([-30, 0, 30]);
   });
 
   test("AR-6 attack: the provider cannot offer a fee for which no arbiter would rule", () => {
@@ -198,4 +200,36 @@ describe("the arbiter's fee", () => {
     const offers = [29, 30].map((arbiterFee) => it.trySend("Mia", it.meteredOfferOp({ arbiterFee })));
     expect(offers).toEqual(["ARBITER_FEE_TOO_LOW", "ok"]);
   });
+});
+
+describe("a provider that runs the unit after taking it back", () => {
+  function ranAfterTerm(): ContractId {
+    const id = it.started({ periods: 1 }, 2_000);
+    it.usePeriod(id, 0);
+    handOver(it, it.engine, "Cy", "Mia");
+    it.ledger.wait(5n * DAY);
+    it.read(100);
+    return id;
+  }
+
+  test("SC-10 attack: gets nothing for that usage if the customer disputes the final bill", () => {
+    const id = ranAfterTerm();
+    const [provider = 0, customer] = gains();
+    it.mustSend("Cy", disputeOp(id));
+    expect(it.account(id).held).toBeGreaterThan(0);
+    it.mustSend("Arb", ruleOp(id, 0, FOR_CUSTOMER));
+    expect(gains()).toEqual([provider - 30, customer, 30]);
+  });
+
+  test("SC-9 attack: cannot add usage to a return that the customer has signed", () => {
+    const id = ranAfterTerm();
+    const signed = op("return", id, { reading: readingOf(it.view, it.contract(id).terms)?.total });
+    it.ledger.wait(HOUR);
+    it.read(1);
+    expect(it.trySend("Cy", signed)).toBe("TERMS_CHANGED");
+  });
+});
+
+test("SC-14 a ruling cannot state an award before the deposit is in dispute", () => {
+  expect(it.trySend("Arb", ruleOp(disputed("Cy"), 0))).toBe("WRONG_STATUS");
 });

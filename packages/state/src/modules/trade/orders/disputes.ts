@@ -53,7 +53,9 @@ export function disputeOf(ctx: Context, id: Id<"ordr">): Dispute & { readonly ar
   const financier = financierOf(ctx, order);
   return {
     case: { kind: "order", id },
-    sides: [buyer, maker, inspector, carrier, financier].filter((it) => it !== undefined),
+    sides: [buyer, maker, financier].filter((it) => it !== undefined),
+    // The author of the terms could otherwise exclude the only other arbiter by naming it.
+    interested: [inspector, carrier].filter((it) => it !== undefined),
     arbiter: currentArbiter(order),
     documents: [
       ...termDocuments(ctx, order),

@@ -27,12 +27,6 @@ export function outcomeWithoutRuling({ units, received }: Order): Ruling {
   return { ...PAY_IN_FULL, voidUnits: without(units, received), waivedBps: BPS };
 }
 
-/** the time that sets the late penalty of a unit that was not tendered. A ruling's amounts must not change later. */
-export function presumedTenderTime({ terms, ruling }: Order, now: Nanos): Nanos {
-  const [decidedAt, deadline] = [ruling?.at ?? now, finalDeadline(terms)];
-  return decidedAt < deadline ? decidedAt : deadline;
-}
-
 function tenderTimes({ tendered }: Order, ids: readonly Id<"unit">[], otherwise: Nanos): readonly Nanos[] {
   const times = new Map(tendered.map(({ unit, at }) => [bytesToKey(unit), at]));
   return ids.map((it) => times.get(bytesToKey(it)) ?? otherwise);
@@ -57,7 +51,12 @@ export interface Settlement {
 export function settlementOf(order: Order, ruling: Ruling, now: Nanos): Settlement {
   const { terms, inspectionEarned } = order;
   const payable = without(order.units, ruling.voidUnits);
-  const division = dividePayment(terms, tenderTimes(order, payable, presumedTenderTime(order, now)), ruling);
+  // a buyer must not raise the penalty by accepting a unit at the end of a notice.
+  const deadline = finalDeadline(terms);
+  const times = tenderTimes(order, payable, order.ruling?.at ?? now).map((it) =>
+    it < deadline ? it : deadline,
+  );
+  const division = dividePayment(terms, times, ruling);
   const { fund, royalties, kitFee, earned, charges } = division;
   const inspection = Amount.of(inspectionEarned - bpsOf(inspectionEarned, ruling.inspectionBps ?? 0));
   const extras = inspection + (charges === undefined ? 0 : charges.shipping + charges.tax);
