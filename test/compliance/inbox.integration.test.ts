@@ -16,7 +16,7 @@ const CASES: readonly Case[] = [
   ["bracket-made", "status=SHIPPED", ["Mia order.ship three due"]],
   ["bracket-made", "unit.accept", ["Moe order.deliver three @40 d"]],
   ["bracket-delivered", "unit.accept", ["Moe order.deliver three @40 d", "Cy order.receive three @40 d"]],
-  ["order-agreed", "order.approve", ["Cy order.approveProposal three", "Cy order.confirm three"]],
+  ["order-agreed", "order.approve", ["Cy order.confirm three", "Cy order.approveProposal three"]],
   [
     "seal",
     "seal.bind",
@@ -44,8 +44,8 @@ const CASES: readonly Case[] = [
     "order.rule",
     [
       "Mia order.giveEvidence three @81 d",
-      "Cy order.giveEvidence three @81 d",
       "Backup order.rule three @81 d",
+      "Cy order.giveEvidence three @81 d",
     ],
   ],
   // A maker that is paid in full has nothing to decide.

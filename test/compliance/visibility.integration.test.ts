@@ -75,7 +75,7 @@ describe("records and lists", () => {
   test("N-173 N-174 an order, a bid and a sold unit are found only by their parties", async () => {
     const { node, as, text, readers } = await serveStory("bracket-tendered.story");
     const order = text("ordr", "three");
-    expect(await readers("/v1/orders/{id}", order)).toEqual(["Arb", "Backup", "Cy", "Ivo", "Mia"]);
+    expect(await readers("/v1/orders/{id}", order)).toEqual(["Arb", "Cy", "Ivo", "Mia"]);
     expect(await readers("/v1/bids/{id}", text("bid", "maxs"))).toEqual(["Cy", "Max"]);
     expect(await readers("/v1/units/{id}", text("unit", "b1"))).toEqual(["Cy"]);
     expect(await readers("/v1/seals/{id}", text("seal", "s1"))).toEqual(["Cy"]);
@@ -87,9 +87,19 @@ describe("records and lists", () => {
       );
   });
 
+  test("AR-6 a backup arbiter finds an order only once it is drawn, and a party can list its overdue orders", async () => {
+    const overdue = await serveStory("order-overdue.story", "@53 d");
+    const [order, backup] = [overdue.text("ordr", "three"), overdue.text("acct", "Backup")];
+    const query = { of: overdue.text("acct", "Cy"), status: "OVERDUE" };
+    expect((await overdue.list(overdue.as("Cy"), "orders", query)).items).toMatchObject([{ id: order }]);
+    expect(await overdue.ids(overdue.as("Backup"), "orders", backup)).toEqual([]);
+    const drawn = await serveStory("order-overdue.story", "order.rule");
+    expect(await drawn.ids(drawn.as("Backup"), "orders", backup)).toEqual([order]);
+  });
+
   test("N-174 each party lists its orders by its own id, and a rival's id reveals no bid, order or licence", async () => {
     const { as, text, ids } = await serveStory("bracket-tendered.story");
-    for (const name of ["Cy", "Mia", "Ivo", "Arb", "Backup"])
+    for (const name of ["Cy", "Mia", "Ivo", "Arb"])
       expect(await ids(as(name), "orders", text("acct", name)), name).toEqual([text("ordr", "three")]);
     const [max, rfq] = [text("acct", "Max"), text("rfq", "brackets3")];
     // Moe can read the RFQ. Only its links to a rival are private.
@@ -307,7 +317,7 @@ describe("records and lists", () => {
     const { node, as, text, readers } = await serveStory("open-bids.story", "unitPrice=491");
     const [route, rfq] = ["/v1/rfqs/{id}/best-price", text("rfq", "one")];
     for (const template of ["/v1/rfqs/{id}", route])
-      expect(await readers(template, rfq)).toEqual(["Arb", "Backup", "Cy", "Max", "Moe"]);
+      expect(await readers(template, rfq)).toEqual(["Arb", "Cy", "Max", "Moe"]);
     expect(await get(node, as("Max"), route, rfq)).toEqual({ rfq, currency: "EUR", unitPrice: 495 });
     expect(await readers("/v1/bids/{id}", text("bid", "moes2"))).toEqual(["Cy", "Moe"]);
   });

@@ -380,7 +380,7 @@ test("attack: a design cannot make the agent spend beyond its policy, or beyond 
   const milled = await design("Block", ["mill=machine:cnc"]);
   const recalled = await design("Hook");
   const before = await money("mia");
-  const id = await order(heavy, { unitPrice, terms: { bond: Amount.of(0), arbiterFee: Amount.of(0) } });
+  const id = await order(heavy, { unitPrice, terms: { bond: Amount.of(500) } });
   for (const it of [dear, exotic, milled, recalled]) await order(it, { unitPrice: Amount.of(9_000) });
   await createRecall(ada, { design: recalled, reason: "It breaks" });
   const agent = await agentFor([heavy, dear, exotic, milled, recalled]);

@@ -222,7 +222,7 @@ test("an agent buys a subassembly from an agent that makes its parts", async () 
   const tooth = await design("Tooth");
   const gear = await design("Gear", tooth);
   const version = await design("Gearbox", gear);
-  await order(version, 9_000);
+  await order(version, 4_000, { terms: { bond: Amount.of(500) } });
   const [mia, max] = [
     await agentOf("mia", [version], sourcing("max", `${BIDDING_SECONDS}s`)),
     await agentOf("max", [gear]),
