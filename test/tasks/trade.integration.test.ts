@@ -127,6 +127,45 @@ taskStories("trade", {
     expect(await changes()).toEqual({ cy: -1_200, arbiter: 600 });
   },
 
+  async "the arbiter of a late order sees the licence, a revoked certificate and a suspension"(story) {
+    await story.run(
+      'design create hub.stl --title "Wheel hub" --price 1.00 --material ABS=10g..60g --as ada',
+    );
+    await story.run('design licence grant "Wheel hub" --to mia --quantity 9 --as ada');
+    await story.run("participant grant-role mia supplier --as registrar");
+    const { lot } = await story.json("production lot create ABS 1kg --as mia");
+    const { certificate } = await story.json(
+      `certification certificate create lot ${lot} --verdict pass --as certifier`,
+    );
+    const { order } = await story.json(
+      'order create "Wheel hub" --maker mia --quantity 2 --price 12.00 --arbiter arbiter --as cy',
+    );
+    await story.run(`order accept ${order} --as mia`);
+    await make(story);
+    await story.run(`certification certificate revoke ${certificate} --reason "Wrong sample" --as certifier`);
+    await story.run('design licence revoke "Wheel hub" --holder mia --as ada');
+    const { proposal } = await story.json("governance proposal create suspend mia --as operator-0");
+    await story.run(`governance proposal show ${proposal} --wait --as operator-0`);
+    // The order is due in 14 days, and has a grace period of 7.
+    story.advance("21d");
+    await story.run(`dispute create ${order} --reason "I was suspended" --as mia`);
+
+    const shown = await story.run(`order show ${order} --as arbiter`);
+    const lines = [
+      "ada +granted the licence",
+      "mia +made 2 units",
+      "certifier +revoked the DEV-1 certificate of the lot",
+      "ada +revoked the licence",
+      "mia +was suspended",
+      "The final deadline passed",
+      "mia +disputed the order",
+    ];
+    expect(shown).toMatch(new RegExp(lines.join(".*"), "s"));
+    const buyers = JSON.stringify(await story.json(`order show ${order} --as cy`));
+    expect(buyers).toContain("was suspended");
+    expect(buyers).not.toContain("revoked the licence");
+  },
+
   async "a buyer takes an offer, and pays without scanning the seal"(story) {
     await createHub(story);
     await story.example(trade.createOffer);
@@ -204,7 +243,9 @@ taskStories("trade", {
     await createHub(story, "open");
     await story.run("trade card set --town Munich --country DE --as mia");
     const changes = await story.watchBalances("cy", "mia");
-    await story.run('order buy "Wheel hub" --name Cy --street "Torstr. 1" --town Berlin --country DE --as cy');
+    await story.run(
+      'order buy "Wheel hub" --name Cy --street "Torstr. 1" --town Berlin --country DE --as cy',
+    );
     await story.run('order accept "Wheel hub" --as mia');
     expect(await story.example(trade.leaveOrder)).toMatchObject({ status: "CANCELLED" });
     expect(await changes()).toEqual({ cy: 0, mia: 0 });
@@ -229,7 +270,13 @@ taskStories("trade", {
     expect(shown).toMatch(/\(early refund\) +50.00.*\(refund\) +50.00.*\(compensation\) +10.00/s);
     const late = await story.failure('order ship "Wheel hub" --as mia');
     expect(late).toContain("You can open a dispute");
-    console.log(shown, late, await story.failure('order receive "Wheel hub" --as cy'), await story.run('order list --as cy'), (await story.attempt('dispute create "Wheel hub" --reason x --as mia', { typed: ["n"] })).err);
+    console.log(
+      shown,
+      late,
+      await story.failure('order receive "Wheel hub" --as cy'),
+      await story.run("order list --as cy"),
+      (await story.attempt('dispute create "Wheel hub" --reason x --as mia', { typed: ["n"] })).err,
+    );
     expect(await changes()).toEqual({ cy: -5_500, mia: -1_500 });
     story.advance("1h");
     expect(await changes()).toEqual({ cy: 6_500, mia: 500 });
@@ -249,7 +296,9 @@ taskStories("trade", {
     story.advance("1m");
     const { err } = await story.attempt('dispute create "Wheel hub" --reason "Inspected late" --as mia');
     expect(err).toMatch(/may charge to you +5.00 EUR.*take from your bond +10.00 EUR/s);
-    await story.run('dispute rule "Wheel hub" --winner buyer --refund-inspection 75% --reason No --as arbiter');
+    await story.run(
+      'dispute rule "Wheel hub" --winner buyer --refund-inspection 75% --reason No --as arbiter',
+    );
     await story.run('order approve "Wheel hub" --as cy');
     expect(await changes()).toEqual({ cy: 900, mia: -1_500, ivo: 100, arbiter: 500 });
   },
@@ -266,7 +315,9 @@ taskStories("trade", {
     story.advance("5d");
     story.advance("1m");
     expect(await story.run('order show "Wheel hub" --as cy')).toContain("receipt not confirmed");
-    expect(await story.run("unit reject WHEEL-HUB-1 --as cy")).toContain("Unless you open a dispute, you pay");
+    expect(await story.run("unit reject WHEEL-HUB-1 --as cy")).toContain(
+      "Unless you open a dispute, you pay",
+    );
     await story.run("unit transfer WHEEL-HUB-1 --to cy --only custody --as mia");
     const { out, err } = await story.attempt('order receive "Wheel hub" --as cy');
     console.log(err, out);
