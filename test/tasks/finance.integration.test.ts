@@ -111,9 +111,11 @@ taskStories(["finance", "invoices"], {
     story.advance("21d");
     story.advance("1m");
     expect(await story.run('order show "Wheel hub" --as cy')).toContain("is funded is unknown to you");
-    expect(await story.json('dispute create "Wheel hub" --reason "No licence" --as financier')).toMatchObject({
-      status: "DISPUTED",
-    });
+    expect(await story.json('dispute create "Wheel hub" --reason "No licence" --as financier')).toMatchObject(
+      {
+        status: "DISPUTED",
+      },
+    );
     await story.run('order note "Wheel hub" --message "The maker asked in time" --as financier');
   },
 

@@ -150,6 +150,8 @@ taskStories("trade", {
     await story.run('order ship "Wheel hub" --as mia');
     await story.run('service recall create --design "Wheel hub" --reason "Spokes fail" --as ada');
     const receive = 'order receive "Wheel hub" --as cy';
+    await story.run(`${receive} --custody-only`);
+    expect(await story.run('order show "Wheel hub" --as cy')).toMatch(/Spokes fail.*changes no payment/s);
     expect((await story.attempt(`${receive} --yes`)).err).toMatch(/Spokes fail.*--acknowledge-warnings/s);
     expect(await story.interrupted(`${receive} --acknowledge-warnings`)).toMatchObject({ status: "SETTLED" });
   },
@@ -204,7 +206,9 @@ taskStories("trade", {
     await createHub(story, "open");
     await story.run("trade card set --town Munich --country DE --as mia");
     const changes = await story.watchBalances("cy", "mia");
-    await story.run('order buy "Wheel hub" --name Cy --street "Torstr. 1" --town Berlin --country DE --as cy');
+    await story.run(
+      'order buy "Wheel hub" --name Cy --street "Torstr. 1" --town Berlin --country DE --as cy',
+    );
     await story.run('order accept "Wheel hub" --as mia');
     expect(await story.example(trade.leaveOrder)).toMatchObject({ status: "CANCELLED" });
     expect(await changes()).toEqual({ cy: 0, mia: 0 });
@@ -227,19 +231,16 @@ taskStories("trade", {
     expect(shown).toMatch(/not shipped in time.*to dispute +touchmark dispute create/s);
     expect(shown).toMatch(/The maker \(mia\) can open a dispute.*The buyer pays nothing/s);
     expect(shown).toMatch(/\(early refund\) +50.00.*\(refund\) +50.00.*\(compensation\) +10.00/s);
-    const late = await story.failure('order ship "Wheel hub" --as mia');
-    expect(late).toContain("You can open a dispute");
-    console.log(shown, late, await story.failure('order receive "Wheel hub" --as cy'), await story.run('order list --as cy'), (await story.attempt('dispute create "Wheel hub" --reason x --as mia', { typed: ["n"] })).err);
+    expect(await story.failure('order ship "Wheel hub" --as mia')).toContain("You can open a dispute");
     expect(await changes()).toEqual({ cy: -5_500, mia: -1_500 });
     story.advance("1h");
     expect(await changes()).toEqual({ cy: 6_500, mia: 500 });
     expect(await story.run('order show "Wheel hub" --as cy')).toContain("ended without shipping");
-    console.log(await story.run('order show "Wheel hub" --as cy'));
   },
 
-  async "a maker disputes a default, and the ruling refunds a part of the inspection"(story) {
+  async "a maker disputes a default, and the backup arbiter refunds a part of the inspection"(story) {
     await createHub(story);
-    const changes = await story.watchBalances("cy", "mia", "ivo", "arbiter");
+    const changes = await story.watchBalances("cy", "mia", "ivo", "backup");
     const terms = "--inspector ivo --inspection-fee 4.00";
     await story.run(`order create "Wheel hub" --maker mia --price 100.00 ${terms} --as cy`);
     await story.run('order accept "Wheel hub" --as mia');
@@ -249,9 +250,13 @@ taskStories("trade", {
     story.advance("1m");
     const { err } = await story.attempt('dispute create "Wheel hub" --reason "Inspected late" --as mia');
     expect(err).toMatch(/may charge to you +5.00 EUR.*take from your bond +10.00 EUR/s);
-    await story.run('dispute rule "Wheel hub" --winner buyer --refund-inspection 75% --reason No --as arbiter');
+    story.advance("61m");
+    expect(await story.run("order list --as backup")).toContain("DISPUTED");
+    const rule = 'dispute rule "Wheel hub" --winner buyer --refund-inspection 75% --reason No';
+    expect(await story.failure(`${rule} --as arbiter`)).toContain("Only backup can do this");
+    await story.run(`${rule} --as backup`);
     await story.run('order approve "Wheel hub" --as cy');
-    expect(await changes()).toEqual({ cy: 900, mia: -1_500, ivo: 100, arbiter: 500 });
+    expect(await changes()).toEqual({ cy: 900, mia: -1_500, ivo: 100, backup: 500 });
   },
 
   async "a buyer that rejects a unit during the notice is told to dispute, and its confirmation of a late order is a proposal"(
@@ -266,10 +271,12 @@ taskStories("trade", {
     story.advance("5d");
     story.advance("1m");
     expect(await story.run('order show "Wheel hub" --as cy')).toContain("receipt not confirmed");
-    expect(await story.run("unit reject WHEEL-HUB-1 --as cy")).toContain("Unless you open a dispute, you pay");
+    expect(await story.run("order list --as cy")).toMatch(/OVERDUE +receipt not confirmed/);
+    expect(await story.run("unit reject WHEEL-HUB-1 --as cy")).toContain(
+      "Unless you open a dispute, you pay",
+    );
     await story.run("unit transfer WHEEL-HUB-1 --to cy --only custody --as mia");
     const { out, err } = await story.attempt('order receive "Wheel hub" --as cy');
-    console.log(err, out);
     expect(err).toContain("only a proposal");
     expect(out).toContain("DELIVERED");
     expect(await story.run('order show "Wheel hub" --as cy')).toMatch(/next +mia: touchmark order approve/);

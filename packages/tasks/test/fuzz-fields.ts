@@ -26,13 +26,7 @@ const kinds = new Set(
 const fields = [...kinds]
   .filter((it) => !["file", "flag", "choice", "provided"].includes(it.control.kind))
   .map((kind) => parser(kind.argument, [], (text) => kind.parse([text], context)));
-const ENTRIES = [
-  "A=5kg at 0.12 by 14d",
-  "hours=10/30d",
-  "t=-2..8.5",
-  "DE=4:3",
-  "a=10%",
-];
+const ENTRIES = ["A=5kg at 0.12 by 14d", "hours=10/30d", "t=-2..8.5", "DE=4:3", "a=10%"];
 /** Each case goes to every field. */
 const FIELDS_WEIGHT = 16;
 

@@ -64,9 +64,7 @@ test("a firm offer with a carrier and seals pays each party what the summary sho
   const before = await Promise.all(["mia", "ada"].map(free));
   await devnet.run(`trade offer create Gear --price 10 --quantity 2 --firm ${terms} --as mia`);
   const summary = await devnet.run("order create Gear --maker mia --quantity 2 --as cy");
-  expect(summary).toMatch(
-    /mia \(maker\) +17.70.*ada \(royalty\) +2.00.*ACCEPTED/s,
-  );
+  expect(summary).toMatch(/mia \(maker\) +17.70.*ada \(royalty\) +2.00.*ACCEPTED/s);
   // The order has no licence, so `production job start` must take one.
   await make("Gear");
   expect(await devnet.failure("order ship Gear --as mia")).toContain("touchmark unit seal attach --order");

@@ -36,7 +36,8 @@ export const createAdvance = task({
   audience: ["maker"],
   title: "Request an advance",
   summary: "Ask a financier for money now, against your share of an accepted order",
-  details: "Settlement repays the financier first. If the order pays too little, you still owe the repayment.",
+  details:
+    "Settlement repays the financier first. If the order pays too little, you still owe the repayment.",
   examples: ['"Wheel hub" --from financier --amount 40.00 --repayment 41.00 --as mia'],
   input: {
     order: field

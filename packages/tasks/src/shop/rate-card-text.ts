@@ -1,12 +1,12 @@
 /** The text form of a rate card's lists, such as `PLA=0.08:black,white`. Commands and forms both use it. */
 
-import { compensationOf } from "../trade/order-terms.ts";
 import { InputError } from "@touchmark/client";
 import { formatShare, parseShare } from "@touchmark/client/files";
 import { type CurrencyFormat, formatDecimal, parseMoney } from "@touchmark/client/text";
 import { durationFromText, durationToText } from "@touchmark/core";
 import type { CardMaterial, RateCard, ShippingZone } from "@touchmark/state";
 import type { DeliveryAddress } from "../messages/order-details.ts";
+import { compensationOf } from "../trade/order-terms.ts";
 
 const EU = "AT BE BG CY CZ DE DK EE ES FI FR GR HR HU IE IT LT LU LV MT NL PL PT RO SE SI SK".split(" ");
 const WORLD = "world";

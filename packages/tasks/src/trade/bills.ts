@@ -232,7 +232,10 @@ export async function readOrderParts(
 export function unorderedParts({ needed, installed, subOrders: entries }: OrderPart): number {
   const total = (count: (details: SubOrderDetails) => number) =>
     entries.reduce((sum, { details }) => sum + (details ? count(details) : 0), 0);
-  const inHand = Math.max(installed, total((it) => it.paidUnits));
+  const inHand = Math.max(
+    installed,
+    total((it) => it.paidUnits),
+  );
   return Math.max(0, needed - inHand - total((it) => (it.isOpen ? it.quantity : 0)));
 }
 

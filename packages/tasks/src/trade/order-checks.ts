@@ -5,6 +5,7 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   canTakeStep,
+  currentArbiter,
   namedParties,
   type Order,
   type OrderAction,
@@ -113,6 +114,12 @@ export async function requireOrderFor(
   const order = await client.require(orders, id);
   if (await canAct(client, order, ...actions)) return order;
   const [action] = actions;
+  if (action === "rule" && order.status === "DISPUTED")
+    throw new InputError(
+      `you are not the current arbiter of order ${shortId("ordr", id)}`,
+      `Only ${await participantName(client, currentArbiter(order))} can do this.`,
+      "NOT_YOURS",
+    );
   // A financier is not known as one before the order can be disputed.
   if (partyIn(order, await client.me()) !== undefined || !rolesFor(action).includes("financier"))
     await requireOwnOrder(client, id, rolesFor(action));

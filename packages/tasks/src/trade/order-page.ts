@@ -16,6 +16,7 @@ import {
   orders,
   type PublicUnit,
   publicUnits,
+  type Settlement,
   type StateView,
 } from "@touchmark/state";
 import { sealsOnUnits } from "../chips/seal-scans.ts";
@@ -79,6 +80,13 @@ export async function readNextSteps(
   const currency = await client.currency(order.terms.currency);
   const money = (amount: number) => formatMoney(amount, currency);
   return next && { ...next, otherwiseText: otherwiseText(order, next.otherwise, money) };
+}
+
+/** the pending outcome, if the order is in its notice. */
+export function noticeOf(next: NextSteps | undefined): Settlement | undefined {
+  return next?.otherwise.kind === "settle" && next.otherwise.cause === "notice"
+    ? next.otherwise.settlement
+    : undefined;
 }
 
 export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = {

@@ -17,7 +17,7 @@ import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { type OrderPart, unorderedParts } from "./bills.ts";
 import { actionsOf, partyIn, statusNote } from "./order-checks.ts";
-import { type OrderPage, readOrderPage } from "./order-page.ts";
+import { noticeOf, type OrderPage, readOrderPage } from "./order-page.ts";
 import { describeDueDate, describeGoods, payoutLines } from "./order-summary.ts";
 import { type OrderPayout, payoutTotal } from "./payouts.ts";
 
@@ -69,7 +69,11 @@ async function findAnyOrder(client: TaskClient, name: string) {
 }
 
 /** An order that has ended shows what it paid. An open one shows the agreed split, until a notice or a ruling replaces it. */
-async function moneySections(client: TaskClient, page: OrderPage): Promise<readonly Summary[]> {
+async function moneySections(
+  client: TaskClient,
+  page: OrderPage,
+  hasWarnings: boolean,
+): Promise<readonly Summary[]> {
   const { order, outcome, payouts, payoutNotes, termNotes, ruling } = page;
   const { terms } = order;
   const agreed = await moneyLine(client, "Agreed total", orderTotal(terms), terms.currency);
@@ -80,14 +84,18 @@ async function moneySections(client: TaskClient, page: OrderPage): Promise<reado
   if (outcome !== undefined)
     return [{ title: `Ended ${formatDeadline(outcome.at)}`, lines: paid, notes: payoutNotes }, agreedOnly];
   if (ruling !== undefined) return [agreedOnly];
-  const otherwise = page.nextSteps?.otherwise;
-  if (otherwise?.kind !== "settle" || otherwise.cause !== "notice")
-    return [{ ...agreedOnly, lines: [agreed, ...lines] }];
-  const early = payouts.some((it) => it.purpose === "early refund") ? [EARLY_REFUND_NOTE] : [];
-  return [{ title: "Pending outcome", lines: paid, notes: early }, agreedOnly];
+  if (noticeOf(page.nextSteps) === undefined) return [{ ...agreedOnly, lines: [agreed, ...lines] }];
+  const pendingNotes = [
+    payouts.some((it) => it.purpose === "early refund") &&
+      "The early refund is for the units that were not made. It has already been paid.",
+    "The rest of the maker's bond and the buyer's deposit is returned.",
+    hasWarnings && "A warning changes no payment, unless a party disputes the order.",
+  ];
+  return [
+    { title: "Pending outcome", lines: paid, notes: pendingNotes.filter((it) => it !== false) },
+    agreedOnly,
+  ];
 }
-
-const EARLY_REFUND_NOTE = "The early refund is for the units that were not made. It has already been paid.";
 
 /** A-19: who can act, until when, and what happens otherwise. */
 async function stepSections(client: TaskClient, { nextSteps }: OrderPage): Promise<readonly Summary[]> {
@@ -202,10 +210,9 @@ export const showOrder = read({
   },
   async load(client, { order: id }): Promise<ShownOrder> {
     const page = await readOrderPage(client, id);
-    const [title, warnings, sections, process] = await Promise.all([
+    const [title, warnings, process] = await Promise.all([
       describeGoods(client, page.order.terms),
       warningLines(client.api, goodsOfOrder(page.order)),
-      Promise.all([stepSections(client, page), moneySections(client, page)]).then((it) => it.flat()),
       readShownProcess(client, page.order),
     ]);
     // The maker's inbox names the step that must come first.
@@ -218,7 +225,10 @@ export const showOrder = read({
       next: isPremature ? undefined : page.next,
       id,
       title,
-      sections,
+      sections: [
+        ...(await stepSections(client, page)),
+        ...(await moneySections(client, page, warnings.length > 0)),
+      ],
       process,
       warnings: [...warnings, ...shownWarnings(page.order, process)],
     };
@@ -344,6 +354,10 @@ export const orderList = entityList(orders, {
       (it) => it.record.status,
       (it) => orderBadge(it.record),
     ),
+    meaning: out
+      .text("Meaning", (it) => statusNote(it.record))
+      .optional()
+      .only("text"),
     buyer: out.participant("Buyer", (it) => it.record.terms.buyer).wide(),
     maker: out.participant("Maker", (it) => it.record.terms.maker).wide(),
     ordered: out.time("Ordered", (it) => it.record.placedAt).wide(),

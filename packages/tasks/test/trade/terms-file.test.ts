@@ -26,8 +26,7 @@ test("every example in a printed file is valid once it is uncommented", () => {
 });
 
 test("values keep their exact text and their line", () => {
-  const text =
-    "# A comment\nbond: 90071992547409.10\nlot-standards:\n  - 1.10\njurisdiction: NO\n";
+  const text = "# A comment\nbond: 90071992547409.10\nlot-standards:\n  - 1.10\njurisdiction: NO\n";
   expect(parseTermsFile("t.yaml", text)).toEqual({
     bond: { items: ["90071992547409.10"], source: "t.yaml:2: bond" },
     "lot-standards": { items: ["1.10"], source: "t.yaml:3: lot-standards" },
