@@ -13,6 +13,7 @@ import {
   bills,
   designVersions,
   deviations,
+  hasDefaulted,
   isListed,
   type Material,
   matchBill,
@@ -156,6 +157,7 @@ function countOf(version: Id<"vers">, { parts }: AssemblyState): number {
 export interface SubOrderDetails {
   readonly quantity: number;
   readonly status: Order["status"] | Rfq["status"];
+  /** Whether it can still supply parts. */
   readonly isOpen: boolean;
   /** Undefined until an RFQ is awarded. The price is then the RFQ's maximum. */
   readonly maker: Id<"acct"> | undefined;
@@ -170,10 +172,11 @@ async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderD
     const order = await getIfReadable(client, orders, entry.order);
     if (order === undefined) return undefined;
     const { quantity, maker, unitPrice, currency } = order.terms;
-    const isOpen = order.until !== undefined;
-    const outcome = isOpen ? undefined : await client.get(orderOutcomes, entry.order);
+    const { status, until } = order;
+    const outcome = status === "SETTLED" ? await client.get(orderOutcomes, entry.order) : undefined;
     const paidUnits = outcome?.kind === "settled" ? outcome.units : 0;
-    return { quantity, maker, unitPrice, currency, status: order.status, isOpen, paidUnits };
+    const isOpen = until !== undefined && !hasDefaulted(order);
+    return { quantity, maker, unitPrice, currency, status, isOpen, paidUnits };
   }
   const rfq = entry.rfq && (await getIfReadable(client, rfqs, entry.rfq));
   if (rfq === undefined) return undefined;
@@ -231,7 +234,7 @@ export async function readOrderParts(
 /** The number of parts that no open or settled sub-order covers, and that are not installed. */
 export function unorderedParts({ needed, installed, subOrders: entries }: OrderPart): number {
   const total = (count: (details: SubOrderDetails) => number) =>
-    entries.reduce((sum, { details }) => sum + (details ? count(details) : 0), 0);
+    entries.reduce((sum, { details }) => sum + (details === undefined ? 0 : count(details)), 0);
   const inHand = Math.max(
     installed,
     total((it) => it.paidUnits),

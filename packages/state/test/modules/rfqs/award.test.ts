@@ -2,6 +2,8 @@ import { DAY, HOUR, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { orders } from "../../../src/records/orders.ts";
 import { readAll } from "../../../src/store/store.ts";
+import { exhaustOpenObjects, unverify } from "../../refusals/cases.ts";
+import { freeze, pause } from "../../refusals/orders.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { participantOf, plantParticipant, plantSameLegalEntity } from "../certification/world.ts";
@@ -91,7 +93,7 @@ describe("awarding", () => {
   test("R-4 affiliations formed after bidding do not release any party", () => {
     for (const [name, as] of [
       ["Mia", "Ivo"],
-      ["Ivo", "Backup"],
+      ["Ivo", "Arb"],
       ["Cy", "Arb"],
     ] as const) {
       const fixture = new RfqFixture();
@@ -184,8 +186,8 @@ describe("awarding", () => {
     fixture.expectInvariants();
   });
 
-  test("R-4 bids are refused if the inspector or an arbiter has become affiliated with the buyer", () => {
-    for (const party of ["Ivo", "Backup"]) {
+  test("R-4 bids are refused if the inspector or the arbiter has become affiliated with the buyer", () => {
+    for (const party of ["Ivo", "Arb"]) {
       const fixture = new RfqFixture();
       const rfq = fixture.publish();
       plantSameLegalEntity(fixture.ledger, party, "Cy");
@@ -217,9 +219,9 @@ describe("awarding", () => {
 
   test("R-4 a party named in an RFQ cannot close its account while the RFQ is active", () => {
     const fixture = new RfqFixture({ buyerCash: 60_000 });
-    const lines = [{ payee: fixture.ledger.id("Sue"), amount: amount(1), when: "shipped" }] as const;
+    const inspector = fixture.ledger.id("Sue");
     const sue = () => participantOf(fixture.ledger, "Sue");
-    const [rfq, idle] = [fixture.publish({ lines }), fixture.publish({ lines })];
+    const [rfq, idle] = [fixture.publish({ inspector }), fixture.publish({ inspector })];
     expect(sue()).toMatchObject({ openObjects: 0, balances: 0, dependents: 2 });
     expect(fixture.code("Sue", { kind: "participant.close" })).toBe("STILL_OPEN");
     fixture.mustSend("Cy", { kind: "rfq.cancel", rfq: idle });
@@ -259,13 +261,25 @@ describe("awarding", () => {
     fixture.expectInvariants();
   });
 
-  test("R-4 a buyer at its open-object limit still gets the order", () => {
+  test.each<[string, (fixture: RfqFixture) => void]>([
+    ["exceeds its limit of open objects", ({ ledger }) => exhaustOpenObjects(ledger, "Cy")],
+    ["has a frozen balance", (fixture) => freeze(fixture, "Cy")],
+    ["has its currency paused", pause],
+    ["is no longer verified", ({ ledger }) => unverify(ledger, "Cy")],
+  ])("R-4 attack: a buyer that %s after the bids still gets the order", (_, obstruct) => {
     const fixture = new RfqFixture();
     const { rfq, mia } = threeBids(fixture);
-    plantParticipant(fixture.ledger, "Cy", () => ({ openObjects: 10_000 }));
     fixture.reveal("Mia", mia, MIA);
+    obstruct(fixture);
     fixture.passDeadline(rfq);
     expect(fixture.rfq(rfq).status).toBe("AWARDED");
+  });
+
+  test("R-4 attack: a buyer cannot keep out further bids by exceeding its limit of open objects", () => {
+    const fixture = new RfqFixture();
+    const rfq = fixture.auction();
+    exhaustOpenObjects(fixture.ledger, "Cy");
+    expect(fixture.code("Mia", fixture.bidOp(rfq, MIA))).toBe("ok");
   });
 });
 
