@@ -84,7 +84,7 @@ lead-time: 1d
 designs: [${all.map((it) => idToText("vers", it)).join(", ")}]
 pricing: { per-unit: ${perUnit}, margin: 20%, materials: { PLA: ${pla}/kg, bearing-608: 0.40/pcs } }
 sourcing: { suppliers: [${MAKERS.filter((it) => it !== maker).join(", ")}], premium: 50%, bidding: ${biddingMs}ms, delivery: 3d }
-limits: { per-order: 60.00, per-day: 100.00, open-orders: 3 }`;
+limits: { per-order: 90.00, per-day: 150.00, open-orders: 3 }`;
 }
 
 /** The buyer's only two actions are to ask for quotes and to receive the order. */
