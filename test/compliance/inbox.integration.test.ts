@@ -251,7 +251,7 @@ test("A-6 a notice lists the units' warnings, says how to dispute, and is ending
   const { ledger } = scene.setup;
   scene.send("Moe", { kind: "order.deliver", order: scene.id("ordr", "three") });
   const source = { kind: "job", id: scene.id("job", "run") } as const;
-  scene.send("Mia", { kind: "recall.open", source, reason: "Cracks", certificates: [] });
+  scene.send("Mia", { kind: "recall.open", source, reason: "Cracks", notice: undefined, certificates: [] });
   ledger.wait(DAY);
   const { otherwise, notice } = must(await noticeOf(scene, "Cy"), "a notice");
   expect(otherwise).toMatch(/Warning: 3 units have an open recall\. To dispute it/);
