@@ -7,7 +7,7 @@ import { allows } from "../../../src/store/visibility.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
-import { idIn, plantRole, quantity } from "../certification/world.ts";
+import { idIn, quantity } from "../certification/world.ts";
 import { BillFixture, BOND } from "./bill-fixture.ts";
 
 function ship(it: BillFixture, order: Id<"ordr">): string {
