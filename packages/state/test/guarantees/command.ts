@@ -2,7 +2,7 @@ import type { Options } from "../walk/options.ts";
 import { describeFinding, describeSearch } from "./report.ts";
 import { Search } from "./search.ts";
 
-function cpuSeconds(): number {
+export function cpuSeconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1e6;
 }

@@ -82,8 +82,12 @@ async function main(args: readonly string[]): Promise<number> {
     console.log(HELP);
     return EXIT_OK;
   }
+  // Loading a search prepares its network, which other walks do not need.
+  if (options.isHonest) {
+    const { searchHonestWork } = await import("../guarantees/honest/search.ts");
+    return searchHonestWork(options) ? EXIT_OK : EXIT_VIOLATION;
+  }
   if (!options.checksGuarantees) return await run(options);
-  // Loading the search prepares its network, which other walks do not need.
   const { searchGuarantees } = await import("../guarantees/command.ts");
   return searchGuarantees(options) ? EXIT_OK : EXIT_VIOLATION;
 }

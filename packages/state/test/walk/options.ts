@@ -10,8 +10,9 @@ Sends random valid and invalid transactions to all ledger modules. After every b
 invariants. A seed always gives the same walk.
 
   --hostile             let participants attack each other, and check docs/spec/consent.md
-  --guarantees          attack honest deals on one thread, and check the seven guarantees
-  --seconds N           with --guarantees, stop after this much CPU time
+  --guarantees          attack honest deals on one thread, and check guarantees 1 to 7
+  --honest              let honest companies work and make mistakes, and check guarantee 8
+  --seconds N           with --guarantees or --honest, stop after this much CPU time
   --walks N             number of walks (default 20)
   --ops N               operations per walk (default 2000)
   --seed N              seed of the first walk; later walks count up from it (default 1)
@@ -23,7 +24,8 @@ invariants. A seed always gives the same walk.
   --help                show this help
 
 --guarantees accepts only --seconds, --walks, --seed, --replay and --coverage, which then lists
-the pairs of operations that succeeded on the same goods.
+the pairs of operations that succeeded on the same goods. --honest accepts the same flags,
+except --coverage.
 
 The walks detect only the planted faults that break an invariant.
 
@@ -37,6 +39,7 @@ Exit status: 0 on success, 1 if a walk found a violation, 2 for invalid argument
 export interface Options {
   readonly help: boolean;
   readonly isHostile: boolean;
+  readonly isHonest: boolean;
   readonly checksGuarantees: boolean;
   readonly seconds: number | undefined;
   readonly json: boolean;
@@ -56,9 +59,10 @@ export interface InvalidUsage {
 class UsageError extends Error {}
 
 const VALUE_FLAGS = ["walks", "ops", "seed", "replay", "planted-fault", "jobs", "seconds"] as const;
-const SWITCHES = ["hostile", "guarantees", "coverage", "json", "help"] as const;
+const SWITCHES = ["hostile", "guarantees", "honest", "coverage", "json", "help"] as const;
 const FLAGS: readonly string[] = [...VALUE_FLAGS, ...SWITCHES];
-const GUARANTEES_FLAGS = ["guarantees", "seconds", "walks", "seed", "replay", "coverage", "help"];
+const SEARCH_FLAGS = ["seconds", "walks", "seed", "replay", "help"];
+const FLAGS_BY_SEARCH = { guarantees: [...SEARCH_FLAGS, "coverage"], honest: SEARCH_FLAGS };
 
 const SEED_MAX = Number.MAX_SAFE_INTEGER;
 const WALKS_MAX = 1_000_000;
@@ -123,17 +127,21 @@ function parse(args: readonly string[]): Options {
   const replay = integerFlag(values, "replay", 0, SEED_MAX);
   if (replay !== undefined && (values.has("walks") || values.has("seed")))
     throw new UsageError("--replay cannot be combined with --walks or --seed.");
-  const unsupported = [...values.keys()].find((it) => !GUARANTEES_FLAGS.includes(it));
-  if (values.has("guarantees") && unsupported !== undefined)
-    throw new UsageError(`--guarantees cannot be combined with --${unsupported}.`);
+  const searches = Object.entries(FLAGS_BY_SEARCH).filter(([search]) => values.has(search));
+  for (const [search, flags] of searches) {
+    const unsupported = [...values.keys()].find((it) => it !== search && !flags.includes(it));
+    if (unsupported !== undefined)
+      throw new UsageError(`--${search} cannot be combined with --${unsupported}.`);
+  }
   const seconds = integerFlag(values, "seconds", 1, SECONDS_MAX);
-  if (seconds !== undefined && !values.has("guarantees"))
-    throw new UsageError("--seconds needs --guarantees.");
+  if (seconds !== undefined && searches.length === 0)
+    throw new UsageError("--seconds needs --guarantees or --honest.");
   const walks =
     integerFlag(values, "walks", 1, WALKS_MAX) ?? (seconds === undefined ? DEFAULT_WALKS : WALKS_MAX);
   return {
     help: values.has("help"),
     isHostile: values.has("hostile"),
+    isHonest: values.has("honest"),
     checksGuarantees: values.has("guarantees"),
     seconds,
     json: values.has("json"),

@@ -39,6 +39,7 @@ test("invalid arguments exit with code 2 and run no walk", () => {
     [["--replay", "3", "--walks", "2"], "--replay cannot be combined"],
     [["--planted-fault", "nothing"], "--planted-fault must be one of: identity-close"],
     [["--guarantees", "--json"], "--guarantees cannot be combined with --json"],
+    [["--honest", "--coverage"], "--honest cannot be combined with --coverage"],
     [["--seconds", "5"], "--seconds needs --guarantees"],
     [["7"], "walk takes flags only"],
   ];
