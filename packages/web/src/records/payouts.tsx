@@ -13,12 +13,14 @@ const PURPOSES: Readonly<Record<OrderPayout["purpose"], string>> = {
   "kit fee": "Kit author's fee",
   "community fund": "Community fund",
   inspection: "Inspection",
-  "on shipping": "Paid on shipping",
-  "on delivery": "Paid on delivery",
   "arbiter's fee": "Arbiter's fee",
   refund: "Refund",
   "forfeited bond": "From the maker's bond",
 };
+
+export function payoutLabel({ purpose, isInvoiced }: OrderPayout): string {
+  return isInvoiced ? `${PURPOSES[purpose]}, by invoice` : PURPOSES[purpose];
+}
 
 interface AmountRowProps {
   readonly label: ComponentChildren;
@@ -26,12 +28,14 @@ interface AmountRowProps {
   readonly amount: number;
   readonly currency: string;
   readonly isTotal?: boolean;
+  /** The amount is a part of the total above it. */
+  readonly isPart?: boolean | undefined;
 }
 
 /** One row of a `dl` with the class `amounts`. */
-export function AmountRow({ label, note, amount, currency, isTotal }: AmountRowProps) {
+export function AmountRow({ label, note, amount, currency, isTotal, isPart }: AmountRowProps) {
   return (
-    <div class={isTotal ? "amounts-total" : undefined}>
+    <div class={isTotal ? "amounts-total" : isPart ? "amounts-part" : undefined}>
       <dt>
         {label} {note && <span class="muted">{note}</span>}
       </dt>
@@ -44,26 +48,20 @@ export function AmountRow({ label, note, amount, currency, isTotal }: AmountRowP
 
 export function PayoutRows({
   payouts,
-  currency,
-}: {
+  ...props
+}: Pick<AmountRowProps, "currency" | "isPart"> & {
   readonly payouts: readonly OrderPayout[];
-  readonly currency: string;
 }) {
   return (
     <>
-      {payouts.map(({ payee, purpose, amount, isInvoiced }) => (
-        <AmountRow
-          label={isInvoiced ? `${PURPOSES[purpose]}, by invoice` : PURPOSES[purpose]}
-          note={payee && <ParticipantName id={payee} />}
-          amount={amount}
-          currency={currency}
-        />
+      {payouts.map((it) => (
+        <AmountRow {...props} label={payoutLabel(it)} note={it.payee && <ParticipantName id={it.payee} />} amount={it.amount} />
       ))}
     </>
   );
 }
 
-export function Notes({ notes }: { readonly notes: readonly string[] }) {
+export function Notes({ notes }: { readonly notes: readonly ComponentChildren[] }) {
   if (notes.length === 0) return null;
   return (
     <ul class="notes">

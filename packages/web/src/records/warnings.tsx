@@ -59,10 +59,12 @@ export function WarningBadges({ of, children }: WarningProps & { readonly childr
   return <>{badges.length === 0 ? children : badges}</>;
 }
 
-export function WarningNotices({ of }: WarningProps) {
+/** The children appear after the notices, and only if there is one. */
+export function WarningNotices({ of, children }: WarningProps & { readonly children?: ComponentChildren }) {
+  const warnings = valueOfLoad(useWarnings(of)) ?? [];
   return (
     <>
-      {valueOfLoad(useWarnings(of))?.map(({ kind, detail, source }) => (
+      {warnings.map(({ kind, detail, source }) => (
         <Notice key={source + detail} tone={toneOf(kind)} title={WARNING_LABELS[kind]}>
           <bdi>{detail}</bdi>{" "}
           {source.startsWith("rcll1") && (
@@ -73,6 +75,7 @@ export function WarningNotices({ of }: WarningProps) {
           {source.startsWith("cert1") && <a href={`/records/${source}`}>See the certificate</a>}
         </Notice>
       ))}
+      {warnings.length > 0 && children}
     </>
   );
 }

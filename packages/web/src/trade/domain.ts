@@ -50,10 +50,11 @@ export const tradeDomain: Domain = {
     }),
   ],
   inboxIcons: { order: ClipboardList, rfq: MessageSquareQuote },
+  // The arbiter must see the evidence first.
+  decidedOnPage: ["order.rule"],
   statementLabels: {
     order: "Order",
     inspection: "Inspection fee",
-    line: "Extra charge on an order",
     arbiter: "Arbiter's fee",
     bond: "Forfeited bond",
     compensation: "Compensation for a cancelled request",
@@ -62,7 +63,7 @@ export const tradeDomain: Domain = {
     bidBonus: "Bonus for an early bid",
   },
   holdLabels: {
-    escrow: ["Order payment", "Paid out when the order is completed"],
+    escrow: ["Order payment", "Paid out or refunded when the order ends"],
     arbiterReserve: ["Refundable deposit", "Returns to you unless an arbiter rules"],
     makerBond: ["Maker's bond", "Returns to you if you deliver as agreed"],
     rfqBudget: ["Budget for quotes", "Pays for the winning bid, and the rest returns"],
@@ -76,11 +77,13 @@ export const tradeDomain: Domain = {
     deadlineMax: { group: "orders", label: "Furthest deadline of an order or request" },
     windowMin: { group: "orders", label: "Shortest review window" },
     windowMax: { group: "orders", label: "Longest review window" },
+    noticeTerm: { group: "orders", label: "Time to dispute an order that is overdue or not received" },
+    arbiterFeeMin: { group: "orders", label: "Lowest fee of an arbiter", unit: "minorUnits" },
     rulingTerm: { group: "orders", label: "Time for an arbiter to rule" },
     settlementDelay: { group: "orders", label: "Delay before a ruling takes effect" },
     lateBpsMax: { group: "orders", label: "Highest late penalty", unit: "basisPoints" },
     revealMin: { group: "orders", label: "Shortest time to reveal sealed bids" },
-    fileCheckTerm: { group: "orders", label: "Time for a maker to check a file and leave the order" },
+    fileCheckTerm: { group: "orders", label: "Time for a maker to check a file and cancel the order" },
     reputationMinValue: {
       group: "orders",
       label: "Lowest order value that counts for reputation",

@@ -1,23 +1,33 @@
 /** Who an order waits for, and until when. */
 
-import { finalDeadline, type Order } from "@touchmark/state";
-import type { OrderParty } from "@touchmark/tasks/internal/trade";
+import type { NextSteps, Order, OrderOutcome } from "@touchmark/state";
 import type { ComponentChildren } from "preact";
-import { ParticipantName } from "../records/links.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
+import { PendingOutcome, WhoCan } from "./order-outcome.tsx";
 import type { OrderView } from "./order-view.ts";
 
-function Ending({ view: { outcome, payoutNotes } }: { readonly view: OrderView }) {
-  if (outcome?.kind === "cancelled")
+/** An order also settles if its maker defaults or its buyer stays silent. Those orders are not complete. */
+export function settledNotice(order: Order, { units }: Extract<OrderOutcome, { kind: "settled" }>) {
+  const { terms, shippedAt, deliveredAt, dispute } = order;
+  const closed = (title: string) => ({ title, tone: "neutral" }) as const;
+  if (shippedAt === undefined) return closed("This order was not shipped, and is closed");
+  if (dispute !== undefined) return closed("This order is closed after a dispute");
+  if (deliveredAt === undefined) return closed("This order is closed, and its receipt was not confirmed");
+  if (units < terms.quantity) return closed(`This order is closed with ${units} of ${terms.quantity} paid for`);
+  return { title: "This order is complete", tone: "success" } as const;
+}
+
+function Ending({ view: { order, outcome, payoutNotes } }: { readonly view: OrderView }) {
+  if (outcome?.kind === "settled")
     return (
-      <Notice tone="neutral" title="This order was cancelled">
-        {payoutNotes.join(" ")} The buyer was refunded.
+      <Notice {...settledNotice(order, outcome)}>
+        {outcome.units === 0 ? "The maker was not paid, and the buyer was refunded." : "The money in escrow has been paid out."}
       </Notice>
     );
   return (
-    <Notice tone="success" title="This order is complete">
-      The money in escrow has been paid out.
+    <Notice tone="neutral" title="This order was cancelled">
+      {payoutNotes.join(" ")} The buyer was refunded.
     </Notice>
   );
 }
@@ -32,18 +42,19 @@ const STATUS_HEADINGS: Readonly<Partial<Record<Order["status"], string>>> = {
   RULED: "The arbiter has ruled",
 };
 
-function Heading({ view: { order, party }, by }: { readonly view: OrderView; readonly by: OrderParty }) {
-  const awaited = order.terms[by];
+function Heading({ view: { order, can }, next }: { readonly view: OrderView; readonly next: NextSteps }) {
+  if (order.status === "OVERDUE")
+    return <h2>{order.shippedAt === undefined ? "The order was not shipped in time" : "The buyer has not confirmed receipt"}</h2>;
   const heading = STATUS_HEADINGS[order.status];
-  if (heading !== undefined || awaited === undefined) return <h2>{heading}</h2>;
-  const task = order.status === "PLACED" ? "accept or reject the order" : "rule on the dispute";
+  if (heading !== undefined) return <h2>{heading}</h2>;
+  const [action, task] = order.status === "PLACED" ? (["accept", "accept or reject the order"] as const) : (["rule", "rule on the dispute"] as const);
   return (
     <h2>
-      {party === by ? (
+      {can(action) ? (
         `Your turn: ${task}`
       ) : (
         <>
-          Waiting for <ParticipantName id={awaited} /> to {task}
+          Waiting for <WhoCan next={next} action={action} /> to {task}
         </>
       )}
     </h2>
@@ -57,26 +68,19 @@ export function NextStep({
   readonly view: OrderView;
   readonly children: ComponentChildren;
 }) {
-  const { order, next, lacksLicence } = view;
-  if (next === undefined || order.until === undefined) return <Ending view={view} />;
+  const { order, next, expected, otherwise, lacksLicence } = view;
+  if (next === undefined) return <Ending view={view} />;
   return (
     <>
-      <div class="row-between next-step">
-        <div>
-          <Heading view={view} by={next.by} />
-          <p class="muted small">
-            {order.until === finalDeadline(order.terms) ? (
-              <>
-                Due <Time value={order.terms.dueAt} />. The final deadline
-              </>
-            ) : (
-              "The deadline"
-            )}{" "}
-            is <Time value={order.until} />. After that, {next.otherwise}.
-          </p>
-        </div>
-        <div class="row">{children}</div>
-      </div>
+      <Heading view={view} next={next} />
+      {expected === undefined ? (
+        <p class="muted small">
+          The order is due <Time value={order.terms.dueAt} />. If it has not moved on by <Time value={next.until} />: {otherwise}
+        </p>
+      ) : (
+        <PendingOutcome view={view} next={next} expected={expected} />
+      )}
+      <div class="row next-step">{children}</div>
       {lacksLicence && (
         <Notice tone="warning" title="You have no licence for this design">
           The design is private. You cannot start until its owner grants you a licence.

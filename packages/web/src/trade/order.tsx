@@ -1,7 +1,7 @@
 import type { InboxAction } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { orders } from "@touchmark/state";
-import { type AnyTask, goodsOfOrder, tasksIn } from "@touchmark/tasks/internal";
+import { type AnyTask, tasksIn } from "@touchmark/tasks/internal";
 import { isInProduction, payoutTotal, showOrder } from "@touchmark/tasks/internal/trade";
 import * as production from "@touchmark/tasks/production";
 import * as trade from "@touchmark/tasks/trade";
@@ -12,15 +12,15 @@ import { DesignLine } from "../records/design-image.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
 import { StaffActions } from "../records/staff-actions.tsx";
-import { WarningNotices } from "../records/warnings.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Time } from "../ui/time.tsx";
 import { OrderDocuments } from "./order-documents.tsx";
 import { NextStep } from "./order-next-step.tsx";
+import { OrderWarnings } from "./order-outcome.tsx";
 import { OrderParts } from "./order-parts.tsx";
 import { OrderProcess } from "./order-process.tsx";
-import { PendingDecisions } from "./order-proposals.tsx";
+import { ApproveButton, PendingProposal } from "./order-proposals.tsx";
 import { OrderSteps } from "./order-status.tsx";
 import { OrderTimeline } from "./order-timeline.tsx";
 import { isBuyerOrMaker, type OrderView, readOrderView } from "./order-view.ts";
@@ -56,9 +56,9 @@ function OrderTasks({ view, added }: { readonly view: OrderView; readonly added:
 }
 
 function Payment({ view }: { readonly view: OrderView }) {
-  const { order, outcome, payouts, payoutNotes, ruling } = view;
-  // A ruling replaces the agreed split, and its own card lists the amounts.
-  if (ruling !== undefined) return null;
+  const { order, outcome, payouts, payoutNotes, expected } = view;
+  // The top of the page has the amounts that replace the agreed ones.
+  if (expected !== undefined) return null;
   const { currency, arbiterFee, bond } = order.terms;
   const isOpen = outcome === undefined;
   return (
@@ -111,16 +111,17 @@ export const describe: Describe<"ordr"> = async (client, id, me) => {
         <Time value={order.placedAt} />
       </>
     ),
-    top: <WarningNotices of={goodsOfOrder(order)} />,
+    top: <OrderWarnings view={view} />,
     main: (
       <>
         <Card>
-          <OrderSteps order={order} />
+          <OrderSteps view={view} />
           <NextStep view={view}>
+            {view.can("approveRuling") && <ApproveButton view={view} what="ruling" />}
             <OrderTasks view={view} added={tasks.flat()} />
           </NextStep>
         </Card>
-        <PendingDecisions view={view} />
+        <PendingProposal view={view} />
         {frame === undefined && <OrderProcess view={view} />}
         {order.committedAt !== undefined && progress}
         {view.parts.length > 0 && (

@@ -9,11 +9,11 @@ const OFFERED = {
   hint: "The maker's own terms. If you change a term, the maker must accept the order first.",
 } as const;
 const PRESETS = [
-  { value: "basic", label: "Basic", hint: "The maker is paid when the buyer confirms the delivery." },
+  { value: "basic", label: "Basic", hint: "The units need no seal and no inspection." },
   {
     value: "sealed",
     label: "Sealed",
-    hint: "Each unit gets a chip that proves it is genuine. The maker is paid when the buyer has scanned them all.",
+    hint: "Each unit gets a chip that proves it is genuine, before it ships.",
   },
   {
     value: "inspected",
@@ -38,7 +38,7 @@ export function OrderTermsFields({ fields, except, hasOffer }: TermsFieldsProps)
   return (
     <>
       <RadioGroup
-        label="Checks before payment"
+        label="Checks before shipping"
         options={options}
         value={preset}
         onChange={(it) => fields.set("terms", it)}

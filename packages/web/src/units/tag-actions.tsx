@@ -48,7 +48,7 @@ function Activation({ seal }: TagProps) {
 async function readArrival(client: TaskClient, unit: Id<"unit">) {
   const id = (await client.get(units, unit).catch(ignoreDenial))?.order;
   const order = id && (await client.get(orders, id).catch(ignoreDenial));
-  const isArriving = order?.status === "SHIPPED" || order?.status === "DELIVERED";
+  const isArriving = order?.shippedAt !== undefined && order.until !== undefined;
   if (id === undefined || !isArriving || !equalBytes(order.terms.buyer, await client.me()))
     return { href: undefined, isAccepted: false };
   return {

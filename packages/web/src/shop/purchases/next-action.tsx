@@ -1,7 +1,7 @@
 /** Where an order from the shop stands, and the next action of the viewer. */
 
 import { idToText } from "@touchmark/core";
-import type { CancellationReason } from "@touchmark/state";
+import type { CancellationReason, NextSteps } from "@touchmark/state";
 import type { AnyTask, Entries, TaskClient, TaskResult } from "@touchmark/tasks";
 import * as shop from "@touchmark/tasks/internal/shop";
 import {
@@ -26,6 +26,9 @@ import { ParticipantName } from "../../records/links.tsx";
 import { Money } from "../../records/money.tsx";
 import { saveFile } from "../../records/save-file.ts";
 import { TaskButton } from "../../tasks/task-controls.tsx";
+import { settledNotice } from "../../trade/order-next-step.tsx";
+import { PendingOutcome } from "../../trade/order-outcome.tsx";
+import { ApproveButton } from "../../trade/order-proposals.tsx";
 import type { ButtonStyle } from "../../ui/button.tsx";
 import { Notice } from "../../ui/notice.tsx";
 import { Time } from "../../ui/time.tsx";
@@ -35,6 +38,10 @@ import type { Delivery, PurchaseView } from "./purchase-view.ts";
 interface ActionProps {
   readonly view: PurchaseView;
   readonly delivery: Delivery | undefined;
+}
+
+interface OpenProps extends ActionProps {
+  readonly next: NextSteps;
 }
 
 interface StageProps {
@@ -78,9 +85,7 @@ const CANCELLATIONS: Readonly<Record<CancellationReason, string>> = {
   withdrawn: "The order was cancelled before the maker accepted it.",
   unanswered: "The maker did not answer in time.",
   agreed: "Both sides agreed to cancel the order.",
-  left: "The maker could not use the design's file.",
   checked: "The maker cancelled the order after checking the file.",
-  defaulted: "The maker did not ship in time.",
   refunded: "A technical fault stopped the order.",
 };
 
@@ -93,20 +98,25 @@ function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
         {isBuyer ? "Your money is back in your balance." : "The buyer was refunded."}
       </Stage>
     );
+  if (outcome === undefined) return null;
   const refund = payouts.reduce((sum, it) => sum + (it.purpose === "refund" ? it.amount : 0), 0);
+  const isPaid = outcome.units > 0;
   return (
-    <Stage title="This order is complete">
-      {refund > 0 ? (
+    <Stage title={settledNotice(order, outcome).title}>
+      {isBuyer ? "The maker has" : "You have"} {isPaid ? "been" : "not been"} paid.{" "}
+      {refund > 0 && (
         <>
           <Money amount={refund} currency={order.terms.currency} /> went back to{" "}
-          {isBuyer ? "your balance" : "the buyer"}.
+          {isBuyer ? "your balance" : "the buyer"}.{" "}
         </>
-      ) : isBuyer ? (
-        "The maker has been paid."
-      ) : (
-        "You have been paid."
-      )}{" "}
-      {isBuyer ? <a href="/units">See your products</a> : <a href="/balances">See your balance</a>}
+      )}
+      {outcome.forfeited > 0 && (
+        <>
+          {isBuyer ? "You" : "The buyer"} also got <Money amount={outcome.forfeited} currency={order.terms.currency} /> from{" "}
+          {isBuyer ? "the maker's" : "your"} deposit.{" "}
+        </>
+      )}
+      {isBuyer && isPaid ? <a href="/units">See your products</a> : <a href="/balances">See your balance</a>}
     </Stage>
   );
 }
@@ -121,32 +131,68 @@ const SETTLEMENT_ONLY = {
   isCancellation: [],
 } satisfies Partial<Record<keyof typeof proposeOrderChange.input, []>>;
 
-function Problem({ view }: ActionProps) {
-  const { status, until } = view.order;
-  const deadline = until !== undefined && <Time isDate value={until} />;
-  if (status === "RULED")
-    return <Stage title="The arbiter has decided">The decision below takes effect by {deadline}.</Stage>;
-  const actions = (
-    <>
-      <OrderTask view={view} task={noteOrder} variant="primary">
-        Send evidence to the arbiter
-      </OrderTask>
-      <OrderTask view={view} task={proposeOrderChange} fixed={SETTLEMENT_ONLY} initial={{ buyerBps: "" }}>
-        Propose a solution
-      </OrderTask>
-    </>
-  );
+/** The buttons of an order that has shipped or is overdue. */
+function Responses({ view }: ActionProps) {
+  const { can, order } = view;
+  const canReceive = order.dispute === undefined && (can("receive") || can("confirm"));
   return (
-    <Stage title="An independent arbiter is looking at this order" actions={actions}>
-      A decision is due by {deadline}. The payment stays on hold until then.
-    </Stage>
+    <>
+      {canReceive && (
+        // The confirmation lists each warning.
+        <OrderTask
+          view={view}
+          task={receiveOrder}
+          fixed={{ acknowledgeWarnings: "true", isCustodyOnly: [] }}
+          variant="primary"
+        >
+          I received it
+        </OrderTask>
+      )}
+      {can("dispute") && (
+        <OrderTask view={view} task={disputeOrder}>
+          Report a problem
+        </OrderTask>
+      )}
+      {can("approveRuling") && <ApproveButton view={view} what="ruling" />}
+      {can("giveEvidence") && order.ruling === undefined && (
+        <OrderTask view={view} task={noteOrder} variant="primary">
+          Send evidence to the arbiter
+        </OrderTask>
+      )}
+      {can("settle") && order.dispute !== undefined && (
+        <OrderTask view={view} task={proposeOrderChange} fixed={SETTLEMENT_ONLY} initial={{ buyerBps: "" }}>
+          Propose a solution
+        </OrderTask>
+      )}
+    </>
   );
 }
 
-function BuyerStage({ view }: ActionProps) {
-  const { status, terms, purchase, until, shippedAt } = view.order;
+function outcomeTitle({ order: { status, shippedAt }, party }: PurchaseView): string {
+  const isBuyer = party === "buyer";
+  if (status === "RULED") return "The arbiter has decided";
+  if (status === "DISPUTED") return "An independent arbiter is looking at this order";
+  if (status === "DELIVERED") return isBuyer ? "Is everything as you ordered it?" : "The buyer has received the order";
+  if (shippedAt === undefined) return isBuyer ? "Your order was not shipped in time" : "You did not ship this order in time";
+  return isBuyer ? "Has your order arrived?" : "The buyer has not confirmed receipt";
+}
+
+/** What follows the deadline of an order that is being made or is on its way. */
+function AfterDeadline({ view, next: { otherwise } }: OpenProps) {
+  if (otherwise.kind !== "overdue") return null;
+  const isPaid = otherwise.settlement.payable.length > 0;
+  const result =
+    view.party === "buyer"
+      ? isPaid ? "the maker is paid" : "you get your money back"
+      : isPaid ? "you are paid" : "the buyer is refunded";
+  return <>both sides get a last period to report a problem. If nobody does, {result}.</>;
+}
+
+function BuyerStage(props: OpenProps) {
+  const { view, next } = props;
+  const { status, terms, purchase, shippedAt } = view.order;
   const maker = <ParticipantName id={terms.maker} />;
-  const deadline = until !== undefined && <Time isDate value={until} />;
+  const deadline = <Time isDate value={next.until} />;
   const arrival = <Time isDate value={shop.arrivalTime(shippedAt ?? terms.dueAt, purchase.transitTime)} />;
   if (status === "PLACED")
     return (
@@ -164,32 +210,13 @@ function BuyerStage({ view }: ActionProps) {
           status === "READY" ? "Your order is made, and will ship soon" : <>{maker} is making your order</>
         }
       >
-        It should arrive by {arrival}. You get your money back if it has not shipped by {deadline}.
+        It should arrive by {arrival}. If it has not shipped by {deadline}, <AfterDeadline {...props} />
       </Stage>
     );
-  const actions = (
-    <>
-      {/* The confirmation lists each warning. */}
-      <OrderTask
-        view={view}
-        task={receiveOrder}
-        fixed={{ acknowledgeWarnings: "true", isCustodyOnly: [] }}
-        variant="primary"
-      >
-        I received it
-      </OrderTask>
-      <OrderTask view={view} task={disputeOrder}>
-        Report a problem
-      </OrderTask>
-    </>
-  );
   return (
-    <Stage
-      title={status === "SHIPPED" ? "Your order is on its way" : "Is everything as you ordered it?"}
-      actions={actions}
-    >
-      {status === "SHIPPED" && <>It should arrive by {arrival}. </>}
-      If it is lost or wrong, report it by {deadline}. After that, the maker is paid.
+    <Stage title="Your order is on its way" actions={<Responses {...props} />}>
+      It should arrive by {arrival}. If it is lost or wrong, report a problem. If you have not answered by {deadline},{" "}
+      <AfterDeadline {...props} />
     </Stage>
   );
 }
@@ -257,9 +284,9 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
   );
 }
 
-function MakerStage(props: ActionProps) {
-  const { view, delivery } = props;
-  const { status, terms, until } = view.order;
+function MakerStage(props: OpenProps) {
+  const { view, delivery, next } = props;
+  const { status, terms } = view.order;
   if (status === "PLACED") return <NewOrder {...props} />;
   if (status === "ACCEPTED" || status === "MAKING")
     return (
@@ -293,22 +320,34 @@ function MakerStage(props: ActionProps) {
         Send the parcel to the delivery address by <Time value={terms.dueAt} />.
       </Stage>
     );
-  const correction = status === "SHIPPED" && (
-    <OrderTask view={view} task={shipOrder}>
-      {delivery?.tracking ? "Correct the tracking details" : "Add tracking details"}
-    </OrderTask>
+  const actions = (
+    <>
+      <OrderTask view={view} task={shipOrder}>
+        {delivery?.tracking ? "Correct the tracking details" : "Add tracking details"}
+      </OrderTask>
+      <Responses {...props} />
+    </>
   );
   return (
-    <Stage title="Waiting for the buyer to confirm receipt" actions={correction}>
-      You are paid then, or on {until !== undefined && <Time isDate value={until} />} if the buyer reports no
-      problem.
+    <Stage title="Waiting for the buyer to confirm receipt" actions={actions}>
+      If the buyer has not answered by <Time isDate value={next.until} />, <AfterDeadline {...props} />
     </Stage>
   );
 }
 
 export function NextAction(props: ActionProps) {
-  const { order, party } = props.view;
-  if (order.until === undefined) return <Ended {...props} />;
-  if (order.dispute !== undefined) return <Problem {...props} />;
-  return party === "buyer" ? <BuyerStage {...props} /> : <MakerStage {...props} />;
+  const { view } = props;
+  const { next, expected, party } = view;
+  if (next === undefined) return <Ended {...props} />;
+  if (expected === undefined)
+    return party === "buyer" ? <BuyerStage {...props} next={next} /> : <MakerStage {...props} next={next} />;
+  return (
+    <>
+      <h2>{outcomeTitle(view)}</h2>
+      <PendingOutcome isShop view={view} next={next} expected={expected} />
+      <div class="row purchase-actions">
+        <Responses {...props} />
+      </div>
+    </>
+  );
 }

@@ -2,7 +2,6 @@
 
 import { idToText } from "@touchmark/core";
 import { orderTotal } from "@touchmark/state";
-import { goodsOfOrder } from "@touchmark/tasks/internal";
 import type { AddressReading } from "@touchmark/tasks/internal/messages";
 import {
   addressLines,
@@ -26,9 +25,10 @@ import { DocumentButton } from "../../records/document-button.tsx";
 import { DesignLink, ParticipantLink, ParticipantName } from "../../records/links.tsx";
 import { AmountRow } from "../../records/payouts.tsx";
 import { PreviewColour } from "../../records/preview-colour.ts";
-import { WarningNotices } from "../../records/warnings.tsx";
+import { OrderWarnings } from "../../trade/order-outcome.tsx";
+import { OrderSteps } from "../../trade/order-status.tsx";
 import { OrderProcess } from "../../trade/order-process.tsx";
-import { PendingDecisions } from "../../trade/order-proposals.tsx";
+import { PendingProposal } from "../../trade/order-proposals.tsx";
 import { isBuyerOrMaker, type OrderView } from "../../trade/order-view.ts";
 import { statusBadge } from "../../ui/badge.tsx";
 import { Card } from "../../ui/card.tsx";
@@ -36,7 +36,6 @@ import { Details } from "../../ui/details.tsx";
 import { Disclosure } from "../../ui/disclosure.tsx";
 import { Page } from "../../ui/page.tsx";
 import { Loaded } from "../../ui/states.tsx";
-import { type Step, Steps } from "../../ui/steps.tsx";
 import { capitalize } from "../../ui/text.ts";
 import { Time } from "../../ui/time.tsx";
 import { usePolling } from "../../ui/use-polling.ts";
@@ -49,25 +48,9 @@ interface ViewProps {
   readonly view: PurchaseView;
 }
 
-function stepsOf({ order }: PurchaseView): readonly Step[] {
-  const { status, committedAt, units, terms, shippedAt, deliveredAt, dispute } = order;
-  const step = (label: string, isDone: boolean): Step => [label, isDone ? "done" : "ahead"];
-  const usual = [
-    step("Ordered", true),
-    step("Accepted", committedAt !== undefined),
-    step("Made", units.length === terms.quantity),
-    step("Shipped", shippedAt !== undefined),
-    step("Received", deliveredAt !== undefined),
-  ];
-  const completed = usual.filter(([, state]) => state === "done");
-  if (status === "CANCELLED") return [...completed, ["Cancelled", "problem"]];
-  if (dispute !== undefined)
-    return [...completed.slice(-3), ["Problem", "problem"], step("Resolved", status === "SETTLED")];
-  return status === "SETTLED" && deliveredAt === undefined ? [...completed, step("Completed", true)] : usual;
-}
-
 function Product({ view, part }: ViewProps & { readonly part: OrderedPart | undefined }) {
-  const { order, party, units, outcome } = view;
+  const { order, party, units, outcome, expected } = view;
+  const isAsAgreed = outcome === undefined && expected === undefined;
   const { terms, purchase } = order;
   const { currency } = terms;
   const deposit = party === "buyer" ? terms.arbiterFee : terms.bond;
@@ -94,7 +77,7 @@ function Product({ view, part }: ViewProps & { readonly part: OrderedPart | unde
           <AmountRow {...it} currency={currency} />
         ))}
         <AmountRow isTotal label="Total" amount={orderTotal(terms)} currency={currency} />
-        {outcome === undefined && party === "maker" && (
+        {isAsAgreed && party === "maker" && (
           <AmountRow
             label="You receive"
             note="with shipping and tax"
@@ -102,7 +85,7 @@ function Product({ view, part }: ViewProps & { readonly part: OrderedPart | unde
             currency={currency}
           />
         )}
-        {outcome === undefined && deposit > 0 && (
+        {isAsAgreed && deposit > 0 && (
           <AmountRow label="Refundable deposit" amount={deposit} currency={currency} />
         )}
       </dl>
@@ -172,7 +155,7 @@ function Address({ view, reading }: ViewProps & { readonly reading: AddressReadi
 
 function Shipment({ view, delivery: { address, tracking } }: ViewProps & { readonly delivery: Delivery }) {
   const { terms, purchase, shippedAt, deliveredAt, until } = view.order;
-  const isAwaited = until !== undefined && deliveredAt === undefined;
+  const isAwaited = until !== undefined && deliveredAt === undefined && view.expected === undefined;
   return (
     <Details
       items={[
@@ -224,14 +207,14 @@ function PurchasePage({ view, details }: ViewProps & { readonly details: Compone
   );
   return (
     <Page title={title} badge={<PurchaseBadge status={order.status} />} description={description} back={BACK}>
-      <WarningNotices of={goodsOfOrder(order)} />
+      <OrderWarnings view={view} />
       <div class="with-aside purchase">
         <div class="stack">
           <Card>
-            <Steps label="Progress" steps={stepsOf(view)} />
+            <OrderSteps isShop view={view} />
             <NextAction view={view} delivery={delivery} />
           </Card>
-          <PendingDecisions view={view} />
+          <PendingProposal view={view} />
           <OrderProcess view={view} />
           <OrderReview id={id} order={order} />
         </div>
