@@ -15,7 +15,8 @@ const PURPOSES: Readonly<Record<OrderPayout["purpose"], string>> = {
   inspection: "Inspection",
   "arbiter's fee": "Arbiter's fee",
   refund: "Refund",
-  "forfeited bond": "From the maker's bond",
+  "early refund": "Earlier refund for unmade units",
+  compensation: "Compensation from the maker",
 };
 
 export function payoutLabel({ purpose, isInvoiced }: OrderPayout): string {

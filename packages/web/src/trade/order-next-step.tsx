@@ -68,14 +68,14 @@ export function NextStep({
   readonly view: OrderView;
   readonly children: ComponentChildren;
 }) {
-  const { order, next, expected, otherwise, lacksLicence } = view;
+  const { order, nextSteps: next, expected, lacksLicence } = view;
   if (next === undefined) return <Ending view={view} />;
   return (
     <>
       <Heading view={view} next={next} />
       {expected === undefined ? (
         <p class="muted small">
-          The order is due <Time value={order.terms.dueAt} />. If it has not moved on by <Time value={next.until} />: {otherwise}
+          The order is due <Time value={order.terms.dueAt} />. If nobody acts by <Time value={next.until} />: {next.otherwiseText}
         </p>
       ) : (
         <PendingOutcome view={view} next={next} expected={expected} />

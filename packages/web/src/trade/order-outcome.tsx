@@ -107,7 +107,7 @@ function Share({ id, side, parts, currency }: ShareProps) {
 }
 
 const PURPOSES_OF: Readonly<Record<ShareProps["side"], readonly OrderPayout["purpose"][]>> = {
-  buyer: ["refund", "forfeited bond"],
+  buyer: ["early refund", "refund", "compensation"],
   maker: ["maker", "shipping", "tax"],
 };
 
@@ -120,10 +120,7 @@ function Amounts({ view, isShop, expected }: OutcomeProps) {
   const partsOf = (side: ShareProps["side"]) =>
     payouts
       .filter((it) => PURPOSES_OF[side].includes(it.purpose) && it.purpose !== "maker")
-      .map((it): Part => [
-        it.purpose === "forfeited bond" ? `Compensation from the maker's ${bond}` : payoutLabel(it),
-        it.amount,
-      ]);
+      .map((it): Part => [payoutLabel(it), it.amount]);
   const returned = (name: string, held: number, kept: number): readonly Part[] =>
     held > kept ? [[kept > 0 ? `Rest of the ${name} returned` : `Own ${name} returned`, held - kept]] : [];
   const units = `${payable.length} of ${countOf(quantity, isShop ? "item" : "unit")}`;
@@ -151,18 +148,16 @@ function Amounts({ view, isShop, expected }: OutcomeProps) {
 }
 
 /** Explains the amounts that differ from the agreed ones. */
-function notesOf({ view, isShop, expected: { settlement } }: OutcomeProps) {
+function notesOf({ view, expected: { settlement, payouts } }: OutcomeProps) {
   const { order, units, advance } = view;
-  const { currency, quantity } = order.terms;
+  const { currency } = order.terms;
   const { division, arbiterFee, ruling, total } = settlement;
   const money = (amount: number) => <Money amount={amount} currency={currency} />;
   const unpaid = new Set(ruling.voidUnits.map((it) => idToText("unit", it)));
   const serials = units.filter((it) => unpaid.has(idToText("unit", it.id))).map((it) => it.serial);
-  const unmade = quantity - units.length;
   return [
     total === 0 ? "The buyer pays nothing for the order." : <>The buyer pays {money(total)} for the order.</>,
-    unmade > 0 &&
-      `The refund includes the price of ${countOf(unmade, isShop ? "item" : "unit")} that the maker did not make. The buyer already has that part.`,
+    payouts.some((it) => it.purpose === "early refund") && "The earlier refund has already been paid.",
     serials.length > 0 && (
       <>
         Not paid for: <bdi>{serials.join(", ")}</bdi>.

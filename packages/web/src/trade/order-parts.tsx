@@ -20,7 +20,7 @@ function pathOf({ order, rfq }: SubOrderRow): string {
 
 function SubOrderStatus({ details }: Pick<SubOrderRow, "details">) {
   if (details === undefined) return <Badge>Private</Badge>;
-  const tone = details.status === "SETTLED" ? "success" : details.isOpen ? "info" : "neutral";
+  const tone = details.isOpen ? "info" : "neutral";
   return <Badge tone={tone}>{details.status === "OPEN" ? "Open for bids" : humanize(details.status)}</Badge>;
 }
 

@@ -8,7 +8,6 @@ import {
   acceptOrder,
   cancelOrder,
   disputeOrder,
-  leaveOrder,
   noteOrder,
   proposeOrderChange,
   receiveOrder,
@@ -99,7 +98,7 @@ function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
       </Stage>
     );
   if (outcome === undefined) return null;
-  const refund = payouts.reduce((sum, it) => sum + (it.purpose === "refund" ? it.amount : 0), 0);
+  const refund = payouts.reduce((sum, it) => sum + (it.purpose === "refund" || it.purpose === "early refund" ? it.amount : 0), 0);
   const isPaid = outcome.units > 0;
   return (
     <Stage title={settledNotice(order, outcome).title}>
@@ -337,7 +336,7 @@ function MakerStage(props: OpenProps) {
 
 export function NextAction(props: ActionProps) {
   const { view } = props;
-  const { next, expected, party } = view;
+  const { nextSteps: next, expected, party } = view;
   if (next === undefined) return <Ended {...props} />;
   if (expected === undefined)
     return party === "buyer" ? <BuyerStage {...props} next={next} /> : <MakerStage {...props} next={next} />;

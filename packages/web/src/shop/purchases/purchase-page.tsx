@@ -12,7 +12,7 @@ import {
   type OrderedPart,
   orderPriceLines,
 } from "@touchmark/tasks/internal/shop";
-import { SHOP_ORDER_STATUSES } from "@touchmark/tasks/internal/trade";
+import { orderBadge } from "@touchmark/tasks/internal/trade";
 import type { ComponentChildren } from "preact";
 import { useHasMessages } from "../../account/account.ts";
 import { useLiveRead } from "../../account/reads.tsx";
@@ -30,7 +30,7 @@ import { OrderSteps } from "../../trade/order-status.tsx";
 import { OrderProcess } from "../../trade/order-process.tsx";
 import { PendingProposal } from "../../trade/order-proposals.tsx";
 import { isBuyerOrMaker, type OrderView } from "../../trade/order-view.ts";
-import { statusBadge } from "../../ui/badge.tsx";
+import { Badge } from "../../ui/badge.tsx";
 import { Card } from "../../ui/card.tsx";
 import { Details } from "../../ui/details.tsx";
 import { Disclosure } from "../../ui/disclosure.tsx";
@@ -182,7 +182,6 @@ function Shipment({ view, delivery: { address, tracking } }: ViewProps & { reado
   );
 }
 
-const PurchaseBadge = statusBadge(SHOP_ORDER_STATUSES);
 const BACK = { href: "/orders", label: "Orders" };
 
 function PurchasePage({ view, details }: ViewProps & { readonly details: ComponentChildren }) {
@@ -191,6 +190,7 @@ function PurchasePage({ view, details }: ViewProps & { readonly details: Compone
   // The address and the tracking details follow their transaction, without a new block.
   usePolling(load.reload, order.until !== undefined);
   const delivery = valueOfLoad(load);
+  const [status, tone] = orderBadge(order);
   const description = (
     <>
       Ordered on <Time isDate value={order.placedAt} />{" "}
@@ -206,7 +206,7 @@ function PurchasePage({ view, details }: ViewProps & { readonly details: Compone
     </>
   );
   return (
-    <Page title={title} badge={<PurchaseBadge status={order.status} />} description={description} back={BACK}>
+    <Page title={title} badge={<Badge tone={tone}>{status}</Badge>} description={description} back={BACK}>
       <OrderWarnings view={view} />
       <div class="with-aside purchase">
         <div class="stack">
