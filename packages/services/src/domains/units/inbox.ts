@@ -5,6 +5,7 @@ import { equalBytes, type Id } from "@touchmark/core";
 import {
   accreditations,
   arbiterRoster,
+  canTakeStep,
   decodeStored,
   holdersOf,
   isAppointed,
@@ -15,6 +16,7 @@ import {
   SINGLETON_KEY,
   sealCases,
   seals,
+  stepsOf,
   threadEventSchema,
   type Unit,
   unitEvents,
@@ -34,8 +36,8 @@ function* unitEntries(ctx: InboxContext, { offer, order: id }: Unit): Iterable<I
   if (offer === undefined || !isMe(ctx, offer.to)) return;
   // One entry of the order covers all the units that are on their way to its buyer.
   const order = id && ctx.require(orders, id);
-  const isInTransit = order?.status === "SHIPPED" || order?.status === "DELIVERED";
-  if (!(isInTransit && isMe(ctx, order.terms.buyer, order.terms.carrier)))
+  const steps = order === undefined ? [] : stepsOf(ctx, order);
+  if (!canTakeStep(steps, "receive", ctx.acting) && !canTakeStep(steps, "deliver", ctx.acting))
     yield entry("unit.accept", offer.until, OFFER_EXPIRES);
 }
 
@@ -72,7 +74,7 @@ function* sealEntries(ctx: InboxContext, { status, unit }: Seal, id: Id<"seal">)
   const report = ctx.get(sealCases, id);
   const { owner } = holdersOf(ctx, ctx.require(units, unit));
   if (![owner, report?.by ?? owner].every((it) => isImpartial(ctx, ctx.acting, it, ctx.now))) return;
-  const otherwise = report === undefined ? "The seal stays suspect." : "The seal counts as genuine.";
+  const otherwise = report === undefined ? "The seal stays suspect." : "The seal becomes active again, and the reporter gets its bond back.";
   yield entry("seal.rule", report?.until, otherwise);
 }
 
