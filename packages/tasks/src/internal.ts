@@ -38,6 +38,7 @@ export * from "./runtime/ids.ts";
 export { applies, currencyOfRecord, readEntries, TaskInput, viewerOf } from "./runtime/input.ts";
 export { getIfReadable } from "./runtime/ledger-reads.ts";
 export * from "./runtime/preview.ts";
+export { withProvenState } from "./runtime/proven-state.ts";
 export * from "./runtime/receipt.ts";
 export { explainRefusal } from "./runtime/refusals.ts";
 export { isStepKey, storageName } from "./runtime/run.ts";

@@ -47,7 +47,13 @@ async function overdueOrder(): Promise<string> {
   const [{ version }, max] = [await newDesign(), await clientOf("max")];
   const deal = { version, quantity: 1, currency: "EUR" };
   const terms = { lateMax: Duration.of(0n), bond: Amount.of(800) };
-  const offered = { ...deal, terms, unitPrice: Amount.of(2_000), leadTime: Duration.of(SECOND), isFirm: true };
+  const offered = {
+    ...deal,
+    terms,
+    unitPrice: Amount.of(2_000),
+    leadTime: Duration.of(SECOND),
+    isFirm: true,
+  };
   const { offer } = await createOffer(max, offered);
   return `/orders/${idToText("ordr", (await createOrder(await clientOf("cy"), { ...deal, offer })).order)}`;
 }

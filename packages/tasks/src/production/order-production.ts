@@ -134,7 +134,8 @@ function deliverySteps({
 export function productionSteps(production: OrderProduction): readonly ProductionStep[] {
   const { order } = production;
   const { status } = order;
-  if (status === "SHIPPED" || status === "DELIVERED" || status === "DISPUTED") return deliverySteps(order);
+  if (status === "SHIPPED" || status === "DELIVERED" || status === "OVERDUE" || status === "DISPUTED")
+    return deliverySteps(order);
   if (status !== "ACCEPTED" && status !== "MAKING" && status !== "READY") return [];
   const steps = [...jobSteps(production), ...unitSteps(production)];
   const canShip = status === "READY" && steps.every((it) => it.isOptional === true);

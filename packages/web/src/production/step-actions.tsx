@@ -2,13 +2,7 @@
 
 import { type Id, idToText } from "@touchmark/core";
 import type { OrderProduction, ProductionStep, SealedUnit } from "@touchmark/tasks/internal/production";
-import {
-  assembleOrder,
-  deliverOrder,
-  receiveOrder,
-  settlesOnCustody,
-  shipOrder,
-} from "@touchmark/tasks/internal/trade";
+import { assembleOrder, deliverOrder, receiveOrder, shipOrder } from "@touchmark/tasks/internal/trade";
 import { activateSeals, reworkUnit, scrapUnit } from "@touchmark/tasks/units";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { AttachSeals, WithChips } from "../units/seal-actions.tsx";
@@ -93,7 +87,7 @@ function ActivateSeals({ units }: { readonly units: readonly SealedUnit[] }) {
 }
 
 function Receive({ order, production }: OrderProps) {
-  const { terms, units, received } = production.order;
+  const { units, received } = production.order;
   const seals = production.units.flatMap((it) => it.seals);
   return (
     <div class="row">
@@ -107,7 +101,7 @@ function Receive({ order, production }: OrderProps) {
           {seals.length === 0 ? "Receive and pay" : "Scan, receive and pay"}
         </TaskButton>
       </WithChips>
-      {received.length < units.length && !settlesOnCustody(terms) && <TakeCustody order={order} />}
+      {received.length < units.length && <TakeCustody order={order} />}
     </div>
   );
 }

@@ -1,5 +1,4 @@
 import type { OrderProduction, ProductionStep } from "@touchmark/tasks/internal/production";
-import { settlesOnCustody } from "@touchmark/tasks/internal/trade";
 import { countOf } from "../ui/text.ts";
 
 interface StepText {
@@ -11,15 +10,16 @@ interface StepText {
 
 function receivingHelp({ order, units }: OrderProduction): string {
   const scan = units.some((it) => it.seals.length > 0) ? "Each seal's chip is scanned first. " : "";
-  const canExamine = order.received.length < order.units.length && !settlesOnCustody(order.terms);
+  const canExamine = order.received.length < order.units.length;
   const examine = canExamine
-    ? " To examine the units or open a dispute, take custody only. The payment is then released when the review window ends."
+    ? " To examine the units first, take custody only, which starts the review window."
     : "";
-  return `${scan}Receiving releases the payment.${examine}`;
+  return `${scan}Receiving releases the payment. With a late penalty, the maker must agree first.${examine}`;
 }
 
 export function stepText(step: ProductionStep, production: OrderProduction): StepText {
   const units = "units" in step ? countOf(step.units.length, "unit") : "";
+  const { terms } = production.order;
   switch (step.kind) {
     case "openJob":
       return {
@@ -66,18 +66,22 @@ export function stepText(step: ProductionStep, production: OrderProduction): Ste
     case "ship":
       return {
         task: "ship the order",
-        help: production.order.terms.releaseCertificates
-          ? "The order requires certificates. The ledger refuses the shipment until they are all issued."
-          : `This offers the units to the ${production.order.terms.carrier ? "carrier" : "buyer"}.`,
+        help:
+          terms.lotStandards.length + terms.unitStandards.length > 0
+            ? "The order requires certificates. The ledger refuses the shipment until they are all issued."
+            : `This offers the units to the ${terms.carrier ? "carrier" : "buyer"}.`,
       };
     case "deliver":
       return {
         task: "deliver the order",
-        help: "This offers the units to the buyer and starts the review window.",
+        help: "This offers the units to the buyer and starts the time for disputes.",
       };
     case "receive":
       return { task: "receive the order", help: receivingHelp(production) };
     case "takeCustody":
-      return { task: "take custody of the units", help: "The payment stays in escrow during the dispute." };
+      return {
+        task: "take custody of the units",
+        help: "The payment stays in escrow. If no arbiter rules, you pay for the units that you have.",
+      };
   }
 }

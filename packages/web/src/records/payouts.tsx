@@ -56,7 +56,12 @@ export function PayoutRows({
   return (
     <>
       {payouts.map((it) => (
-        <AmountRow {...props} label={payoutLabel(it)} note={it.payee && <ParticipantName id={it.payee} />} amount={it.amount} />
+        <AmountRow
+          {...props}
+          label={payoutLabel(it)}
+          note={it.payee && <ParticipantName id={it.payee} />}
+          amount={it.amount}
+        />
       ))}
     </>
   );

@@ -13,7 +13,7 @@ export function OrderDocuments({ view }: { readonly view: OrderView }) {
   const canAdd = party !== undefined && outcome === undefined;
   if (documents.length === 0 && !canAdd) return null;
   const canRead = ({ by }: ListedDocument) =>
-    me !== undefined && [by, ...documentReaders(order.terms)].some((it) => equalBytes(it, me.id));
+    me !== undefined && [by, ...documentReaders(order)].some((it) => equalBytes(it, me.id));
   return (
     <Card
       title="Notes and documents"

@@ -14,7 +14,8 @@ export function settledNotice(order: Order, { units }: Extract<OrderOutcome, { k
   if (shippedAt === undefined) return closed("This order was not shipped, and is closed");
   if (dispute !== undefined) return closed("This order is closed after a dispute");
   if (deliveredAt === undefined) return closed("This order is closed, and its receipt was not confirmed");
-  if (units < terms.quantity) return closed(`This order is closed with ${units} of ${terms.quantity} paid for`);
+  if (units < terms.quantity)
+    return closed(`This order is closed with ${units} of ${terms.quantity} paid for`);
   return { title: "This order is complete", tone: "success" } as const;
 }
 
@@ -22,7 +23,9 @@ function Ending({ view: { order, outcome, payoutNotes } }: { readonly view: Orde
   if (outcome?.kind === "settled")
     return (
       <Notice {...settledNotice(order, outcome)}>
-        {outcome.units === 0 ? "The maker was not paid, and the buyer was refunded." : "The money in escrow has been paid out."}
+        {outcome.units === 0
+          ? "The maker was not paid, and the buyer was refunded."
+          : "The money in escrow has been paid out."}
       </Notice>
     );
   return (
@@ -44,10 +47,19 @@ const STATUS_HEADINGS: Readonly<Partial<Record<Order["status"], string>>> = {
 
 function Heading({ view: { order, can }, next }: { readonly view: OrderView; readonly next: NextSteps }) {
   if (order.status === "OVERDUE")
-    return <h2>{order.shippedAt === undefined ? "The order was not shipped in time" : "The buyer has not confirmed receipt"}</h2>;
+    return (
+      <h2>
+        {order.shippedAt === undefined
+          ? "The order was not shipped in time"
+          : "The buyer has not confirmed receipt"}
+      </h2>
+    );
   const heading = STATUS_HEADINGS[order.status];
   if (heading !== undefined) return <h2>{heading}</h2>;
-  const [action, task] = order.status === "PLACED" ? (["accept", "accept or reject the order"] as const) : (["rule", "rule on the dispute"] as const);
+  const [action, task] =
+    order.status === "PLACED"
+      ? (["accept", "accept or reject the order"] as const)
+      : (["rule", "rule on the dispute"] as const);
   return (
     <h2>
       {can(action) ? (
@@ -75,7 +87,8 @@ export function NextStep({
       <Heading view={view} next={next} />
       {expected === undefined ? (
         <p class="muted small">
-          The order is due <Time value={order.terms.dueAt} />. If nobody acts by <Time value={next.until} />: {next.otherwiseText}
+          The order is due <Time value={order.terms.dueAt} />. If nobody acts by <Time value={next.until} />:{" "}
+          {next.otherwiseText}
         </p>
       ) : (
         <PendingOutcome view={view} next={next} expected={expected} />

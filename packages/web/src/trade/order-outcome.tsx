@@ -4,7 +4,7 @@ import { type Id, idToText } from "@touchmark/core";
 import type { NextSteps, OrderAction } from "@touchmark/state";
 import { goodsOfOrder } from "@touchmark/tasks/internal";
 import { formatPercent, type OrderPayout, payoutTotal } from "@touchmark/tasks/internal/trade";
-import { type ComponentChildren, Fragment } from "preact";
+import { Fragment } from "preact";
 import { useMe } from "../account/account.ts";
 import { ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -44,7 +44,8 @@ interface OutcomeProps {
 
 const WITHOUT_RULING = {
   backup: "Without a ruling by then, another arbiter takes over.",
-  extend: "The arbiter can no longer rule, so the case then gets more time and, if possible, another arbiter.",
+  extend:
+    "The arbiter can no longer rule, so the case then gets more time and, if possible, another arbiter.",
   unknown: "What happens after that depends on a record that you cannot read.",
 } as const;
 
@@ -127,7 +128,10 @@ function Amounts({ view, isShop, expected }: OutcomeProps) {
   const parts = {
     buyer: [...partsOf("buyer"), ...returned("deposit", terms.arbiterFee, arbiterFee.buyer)],
     maker: [
-      [`Payment for ${units}${terms.paymentTerms ? ", by invoice" : ""}`, settlement.division.earned] as const,
+      [
+        `Payment for ${units}${terms.paymentTerms ? ", by invoice" : ""}`,
+        settlement.division.earned,
+      ] as const,
       ...partsOf("maker"),
       ...returned(bond, terms.bond, forfeited + arbiterFee.maker),
     ],
@@ -169,7 +173,8 @@ function notesOf({ view, expected: { settlement, payouts } }: OutcomeProps) {
     ruling.buyerBps > 0 && `The ruling refunds ${formatPercent(ruling.buyerBps)} of the maker's earnings.`,
     order.ruling !== undefined && (
       <>
-        Of the arbiter's fee, the buyer pays {money(arbiterFee.buyer)} and the maker {money(arbiterFee.maker)}.
+        Of the arbiter's fee, the buyer pays {money(arbiterFee.buyer)} and the maker {money(arbiterFee.maker)}
+        .
       </>
     ),
     advance?.record.status === "FUNDED" && (
@@ -186,7 +191,9 @@ export function PendingOutcome(props: OutcomeProps) {
     <>
       <Deadline {...props} />
       <section class="outcome">
-        <h3>{props.view.order.status === "DISPUTED" ? "Who gets what if no arbiter rules" : "Who gets what"}</h3>
+        <h3>
+          {props.view.order.status === "DISPUTED" ? "Who gets what if no arbiter rules" : "Who gets what"}
+        </h3>
         <Amounts {...props} />
         <Notes notes={notesOf(props)} />
       </section>
@@ -197,7 +204,9 @@ export function PendingOutcome(props: OutcomeProps) {
 export function OrderWarnings({ view: { order, can } }: Pick<OutcomeProps, "view">) {
   return (
     <WarningNotices of={goodsOfOrder(order)}>
-      {can("dispute") && <p>A warning does not change the payment by itself. An arbiter can take it into account.</p>}
+      {can("dispute") && (
+        <p>A warning does not change the payment by itself. An arbiter can take it into account.</p>
+      )}
     </WarningNotices>
   );
 }

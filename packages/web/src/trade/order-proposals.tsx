@@ -8,9 +8,19 @@ import { Card } from "../ui/card.tsx";
 import { capitalize } from "../ui/text.ts";
 import { isBuyerOrMaker, type OrderView } from "./order-view.ts";
 
-export function ApproveButton({ view, what }: { readonly view: OrderView; readonly what: "ruling" | "proposal" }) {
+export function ApproveButton({
+  view,
+  what,
+}: {
+  readonly view: OrderView;
+  readonly what: "ruling" | "proposal";
+}) {
   return (
-    <TaskButton variant="primary" task={approveOrderChange} fixed={{ order: idToText("ordr", view.id), what }}>
+    <TaskButton
+      variant="primary"
+      task={approveOrderChange}
+      fixed={{ order: idToText("ordr", view.id), what }}
+    >
       Approve the {what}
     </TaskButton>
   );

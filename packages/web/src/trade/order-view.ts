@@ -1,5 +1,11 @@
 import type { Id } from "@touchmark/core";
-import { canTakeStep, type OrderAction, outcomeWithoutRuling, type Settlement, settlementOf } from "@touchmark/state";
+import {
+  canTakeStep,
+  type OrderAction,
+  outcomeWithoutRuling,
+  type Settlement,
+  settlementOf,
+} from "@touchmark/state";
 import { readShownProcess, sealsOnUnits, type TaskClient, withProvenState } from "@touchmark/tasks/internal";
 import {
   describeGoods,
@@ -7,10 +13,10 @@ import {
   type OrderPage,
   type OrderParty,
   type OrderPayout,
-  settlementPayouts,
   partyIn,
   readOrderPage,
   type ShownOrder,
+  settlementPayouts,
 } from "@touchmark/tasks/internal/trade";
 
 export interface ExpectedOutcome {
@@ -47,7 +53,8 @@ export async function readOrderView(
   const { order } = page;
   const party = partyIn(order, viewer);
   const isUnstarted = party === "maker" && (order.status === "PLACED" || order.status === "ACCEPTED");
-  const can = (action: OrderAction) => viewer !== undefined && canTakeStep(page.nextSteps?.steps ?? [], action, viewer);
+  const can = (action: OrderAction) =>
+    viewer !== undefined && canTakeStep(page.nextSteps?.steps ?? [], action, viewer);
   const settlement = expectedSettlement(page);
   const hasAllUnits = can("confirm") && order.received.length === order.units.length;
   const [title, seals, lacksLicence, process, expected] = await Promise.all([
@@ -55,7 +62,11 @@ export async function readOrderView(
     hasAllUnits ? sealsOnUnits(client, order.units) : [],
     isUnstarted && order.licence === undefined && needsLicenceGrant(client, order.terms, id),
     readShownProcess(client, order),
-    settlement && withProvenState(client, (state) => ({ settlement, payouts: settlementPayouts(state, order, settlement) })),
+    settlement &&
+      withProvenState(client, (state) => ({
+        settlement,
+        payouts: settlementPayouts(state, order, settlement),
+      })),
   ]);
   return {
     ...page,

@@ -108,7 +108,10 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
           <Card title="What you need">
             <div class="columns">{fields.render(...NEEDS)}</div>
           </Card>
-          <Card title="Terms" description="What you pay now stays in escrow until the order settles. You can dispute it before then.">
+          <Card
+            title="Terms"
+            description="What you pay now stays in escrow until the order settles. You can dispute it before then."
+          >
             <OrderTermsFields fields={fields} except={[...DEAL, ...NEEDS]} hasOffer={offer !== undefined} />
           </Card>
         </div>

@@ -53,7 +53,9 @@ export const unitsDomain: Domain = {
     "unit.replace": parentPage("unit", units, (it) => it.order && idToText("ordr", it.order)),
   },
   inboxIcons: { unit: Package },
-  holdLabels: { reportBond: ["Bond for a seal report", "Returns to you unless an arbiter finds the seal genuine"] },
+  holdLabels: {
+    reportBond: ["Bond for a seal report", "Returns to you unless an arbiter finds the seal genuine"],
+  },
   parameterLabels: {
     proofAge: { group: "production", label: "Oldest block for a chip challenge" },
     caseTerm: { group: "production", label: "Time to decide a seal report" },

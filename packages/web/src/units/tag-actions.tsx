@@ -88,7 +88,7 @@ function ReceiptTap({ seal, orderHref }: { readonly seal: Id<"seal">; readonly o
   return (
     <Card
       title="Confirm receipt"
-      description="The payment is released once you have tapped every seal of the order."
+      description="The tap of the order's last seal releases the payment."
     >
       {isWaiting && <Notice title="Tap the tag now">Open its link in this browser.</Notice>}
       <div class="row">
@@ -97,7 +97,8 @@ function ReceiptTap({ seal, orderHref }: { readonly seal: Id<"seal">; readonly o
             variant="primary"
             icon={Nfc}
             task={receiveByTap}
-            fixed={{ tap: url }}
+            // The confirmation lists each warning.
+            fixed={{ tap: url, acknowledgeWarnings: "true" }}
             provide={() => ({ seal })}
             onDone={() => openPage(orderHref)}
           />

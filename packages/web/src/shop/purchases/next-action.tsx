@@ -8,6 +8,7 @@ import {
   acceptOrder,
   cancelOrder,
   disputeOrder,
+  leaveOrder,
   noteOrder,
   proposeOrderChange,
   receiveOrder,
@@ -98,7 +99,10 @@ function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
       </Stage>
     );
   if (outcome === undefined) return null;
-  const refund = payouts.reduce((sum, it) => sum + (it.purpose === "refund" || it.purpose === "early refund" ? it.amount : 0), 0);
+  const refund = payouts.reduce(
+    (sum, it) => sum + (it.purpose === "refund" || it.purpose === "early refund" ? it.amount : 0),
+    0,
+  );
   const isPaid = outcome.units > 0;
   return (
     <Stage title={settledNotice(order, outcome).title}>
@@ -111,7 +115,8 @@ function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
       )}
       {outcome.forfeited > 0 && (
         <>
-          {isBuyer ? "You" : "The buyer"} also got <Money amount={outcome.forfeited} currency={order.terms.currency} /> from{" "}
+          {isBuyer ? "You" : "The buyer"} also got{" "}
+          <Money amount={outcome.forfeited} currency={order.terms.currency} /> from{" "}
           {isBuyer ? "the maker's" : "your"} deposit.{" "}
         </>
       )}
@@ -171,8 +176,10 @@ function outcomeTitle({ order: { status, shippedAt }, party }: PurchaseView): st
   const isBuyer = party === "buyer";
   if (status === "RULED") return "The arbiter has decided";
   if (status === "DISPUTED") return "An independent arbiter is looking at this order";
-  if (status === "DELIVERED") return isBuyer ? "Is everything as you ordered it?" : "The buyer has received the order";
-  if (shippedAt === undefined) return isBuyer ? "Your order was not shipped in time" : "You did not ship this order in time";
+  if (status === "DELIVERED")
+    return isBuyer ? "Is everything as you ordered it?" : "The buyer has received the order";
+  if (shippedAt === undefined)
+    return isBuyer ? "Your order was not shipped in time" : "You did not ship this order in time";
   return isBuyer ? "Has your order arrived?" : "The buyer has not confirmed receipt";
 }
 
@@ -182,8 +189,12 @@ function AfterDeadline({ view, next: { otherwise } }: OpenProps) {
   const isPaid = otherwise.settlement.payable.length > 0;
   const result =
     view.party === "buyer"
-      ? isPaid ? "the maker is paid" : "you get your money back"
-      : isPaid ? "you are paid" : "the buyer is refunded";
+      ? isPaid
+        ? "the maker is paid"
+        : "you get your money back"
+      : isPaid
+        ? "you are paid"
+        : "the buyer is refunded";
   return <>both sides get a last period to report a problem. If nobody does, {result}.</>;
 }
 
@@ -214,8 +225,8 @@ function BuyerStage(props: OpenProps) {
     );
   return (
     <Stage title="Your order is on its way" actions={<Responses {...props} />}>
-      It should arrive by {arrival}. If it is lost or wrong, report a problem. If you have not answered by {deadline},{" "}
-      <AfterDeadline {...props} />
+      It should arrive by {arrival}. If it is lost or wrong, report a problem. If you have not answered by{" "}
+      {deadline}, <AfterDeadline {...props} />
     </Stage>
   );
 }

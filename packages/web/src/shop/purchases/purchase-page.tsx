@@ -26,9 +26,9 @@ import { DesignLink, ParticipantLink, ParticipantName } from "../../records/link
 import { AmountRow } from "../../records/payouts.tsx";
 import { PreviewColour } from "../../records/preview-colour.ts";
 import { OrderWarnings } from "../../trade/order-outcome.tsx";
-import { OrderSteps } from "../../trade/order-status.tsx";
 import { OrderProcess } from "../../trade/order-process.tsx";
 import { PendingProposal } from "../../trade/order-proposals.tsx";
+import { OrderSteps } from "../../trade/order-status.tsx";
 import { isBuyerOrMaker, type OrderView } from "../../trade/order-view.ts";
 import { Badge } from "../../ui/badge.tsx";
 import { Card } from "../../ui/card.tsx";
