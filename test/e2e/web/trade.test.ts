@@ -77,9 +77,11 @@ test("a notice says who gets what, either side disputes it, and the arbiter read
     "The buyer cy gets 28.00 EUR",
     "Earlier refund for unmade units 20.00 EUR",
     "Compensation from the maker 3.00 EUR",
-    "Own deposit returned 5.00 EUR",
+    "Deposit returned 5.00 EUR",
   ]);
-  await expectVisible(page.getByText(/paid on .* \(in 14 days\)\. Until then, you or cy can open a dispute/));
+  await expectVisible(
+    page.getByText(/paid on .* \(in \d+ minutes\)\. Until then, you or cy can open a dispute/),
+  );
   await checkBothWidths(page, "maker notice");
   await button(page, "Open a dispute").click();
   await page.getByLabel("What is wrong?").fill(`The buyer told me to wait ${MARKUP}`);
@@ -108,23 +110,23 @@ test("a notice says who gets what, either side disputes it, and the arbiter read
     "Earlier refund for unmade units 20.00 EUR",
     "The maker max gets 8.00 EUR",
     "Payment for 0 of 1 unit 0.00 EUR",
-    "Own bond returned 8.00 EUR",
+    "Bond returned 8.00 EUR",
     "Others get 5.00 EUR",
     "Arbiter's fee arbiter 5.00 EUR",
   ]);
-  await checkBothWidths(page, "ruled order");
   await press(page, "Approve the ruling");
   await expectVisible(page.getByText("This order was not shipped, and is closed"));
 
   await goTo(page, path);
   await expectVisible(page.getByText("Not recorded", { exact: true }));
-  expect(await amountsIn(page, "Who gets what")).toContain("Payment for 1 of 1 unit 18.70 EUR");
+  expect(await amountsIn(page, "Who gets what")).toContain("Payment for 1 unit 18.70 EUR");
   await checkBothWidths(page, "buyer notice");
   await submitForm(page, "Open a dispute", { "What is wrong?": "The unit is cracked." });
   await actAs(page, "arbiter");
   await submitForm(page, "Rule on the dispute", { Winner: "buyer", Reasons: "The unit is cracked." });
   await page.getByRole("heading", { name: "The arbiter has ruled" }).waitFor();
   expect(await amountsIn(page, "Who gets what")).toContain("The buyer cy gets 25.00 EUR");
+  await checkBothWidths(page, "ruled order");
 });
 
 test("a buyer requests quotes, and a maker's bid appears on the request", async () => {

@@ -44,6 +44,7 @@ const SHOP_ORDER_STATUSES: Badges<Order["status"]> = {
   DELIVERED: ["Received", "info"],
   DISPUTED: ["Problem reported", "danger"],
   RULED: ["Problem decided", "warning"],
+  SETTLED: ["Closed", "neutral"],
 };
 
 /** An order also settles after a default, and becomes overdue if its buyer does not confirm receipt. */

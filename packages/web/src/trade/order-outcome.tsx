@@ -11,7 +11,7 @@ import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { AmountRow, Notes, PayoutRows, payoutLabel } from "../records/payouts.tsx";
 import { WarningNotices } from "../records/warnings.tsx";
-import { countOf } from "../ui/text.ts";
+import { capitalize, countOf } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import type { ExpectedOutcome, OrderView } from "./order-view.ts";
 
@@ -53,7 +53,7 @@ function Deadline({ next, isShop }: OutcomeProps) {
   const { until, otherwise } = next;
   const date = (
     <>
-      <strong>
+      <strong class="number">
         <Time value={until} />
       </strong>{" "}
       (<Time relative value={until} />)
@@ -123,8 +123,11 @@ function Amounts({ view, isShop, expected }: OutcomeProps) {
       .filter((it) => PURPOSES_OF[side].includes(it.purpose) && it.purpose !== "maker")
       .map((it): Part => [payoutLabel(it), it.amount]);
   const returned = (name: string, held: number, kept: number): readonly Part[] =>
-    held > kept ? [[kept > 0 ? `Rest of the ${name} returned` : `Own ${name} returned`, held - kept]] : [];
-  const units = `${payable.length} of ${countOf(quantity, isShop ? "item" : "unit")}`;
+    held > kept
+      ? [[kept > 0 ? `Rest of the ${name} returned` : `${capitalize(name)} returned`, held - kept]]
+      : [];
+  const ordered = countOf(quantity, isShop ? "item" : "unit");
+  const units = payable.length === quantity ? ordered : `${payable.length} of ${ordered}`;
   const parts = {
     buyer: [...partsOf("buyer"), ...returned("deposit", terms.arbiterFee, arbiterFee.buyer)],
     maker: [
@@ -153,14 +156,17 @@ function Amounts({ view, isShop, expected }: OutcomeProps) {
 
 /** Explains the amounts that differ from the agreed ones. */
 function notesOf({ view, expected: { settlement, payouts } }: OutcomeProps) {
-  const { order, units, advance } = view;
+  const { order, party, units, advance } = view;
   const { currency } = order.terms;
   const { division, arbiterFee, ruling, total } = settlement;
   const money = (amount: number) => <Money amount={amount} currency={currency} />;
   const unpaid = new Set(ruling.voidUnits.map((it) => idToText("unit", it)));
   const serials = units.filter((it) => unpaid.has(idToText("unit", it.id))).map((it) => it.serial);
   return [
-    total === 0 ? "The buyer pays nothing for the order." : <>The buyer pays {money(total)} for the order.</>,
+    <>
+      {party === "buyer" ? "You pay" : "The buyer pays"} {total === 0 ? "nothing" : money(total)} for the
+      order.
+    </>,
     payouts.some((it) => it.purpose === "early refund") && "The earlier refund has already been paid.",
     serials.length > 0 && (
       <>

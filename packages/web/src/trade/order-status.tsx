@@ -3,8 +3,14 @@ import type { OrderView } from "./order-view.ts";
 import "../records/trade.css";
 
 const WORDS = {
-  workspace: { placed: "Placed", delivered: "Delivered", disputed: "Disputed", ruled: "Ruled" },
-  shop: { placed: "Ordered", delivered: "Received", disputed: "Problem", ruled: "Decided" },
+  workspace: {
+    placed: "Placed",
+    delivered: "Delivered",
+    disputed: "Disputed",
+    ruled: "Ruled",
+    end: "Settled",
+  },
+  shop: { placed: "Ordered", delivered: "Received", disputed: "Problem", ruled: "Decided", end: "Closed" },
 } as const;
 /** More steps do not fit on a phone. */
 const STEPS_MAX = 6;
@@ -28,7 +34,7 @@ function progressOf({ view, isShop }: OrderStepsProps): readonly Step[] {
   ];
   const completed = usual.filter(([, state]) => state === "done");
   const isSettled = status === "SETTLED";
-  const end = step("Closed", isSettled);
+  const end = step(words.end, isSettled);
   if (status === "CANCELLED") return [...completed, ["Cancelled", "problem"]];
   if (dispute !== undefined) {
     const ruled = isSettled && ruling === undefined ? [] : [step(words.ruled, ruling !== undefined)];

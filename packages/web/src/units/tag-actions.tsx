@@ -86,10 +86,7 @@ function ReceiptTap({ seal, orderHref }: { readonly seal: Id<"seal">; readonly o
     setWaiting(true);
   };
   return (
-    <Card
-      title="Confirm receipt"
-      description="The tap of the order's last seal releases the payment."
-    >
+    <Card title="Confirm receipt" description="The tap of the order's last seal releases the payment.">
       {isWaiting && <Notice title="Tap the tag now">Open its link in this browser.</Notice>}
       <div class="row">
         {url !== undefined && !isWaiting && (
