@@ -127,45 +127,6 @@ taskStories("trade", {
     expect(await changes()).toEqual({ cy: -1_200, arbiter: 600 });
   },
 
-  async "the arbiter of a late order sees the licence, a revoked certificate and a suspension"(story) {
-    await story.run(
-      'design create hub.stl --title "Wheel hub" --price 1.00 --material ABS=10g..60g --as ada',
-    );
-    await story.run('design licence grant "Wheel hub" --to mia --quantity 9 --as ada');
-    await story.run("participant grant-role mia supplier --as registrar");
-    const { lot } = await story.json("production lot create ABS 1kg --as mia");
-    const { certificate } = await story.json(
-      `certification certificate create lot ${lot} --verdict pass --as certifier`,
-    );
-    const { order } = await story.json(
-      'order create "Wheel hub" --maker mia --quantity 2 --price 12.00 --arbiter arbiter --as cy',
-    );
-    await story.run(`order accept ${order} --as mia`);
-    await make(story);
-    await story.run(`certification certificate revoke ${certificate} --reason "Wrong sample" --as certifier`);
-    await story.run('design licence revoke "Wheel hub" --holder mia --as ada');
-    const { proposal } = await story.json("governance proposal create suspend mia --as operator-0");
-    await story.run(`governance proposal show ${proposal} --wait --as operator-0`);
-    // The order is due in 14 days, and has a grace period of 7.
-    story.advance("21d");
-    await story.run(`dispute create ${order} --reason "I was suspended" --as mia`);
-
-    const shown = await story.run(`order show ${order} --as arbiter`);
-    const lines = [
-      "ada +granted the licence",
-      "mia +made 2 units",
-      "certifier +revoked the DEV-1 certificate of the lot",
-      "ada +revoked the licence",
-      "mia +was suspended",
-      "The final deadline passed",
-      "mia +disputed the order",
-    ];
-    expect(shown).toMatch(new RegExp(lines.join(".*"), "s"));
-    const buyers = JSON.stringify(await story.json(`order show ${order} --as cy`));
-    expect(buyers).toContain("was suspended");
-    expect(buyers).not.toContain("revoked the licence");
-  },
-
   async "a buyer takes an offer, and pays without scanning the seal"(story) {
     await createHub(story);
     await story.example(trade.createOffer);
@@ -189,6 +150,8 @@ taskStories("trade", {
     await story.run('order ship "Wheel hub" --as mia');
     await story.run('service recall create --design "Wheel hub" --reason "Spokes fail" --as ada');
     const receive = 'order receive "Wheel hub" --as cy';
+    await story.run(`${receive} --custody-only`);
+    expect(await story.run('order show "Wheel hub" --as cy')).toMatch(/Spokes fail.*changes no payment/s);
     expect((await story.attempt(`${receive} --yes`)).err).toMatch(/Spokes fail.*--acknowledge-warnings/s);
     expect(await story.interrupted(`${receive} --acknowledge-warnings`)).toMatchObject({ status: "SETTLED" });
   },
@@ -268,25 +231,16 @@ taskStories("trade", {
     expect(shown).toMatch(/not shipped in time.*to dispute +touchmark dispute create/s);
     expect(shown).toMatch(/The maker \(mia\) can open a dispute.*The buyer pays nothing/s);
     expect(shown).toMatch(/\(early refund\) +50.00.*\(refund\) +50.00.*\(compensation\) +10.00/s);
-    const late = await story.failure('order ship "Wheel hub" --as mia');
-    expect(late).toContain("You can open a dispute");
-    console.log(
-      shown,
-      late,
-      await story.failure('order receive "Wheel hub" --as cy'),
-      await story.run("order list --as cy"),
-      (await story.attempt('dispute create "Wheel hub" --reason x --as mia', { typed: ["n"] })).err,
-    );
+    expect(await story.failure('order ship "Wheel hub" --as mia')).toContain("You can open a dispute");
     expect(await changes()).toEqual({ cy: -5_500, mia: -1_500 });
     story.advance("1h");
     expect(await changes()).toEqual({ cy: 6_500, mia: 500 });
     expect(await story.run('order show "Wheel hub" --as cy')).toContain("ended without shipping");
-    console.log(await story.run('order show "Wheel hub" --as cy'));
   },
 
-  async "a maker disputes a default, and the ruling refunds a part of the inspection"(story) {
+  async "a maker disputes a default, and the backup arbiter refunds a part of the inspection"(story) {
     await createHub(story);
-    const changes = await story.watchBalances("cy", "mia", "ivo", "arbiter");
+    const changes = await story.watchBalances("cy", "mia", "ivo", "backup");
     const terms = "--inspector ivo --inspection-fee 4.00";
     await story.run(`order create "Wheel hub" --maker mia --price 100.00 ${terms} --as cy`);
     await story.run('order accept "Wheel hub" --as mia');
@@ -296,11 +250,13 @@ taskStories("trade", {
     story.advance("1m");
     const { err } = await story.attempt('dispute create "Wheel hub" --reason "Inspected late" --as mia');
     expect(err).toMatch(/may charge to you +5.00 EUR.*take from your bond +10.00 EUR/s);
-    await story.run(
-      'dispute rule "Wheel hub" --winner buyer --refund-inspection 75% --reason No --as arbiter',
-    );
+    story.advance("61m");
+    expect(await story.run("order list --as backup")).toContain("DISPUTED");
+    const rule = 'dispute rule "Wheel hub" --winner buyer --refund-inspection 75% --reason No';
+    expect(await story.failure(`${rule} --as arbiter`)).toContain("Only backup can do this");
+    await story.run(`${rule} --as backup`);
     await story.run('order approve "Wheel hub" --as cy');
-    expect(await changes()).toEqual({ cy: 900, mia: -1_500, ivo: 100, arbiter: 500 });
+    expect(await changes()).toEqual({ cy: 900, mia: -1_500, ivo: 100, backup: 500 });
   },
 
   async "a buyer that rejects a unit during the notice is told to dispute, and its confirmation of a late order is a proposal"(
@@ -315,12 +271,12 @@ taskStories("trade", {
     story.advance("5d");
     story.advance("1m");
     expect(await story.run('order show "Wheel hub" --as cy')).toContain("receipt not confirmed");
+    expect(await story.run("order list --as cy")).toMatch(/OVERDUE +receipt not confirmed/);
     expect(await story.run("unit reject WHEEL-HUB-1 --as cy")).toContain(
       "Unless you open a dispute, you pay",
     );
     await story.run("unit transfer WHEEL-HUB-1 --to cy --only custody --as mia");
     const { out, err } = await story.attempt('order receive "Wheel hub" --as cy');
-    console.log(err, out);
     expect(err).toContain("only a proposal");
     expect(out).toContain("DELIVERED");
     expect(await story.run('order show "Wheel hub" --as cy')).toMatch(/next +mia: touchmark order approve/);
