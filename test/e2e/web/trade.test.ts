@@ -74,14 +74,14 @@ test("a notice says who gets what, either side disputes it, and the arbiter read
     "You get 5.00 EUR",
     "Payment for 0 of 1 unit 0.00 EUR",
     "Rest of the bond returned 5.00 EUR",
-    "The buyer cy gets 28.00 EUR",
-    "Earlier refund for unmade units 20.00 EUR",
+    "The buyer cy gets 8.00 EUR",
     "Compensation from the maker 3.00 EUR",
     "Deposit returned 5.00 EUR",
   ]);
   await expectVisible(
     page.getByText(/paid on .* \(in \d+ minutes\)\. Until then, you or cy can open a dispute/),
   );
+  await expectVisible(page.getByText("You lose 3.00 EUR of the bond of 8.00 EUR."));
   await checkBothWidths(page, "maker notice");
   await button(page, "Open a dispute").click();
   await page.getByLabel("What is wrong?").fill(`The buyer told me to wait ${MARKUP}`);
@@ -106,8 +106,7 @@ test("a notice says who gets what, either side disputes it, and the arbiter read
   await actAs(page, "cy");
   await button(page, "Approve the ruling").waitFor();
   expect(await amountsIn(page, "Who gets what")).toEqual([
-    "You get 20.00 EUR",
-    "Earlier refund for unmade units 20.00 EUR",
+    "You get 0.00 EUR",
     "The maker max gets 8.00 EUR",
     "Payment for 0 of 1 unit 0.00 EUR",
     "Bond returned 8.00 EUR",

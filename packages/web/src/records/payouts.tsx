@@ -15,7 +15,7 @@ const PURPOSES: Readonly<Record<OrderPayout["purpose"], string>> = {
   inspection: "Inspection",
   "arbiter's fee": "Arbiter's fee",
   refund: "Refund",
-  "early refund": "Earlier refund for unmade units",
+  "early refund": "Refund at the final deadline",
   compensation: "Compensation from the maker",
 };
 

@@ -8,9 +8,9 @@ import { Card } from "../ui/card.tsx";
 import type { OrderView } from "./order-view.ts";
 
 export function OrderDocuments({ view }: { readonly view: OrderView }) {
-  const { order, documents, party, outcome } = view;
+  const { order, documents, party, outcome, can } = view;
   const me = useMe();
-  const canAdd = party !== undefined && outcome === undefined;
+  const canAdd = (party !== undefined && outcome === undefined) || can("giveEvidence");
   if (documents.length === 0 && !canAdd) return null;
   const canRead = ({ by }: ListedDocument) =>
     me !== undefined && [by, ...documentReaders(order)].some((it) => equalBytes(it, me.id));
@@ -21,7 +21,7 @@ export function OrderDocuments({ view }: { readonly view: OrderView }) {
       actions={
         canAdd && (
           <TaskButton small icon={Plus} task={noteOrder} fixed={{ order: idToText("ordr", view.id) }}>
-            {order.status === "DISPUTED" ? "Add evidence" : noteOrder.title}
+            {can("giveEvidence") ? "Add evidence" : noteOrder.title}
           </TaskButton>
         )
       }

@@ -108,14 +108,15 @@ function Share({ id, side, parts, currency }: ShareProps) {
 }
 
 const PURPOSES_OF: Readonly<Record<ShareProps["side"], readonly OrderPayout["purpose"][]>> = {
-  buyer: ["early refund", "refund", "compensation"],
+  buyer: ["refund", "compensation"],
   maker: ["maker", "shipping", "tax"],
 };
 
 function Amounts({ view, isShop, expected }: OutcomeProps) {
   const { terms } = view.order;
   const { currency, quantity } = terms;
-  const { payouts, settlement } = expected;
+  const { settlement } = expected;
+  const payouts = expected.payouts.filter((it) => it.purpose !== "early refund");
   const { payable, forfeited, arbiterFee } = settlement;
   const bond = isShop ? "deposit" : "bond";
   const partsOf = (side: ShareProps["side"]) =>
@@ -155,19 +156,26 @@ function Amounts({ view, isShop, expected }: OutcomeProps) {
 }
 
 /** Explains the amounts that differ from the agreed ones. */
-function notesOf({ view, expected: { settlement, payouts } }: OutcomeProps) {
+function notesOf({ view, isShop, expected: { settlement, payouts } }: OutcomeProps) {
   const { order, party, units, advance } = view;
-  const { currency } = order.terms;
-  const { division, arbiterFee, ruling, total } = settlement;
+  const { currency, bond } = order.terms;
+  const { division, arbiterFee, ruling, total, forfeited } = settlement;
   const money = (amount: number) => <Money amount={amount} currency={currency} />;
   const unpaid = new Set(ruling.voidUnits.map((it) => idToText("unit", it)));
   const serials = units.filter((it) => unpaid.has(idToText("unit", it.id))).map((it) => it.serial);
+  const early = payouts.find((it) => it.purpose === "early refund");
   return [
     <>
       {party === "buyer" ? "You pay" : "The buyer pays"} {total === 0 ? "nothing" : money(total)} for the
       order.
     </>,
-    payouts.some((it) => it.purpose === "early refund") && "The earlier refund has already been paid.",
+    early !== undefined && <>{money(early.amount)} has already been refunded, for work that was not done.</>,
+    forfeited > 0 && (
+      <>
+        {party === "maker" ? "You lose" : "The maker loses"} {money(forfeited)} of the{" "}
+        {isShop ? "deposit" : "bond"} of {money(bond)}.
+      </>
+    ),
     serials.length > 0 && (
       <>
         Not paid for: <bdi>{serials.join(", ")}</bdi>.

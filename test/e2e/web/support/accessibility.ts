@@ -34,6 +34,7 @@ export async function checkLayout(
     expect.soft(await axeViolations(page), label).toEqual([]);
     expect.soft(await overflowOf(page), label).toBe(0);
     if (SCREENSHOTS === undefined) continue;
+    await page.locator(".toasts > *").first().waitFor({ state: "detached" });
     // The top bar is sticky, and would cover the middle of a scrolled page.
     await page.evaluate("scrollTo(0, 0)");
     await page.screenshot({
