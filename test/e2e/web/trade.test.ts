@@ -18,7 +18,7 @@ test("an order holds the amount that its breakdown showed, and reaches the maker
   await page.getByLabel("Maker", { exact: true }).selectOption(idToText("acct", await max.me()));
   await page.getByLabel("Price per unit").fill("20");
   await page.getByLabel("Quantity").fill("2");
-  await page.getByText("Arbiter and law").click();
+  await page.getByText("Arbiters and law").click();
   await page.getByLabel("Arbiter", { exact: true }).fill("backup");
   await page.getByText("45.00 EUR").waitFor();
   expect(await amountsIn(page, "Summary")).toEqual([
