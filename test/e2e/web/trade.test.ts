@@ -84,14 +84,14 @@ test("a notice says who gets what, either side disputes it, and the arbiter read
   await expectVisible(page.getByText("You lose 3.00 EUR of the bond of 8.00 EUR."));
   await checkBothWidths(page, "maker notice");
   await button(page, "Open a dispute").click();
-  await page.getByLabel("What is wrong?").fill(`The buyer told me to wait ${MARKUP}`);
+  await page.getByLabel("What is wrong?").fill(`The buyer asked me to wait ${MARKUP}`);
   const photo = upload("photo.svg", `${MARKUP}<!-- ${path} -->`, "image/svg+xml");
   await page.getByRole("dialog").getByLabel("Files").setInputFiles(photo);
   await press(page, "Continue");
 
   await actAs(page, "arbiter");
   await press(page.locator("li", { has: button(page, "Open") }).first(), "Open");
-  expect(await page.locator("blockquote").innerText()).toBe(`The buyer told me to wait ${MARKUP}`);
+  expect(await page.locator("blockquote").innerText()).toBe(`The buyer asked me to wait ${MARKUP}`);
   expect((await downloaded(page, () => press(page, "Open"))).toString()).toContain(MARKUP);
   await checkBothWidths(page, "arbiter page");
   await button(page, "Rule on the dispute").click();
