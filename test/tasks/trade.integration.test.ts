@@ -127,6 +127,45 @@ taskStories("trade", {
     expect(await changes()).toEqual({ cy: -1_200, arbiter: 600 });
   },
 
+  async "the arbiter of a late order sees the licence, a revoked certificate and a suspension"(story) {
+    await story.run(
+      'design create hub.stl --title "Wheel hub" --price 1.00 --material ABS=10g..60g --as ada',
+    );
+    await story.run('design licence grant "Wheel hub" --to mia --quantity 9 --as ada');
+    await story.run("participant grant-role mia supplier --as registrar");
+    const { lot } = await story.json("production lot create ABS 1kg --as mia");
+    const { certificate } = await story.json(
+      `certification certificate create lot ${lot} --verdict pass --as certifier`,
+    );
+    const { order } = await story.json(
+      'order create "Wheel hub" --maker mia --quantity 2 --price 12.00 --arbiter arbiter --as cy',
+    );
+    await story.run(`order accept ${order} --as mia`);
+    await make(story);
+    await story.run(`certification certificate revoke ${certificate} --reason "Wrong sample" --as certifier`);
+    await story.run('design licence revoke "Wheel hub" --holder mia --as ada');
+    const { proposal } = await story.json("governance proposal create suspend mia --as operator-0");
+    await story.run(`governance proposal show ${proposal} --wait --as operator-0`);
+    // The order is due in 14 days, and has a grace period of 7.
+    story.advance("21d");
+    await story.run(`dispute create ${order} --reason "I was suspended" --as mia`);
+
+    const shown = await story.run(`order show ${order} --as arbiter`);
+    const lines = [
+      "ada +granted the licence",
+      "mia +made 2 units",
+      "certifier +revoked the DEV-1 certificate of the lot",
+      "ada +revoked the licence",
+      "mia +was suspended",
+      "The final deadline passed",
+      "mia +disputed the order",
+    ];
+    expect(shown).toMatch(new RegExp(lines.join(".*"), "s"));
+    const buyers = JSON.stringify(await story.json(`order show ${order} --as cy`));
+    expect(buyers).toContain("was suspended");
+    expect(buyers).not.toContain("revoked the licence");
+  },
+
   async "a buyer takes an offer, and pays without scanning the seal"(story) {
     await createHub(story);
     await story.example(trade.createOffer);
