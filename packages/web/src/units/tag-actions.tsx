@@ -48,7 +48,7 @@ function Activation({ seal }: TagProps) {
 async function readArrival(client: TaskClient, unit: Id<"unit">) {
   const id = (await client.get(units, unit).catch(ignoreDenial))?.order;
   const order = id && (await client.get(orders, id).catch(ignoreDenial));
-  const isArriving = order?.status === "SHIPPED" || order?.status === "DELIVERED";
+  const isArriving = order?.shippedAt !== undefined && order.until !== undefined;
   if (id === undefined || !isArriving || !equalBytes(order.terms.buyer, await client.me()))
     return { href: undefined, isAccepted: false };
   return {
@@ -86,10 +86,7 @@ function ReceiptTap({ seal, orderHref }: { readonly seal: Id<"seal">; readonly o
     setWaiting(true);
   };
   return (
-    <Card
-      title="Confirm receipt"
-      description="The payment is released once you have tapped every seal of the order."
-    >
+    <Card title="Confirm receipt" description="The tap of the order's last seal releases the payment.">
       {isWaiting && <Notice title="Tap the tag now">Open its link in this browser.</Notice>}
       <div class="row">
         {url !== undefined && !isWaiting && (
@@ -97,7 +94,8 @@ function ReceiptTap({ seal, orderHref }: { readonly seal: Id<"seal">; readonly o
             variant="primary"
             icon={Nfc}
             task={receiveByTap}
-            fixed={{ tap: url }}
+            // The confirmation lists each warning.
+            fixed={{ tap: url, acknowledgeWarnings: "true" }}
             provide={() => ({ seal })}
             onDone={() => openPage(orderHref)}
           />
