@@ -184,7 +184,14 @@ taskStories("units", {
     await story.run('order ship "Wheel hub" --as mia');
     await story.run('order receive "Wheel hub" --custody-only --as cy');
     const changes = await story.watchBalances("mia", "ada");
-    expect(await interruptedTap(story, units.receiveByTap)).toContain("The order is settled.");
-    expect(await changes()).toEqual({ mia: 985, ada: 100 });
+    const tap = async () => writeFileSync("tap.txt", await story.run("unit ntag tap tag.json"));
+    await tap();
+    await story.runUntilExecuted("unit ntag receive tap.txt --as cy");
+    // The command stopped between the proof and the confirmation, and only a fresh tap may pay.
+    expect(await story.failure("unit ntag receive tap.txt --as cy")).toContain("Tap the tag again");
+    expect(await changes()).toEqual({ mia: 0, ada: 0 });
+    await tap();
+    expect(await story.uninterruptedExample(units.receiveByTap)).toContain("Released the payment.");
+    expect(await changes()).toEqual({ mia: 1_485, ada: 100 });
   },
 });

@@ -219,10 +219,8 @@ export const receiveByTap = task({
     const retry = suggest("order.confirm", idToText("ordr", id));
     const confirmation = await confirmationOf(client, id, order, input.acknowledgeWarnings, retry);
     await confirmRelease(client, order);
-    await run.submit("confirm", async () => {
-      await prove();
-      return confirmation;
-    });
+    if (!(await run.isSigned("confirm"))) await prove();
+    await run.submit("confirm", () => confirmation);
     return {
       status: (await client.require(orders, id)).status,
       payment: await paymentText(client, id, true),
