@@ -25,7 +25,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   paymentPeriod: "60d",
   bpsPerYear: "8%",
   capBps: "10%",
-  bond: "15%",
+  bond: "10%",
   arbiter: "arbiter",
   arbiterFee: "5%",
   jurisdiction: "DE",
