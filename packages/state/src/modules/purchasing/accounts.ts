@@ -2,7 +2,7 @@
  * RT-5, RT-7: the account of a delivery. All money for a shipment moves here, in both directions. A credit is settled
  * in the step that issues it, so a delivery never has two opposite debts on which one party could default.
  */
-import { Amount, Duration, type Id, must } from "@touchmark/core";
+import { Amount, Duration, type Id, must, type Quantity } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { invoices, type PaymentTerms } from "../../records/finance.ts";
@@ -16,7 +16,6 @@ import { payCommitment, transfer } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 import {
   type ChargedLine,
-  type Credit,
   type CreditNote,
   chargedTotal,
   type ReceiptCharge,
@@ -77,7 +76,7 @@ export function chargeDelivery(ctx: Context, shipment: Id<"ship">, delivery: Del
   const lines = ctx.require(shipments, shipment).items.map(({ goods }, at) => {
     const line = must(delivery.lines[at], "the item's charge");
     const unit = goods.kind === "unit" && line.quantity > 0 ? ctx.require(units, goods.id) : undefined;
-    return { ...line, item: at, credited: ZERO, partChanges: unit?.partChanges };
+    return { ...line, credited: ZERO, partChanges: unit?.partChanges };
   });
   const invoice = collect(ctx, shipment, delivery, Amount.of(total));
   ctx.put(receiptCharges, shipment, {
@@ -111,17 +110,18 @@ function settle(ctx: Context, account: ReceiptCharge, credit: Amount): Settlemen
   return { deducted, covered, refunded };
 }
 
+export interface Credit extends Pick<CreditNote, "lines" | "amount"> {
+  /** Each item's credited quantity after this credit. */
+  readonly credited: readonly Quantity[];
+}
+
 /** Settles a credit at the acting supplier's cost, or refuses with one of `HOLDING_CODES`. */
-export function creditDelivery(
-  ctx: Context,
-  shipment: Id<"ship">,
-  { amount, chargedLines }: Credit,
-): Settlement {
+export function creditDelivery(ctx: Context, shipment: Id<"ship">, { amount, credited }: Credit): Settlement {
   const account = ctx.require(receiptCharges, shipment);
   const settlement = settle(ctx, account, amount);
   ctx.put(receiptCharges, shipment, {
     ...account,
-    lines: chargedLines,
+    lines: account.lines.map((it, at) => ({ ...it, credited: must(credited[at], "the credited quantity") })),
     credited: Amount.of(account.credited + amount),
     covered: Amount.of(account.covered + settlement.covered),
     refunded: Amount.of(account.refunded + settlement.refunded),

@@ -8,6 +8,7 @@ import {
   optional,
   Quantity,
   type TupleOf,
+  trailing,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
@@ -35,8 +36,15 @@ import {
 
 export const creditNoteId = idSchema("crdn");
 
-export const itemQuantity = tuple({ item: itemIndex, quantity: Quantity.schema });
-export type ItemQuantity = ValueOf<typeof itemQuantity>;
+export interface ItemQuantity {
+  readonly item: number;
+  readonly quantity: Quantity;
+}
+
+/** RT-5: the amount for the whole quantity. Absent if the receipt charged no visible amount. */
+export const creditField = { credit: trailing(Amount.schema) } as const;
+export const creditLine = tuple({ item: itemIndex, quantity: Quantity.schema, ...creditField });
+export type CreditLine = ValueOf<typeof creditLine>;
 
 const chargedLineFields = {
   /** Absent without an order. */
@@ -49,7 +57,6 @@ const chargedLineFields = {
   offset: Quantity.schema,
 } as const;
 export type ChargedLine = TupleOf<typeof chargedLineFields>;
-const itemLineFields = { item: itemIndex, ...chargedLineFields } as const;
 
 export function chargedTotal(lines: readonly ChargedLine[]): number {
   return lines.reduce((sum, { price, offset, quantity }) => sum + addedAmount(price, offset, quantity), 0);
@@ -66,7 +73,8 @@ const documentFields = {
 } as const;
 
 const accountLine = tuple({
-  ...itemLineFields,
+  ...chargedLineFields,
+  /** RT-6: the quantity that has gone back, or has been credited. */
   credited: Quantity.schema,
   /** RT-2: that of a unit when it was received. */
   ...partChangesField,
@@ -95,28 +103,6 @@ export const receiptCharges = keyspace(
   ),
   "blinded",
 );
-
-export interface Credit {
-  readonly lines: CreditNote["lines"];
-  readonly amount: Amount;
-  /** The account's lines after the credit. */
-  readonly chargedLines: ReceiptCharge["lines"];
-}
-
-/** RT-5: the credit for these goods at their original cost, as far as they have not been credited. */
-export function creditFor(charge: ReceiptCharge, items: readonly ItemQuantity[]): Credit {
-  const credits = charge.lines.map(({ credited, partChanges, ...line }, at) => {
-    const left = line.quantity - credited;
-    const quantity = Quantity.of(Math.min(left, quantityOfItem(items, at)));
-    return {
-      after: { ...line, partChanges, credited: Quantity.of(credited + quantity) },
-      line: { ...line, quantity, offset: Quantity.of(line.offset + left - quantity) },
-    };
-  });
-  const lines = credits.map((it) => it.line).filter((it) => it.quantity > 0);
-  const amount = Amount.of(Math.min(chargedTotal(lines), chargedTotal(charge.lines) - charge.credited));
-  return { lines, amount, chargedLines: credits.map((it) => it.after) };
-}
 
 export function quantityOfItem(items: readonly ItemQuantity[], item: number): number {
   return items.reduce((sum, it) => sum + (it.item === item ? it.quantity : 0), 0);
@@ -148,8 +134,8 @@ const creditNote = tuple({
   /** The shipment whose receipt is credited. */
   shipment: shipmentId,
   /** Empty for a price reduction. */
-  lines: list(tuple(itemLineFields), 0, SHIPMENT_ITEMS_MAX),
-  /** Goods without a visible price count as zero. */
+  lines: list(creditLine, 0, SHIPMENT_ITEMS_MAX),
+  /** Zero if the lines state no credit. */
   amount: Amount.schema,
   /** RT-7: the part that was deducted from `invoice`. */
   deducted: Amount.schema,
@@ -191,10 +177,10 @@ export const creditsManifest = {
       "The goods are not from this delivery",
       "Name the shipment that delivered them. A lot that was merged with other goods cannot be returned.",
     ],
-    PARTS_CHANGED: [
+    CREDIT_MISMATCH: [
       3804,
-      "Parts of a returned unit have changed since its delivery",
-      "Check that the unit is complete. Then reject it, or acknowledge the change.",
+      "A credit is missing, or cannot be stated",
+      "State a credit for each item if the receipt charged a visible amount. Otherwise state none.",
     ],
     CREDIT_EXCEEDED: [
       3801,

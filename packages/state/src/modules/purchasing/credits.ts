@@ -1,5 +1,5 @@
 /** RT-5 to RT-8: the charge of a receipt, and credit notes. See docs/spec/modules/returns.md. */
-import { Amount, type Id, list, must, optional, type Quantity, variant } from "@touchmark/core";
+import { Amount, type Id, list, must, optional, Quantity, variant } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -9,16 +9,16 @@ import { named } from "../../store/visibility.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { addQuantities, ZERO } from "../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
-import { chargeDelivery, creditDelivery, REPAYMENT_EVENTS } from "./accounts.ts";
+import { type Credit, chargeDelivery, creditDelivery, REPAYMENT_EVENTS } from "./accounts.ts";
 import {
-  type Credit,
+  type CreditLine,
   type CreditNote,
   chargedTotal,
-  creditFor,
+  creditLine,
   creditNoteId,
   creditNotes,
-  itemQuantity,
   quantityOfItem,
+  type ReceiptCharge,
   receiptCharges,
 } from "./credit-records.ts";
 import { commitSupplier } from "./payment.ts";
@@ -72,20 +72,37 @@ export function chargeReceipt(
   chargeDelivery(ctx, shipment, { supplier, buyer, purchase, currency, payment, hiddenPrices, lines });
 }
 
+function requireWithinCharge(charge: ReceiptCharge, amount: number): Amount {
+  check(amount <= chargedTotal(charge.lines) - charge.credited, "CREDIT_EXCEEDED");
+  return Amount.of(amount);
+}
+
+/** RT-5: the sum of the stated credits. `charge` is undefined if nothing can be credited. */
+export function requireCredits(charge: ReceiptCharge | undefined, lines: readonly CreditLine[]): Amount {
+  const hasAmount = charge !== undefined && chargedTotal(charge.lines) > 0;
+  for (const { item, credit } of lines)
+    check((credit !== undefined) === hasAmount, "CREDIT_MISMATCH", { item });
+  const total = lines.reduce((sum, it) => sum + (it.credit ?? 0), 0);
+  return hasAmount ? requireWithinCharge(charge, total) : Amount.of(0);
+}
+
 /** RT-7: the supplier is acting. */
 export function issueCreditNote(
   ctx: Context,
   { shipment, reference, reason }: Pick<CreditNote, "shipment" | "reference" | "reason">,
   basis: Credit,
 ): void {
-  const { supplier, buyer, purchase, currency, payment, hiddenPrices, invoice } = ctx.require(
-    receiptCharges,
-    shipment,
-  );
+  const charge = ctx.require(receiptCharges, shipment);
+  const { supplier, buyer, purchase, currency, payment, hiddenPrices, invoice } = charge;
   const { lines, amount } = basis;
   const settlement = creditDelivery(ctx, shipment, basis);
+  const prices = lines.map((it) => must(charge.lines[it.item], "the item's charge"));
   // The payments have been counted as debits.
-  commitSupplier(ctx, { currency, payment, lines }, amount - settlement.covered - settlement.refunded);
+  commitSupplier(
+    ctx,
+    { currency, payment, lines: prices },
+    amount - settlement.covered - settlement.refunded,
+  );
   const credit = ctx.newId("crdn");
   const subject = { supplier, buyer, purchase, shipment, invoice, reason };
   const money = { hiddenPrices, currency, amount, ...settlement };
@@ -102,15 +119,15 @@ export const issueCredit = operation({
     reference: tradeReference,
     reason: adjustmentReason,
     basis: variant({
-      goods: [1, { items: list(itemQuantity, 1, SHIPMENT_ITEMS_MAX) }],
+      goods: [1, { items: list(creditLine, 1, SHIPMENT_ITEMS_MAX) }],
       price: [2, { amount: Amount.schema }],
     }),
   },
   who: "The supplier",
   rights: { staff: ["finance", "integration"], session: "scoped", essential: false },
   description:
-    "Credit quantities of a received shipment at their original cost, or reduce its price by an amount. The buyer keeps the goods. The credit reduces your part of the invoice, and you pay the rest at once.",
-  codes: ["CREDIT_EXCEEDED", "AMOUNT_ZERO", "QUANTITY_ZERO", ...HOLDING_CODES],
+    "Credit quantities of a received shipment, or reduce its price by an amount. Each item states its `credit`, unless the receipt charged no visible amount. The buyer keeps the goods. The credit reduces your part of the invoice, and you pay the rest at once.",
+  codes: ["CREDIT_EXCEEDED", "CREDIT_MISMATCH", "AMOUNT_ZERO", "QUANTITY_ZERO", ...HOLDING_CODES],
   events: CREDIT_EVENTS,
   objects: (fields) => [fields.shipment],
   run(ctx, fields) {
@@ -119,17 +136,16 @@ export const issueCredit = operation({
     const charge =
       ctx.get(receiptCharges, shipment) ??
       refuse("WRONG_STATUS", { reason: "the shipment has charged nothing" });
-    if (basis.kind === "price") {
-      check(basis.amount > 0, "AMOUNT_ZERO");
-      check(basis.amount <= chargedTotal(charge.lines) - charge.credited, "CREDIT_EXCEEDED");
-      issueCreditNote(ctx, fields, { lines: [], amount: basis.amount, chargedLines: charge.lines });
-      return;
-    }
-    for (const { item, quantity } of basis.items) {
+    const lines = basis.kind === "goods" ? basis.items : [];
+    for (const { item, quantity } of lines) {
       const line = charge.lines[item] ?? refuse("NOT_FOUND", { item });
       check(quantity > 0, "QUANTITY_ZERO");
-      check(quantityOfItem(basis.items, item) <= line.quantity - line.credited, "CREDIT_EXCEEDED", { item });
+      check(quantityOfItem(lines, item) <= line.quantity - line.credited, "CREDIT_EXCEEDED", { item });
     }
-    issueCreditNote(ctx, fields, creditFor(charge, basis.items));
+    if (basis.kind === "price") check(basis.amount > 0, "AMOUNT_ZERO");
+    const amount =
+      basis.kind === "price" ? requireWithinCharge(charge, basis.amount) : requireCredits(charge, lines);
+    const credited = charge.lines.map((it, at) => Quantity.of(it.credited + quantityOfItem(lines, at)));
+    issueCreditNote(ctx, fields, { lines, amount, credited });
   },
 });

@@ -10,6 +10,7 @@ import { chargeDelivery } from "./accounts.ts";
 import type { ItemQuantity } from "./credit-records.ts";
 import {
   type AskingPrice,
+  isGoingBack,
   lineAmount,
   priceOfItem,
   type Shipment,
@@ -18,16 +19,13 @@ import {
   totalPrice,
 } from "./records.ts";
 
-export function recordPrice(
-  ctx: Context,
-  id: Id<"ship">,
-  { sender, receiver, order, items }: Shipment,
-  price: AskingPrice,
-): void {
+export function recordPrice(ctx: Context, id: Id<"ship">, shipment: Shipment, price: AskingPrice): void {
+  const { sender, receiver, order, items } = shipment;
   check(order === undefined, "LINE_MISMATCH", { reason: "the order sets the prices" });
   check(price.amounts.length === items.length, "LINE_MISMATCH", { reason: "each item needs one amount" });
   check(Amount.is(price.amounts.reduce((sum: number, it) => sum + it, 0)), "OVERFLOW");
-  ctx.require(currencies, price.currency);
+  // A credit has the currency of its receipt, which can be outside the ledger.
+  if (!isGoingBack(shipment)) ctx.require(currencies, price.currency);
   ctx.put(shipmentPrices, id, { sender, receiver, ...price });
 }
 
@@ -51,7 +49,8 @@ export function payAskingPrice(ctx: Context, id: Id<"ship">, shipment: Shipment,
   if (shipment.items.every((it) => it.receipt?.accepted === 0)) return;
   const price = shipment.order === undefined ? ctx.get(shipmentPrices, id) : undefined;
   check(isSamePrice(repeated, price && totalPrice(price)), "TERMS_CHANGED");
-  if (price === undefined) return;
+  // RT-7 settles the credit for goods that go back.
+  if (price === undefined || isGoingBack(shipment)) return;
   const lines = shipment.items.map(({ version, receipt }, item) => ({
     line: undefined,
     version,

@@ -1,6 +1,6 @@
 /** SH-3, PO-6: receiving goods. Ownership and payment change in one step, once for each shipment. */
 import {
-  boolean,
+  Amount,
   type Id,
   list,
   Nanos,
@@ -93,8 +93,6 @@ const difference = tuple({
   positions: optional(positionsSchema),
   /** RC-6: for accepted goods that have a warning. */
   acknowledged: recallAcknowledgement,
-  /** RT-2: for a returned unit whose installed parts have changed. */
-  acceptsChangedParts: trailing(boolean),
 });
 export type ReceiptDifference = ValueOf<typeof difference>;
 
@@ -166,12 +164,13 @@ export const receive = operation({
     shipment: shipmentId,
     differences: list(difference, 0, SHIPMENT_ITEMS_MAX),
     price: trailing(moneySchema),
+    credited: trailing(Amount.schema),
   },
   who: "The receiver",
   // An order's cost counted when the buyer committed to it. Any other price counts against the signer's limit.
   rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
-    "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. If the shipment has a price, repeat its total, and pay for the accepted share. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine. Accepting a return or a lower receipt issues a credit note, and settles it at once.",
+    "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. If the shipment has a price, repeat its total, and pay for the accepted share. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine. The price of a return or a lower receipt is its credit, which is settled at once. `credited`, if set, must be the total of your earlier credits for that delivery.",
   codes: [
     "QUANTITY_EXCEEDED",
     ...PIECE_CODES,
@@ -179,8 +178,7 @@ export const receive = operation({
     "UNIT_FLAGGED",
     "TERMS_CHANGED",
     ...HOLDING_CODES,
-    "ALREADY_REPAID",
-    "PARTS_CHANGED",
+    "CREDIT_EXCEEDED",
   ],
   events: [
     received,
@@ -194,7 +192,7 @@ export const receive = operation({
     purchaseEnded,
   ],
   objects: (fields) => [fields.shipment],
-  run(ctx, { shipment: id, differences, price }) {
+  run(ctx, { shipment: id, differences, price, credited }) {
     const shipment = requireShipment(ctx, id);
     const { sender, receiver, order } = shipment;
     requireActing(ctx, receiver);
@@ -212,13 +210,7 @@ export const receive = operation({
       ctx.emit(itemReceived, { ...eventOf(id, shipment), item, ...sent, ...receipt });
     ctx.emit(received, { ...eventOf(id, shipment), purchase: order });
     payAskingPrice(ctx, id, { ...shipment, items }, price);
-    for (const item of shipment.adjusts?.changedItems ?? [])
-      check(
-        items[item]?.receipt.accepted === 0 || byItem.get(item)?.acceptsChangedParts === true,
-        "PARTS_CHANGED",
-        { item },
-      );
-    if (shipment.adjusts !== undefined) acceptAdjustment(ctx, id, shipment.adjusts);
+    if (shipment.adjusts !== undefined) acceptAdjustment(ctx, id, shipment.adjusts, credited);
     if (order !== undefined) {
       chargeReceipt(ctx, id, order, items);
       putPurchase(ctx, order, withShipmentEnded(ctx.require(purchaseOrders, order), items));

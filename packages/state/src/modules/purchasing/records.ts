@@ -291,7 +291,9 @@ const adjustment = tuple({
   by: acct,
   reason: adjustmentReason,
   /** RT-2: the items of this shipment whose installed parts have changed since their delivery. */
-  changedItems: trailing(list(itemIndex, 1, SHIPMENT_ITEMS_MAX)),
+  changedItems: list(itemIndex, 0, SHIPMENT_ITEMS_MAX),
+  /** RT-2: the items of this shipment that have earned a refund or a replacement since their delivery. */
+  refundedItems: list(itemIndex, 0, SHIPMENT_ITEMS_MAX),
 });
 export type Adjustment = ValueOf<typeof adjustment>;
 
@@ -369,7 +371,7 @@ export const shipments = entity(
   },
 );
 
-/** B-3: one amount for each item, for its whole quantity. */
+/** B-3, RT-5: one amount for each item, for its whole quantity. The price of goods that go back is their credit. */
 const askingPriceFields = {
   currency: currencyCode,
   amounts: list(Amount.schema, 1, SHIPMENT_ITEMS_MAX),

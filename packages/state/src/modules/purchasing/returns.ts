@@ -3,6 +3,7 @@
  * party agrees, and keep their links and marks. See docs/spec/modules/returns.md.
  */
 import {
+  Amount,
   boolean,
   equalBytes,
   type Id,
@@ -23,11 +24,12 @@ import { named } from "../../store/visibility.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
 import { addQuantities, requireOwnLot, ZERO } from "../lot-lifecycle/stock.ts";
-import { recordReturn, requireNoRefundSince } from "../unit-lifecycle/repayments.ts";
+import { hasRefundSince, recordReturn } from "../unit-lifecycle/repayments.ts";
 import { requireOwnUnit } from "../unit-lifecycle/transitions.ts";
 import {
-  chargedTotal,
-  creditFor,
+  type CreditLine,
+  type CreditNote,
+  creditField,
   type ItemQuantity,
   quantityOfItem,
   type ReceiptAdjustment,
@@ -35,7 +37,7 @@ import {
   receiptAdjustments,
   receiptCharges,
 } from "./credit-records.ts";
-import { CREDIT_EVENTS, issueCreditNote } from "./credits.ts";
+import { CREDIT_EVENTS, issueCreditNote, requireCredits } from "./credits.ts";
 import { putLoweredPurchase } from "./orders.ts";
 import { commitBuyer } from "./payment.ts";
 import { priceOfRaise } from "./prices.ts";
@@ -45,10 +47,13 @@ import {
   adjustmentReason,
   isGoingBack,
   itemIndex,
+  lineAmount,
+  priceOfItem,
   purchaseOrders,
   SHIPMENT_ITEMS_MAX,
   type Shipment,
   shipmentId,
+  shipmentPrices,
   shipments,
   tradeReference,
   type UnitPrice,
@@ -81,7 +86,7 @@ const adjusted = event(
 export const ADJUSTMENT_EVENTS = [adjusted, purchaseChanged, ...CREDIT_EVENTS] as const;
 
 /** `lot` is needed only for goods that were split off the delivered lot. */
-const adjustedGoods = tuple({ item: itemIndex, lot: optional(lotId), ...portionFields });
+const adjustedGoods = tuple({ item: itemIndex, lot: optional(lotId), ...portionFields, ...creditField });
 export type AdjustedGoods = ValueOf<typeof adjustedGoods>;
 
 /** RT-2: goods that have been with the other party since then belong to a later delivery. */
@@ -103,12 +108,12 @@ function toDespatchItem(
   ctx: Context,
   original: Shipment,
   isRaise: boolean,
-  { item, lot: part, ...portion }: AdjustedGoods,
+  { item, lot: part, quantity, positions }: AdjustedGoods,
 ): DespatchItem {
   const { goods, receipt, line: ordered } = original.items[item] ?? refuse("NOT_FOUND", { item });
   const line = isRaise ? ordered : undefined;
   if (goods.kind === "unit") {
-    check(part === undefined && portion.quantity === 1, "RECEIPT_MISMATCH", { item });
+    check(part === undefined && quantity === 1, "RECEIPT_MISMATCH", { item });
     return { kind: "unit", unit: goods.id, line };
   }
   const delivered = (isRaise ? goods.id : receipt?.lot) ?? refuse("RECEIPT_MISMATCH", { item });
@@ -116,7 +121,7 @@ function toDespatchItem(
   // Ownership comes first, so that nobody can probe the origin of another company's lot.
   requireOwnLot(ctx, lot);
   requireFromDelivery(ctx, lot, delivered, isRaise ? original.receiver : original.sender);
-  return { kind: "lot", lot, line, ...portion };
+  return { kind: "lot", lot, line, quantity, positions };
 }
 
 /** RT-2: the totals with these quantities added. Refuses if they exceed the receipt. */
@@ -149,32 +154,26 @@ function maxCost(price: UnitPrice | undefined, quantity: number): number {
   return Number((BigInt(price.amount) * BigInt(quantity) + per - 1n) / per);
 }
 
-/** RT-8: considers all the remaining goods, because other returns in transit may use the credit first. */
 function lacksFullCredit(
   ctx: Context,
   shipment: Id<"ship">,
   charge: ReceiptCharge,
-  items: readonly ItemQuantity[],
+  items: readonly CreditLine[],
 ): boolean {
-  const rest = creditFor(
-    charge,
-    charge.lines.map(({ quantity }, item) => ({ item, quantity })),
-  );
-  if (rest.amount < chargedTotal(rest.lines)) return true;
   const earlier = ctx.get(receiptAdjustments, shipment)?.items;
-  return items.some(({ item }) => {
+  return items.some(({ item, quantity, credit = 0 }) => {
     const { price, credited, partChanges } = must(charge.lines[item], "the item's charge");
     const moved = earlier?.[item];
     const goods = ctx.require(shipments, shipment).items[item]?.goods;
     if (goods?.kind === "unit" && ctx.require(units, goods.id).partChanges !== partChanges) return true;
     // A hidden or missing price could be zero.
-    if (price === undefined || price.amount === 0) return true;
+    if (price === undefined || price.amount === 0 || credit < lineAmount(price, quantity)) return true;
     return credited > (moved === undefined ? 0 : moved.return + moved.lower);
   });
 }
 
 /** RT-8: staff may exchange goods for their cost, but not give them away. A replacement is a new commitment. */
-function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: readonly ItemQuantity[]): void {
+function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: readonly CreditLine[]): void {
   const charge = ctx.get(receiptCharges, shipment);
   if (charge === undefined) return;
   if (ctx.isLimited && !lacksFullCredit(ctx, shipment, charge, items))
@@ -186,7 +185,7 @@ function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: rea
   commitBuyer(ctx, order, cost);
 }
 
-/** RT-2: the units among these items of a charged delivery. Refuses one that has earned a refund since then. */
+/** RT-2: the units among these items of a charged delivery, and what has happened to each since then. */
 function requireCreditableUnits(ctx: Context, shipment: Id<"ship">, returned: readonly ItemQuantity[]) {
   const { items, endedAt, sender } = ctx.require(shipments, shipment);
   const charge = ctx.get(receiptCharges, shipment);
@@ -196,11 +195,11 @@ function requireCreditableUnits(ctx: Context, shipment: Id<"ship">, returned: re
     // Ownership comes first, so that a former owner cannot probe for a refund.
     const { partChanges } = requireOwnUnit(ctx, goods.id);
     const receivedAt = must(endedAt, "the time of the receipt");
-    requireNoRefundSince(ctx, goods.id, receivedAt);
     // A unit that the supplier has sold again belongs to that later sale.
     const soldAt = ctx.get(unitDepartures, { unit: goods.id, owner: sender }) ?? receivedAt;
     check(soldAt <= receivedAt, "RECEIPT_MISMATCH", { item });
-    return [{ unit: goods.id, at, hasChanged: partChanges !== line.partChanges }];
+    const isRefunded = hasRefundSince(ctx, goods.id, receivedAt);
+    return [{ unit: goods.id, at, hasChanged: partChanges !== line.partChanges, isRefunded }];
   });
 }
 
@@ -223,8 +222,8 @@ export const adjust = operation({
     essential: false,
   },
   description:
-    "Return received goods, or propose to lower or raise a wrong receipt. This creates a shipment, which can carry quarantined lots, and which the other party accepts with `shipment.receive`. With `reopens`, the supplier is to deliver the goods again.",
-  codes: [...DESPATCH_CODES, "RECEIPT_MISMATCH", "IN_DEFAULT", "ALREADY_REPAID"],
+    "Return received goods, or propose to lower or raise a wrong receipt. This creates a shipment, which can carry quarantined lots, and which the other party accepts with `shipment.receive`. Each item that goes back states its `credit`, unless the receipt charged no visible amount. With `reopens`, the supplier is to deliver the goods again.",
+  codes: [...DESPATCH_CODES, "RECEIPT_MISMATCH", "IN_DEFAULT", "CREDIT_MISMATCH", "CREDIT_EXCEEDED"],
   events: DESPATCH_EVENTS,
   objects: ({ shipment, items }) => [shipment, ...items.flatMap((it) => (it.lot ? [it.lot] : []))],
   run(ctx, { shipment, purpose, reference, reason, reopens, until, items }) {
@@ -240,7 +239,7 @@ export const adjust = operation({
     check(!reopens || (!isRaise && order !== undefined), "WRONG_STATUS", {
       reason: "there is no order line to reopen",
     });
-    const changed = isRaise ? [] : requireCreditableUnits(ctx, shipment, items).filter((it) => it.hasChanged);
+    const returned = isRaise ? [] : requireCreditableUnits(ctx, shipment, items);
     const adjusts = {
       shipment,
       purpose,
@@ -248,14 +247,19 @@ export const adjust = operation({
       items: items.map((it) => it.item),
       by: authorOf(ctx),
       reason,
-      changedItems: changed.length > 0 ? changed.map((it) => it.at) : undefined,
+      changedItems: returned.filter((it) => it.hasChanged).map((it) => it.at),
+      refundedItems: returned.filter((it) => it.isRefunded).map((it) => it.at),
     };
     const goods = items.map((it) => toDespatchItem(ctx, original, isRaise, it));
     totalsWith(ctx, adjusts, items);
+    const charge = isRaise ? undefined : ctx.get(receiptCharges, shipment);
+    requireCredits(charge, items);
+    const amounts = items.flatMap((it) => it.credit ?? []);
+    const credit = charge && amounts.length > 0 ? { currency: charge.currency, amounts } : undefined;
     if (!isRaise) countReturn(ctx, adjusts, items);
     const route = isRaise
       ? { receiver, order, price: priceOfRaise(ctx, shipment, items) }
-      : { receiver: sender, order: undefined };
+      : { receiver: sender, order: undefined, price: credit };
     const packing = { packingList: undefined, ssccs: [], logger: undefined };
     sendShipment(ctx, { ...route, ...packing, reference, until, items: goods }, adjusts);
   },
@@ -294,11 +298,45 @@ function reduceOrder(
   );
 }
 
+/** RT-3: `items` have been accepted, and `totals` include them. */
+function creditReturn(
+  ctx: Context,
+  document: Pick<CreditNote, "shipment" | "reference" | "reason">,
+  items: readonly CreditLine[],
+  totals: ReceiptAdjustment,
+): void {
+  const charge = ctx.require(receiptCharges, document.shipment);
+  // RT-6: goods that were credited while the buyer kept them go back first.
+  const added = charge.lines.map((line, item) => {
+    const moved = must(totals.items[item], "the item's totals");
+    return { item, quantity: Quantity.of(Math.max(0, moved.return + moved.lower - line.credited)) };
+  });
+  const credited = charge.lines.map((it, at) => Quantity.of(it.credited + quantityOfItem(added, at)));
+  // Without amounts, the quantities are the credit, so they must not repeat an earlier one.
+  const lines = (items.some((it) => it.credit !== undefined) ? items : added).filter((it) => it.quantity > 0);
+  if (lines.length > 0)
+    issueCreditNote(ctx, document, { lines, amount: requireCredits(charge, lines), credited });
+}
+
 /** RT-3, RT-4: applies the accepted part of an adjustment that has just been received. */
-export function acceptAdjustment(ctx: Context, id: Id<"ship">, adjusts: Adjustment): void {
-  const { reference, items: moved, order } = ctx.require(shipments, id);
+export function acceptAdjustment(
+  ctx: Context,
+  id: Id<"ship">,
+  adjusts: Adjustment,
+  seenCredits: Amount | undefined,
+): void {
+  const record = ctx.require(shipments, id);
+  const { reference, order, despatchedAt } = record;
   const { shipment, purpose, by, reason } = adjusts;
-  const items = adjusts.items.map((item, at) => ({ item, quantity: moved[at]?.receipt?.accepted ?? ZERO }));
+  const price = ctx.get(shipmentPrices, id);
+  const items = adjusts.items.map((item, at) => {
+    const quantity = record.items[at]?.receipt?.accepted ?? ZERO;
+    return {
+      item,
+      quantity,
+      credit: price && Amount.of(lineAmount(priceOfItem(price, record, at), quantity)),
+    };
+  });
   if (items.every((it) => it.quantity === 0)) return;
   const original = ctx.require(shipments, shipment);
   const totals = totalsWith(ctx, adjusts, items);
@@ -311,8 +349,17 @@ export function acceptAdjustment(ctx: Context, id: Id<"ship">, adjusts: Adjustme
   if (order !== undefined && ctx.require(purchaseOrders, order).status === "CLOSED") ctx.requireApproval();
   const charge = ctx.get(receiptCharges, shipment);
   if (purpose === "raise" || charge === undefined) return;
-  for (const { unit } of requireCreditableUnits(ctx, shipment, items)) recordReturn(ctx, unit);
+  check((seenCredits ?? charge.credited) === charge.credited, "TERMS_CHANGED", {
+    reason: "the delivery has had another credit",
+  });
+  for (const { unit } of requireCreditableUnits(ctx, shipment, items)) {
+    // RT-2: the supplier has seen only earlier refunds. Parts cannot change in transit.
+    check(!hasRefundSince(ctx, unit, despatchedAt), "TERMS_CHANGED", {
+      unit,
+      reason: "the unit has earned a refund on its way back, so reject it and ask for a new return",
+    });
+    recordReturn(ctx, unit);
+  }
   reduceOrder(ctx, charge, adjusts, items);
-  const credit = creditFor(charge, items);
-  if (credit.lines.length > 0) issueCreditNote(ctx, { shipment, reference, reason }, credit);
+  creditReturn(ctx, { shipment, reference, reason }, items, totals);
 }

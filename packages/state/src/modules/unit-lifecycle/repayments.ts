@@ -1,4 +1,4 @@
-/** RT-2: a unit earns a refund or the credit for a return, but not both. An assembly's price includes its parts. */
+/** RT-2: nobody pays both a refund and the credit for a return without knowing it. An assembly's price includes its parts. */
 import type { Id, Nanos } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -34,8 +34,8 @@ export function passReturnToPart(ctx: Context, assembly: Id<"unit">, part: Id<"u
   if ((before?.returnedAt ?? 0n) < returnedAt) ctx.put(unitRepayments, part, { ...before, returnedAt });
 }
 
-export function requireNoRefundSince(ctx: Context, unit: Id<"unit">, time: Nanos): void {
-  check((ctx.get(unitRepayments, unit)?.refundedAt ?? 0n) < time, "ALREADY_REPAID", { unit });
+export function hasRefundSince(ctx: Context, unit: Id<"unit">, time: Nanos): boolean {
+  return (ctx.get(unitRepayments, unit)?.refundedAt ?? 0n) >= time;
 }
 
 /** For a refund to a claimant that may no longer own the unit. */

@@ -259,8 +259,7 @@ const answer = operation({
     payPrice(ctx, record.claimant, refund);
     if (refund !== undefined) {
       requireNoReturnSince(ctx, record.unit, record.openedAt);
-      // RT-2: the claimant may have sold the unit since, and its buyer has had no refund.
-      recordRefund(ctx, record.unit, record.openedAt);
+      recordRefund(ctx, record.unit);
     }
     // RM-13: a promised remedy needs a stake too. Otherwise promising and doing nothing would be free.
     const answered = { answer: { remedy, refund, digest }, warrantorStake: stakeFee(ctx, id, record) };
