@@ -133,7 +133,7 @@ when | who     | action | result
      | and     | partner.record fingerprint=digest(<three~two>) partners=[] copies=[] <replaces=digest(one)~>
 =    | <Cy~Ben> | shipment.receive shipment=outbound differences=[{item=0 missing=<1~3> damaged=<0~9> rejected=0}]
      | and     | shipment.adjust shipment=outbound purpose=<return~lower> reference=S-2 reason=<Timer~Driver> reopens=<no~yes> until=@9 d
-                 ... items=[{item=0 quantity=<2~30>}] -> ship sentBack
+                 ... items=[{item=0 quantity=<2~30> credit=<90~1100>}] -> ship sentBack
 =    | <Sue~Moe> | credit.issue shipment=inbound reference=S-2 reason=<Timer~Driver> basis={price amount=<5~90>}
      | and     | lot.import rows=[{version=secretChip quantity=<50~600> number=S-1 isQuarantined=no}] -> lot rejects
 # Only the first world has an over-delivery, which completes the order.
@@ -142,7 +142,7 @@ when | who     | action | result
      | and     | lot.import rows=[{version=secretPart quantity=<20~90> number=S-9 isQuarantined=no}] -> lot spares
 +1 s | <Ben~Cy> | shipment.receive shipment=joined differences=[{item=0 missing=0 damaged=0 rejected=0 acknowledged=1}]
 =    | <Sue~Moe> | batch.inspect batch=rejects result={stated verdict=FAIL} digest=digest(report)
-=    | Mia     | shipment.receive shipment=sentBack differences=[]
+=    | Mia     | shipment.receive shipment=sentBack differences=[] price={currency=EUR amount=<90~1100>}
      | and     | shipment.adjust shipment=outbound purpose=raise reference=S-4 reason=<Timer~Driver> reopens=no until=@9 d
                  ... items=[{item=0 quantity=<1~2>}] -> ship raised
 =    | Mia     | batch.reverse lot=incoming reason=<Timer~Driver> quantity=<5~9> returned=[]

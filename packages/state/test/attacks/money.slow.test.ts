@@ -1,6 +1,7 @@
 import { DAY, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PieceTree, patternSerial } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
+import { shipments } from "../../src/modules/purchasing/records.ts";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
 import { orderOutcomes } from "../../src/records/orders.ts";
 import { idIn } from "../modules/certification/world.ts";
@@ -17,6 +18,11 @@ function sellUnit(it: ReturnFixture, unit: Id<"unit">, price: number): Id<"ship"
   const shipment = it.despatched(unit, { order });
   it.mustSend("Cy", it.receiveOp(shipment));
   return shipment;
+}
+
+/** What the supplier can read about a return before it signs. */
+function shownFor(it: ReturnFixture, back: Id<"ship">) {
+  return it.view.get(shipments, back)?.adjusts;
 }
 
 /** Cy has paid Mia 2,000 for a unit with a part. Both are recalled, and the unit has a warranty. */
@@ -61,23 +67,25 @@ function soldAssembly() {
     "warranty refund": () =>
       it.trySend("Mia", { kind: "warranty.answer", claim, remedy: "refund", refund, digest }),
   };
-  const accept = (back: Id<"ship">, acceptsChangedParts?: boolean) =>
-    it.trySend("Mia", it.receiveOp(back, { ...difference({}), acknowledged: 1, acceptsChangedParts }));
+  const accept = (back: Id<"ship">) =>
+    it.trySend("Mia", it.receiveOp(back, { ...difference({}), acknowledged: 1 }));
   return { it, shipment, unit, part, install, repay, accept, cost: () => before - free(it.ledger, "Cy") };
 }
 
 describe.each(["refund", "refund for a part", "replacement", "warranty refund"] as const)(
   "RT-2 a %s",
   (way) => {
-    test("prevents a return", () => {
-      const { it, shipment, repay } = soldAssembly();
-      expect([repay[way](), it.trySend("Cy", it.adjustOp(shipment, 1))]).toEqual(["ok", "ALREADY_REPAID"]);
+    test("is shown to the supplier, and the unit can go back for the rest of its price", () => {
+      const { it, shipment, repay, accept } = soldAssembly();
+      expect(repay[way]()).toBe("ok");
+      const back = it.adjustment(shipment, 1, it.stating(1, 1_950));
+      expect([shownFor(it, back)?.refundedItems, accept(back)]).toEqual([[0], "ok"]);
     });
 
     test("prevents the acceptance of a return that is in transit", () => {
       const { it, shipment, repay, accept } = soldAssembly();
       const back = it.adjustment(shipment, 1);
-      expect([repay[way](), accept(back)]).toEqual(["ok", "ALREADY_REPAID"]);
+      expect([repay[way](), accept(back)]).toEqual(["ok", "TERMS_CHANGED"]);
     });
 
     test("is refused after a return", () => {
@@ -89,12 +97,12 @@ describe.each(["refund", "refund for a part", "replacement", "warranty refund"] 
   },
 );
 
-test("RT-2 a part cannot be removed for its refund, installed again and returned", () => {
+test("RT-2 a refund is shown even if the part was removed for it and installed again", () => {
   const { it, shipment, part, install, repay } = soldAssembly();
   it.mustSend("Cy", { kind: "unit.remove", unit: part });
   expect(repay["refund for a part"]()).toBe("ok");
   it.mustSend("Cy", { ...install, acknowledged: 1 });
-  expect(it.trySend("Cy", it.adjustOp(shipment, 1))).toBe("ALREADY_REPAID");
+  expect(shownFor(it, it.adjustment(shipment, 1))?.refundedItems).toEqual([0]);
 });
 
 test.each(["before", "after"])("RT-2 an earlier owner's refund %s the sale prevents no return", (when) => {
@@ -107,18 +115,25 @@ test.each(["before", "after"])("RT-2 an earlier owner's refund %s the sale preve
   });
   it.mustSend("Cy", it.receiveOp(again, { ...difference({}), acknowledged: 1 }));
   if (when === "after") expect(repay["warranty refund"]()).toBe("ok");
-  expect(accept(it.adjustment(again, 1))).toBe("ok");
+  const back = it.adjustment(again, 1);
+  expect([shownFor(it, back)?.refundedItems, accept(back)]).toEqual([when === "after" ? [0] : [], "ok"]);
 });
 
 test.each(["return", "lower"] as const)(
-  "RT-2 a stripped assembly in a %s needs its own acknowledgement",
+  "RT-2 a stripped assembly in a %s is shown to the supplier",
   (purpose) => {
     const { it, shipment, part, accept } = soldAssembly();
     it.mustSend("Cy", { kind: "unit.remove", unit: part });
     const back = it.adjustment(shipment, 1, { purpose });
-    expect([accept(back), accept(back, true)]).toEqual(["PARTS_CHANGED", "ok"]);
+    expect([shownFor(it, back)?.changedItems, accept(back)]).toEqual([[0], "ok"]);
   },
 );
+
+test("RT-2 a part cannot be removed after the supplier has seen the return", () => {
+  const { it, shipment, part } = soldAssembly();
+  expect(shownFor(it, it.adjustment(shipment, 1))?.changedItems).toEqual([]);
+  expect(it.trySend("Cy", { kind: "unit.remove", unit: part })).toBe("WRONG_STATUS");
+});
 
 test("RT-2 a unit that the supplier bought back and sold again cannot be returned at its first price", () => {
   const it = new ReturnFixture();

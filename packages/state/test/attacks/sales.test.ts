@@ -18,9 +18,15 @@ const receive = (...args: Parameters<typeof lotReceiptOp>) => it.trySend("Cy", l
 const lotOf = (id: Id<"lot">) => must(it.view.get(lots, id), "a lot");
 const paid = () => 10_000 - free(it.ledger, "Cy");
 
-function adjust(by: string, shipment: Id<"ship">, purpose: string, count: number) {
+function adjust(by: string, shipment: Id<"ship">, purpose: string, count: number, credit?: number) {
   const terms = { reference: it.serial(), reason: "Miscounted", reopens: false, until: it.after(DAY) };
-  const op = { kind: "shipment.adjust", shipment, purpose, ...terms, items: [{ item: 0, quantity: count }] };
+  const op = {
+    kind: "shipment.adjust",
+    shipment,
+    purpose,
+    ...terms,
+    items: [{ item: 0, quantity: count, credit }],
+  };
   return idIn(it.send(by, op), "shipment.despatched", "ship", "shipment");
 }
 
@@ -70,9 +76,9 @@ test("B-3 RT-5 returns and credits together repay no more than the price", () =>
       basis: { kind: "price", amount: cents },
     });
   expect([credit(1), receive(shipment, { cents: 400 })]).toEqual(["WRONG_STATUS", "ok"]);
-  it.mustSend("Sue", lotReceiptOp(adjust("Cy", shipment, "return", 10)));
+  it.mustSend("Sue", lotReceiptOp(adjust("Cy", shipment, "return", 10, 80), { cents: 80 }));
   expect([paid(), credit(321), credit(300), paid()]).toEqual([320, "CREDIT_EXCEEDED", "ok", 20]);
-  it.mustSend("Sue", lotReceiptOp(adjust("Cy", shipment, "return", 40)));
+  it.mustSend("Sue", lotReceiptOp(adjust("Cy", shipment, "return", 40, 20), { cents: 20 }));
   expect(paid()).toBe(0);
 });
 

@@ -150,7 +150,7 @@ describe.each(SIGNERS)("assemblies and orders: $role", ({ role, cap, refused }) 
       reason: "Bent",
       reopens: false,
       until: it.after(DAY),
-      items: [{ item: 0, quantity: 1 }],
+      items: [{ item: 0, quantity: 1, credit: 1 }],
     };
     const codes = deliveries.map((shipment) =>
       cy.code("clerk", { kind: "shipment.adjust", shipment, reference: it.serial(), ...terms }, ...cap),

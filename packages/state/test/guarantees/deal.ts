@@ -130,10 +130,24 @@ export class Deal {
   /** Honest companies accept returned goods, and corrections of a receipt. One call prepares an acceptance and the next sends it. */
   react(): void {
     for (const { id, isOpen, adjusts, receiver } of this.world.view.shipments) {
-      if (!isOpen || adjusts === undefined || this.isHostile(receiver)) continue;
+      if (!isOpen || adjusts === undefined || this.isHostile(receiver) || this.isOverpriced(id)) continue;
       if (this.prepared.has(id)) this.accept(receiver, id);
       else this.prepared.set(id, ops.receive(this.world, id));
     }
+  }
+
+  /** An honest supplier signs no credit above the price, and none for a unit that is shown as changed or refunded. */
+  private isOverpriced(id: string): boolean {
+    const { view } = this.world;
+    const { adjusts, items = [] } = view.shipments.find((it) => it.id === id) ?? {};
+    if (adjusts === undefined || adjusts.purpose === "raise") return false;
+    const isAbovePrice = view
+      .priceOf(id)
+      ?.amounts.some(
+        (it, at) =>
+          it > (view.costOf(adjusts.shipment, adjusts.items[at] ?? 0, items[at]?.quantity ?? 0) ?? 0),
+      );
+    return isAbovePrice === true || adjusts.changedItems.length + adjusts.refundedItems.length > 0;
   }
 
   /** If the prepared acceptance is refused, the receiver looks at the goods again. */
@@ -611,7 +625,8 @@ export class Deal {
       reopens: false,
       until: this.world.inDays(10),
     };
-    const items = [{ item, quantity, lot: kind === "lot" ? id : undefined }];
+    const credit = this.world.view.costOf(shipment.id, item, quantity);
+    const items = [{ item, quantity, lot: kind === "lot" ? id : undefined, credit }];
     const back = this.act("Buyer", `return ${reference}`, {
       kind: "shipment.adjust",
       shipment: shipment.id,
@@ -620,7 +635,7 @@ export class Deal {
     }).last("shipment.despatched");
     this.react();
     yield stage;
-    if (back !== undefined) this.accept(shipment.sender, back.shipment);
+    if (back !== undefined && !this.isOverpriced(back.shipment)) this.accept(shipment.sender, back.shipment);
   }
 
   private *recallAndReplace(unit: string): Stages {

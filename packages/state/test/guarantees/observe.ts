@@ -273,6 +273,19 @@ export class View {
       .map(([id, it]) => ({ ...it, id, isOpen: it.endedAt === undefined }));
   }
 
+  /** The price of a shipment, or the credit of a return. */
+  priceOf(shipment: string) {
+    return this.state.find(records.shipmentPrices, shipment);
+  }
+
+  /** What the receipt charged for these goods. Undefined if it charged nothing at all. */
+  costOf(shipment: string, item: number, quantity: number): number | undefined {
+    const lines = this.state.find(records.receiptCharges, shipment)?.lines ?? [];
+    if (!lines.some((it) => it.quantity > 0 && it.price?.amount)) return undefined;
+    const price = lines[item]?.price;
+    return price === undefined ? 0 : Math.floor((price.amount * quantity) / price.per);
+  }
+
   order(id: string) {
     return this.state.find(records.orders, id);
   }

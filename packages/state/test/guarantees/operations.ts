@@ -12,7 +12,7 @@ import {
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";
 import { currency, DOCUMENT, NETWORK, workshopOf } from "./network.ts";
 import type { Asset, Goods } from "./observe.ts";
-import { bytesOf, digest, type Fields, hex, toPlain } from "./values.ts";
+import { bytesOf, digest, type Fields, hex, sum, toPlain } from "./values.ts";
 import type { World } from "./world.ts";
 
 export interface Portion {
@@ -162,12 +162,14 @@ export function despatch(world: World, goods: readonly Goods[], receiver: string
 
 /** Accepts all the goods, and acknowledges their warnings. */
 export function receive({ view }: World, shipment: string): Named {
-  const items = view.shipments.find((it) => it.id === shipment)?.items ?? [];
+  const { items = [], adjusts } = view.shipments.find((it) => it.id === shipment) ?? {};
+  const credit = adjusts && adjusts.purpose !== "raise" ? view.priceOf(shipment) : undefined;
+  const price = credit && { currency: credit.currency, amount: sum(credit.amounts, (it) => it) };
   const differences = items.flatMap(({ goods }, item) => {
     const acknowledged = view.acknowledgement(goods.id);
     return acknowledged === 0 ? [] : { item, missing: 0, damaged: 0, rejected: 0, acknowledged };
   });
-  return { kind: "shipment.receive", shipment, differences };
+  return { kind: "shipment.receive", shipment, differences, price, credited: undefined };
 }
 
 export function reportDamage(unit: string): Named {

@@ -221,7 +221,7 @@ const PURCHASING: Readonly<Record<string, Draw>> = {
     if (draw.prng.chance(0.5)) return ops.receive(world, it.id);
     const difference = { [draw.prng.pick(["missing", "damaged", "rejected"])]: draw.quantity(item.quantity) };
     return {
-      shipment: it.id,
+      ...ops.receive(world, it.id),
       differences: [
         {
           item: 0,
@@ -238,16 +238,15 @@ const PURCHASING: Readonly<Record<string, Draw>> = {
     const it = shipment(draw, world, false);
     if (it === undefined) return undefined;
     const item = draw.prng.below(it.items.length);
-    return {
-      shipment: it.id,
-      items: [
-        {
-          item,
-          quantity: draw.quantity(it.items[item]?.quantity),
-          ...(draw.prng.chance(0.5) ? portions(draw)[0] : {}),
-        },
-      ],
+    const goods = {
+      item,
+      quantity: draw.quantity(it.items[item]?.quantity),
+      ...(draw.prng.chance(0.5) ? portions(draw)[0] : {}),
     };
+    const purpose = draw.prng.pick(["return", "lower", "raise"]);
+    const cost = purpose === "raise" ? undefined : world.view.costOf(it.id, item, goods.quantity);
+    const credit = cost && draw.prng.pick([cost, cost, cost, 0, cost + 1]);
+    return { shipment: it.id, purpose, items: [{ ...goods, credit }] };
   },
   "shipment.reportBreach": (draw, world) => {
     const it = shipment(draw, world, draw.prng.chance(0.5));

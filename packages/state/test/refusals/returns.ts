@@ -1,7 +1,7 @@
-import { type Id, must } from "@touchmark/core";
+import { must } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
 import { SHIPPED_RANGES_MAX } from "../../src/modules/lot-lifecycle/pieces.ts";
-import { type Unit, unitRepayments, units } from "../../src/records/units.ts";
+import { type Unit, units } from "../../src/records/units.ts";
 import { quantity } from "../modules/certification/world.ts";
 import { ReturnFixture } from "../modules/purchasing/return-fixture.ts";
 import { amount, free } from "../support/money.ts";
@@ -27,14 +27,6 @@ function returnPieces(it: ReturnFixture, count: number, ranges: number): void {
       items: [{ item: 0, lot: undefined, quantity: quantity(count), positions }],
     }),
   );
-}
-
-/** Returns the shipment of a unit that Cy has paid for. */
-function deliverUnit(it: ReturnFixture, unit: Id<"unit">): Id<"ship"> {
-  const order = it.confirmed({ lines: [{ ...it.line(1, 10, 1), version: it.version }] });
-  const shipment = it.despatched(unit, { order });
-  it.mustSend("Cy", it.receiveOp(shipment));
-  return shipment;
 }
 
 function unpayable(prepare: (it: ReturnFixture) => Named) {
@@ -80,27 +72,16 @@ export const RETURNS: readonly Case[] = casesOf((options) => new ReturnFixture(o
     UNIT_FLAGGED: (it) => returnUnit(it, { flag: "lost" }),
     UNIT_PLEDGED: (it) => returnUnit(it, { lien: it.ledger.id("Max") }),
     UNIT_UNDER_CONTRACT: (it) => returnUnit(it, { contract: sampleId("ctrt", 1) }),
-    ALREADY_REPAID: (it) => {
-      const unit = it.liveUnit();
-      const shipment = deliverUnit(it, unit);
-      it.ledger.plant(unitRepayments, unit, { refundedAt: it.ledger.now });
-      it.send("Cy", it.adjustOp(shipment, 1));
-    },
+    CREDIT_MISMATCH: (it) => it.send("Cy", it.adjustOp(it.delivery().shipment, 1, it.stating(1, undefined))),
+    CREDIT_EXCEEDED: (it) => it.send("Cy", it.adjustOp(it.delivery().shipment, 1, it.stating(1, 1_001))),
   },
   "shipment.receive": {
     ...unpayable((it) => it.receiveOp(it.adjustment(it.delivery().shipment, 1))),
-    ALREADY_REPAID: (it) => {
-      const unit = it.liveUnit();
-      const back = it.adjustment(deliverUnit(it, unit), 1);
-      it.ledger.plant(unitRepayments, unit, { refundedAt: it.ledger.now });
+    CREDIT_EXCEEDED: (it) => {
+      const { shipment } = it.delivery();
+      const back = it.adjustment(shipment, 1);
+      it.mustSend("Mia", it.creditOp(shipment, 1_000));
       it.send("Mia", it.receiveOp(back));
-    },
-    PARTS_CHANGED: (it) => {
-      const [into, unit] = [it.liveUnit(), it.liveUnit()];
-      it.mustSend("Mia", { kind: "unit.install", unit, into, slot: "motor" });
-      const shipment = deliverUnit(it, into);
-      it.mustSend("Cy", { kind: "unit.remove", unit });
-      it.send("Mia", it.receiveOp(it.adjustment(shipment, 1)));
     },
   },
   "credit.issue": {
@@ -108,6 +89,11 @@ export const RETURNS: readonly Case[] = casesOf((options) => new ReturnFixture(o
     ok: (it) => it.send("Mia", it.creditOp(it.delivery().shipment, 1)),
     NOT_YOURS: (it) => it.send("Cy", it.creditOp(it.delivery().shipment, 1)),
     CREDIT_EXCEEDED: (it) => it.send("Mia", it.creditOp(it.delivery().shipment, 1_001)),
+    CREDIT_MISMATCH: (it) =>
+      it.send("Mia", {
+        ...it.creditOp(it.delivery().shipment, 1),
+        basis: { kind: "goods", items: [{ item: 0, quantity: 1 }] },
+      }),
     AMOUNT_ZERO: (it) => it.send("Mia", it.creditOp(it.delivery().shipment, 0)),
     QUANTITY_ZERO: (it) => it.send("Mia", it.creditOp(it.delivery().shipment, 0, "goods")),
   },

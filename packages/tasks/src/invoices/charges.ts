@@ -50,7 +50,7 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
   const invoice = await client.require(invoices, id);
   const { amount, unpaid, pooled, origin, shipment, credited = 0 } = invoice;
   const receipt = shipment && (await getIfReadable(client, receiptCharges, shipment));
-  const goods = shipment && receipt && (await purchaseCharge(client, shipment, receipt));
+  const goods = shipment && receipt && (await purchaseCharge(client, shipment));
   const parts = await Promise.all(invoice.receivables.map((it) => getIfReadable(client, receivables, it)));
   const { isAssigned, payee } = holdersOf(invoice, parts);
   const isSale = origin === "order" || origin === "purchase";
@@ -103,9 +103,7 @@ export async function readReceiptCharge(client: TaskClient, id: Id<"ship">): Pro
       "Name a received shipment that has a price or a purchase order.",
       "WRONG_STATUS",
     );
-  return await (receipt.invoice
-    ? readInvoiceCharge(client, receipt.invoice)
-    : purchaseCharge(client, id, receipt));
+  return await (receipt.invoice ? readInvoiceCharge(client, receipt.invoice) : purchaseCharge(client, id));
 }
 
 /** The buyer pays royalties and fees from escrow. The maker's share comes from escrow unless it is invoiced. */

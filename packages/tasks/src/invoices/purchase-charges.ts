@@ -2,7 +2,7 @@
 import { InputError } from "@touchmark/client";
 import { type Id, idToText, must } from "@touchmark/core";
 import type { Charge, LedgerParty } from "@touchmark/standards";
-import { type CreditNote, creditNotes, type ReceiptCharge, shipments } from "@touchmark/state";
+import { type CreditNote, creditNotes, shipments } from "@touchmark/state";
 import { readChargedLines } from "../purchasing/credit-page.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -11,14 +11,13 @@ export async function partyOf(client: TaskClient, id: Id<"acct">): Promise<Ledge
   return { id: idToText("acct", id), name: await participantName(client, id) };
 }
 
-/** Ignores any invoice on the ledger. `amount` is the total of a credit note. */
+/** Ignores any invoice on the ledger. With `note`, the lines are those of that credit note. */
 export async function purchaseCharge(
   client: TaskClient,
   shipment: Id<"ship">,
-  document: ReceiptCharge | CreditNote,
-  amount?: number,
+  note?: CreditNote,
 ): Promise<Charge> {
-  const { order, currency, rows, total } = await readChargedLines(client, { ...document, shipment }, amount);
+  const { charge, order, currency, rows, total } = await readChargedLines(client, shipment, note?.lines);
   const { endedAt, reference } = await client.require(shipments, shipment);
   if (total === undefined)
     throw new InputError(
@@ -33,8 +32,8 @@ export async function purchaseCharge(
     issuedAt: must(endedAt, "the time of the receipt"),
     dueAt: undefined,
     deliveredAt: endedAt,
-    seller: await partyOf(client, document.supplier),
-    buyer: await partyOf(client, document.buyer),
+    seller: await partyOf(client, charge.supplier),
+    buyer: await partyOf(client, charge.buyer),
     payee: undefined,
     isFinancial: false,
     lines: rows.map((it) => ({
@@ -59,8 +58,7 @@ export async function purchaseCharge(
 export async function readCreditCharge(client: TaskClient, id: Id<"crdn">): Promise<Charge> {
   const note = await client.require(creditNotes, id);
   const { invoice, deducted, covered, refunded } = note;
-  const charge = await purchaseCharge(client, note.shipment, note, note.amount);
-  const earlier = charge.lines.reduce((sum, it) => sum + (it.amount ?? 0), 0) - charge.total;
+  const charge = await purchaseCharge(client, note.shipment, note);
   const terms = [
     deducted > 0 && `${await client.money(deducted, note.currency)} is deducted from the invoice.`,
     covered > 0 &&
@@ -72,9 +70,10 @@ export async function readCreditCharge(client: TaskClient, id: Id<"crdn">): Prom
     id: idToText("crdn", id),
     credits: invoice === undefined ? charge.id : idToText("inv", invoice),
     issuedAt: note.issuedAt,
-    lines:
-      charge.lines.length > 0 ? charge.lines : [{ name: "Price reduction", version: undefined, quantity: 1 }],
-    allowances: earlier > 0 ? [{ reason: "Credited earlier", amount: earlier }] : [],
+    ...(note.lines.length === 0 && {
+      lines: [{ name: "Price reduction", version: undefined, quantity: 1 }],
+      total: note.amount,
+    }),
     paid: 0,
     paymentTerms: terms.filter((it) => it !== false).join(" ") || "Settled as agreed.",
     notes: [...charge.notes, `${note.reference}: ${note.reason}`],

@@ -1,31 +1,22 @@
 import { type Op, purchaseOrders, shipments } from "@touchmark/state";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
-import { priceOfReceipt } from "./asking-price.ts";
-import { adjustmentSummary, creditSummary } from "./credit-page.ts";
+import { readReceiptTerms } from "./asking-price.ts";
+import { adjustmentSummary, creditSummary, readAccount } from "./credit-page.ts";
 import { readableLines, summaryOfLines } from "./purchase-page.ts";
 
 /** What an approver must see besides the operation's own fields: its payment or credit, and the terms that it agrees to. */
 export async function purchasingLines(client: TaskClient, it: Op): Promise<readonly SummaryLine[]> {
-  if (it.kind === "shipment.adjust")
-    return await adjustmentSummary(
-      client,
-      { ...it, items: it.items.map(({ item }) => item) },
-      it.items.map(({ quantity }) => quantity),
-    );
-  if (it.kind === "credit.issue" && it.basis.kind === "goods")
+  if (it.kind === "shipment.adjust") return await adjustmentSummary(client, it, it.items);
+  if (it.kind === "credit.issue" && it.basis.kind === "goods" && (await readAccount(client, it.shipment)))
     return await creditSummary(client, it.shipment, it.basis.items);
   if (it.kind === "shipment.receive") {
     const shipment = await client.require(shipments, it.shipment);
-    const { adjusts, items } = shipment;
-    const accepted = items.map(({ quantity }, at) => {
+    const accepted = shipment.items.map(({ quantity }, at) => {
       const found = it.differences.find(({ item }) => item === at);
       return found ? Math.max(0, quantity - found.missing - found.damaged - found.rejected) : quantity;
     });
-    const sale = await priceOfReceipt(client, it.shipment, shipment, accepted);
-    return [
-      ...(adjusts ? await adjustmentSummary(client, adjusts, accepted) : []),
-      ...(sale ? [sale.line] : []),
-    ];
+    const { lines, objections } = await readReceiptTerms(client, it.shipment, shipment, accepted);
+    return [...lines, ...objections.map((value) => ({ label: "Warning", value }))];
   }
   if (it.kind !== "purchase.propose" && it.kind !== "purchase.agree") return [];
   const order = await client.require(purchaseOrders, it.purchase);

@@ -223,6 +223,7 @@ export const showShipment = read({
     subcontract: out.text("Subcontracted step", (it) => it.outside?.subcontract),
     link: out.text("Link", (it) => it.outside?.link).only("text", "json"),
     price: out.price("Price incl. VAT", (it) => it.price).only("text", "web"),
+    credit: out.text("Credit incl. VAT", (it) => it.credit).only("text", "web"),
     adjusts: out.reference("Original shipment", "ship", (it) => it.shipment?.adjusts?.shipment),
     purpose: out.text("Purpose", ({ shipment }) => {
       const it = shipment?.adjusts;

@@ -1,6 +1,5 @@
 /** The tasks for a shipment after its receipt. */
 import { InputError, op } from "@touchmark/client";
-import { formatMoney } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Adjustment,
@@ -8,6 +7,7 @@ import {
   chargedTotal,
   isGoingBack,
   lots,
+  type ReceiptCharge,
   receiptCharges,
   type Shipment,
   shipments,
@@ -20,7 +20,8 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
-import { adjustmentSummary, creditSummary, SETTLEMENT_LINE } from "./credit-page.ts";
+import { adjustmentSummary, creditSummary, readAccount, readUncreditedGoods } from "./credit-page.ts";
+import { divideCredit, proposeCredits } from "./credit-proposal.ts";
 import { parseUnitPrice, purchaseCurrency } from "./prices.ts";
 import { namedGoods, pickAdjustedGoods } from "./returned-goods.ts";
 import { hasDifferences } from "./shipment-page.ts";
@@ -53,6 +54,11 @@ const RETURN_FIELDS = {
   goods: GOODS,
   ...DOCUMENT_FIELDS,
   replace: field.flag("Ask for a replacement", "The order line reopens. Otherwise it is reduced"),
+  // The order's currency need not be one of the ledger's, so this is not a money field.
+  credit: field
+    .text("Credit", "The total, including VAT. The default is the price, net of earlier credits")
+    .optional()
+    .under("Advanced"),
   lot: field
     .record(lots, { hint: "Take the goods from this lot", where: (it, { isMe }) => isMe(it.owner) })
     .optional()
@@ -63,6 +69,16 @@ const RETURN_FIELDS = {
     .under("Advanced"),
 };
 
+async function parseCredit(client: TaskClient, charge: ReceiptCharge | undefined, text: string) {
+  if (charge === undefined || chargedTotal(charge.lines) === 0)
+    throw new InputError("these goods have no visible amount to credit", "Name only the goods.");
+  const currency = await purchaseCurrency(client, charge.currency);
+  const { amount, per } = parseUnitPrice(text, currency, "pcs");
+  if (per !== 1)
+    throw new InputError(`${text} has too many decimal places`, `Use at most ${currency.decimals}.`);
+  return amount;
+}
+
 async function buildAdjustment(
   client: TaskClient,
   input: Values<typeof RETURN_FIELDS>,
@@ -70,13 +86,17 @@ async function buildAdjustment(
 ) {
   const { shipment, reference, reason } = input;
   const original = await client.require(shipments, shipment);
-  const { items, lines } = await pickAdjustedGoods(client, original, input);
+  const { items: goods, lines } = await pickAdjustedGoods(client, original, input);
+  const charge = purpose === "raise" ? undefined : await readAccount(client, shipment);
+  const total = input.credit === undefined ? undefined : await parseCredit(client, charge, input.credit);
+  const credits =
+    charge &&
+    (total === undefined
+      ? proposeCredits(charge, await readUncreditedGoods(client, shipment, charge, goods))
+      : divideCredit(charge, goods, total));
+  const items = goods.map((it, at) => ({ ...it, credit: credits?.[at] }));
   const terms = { shipment, purpose, reason, reopens: input.replace };
-  const summary = await adjustmentSummary(
-    client,
-    { ...terms, items: items.map((it) => it.item) },
-    items.map((it) => it.quantity),
-  );
+  const summary = await adjustmentSummary(client, terms, items);
   await client.confirm({
     title: `Send ${reference} to ${await participantName(client, purpose === "raise" ? original.receiver : original.sender)}`,
     lines: [...lines, ...summary],
@@ -147,8 +167,9 @@ const CREDIT_FIELDS = {
   }),
   ...DOCUMENT_FIELDS,
   goods: GOODS.optional(),
-  // The order's currency need not be one of the ledger's, so this is not a money field.
-  amount: field.text("Amount", "A price reduction instead of goods, including VAT, such as 12.50").optional(),
+  amount: field
+    .text("Amount", "The total, including VAT, such as 12.50. Without goods, it is a price reduction")
+    .optional(),
 };
 
 async function creditBasis(
@@ -163,26 +184,16 @@ async function creditBasis(
       "Name a shipment that has a price or a purchase order.",
       "WRONG_STATUS",
     );
-  if ((goods === undefined) === (text === undefined))
-    throw new InputError("a credit note is for goods or for an amount", "Give exactly one of them.");
-  if (text === undefined) {
-    const items = (await namedGoods(client, shipment, goods ?? [])).map(({ item, quantity }) => ({
-      item,
-      quantity,
-    }));
-    return { basis: { kind: "goods", items } as const, lines: await creditSummary(client, id, items) };
+  const amount = text === undefined ? undefined : await parseCredit(client, charge, text);
+  if (goods === undefined) {
+    if (amount === undefined)
+      throw new InputError("the credit note has neither goods nor an amount", "Give at least one of them.");
+    return { basis: { kind: "price", amount } as const, lines: await creditSummary(client, id, [], amount) };
   }
-  const currency = await purchaseCurrency(client, charge.currency);
-  const { amount, per } = parseUnitPrice(text, currency, "pcs");
-  if (per !== 1)
-    throw new InputError(`${text} has too many decimal places`, `Use at most ${currency.decimals}.`);
-  return {
-    basis: { kind: "price", amount } as const,
-    lines: [
-      { label: "Credit note", value: formatMoney(amount, currency) },
-      ...(charge.payment.kind === "outside" ? [] : [SETTLEMENT_LINE]),
-    ],
-  };
+  const named = await namedGoods(client, shipment, goods);
+  const credits = amount === undefined ? proposeCredits(charge, named) : divideCredit(charge, named, amount);
+  const items = named.map(({ item, quantity }, at) => ({ item, quantity, credit: credits[at] }));
+  return { basis: { kind: "goods", items } as const, lines: await creditSummary(client, id, items) };
 }
 
 export const createCreditNote = task({

@@ -2,9 +2,10 @@
 
 import { RECORDS_PAGE_MAX } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
-import { formatMeasurement, shortId } from "@touchmark/client/text";
+import { formatMeasurement, formatMoney, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
+  isGoingBack,
   isSscc,
   LOGGER_DECIMALS,
   publicLots,
@@ -29,6 +30,7 @@ import type { DeliveryStatus } from "./delivery-lookup.ts";
 import { type Packing, SHORTFALLS, type Shortfall } from "./differences.ts";
 import type { Goods } from "./packing.ts";
 import { type PackedItem, readPackingList } from "./packing-list.ts";
+import { purchaseCurrency } from "./prices.ts";
 import { parseSscc, ssccIn } from "./sscc.ts";
 
 export function isUnderway({ endedAt }: Shipment): boolean {
@@ -205,13 +207,16 @@ export async function readShipmentPage(client: TaskClient, id: Id<"ship">) {
   const shipment = await client.require(shipments, id);
   const { logger } = shipment;
   const asked = await readAskingPrice(client, id, shipment);
+  const price = asked && totalPrice(asked);
+  const credit = isGoingBack(shipment) ? price : undefined;
   const isReceived = shipment.status === "RECEIVED";
   return {
     id,
     shipment,
     sender: await participantName(client, shipment.sender),
     receiver: await participantName(client, shipment.receiver),
-    price: asked && totalPrice(asked),
+    price: credit ? undefined : price,
+    credit: credit && formatMoney(credit.amount, await purchaseCurrency(client, credit.currency)),
     isCharged: isReceived && (await getIfReadable(client, receiptCharges, id)) !== undefined,
     adjusted: isReceived ? await describeAdjustments(client, id, shipment) : [],
     limits:

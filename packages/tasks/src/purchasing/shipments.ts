@@ -38,8 +38,7 @@ import { Field, type Values, type Viewer } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
-import { priceOfReceipt } from "./asking-price.ts";
-import { adjustmentSummary } from "./credit-page.ts";
+import { readReceiptTerms } from "./asking-price.ts";
 import { describeReturn, receiveBack } from "./deliveries.ts";
 import { deliveryOptions } from "./delivery-lookup.ts";
 import { REVERSAL_PREFIX } from "./despatch-reversal.ts";
@@ -303,16 +302,13 @@ async function acknowledgeItems(
   return marks;
 }
 
-/** RT-2: a note for each accepted item of a return whose parts have changed. */
-function changedPartNotes({ shipment, acknowledgeWarnings }: ReceiptInput, items: readonly number[]) {
-  const notes = items.map(
-    (it) => `Parts or seals of item ${it + 1} were removed or installed after its delivery.`,
-  );
-  if (notes.length === 0 || acknowledgeWarnings) return notes;
+/** RT-2: an integration sees no confirmation, so it must acknowledge these too. */
+function requireNoObjections({ shipment, acknowledgeWarnings }: ReceiptInput, objections: readonly string[]) {
+  if (objections.length === 0 || acknowledgeWarnings) return;
   throw new InputError(
-    "the parts of a returned unit have changed",
-    [...notes, "Reject it, or acknowledge the warnings to credit its full price."].join("\n"),
-    "PARTS_CHANGED",
+    "the goods may be worth less than their credit",
+    [...objections, "Reject them, or acknowledge the warnings to give this credit."].join("\n"),
+    "WARNING_UNACKNOWLEDGED",
     { fix: suggest("shipment.receive", idToText("ship", shipment), { acknowledgeWarnings: "true" }) },
   );
 }
@@ -367,26 +363,22 @@ export async function buildReceipt(client: TaskClient, input: ReceiptInput) {
     });
     accepted.push(quantity);
   }
-  const changed = shipment.adjusts?.changedItems?.filter((it) => accepted[it] !== 0) ?? [];
-  const partNotes = changedPartNotes(input, changed);
+  const terms = await readReceiptTerms(client, input.shipment, shipment, accepted);
+  requireNoObjections(input, terms.objections);
   const marks = await acknowledgeItems(client, input, shipment, accepted);
   const differences = marks.flatMap((acknowledged, item): ReceiptDifference[] => {
     const difference = found.find((it) => it.item === item);
-    const acceptsChangedParts = changed.includes(item) || undefined;
-    if ((difference ?? acknowledged ?? acceptsChangedParts) === undefined) return [];
-    return [{ ...NO_DIFFERENCE, item, ...difference, acknowledged, acceptsChangedParts }];
+    if ((difference ?? acknowledged) === undefined) return [];
+    return [{ ...NO_DIFFERENCE, item, ...difference, acknowledged }];
   });
-  const { adjusts } = shipment;
-  if (adjusts !== undefined) lines.push(...(await adjustmentSummary(client, adjusts, accepted)));
+  lines.push(...terms.lines);
   if (shipment.order !== undefined)
     lines.push(...(await paymentLines(client, shipment.order, shipment, accepted)));
-  const sale = await priceOfReceipt(client, input.shipment, shipment, accepted);
-  if (sale !== undefined) lines.push(sale.line);
   await client.confirm({
     title: `Receive ${shipment.reference} from ${await participantName(client, shipment.sender)}`,
     lines,
     notes: [
-      ...partNotes,
+      ...terms.objections,
       ...(await shipmentWarnings(client, shipment)),
       ...(marks.some((it) => it !== undefined)
         ? ["After a breach or a batch's failure, lots stay in quarantine until you release them."]
@@ -394,10 +386,10 @@ export async function buildReceipt(client: TaskClient, input: ReceiptInput) {
       "A shipment is received only once.",
     ],
     // An acknowledgement must not cover a warning that arrived after the caller looked.
-    // The id fixes a price, and the terms of an adjustment, whose credit can only decrease.
-    ...((sale !== undefined || adjusts !== undefined || marks.some((it) => it !== undefined)) && {
-      terms: termsDigest(input.shipment, marks.join()),
+    // The id fixes a price and the terms of an adjustment, but not the earlier credits.
+    ...((terms.lines.length > 0 || marks.some((it) => it !== undefined)) && {
+      terms: termsDigest(input.shipment, marks.join(), terms.fields.credited),
     }),
   });
-  return op("shipment.receive", { shipment: input.shipment, differences, price: sale?.price });
+  return op("shipment.receive", { shipment: input.shipment, differences, ...terms.fields });
 }

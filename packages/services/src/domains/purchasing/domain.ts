@@ -15,23 +15,25 @@ import { delivery } from "../production/activity.ts";
 import { PURCHASING_INBOX } from "./inbox.ts";
 import { PURCHASING_ROWS } from "./rows.ts";
 
-/** A credit note is a negative sale. Its parts share the amount in proportion to their cost. */
+/** A credit note is a negative sale. The parts share a price reduction in proportion to their cost. */
 function creditedSales(state: StateView, id: Id<"crdn">): readonly Sale[] {
   const note = state.get(creditNotes, id);
   if (note === undefined) return [];
   const { supplier: seller, currency, shipment } = note;
+  const charged = must(state.get(receiptCharges, shipment), "the charge").lines;
   const lines =
-    note.lines.length > 0 ? note.lines : must(state.get(receiptCharges, shipment), "the charge").lines;
+    note.lines.length > 0
+      ? note.lines.map((it) => ({ version: charged[it.item]?.version, cost: it.credit ?? 0 }))
+      : charged.map((it) => ({ version: it.version, cost: chargedTotal([it]) }));
   const isOnLedger = settledAmount(note) > 0;
   let amountLeft: number = note.amount;
-  let costLeft = chargedTotal(lines);
-  return lines.flatMap((line) => {
-    const cost = chargedTotal([line]);
+  let costLeft = lines.reduce((sum, it) => sum + it.cost, 0);
+  return lines.flatMap(({ version, cost }) => {
     if (cost === 0) return [];
     const share = Math.round(amountLeft * (cost / costLeft));
     amountLeft -= share;
     costLeft -= cost;
-    return [{ seller, version: line.version, currency, amount: -share, earned: isOnLedger ? -share : 0 }];
+    return [{ seller, version, currency, amount: -share, earned: isOnLedger ? -share : 0 }];
   });
 }
 

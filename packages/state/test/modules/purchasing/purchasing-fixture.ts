@@ -2,7 +2,13 @@ import { DAY, type Id, must } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts.ts";
-import { purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
+import {
+  isGoingBack,
+  purchaseOrders,
+  shipmentPrices,
+  shipments,
+  totalPrice,
+} from "../../../src/modules/purchasing/records.ts";
 import { type DespatchItem, loggerReadingDigest } from "../../../src/modules/purchasing/shipments.ts";
 import { creditRecords } from "../../../src/records/finance.ts";
 import { lots, type Positions } from "../../../src/records/materials.ts";
@@ -135,8 +141,11 @@ export class PurchasingFixture extends FabricationFixture {
     return idIn(this.send("Mia", this.despatchOp(...args)), "shipment.despatched", "ship", "shipment");
   }
 
+  /** Repeats the credit of a return. */
   receiveOp(shipment: Id<"ship">, ...differences: readonly ReceiptDifference[]) {
-    return { kind: "shipment.receive", shipment, differences } as const;
+    const record = this.view.get(shipments, shipment);
+    const credit = record && isGoingBack(record) ? this.view.get(shipmentPrices, shipment) : undefined;
+    return { kind: "shipment.receive", shipment, differences, price: credit && totalPrice(credit) } as const;
   }
 
   deliveryOp(purchase: Id<"pord">, count: number, line = 0): Op {

@@ -1,5 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
-import { creditNotes, receiptCharges } from "../../../src/modules/purchasing/credit-records.ts";
+import { chargedTotal, creditNotes, receiptCharges } from "../../../src/modules/purchasing/credit-records.ts";
+import { lineAmount } from "../../../src/modules/purchasing/records.ts";
 import { invoices } from "../../../src/records/finance.ts";
 import { amount } from "../../support/money.ts";
 import { idIn, quantity } from "../certification/world.ts";
@@ -19,6 +20,18 @@ export class ReturnFixture extends PurchasingFixture {
     return { order, shipment, lot: this.lotsOf(shipment).id };
   }
 
+  /** The first item at its original price, if the receipt charged an amount. */
+  private creditFor(shipment: Id<"ship">, count: number) {
+    const lines = this.view.get(receiptCharges, shipment)?.lines ?? [];
+    return chargedTotal(lines) > 0 ? amount(lineAmount(lines[0]?.price, count)) : undefined;
+  }
+
+  /** The changes for `adjustOp` that state this credit. */
+  stating(count: number, cents: number | undefined) {
+    const credit = cents === undefined ? undefined : amount(cents);
+    return { items: [{ item: 0, lot: undefined, quantity: quantity(count), credit }] };
+  }
+
   adjustOp(shipment: Id<"ship">, count: number, changes: Changes<"shipment.adjust"> = {}, lot?: Id<"lot">) {
     const terms = {
       purpose: "return",
@@ -26,7 +39,8 @@ export class ReturnFixture extends PurchasingFixture {
       reason: "Cracked",
       reopens: false,
     } as const;
-    const items = [{ item: 0, lot, quantity: quantity(count) }];
+    const credit = changes.purpose === "raise" ? undefined : this.creditFor(shipment, count);
+    const items = [{ item: 0, lot, quantity: quantity(count), credit }];
     return {
       kind: "shipment.adjust",
       shipment,
@@ -57,7 +71,7 @@ export class ReturnFixture extends PurchasingFixture {
     const basis =
       kind === "price"
         ? { kind, amount: amount(count) }
-        : { kind, items: [{ item: 0, quantity: quantity(count) }] };
+        : { kind, items: [{ item: 0, quantity: quantity(count), credit: this.creditFor(shipment, count) }] };
     return { kind: "credit.issue", shipment, reference: "CN-1", reason: "Late", basis } as const;
   }
 

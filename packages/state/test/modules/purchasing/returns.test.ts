@@ -1,5 +1,6 @@
 import { DAY, type Id } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { shipments } from "../../../src/modules/purchasing/records.ts";
 import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { creditRecords } from "../../../src/records/finance.ts";
 import { balances } from "../../../src/records/payments.ts";
@@ -80,18 +81,59 @@ test("RT-4 a receipt changes only when both parties agree", () => {
   expect([it.purchase(order).lines[0]?.received, it.lotsOf(more).received?.status]).toEqual([74, "OPEN"]);
 });
 
-test("RT-5 RT-6 credits never total more than was charged, however they are rounded", () => {
+test("RT-5 RT-6 credits never total more than was charged, even if returns are in transit together", () => {
   const it = new ReturnFixture();
-  const { shipment } = it.delivery({ ...ON_TERMS, lines: [it.line(100, 1, 2)] });
-  expect([1, 1, 1, 1].map((count) => it.creditNote(it.adjustment(shipment, count)).amount)).toEqual([
-    0, 1, 0, 1,
-  ]);
-  expect([49, 40].map((cents) => it.trySend("Mia", it.creditOp(shipment, cents)))).toEqual([
-    "CREDIT_EXCEEDED",
-    "ok",
-  ]);
-  expect(it.creditNote(it.adjustment(shipment, 96)).amount).toBe(8);
-  expect(it.invoiceOf(shipment)).toMatchObject({ status: "PAID", unpaid: 0, credited: 50 });
+  const { shipment } = it.delivery(ON_TERMS);
+  expect(it.trySend("Cy", it.adjustOp(shipment, 1, it.stating(1, 1_001)))).toBe("CREDIT_EXCEEDED");
+  const send = () => it.adjustment(shipment, 10, it.stating(10, 600));
+  const [first, second] = [send(), send()];
+  expect(it.creditNote(first).amount).toBe(600);
+  expect(it.trySend("Mia", it.receiveOp(second))).toBe("CREDIT_EXCEEDED");
+  const codes = [it.creditOp(shipment, 41, "goods"), it.creditOp(shipment, 401), it.creditOp(shipment, 400)];
+  expect(codes.map((op) => it.trySend("Mia", op))).toEqual(["CREDIT_EXCEEDED", "CREDIT_EXCEEDED", "ok"]);
+  expect(it.invoiceOf(shipment)).toMatchObject({ status: "PAID", unpaid: 0, credited: 1_000 });
+});
+
+test.each([
+  { purpose: "return", earlier: [200, "price"], count: 80, credit: 640, cost: 160 },
+  { purpose: "return", earlier: [10, "goods"], count: 10, credit: 0, cost: 900 },
+  { purpose: "lower", earlier: [10, "goods"], count: 10, credit: 0, cost: 900 },
+] as const)(
+  "RT-5 attack: after a credit of $earlier, a $purpose repays only the credit that both sides sign",
+  ({ purpose, earlier, count, credit, cost }) => {
+    const it = new ReturnFixture();
+    const before = freeOf(it, "Cy");
+    const { shipment } = it.delivery();
+    it.mustSend("Mia", it.creditOp(shipment, earlier[0], earlier[1]));
+    const [atFullPrice, price] = [
+      it.adjustment(shipment, count, { purpose }),
+      { currency: "EUR", amount: credit },
+    ];
+    for (const signed of [undefined, price])
+      expect(it.trySend("Mia", { ...it.receiveOp(atFullPrice), price: signed })).toBe("TERMS_CHANGED");
+    it.mustSend("Mia", it.receiveOp(atFullPrice, difference({ rejected: count })));
+    const lot = it.view.get(shipments, atFullPrice)?.items[0]?.goods.id;
+    const [goods] = it.stating(count, credit).items;
+    const again = it.send("Cy", { ...it.adjustOp(shipment, count, { purpose }), items: [{ ...goods, lot }] });
+    it.creditNote(idIn(again, "shipment.despatched", "ship", "shipment"));
+    expect(before - freeOf(it, "Cy")).toBe(cost);
+  },
+);
+
+test("RT-5 an acceptance is refused if the supplier has given another credit since it looked", () => {
+  const it = new ReturnFixture();
+  const { shipment } = it.delivery();
+  const acceptance = it.receiveOp(it.adjustment(shipment, 10));
+  it.mustSend("Mia", it.creditOp(shipment, 10, "goods"));
+  const codes = [0, 100].map((credited) => it.trySend("Mia", { ...acceptance, credited }));
+  expect(codes).toEqual(["TERMS_CHANGED", "ok"]);
+});
+
+test("RT-5 a credit can be in a currency that the ledger does not have", () => {
+  const it = new ReturnFixture();
+  const { shipment } = it.delivery({ currency: "USD", payment: { kind: "outside" } });
+  const back = it.adjustment(shipment, 10, it.stating(10, 70));
+  expect(it.creditNote(back)).toMatchObject({ currency: "USD", amount: 70, refunded: 0 });
 });
 
 test("RT-7 a credit that covers the rest of an invoice pays out its pool", () => {
@@ -121,7 +163,7 @@ test("RT-7 without visible prices, a credit note has only quantities", () => {
   expect(it.creditNote(it.adjustment(shipment, 30))).toMatchObject({
     amount: 0,
     refunded: 0,
-    lines: [{ quantity: 30, offset: 70 }],
+    lines: [{ quantity: 30 }],
   });
   const mia = new Company(it.ledger, "Mia").hire("Ben", "finance", 500);
   expect(mia.code("Ben", it.creditOp(shipment, 1, "goods"))).toBe("APPROVAL_NEEDED");
@@ -129,6 +171,17 @@ test("RT-7 without visible prices, a credit note has only quantities", () => {
     "CREDIT_EXCEEDED",
     "ok",
   ]);
+});
+
+test("RT-6 attack: without visible prices, goods that were credited are not credited again when they go back", () => {
+  const it = new ReturnFixture();
+  const { shipment } = it.delivery({
+    payment: { kind: "outside" },
+    lines: [{ ...it.line(), price: undefined }],
+  });
+  it.mustSend("Mia", it.creditOp(shipment, 10, "goods"));
+  const credited = [15, 10].map((count) => it.creditNote(it.adjustment(shipment, count)).lines);
+  expect(credited).toMatchObject([[{ quantity: 5 }], [{ quantity: 10 }]]);
 });
 
 test("RT-8 attack: cycles of returns and deliveries stay within the limits of both parties' staff", () => {
@@ -184,7 +237,7 @@ test("RT-8 attack: returning the pieces that were rounded down does not make the
     it.mustSend("Cy", it.receiveOp(shipment));
     delivered.push(shipment);
     const free = count <= 8 && delivered[count - 5];
-    if (free) expect(it.creditNote(it.adjustment(free, 1)).amount).toBe(0);
+    if (free) it.mustSend("Mia", it.receiveOp(it.adjustment(free, 1)));
   }
   expect(before - freeOf(it, "Cy")).toBe(1);
 });
@@ -238,20 +291,16 @@ test("RT-4 attack: raising a receipt does not avoid the quarantine after a breac
   expect(it.trySend("Mia", it.adjustOp(more, 5, { purpose: "raise" }))).toBe("WRONG_STATUS");
 });
 
-test("RT-8 attack: staff cannot return goods that are free, or whose credit is used", () => {
+test("RT-8 attack: staff cannot return goods that are free, or for less than their price", () => {
   const it = new ReturnFixture();
   const cy = new Company(it.ledger).hire("Ada", "warehouse");
   const sendBack = (id: Id<"ship">) => cy.code("Ada", it.adjustOp(id, 10));
   expect(sendBack(it.delivery({ lines: [it.line(100, 0)] }).shipment)).toBe("APPROVAL_NEEDED");
   const unpriced = it.delivery({ lines: [{ ...it.line(), price: undefined }], payment: { kind: "outside" } });
   expect(sendBack(unpriced.shipment)).toBe("APPROVAL_NEEDED");
-  for (const kind of ["price", "goods"] as const) {
-    const { shipment } = it.delivery();
-    it.creditNote(it.adjustment(shipment, 10));
-    expect(sendBack(shipment)).toBe("ok");
-    it.mustSend("Mia", it.creditOp(shipment, 50, kind));
-    expect(sendBack(shipment)).toBe("APPROVAL_NEEDED");
-  }
+  const { shipment } = it.delivery();
+  expect(sendBack(shipment)).toBe("ok");
+  expect(cy.code("Ada", it.adjustOp(shipment, 10, it.stating(10, 99)))).toBe("APPROVAL_NEEDED");
 });
 
 test("I-32 attack: staff cannot choose the logger whose reading marks the goods", () => {

@@ -12,8 +12,8 @@ when  | who    | action | result
 +1 s  | Sue    | purchase.confirm purchase=supply | ok
 +1 s  | Sue    | shipment.despatch reference=DN-1 receiver=Cy order=supply ssccs=[] until=due items=[{lot lot=reel line=0 quantity=100}] -> ship first | ok
 +1 s  | Cy     | shipment.receive shipment=first differences=[] | ok; invoice.issued amount=200
-+1 s  | Cy     | shipment.adjust shipment=first purpose=return reference=RMA-1 reason=Cracked reopens=no until=due items=[{item=0 quantity=20}] -> ship back | ok
-+1 s  | Sue    | shipment.receive shipment=back differences=[] | ok; receivable.credited amount=40
++1 s  | Cy     | shipment.adjust shipment=first purpose=return reference=RMA-1 reason=Cracked reopens=no until=due items=[{item=0 quantity=20 credit=40}] -> ship back | ok
++1 s  | Sue    | shipment.receive shipment=back differences=[] price={currency=EUR amount=40} credited=0 | ok; receivable.credited amount=40
 +1 s  | Sue    | credit.issue shipment=first reference=CN-1 reason=Late basis={price amount=161} | CREDIT_EXCEEDED
 +1 s  | Sue    | credit.issue shipment=first reference=CN-1 reason=Late basis={price amount=160} | ok; invoice.closed status=PAID
       | expect | balance Cy EUR free=1000 |

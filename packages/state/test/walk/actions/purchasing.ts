@@ -1,4 +1,5 @@
 import { DAY, Duration, type Id, Quantity, ZERO_DIGEST } from "@touchmark/core";
+import { chargedTotal, receiptCharges } from "../../../src/modules/purchasing/credit-records.ts";
 import type { purchasingModule } from "../../../src/modules/purchasing/module.ts";
 import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts.ts";
 import {
@@ -181,6 +182,12 @@ function onShipment(draw: (world: World, id: Id<"ship">, shipment: Shipment) => 
   };
 }
 
+function someCredit(world: World, shipment: Id<"ship">) {
+  return chargedTotal(world.find(receiptCharges, shipment)?.lines ?? []) > 0
+    ? world.amountUpTo(9)
+    : undefined;
+}
+
 function adjust(world: World): WalkAction | undefined {
   const found = world.pickLikely(shipments, (it) => it.status === "RECEIVED" && !isGoingBack(it));
   if (found === undefined) return undefined;
@@ -198,7 +205,14 @@ function adjust(world: World): WalkAction | undefined {
     reason: "Cracked",
     reopens: !isRaise && order !== undefined && world.chance(0.5),
     until: world.deadline(DAY),
-    items: [{ item, lot, quantity: world.quantityNear(isRaise ? sent - accepted : accepted) }],
+    items: [
+      {
+        item,
+        lot,
+        quantity: world.quantityNear(isRaise ? sent - accepted : accepted),
+        credit: isRaise ? undefined : someCredit(world, shipment),
+      },
+    ],
   });
 }
 
@@ -214,7 +228,7 @@ function issueCredit(world: World): WalkAction | undefined {
     reason: "Late",
     basis: world.chance(0.5)
       ? { kind: "price", amount: world.amountUpTo(9) }
-      : { kind: "goods", items: [{ item: 0, quantity }] },
+      : { kind: "goods", items: [{ item: 0, quantity, credit: someCredit(world, shipment) }] },
   });
 }
 
