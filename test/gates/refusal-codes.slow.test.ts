@@ -82,6 +82,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "The despatch booked the quantity on its line.",
   ],
   ["QUANTITY_ZERO", "shipment.receive", "It skips zero."],
+  ["CREDIT_MISMATCH", "shipment.receive", "The despatch of the return checked its credits."],
   [
     "SSCC_USED SAME_PARTY LINE_MISMATCH",
     "shipment.adjust",

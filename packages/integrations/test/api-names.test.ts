@@ -95,7 +95,7 @@ test("names are in camel case, and use no synonym of the vocabulary", () => {
 test.each([
   ["batch", "a batch's id", /\.record\.batch$|^productionBatch(?:Amend|Inspect)\.|^readProductionDeviation/],
   ["number", "a part's, a timer's or a tracking number", /part|Timer|^orderShip/i],
-  ["credit", "money", /^payCurrency|Contract/],
+  ["credit", "money", /^payCurrency|Contract|^shipment(?:Return|CorrectReceipt)\.|\.lines\.credit$/],
   ["order", "an order with escrow", /^(?!\w*(?:Shipment|Purchase|CreditNote))/i],
 ])("`%s` is only %s", (name, _, allowed) => {
   expect(pathsWhere((it) => it.name === name && !allowed.test(it.path))).toEqual([]);

@@ -44,7 +44,7 @@ const SECTIONS = ["agreement", "output", "batch", "change", "purpose", "terms", 
 const UNLABELLED = ["quantity", "amount", "amounts", "left", "id", "value", "code", "meter", "measure"];
 /** Zero is worth showing only for these. */
 const SHOWN_IF_ZERO =
-  /^(?:quantity|recorded|amount|price|unitPrice|value|nominal|lower|upper|min|max|left|line|first|last|position|parameter|operation|award|buyerBps)$/;
+  /^(?:quantity|recorded|amount|credit|price|unitPrice|value|nominal|lower|upper|min|max|left|line|first|last|position|parameter|operation|award|buyerBps)$/;
 /** Plain integers that count goods. */
 const COUNTS = ["quantity", "scrap", "quota", "tests"];
 const MEASURES = ["value", "nominal", "lower", "upper", "min", "max"];

@@ -13,6 +13,7 @@ import {
   publicSeals,
   publicUnits,
   receiptCharges,
+  shipmentPrices,
   unitOfVersion,
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
@@ -128,8 +129,11 @@ export class Subjects {
   /** The currency of the amounts that refer to the record. */
   async currency(kind: string, id: Uint8Array): Promise<string | undefined> {
     const { client } = this;
-    if (kind === "ship")
-      return (await unlessUnreadable(client.get(receiptCharges, toId(kind, id))))?.currency;
+    if (kind === "ship") {
+      // The amounts of a return are in its price, because it charges nothing.
+      const charge = await unlessUnreadable(client.get(receiptCharges, toId(kind, id)));
+      return (charge ?? (await unlessUnreadable(client.get(shipmentPrices, toId(kind, id)))))?.currency;
+    }
     const record = kind === "lot" ? await this.stock(id) : await this.record(kind, id);
     const { rfq, version }: Values = Object(record);
     const [linkKind, link] = rfq ? ["rfq", rfq] : ["vers", version];
