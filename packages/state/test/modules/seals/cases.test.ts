@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { attestations, sealSlots, seals } from "../../../src/records/seals.ts";
 import { readAll } from "../../../src/store/store.ts";
-import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { plantParticipant, plantSameLegalEntity } from "../certification/world.ts";
 import { TestChip } from "./chips.ts";
@@ -20,6 +19,14 @@ describe("suspect seals", () => {
     expect(fixture.unit(unit).owner).toEqual(fixture.ledger.id("Mia"));
     expect(fixture.held("Cy")).toEqual([7_799]);
     fixture.expectInvariants();
+  });
+
+  test("SE-6 a buyer without custody can still report a seal once its shipped order is overdue", () => {
+    const fixture = new SealFixture();
+    const { order, seal } = fixture.shippedSealedOrder();
+    fixture.ledger.wait(21n * DAY);
+    expect(fixture.order(order).status).toBe("OVERDUE");
+    expect(fixture.code("Cy", reportOp(seal))).toBe("ok");
   });
 
   test("SE-6 an undecided case reactivates the seal and returns the bond", () => {
@@ -139,7 +146,11 @@ describe("orders with suspect seals", () => {
     fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
     fixture.ledger.wait(4n * DAY);
     const events = fixture.ledger.blocks.flatMap(({ receipts }) => receipts).flatMap((it) => it.events);
-    expect(events.find((it) => it.kind === "order.settled")).toMatchObject({ units: 1, penalty: 0, forfeited: 0 });
+    expect(events.find((it) => it.kind === "order.settled")).toMatchObject({
+      units: 1,
+      penalty: 0,
+      forfeited: 0,
+    });
     fixture.expectInvariants();
   });
 });
@@ -179,9 +190,8 @@ describe("seal maintenance", () => {
 
   test("SE-3 a seal bound by a later owner must be activated by a certifier", () => {
     const fixture = new SealFixture();
-    const { order, unit, chip, seal } = fixture.shippedSealedOrder();
-    fixture.mustSend("Cy", { kind: "stub.take", order, unit });
-    expect(fixture.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
+    const { order, unit, seal } = fixture.shippedSealedOrder();
+    fixture.mustSend("Cy", { kind: "stub.take", order, unit }, { kind: "order.confirm", order });
     const another = new TestChip("new");
     const next = fixture.provision(another);
     fixture.mustSend("Cy", { kind: "seal.retire", seal }, fixture.bindOp(another, next, unit));
