@@ -64,7 +64,7 @@ test("PC-6 a passport shows a later recall of the raw material, and a named writ
   expect((await readPassport(nodeOf(batch), { batch: batch.id })).authenticity.result).toBe("recalled");
 });
 
-test("OP-5 the passports of a piece and its assembly show an unconfirmed return, but not a delivery", async () => {
+test("OP-5 neither a delivery nor its return puts a warning in the passport of a piece", async () => {
   const batch = new TestBatch(world, { passport: "restricted" });
   world.mustSend("Mia", ADD_PARTNER);
   const sent = world.mustSend("Mia", {
@@ -75,19 +75,8 @@ test("OP-5 the passports of a piece and its assembly show an unconfirmed return,
     items: [{ lot: batch.id, quantity: 2 }],
   });
   const items = [{ lot: idIn(sent, "delivery.sent", "lot", "lot"), quantity: 1 }];
-  const back = world.mustSend("Mia", { kind: "delivery.takeBack", items, reason: "Unused" });
-  expect([await reasonsOf(batch, 0), await reasonsOf(batch, 1)]).toEqual([["UNCONFIRMED_RETURN"], []]);
-  world.mustSend("Mia", { kind: "lot.release", lot: idIn(back, "delivery.reduced", "lot", "into") });
-  const unit = batch.convert(0);
-  expect(await reasonsOf(batch, 0)).toEqual(["UNCONFIRMED_RETURN"]);
-  world.mustSend("Mia", {
-    kind: "unit.install",
-    unit,
-    into: batch.convert(2),
-    slot: "core",
-    acknowledged: 1,
-  });
-  expect(await reasonsOf(batch, 2)).toEqual(["UNCONFIRMED_RETURN"]);
+  world.mustSend("Mia", { kind: "delivery.takeBack", items, reason: "Unused" });
+  expect([await reasonsOf(batch, 0), await reasonsOf(batch, 1)]).toEqual([[], []]);
 });
 
 test("PC-6 attack: a node cannot hide a lot's recall with another lot, page or batch, or by withholding an entry", async () => {

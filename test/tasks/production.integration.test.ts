@@ -153,10 +153,7 @@ taskStories("production", {
       await production.traceGoods(mia, `${lot}`, { direction: "forward" })
     ).nodes.keys();
     expect(await titlesOf(`${lot}`)).toEqual(["Delivered outside the network", "Batch recorded"]);
-    expect(await titlesOf(delivered)).toEqual([
-      "Unconfirmed return from outside",
-      "Delivered outside the network",
-    ]);
+    expect(await titlesOf(delivered)).toEqual(["Returned from outside", "Delivered outside the network"]);
     expect(await recordTitle(mia, delivered)).toBe("Outside delivery of 4pcs of batch HEAT-9");
   },
 

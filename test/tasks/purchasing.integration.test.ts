@@ -169,6 +169,7 @@ taskStories("purchasing", {
     expect(await run("shipment list --status REVERSED")).toMatch(/DN-74 +REVERSED/);
     await run("shipment despatch ZN-1 --to Galvano --subcontract Plating --part VALVE=30");
     expect(await run("shipment list --search galvano")).toMatch(/ZN-1 +AT_SUBCONTRACTOR/);
+    expect(await run("shipment show ZN-1")).not.toContain("Link");
     expect(await run("shipment receive ZN-1")).toContain("in your stock again");
     await run("shipment despatch DN-76 --to Spared --part VALVE=30");
     await run("participant staff invite cy --role warehouse --allow outside-delivery");

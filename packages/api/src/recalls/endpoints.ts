@@ -51,7 +51,6 @@ const warning = tuple({
     "recallsPending",
     "inspectionFailed",
     "transportBreach",
-    "unconfirmedReturn",
     "readingsPending",
     "sealCompromised",
     "suspectMaterial",

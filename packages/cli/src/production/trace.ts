@@ -63,7 +63,7 @@ const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>
   shipped: ["shipped to"],
   received: ["received from"],
   deliveredOutside: ["delivered outside the network"],
-  returnedFromOutside: ["deducted from the delivery, unconfirmed"],
+  returnedFromOutside: ["deducted from the delivery"],
   offeredToMember: ["offered to the customer, who has joined the network"],
   despatched: ["despatched as"],
   accepted: ["accepted as"],

@@ -69,10 +69,6 @@ const REASONS = {
   SEAL_REMOVED: ["unverified", "A seal was retired, and no new seal has been activated in its slot."],
   END_OF_LIFE: ["unverified", "The unit was scrapped or retired, so it should not be in use."],
   PIECE_LOST: ["unverified", "The piece was written off, so it should not be in use."],
-  UNCONFIRMED_RETURN: [
-    "unverified",
-    "The item, a part or a material left the network, and only its sender states that it came back.",
-  ],
   TEST_UNIT: ["unverified", "The unit was made as a test, so it should not be in use."],
   NOT_FOUND: ["unverified", "The ledger has no such record."],
   CHALLENGE_FAILED: ["unverified", "There is no proof that the ledger accepted the chip's response."],
@@ -87,7 +83,6 @@ const CAUSE_CODES = {
   block: "LOT_BLOCKED",
   failure: "BATCH_FAILED",
   breach: "TRANSPORT_BREACH",
-  return: "UNCONFIRMED_RETURN",
   readings: "READINGS_PENDING",
   seal: "SEAL_COMPROMISED",
   correction: "SUSPECT_MATERIAL",

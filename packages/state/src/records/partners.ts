@@ -97,7 +97,12 @@ const deliveryNote = tuple({
 });
 export type DeliveryNote = ValueOf<typeof deliveryNote>;
 
-const outsideDelivery = tuple({ partner: partnerReference, token: digestSchema, note: deliveryNote });
+/** OP-4: a delivery to a subcontractor has no token. */
+const outsideDelivery = tuple({
+  partner: partnerReference,
+  token: optional(digestSchema),
+  note: deliveryNote,
+});
 export type OutsideDelivery = ValueOf<typeof outsideDelivery>;
 export const outsideDeliveries = keyspace(
   "outsideDeliveries",

@@ -22,7 +22,7 @@ import { jobId, jobs } from "./fabrication.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { lotId } from "./materials.ts";
+import { lotId, portionFields } from "./materials.ts";
 import { partChangesField, unitId, units } from "./units.ts";
 
 export const recallId = idSchema("rcll");
@@ -53,16 +53,7 @@ export type RecallSource = ValueOf<typeof recallSource>;
 export const recallReason = text(1, RECALL_REASON_BYTES_MAX);
 
 /** RC-15, RC-19: every lasting warning spreads like a recall. */
-export const markCause = choice([
-  "recall",
-  "block",
-  "failure",
-  "breach",
-  "return",
-  "readings",
-  "seal",
-  "correction",
-]);
+export const markCause = choice(["recall", "block", "failure", "breach", "readings", "seal", "correction"]);
 export type MarkCause = ValueOf<typeof markCause>;
 
 /** RC-19: these notices show only their author's role, and are not listed. */
@@ -345,8 +336,11 @@ const spreadTask = variant({
   copy: [3, { from: recallSubject, link, left: optional(countSchema), paid: trailing(countSchema) }],
   /** RC-7: withdraws the issuer's first `left` recalls. */
   withdraw: [4, { issuer: acct, left: countSchema }],
-  /** PC-9: shows the lot on the labels of its first `left` pages. */
-  labels: [5, { lot: lotId, notice: optional(recallId), left: countSchema }],
+  /** PC-9: shows the lot on the labels of its first `left` pages. `positions` limits this to some of its pieces. */
+  labels: [
+    5,
+    { lot: lotId, notice: optional(recallId), left: countSchema, positions: portionFields.positions },
+  ],
   /** RC-30: applies the recall to the first `left` jobs of its source. */
   jobs: [39, { recall: recallId, left: countSchema }],
 });

@@ -229,7 +229,9 @@ describe("lots", () => {
     expect(causesOn(it.make(useOp("Max", lot, 1), "Max"))).toEqual(["failure"]);
   });
 
-  test("OP-5 neither a sale nor a job drops an unconfirmed return", () => {
+  test("OP-5 OP-6 a false return or offer shows a certificate to no second customer", () => {
+    const certified = it.split(batch, 30);
+    it.mustSend("Otto", it.certificateOp(certified, "PASS"));
     const delivery = {
       reference: "D1",
       partner: ADD_PARTNER.partners[0].reference,
@@ -238,14 +240,16 @@ describe("lots", () => {
     const sent = it.mustSend("Mia", ADD_PARTNER, {
       kind: "delivery.send",
       ...delivery,
-      items: [{ lot: batch, quantity: 20 }],
+      items: [{ lot: certified, quantity: 20 }],
     });
-    const items = [{ lot: idIn(sent, "delivery.sent", "lot", "lot"), quantity: 20 }];
+    const delivered = idIn(sent, "delivery.sent", "lot", "lot");
+    const items = [{ lot: delivered, quantity: 10 }];
     const back = it.mustSend("Mia", { kind: "delivery.takeBack", items, reason: "Unused" });
     const lot = idIn(back, "delivery.reduced", "lot", "into");
     it.mustSend("Mia", { kind: "lot.release", lot });
-    expect(despatch(lot, 10, "Mia", "Cy").receive()).toBe("WARNING_UNACKNOWLEDGED");
-    expect(causesOn(it.make(useOp("Mia", lot, 1)))).toEqual(["return"]);
+    const offered = despatch(delivered, 10, "Mia", "Cy").lot;
+    const ids = [delivered, offered, it.merge(lot, certified)];
+    expect(ids.map((id) => it.lot(id).certificates.length)).toEqual([1, 0, 0]);
   });
 
   test("RC-19 the failed certificate of a part marks its goods until a vote withdraws it", () => {

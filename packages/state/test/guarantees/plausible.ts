@@ -191,7 +191,10 @@ const STOCK: Readonly<Record<string, Draw>> = {
       returned,
     };
   },
-  "delivery.send": (draw) => ({ items: portions(draw), token: digest(draw.text()) }),
+  "delivery.send": (draw) => ({
+    items: portions(draw),
+    token: draw.prng.chance(0.7) ? digest(draw.text()) : undefined,
+  }),
   "delivery.takeBack": (draw, world) => ({ items: [earlierPortion(draw, world, "delivery.sent")] }),
 };
 

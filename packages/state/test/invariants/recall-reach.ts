@@ -3,7 +3,15 @@ import { bytesToHex as hex, type Id, must } from "@touchmark/core";
 import { isSameId } from "../../src/engine/checks.ts";
 import { shipments } from "../../src/modules/purchasing/records.ts";
 import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
-import { batchDetails, batches, batchPredecessors, foundStock, lots } from "../../src/records/materials.ts";
+import {
+  batchDetails,
+  batches,
+  batchPredecessors,
+  foundStock,
+  lotAcquisitions,
+  lots,
+} from "../../src/records/materials.ts";
+import { deliveredLots, outsideDeliveries } from "../../src/records/partners.ts";
 import {
   blockWarnings,
   forwardLinks,
@@ -68,8 +76,53 @@ function withCorrections(
   return all;
 }
 
+/**
+ * QU-2: cuts the edges to the goods that the owner had passed on, and skips the lots of its outside customers. Returns
+ * a function that does so for the children of one lot. The state does not show who held a unit or a shipped lot at the time.
+ */
+function keptGoods(
+  reader: Reader,
+  edges: Map<string, readonly { readonly to: string }[]>,
+  recall: Id<"rcll">,
+  marked: ReadonlyMap<string, boolean>,
+) {
+  const view = viewOf(reader);
+  const { originator: company, inspected } = must(view.get(qualitySources, recall), "a source");
+  const [{ openedAt }, root] = [
+    must(view.get(recalls, recall), "a notice"),
+    must(inspected && view.get(lots, inspected.lot), "a lot"),
+  ];
+  const allLots = new Map([...readAll(reader, lots)].map(([id, lot]) => [hex(id), { id, ...lot }]));
+  const allUnits = new Set([...readAll(reader, units)].map(([id]) => hex(id)));
+  const visited = new Set<string>();
+  const keep = (children: readonly { readonly to: string }[]): readonly { readonly to: string }[] =>
+    children.flatMap(({ to }) => {
+      const lot = allLots.get(to);
+      if (lot === undefined) return allUnits.has(to) && marked.get(to) !== false ? [] : [{ to }];
+      if (lot.registeredAt >= openedAt) return [{ to }];
+      if (lot.parents.length === 0 && !view.get(foundStock, lot.id)) return [];
+      const wasInTransit = marked.has(to) && (view.get(lotAcquisitions, lot.id) ?? 0n) >= openedAt;
+      if (hex(lot.owner) !== hex(company)) return wasInTransit ? [{ to }] : [];
+      const delivered = view.get(deliveredLots, { company, lot: lot.id });
+      if (delivered && view.get(outsideDeliveries, { company, index: delivered.index })?.token)
+        return keep(edges.get(to) ?? []);
+      const isSame = root.batch ? isSameId(lot.batch, root.batch) : lot.recycledBps === root.recycledBps;
+      if (isSame && !visited.has(to)) {
+        visited.add(to);
+        edges.set(to, keep(edges.get(to) ?? []));
+      }
+      return [{ to }];
+    });
+  return keep;
+}
+
 /** QU-2: only the links show which records came from a lot after its incoming inspection. */
-function withInspection(reader: Reader, edges: Edges, recall: Id<"rcll">): Edges {
+function withInspection(
+  reader: Reader,
+  edges: Edges,
+  recall: Id<"rcll">,
+  marked: ReadonlyMap<string, boolean>,
+): Edges {
   const view = viewOf(reader);
   const source = view.get(qualitySources, recall);
   if (source?.inspected === undefined) return edges;
@@ -85,10 +138,12 @@ function withInspection(reader: Reader, edges: Edges, recall: Id<"rcll">): Edges
     if (kind === "job") return hex(must(view.get(jobs, id), "a job").maker) === hex(holder);
     const converted = kind === "unit" ? view.get(unitEvents, { unit: id, seq: 0 })?.time : undefined;
     const leftAt = kind === "lot" ? view.get(lots, id)?.registeredAt : converted;
-    return since !== undefined && must(leftAt, "a time") >= since;
+    return since === undefined || must(leftAt, "a time") >= since;
   });
   const later = (edges.get(failed) ?? []).filter(({ to }) => !earlier.some((it) => hex(it.id) === to));
-  return new Map(edges).set(failed, [...later, ...reached.map((it) => ({ to: hex(it.id) }))]);
+  const [all, children] = [new Map(edges), reached.map((it) => ({ to: hex(it.id) }))];
+  const kept = since === undefined ? keptGoods(reader, all, recall, marked)(children) : children;
+  return all.set(failed, [...later, ...kept]);
 }
 
 /** SH-5: pending readings concern only the goods that the receiver did not accept. */
@@ -167,7 +222,7 @@ export function* reachFaults(reader: Reader): Iterable<string> {
     if (recall.status === "WITHDRAWN" && waiting.length > 0)
       yield `recall ${name}: waits although it is withdrawn`;
     const own = search(
-      withInspection(reader, withCorrections(reader, madeInto, id, marked), id),
+      withInspection(reader, withCorrections(reader, madeInto, id, marked), id, marked),
       startsOf(reader, id, recall, marked),
       [...repaired, ...waiting, ...(recall.cause === "readings" ? acceptedLots(reader, id) : [])],
     );

@@ -267,8 +267,13 @@ export class Scenario {
     this.steps.push({ kind: "make", bin: product, count: countOf(product), inputs: [returned] });
     return this.dispute(right, () => {
       this.steps.push({ kind: "amend", bin: product, count: countOf(used), added: right, returned });
-      const op = chain.amendOp(batch, [records.item(right, used)], stated);
-      records.enter(unused, restoredIn(chain.mustSend(right.holder, op)), wrong);
+      const added = [records.item(right, used)];
+      // CO-10: a lot with a warning replaces no input, so its maker corrects the two lots separately.
+      const ops =
+        chain.marksAdded(records.lotOf(right)) > 0
+          ? [chain.amendOp(batch, [], stated), chain.amendOp(batch, added)]
+          : [chain.amendOp(batch, added, stated)];
+      records.enter(unused, restoredIn(chain.mustSend(right.holder, ...ops)), wrong);
       records.enter(product, batch, wrong, right);
     });
   }

@@ -39,7 +39,9 @@ async function contentsFor(client: TaskClient, partners: PartnerList, rows: read
     tables: [{ columns, rows: cells }],
     notes: [
       ...new Set(
-        rows.flatMap((it) => [`Certificates and current recalls of ${it.note.reference}:`, it.link]),
+        rows.flatMap((it) =>
+          it.link ? [`Certificates and current recalls of ${it.note.reference}:`, it.link] : [],
+        ),
       ),
     ],
   };

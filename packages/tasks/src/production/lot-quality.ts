@@ -90,7 +90,7 @@ export const inspectLot = task({
   title: "Record an inspection",
   summary: "Record the inspection of a lot that you have received or reworked",
   details:
-    "A failure puts the goods in quarantine, and marks them and what you made from their lot. It never reaches your supplier's other customers. A pass resolves a failure only after rework. A batch number covers all your lots of it, but a pass covers only the reworked ones if there are any.",
+    "A failure puts the goods in quarantine, and marks them, what you split off their lot, and your products of both. It never reaches your supplier's other customers. A pass resolves a failure only after rework. A batch number covers all your lots of it, but a pass covers only the reworked ones if there are any.",
   examples: ["BRG-77 --verdict fail --as mia"],
   input: {
     lot: lotOrBatchField(isHeld).positional(),
@@ -115,7 +115,9 @@ export const inspectLot = task({
       async (it) => sharesLabels(it.record) && (await reworkedOf(it.id)).length > 0,
     );
     const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
-      const notes = ["The failure stays visible on these goods, and on what you made from this lot."];
+      const notes = [
+        "The failure stays visible on these goods, on your earlier splits of this lot, and on your products of both.",
+      ];
       if ((await client.getMany(lots, ids)).some((it) => it?.reserved))
         notes.push("Jobs have reserved some of the lot. You may have to end them, and open new ones.");
       if (verdict === "FAIL")

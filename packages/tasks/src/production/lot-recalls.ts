@@ -51,15 +51,6 @@ export async function isLotMarked(client: Reader, lot: Id<"lot">): Promise<boole
   return (await readMarks(client, [{ lot }])).found.length > 0;
 }
 
-/** OP-5: goods that have been at a subcontractor keep that mark for ever, and must still be usable. */
-export async function hasWarningBesidesReturn(client: Reader, lot: Id<"lot">): Promise<boolean> {
-  const [marked] = (await readMarks(client, [{ lot }])).found;
-  if (marked?.code !== "LOT_RECALLED") return marked !== undefined;
-  for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id: lot }))
-    if (it.record.cause !== "return") return true;
-  return false;
-}
-
 /** The lots whose recalls or blocks keep a job from consuming them. */
 export async function unacknowledgedRecalls(
   client: TaskClient,

@@ -29,7 +29,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { describePartner, partnerNamed } from "../files/partner-list.ts";
-import { hasWarningBesidesReturn } from "../production/lot-recalls.ts";
+import { isLotMarked } from "../production/lot-recalls.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { findOutsideDelivery, resolveBatchLabel } from "../records/production-names.ts";
@@ -51,13 +51,16 @@ import { pickGoods, type Selection } from "./picking.ts";
 
 const REFERENCE = { bytesMax: DELIVERY_REFERENCE_BYTES_MAX };
 const DELIVERY = field.text("Delivery note", "Your number for the delivery", REFERENCE).positional();
+const CERTIFICATES_LOST =
+  "The goods lose any certificates of their lot, because the customer's link has shown them. The batch's verdict stays.";
 
 function newToken(): Digest {
   return toDigest(crypto.getRandomValues(new Uint8Array(DIGEST_BYTES)));
 }
 
 async function linkOf(client: TaskClient, reference: string) {
-  return { link: deliveryUrl(client.api.url, (await findDelivery(client, reference)).token) };
+  const { token } = await findDelivery(client, reference);
+  return { link: token && deliveryUrl(client.api.url, token) };
 }
 
 export const SUBCONTRACT_BYTES_MAX = DELIVERY_REFERENCE_BYTES_MAX - SUBCONTRACT_PREFIX.length;
@@ -111,7 +114,10 @@ export async function despatchOutside(client: TaskClient, run: Run, to: string, 
       ],
     });
     const delivery = { reference, partner: must(partner.reference, "the partner"), customerOrder, items };
-    return [...partner.ops, op("delivery.send", { ...delivery, token: newToken() })];
+    return [
+      ...partner.ops,
+      op("delivery.send", { ...delivery, token: subcontract === undefined ? newToken() : undefined }),
+    ];
   });
   return await linkOf(client, reference);
 }
@@ -210,7 +216,11 @@ async function returnedGoods(client: TaskClient, item: DeliveryItem, stated: Qua
   return { lot, quantity, positions };
 }
 
-async function buildReturn(client: TaskClient, { note, partner }: OutsideDelivery, input: ReturnInput) {
+async function buildReturn(
+  client: TaskClient,
+  { note, partner, token }: OutsideDelivery,
+  input: ReturnInput,
+) {
   const step = subcontractOf(note);
   const reason = input.reason ?? (step && `Back from the subcontractor: ${step}`);
   const name = await describePartner(client, partner);
@@ -244,16 +254,16 @@ async function buildReturn(client: TaskClient, { note, partner }: OutsideDeliver
     lines: rows.map((it) => it.line),
     notes: [
       ...(input.isReversal || step ? [] : ["The goods enter quarantine."]),
-      "Later customers see that the goods left the network and came back.",
+      ...(token ? [CERTIFICATES_LOST] : []),
       ...(input.isReversal ? [newReferenceAdvice(note.reference)] : []),
     ],
   });
   return op("delivery.takeBack", { items: rows.map((it) => it.goods), reason });
 }
 
-/** False if the goods have another warning, or if the caller may not release goods, as a warehouse role may not. */
+/** False if the goods have a warning, or if the caller may not release goods, as a warehouse role may not. */
 async function release(client: TaskClient, run: Run, lots: readonly Id<"lot">[]): Promise<boolean> {
-  for (const lot of lots) if (await hasWarningBesidesReturn(client, lot)) return false;
+  for (const lot of lots) if (await isLotMarked(client, lot)) return false;
   try {
     await run.submit("release", () => lots.map((lot) => op("lot.release", { lot })));
     return true;
@@ -298,13 +308,14 @@ export const offerDelivery = task({
   },
   async execute(client, { delivery, to, reference = delivery, until }, run) {
     const receipt = await run.submitOnly(async () => {
-      const { note, partner } = await findDelivery(client, delivery);
+      const { note, partner, token } = await findDelivery(client, delivery);
       const items = requireOutside(note.items);
       await client.confirm({
         title: `Offer ${delivery} to ${await participantName(client, to)}`,
         lines: await Promise.all(items.map((it) => lineOf(client, it, quantityOutside(it)))),
         notes: [
-          `The goods went to ${await describePartner(client, partner)}. Its link will no longer vouch for them.`,
+          `The goods went to ${await describePartner(client, partner)}.`,
+          ...(token ? ["Its link will no longer vouch for them.", CERTIFICATES_LOST] : []),
         ],
       });
       return () =>

@@ -126,7 +126,7 @@ export async function deliveryRows(
         ...(await nameItem(client, item)),
         ...customer,
         note,
-        link: deliveryUrl(client.api.url, token),
+        link: token && deliveryUrl(client.api.url, token),
       });
   }
   return rows;
@@ -138,7 +138,7 @@ export interface DeliveryRow extends NamedItem, Pick<OutsideDelivery, "partner" 
   readonly customer: string;
   readonly isNameLocked: boolean;
   readonly contact: string | undefined;
-  readonly link: string;
+  readonly link: string | undefined;
 }
 
 /** OP-4: goods that were offered to a member stay in the list, because the member may not have accepted them. */
@@ -194,7 +194,7 @@ export async function readDeliveryPage(client: TaskClient, delivery: OutsideDeli
     customerOrder: subcontract === undefined ? note.customerOrder : undefined,
     receiver: partners.describe(partner),
     isNameLocked: partners.isLocked,
-    link: deliveryUrl(client.api.url, token),
+    link: token && deliveryUrl(client.api.url, token),
     items: await Promise.all(note.items.map((it) => nameItem(client, it))),
     warnings: await checkedWarningLines(
       client,

@@ -303,11 +303,11 @@ const FOR_MEMBERS = [
   "limits",
 ] as const;
 
-/** A member's shipment has an id. An outside partner's delivery has a link. */
+/** A member's shipment has an id. An outside customer's delivery has a link. */
 interface Despatched {
   readonly id?: Id<"ship">;
   readonly ssccs: readonly string[];
-  readonly link?: string;
+  readonly link?: string | undefined;
 }
 
 export const despatchShipment = task({
@@ -316,7 +316,7 @@ export const despatchShipment = task({
   title: "Despatch goods",
   summary: "Ship goods to a customer or a subcontractor",
   details:
-    "Parts come from the lots that expire first, and then from the oldest. Goods for a member stay yours until they are received, but cannot be used. An outside partner gets a link that shows their certificates and recalls.",
+    "Parts come from the lots that expire first, and then from the oldest. Goods for a member stay yours until they are received, but cannot be used. An outside customer gets a link that shows their certificates and recalls.",
   examples: [
     "DN-1 --purchase PO1001 --per-pallet 400 --per-case 100 --prefix 9529999 --as max",
     "DN-2 --to mia --lot B200=50 --as max",

@@ -45,7 +45,7 @@ export const purchasingDomain: Domain = {
     "credit.issued": "Credit note issued",
     "shipment.adjusted": "Return or correction accepted",
     "delivery.sent": DELIVERED,
-    "delivery.reduced": "Unconfirmed return from outside",
+    "delivery.reduced": "Returned from outside",
     "purchase.created": "Purchase order placed",
     "purchase.proposed": "Change proposed",
     "purchase.received": "Goods received",

@@ -24,7 +24,7 @@ import {
 import type { Wanted } from "../fields/production.ts";
 import { findOpenLots } from "../production/job-lots.ts";
 import { byExpiryThenAge } from "../production/job-materials.ts";
-import { hasWarningBesidesReturn } from "../production/lot-recalls.ts";
+import { isLotMarked } from "../production/lot-recalls.ts";
 import { piecesOfLot } from "../production/pieces.ts";
 import { expandSerials } from "../production/serials.ts";
 import { batchNumberOf, coveredLots, isOpenLot, takeShare } from "../production/stock-changes.ts";
@@ -103,7 +103,7 @@ class Picker {
   async addLot(named: Wanted<"lot">): Promise<void> {
     const { client } = this;
     const covered = await coveredLots(client, named, isOpenLot);
-    const isMarked = await Promise.all(covered.map((it) => hasWarningBesidesReturn(client, it.id)));
+    const isMarked = await Promise.all(covered.map((it) => isLotMarked(client, it.id)));
     const stock = covered
       .filter((_, at) => !(isMarked[at] && isMarked.includes(false)))
       .map((it) => this.stockOf(it));
@@ -188,7 +188,7 @@ class Picker {
       for (const lot of usable) {
         if (missing === 0 || !isOf(lot.record, id) || lot.record.unit !== unit) continue;
         const wanted = quantity ? missing : this.openQuantity(lot.record.version);
-        if (wanted === 0 || (await hasWarningBesidesReturn(client, lot.id))) continue;
+        if (wanted === 0 || (await isLotMarked(client, lot.id))) continue;
         const stock = this.stockOf(lot);
         const taken = Math.min(stock.free, wanted);
         await this.take(stock, taken);

@@ -38,7 +38,6 @@ const TITLES = {
   block: "Blocked material",
   failure: "Failed inspection",
   breach: "Transport breach",
-  return: "Unconfirmed return",
   readings: "Readings pending",
   seal: "Compromised seal",
   correction: "Suspect material",

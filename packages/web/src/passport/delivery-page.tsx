@@ -6,7 +6,6 @@ import {
   type ProvenDeliveredGoods,
   type ProvenDeliveryItem,
   readDelivery,
-  subcontractOf,
 } from "@touchmark/client/light";
 import { quantityText } from "@touchmark/client/text";
 import { describeMark, quantityOutside } from "@touchmark/state";
@@ -21,28 +20,15 @@ import { useResolved } from "./use-resolved.ts";
 
 const BACKLOG = "A recall is still spreading through the network. Check again shortly.";
 
-/** OP-5: the mark says that goods left the network and came back. It reports no defect. */
-function isReturn({ record }: ProvenDeliveredGoods["recalls"][number]): boolean {
-  return record.cause === "return";
-}
-
 function Warnings({ recalls, warnings }: ProvenDeliveredGoods) {
   return (
     <>
-      {recalls.some(isReturn) && (
-        <Notice title="A step outside the network">
-          These goods, or their material, went to another company, such as a subcontractor, and came back.
-          Only their sender has recorded this.
+      {recalls.map(({ record, decision }) => (
+        <Notice tone="danger" title={record.cause === "recall" ? "Recalled" : "Quality warning"}>
+          <bdi>{describeMark(record, decision)}</bdi> (<Time value={record.openedAt} />)
+          {record.cause === "recall" && <p>Stop using these goods, and contact the sender.</p>}
         </Notice>
-      )}
-      {recalls
-        .filter((it) => !isReturn(it))
-        .map(({ record, decision }) => (
-          <Notice tone="danger" title={record.cause === "recall" ? "Recalled" : "Quality warning"}>
-            <bdi>{describeMark(record, decision)}</bdi> (<Time value={record.openedAt} />)
-            {record.cause === "recall" && <p>Stop using these goods, and contact the sender.</p>}
-          </Notice>
-        ))}
+      ))}
       {warnings.map((it) => (
         <Notice tone="warning" title="Warning">
           {it}
@@ -52,7 +38,7 @@ function Warnings({ recalls, warnings }: ProvenDeliveredGoods) {
   );
 }
 
-function Item({ item, step }: { readonly item: ProvenDeliveryItem; readonly step: string | undefined }) {
+function Item({ item }: { readonly item: ProvenDeliveryItem }) {
   const { title, number, quantity, returned, offered, certificates } = item;
   const amount = (value: number) => quantityText(value, item.unit);
   const left = quantityOutside(item);
@@ -61,10 +47,7 @@ function Item({ item, step }: { readonly item: ProvenDeliveryItem; readonly step
       <div class="stack">
         <Warnings {...item} />
         {left < quantity && (
-          <Notice
-            tone={step ? "info" : "warning"}
-            title={`This page now covers ${amount(left)} of the ${amount(quantity)}`}
-          >
+          <Notice tone="warning" title={`This page now covers ${amount(left)} of the ${amount(quantity)}`}>
             {returned > 0 && `The sender states that ${amount(returned)} came back. `}
             {offered > 0 && `The sender has offered ${amount(offered)} to a member of the network. `}
             If you did not agree to this, contact the sender.
@@ -77,15 +60,13 @@ function Item({ item, step }: { readonly item: ProvenDeliveryItem; readonly step
   );
 }
 
-function headingOf(items: readonly ProvenDeliveryItem[], step: string | undefined): string {
+function headingOf(items: readonly ProvenDeliveryItem[]): string {
   if (items.some((it) => it.recalls.some(({ record }) => record.cause === "recall")))
     return "This delivery has recalled goods";
   const hasWarning = (it: ProvenDeliveryItem) =>
-    !it.recalls.every(isReturn) ||
-    it.warnings.length + (step ? 0 : it.returned) + it.offered > 0 ||
+    it.recalls.length + it.warnings.length + it.returned + it.offered > 0 ||
     it.certificates.some(({ status }) => status === "REVOKED");
-  if (items.some(hasWarning)) return "This delivery has warnings";
-  return step ? `Sent for a subcontracted step: ${step}` : "No recall has reached this delivery";
+  return items.some(hasWarning) ? "This delivery has warnings" : "No recall has reached this delivery";
 }
 
 export function DeliveryPage({ link }: { readonly link: string }) {
@@ -125,13 +106,12 @@ export function DeliveryPage({ link }: { readonly link: string }) {
       </Card>
     );
   const { note, items, sender, time, hasBacklog } = delivery;
-  const step = subcontractOf(note);
   return (
     <div class="stack passport-page">
-      <h1>{headingOf(items, step)}</h1>
+      <h1>{headingOf(items)}</h1>
       <p>
         <Party party={sender} /> sent delivery <bdi>{note.reference}</bdi> on <Time value={note.sentAt} />.{" "}
-        {note.customerOrder && !step && (
+        {note.customerOrder && (
           <>
             Your order number is <bdi>{note.customerOrder}</bdi>.
           </>
@@ -139,7 +119,7 @@ export function DeliveryPage({ link }: { readonly link: string }) {
       </p>
       {hasBacklog && <p>{BACKLOG}</p>}
       {items.map((item) => (
-        <Item item={item} step={step} />
+        <Item item={item} />
       ))}
       <p class="muted small">
         This browser verified the records against the validators' signatures of <Time value={time} />. It has

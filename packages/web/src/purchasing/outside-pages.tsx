@@ -60,16 +60,18 @@ function Despatch({ reference }: { readonly reference: string }) {
         )),
       )}
       <Card title="Details" details={factsOf(showShipment.outputs, data, ["status"])} />
-      <Card
-        title="The receiver's link"
-        description="It shows the certificates and recalls of these goods, without an account. The delivery note has it too."
-      >
-        <div class="row">
-          <a href={outside.link}>Open the link</a>
-          <TaskButton small task={purchasing.replaceDeliveryLink} fixed={{ delivery }} />
-          {isOutside && <TaskButton small task={purchasing.offerDelivery} fixed={{ delivery }} />}
-        </div>
-      </Card>
+      {outside.link && (
+        <Card
+          title="The receiver's link"
+          description="It shows the certificates and recalls of these goods, without an account. The delivery note has it too."
+        >
+          <div class="row">
+            <a href={outside.link}>Open the link</a>
+            <TaskButton small task={purchasing.replaceDeliveryLink} fixed={{ delivery }} />
+            {isOutside && <TaskButton small task={purchasing.offerDelivery} fixed={{ delivery }} />}
+          </div>
+        </Card>
+      )}
     </Page>
   );
 }

@@ -32,7 +32,6 @@ const ENTRIES = {
   block: BLOCKED,
   failure: WARNED,
   breach: WARNED,
-  return: WARNED,
   readings: WARNED,
   seal: WARNED,
   correction: WARNED,

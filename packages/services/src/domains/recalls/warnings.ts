@@ -32,7 +32,6 @@ const KINDS = {
   block: "blocked",
   failure: "inspectionFailed",
   breach: "transportBreach",
-  return: "unconfirmedReturn",
   readings: "readingsPending",
   seal: "sealCompromised",
   correction: "suspectMaterial",

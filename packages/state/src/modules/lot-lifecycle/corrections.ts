@@ -105,9 +105,10 @@ function lastFailedSplit(ctx: Context, lot: Id<"lot">, splits = 0): Id<"lot"> | 
 /** QU-2: an inspected lot has no mark of its own if its failed goods have moved to a new lot. */
 export function inheritIncomingFailure(ctx: Context, source: Id<"lot">, into: Id<"lot">): void {
   const failed = lastFailedSplit(ctx, source);
-  if (failed === undefined) return;
-  link(ctx, "mayContainNow", { kind: "lot", id: failed }, { kind: "lot", id: into });
-  showLotOnLabels(ctx, into, ctx.acting);
+  if (failed !== undefined)
+    link(ctx, "mayContainNow", { kind: "lot", id: failed }, { kind: "lot", id: into });
+  // PC-9: a failure changes the labels only of the pieces that were in stock.
+  if (hasMarks(ctx, { kind: "lot", id: into })) showLotOnLabels(ctx, into, ctx.acting);
 }
 
 /** CO-2: the product, and the other records at which a notice about its batch can have started. */

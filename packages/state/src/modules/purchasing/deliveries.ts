@@ -43,7 +43,6 @@ import {
   ZERO,
 } from "../lot-lifecycle/stock.ts";
 import { countsOf } from "../warnings/marks.ts";
-import { openQualityNotice } from "../warnings/notices.ts";
 
 const noteFields = { sender: acct, reference: deliveryReference } as const;
 const goodsFields = { lot: lotId, ...portionFields } as const;
@@ -67,7 +66,7 @@ const linkReplaced = event("delivery.linkReplaced", 3403, noteFields, named("sen
 
 function putDelivery(ctx: Context, index: number, delivery: OutsideDelivery): void {
   ctx.put(outsideDeliveries, { company: ctx.acting, index }, delivery);
-  ctx.put(deliveryLinks, delivery.token, { note: delivery.note });
+  if (delivery.token !== undefined) ctx.put(deliveryLinks, delivery.token, { note: delivery.note });
 }
 
 /** OP-4: a customer knows its token, and could otherwise overwrite the note. */
@@ -105,13 +104,13 @@ export const sendDelivery = operation({
     reference: deliveryReference,
     partner: partnerReference,
     customerOrder: optional(deliveryReference),
-    token: digestSchema,
+    token: optional(digestSchema),
     items: goodsList,
   },
   who: "The verified owner of the goods",
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
-    "Deliver quantities of OPEN lots to one of your outside partners. They leave your stock, and recalls still reach them. Anyone who knows the random `token` can read the delivery note.",
+    "Deliver quantities of OPEN lots to one of your outside partners. They leave your stock, and recalls still reach them. Anyone who knows the random `token` can read the delivery note. A delivery to a subcontractor has none.",
   codes: ["REFERENCE_USED", "LOT_BLOCKED", "RECALLS_PENDING", ...PIECE_CODES, ...STOCK_CODES],
   events: [sent, ...SPLIT_EVENTS],
   objects: ({ items }) => items.map((it) => it.lot),
@@ -120,7 +119,7 @@ export const sendDelivery = operation({
     requireVerified(ctx, company);
     ctx.require(partnerIndexes, { company, reference: partner });
     check(ctx.get(deliveryIndexes, { company, reference }) === undefined, "REFERENCE_USED", { reference });
-    requireNewToken(ctx, token);
+    if (token !== undefined) requireNewToken(ctx, token);
     const index = ctx.get(deliveryCounts, { company }) ?? 0;
     const items = goods.map((it) => {
       const { item, positions } = deliverLot(ctx, index, it);
@@ -162,6 +161,7 @@ export function reduceDelivery(
     { index, quantity: Quantity.of(outside.quantity - quantity), positions: left },
   );
 
+  const { note, ...delivery } = ctx.require(outsideDeliveries, { company, index });
   // The delivered lot holds the goods only for the split, which gives the new lot its history.
   const lot = ctx.require(lots, id);
   putLot(ctx, id, {
@@ -169,14 +169,14 @@ export function reduceDelivery(
     left: quantity,
     moved: Quantity.of(lot.moved - quantity),
     positions,
+    // The link has shown them to a customer that may still have the goods.
+    certificates: delivery.token === undefined ? lot.certificates : [],
     status: "QUARANTINED",
   });
   openObject(ctx, company);
   const into = splitOff(ctx, id, { quantity });
   putLot(ctx, id, lot);
-  openQualityNotice(ctx, "return", "owner", [{ kind: "lot", id: into }]);
 
-  const { note, ...delivery } = ctx.require(outsideDeliveries, { company, index });
   const items = note.items.map((it) =>
     equalBytes(it.lot, id) ? { ...it, [as]: addQuantities(it[as], quantity) } : it,
   );
@@ -204,7 +204,7 @@ export const takeBackDelivery = operation({
     essential: false,
   },
   description:
-    "Record that delivered goods have come back. They form new lots in quarantine, which show an unconfirmed return. The delivery's link no longer vouches for them.",
+    "Record that delivered goods have come back. They form new lots in quarantine. If the delivery has a link, that no longer vouches for them, and they lose their certificates.",
   codes: [...PIECE_CODES, ...STOCK_CODES],
   events: [deliveryReduced, ...SPLIT_EVENTS],
   objects: ({ items }) => items.map((it) => it.lot),
@@ -226,6 +226,9 @@ export const replaceDeliveryLink = operation({
     const company = ctx.acting;
     const index = ctx.require(deliveryIndexes, { company, reference });
     const delivery = ctx.require(outsideDeliveries, { company, index });
+    check(delivery.token !== undefined, "WRONG_STATUS", {
+      reason: "a delivery to a subcontractor has no link",
+    });
     requireNewToken(ctx, token);
     const goods = delivery.note.items.map(({ lot, version, batch }) => ({ lot, version, batch }));
     ctx.put(deliveryLinks, delivery.token, { note: undefined, goods });

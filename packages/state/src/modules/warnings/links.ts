@@ -54,16 +54,14 @@ export function link(
   return to.kind === "job" && from.kind !== "lot" ? [] : inheritMarks(ctx, from, record);
 }
 
-/** RC-3: a job only "may contain" a lot that it has released unused, or returned in full. */
+/** RC-3: a job only "may contain" a lot of which it has consumed nothing, or returned everything. */
 export function currentLink(ctx: Context, from: RecallSubject, index: number): ForwardLink {
   const stored = ctx.require(forwardLinks, { from, index });
   if (from.kind !== "lot" || stored.to.kind !== "job") return stored;
   const job = ctx.require(jobs, stored.to.id);
-  const { reserved = 0, consumed = 0 } = job.lots.find((it) => equalBytes(it.lot, from.id)) ?? {};
+  const { consumed = 0 } = job.lots.find((it) => equalBytes(it.lot, from.id)) ?? {};
   const isOriginal = !includesId(ctx.get(jobCorrections, stored.to.id)?.linked ?? [], from.id);
-  return isOriginal && reserved + consumed > 0
-    ? stored
-    : { ...stored, kind: "mayContain", author: job.maker };
+  return isOriginal && consumed > 0 ? stored : { ...stored, kind: "mayContain", author: job.maker };
 }
 
 /**

@@ -36,6 +36,10 @@ import { followLater, queueWork, resumeWork, STEP_BYTES, TURN_STEPS_MAX } from "
 /** After this many quota units, a transaction copies only one mark of each input. */
 const COPY_COST_MAX = 500;
 
+function marksToCopy(ctx: Context): number {
+  return ctx.cost < COPY_COST_MAX ? INHERITED_MARKS_MAX : 1;
+}
+
 type Copy = Extract<SpreadTask, { kind: "copy" }>;
 
 function waitForInput(ctx: Context, task: Copy, sender: Id<"acct">): void {
@@ -155,7 +159,7 @@ export function copyMarks(ctx: Context, from: RecallSubject, link: ForwardLink):
   const { open, isPending } = countsOf(ctx, from);
   if (open === 0 && !isPending) return [];
   const copy: Copy = { kind: "copy", from, link, left: undefined };
-  const max = ctx.cost < COPY_COST_MAX ? INHERITED_MARKS_MAX : 1;
+  const max = marksToCopy(ctx);
   const marks = marksOf(ctx, from, max);
   for (const mark of marks) copyMark(ctx, copy, mark);
   if (open > max || mustWait(ctx, copy)) {
@@ -163,6 +167,13 @@ export function copyMarks(ctx: Context, from: RecallSubject, link: ForwardLink):
     queueWork(ctx, ctx.acting, copy);
   } else if (isPending) updatePending(ctx, link.to);
   return marks;
+}
+
+/** RC-3: a mark that arrived during a reservation said "may contain". Call this when the job consumes the lot. */
+export function confirmMarks(ctx: Context, lot: Id<"lot">, id: Id<"job">): void {
+  const job = { kind: "job", id } as const;
+  for (const { recall, mayContain } of marksOf(ctx, { kind: "lot", id: lot }, marksToCopy(ctx)))
+    if (!mayContain && markOf(ctx, recall, job)?.mayContain) setMayContain(ctx, recall, job, false);
 }
 
 /** CO-2: whether the link is a final copy that is older than the notice. */
@@ -195,7 +206,7 @@ export function advanceCopy(ctx: Context, copy: Copy, sender: Id<"acct">): void 
 
 /** RC-2: a new owner could not read the earlier events of these marks. */
 export function reportMarks(ctx: Context, subject: RecallSubject, owner: Id<"acct">): void {
-  for (const mark of marksOf(ctx, subject, ctx.cost < COPY_COST_MAX ? INHERITED_MARKS_MAX : 1))
+  for (const mark of marksOf(ctx, subject, marksToCopy(ctx)))
     ctx.emit(markAdded, {
       recall: mark.recall,
       isInPart: mark.isInPart,

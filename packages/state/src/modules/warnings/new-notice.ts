@@ -18,8 +18,8 @@ export function addNotice(
   notice: Omit<Recall, "openedAt" | "isSpreading" | "status">,
 ): Id<"rcll"> {
   const recall = ctx.newId("rcll");
-  // I-32: a timer adds most of its marks. I-33: a return marks only goods that the company no longer had.
-  if (notice.cause !== "return") ctx.reportGoods({ kind: "effect", effect: "warning" });
+  // I-32: a timer adds most of its marks.
+  ctx.reportGoods({ kind: "effect", effect: "warning" });
   const { issued } = queueOf(ctx, originator);
   changeQueue(ctx, originator, { issued: issued + 1 });
   ctx.put(issuedRecalls, { issuer: originator, index: issued }, recall);

@@ -1,6 +1,6 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
 
-import { assert, DAY, equalBytes, HOUR, type Id, must, type Nanos } from "@touchmark/core";
+import { assert, DAY, equalBytes, HOUR, type Id, must } from "@touchmark/core";
 import { isSameId, withoutId } from "../../engine/checks.ts";
 import { budgetLevel } from "../../engine/limits/budgets.ts";
 import { companyBudgetOf } from "../../engine/limits/queued-work.ts";
@@ -11,7 +11,6 @@ import { jobs } from "../../records/fabrication.ts";
 import { batchDetails, batches, lots, WARNED_LOTS_MAX, warnedLots } from "../../records/materials.ts";
 import {
   blockWarnings,
-  forwardLinks,
   ISSUER_MARKS_MAX,
   isQualityCause,
   jobPeriods,
@@ -27,9 +26,9 @@ import {
   type SpreadTask,
   subjectsOfSource,
 } from "../../records/recalls.ts";
-import { unitEvents } from "../../records/units.ts";
 import { fundAccount } from "../payments/money.ts";
 import { recallOpened, recallWithdrawn } from "./events.ts";
+import { reachOfFailure } from "./inspection-reach.ts";
 import { currentLink, isClosedTo } from "./links.ts";
 import { advanceCopy, passRecall, updatePending } from "./mark-copies.ts";
 import { isAtMarkLimit, isWaiting, releaseMark, reserveMark } from "./mark-limit.ts";
@@ -131,7 +130,7 @@ function countWastedNotice(ctx: Context, recall: Id<"rcll">): void {
     changeQueue(ctx, issuer, { wastedInDebt: (queueOf(ctx, issuer).wastedInDebt ?? 0) + 1 });
 }
 
-/** QU-2: the owner's earlier jobs are linked from the inspected lot, even if its goods have moved to a new one. */
+/** QU-2: the owner's earlier jobs and splits are linked from the inspected lot, even if its goods have moved to a new one. */
 function followInspectedLot(
   ctx: Context,
   recall: Id<"rcll">,
@@ -141,41 +140,10 @@ function followInspectedLot(
     followLater(ctx, recall, { kind: "lot", id: inspected.lot });
 }
 
-/** When a split, a merge or a conversion made this record. Only a unit's first event has its exact time. */
-function creationOf(ctx: Context, { kind, id }: RecallSubject): Nanos | undefined {
-  if (kind === "unit") return ctx.require(unitEvents, { unit: id, seq: 0 }).time;
-  return kind === "lot" ? ctx.require(lots, id).registeredAt : undefined;
-}
-
-/**
- * QU-2, Q-5: of all that came from a lot before its holder had it tested, the failure reaches the holder's jobs. A
- * laboratory's also reaches the goods that have left since `inspected.since`.
- */
-function isOutsideInspection(
-  ctx: Context,
-  { recall, from }: Pick<Follow, "recall" | "from">,
-  index: number,
-): boolean {
-  const { originator, subjects, inspected } = ctx.require(qualitySources, recall);
-  if (inspected === undefined || !equalBytes(inspected.lot, from.id)) return false;
-  if (index >= inspected.links) return !subjects.some((it) => equalBytes(it.id, from.id));
-  const { to } = ctx.require(forwardLinks, { from, index });
-  const { lot, since } = inspected;
-  const holder = since === undefined ? originator : ctx.require(lots, lot).owner;
-  if (to.kind === "job") return !equalBytes(ctx.require(jobs, to.id).maker, holder);
-  if (since === undefined) return true;
-  const isEarlier = (creationOf(ctx, to) ?? since) < since;
-  // PC-9: the labels of these pieces would otherwise show the failed lot.
-  if (isEarlier && to.kind === "lot") showLotOnLabels(ctx, to.id, originator, recall);
-  return isEarlier;
-}
-
 const QUALITY_REASONS = {
   failure: "These goods, or their material, failed an inspection or a test",
   breach: "These goods, or their material, were outside their transport limits",
   seal: "A seal of these goods, or of their material, was opened, cloned or reported by its issuer",
-  return:
-    "These goods, or their material, left the network, and only their sender states that they came back",
   readings:
     "A despatch of these goods, or of their material, was reversed or not accepted, and its logger can still report a breach",
 } as const;
@@ -277,7 +245,9 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   const { to } = link;
   const { status, cause } = ctx.require(recalls, recall);
   const isOpen = status === "OPEN";
-  if (isOpen && cause === "failure" && isOutsideInspection(ctx, { recall, from }, index)) return;
+  const reach = cause === "failure" ? reachOfFailure(ctx, recall, from, index) : "target";
+  if (reach === "returns") followLater(ctx, recall, to, payer);
+  if (isOpen && reach !== "target") return;
   const isFromAmendment = payer !== undefined && !isSameId(payer, blockerOf(ctx, recall));
   if (isOpen && isClosedTo(ctx, recall, link, isFromAmendment)) return;
   if (!isOpen && cause === "block") endBlockWarning(ctx, recall, to);
@@ -328,7 +298,7 @@ export function advanceMarks(
   account: Id<"acct">,
 ): number {
   if (task.kind === "jobs") return advanceJobs(ctx, task);
-  if (task.kind === "labels") return advanceLabels(ctx, task.lot, task.left);
+  if (task.kind === "labels") return advanceLabels(ctx, task);
   if (task.kind === "copy") {
     advanceCopy(ctx, task, account);
     return 0;

@@ -12,6 +12,7 @@ import {
   piecePages,
   pieceSeeds,
 } from "../../records/materials.ts";
+import type { SpreadTask } from "../../records/recalls.ts";
 import { expandRuns, pageRoot, pageStart, piecePageKey } from "./piece-pages.ts";
 import { queueWork } from "./spread-queue.ts";
 
@@ -66,27 +67,36 @@ export function restoreLabels(ctx: Context, batch: Id<"lot">, positions: Positio
 }
 
 /** A piece's later lots inherit the marks of its earlier ones, so a label needs only the latest. */
-function showLotOnPage(ctx: Context, lot: Id<"lot">, index: number): void {
-  const [positions, depth] = [ctx.require(initialPositions, lot), ctx.require(lotDepths, lot)];
+function showLotOnPage(ctx: Context, lot: Id<"lot">, index: number, pieces?: Positions): void {
+  const [positions, depth] = [pieces ?? ctx.require(initialPositions, lot), ctx.require(lotDepths, lot)];
   const batch = must(ctx.require(lots, lot).batch, "the batch of a serialised lot");
   const first = must(pagesOf(positions)[index], "a page of the lot");
   changePage(ctx, { batch, first }, positions, (it) => (it.depth < depth ? { ...it, lot, depth } : it));
 }
 
 /**
- * Call this when a warning starts at the lot. It covers every piece that was ever in the lot, because the pieces that
- * are left would show the owner's stock. The cause of a new `notice` decides which budget pays.
+ * Call this when a warning starts at the lot. By default it covers every piece that was ever in the lot, because the
+ * pieces that are left would show the owner's stock. The cause of a new `notice` decides which budget pays.
  */
-export function showLotOnLabels(ctx: Context, lot: Id<"lot">, payer: Id<"acct">, notice?: Id<"rcll">): void {
+export function showLotOnLabels(
+  ctx: Context,
+  lot: Id<"lot">,
+  payer: Id<"acct">,
+  notice?: Id<"rcll">,
+  positions?: Positions,
+): void {
   // Only serialised lots have a depth, and labels show the first lot from the start.
   if (ctx.get(lotDepths, lot) === undefined) return;
-  let left = pagesOf(ctx.require(initialPositions, lot)).length;
-  while (left > 0 && ctx.cost < LABEL_COST_MAX) showLotOnPage(ctx, lot, --left);
-  if (left > 0) queueWork(ctx, payer, { kind: "labels", lot, notice, left });
+  let left = pagesOf(positions ?? ctx.require(initialPositions, lot)).length;
+  while (left > 0 && ctx.cost < LABEL_COST_MAX) showLotOnPage(ctx, lot, --left, positions);
+  if (left > 0) queueWork(ctx, payer, { kind: "labels", lot, notice, left, positions });
 }
 
 /** One page takes a whole turn (RC-12). Returns the number of pages left. */
-export function advanceLabels(ctx: Context, lot: Id<"lot">, left: number): number {
-  showLotOnPage(ctx, lot, left - 1);
+export function advanceLabels(
+  ctx: Context,
+  { lot, left, positions }: Extract<SpreadTask, { kind: "labels" }>,
+): number {
+  showLotOnPage(ctx, lot, left - 1, positions);
   return left - 1;
 }

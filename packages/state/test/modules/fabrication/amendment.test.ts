@@ -50,11 +50,13 @@ test.each([false, true])(
   (isEmpty) => {
     const batch = isEmpty ? ownBatchFrom(wrong) : batchFrom(wrong);
     if (isEmpty) it.split(right, 100);
-    const recall = it.recall("Sue", subject(right));
+    // CO-10: stock with a warning replaces no input, so its recall must follow the amendment.
+    const earlier = isEmpty ? it.recall("Sue", subject(right)) : undefined;
     it.spread();
     const op = it.amendOp(batch, of(right), of(wrong));
     expect(hire().code("Max", op)).toBe("APPROVAL_NEEDED");
     const restored = idIn(it.mustSend("Mia", op), "lot.restored", "lot", "into");
+    const recall = earlier ?? it.recall("Sue", subject(right));
     it.recall("Sue", subject(wrong));
     it.spread();
     expect([it.marksAdded(batch), it.isMarked(recall, subject(restored))]).toEqual([2, false]);

@@ -18,12 +18,12 @@ const decisions = (...ids: readonly Id<"lot">[]) => ids.map((id) => it.decisions
 const release = (lot: Id<"lot">) => ({ kind: "lot.release", lot });
 const use = (lot: Id<"lot">) => it.declareBatchOp({ version: it.part() }, lot);
 
-test("QU-1 QU-2 a failure marks the goods held, later splits and the owner's jobs, and no earlier split", () => {
+test("QU-1 QU-2 a failure marks the goods held, and the owner's splits and jobs", () => {
   const lot = it.giveLot("Mia", 100);
   const [product, earlier] = [it.make(use(lot)), it.split(lot, 5)];
   const failed = it.failed(lot);
   expect(it.lot(failed)).toMatchObject({ left: 85, status: "QUARANTINED" });
-  expect(decisions(product, it.split(failed, 5), earlier)).toEqual(["undecided", "undecided", ""]);
+  expect(decisions(product, it.split(failed, 5), earlier)).toEqual(["undecided", "undecided", "undecided"]);
   enact(it.ledger, { kind: "recall.withdrawAll", participant: it.ledger.id("Mia") });
   it.spread();
   it.mustSend("Mia", it.decideOp(failed));
@@ -56,7 +56,7 @@ test("QU-2 CO-9 an amendment spreads the failures that have moved off the true l
   const product = it.make(use(wrong));
   const first = it.failed(it.lose(right, 1));
   it.failed(it.lose(first, 1));
-  it.mustSend("Mia", it.amendOp(product, [{ lot: right, quantity: 10 }], [{ lot: wrong, quantity: 10 }]));
+  it.mustSend("Mia", it.amendOp(product, [{ lot: right, quantity: 10 }]));
   it.spread();
   expect(it.decisionsOn(product)).toBe("undecided undecided");
 });
@@ -65,10 +65,10 @@ test.each(["old", "new"])(
   "QU-2 CO-9 an amendment that names the %s lot consumes the failed goods",
   (name) => {
     const [wrong, right] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
-    const product = it.make(it.declareBatchOp({}, wrong));
+    const product = it.make(use(wrong));
     const failed = it.failed(it.lose(right, 1));
     const added = [{ lot: name === "old" ? right : failed, quantity: 10 }];
-    it.mustSend("Mia", it.amendOp(product, added, [{ lot: wrong, quantity: 10 }]));
+    it.mustSend("Mia", it.amendOp(product, added));
     it.spread();
     expect([it.lot(failed).left, it.decisionsOn(product)]).toEqual([89, "undecided"]);
   },

@@ -2,7 +2,6 @@ import { type Id, must, SECOND } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
 import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { participants } from "../../../src/records/identity.ts";
-import { pieceLabels } from "../../../src/records/materials.ts";
 import {
   deliveryLinks,
   outsideDeliveries,
@@ -51,27 +50,15 @@ test("OP-2 attack: staff can add a copy, but only the company replaces a copy or
   expect(mia.code("Ben", ADD_PARTNER)).toBe("TERMS_CHANGED");
 });
 
-test("OP-5 attack: a count neither brings delivered goods back nor hides an unconfirmed return", () => {
-  const count = (counted: Id<"lot">) => ({
-    kind: "lot.count",
-    lot: counted,
-    reason: "Count",
-    recorded: it.lotRecord(counted).left,
-    quantity: 10,
-  });
-  const lot = it.delivered(10);
-  expect(it.trySend("Mia", count(lot))).toBe("WRONG_STATUS");
-  const back = idIn(it.send("Mia", it.backOp(lot, 1)), "delivery.reduced", "lot", "into");
-  const id = idIn(it.send("Mia", count(back)), "lot.found", "lot", "into");
-  expect(countsOf(it.ledger.view, { kind: "lot", id }).open).toBe(1);
+test("OP-5 attack: a count does not bring delivered goods back", () => {
+  const op = { kind: "lot.count", lot: it.delivered(10), reason: "Count", recorded: 0, quantity: 10 };
+  expect(it.trySend("Mia", op)).toBe("WRONG_STATUS");
 });
 
-test("OP-5 only the labels of returned pieces show the lot with the unconfirmed return", () => {
-  const back = idIn(it.send("Mia", it.backOp(it.delivered(10), 4)), "delivery.reduced", "lot", "into");
-  expect(it.ledger.view.get(pieceLabels, { batch: it.pieces, first: 0 })).toMatchObject([
-    { first: 0, lot: back },
-    { first: 4, lot: it.pieces },
-  ]);
+test("OP-4 attack: a delivery to a subcontractor cannot get a link later", () => {
+  it.mustSend("Mia", { ...it.sendOp(10), token: undefined });
+  const op = { kind: "delivery.replaceLink", reference: "D1", token: digestOf("D1") };
+  expect([it.trySend("Mia", op), it.note()]).toEqual(["WRONG_STATUS", undefined]);
 });
 
 test("OP-3 a piece that was delivered outside cannot also be sold to a member, or delivered again", () => {
@@ -135,25 +122,16 @@ test("OP-5 OP-6 only the sender takes goods back or offers them, and each piece 
   const shipment = it.despatched(it.portion(6, lot));
   expect(it.trySend("Mia", it.backOp(lot, 1))).toBe("QUANTITY_EXCEEDED");
   expect(it.note()?.items).toMatchObject([{ quantity: 10, returned: 4, offered: 6 }]);
-  it.mustSend("Cy", it.receiveOp(shipment, { ...difference({ rejected: 2 }), acknowledged: 1 }));
+  it.mustSend("Cy", it.receiveOp(shipment, difference({ rejected: 2 })));
   expect(it.lotsOf(shipment)).toMatchObject({
     shipped: { left: 2, status: "QUARANTINED" },
     received: { left: 4, status: "OPEN" },
   });
 });
 
-test("OP-5 a fictitious return shows on the first link and to the next customer, even after a merge", () => {
+test("OP-5 a fictitious return shows on the first link, and its goods enter quarantine", () => {
   const back = idIn(it.send("Mia", it.backOp(it.delivered(10), 10)), "delivery.reduced", "lot", "into");
   expect(it.lotRecord(back)).toMatchObject({ status: "QUARANTINED", transferred: true });
-  it.mustSend("Mia", { kind: "lot.release", lot: back });
-  const lot = idIn(
-    it.send("Mia", { kind: "lot.merge", lots: [it.pieces, back], digest: digestOf("mix") }),
-    "lot.merged",
-    "lot",
-    "lot",
-  );
-  const resold = it.delivered(10, { reference: "D2", lot });
-  expect(countsOf(it.ledger.view, { kind: "lot", id: resold }).open).toBe(1);
   expect(it.note()?.items).toMatchObject([{ returned: 10 }]);
 });
 

@@ -10,5 +10,5 @@ when | who | action | result
 +1 s | Sue | delivery.replaceLink reference=DN-1 token=digest(two) | ok
 +1 s | Sue | delivery.takeBack items=[{lot=sent quantity=30}] reason=Unused | ok
 +1 s | Sue | shipment.despatch reference=DN-1 receiver=Cy ssccs=[] until=@9 d items=[{lot lot=sent quantity=70}] -> ship offer | ok
-+1 s | Cy  | shipment.receive shipment=offer differences=[{item=0 missing=0 damaged=0 rejected=0 acknowledged=1}] | ok
++1 s | Cy  | shipment.receive shipment=offer differences=[] | ok
 +1 s | Sue | delivery.takeBack items=[{lot=sent quantity=1}] reason=Again | QUANTITY_EXCEEDED

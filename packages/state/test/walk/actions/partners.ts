@@ -23,7 +23,7 @@ function send(world: World): WalkAction | undefined {
     reference: newName(world),
     partner: ZERO_DIGEST,
     customerOrder: undefined,
-    token: world.digest(),
+    token: world.chance(0.7) ? world.digest() : undefined,
     items,
   });
 }
@@ -51,7 +51,7 @@ function takeBack(world: World): WalkAction | undefined {
 
 function replaceLink(world: World): WalkAction | undefined {
   const [own, other] = [0, 1].map(() => world.pickMatching(outsideDeliveries, () => true)?.[1]);
-  const token = other && world.chance(0.3) ? other.token : world.digest();
+  const token = other?.token && world.chance(0.3) ? other.token : world.digest();
   return (
     own && world.by(own.note.sender, { kind: "delivery.replaceLink", reference: own.note.reference, token })
   );

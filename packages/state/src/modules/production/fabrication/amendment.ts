@@ -52,7 +52,7 @@ import { dropCertifiedInputs } from "./certified-inputs.ts";
 import { checkBillOrDeviate, deviated, strictReason } from "./deviations.ts";
 import { addInput, correctionOf, inputOf, type JobOutput, takeInput } from "./job-inputs.ts";
 import { checkAmendedMass, requireLotsInBill } from "./mass-balance.ts";
-import { passesOriginalChecks, requireReplacements, suitsOrder, surplusOf } from "./replacements.ts";
+import { isFit, requireReplacements, suitsOrder, surplusOf } from "./replacements.ts";
 
 /** CO-9: the splits that can lie between an added lot and the lot that the maker held. */
 const LATER_SPLITS_MAX = 32;
@@ -209,7 +209,7 @@ export const amendJob = operation({
   who: "The maker",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description:
-    "Correct the recorded inputs. They are those of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind that was fit for use then, and nothing returns that a machine signed.",
+    "Correct the recorded inputs. They are those of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Nothing returns in exchange for a lot with a warning. Certified, licensed or recycled inputs return only against as much of the same kind that was fit for use then, and nothing returns that a machine signed.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "LOTS_MISMATCH", "MATERIAL_MISMATCH", "MASS_OUT_OF_BOUNDS"],
   events: [jobAmended, deviated, lotConsumed, lotRestored, markAdded],
   objects: ({ job, added, returned }) => [job, ...[...added, ...returned].map((it) => it.lot)],
@@ -249,7 +249,7 @@ export const amendJob = operation({
     const isOnlyWarning =
       taken.length === 0 &&
       strictReason(ctx, deviation) !== undefined &&
-      consumed.every((it) => !passesOriginalChecks(ctx, original, it.lot));
+      consumed.every((it) => !isFit(ctx, original, it.lot));
     if (!isExchange && !isOnlyWarning)
       checkBillOrDeviate(ctx, deviation, () => {
         requireLotsInBill(ctx, record, added);

@@ -38,6 +38,7 @@ import {
   STOCK_CODES,
 } from "../../lot-lifecycle/stock.ts";
 import { markAdded } from "../../warnings/events.ts";
+import { confirmMarks } from "../../warnings/mark-copies.ts";
 import { requireUsableLot } from "../../warnings/usable-lots.ts";
 import { deviated, recordDeviation } from "./deviations.ts";
 import { checkMass } from "./mass-balance.ts";
@@ -158,7 +159,10 @@ export function recordOutput(
     made: job.made + quantity,
     scrapped: addQuantities(Quantity.of(job.scrapped), Quantity.of(scrap)),
   });
-  for (const { lot } of consumed) requireUsableLot(ctx, id, lot);
+  for (const { lot } of consumed) {
+    requireUsableLot(ctx, id, lot);
+    confirmMarks(ctx, lot, id);
+  }
   emitJobEvent(ctx, produced, { job: id, units: quantity, scrap });
   if (type === "stock") payDues(ctx, job, job.royaltyHold, quantity);
   if (quantity === 0) return;

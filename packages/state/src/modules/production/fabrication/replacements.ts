@@ -1,15 +1,14 @@
 /** CO-10: which lots can replace an input in an amendment. */
 import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import type { Context } from "../../../engine/module.ts";
-import { refuse } from "../../../engine/refusal.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
 import { certificates } from "../../../records/certificates.ts";
 import type { LotQuantities } from "../../../records/fabrication.ts";
 import { lots } from "../../../records/materials.ts";
 import { orders } from "../../../records/orders.ts";
-import { INHERITED_MARKS_MAX, isResolved, recalls } from "../../../records/recalls.ts";
 import { isFitForEscrow } from "../../bills/strict-output.ts";
 import { certificateStatus } from "../../certification/standing.ts";
-import { countsOf, marksOf } from "../../warnings/marks.ts";
+import { countsOf } from "../../warnings/marks.ts";
 import { isClaimedInput } from "./reversal.ts";
 
 /** The circumstances of the output that is amended. */
@@ -76,16 +75,15 @@ export function suitsOrder(ctx: Context, original: Original, id: Id<"lot">): boo
   return isFitForEscrow(ctx, { kind: "lot", id }) && meetsLotStandards(ctx, original, id);
 }
 
-/** Whether the job could have used the lot at the time, without a warning. */
-export function passesOriginalChecks(ctx: Context, original: Original, id: Id<"lot">): boolean {
-  const [{ bestBefore }, subject] = [ctx.require(lots, id), { kind: "lot", id } as const];
+function hasWarning(ctx: Context, id: Id<"lot">): boolean {
+  return countsOf(ctx, { kind: "lot", id }).open > 0;
+}
+
+/** Whether the job could have used the lot at the time, and the lot has no warning now. */
+export function isFit(ctx: Context, original: Original, id: Id<"lot">): boolean {
+  const { bestBefore } = ctx.require(lots, id);
   const wasExpired = bestBefore !== undefined && bestBefore <= original.madeAt;
-  const wasMarked =
-    countsOf(ctx, subject).open > INHERITED_MARKS_MAX ||
-    marksOf(ctx, subject).some(
-      (it) => !isResolved(it.decision) && ctx.require(recalls, it.recall).openedAt <= original.madeAt,
-    );
-  return !wasExpired && !wasMarked && suitsOrder(ctx, original, id);
+  return !wasExpired && !hasWarning(ctx, id) && suitsOrder(ctx, original, id);
 }
 
 /** Refuses to free an input that supports a claim without a replacement. Returns the other inputs that have none. */
@@ -95,8 +93,14 @@ export function requireReplacements(
   returned: LotQuantities,
   consumed: LotQuantities,
 ): LotQuantities {
+  // The maker could otherwise exchange defective stock for the sound input of products that it has sold.
+  for (const { lot, quantity } of consumed)
+    check(returned.length === 0 || quantity === 0 || !hasWarning(ctx, lot), "LOTS_MISMATCH", {
+      lot,
+      reason: "a lot with a warning replaces no input, so add it without returning one",
+    });
   const claimed = returned.filter((it) => isClaimedInput(ctx, it.lot));
-  const fit = consumed.filter((it) => claimed.length > 0 && passesOriginalChecks(ctx, original, it.lot));
+  const fit = consumed.filter((it) => claimed.length > 0 && isFit(ctx, original, it.lot));
   const [unreplaced] = surplusOf(ctx, original, claimed, fit);
   if (unreplaced !== undefined)
     refuse("LOTS_MISMATCH", {

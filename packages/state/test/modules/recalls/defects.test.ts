@@ -1,0 +1,225 @@
+/** Defective goods get a warning, and sound goods get none. */
+import { DAY, type Id, must } from "@touchmark/core";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { countsOf, markOf } from "../../../src/modules/warnings/marks.ts";
+import { pieceLabels } from "../../../src/records/materials.ts";
+import { digestOf } from "../../support/parties.ts";
+import { idIn } from "../certification/world.ts";
+import { QualityFixture } from "../fabrication/quality-fixture.ts";
+import { enact } from "../governance/support.ts";
+import { TestBatch } from "../materials/piece-fixture.ts";
+import { ADD_PARTNER } from "../purchasing/outside-fixture.ts";
+
+let it: QualityFixture;
+beforeEach(() => {
+  it = new QualityFixture();
+});
+afterEach(() => it.expectInvariants());
+
+const ofLot = (id: Id<"lot">) => ({ kind: "lot", id }) as const;
+const of = (lot: Id<"lot">, quantity = 10) => [{ lot, quantity }];
+const productOf = (lot: Id<"lot">) => it.make(it.declareBatchOp({ version: it.part(), consumed: of(lot) }));
+const block = (lot: Id<"lot">) => it.mustSend("Cert", { kind: "lot.block", lot, reason: digestOf("report") });
+const warnings = (...ids: readonly Id<"lot">[]) => ids.map((id) => countsOf(it.view, ofLot(id)).open);
+
+type Partner = "customer" | "subcontractor";
+
+function deliver(lot: Id<"lot">, to: Partner): Id<"lot"> {
+  const reference = it.serial();
+  const note = {
+    reference,
+    partner: digestOf("Nord"),
+    token: to === "customer" ? digestOf(reference) : undefined,
+  };
+  const sent = it.mustSend("Mia", ADD_PARTNER, { kind: "delivery.send", ...note, items: of(lot) });
+  return idIn(sent, "delivery.sent", "lot", "lot");
+}
+
+function takeBack(delivered: Id<"lot">): Id<"lot"> {
+  const back = it.mustSend("Mia", { kind: "delivery.takeBack", items: of(delivered), reason: "Plated" });
+  const lot = idIn(back, "delivery.reduced", "lot", "into");
+  it.mustSend("Mia", { kind: "lot.release", lot });
+  return lot;
+}
+
+describe("goods that come back from outside", () => {
+  test.each(["customer", "subcontractor"] as const)(
+    "OP-5 an order that is filled with material from a %s has no warning, and is paid",
+    (partner) => {
+      const lot = takeBack(deliver(it.giveLot("Mia", 100), partner));
+      const agreement = { ...it.terms(), inspector: undefined, requiresInspection: false };
+      const placed = it.mustSend("Cy", { ...agreement, kind: "order.place", agreement });
+      const [order, before] = [idIn(placed, "order.placed", "ordr", "order"), it.free("Mia")];
+      it.mustSend("Mia", { kind: "order.accept", order });
+      const job = it.running({ kind: "order", order }, { lot, reserve: 10 });
+      it.mustSend("Mia", it.produceOp(job, 2), { kind: "job.close", job }, { kind: "order.ship", order });
+      const { units } = it.order(order);
+      it.mustSend("Cy", ...units.map((unit) => it.acceptOp(unit, { what: "custody" })));
+      it.ledger.wait(30n * DAY);
+      expect(units.map((id) => countsOf(it.view, { kind: "unit", id }).open)).toEqual([0, 0]);
+      expect(it.order(order).status).toBe("SETTLED");
+      expect(it.free("Mia")).toBeGreaterThan(before);
+    },
+  );
+
+  test("OP-5 they keep a certificate only if no customer's link has shown it", () => {
+    const lot = it.giveLot("Mia", 100);
+    it.issue(lot);
+    const returned = [takeBack(deliver(lot, "customer")), takeBack(deliver(lot, "subcontractor"))];
+    expect(returned.map((id) => it.lot(id).certificates.length)).toEqual([0, 1]);
+  });
+});
+
+describe("an owner's failed inspection", () => {
+  test("QU-2 it reaches the products of an earlier split that is used up, until it is withdrawn", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const line = it.split(it.split(receipt, 20), 10);
+    const product = productOf(line);
+    const sold = it.pass(it.split(product, 1), "Mia", "Cy");
+    const failed = it.failed(receipt);
+    expect(warnings(line, product, sold)).toEqual([1, 1, 1]);
+    enact(it.ledger, { kind: "recall.withdraw", recall: must(it.failuresOn(failed)[0], "a failure") });
+    it.spread();
+    expect(warnings(line, product, sold)).toEqual([0, 0, 0]);
+  });
+
+  test("QU-2 attack: it reaches no goods that were passed on unchanged from an earlier split or merge", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const [split, merged] = [it.split(receipt, 30), it.merge(it.split(receipt, 15), it.split(receipt, 15))];
+    const passedOn = [split, merged].flatMap((lot) => [
+      it.pass(it.split(lot, 5), "Mia", "Cy"),
+      deliver(lot, "customer"),
+    ]);
+    it.failed(receipt);
+    expect(warnings(split, merged, ...passedOn)).toEqual([1, 1, 0, 0, 0, 0]);
+  });
+
+  test("QU-2 it reaches goods at a subcontractor, and goods that came back from outside", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const atSubcontractor = deliver(receipt, "subcontractor");
+    const products = [deliver(receipt, "subcontractor"), deliver(receipt, "customer")].map((lot) =>
+      productOf(takeBack(lot)),
+    );
+    const failed = it.failed(receipt);
+    expect(warnings(takeBack(atSubcontractor), ...products)).toEqual([1, 1, 1]);
+    enact(it.ledger, { kind: "recall.withdraw", recall: must(it.failuresOn(failed)[0], "a failure") });
+    it.spread();
+    expect(warnings(...products)).toEqual([0, 0]);
+  });
+
+  test("QU-2 attack: a sale from an earlier split does not outrun it", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const line = it.split(receipt, 20);
+    const note = { reference: "D1", partner: digestOf("Nord"), token: digestOf("D1") };
+    const send = { kind: "delivery.send", ...note, items: of(line) };
+    const sent = idIn(
+      it.mustSend("Mia", ADD_PARTNER, it.failOp(receipt), send),
+      "delivery.sent",
+      "lot",
+      "lot",
+    );
+    it.spread();
+    expect(warnings(sent)).toEqual([1]);
+  });
+
+  test("QU-2 PC-9 it shows on the owner's pieces of an earlier split, and not on sold ones", () => {
+    const batch = new TestBatch(it, { count: 10 });
+    const line = batch.split([0, 1, 2, 3, 4, 5]);
+    it.pass(batch.split([0], line), "Mia", "Cy");
+    const [sold, kept] = [batch.convert(1), batch.convert(2)];
+    it.sell(sold, "Mia", "Cy");
+    batch.lose([3], line);
+    const failed = it.failed(batch.id);
+    const positions = [{ first: 3, last: 3 }];
+    const restored = idIn(
+      it.mustSend("Mia", { ...it.restoreOp(line, 1), positions }),
+      "lot.restored",
+      "lot",
+      "into",
+    );
+    expect(it.view.get(pieceLabels, { batch: batch.id, first: 0 })?.slice(0, 4)).toMatchObject([
+      { first: 0, lot: batch.id },
+      { first: 3, lot: restored },
+      { first: 4, lot: line },
+      { first: 6, lot: failed },
+    ]);
+    expect(warnings(batch.id, restored, line)).toEqual([0, 1, 1]);
+    expect([sold, kept].map((id) => countsOf(it.view, { kind: "unit", id }).open)).toEqual([0, 1]);
+  });
+
+  test("QU-2 it reaches a sold assembly in which the owner had installed a piece", () => {
+    const batch = new TestBatch(it, { count: 10 });
+    const [unit, assembly] = [batch.convert(0), it.madeFrom(it.giveLot("Mia", 100)).unit];
+    it.mustSend("Mia", { kind: "unit.install", unit, into: assembly, slot: "core" });
+    it.sell(assembly, "Mia", "Cy");
+    it.failed(batch.id);
+    expect(countsOf(it.view, { kind: "unit", id: assembly }).open).toBe(1);
+  });
+});
+
+describe("a lot that a running job has reserved", () => {
+  function openWith(spare: Id<"lot">): Id<"job"> {
+    const lot = it.giveLot("Mia", 100);
+    const opening = it.openOp({ ...it.stock(), version: it.part() }, { lot, quantity: 10 });
+    const opened = it.mustSend("Mia", { ...opening, lots: [...of(lot, 100), ...of(spare)] });
+    const job = idIn(opened, "job.opened", "job", "job");
+    it.mustSend("printer", it.startOp(job));
+    return job;
+  }
+
+  test.each([
+    [false, "ok"],
+    [true, "LOT_BLOCKED"],
+  ])("RC-3 RC-15 its block stops the job's buyer only if some was consumed (%s)", (isConsumed, code) => {
+    const { root, lot: spare } = it.certifiedLot();
+    const job = openWith(spare);
+    const product = it.make(it.produceBatchOp(job, isConsumed ? { consumed: of(spare, 1) } : {}));
+    const lot = it.pass(product, "Mia", "Max");
+    block(root);
+    it.spread();
+    const use = { version: it.part("Max"), consumed: of(lot, 1), acknowledged: it.marksAdded(lot) };
+    expect([warnings(lot), it.trySend("Max", it.declareBatchOp(use))]).toEqual([[1], code]);
+  });
+
+  test("RC-3 its recall may affect the job's earlier output, and affects the output that consumes it", () => {
+    const spare = it.giveLot("Mia", 100);
+    const job = openWith(spare);
+    const earlier = it.make(it.produceBatchOp(job));
+    const recall = it.recall("Sue", ofLot(spare));
+    it.spread();
+    it.mustSend("Mia", { kind: "job.acknowledgeRecalls", job, acknowledged: 1 });
+    const later = it.make(it.produceBatchOp(job, { consumed: of(spare) }));
+    const marks = [earlier, later].map((id) => must(markOf(it.view, recall, ofLot(id)), "a mark"));
+    expect(marks.map((mark) => mark.mayContain === true)).toEqual([true, false]);
+  });
+});
+
+describe("an amendment whose replacement got a warning after the output", () => {
+  test.each(["recall", "block"])("CO-10 attack: it exchanges no certified stock that has a %s", (cause) => {
+    const programme = it.programme();
+    const bought = () => {
+      const root = it.register(10, { programme });
+      it.issue(root);
+      return { root, lot: it.pass(root, "Sue", "Mia") };
+    };
+    const [good, bad] = [bought(), bought()];
+    const batch = productOf(good.lot);
+    it.ledger.wait(30n * DAY);
+    if (cause === "block") block(bad.root);
+    else it.recall("Sue", ofLot(bad.root));
+    it.spread();
+    expect(it.trySend("Mia", it.amendOp(batch, of(bad.lot), of(good.lot)))).toBe("LOTS_MISMATCH");
+    it.mustSend("Mia", it.amendOp(batch, of(bad.lot)));
+    it.spread();
+    expect(warnings(batch)).toEqual([1]);
+  });
+
+  test("CO-10 attack: the owner's decision to use failed stock does not make it a replacement", () => {
+    const [good, bad] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
+    const batch = productOf(good);
+    const failed = it.failed(bad);
+    it.mustSend("Mia", it.decideOp(failed));
+    const codes = [bad, failed].map((lot) => it.trySend("Mia", it.amendOp(batch, of(lot), of(good))));
+    expect(codes).toEqual(["LOTS_MISMATCH", "LOTS_MISMATCH"]);
+  });
+});
