@@ -187,7 +187,7 @@ describe("a lot that a running job has reserved", () => {
     const earlier = it.make(it.produceBatchOp(job));
     const recall = it.recall("Sue", ofLot(spare));
     it.spread();
-    it.mustSend("Mia", { kind: "job.acknowledgeRecalls", job, acknowledged: 1 });
+    it.mustSend("Mia", { kind: "job.acknowledgeRecalls", job, marks: 1 });
     const later = it.make(it.produceBatchOp(job, { consumed: of(spare) }));
     const marks = [earlier, later].map((id) => must(markOf(it.view, recall, ofLot(id)), "a mark"));
     expect(marks.map((mark) => mark.mayContain === true)).toEqual([true, false]);
