@@ -151,7 +151,7 @@ export const replaceDeliveryLink = task({
     return await linkOf(client, reference);
   },
   report: "Replaced the link. The old one still shows recalls, but not the delivery note.",
-  output: (out) => ({ link: out.text("Link", (it) => it.result.link) }),
+  output: (out) => ({ link: out.text("Link", (it) => must(it.result.link, "the new link")) }),
 });
 
 function requireOutside(items: readonly DeliveryItem[]): readonly DeliveryItem[] {
