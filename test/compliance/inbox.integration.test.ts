@@ -16,7 +16,7 @@ const CASES: readonly Case[] = [
   ["bracket-made", "status=SHIPPED", ["Mia order.ship three due"]],
   ["bracket-made", "unit.accept", ["Moe order.deliver three @40 d"]],
   ["bracket-delivered", "unit.accept", ["Moe order.deliver three @40 d", "Cy order.receive three @40 d"]],
-  ["order-agreed", "order.approve", ["Cy order.approveProposal three", "Cy order.confirm three"]],
+  ["order-agreed", "order.approve", ["Cy order.confirm three", "Cy order.approveProposal three"]],
   [
     "seal",
     "seal.bind",
@@ -44,8 +44,8 @@ const CASES: readonly Case[] = [
     "order.rule",
     [
       "Mia order.giveEvidence three @81 d",
-      "Cy order.giveEvidence three @81 d",
       "Backup order.rule three @81 d",
+      "Cy order.giveEvidence three @81 d",
     ],
   ],
   // A maker that is paid in full has nothing to decide.
@@ -251,7 +251,7 @@ test("A-6 a notice lists the units' warnings, says how to dispute, and is ending
   const { ledger } = scene.setup;
   scene.send("Moe", { kind: "order.deliver", order: scene.id("ordr", "three") });
   const source = { kind: "job", id: scene.id("job", "run") } as const;
-  scene.send("Mia", { kind: "recall.open", source, reason: "Cracks", certificates: [] });
+  scene.send("Mia", { kind: "recall.open", source, reason: "Cracks", notice: undefined, certificates: [] });
   ledger.wait(DAY);
   const { otherwise, notice } = must(await noticeOf(scene, "Cy"), "a notice");
   expect(otherwise).toMatch(/Warning: 3 units have an open recall\. To dispute it/);
