@@ -169,7 +169,7 @@ export function copyMarks(ctx: Context, from: RecallSubject, link: ForwardLink):
   return marks;
 }
 
-/** RC-3: a mark that arrived during a reservation said "may contain". Call this when the job consumes the lot. */
+/** RC-3: a mark that arrives during a reservation has `mayContain`. Call this when the job consumes the lot. */
 export function confirmMarks(ctx: Context, lot: Id<"lot">, id: Id<"job">): void {
   const job = { kind: "job", id } as const;
   for (const { recall, mayContain } of marksOf(ctx, { kind: "lot", id: lot }, marksToCopy(ctx)))
