@@ -28,9 +28,11 @@ function* problemsOf(episode: Episode, bin: Bin): Iterable<string> {
 
 export function checkHonestWork(episode: Episode): void {
   const { world, reality } = episode;
+  // A refusal that is already reported explains why its goods are stuck.
+  const isExplained = episode.failures.length > 0;
   for (const bin of reality.bins.filter((it) => it.quantity > 0))
     if (!bin.isBusy) for (const problem of problemsOf(episode, bin)) episode.fail(problem, bin.name, [bin]);
-    else if (!reality.isDefective(bin)) episode.fail("good goods are stuck", bin.name, [bin]);
+    else if (!isExplained && !reality.isDefective(bin)) episode.fail("good goods are stuck", bin.name, [bin]);
   for (const company of TRADERS) {
     const [income, agreed] = [world.view.cash(company) - STARTING_CASH, reality.incomeOf(company)];
     const traded = reality.bins.filter(({ sale }) => sale?.buyer === company || sale?.seller === company);

@@ -189,13 +189,18 @@ export function* nameWrongInput(episode: Episode): Work {
   const aside = setAside(episode, named);
   right.isBusy = true;
   yield "later";
+  const bins = [batch, right, aside];
   const amendment = { kind: "job.amend", job, batch: batch.lot, reason, added: [portionOf(used)] };
   // The guide says that a lot with a warning replaces no input.
-  const returned = world.view.warningsOn(right.lot).length > 0 ? [] : [portionOf(named)];
-  episode.send(right.owner, [batch, right, aside], { ...amendment, returned });
+  const isReturned =
+    world.view.warningsOn(right.lot).length === 0 &&
+    episode.trySend(right.owner, bins, { ...amendment, returned: [portionOf(named)] });
+  if (isReturned) restore(episode, [aside]);
+  else {
+    aside.quantity = 0;
+    episode.send(right.owner, bins, { ...amendment, returned: [] });
+  }
   right.isBusy = false;
-  if (returned.length > 0) restore(episode, [aside]);
-  else aside.quantity = 0;
 }
 
 const isRegistered = (bin: Bin) => bin.origins.length === 0;

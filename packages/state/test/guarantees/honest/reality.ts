@@ -97,8 +97,11 @@ export class Reality {
   describeGood(bins: readonly Bin[]): string {
     const isLinked = (follows: (origin: Origin) => boolean) =>
       bins.some((bin) => this.defects.some(({ source }) => ancestorsOf(bin, follows).has(source)));
-    if (isLinked((it) => it.relation !== "mistaken")) return "goods whose job only reserved bad material";
-    return isLinked(() => true) ? "goods whose entry named bad material by mistake" : "good goods";
+    if (!isLinked(() => true)) return "good goods";
+    const ownHistory = bins.flatMap((bin) => [...ancestorsOf(bin, (it) => it.relation !== "passedOn")]);
+    const goods = ownHistory.every((it) => it.origins.every(isReal)) ? "bought goods" : "a maker's goods";
+    const isReserved = isLinked((it) => it.relation !== "mistaken");
+    return `${goods} that ${isReserved ? "only reserved" : "wrongly named"} bad material`;
   }
 
   owe(debtor: string, creditor: string, amount: number): void {

@@ -95,6 +95,7 @@ export function* deliver(episode: Episode, bin: Bin, buyer: string, price: numbe
 }
 
 function adjust(episode: Episode, sale: Sale, purpose: string, bin: Bin, quantity: number): Transit {
+  const credit = purpose === "raise" || sale.price === 0 ? undefined : quantity * sale.price;
   episode.send(bin.owner, [bin], {
     kind: "shipment.adjust",
     shipment: sale.shipment,
@@ -103,7 +104,7 @@ function adjust(episode: Episode, sale: Sale, purpose: string, bin: Bin, quantit
     reason,
     reopens: false,
     until: episode.world.inDays(10),
-    items: [{ item: 0, lot: bin.lot, quantity }],
+    items: [{ item: 0, lot: bin.lot, quantity, credit }],
   });
   return depart(episode, bin, quantity);
 }
@@ -159,17 +160,21 @@ export function* sendOutside(episode: Episode): Work {
   const { world, prng } = episode;
   const bin = episode.pick();
   if (bin === undefined) return;
-  const [quantity, reference] = [episode.some(bin), episode.number];
+  const [quantity, reference, isSubcontracted] = [episode.some(bin), episode.number, prng.chance(0.5)];
+  const { claims } = episode.goodsOf(bin);
   episode.send(bin.owner, [bin], {
     kind: "delivery.send",
     reference,
     partner: DOCUMENT,
-    token: digest(reference),
+    token: isSubcontracted ? undefined : digest(reference),
     items: [{ lot: bin.lot, quantity }],
   });
   const away = episode.separate(bin, quantity, world.last("delivery.sent")?.lot);
   away.isBusy = true;
   yield prng.chance(FORGET_CHANCE) ? "forgotten" : "later";
   episode.send(bin.owner, [away], { kind: "delivery.takeBack", items: [{ lot: away.lot, quantity }], reason });
-  episode.shelve(episode.separate(away, quantity));
+  const back = episode.separate(away, quantity);
+  if (isSubcontracted && episode.goodsOf(back).claims.length < claims.length)
+    episode.fail("goods lose a certificate at a subcontractor", back.name, [back]);
+  episode.shelve(back);
 }
