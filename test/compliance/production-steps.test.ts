@@ -43,7 +43,10 @@ test("an order asks for jobs until they cover its quantity", async () => {
 test("shipping is offered only once the ledger accepts it", async () => {
   const order = fixture.plantOrder({}, { quantity: 1, requiresSeal: true, activation: "inspector" });
   const unit = madeUnit(order);
-  expect([await stepsOf(order), ship(order)]).toEqual([["Ivo inspect", "Mia attachSeals"], "NOT_READY_TO_SHIP"]);
+  expect([await stepsOf(order), ship(order)]).toEqual([
+    ["Ivo inspect", "Mia attachSeals"],
+    "NOT_READY_TO_SHIP",
+  ]);
   fixture.mustSend("Ivo", fixture.inspectOp(unit, 100, fixture.gauge));
   const sealed = fixture.bound(unit);
   expect([await stepsOf(order), ship(order)]).toEqual([["Ivo activateSeals"], "NOT_READY_TO_SHIP"]);

@@ -36,7 +36,7 @@ const PARAMETERS = {
   fundDelay: "30s",
   windowMin: "1s",
   revealMin: "1s",
-  settlementDelay: "1m",
+  settlementDelay: "10m",
   rotationObjection: "1m",
   recoveryKeyDelay: "30s",
   recoveryDelay: "1m",

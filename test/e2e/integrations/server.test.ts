@@ -45,7 +45,11 @@ async function call(method: string, path: string, headers: Record<string, string
 
 test("the example receiver gets the organisation's payments and notices, but no other event and no payment between others", async () => {
   const url = `http://127.0.0.1:${receiverPort}/`;
-  const { secret, http } = await call("POST", "/webhooks", erp, { url, events: ["pay.*", "order.notice"], from: "0.0" });
+  const { secret, http } = await call("POST", "/webhooks", erp, {
+    url,
+    events: ["pay.*", "order.notice"],
+    from: "0.0",
+  });
   expect(http).toBe(201);
   const env = { ...process.env, WEBHOOK_SECRET: secret };
   const receiver = spawn(process.execPath, [join(EXAMPLE, "receiver.ts"), `${receiverPort}`], { env });
@@ -56,7 +60,10 @@ test("the example receiver gets the organisation's payments and notices, but no 
   });
   const { actors } = devnet;
   const { order } = await createOrder(await actors.as("cy"), {
-    ...{ version: (await publishProduct(actors, { title: "Hook", parts: [] })).version, maker: actors.account("mia") },
+    ...{
+      version: (await publishProduct(actors, { title: "Hook", parts: [] })).version,
+      maker: actors.account("mia"),
+    },
     ...{ quantity: 1, currency: "EUR", unitPrice: Amount.of(500) },
     ...{ dueIn: Duration.of(8n * SECOND), terms: { lateMax: Duration.of(0n) } },
   });
@@ -71,7 +78,9 @@ test("the example receiver gets the organisation's payments and notices, but no 
       currency: "EUR",
     });
   await eventually(() => expect(output).toContain('"amount":222'));
-  await eventually(() => expect(output).toMatch(/"order\.notice".*receives 0\.50 EUR of the maker's bond.*To dispute/));
+  await eventually(() =>
+    expect(output).toMatch(/"order\.notice".*receives 0\.50 EUR of the maker's bond.*To dispute/),
+  );
   expect(output).not.toContain('"amount":111');
   // The webhook starts at the first block, so the organisation's registration is among the events to leave out.
   expect(output).not.toMatch(/^\S+ \{"type":"(?!pay\.|order\.notice)/m);

@@ -64,7 +64,12 @@ test("an order is made, sealed, inspected, delivered and paid, and only the buye
     tolerances: parseTolerances("bore=10mm±0.05mm"),
   });
   const parties = { inspector: actors.account("ivo"), carrier: actors.account("carl") };
-  const terms = { ...parties, requiresInspection: true, requiresSeal: true, activation: "inspector" } as const;
+  const terms = {
+    ...parties,
+    requiresInspection: true,
+    requiresSeal: true,
+    activation: "inspector",
+  } as const;
   const { order, path } = await acceptedOrder(design, { maker: "mia", terms });
   const page = await visit(path, "mia");
   await submitForm(page, "Start a job");

@@ -87,7 +87,9 @@ export const CHECKOUT_STORIES: Readonly<Record<string, (story: Story) => Promise
     }
   },
 
-  async "I-24 the registrar learns of a saved checkout only while the balance covers it, and then only the outcome of its order"(story) {
+  async "I-24 the registrar learns of a saved checkout only while the balance covers it, and then only the outcome of its order"(
+    story,
+  ) {
     const { buy, device, save } = await openShop(story);
     const [cy, registrar] = [await device("cy"), await device("registrar")];
     const query = { participant: await cy.me(), registrar: await registrar.me() };
@@ -109,7 +111,10 @@ export const CHECKOUT_STORIES: Readonly<Record<string, (story: Story) => Promise
     const order = idToText("ordr", (await buy(cy, await save("cy"))).order);
     for (const step of ["accept", "mark-made", "ship"]) await story.run(`order ${step} ${order} --as mia`);
     await story.run(`order receive ${order} --custody-only --as cy`);
-    const notice = { outcome: expect.stringMatching(/^The buyer pays [\d.]+ EUR for 1 unit/), isEnding: expect.any(Boolean) };
+    const notice = {
+      outcome: expect.stringMatching(/^The buyer pays [\d.]+ EUR for 1 unit/),
+      isEnding: expect.any(Boolean),
+    };
     expect((await registrar.api.call(getInboxNotices, query)).items).toEqual([
       { action: "shop.receive", deadline: expect.any(BigInt), notice },
     ]);

@@ -2,9 +2,9 @@
 import { DAY, HOUR, SECOND } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readingOf } from "../../../src/modules/contracts/periods.ts";
-import { handOver } from "../fabrication/custody.ts";
 import { freeze, setParameter } from "../../refusals/orders.ts";
 import { RULING_TERM } from "../arbitration/dispute-cases.ts";
+import { handOver } from "../fabrication/custody.ts";
 import { ContractFixture, type ContractId, disputeOp, op, RENTAL, ruleOp } from "./contract-fixture.ts";
 
 let it: ContractFixture;
