@@ -92,8 +92,12 @@ export class Episode {
   add(goods: Parameters<Reality["add"]>[0]): Bin {
     const bin = this.reality.add(goods);
     const origins = bin.origins.map((it) => `, ${it.relation} ${it.bin.name}`).join("");
-    this.log.push({ text: `  ${bin.name} is ${bin.quantity} of ${bin.owner}${origins}`, bins: [bin] });
+    this.note(bin, `is ${bin.quantity} of ${bin.owner}${origins}`);
     return bin;
+  }
+
+  note(bin: Bin, text: string): void {
+    this.log.push({ text: `  ${bin.name} ${text}`, bins: [bin] });
   }
 
   origin(bin: Bin, relation: Relation) {
@@ -119,7 +123,9 @@ export class Episode {
 
   /** Sometimes all of the bin. */
   some({ quantity }: Bin): number {
-    return this.prng.chance(0.2) ? quantity : this.prng.between(Math.ceil(quantity / 4), Math.ceil(quantity / 2));
+    return this.prng.chance(0.2)
+      ? quantity
+      : this.prng.between(Math.ceil(quantity / 4), Math.ceil(quantity / 2));
   }
 
   goodsOf({ lot }: Bin): Goods {

@@ -135,7 +135,9 @@ export function* split(episode: Episode): Work {
 /** Raw material can be mixed. */
 export function* merge(episode: Episode): Work {
   const first = episode.pick((it) => it.material === MATERIAL.class);
-  const second = episode.pick((it) => it !== first && it.owner === first?.owner && it.material === first.material);
+  const second = episode.pick(
+    (it) => it !== first && it.owner === first?.owner && it.material === first.material,
+  );
   if (first === undefined || second === undefined) return;
   const bins = [first, second];
   episode.send(first.owner, bins, { kind: "lot.merge", lots: bins.map((it) => it.lot), digest: DOCUMENT });
@@ -170,7 +172,7 @@ export function* declareByMistake(episode: Episode): Work {
   // The guide says that the warnings of a reversed batch pass to its inputs.
   for (const it of bins) it.origins.push(...inputs.map((input) => episode.origin(input.bin, "mistaken")));
   yield "later";
-  const returned = inputs.map(portionOf);
+  const returned = bins.map((it) => ({ lot: it.lot, quantity: it.quantity }));
   episode.send(bin.owner, bins, { kind: "batch.reverse", lot, reason, quantity: BATCH_QUANTITY, returned });
   restore(episode, bins);
 }
@@ -179,25 +181,33 @@ export function* declareByMistake(episode: Episode): Work {
 export function* nameWrongInput(episode: Episode): Work {
   const { world } = episode;
   const right = episode.pick(isInput);
-  const wrong = episode.pick((it) => it !== right && it.owner === right?.owner && it.material === right.material);
+  const wrong = episode.pick(
+    (it) => it !== right && it.owner === right?.owner && it.material === right.material,
+  );
   if (right === undefined || wrong === undefined) return;
   const quantity = Math.min(episode.some(right), wrong.quantity);
-  const [used, named] = [{ bin: right, quantity }, { bin: wrong, quantity }];
+  const [used, named] = [
+    { bin: right, quantity },
+    { bin: wrong, quantity },
+  ];
+  const { claims } = episode.goodsOf(wrong);
   enterBatch(episode, right.owner, [named]);
-  const job = world.last("batch.made")?.job;
+  const { job, lot } = must(world.last("batch.made"), "a batch");
   const batch = addBatch(episode, right.owner, [consume(episode, used), episode.origin(wrong, "mistaken")]);
   const aside = setAside(episode, named);
   right.isBusy = true;
   yield "later";
   const bins = [batch, right, aside];
-  const amendment = { kind: "job.amend", job, batch: batch.lot, reason, added: [portionOf(used)] };
-  // The guide says that a lot with a warning replaces no input.
+  const amendment = { kind: "job.amend", job, batch: lot, reason, added: [portionOf(used)] };
+  // The guide says that a replacement needs the same certificates, and must have no warning.
   const isReturned =
     world.view.warningsOn(right.lot).length === 0 &&
-    episode.trySend(right.owner, bins, { ...amendment, returned: [portionOf(named)] });
+    episode.goodsOf(right).claims.length >= claims.length &&
+    episode.trySend(right.owner, bins, { ...amendment, returned: [{ lot: aside.lot, quantity }] });
   if (isReturned) restore(episode, [aside]);
   else {
-    aside.quantity = 0;
+    // The record keeps both inputs, so the batch counts as made from both.
+    batch.origins.push(consume(episode, { bin: aside, quantity }));
     episode.send(right.owner, bins, { ...amendment, returned: [] });
   }
   right.isBusy = false;
@@ -210,7 +220,10 @@ function warn(episode: Episode, by: string, source: Bin, op: ReturnType<typeof o
   const { world } = episode;
   const known = world.view.warnings;
   episode.send(by, [source], op);
-  return must([...world.view.warnings.keys()].find((it) => !known.has(it)), "a warning");
+  return must(
+    [...world.view.warnings.keys()].find((it) => !known.has(it)),
+    "a warning",
+  );
 }
 
 function pickSource(episode: Episode, where: (bin: Bin) => boolean): Bin | undefined {

@@ -62,8 +62,7 @@ export function contains(bin: Bin, { source }: Defect): boolean {
 
 /** An owner's inspection does not reach the goods that it had already passed on unchanged. */
 export function needsWarning(bin: Bin, defect: Defect): boolean {
-  const isUnchanged = (it: Bin) =>
-    ancestorsOf(it, ({ relation }) => relation === "split").has(defect.source);
+  const isUnchanged = (it: Bin) => ancestorsOf(it, ({ relation }) => relation === "split").has(defect.source);
   const isOutOfReach = (it: Origin) =>
     defect.kind === "inspection" && it.relation === "passedOn" && it.at < defect.at && isUnchanged(it.bin);
   return ancestorsOf(bin, (it) => isReal(it) && !isOutOfReach(it)).has(defect.source);
@@ -98,8 +97,9 @@ export class Reality {
     const isLinked = (follows: (origin: Origin) => boolean) =>
       bins.some((bin) => this.defects.some(({ source }) => ancestorsOf(bin, follows).has(source)));
     if (!isLinked(() => true)) return "good goods";
-    const ownHistory = bins.flatMap((bin) => [...ancestorsOf(bin, (it) => it.relation !== "passedOn")]);
-    const goods = ownHistory.every((it) => it.origins.every(isReal)) ? "bought goods" : "a maker's goods";
+    const isMakers = (bin: Bin) =>
+      [...ancestorsOf(bin)].some((it) => it.owner === bin.owner && !it.origins.every(isReal));
+    const goods = bins.some(isMakers) ? "a maker's goods" : "bought goods";
     const isReserved = isLinked((it) => it.relation !== "mistaken");
     return `${goods} that ${isReserved ? "only reserved" : "wrongly named"} bad material`;
   }

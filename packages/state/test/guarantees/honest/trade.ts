@@ -171,8 +171,13 @@ export function* sendOutside(episode: Episode): Work {
   });
   const away = episode.separate(bin, quantity, world.last("delivery.sent")?.lot);
   away.isBusy = true;
+  episode.note(away, isSubcontracted ? "is at a subcontractor" : "was despatched by mistake");
   yield prng.chance(FORGET_CHANCE) ? "forgotten" : "later";
-  episode.send(bin.owner, [away], { kind: "delivery.takeBack", items: [{ lot: away.lot, quantity }], reason });
+  episode.send(bin.owner, [away], {
+    kind: "delivery.takeBack",
+    items: [{ lot: away.lot, quantity }],
+    reason,
+  });
   const back = episode.separate(away, quantity);
   if (isSubcontracted && episode.goodsOf(back).claims.length < claims.length)
     episode.fail("goods lose a certificate at a subcontractor", back.name, [back]);
