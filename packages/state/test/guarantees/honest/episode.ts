@@ -31,8 +31,8 @@ export class Episode {
   /** The companies whose machine has an open job. */
   readonly working = new Set<string>();
   private readonly log: { readonly text: string; readonly bins: readonly Bin[] }[] = [];
-  private waiting: Work[] = [];
-  private forgotten: Work[] = [];
+  private readonly waiting: Work[] = [];
+  private readonly forgotten: Work[] = [];
 
   constructor(seed: number) {
     this.prng = new Prng(seed);
@@ -49,7 +49,7 @@ export class Episode {
     do {
       while (this.waiting.length > 0) this.resumeWaiting(1);
       this.world.wait(ALL_DEADLINES);
-      this.waiting = this.forgotten.splice(0);
+      this.waiting.push(...this.forgotten.splice(0));
     } while (this.waiting.length > 0);
   }
 

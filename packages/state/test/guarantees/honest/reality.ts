@@ -56,7 +56,7 @@ export function ancestorsOf(bin: Bin, follows: (origin: Origin) => boolean = () 
   return found;
 }
 
-export function contains(bin: Bin, { source }: Defect): boolean {
+function contains(bin: Bin, { source }: Defect): boolean {
   return ancestorsOf(bin, isReal).has(source);
 }
 

@@ -116,8 +116,12 @@ export function* sell(episode: Episode): Work {
   yield* deliver(episode, bin, partnerOf(episode, bin), price);
 }
 
+function isOpenToChange({ sale }: Bin, priceMin: number): boolean {
+  return sale !== undefined && !sale.isBusy && sale.price >= priceMin;
+}
+
 export function* discount(episode: Episode): Work {
-  const bin = episode.pickAny(({ sale }) => sale !== undefined && !sale.isBusy && sale.price > 1);
+  const bin = episode.pickAny((it) => isOpenToChange(it, 2));
   if (bin?.sale === undefined) return;
   const { sale } = bin;
   const reduction = episode.prng.between(1, sale.price - 1);
@@ -138,9 +142,9 @@ export function* discount(episode: Episode): Work {
 export function* giveBack(episode: Episode): Work {
   const { world, prng } = episode;
   const priceMin = prng.pick([0, 1, 1]);
-  const bin = episode.pickAny(({ sale }) => sale !== undefined && !sale.isBusy && sale.price >= priceMin);
+  const bin = episode.pickAny((it) => isOpenToChange(it, priceMin));
   if (bin?.sale === undefined) return;
-  const [{ sale }, quantity] = [bin, episode.some(bin)];
+  const [sale, quantity] = [bin.sale, episode.some(bin)];
   const transit = adjust(episode, sale, prng.pick(["return", "return", "lower"]), bin, quantity);
   sale.isBusy = true;
   if (prng.chance(FORGET_CHANCE)) {
