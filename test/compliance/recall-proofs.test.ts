@@ -75,7 +75,7 @@ describe("the authenticity result", () => {
 
   test("N-314 a repair clears the result, and a refund does not", async () => {
     const [repaired, refunded] = [it.recalledFromCy(), it.recalledFromCy()];
-    it.mustSend("Mia", it.offerRemedyOp(repaired, REPAIR), it.fundOp(refunded.recall));
+    it.mustSend("Mia", it.offerRemedyOp(repaired, REPAIR), it.offerRemedyOp(refunded, REFUND));
     it.mustSend("Cy", it.acceptRemedyOp(repaired, REPAIR), it.acceptRemedyOp(refunded, REFUND));
     expect([await check(repaired.unit), await check(refunded.unit)]).toEqual([
       "unverified",

@@ -109,14 +109,18 @@ taskStories("recalls", {
 
     const changes = await story.watchBalances("sue", "cy");
     expect(await isOffered(story, recalls.acceptRemedy, "HOSE-CLAMP-1", "cy")).toBe(false);
-    await story.example(recalls.fundRecall);
+    await story.example(recalls.requestRefund);
+    expect(await story.run("inbox --as sue")).toContain("service recall offer");
     const clamp = await story.labelOf("HOSE-CLAMP-1");
-    await story.run(`service recall offer "May crack in frost" ${clamp} --refund --as sue`);
+    const answer = 'service recall offer "May crack in frost" --refund 4.50 --as sue';
+    expect(await story.failure(answer)).toContain(`HOSE-CLAMP-1 of cy (${clamp}): another company made it`);
+    await story.run(`${answer} ${clamp}`);
+    expect(await story.run("inbox --as cy")).toContain("service recall accept");
     expect(await isOffered(story, recalls.acceptRemedy, "HOSE-CLAMP-1", "cy")).toBe(true);
     await story.example(recalls.acceptRemedy);
-    expect(await changes()).toEqual({ sue: -9_450, cy: 450 });
+    expect(await changes()).toEqual({ sue: -450, cy: 450 });
     await story.example(recalls.offerRemedy, { "HOSE-CLAMP-2": await story.labelOf("HOSE-CLAMP-2") });
-    await story.run("service recall accept HOSE-CLAMP-2 --remedy repair --as mia");
+    await story.run("service recall accept HOSE-CLAMP-2 --as mia");
     // Two of three units. Only the issuer gets the rate among all holders, and without the counts.
     const progress = (as: string) => story.run(`service recall show "May crack in frost" --as ${as}`);
     expect(await progress("sue")).toMatch(/units +0.*60% of the units/s);
@@ -124,8 +128,13 @@ taskStories("recalls", {
     expect(await story.read(recalls.showRecalledLots)).toMatch(/PVDF.* mia/);
     expect(await story.read(recalls.showRecalledUnits, { sue: "mia" })).toMatch(/HOSE-CLAMP-2.* repair/);
 
-    story.advance("181d");
-    expect(await changes()).toEqual({ sue: 9_000, cy: 0 });
+    // The maker's own recall preselects the request.
+    await story.run("service recall create --unit HOSE-CLAMP-3 --reason Loose --as mia");
+    await story.run("service recall request Loose HOSE-CLAMP-3 --as ben");
+    expect(await story.run("service recall offer Loose --refund 2 --as mia")).toContain("for 1 unit");
+    await story.run("service recall cancel Loose --as mia");
+    expect(await story.run("inbox --as ben")).toContain("service recall accept");
+
     await story.run("service recall quarantine PVDF --as mia");
     await story.example(recalls.cancelRecall);
     story.advance("1m");

@@ -22,7 +22,6 @@ const HOMONYMS = {
   item: "the position on a delivery note",
   kit: "whether a task applies to a kit's file",
   limit: "the size of a page",
-  refund: "whether the remedy is a refund",
   status: "the HTTP status of a problem (RFC 9457)",
   total: "of a meter",
   value: "a measured value",

@@ -38,7 +38,7 @@ test("L-37 a participant that an event does not concern cannot read it, even if 
   }
 });
 
-test("L-38 outside its parties, an amount appears only in list prices, currency totals, recall funds, access fees, contest bonds, governance and the reviewed records of optional domains", () => {
+test("L-38 outside its parties, an amount appears only in list prices, currency totals, access fees, contest bonds, governance and the reviewed records of optional domains", () => {
   const withAmounts = (level: string) =>
     subjects
       .filter((it) => listAudienceOf(it.visibility) === level && hasAmount(it.shape))
@@ -57,7 +57,6 @@ test("L-38 outside its parties, an amount appears only in list prices, currency 
       "kit.published",
       "kit.repriced",
       "kits",
-      "recallFunds",
       ...REVIEWED_DOMAINS.flatMap((it) => it.publicAmounts ?? []),
     ].sort(),
   );

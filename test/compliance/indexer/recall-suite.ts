@@ -145,7 +145,15 @@ function reportTests(database: NewDatabase): void {
     it.mustSend("Mia", it.offerRemedyOp({ recall, unit: part }, REPAIR));
     it.mustSend("Ada", it.acceptRemedyOp({ recall, unit: part }, REPAIR));
     expect(await node.inbox("Ada")).toEqual([]);
-    it.mustSend("Mia", it.fundOp(recall));
+    it.mustSend("Max", it.requestRefundOp({ recall, unit: loose }));
+    const requests = async (name: string) =>
+      (await node.json("/v1/recalls/{id}/requests", { id: idToText("rcll", recall), ...node.as(name) }))
+        .items;
+    expect([await requests("Mia"), await requests("Ada")]).toEqual([[idToText("unit", loose)], []]);
+    expect(await node.inbox("Mia")).toContain("recall.answerRequests");
+    it.mustSend("Mia", it.offerRemedyOp({ recall, unit: loose }, REFUND));
+    expect(await node.inbox("Mia")).not.toContain("recall.answerRequests");
+    expect(await node.inbox("Max")).toContain("recall.acceptRemedy");
     it.mustSend("Max", it.acceptRemedyOp({ recall, unit: loose }, REFUND));
     expect(await node.inbox("Max")).toEqual([]);
     expect(

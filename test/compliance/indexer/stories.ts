@@ -78,6 +78,7 @@ const STATE_TABLES = [
     "file_custody",
     "custody_counts",
     "recall_marks",
+    "remedy_steps",
     "units",
     "holds",
     ...OPTIONAL_TABLES.filter((it) => it.recordColumn !== undefined).map((it) => it.name),

@@ -4,8 +4,14 @@ const WARNINGS = ["recall.read", "recall.readBlock", "recall.readWarning"] as co
 
 export const recallsDomain = {
   name: "recalls",
-  inboxActions: [...WARNINGS, "recall.readWithdrawal", "recall.release"],
+  inboxActions: [
+    ...WARNINGS,
+    "recall.readWithdrawal",
+    "recall.release",
+    "recall.answerRequests",
+    "recall.acceptRemedy",
+  ],
   urgentActions: WARNINGS,
   movementReasons: ["recallRefund"],
-  holdPurposes: ["recallFund"],
+  holdPurposes: ["recallRefund"],
 } as const satisfies Domain;

@@ -17,6 +17,7 @@ import {
   countSchema,
   lots,
   recallReason,
+  refundRequests,
   remedyKind,
   serialText,
   units,
@@ -120,6 +121,16 @@ export const listRecalledUnits = get("/v1/recalls/{id}/units", {
   parameters: { id: idParameter("rcll") },
   query: { after: afterUnit, limit: searchLimit },
   response: pageResponse(recalledUnits),
+  problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
+});
+
+export const listRefundRequests = get("/v1/recalls/{id}/requests", {
+  visibility: visibilityOf(refundRequests),
+  description:
+    "Lists the units whose owners have an open request for a refund. In members mode, only the recall's issuer sees them.",
+  parameters: { id: idParameter("rcll") },
+  query: { after: afterUnit, limit: searchLimit },
+  response: pageResponse(tuple({ items: list(unitId, 0, SEARCH_PAGE_MAX), next: cursor })),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
 });
 

@@ -239,7 +239,7 @@ export function requireGenuine(authenticity: Authenticity): void {
       "NOT_GENUINE",
       EXIT.notGenuine,
       "the unit is recalled, or contains a recalled part",
-      "Follow the recall's instructions. The owner gets a remedy with `touchmark service recall accept UNIT`.",
+      "Follow the recall's instructions. The owner can ask for a refund with `touchmark service recall request RECALL`.",
     );
   if (result === "quality warning")
     throw new CliError(

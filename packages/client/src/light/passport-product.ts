@@ -42,7 +42,6 @@ import {
   publicMachines,
   publicSeals,
   publicUnits,
-  recallFunds,
   type ScratchCode,
   type ServiceWork,
   scratchCodes,
@@ -137,8 +136,6 @@ export interface PassportSeal {
 
 export interface PassportRecall extends UnitRecall {
   readonly issuer: PassportParty;
-  /** The deadline of the recall's refund fund, if it has one. */
-  readonly refundsUntil: Nanos | undefined;
 }
 
 export interface RelatedUnit {
@@ -563,11 +560,7 @@ class ProductReader {
   }
 
   private async recall(recall: UnitRecall): Promise<PassportRecall> {
-    const [issuer, fund] = await Promise.all([
-      this.party(recall.record.issuer),
-      this.source.read(recallFunds, recall.id),
-    ]);
-    return { ...recall, issuer, refundsUntil: fund.value?.until };
+    return { ...recall, issuer: await this.party(recall.record.issuer) };
   }
 
   /** Saves a proof if the verified digital thread shows that there is no entry to read. */

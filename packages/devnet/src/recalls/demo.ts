@@ -4,9 +4,8 @@ import { InputError } from "@touchmark/client";
 import { verifyAuthenticity } from "@touchmark/client/light";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, equalBytes, type Id } from "@touchmark/core";
-import { holds, recallFunds } from "@touchmark/state";
 import { createLot, mergeLots, splitLot } from "@touchmark/tasks/production";
-import { acceptRemedy, createRecall, fundRecall, offerRemedy } from "@touchmark/tasks/recalls";
+import { acceptRemedy, createRecall, offerRemedy, requestRefund } from "@touchmark/tasks/recalls";
 import {
   acceptUnit,
   assignMarket,
@@ -26,7 +25,6 @@ import { fund } from "../faucet.ts";
 
 const REASON = "Damp filament: the part may crack. Stop using it.";
 const REFUND = Amount.of(1_250);
-const REFUNDS_ESCROWED = 3;
 
 type UnitName = "wheel A" | "wheel B" | "wheel C" | "wheel D" | "axle" | "trolley";
 type Units = Readonly<Record<UnitName, Id<"unit">>>;
@@ -60,7 +58,7 @@ async function manufacture({
     publishProduct(actors, { title: "Trolley wheel" }),
     publishProduct(actors, { title: "Trolley frame" }),
     equipMaker(actors, "mia"),
-    fund(actors, ["sue"], REFUND * REFUNDS_ESCROWED),
+    fund(actors, ["sue"], REFUND),
   ]);
   out.note("Sue supplies two lots of PLA. Mia splits both, and blends a part of each.");
   const make = async (design: typeof wheel, lot: Id<"lot">, quantity = 1) =>
@@ -147,37 +145,26 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
   const { actors, out } = demo;
   const [sue, cy, alice] = await Promise.all([actors.as("sue"), actors.as("cy"), actors.as("alice")]);
   const balances = await watchBalances(actors, ["sue", "alice"]);
-  await fundRecall(sue, {
+  await requestRefund(alice, { recall });
+  // Sue did not make the wheel, so she must name it.
+  await offerRemedy(sue, {
     recall,
-    currency: CURRENCY,
-    perUnit: REFUND,
-    units: REFUNDS_ESCROWED - 1,
+    units: [units["wheel B"]],
+    refund: { amount: REFUND, currency: CURRENCY },
     expires: DAY,
   });
-  // A wheel is made from the lot, so it needs an offer, which adds its refund to the fund.
-  await offerRemedy(sue, { recall, unit: units["wheel B"], refund: true, expires: DAY });
   await acceptRemedy(alice, { unit: units["wheel B"] });
-  out.note(
-    `Sue escrows ${REFUNDS_ESCROWED} refunds of ${formatCents(REFUND)}. Alice accepts one for wheel B.`,
-  );
+  out.note(`Alice asks for a refund for wheel B. Sue offers ${formatCents(REFUND)}, and Alice accepts.`);
   const repair = sampleFile("repair.txt", "Annealed and load tested");
   await Promise.all([
-    offerRemedy(sue, { recall, unit: units["wheel A"], repair, expires: DAY }),
+    offerRemedy(sue, { recall, units: [units["wheel A"]], repair, expires: DAY }),
     sellRecalled(actors, units["wheel C"]),
   ]);
   out.note("Bob cannot buy wheel C until he acknowledges the recall.");
-  await acceptRemedy(cy, { unit: units["wheel A"], remedy: "repair" });
+  await acceptRemedy(cy, { unit: units["wheel A"] });
   out.note("Sue repairs wheel A inside the trolley, and Cy accepts the repair.");
   await expectRecalled(demo, "cy", units, ["wheel B", "wheel C"]);
-  const escrow = await sue.get(recallFunds, recall);
-  const left = escrow && (await sue.get(holds, escrow.hold))?.left;
-  const unclaimed = REFUND * (REFUNDS_ESCROWED - 1);
-  expectEqual("the money left in the fund", left, unclaimed);
-  expectEqual("the changes of the balances", await balances.changes(), {
-    sue: -REFUND * REFUNDS_ESCROWED,
-    alice: REFUND,
-  });
-  out.note(`The fund still holds ${formatCents(unclaimed)}. What nobody claims returns to Sue in a day.`);
+  expectEqual("the changes of the balances", await balances.changes(), { sue: -REFUND, alice: REFUND });
   const progress = await (await actors.as("mia")).api.call(getRecallProgress, { id: recall });
   expectEqual("the progress", [progress.units, progress.repaired, progress.refunded], [3, 1, 1]);
   out.note(`The recall is ${completionOf(progress)}% complete: 2 of 3 wheels have had a remedy.`);

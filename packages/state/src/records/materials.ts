@@ -110,21 +110,12 @@ export const releasedSerials = keyspace(
   "blinded",
 );
 
-/** RC-9: the pieces with which a serialised lot was created. A lot never gains any. */
+/** PC-9: the pieces with which a serialised lot was created. A lot never gains any. */
 export const initialPositions = keyspace(
   "initialPositions",
   846,
   lotId,
   positionsSchema,
-  "operator",
-  "blinded",
-);
-/** RC-9: the position of the piece from which a unit was converted. */
-export const unitPositions = keyspace(
-  "unitPositions",
-  847,
-  idSchema("unit"),
-  piecePosition,
   "operator",
   "blinded",
 );
@@ -551,7 +542,6 @@ export const materialsManifest = {
     usedSerials,
     serialLists,
     initialPositions,
-    unitPositions,
   ],
   commands: {
     lot: "Track lots of material",

@@ -434,16 +434,6 @@ export const jobPeriods = keyspace("jobPeriods", 225, jobId, jobPeriod, JOB_READ
 /** RC-6: the number of marks that the recipient of a lot or a unit has seen. */
 export const recallAcknowledgement = trailing(countSchema);
 
-const recallFund = tuple({
-  currency: currencyCode,
-  perUnit: Amount.schema,
-  /** Always holds a positive multiple of `perUnit`. */
-  hold: idSchema("hold"),
-  until: Nanos.schema,
-});
-export type RecallFund = ValueOf<typeof recallFund>;
-export const recallFunds = keyspace("recallFunds", 226, recallId, recallFund, "public");
-
 export const recallRemedy = variant({
   /** `report` is the digest of the repair report. */
   repair: [1, { report: digestSchema }],
@@ -459,11 +449,30 @@ export const remedyOffers = keyspace(
   "remedyOffers",
   227,
   remedyKey,
-  tuple({ remedy: recallRemedy, until: Nanos.schema, ...partChangesField }),
+  /** `hold` has the amount of a refund. */
+  tuple({ remedy: recallRemedy, until: Nanos.schema, hold: optional(idSchema("hold")), ...partChangesField }),
   {
     who: "The recall's issuer, and the readers of the unit",
     includes: (member, { key }) =>
       isAmong(member, [member.state.get(recalls, key.recall)?.issuer]) || canRead(member, units, key.unit),
+  },
+  "blinded",
+);
+
+/** RC-8: the serialised lots with pieces that have come back from outside, and the units converted from them. */
+export const returnedPieces = keyspace("returnedPieces", 847, recallSubject, boolean, "operator", "blinded");
+
+/** `wasReturned` is a copy from `returnedPieces`, which the issuer cannot read. */
+const refundRequest = tuple({ owner: acct, until: Nanos.schema, wasReturned: boolean });
+export const refundRequests = keyspace(
+  "refundRequests",
+  226,
+  remedyKey,
+  refundRequest,
+  {
+    who: "The recall's issuer, and the owner that asked",
+    includes: (member, { key, value }) =>
+      isAmong(member, [member.state.get(recalls, key.recall)?.issuer, value?.owner]),
   },
   "blinded",
 );
@@ -546,7 +555,8 @@ export const recallsManifest = {
     waitingCopyCounts,
     jobAcknowledgements,
     jobPeriods,
-    recallFunds,
+    returnedPieces,
+    refundRequests,
     remedyOffers,
     remedies,
     scratchCodes,
@@ -566,11 +576,7 @@ export const recallsManifest = {
       "The recall has not reached this unit",
       "Check the unit's id, or wait until the recall has spread.",
     ],
-    RECALL_FUNDED: [
-      1303,
-      "Recall has an open refund fund",
-      "Wait until the fund's deadline, or ask a validator to propose the withdrawal.",
-    ],
+    REFUND_OFFERED: [1303, "A refund is on offer for this unit", "Its owner can accept it until `until`."],
     ALREADY_REMEDIED: [1304, "Unit has already had a remedy in this recall", "Check the unit's id."],
     REMEDY_NOT_OFFERED: [1305, "This remedy is not on offer", "Ask the recall's issuer to offer it."],
     REPLACEMENT_RECALLED: [1306, "Replacement is recalled too", "Offer a unit that no recall affects."],
@@ -599,7 +605,14 @@ export const recallsManifest = {
   },
   staffAreas: {
     goods: {
-      reads: ["remedyOffers", "recallSources", "recallConsents", "jobPeriods", "jobAcknowledgements"],
+      reads: [
+        "refundRequests",
+        "remedyOffers",
+        "recallSources",
+        "recallConsents",
+        "jobPeriods",
+        "jobAcknowledgements",
+      ],
       events: ["recall"],
     },
   },

@@ -1,6 +1,5 @@
-import { DAY, type Id, must, Nanos } from "@touchmark/core";
+import { DAY, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { PieceTree, patternSerial } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
 import { orderOutcomes } from "../../src/records/orders.ts";
 import { idIn } from "../modules/certification/world.ts";
@@ -35,14 +34,6 @@ function soldAssembly() {
     certificates: [],
   };
   const recall = idIn(it.send("Mia", open), "recall.opened", "rcll", "recall");
-  it.mustSend("Mia", {
-    kind: "recall.fund",
-    recall,
-    currency: "EUR",
-    perUnit: 50,
-    units: 2,
-    until: it.after(DAY),
-  });
   const digest = digestOf("claim");
   const claim = idIn(
     it.send("Cy", { kind: "warranty.claim", unit, warranty: 1, digest }),
@@ -51,13 +42,16 @@ function soldAssembly() {
     "claim",
   );
   const remedy = { kind: "replacement", unit: it.liveUnit() };
-  it.mustSend("Mia", { kind: "recall.offerRemedy", recall, unit, remedy, until: it.after(DAY) });
-  const take = { kind: "recall.acceptRemedy", recall, unit, remedy: REFUND };
+  const give = (changes = {}) => {
+    const terms = { recall, unit, remedy: REFUND, ...changes };
+    it.mustSend("Mia", { kind: "recall.offerRemedy", ...terms, until: it.after(DAY) });
+    return it.trySend("Cy", { kind: "recall.acceptRemedy", ...terms });
+  };
   const refund = { currency: "EUR", amount: 50 };
   const repay = {
-    refund: () => it.trySend("Cy", take),
-    "refund for a part": () => it.trySend("Cy", { ...take, unit: part }),
-    replacement: () => it.trySend("Cy", { ...take, remedy }),
+    refund: () => give(),
+    "refund for a part": () => give({ unit: part }),
+    replacement: () => give({ remedy }),
     "warranty refund": () =>
       it.trySend("Mia", { kind: "warranty.answer", claim, remedy: "refund", refund, digest }),
   };
@@ -154,117 +148,26 @@ test.each([
   expect(it.trySend("Mia", { kind: "warranty.answer", claim, ...answer })).toBe(code);
 });
 
-function serialised(it: BatchFixture, prefix: string, quantity: number) {
-  const [seed, serials] = [
-    digestOf(prefix),
-    { kind: "pattern", prefix, start: 1, digits: 5, suffix: "" } as const,
-  ];
-  const all = Array.from({ length: quantity }, (_, at) => patternSerial(serials, at));
-  const tree = new PieceTree(it.ledger.chain.hasher, seed, all);
-  const claim = (by: string, recall: Id<"rcll">, lot: Id<"lot">, position: number) => {
-    const proof = { serial: all[position], siblings: tree.slice(position, position).siblings };
-    const unit = idIn(
-      it.send(by, { kind: "piece.convert", lot, position, ...proof }),
-      "piece.converted",
-      "unit",
-      "into",
-    );
-    return it.trySend(by, it.acceptRemedyOp({ recall, unit }, REFUND));
-  };
-  return { fields: { quantity, pieces: { seed, root: tree.root, serials } }, claim };
-}
-
-test.each(["machine", "lot"] as const)(
-  "RC-9 good pieces that a reversal marks get no refund in a %s's recall",
-  (kind) => {
-    const it = new BatchFixture();
-    const [faulty, good] = [serialised(it, "SN-", 5), serialised(it, "W-", 5)];
-    const washers = it.pass(it.split(it.imported({ version: it.part(), ...good.fields }), 5), "Mia", "Max");
-    const job = it.running({ ...it.stock(), version: it.part() }, { quantity: 5 });
-    const batch = it.make(it.produceBatchOp(job, faulty.fields), "printer");
-    const [bad, honest] = [
-      it.pass(it.split(batch, 1), "Mia", "Max"),
-      it.pass(it.split(batch, 4), "Mia", "Cy"),
-    ];
-    const period = { from: Nanos.of(0n), to: it.ledger.now };
-    const recall = it.recall(
-      "Mia",
-      kind === "lot" ? { kind, id: batch } : { kind, id: it.printer, ...period },
-    );
-    it.mustSend("Mia", it.fundOp(recall, { units: 1 }));
-    it.spread();
-    const consumed = [
-      { lot: washers, quantity: 5 },
-      { lot: bad, quantity: 1 },
-    ];
-    const dummy = it.make(
-      it.declareBatchOp({ version: it.part("Max"), quantity: 1, consumed, acknowledged: 1 }),
-      "Max",
-    );
-    it.spread();
-    const back = idIn(it.send("Max", it.reverseOp(dummy, 1, consumed)), "lot.restored", "lot", "into");
-    it.spread();
-    expect([good.claim("Max", recall, back, 0), faulty.claim("Cy", recall, honest, 1)]).toEqual([
-      "REMEDY_NOT_OFFERED",
-      "ok",
-    ]);
-  },
-);
-
-test("RC-9 output after a recall earns no refund, and does not cost the job's earlier units theirs", () => {
-  const it = new BatchFixture();
-  const job = it.running();
-  const sold = () => {
-    const unit = must(it.produce(job, 1)[0], "a unit");
-    it.mustSend("Mia", it.offerOp(unit));
-    it.mustSend("Cy", it.acceptOp(unit, { acknowledged: 1 }));
-    return unit;
-  };
-  const [early, recall, late] = [sold(), it.recall("Mia", { kind: "job", id: job }), sold()];
-  it.mustSend("Mia", it.fundOp(recall));
-  const codes = [late, early].map((unit) => it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND)));
-  expect(codes).toEqual(["REMEDY_NOT_OFFERED", "ok"]);
-});
-
-test("RC-9 a flood of other recalls, which keeps the mark from a unit, does not prevent its refund", () => {
+test("RC-9 another issuer's flood of recalls does not prevent a refund", () => {
   const it = new BatchFixture();
   const { job, unit } = it.madeFrom(it.giveLot("Mia", 100));
   it.sell(unit, "Mia", "Cy");
-  it.flood("Mia", { kind: "units", ids: [unit] });
-  const recall = it.recall("Mia", { kind: "job", id: job });
-  it.mustSend("Mia", it.fundOp(recall));
+  it.flood("Ada", { kind: "units", ids: [unit] });
+  const key = { recall: it.recall("Mia", { kind: "job", id: job }), unit };
   it.spread();
-  expect(it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND))).toBe("ok");
+  it.mustSend("Cy", it.requestRefundOp(key));
+  it.mustSend("Mia", it.offerRemedyOp(key, REFUND));
+  expect(it.trySend("Cy", it.acceptRemedyOp(key, REFUND))).toBe("ok");
   it.expectInvariants();
 });
 
-test("RC-8 RC-9 each fund pays once for a unit, in the order of the claims", () => {
+test("RC-9 an offered refund pays once, and only for its own recall", () => {
   const it = new BatchFixture();
-  const [sold, stock] = [it.liveUnit(), it.liveUnit()];
-  it.sell(sold, "Mia", "Cy");
-  const funded = () => {
-    const recall = it.recall("Mia", { kind: "units", ids: [sold, stock] });
-    it.mustSend("Mia", it.fundOp(recall, { units: 1 }));
-    return recall;
-  };
-  const [emptied, first, second] = [funded(), funded(), funded()];
-  const claim = (recall: Id<"rcll">) => it.trySend("Cy", it.acceptRemedyOp({ recall, unit: sold }, REFUND));
-  it.mustSend("Mia", it.offerOp(stock, { to: it.ledger.id("Max") }));
-  it.mustSend("Max", it.acceptOp(stock, { acknowledged: 3 }));
-  it.mustSend("Max", it.acceptRemedyOp({ recall: emptied, unit: stock }, REFUND));
-  expect([emptied, first, second, second].map(claim)).toEqual([
-    "REMEDY_NOT_OFFERED",
-    "ok",
-    "ok",
-    "ALREADY_REMEDIED",
-  ]);
-});
-
-test("RC-9 an issuer cannot take its fund back by claiming for its own stock", () => {
-  const it = new BatchFixture();
-  const own = it.recalled();
-  it.mustSend("Mia", it.fundOp(own.recall));
-  expect(it.trySend("Mia", it.acceptRemedyOp(own, REFUND))).toBe("REMEDY_NOT_OFFERED");
+  const first = it.recalledFromCy();
+  const second = it.recalled(first.unit);
+  it.mustSend("Mia", it.offerRemedyOp(first, REFUND));
+  const codes = [second, first, first].map((key) => it.trySend("Cy", it.acceptRemedyOp(key, REFUND)));
+  expect(codes).toEqual(["REMEDY_NOT_OFFERED", "ok", "ALREADY_REMEDIED"]);
 });
 
 test.each([

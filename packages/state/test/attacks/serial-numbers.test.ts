@@ -28,10 +28,12 @@ test.each<[string, () => unknown]>([
   const batch = new TestBatch(it);
   it.pass(batch.split([1]), "Mia", "Cy");
   const recall = it.recall("Mia", { kind: "lot", id: batch.id });
-  it.mustSend("Mia", it.fundOp(recall));
   makeTwin();
   const before = it.free("Cy");
-  it.mustSend("Cy", it.acceptRemedyOp({ recall, unit: batch.convert(1, "Cy") }, REFUND));
+  const key = { recall, unit: batch.convert(1, "Cy") };
+  it.mustSend("Cy", it.requestRefundOp(key));
+  it.mustSend("Mia", it.offerRemedyOp(key, REFUND));
+  it.mustSend("Cy", it.acceptRemedyOp(key, REFUND));
   expect(it.free("Cy") - before).toBe(50);
 });
 

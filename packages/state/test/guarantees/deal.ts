@@ -32,7 +32,7 @@ import { hasPartWarranty, isMadeToOrder, requiresCertificate, type Scenario } fr
 import { prepareSideDeals, sideDeal, TERMS, tender } from "./side-deals.ts";
 import { bindMeter } from "./side-steps.ts";
 import { type Fields, hex } from "./values.ts";
-import { OK, type World } from "./world.ts";
+import { eventsOf, OK, type World } from "./world.ts";
 
 export const RESALE_PRICE = 30;
 export const REFUND = { kind: "refund", currency, amount: 70 } as const;
@@ -61,7 +61,7 @@ export class Deal {
   order = MISSING;
   /** The unit that the seller has bought back and sold again. */
   resold: string | undefined;
-  fund: { readonly recall: string; readonly until: bigint } | undefined;
+  refunds: { readonly recall: string; readonly until: bigint } | undefined;
   /** The records of the side deals. Only honest arbiters and attestors decide on them. */
   readonly records = new Set<string>();
   /** The world before and after each sequence of hostile moves. */
@@ -546,7 +546,7 @@ export class Deal {
   private *follow(sequel: Scenario["sequels"][number]): Stages {
     const [bought] = this.pick("Buyer", this.product, this.quantity / 2);
     if (sequel === "surplus") this.findSurplus();
-    if (sequel === "recall") this.recallWithFund();
+    if (sequel === "recall") this.recallWithRefunds();
     if (sequel === "laboratory failure") this.act("Lab", sequel, ops.certify("lot", this.material, "FAIL"));
     if (bought === undefined) return;
     if (sequel === "incoming failure" && bought.kind === "lot")
@@ -629,8 +629,8 @@ export class Deal {
     if (opened !== undefined) yield* replace(this, opened.recall, unit);
   }
 
-  /** The fund has one refund for each product that the maker made. */
-  private recallWithFund(): void {
+  /** The maker offers a refund for each unit of its output that exists now. */
+  private recallWithRefunds(): void {
     const { kind, id } = this.output;
     const machine = { kind: "machine", id: workshopOf("Maker").machine, from: 0n, to: this.world.now };
     const op = {
@@ -639,14 +639,17 @@ export class Deal {
     };
     const recall = this.act("Maker", "recall", op).last("recall.opened")?.recall;
     if (recall === undefined) return;
-    const fund = { recall, until: this.world.inDays(90) };
-    this.act("Maker", "fund", {
-      kind: "recall.fund",
-      ...fund,
-      currency,
-      perUnit: REFUND.amount,
-      units: ops.BATCH_SIZE,
-    });
-    if (this.world.last("recall.funded") !== undefined) this.fund = fund;
+    const until = this.world.inDays(90);
+    this.world.settle();
+    for (const { unit, job } of eventsOf(this.world.steps, "unit.made"))
+      if (job === id || this.world.view.goods.get(unit)?.batch === id)
+        this.act("Maker", `offer a refund for ${unit}`, {
+          kind: "recall.offerRemedy",
+          recall,
+          unit,
+          remedy: REFUND,
+          until,
+        });
+    this.refunds = { recall, until };
   }
 }

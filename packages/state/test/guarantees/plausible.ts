@@ -302,10 +302,10 @@ const SERVICE: Readonly<Record<string, Draw>> = {
     const warranty = draw.prng.shuffle(eventsOf(steps, "warranty.started"))[0];
     return warranty && { unit: warranty.unit, warranty: warranty.number };
   },
-  "recall.fund": () => ({ perUnit: REFUND.amount }),
+  "recall.requestRefund": ({ deal }) => deal.refunds && { recall: deal.refunds.recall },
   "recall.acceptRemedy": (draw) =>
-    draw.deal.fund !== undefined && draw.prng.chance(0.7)
-      ? { recall: draw.deal.fund.recall, remedy: REFUND }
+    draw.deal.refunds !== undefined && draw.prng.chance(0.7)
+      ? { recall: draw.deal.refunds.recall, remedy: REFUND }
       : {},
   "code.register": () => ({ key: hex(keyOf("code")) }),
   "service.reportDamage": () => ({ needsInspection: true }),

@@ -22,7 +22,7 @@ export const ROUTINES: readonly Routine[] = [
   [3, "job.inspect", "unit.install", "unit.concede"],
   [1, "unit.offer", "unit.rescind"],
   [1, "piece.convert"],
-  [2, "recall.acceptRemedy"],
+  [2, "recall.requestRefund", "recall.acceptRemedy"],
   [2, "shipment.adjust"],
   [1, "assessor.dismiss"],
   [

@@ -8,7 +8,6 @@ import {
   qualitySources,
   type RecallSubject,
   recallCounts,
-  recallFunds,
   recallMarkIndexes,
   recallMarks,
   recalls,
@@ -24,7 +23,7 @@ export function recallViolations(reader: Reader): readonly string[] {
     ...markFaults(reader),
     ...limitFaults(reader),
     ...reachFaults(reader),
-    ...fundFaults(reader),
+    ...refundFaults(reader),
     ...remedyFaults(reader),
   ];
 }
@@ -63,19 +62,21 @@ function* limitFaults(reader: Reader): Iterable<string> {
       yield `${nameOf(subject, recall)}: one waits below the limit`;
 }
 
-function* fundFaults(reader: Reader): Iterable<string> {
+function* refundFaults(reader: Reader): Iterable<string> {
   const view = viewOf(reader);
-  for (const [id, { hold, perUnit, currency }] of readAll(reader, recallFunds)) {
-    const [recall, held] = [view.get(recalls, id), view.get(holds, hold)];
-    const isBacked = held?.currency === currency && held.left % perUnit === 0;
-    if (!isBacked || !isSameId(held.payer, recall?.issuer) || recall?.status !== "OPEN")
-      yield `recall ${bytesToHex(id)}: the fund is not a whole number of refunds held from the issuer`;
+  const offers = [...readAll(reader, remedyOffers)];
+  for (const [{ recall, unit }, { remedy, hold }] of offers) {
+    if (remedy.kind !== "refund") continue;
+    const held = hold && view.get(holds, hold);
+    const isBacked = held?.currency === remedy.currency && held.left === remedy.amount;
+    if (!isBacked || !isSameId(held.payer, view.get(recalls, recall)?.issuer))
+      yield `unit ${bytesToHex(unit)}: the offered refund is not held from the issuer`;
   }
   for (const [id, { owner }] of readAll(reader, holds)) {
     if (owner.kind !== "object") continue;
     const recall = toId("rcll", owner.id);
-    if (view.get(recalls, recall) !== undefined && !isSameId(view.get(recallFunds, recall)?.hold, id))
-      yield `recall ${bytesToHex(recall)}: a hold outlived its fund`;
+    if (view.get(recalls, recall) !== undefined && !offers.some(([, it]) => isSameId(it.hold, id)))
+      yield `recall ${bytesToHex(recall)}: a hold outlived its offer`;
   }
 }
 

@@ -19,14 +19,14 @@ function withdrawn(it: RecallFixture): Id<"rcll"> {
   return recall;
 }
 
-function funded(it: RecallFixture): Recalled {
+function offered(it: RecallFixture): Recalled {
   const recalled = it.recalledFromCy();
-  it.mustSend("Mia", it.fundOp(recalled.recall));
+  it.mustSend("Mia", it.offerRemedyOp(recalled, REFUND));
   return recalled;
 }
 
-function refunded(it: RecallFixture): Recalled {
-  const recalled = funded(it);
+function reoffered(it: RecallFixture): Recalled {
+  const recalled = offered(it);
   it.mustSend("Cy", it.acceptRemedyOp(recalled, REFUND));
   return recalled;
 }
@@ -59,10 +59,6 @@ export function markedLotCases<World extends RecallFixture = RecallFixture>(
     LOT_RECALLED: after((it, id) => it.recall("Sue", { kind: "lot", id })),
     LOT_BLOCKED: after((it, lot) => it.mustSend("Cert", { kind: "lot.block", lot, reason: REASON })),
   };
-}
-
-function fund(it: RecallFixture, changes: Partial<Named> = {}, by = "Mia"): string {
-  return it.trySend(by, it.fundOp(it.recalled().recall, changes));
 }
 
 const RECALLS = casesOf(setUp, {
@@ -128,30 +124,21 @@ const RECALLS = casesOf(setUp, {
     ok: withdrawn,
     NOT_YOURS: (it) => it.trySend("Cy", { kind: "recall.withdraw", recall: it.recalled().recall }),
     WRONG_STATUS: (it) => it.trySend("Mia", { kind: "recall.withdraw", recall: withdrawn(it) }),
-    RECALL_FUNDED: (it) => it.trySend("Mia", { kind: "recall.withdraw", recall: funded(it).recall }),
   },
-  "recall.fund": {
-    ok: funded,
-    NOT_YOURS: (it) => fund(it, {}, "Cy"),
-    AMOUNT_ZERO: (it) => fund(it, { perUnit: amount(0) }),
-    INSUFFICIENT_FUNDS: (it) => fund(it, { units: 1_000 }),
-    OVERFLOW: (it) => fund(it, { units: Number.MAX_SAFE_INTEGER }),
-    DEADLINE_PASSED: (it) => fund(it, { until: it.ledger.now }),
-    DEADLINE_OUT_OF_BOUNDS: (it) => fund(it, { until: it.after(731n * DAY) }),
-    SPENDING_LIMIT: (it) => fund(it, {}, session(it.ledger, "Mia", 1304)),
-    TERMS_CHANGED: (it) => it.trySend("Mia", it.fundOp(funded(it).recall, { perUnit: amount(49) })),
-    FROZEN: (it) => {
-      const { recall } = it.recalled();
-      freeze(it, "Mia");
-      it.trySend("Mia", it.fundOp(recall));
-    },
-    CURRENCY_PAUSED: (it) => {
-      const { recall } = it.recalled();
-      pause(it);
-      it.trySend("Mia", it.fundOp(recall));
+  "recall.requestRefund": {
+    ok: (it) => it.trySend("Cy", it.requestRefundOp(it.recalledFromCy())),
+    NOT_YOURS: (it) => it.trySend("Max", it.requestRefundOp(it.recalledFromCy())),
+    WRONG_STATUS: (it) =>
+      it.trySend("Mia", it.requestRefundOp({ recall: withdrawn(it), unit: it.liveUnit() })),
+    NOT_RECALLED: (it) => it.trySend("Mia", it.requestRefundOp({ ...it.recalled(), unit: it.liveUnit() })),
+    ALREADY_REMEDIED: (it) => it.trySend("Cy", it.requestRefundOp(refunded(it))),
+    REFUND_OFFERED: (it) => it.trySend("Cy", it.requestRefundOp(offered(it))),
+    DUPLICATE: (it) => {
+      const request = it.requestRefundOp(it.recalledFromCy());
+      it.trySend("Cy", request, request);
     },
   },
-  "recall.fundEnds": { ok: (it) => [funded(it), it.ledger.wait(11n * DAY)] },
+  "recall.refundEnds": { ok: (it) => [offered(it), it.ledger.wait(2n * DAY)] },
   "unit.accept": {
     WARNING_UNACKNOWLEDGED: (it) => {
       const { unit } = it.recalled();
@@ -193,7 +180,7 @@ const REPLACEMENTS = {
 
 function offerRefundAfter(prepare: (it: RecallFixture) => unknown) {
   return (it: RecallFixture) => {
-    const recalled = funded(it);
+    const recalled = it.recalledFromCy();
     prepare(it);
     it.trySend("Mia", it.offerRemedyOp(recalled, REFUND));
   };
@@ -204,8 +191,13 @@ const REMEDIES = casesOf(setUp, {
     ...REPLACEMENTS,
     NOT_RECALLED: (it) =>
       it.trySend("Mia", it.offerRemedyOp({ ...it.recalled(), unit: it.liveUnit() }, REPAIR)),
-    ALREADY_REMEDIED: (it) => it.trySend("Mia", it.offerRemedyOp(refunded(it), REPAIR)),
-    REMEDY_NOT_OFFERED: (it) => it.trySend("Mia", it.offerRemedyOp(it.recalled(), REFUND)),
+    ALREADY_REMEDIED: (it) => it.trySend("Mia", it.offerRemedyOp(reoffered(it), REPAIR)),
+    REFUND_OFFERED: (it) => it.trySend("Mia", it.offerRemedyOp(offered(it), REPAIR)),
+    AMOUNT_ZERO: (it) =>
+      it.trySend(
+        "Mia",
+        it.offerRemedyOp(it.recalled(), { kind: "refund", currency: "EUR", amount: amount(0) }),
+      ),
     DEADLINE_PASSED: (it) => it.trySend("Mia", it.offerRemedyOp(it.recalled(), REPAIR, it.ledger.now)),
     INSUFFICIENT_FUNDS: offerRefundAfter((it) => {
       const everything = { currency: "EUR", amount: amount(it.free("Mia")) };
@@ -214,15 +206,15 @@ const REMEDIES = casesOf(setUp, {
     FROZEN: offerRefundAfter((it) => freeze(it, "Mia")),
     CURRENCY_PAUSED: offerRefundAfter(pause),
     SPENDING_LIMIT: (it) => {
-      const recalled = funded(it);
+      const recalled = it.recalledFromCy();
       it.trySend(session(it.ledger, "Mia", 1305), it.offerRemedyOp(recalled, REFUND));
     },
   },
   "recall.acceptRemedy": {
     ...REPLACEMENTS,
     NOT_RECALLED: (it) =>
-      it.trySend("Mia", it.acceptRemedyOp({ ...funded(it), unit: it.liveUnit() }, REFUND)),
-    ALREADY_REMEDIED: (it) => it.trySend("Cy", it.acceptRemedyOp(refunded(it), REFUND)),
+      it.trySend("Mia", it.acceptRemedyOp({ ...it.recalled(), unit: it.liveUnit() }, REPAIR)),
+    ALREADY_REMEDIED: (it) => it.trySend("Cy", it.acceptRemedyOp(reoffered(it), REFUND)),
     REMEDY_NOT_OFFERED: (it) => {
       const recalled = it.recalledFromCy();
       it.mustSend("Mia", it.offerRemedyOp(recalled, REPAIR));

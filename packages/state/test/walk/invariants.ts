@@ -23,7 +23,7 @@ import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { type Order, offers, orders } from "../../src/records/orders.ts";
 import { currencies, holds } from "../../src/records/payments.ts";
-import { recallBacklog, recallFunds } from "../../src/records/recalls.ts";
+import { recallBacklog, remedyOffers } from "../../src/records/recalls.ts";
 import { attestations, sealCases } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 import { warrantyClaims } from "../../src/records/warranties.ts";
@@ -253,7 +253,8 @@ function* expectedTimers(store: DecodedStore): Iterable<string> {
   for (const [id, { status, until }] of store.all(offers))
     if (status === "OPEN") yield timerName("offer.ends", until, id);
   for (const [id, { status, until }] of store.all(orders))
-    if (until !== undefined) yield timerName(status === "PLACED" ? "order.acceptanceEnds" : "order.periodEnds", until, id);
+    if (until !== undefined)
+      yield timerName(status === "PLACED" ? "order.acceptanceEnds" : "order.periodEnds", until, id);
   for (const [id, { status, until }] of store.all(rfqs))
     if (until !== undefined) yield timerName(RFQ_TIMERS[status] ?? status, until, id);
   for (const [id, { status, dueAt, recourseUntil }] of store.all(invoices)) {
@@ -267,7 +268,8 @@ function* expectedTimers(store: DecodedStore): Iterable<string> {
     if (until !== undefined) yield timerName("warranty.claimEnds", until, id);
   for (const [id, { until }] of store.all(sealCases)) yield timerName("seal.caseEnds", until, id);
   if (store.all(recallBacklog).length > 0) yield "recall.spread";
-  for (const [id, { until }] of store.all(recallFunds)) yield timerName("recall.fundEnds", until, id);
+  for (const [{ recall, unit }, { remedy, until }] of store.all(remedyOffers))
+    if (remedy.kind === "refund") yield timerName("recall.refundEnds", until, recall, unit);
   for (const [id, { status, dueBy }] of store.all(jobs))
     if (status === "OPEN" || status === "RUNNING") yield timerName("job.overdue", dueBy, id);
   for (const [id, { offer }] of store.all(units))

@@ -228,7 +228,7 @@ export const proposeRecoveryStop = proposalTask({
 export const proposeRecallCancellation = proposalTask({
   verb: "cancel-recall",
   title: "Cancel a recall",
-  summary: "Cancel a recall, a block or a quality warning, and return any fund to its issuer",
+  summary: "Cancel a recall, a block or a quality warning",
   example: "rcll1…",
   input: {
     recall: field

@@ -34,5 +34,7 @@ export const recallsDomain: Domain = {
       summary: "Release lots from quarantine, because their recall was cancelled",
       departments: ["warehouse", "quality"],
     },
+    "recall.answerRequests": { summary: "Answer the owners that ask for a refund", departments: ["quality"] },
+    "recall.acceptRemedy": { summary: "Accept the remedy that is offered for your recalled unit" },
   } satisfies InboxTexts<"recalls">,
 };

@@ -3,3 +3,4 @@ export * from "./index.ts";
 export * from "./reads.ts";
 export * from "./recall-remedies.ts";
 export * from "./recalls.ts";
+export * from "./refund-requests.ts";

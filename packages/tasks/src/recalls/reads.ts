@@ -8,7 +8,7 @@ import {
 } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { describeMark, isQualityCause, type Recall, recallFunds, recalls, units } from "@touchmark/state";
+import { describeMark, isQualityCause, type Recall, recalls, units } from "@touchmark/state";
 import { entityList, statusesOf } from "../reads/entity-list.ts";
 import type { Badge, Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
@@ -106,7 +106,8 @@ export const showRecalledUnits = read({
   },
   isProven: false,
   proofNote: "A unit's passport proves whether it is recalled.",
-  hints: ({ items }) => (items.length === 0 ? [] : [suggest("service.recall.accept")]),
+  hints: ({ items }) =>
+    items.length === 0 ? [] : [suggest("service.recall.request"), suggest("service.recall.accept")],
   output: (out) => ({
     items: out.table(
       "Affected units",
@@ -140,8 +141,8 @@ export const showRecalledUnits = read({
 
 /** The proven part of `showRecall`, which is cheap enough to read with each block. */
 export async function readRecall(client: TaskClient, id: Id<"rcll">) {
-  const [record, fund] = await Promise.all([client.require(recalls, id), client.get(recallFunds, id)]);
-  return { id, record, fund, source: await describeRecalled(client, id, record) };
+  const record = await client.require(recalls, id);
+  return { id, record, source: await describeRecalled(client, id, record) };
 }
 
 export const showRecall = read({
@@ -185,9 +186,6 @@ export const showRecall = read({
       .participant("Issuer", ({ record }) => (isQualityCause(record.cause) ? undefined : record.issuer))
       .note((it) => it.record.as),
     openedAt: out.time("Opened", (it) => it.record.openedAt),
-    refund: out.moneyIn((it) => it.fund?.currency ?? "")("Refund per unit", (it) => it.fund?.perUnit),
-    claimBy: out.time("Claim by", (it) => it.fund?.until),
-    fund: out.raw(recallFunds.value, (it) => it.fund),
     warnings: out.warnings((it) => [it.record.isSpreading && STILL_SPREADING]),
     lots: out
       .table(

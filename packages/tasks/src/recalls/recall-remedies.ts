@@ -4,9 +4,10 @@ import { InputError, op } from "@touchmark/client";
 import { type UnitRecall, verifyAuthenticity } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { publicUnits, type Remedy, recallFunds, recalls, remedyOffers, units } from "@touchmark/state";
+import { publicUnits, type Remedy, recalls, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { unitField, unitFields, wherePrivate } from "../fields/units.ts";
+import { priceField } from "../fields/transfer.ts";
+import { makerField, unitField, unitFields, wherePrivate } from "../fields/units.ts";
 import { documentDigest } from "../files/documents.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
@@ -16,7 +17,15 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
+import { counted } from "./affected-goods.ts";
 import { OWN_RECALL } from "./recalls.ts";
+import {
+  type Review,
+  readRemedyStep,
+  requestedUnits,
+  reviewRefunds,
+  submitForUnits,
+} from "./refund-requests.ts";
 
 /** For example "a refund of 12.00 EUR". */
 export async function describeRemedy(client: TaskClient, remedy: Remedy): Promise<string> {
@@ -25,9 +34,54 @@ export async function describeRemedy(client: TaskClient, remedy: Remedy): Promis
   return `the replacement ${(await client.get(publicUnits, remedy.unit))?.serial}`;
 }
 
-async function refundOf(client: TaskClient, recall: Id<"rcll">): Promise<Remedy | undefined> {
-  const fund = await client.get(recallFunds, recall);
-  return fund && { kind: "refund", currency: fund.currency, amount: fund.perUnit };
+const NAME_TO_REFUND = "To refund a unit that is not selected, name it by its id.";
+
+async function describeReview(client: TaskClient, { unit, serial, owner, doubt }: Review): Promise<string> {
+  const name = owner ? `${serial} of ${await participantName(client, owner)}` : serial;
+  return doubt ? `${name} (${idToText("unit", unit)}): ${doubt}` : name;
+}
+
+async function describeDoubts(client: TaskClient, label: string, reviews: readonly Review[]) {
+  const lines: string[] = [];
+  for (const it of reviews) if (it.doubt) lines.push(`${label}: ${await describeReview(client, it)}.`);
+  return lines;
+}
+
+/** The requests that the task does not preselect are shown, so that a person decides about them. */
+async function preselect(client: TaskClient, recall: Id<"rcll">) {
+  const reviews = await reviewRefunds(client, recall, await requestedUnits(client, recall));
+  const units = reviews.filter((it) => !it.doubt).map((it) => it.unit);
+  const others = await describeDoubts(client, "Not selected", reviews);
+  if (units.length > 0) return { units, others };
+  throw new InputError(
+    others.length > 0 ? "every open request needs your decision" : "no request for a refund is open",
+    [...others, NAME_TO_REFUND].join("\n"),
+    "NOT_FOUND",
+  );
+}
+
+async function confirmRefunds(
+  client: TaskClient,
+  reviews: readonly Review[],
+  { amount, currency }: Extract<Remedy, { kind: "refund" }>,
+  others: readonly string[],
+): Promise<void> {
+  const names: string[] = [];
+  for (const it of reviews) names.push(await describeReview(client, { ...it, doubt: undefined }));
+  await client.confirm({
+    title: `Offer a refund for ${counted(reviews.length, "unit")}`,
+    lines: [
+      { label: "Units", value: names.join(", ") },
+      { label: "Refund per unit", value: await client.money(amount, currency) },
+      { label: "Held from your balance", value: await client.money(amount * reviews.length, currency) },
+    ],
+    notes: ["You cannot take a refund back. It returns to you if its offer expires."],
+    warnings: [
+      ...(await describeDoubts(client, "Check", reviews)),
+      ...others,
+      ...(others.length > 0 ? [NAME_TO_REFUND] : []),
+    ],
+  });
 }
 
 export const offerRemedy = task({
@@ -35,84 +89,85 @@ export const offerRemedy = task({
   operations: ["recall.offerRemedy"],
   audience: ["certifier", "designer", "maker", "supplier"],
   title: "Offer a remedy",
-  summary: "Offer the owner of a recalled unit a repair, a replacement or a refund",
-  examples: ['"May crack in frost" HOSE-CLAMP-2 --repair repair.pdf --as sue'],
+  summary: "Offer the owners of recalled units a repair, a replacement or a refund",
+  details:
+    "Without units, a refund answers the open requests for units that you made, that the recall names, and that never came back from outside. It shows the other requests with the reason.",
+  examples: [
+    '"May crack in frost" HOSE-CLAMP-2 --repair repair.pdf --as sue',
+    '"May crack in frost" --refund 4.50 --as mia',
+  ],
+  inbox: ["recall.answerRequests"],
   input: {
     recall: OWN_RECALL,
-    ...unitFields({ label: "Recalled unit" }),
+    units: unitField(
+      { label: "Recalled units", hint: "Leave this out to answer requests for refunds" },
+      makerField,
+    )
+      .list()
+      .optional()
+      .positional(),
+    maker: makerField,
+    refund: priceField("Refund per unit", "Offers a refund, and holds its amount"),
+    currency: field.currency().optional(),
     repair: field.file("Repair report", "Offers a repair. Only the report's digest is recorded").optional(),
     replacement: unitField({
       label: "Replacement unit",
       hint: "Offers a unit of yours, which the owner will own",
     }).optional(),
-    refund: field.flag(
-      "Refund",
-      "Offers a refund, and adds its amount to the fund. Use it for a unit that the fund does not cover",
-    ),
     expires: field.deadline("Expires", "How long the owner has to accept").default("90d"),
   },
-  async execute(client, { recall, unit, repair, replacement, refund, expires }, run) {
-    if ([repair, replacement, refund].filter(Boolean).length !== 1)
+  async execute(client, { recall, units: named, repair, replacement, refund, expires }, run) {
+    const given: (Remedy | undefined)[] = [
+      repair && { kind: "repair", report: await documentDigest(repair) },
+      replacement && { kind: "replacement", unit: replacement },
+      refund && { kind: "refund", ...refund },
+    ];
+    const [remedy, second] = given.filter((it) => it !== undefined);
+    if (remedy === undefined || second !== undefined)
       throw new InputError("name one remedy", "Offer a repair, a replacement or a refund.");
-    await run.submitOnly(async () => {
-      const remedy: Remedy | undefined = repair
-        ? { kind: "repair", report: await documentDigest(repair) }
-        : replacement
-          ? { kind: "replacement", unit: replacement }
-          : await refundOf(client, recall);
-      if (remedy === undefined)
-        throw new InputError("the recall has no open fund", "Fund refunds first.", "REMEDY_NOT_OFFERED", {
-          fix: suggest("service.recall.fund", idToText("rcll", recall)),
-        });
-      const title = `Offer ${await describeRemedy(client, remedy)}`;
-      const notes = remedy.kind === "refund" ? ["This amount moves from your balance to the fund now."] : [];
-      if (remedy.kind !== "repair") await client.confirm({ title, lines: [], notes });
-      return op("recall.offerRemedy", { recall, unit, remedy, until: client.after(expires) });
+    if (remedy.kind !== "refund" && named?.length !== 1)
+      throw new InputError("name one recalled unit", "Only a refund can cover several.");
+    let others: readonly string[] = [];
+    const count = await submitForUnits(client, run, {
+      async find() {
+        if (named !== undefined) return named;
+        const found = await preselect(client, recall);
+        others = found.others;
+        return found.units;
+      },
+      async confirm(ids) {
+        if (remedy.kind === "refund")
+          await confirmRefunds(client, await reviewRefunds(client, recall, ids), remedy, others);
+        else if (remedy.kind === "replacement")
+          await client.confirm({ title: `Offer ${await describeRemedy(client, remedy)}`, lines: [] });
+      },
+      opOf: (unit) => op("recall.offerRemedy", { recall, unit, remedy, until: client.after(expires) }),
     });
+    return { kind: remedy.kind, count };
   },
-  report({ input, shown }) {
-    const remedy = input.repair ? "repair" : input.replacement ? "replacement" : "refund";
-    return {
-      message: `Offered a ${remedy} for ${shown.unit}.`,
-      next: [
-        { ...suggest("service.recall.accept", idToText("unit", input.unit), { remedy }), by: "the owner" },
-      ],
-    };
-  },
+  report: ({ result }) =>
+    `Offered a ${result.kind} for ${counted(result.count, "unit")}. Each owner must accept it.`,
 });
 
-/** The remedies that the unit's owner can accept now. An offered one comes first. */
-export async function availableRemedies(
-  client: TaskClient,
-  {
-    id: recall,
-    unit,
-    isInPart,
-    remedy,
-  }: Pick<UnitRecall, "id" | "unit" | "isInPart"> & { readonly remedy: unknown },
-): Promise<readonly Remedy[]> {
-  if (isInPart || remedy !== undefined) return [];
-  const [offer, refund, full] = await Promise.all([
-    client.get(remedyOffers, { recall, unit }),
-    refundOf(client, recall),
-    client.require(units, unit),
-  ]);
-  const offered = offer !== undefined && offer.until > client.now() ? offer.remedy : undefined;
-  // RC-9 also depends on the job and on the recall's source, which an owner may not read. The ledger checks those.
-  const isDue = offered?.kind === "refund" || full.royalty === "PAID";
-  return [
-    ...(offered === undefined || offered.kind === "refund" ? [] : [offered]),
-    ...(refund !== undefined && isDue ? [refund] : []),
-  ];
+/** The open offers for the unit itself, which its owner can accept. */
+async function offersOf(client: TaskClient, unit: Id<"unit">, ids: readonly Id<"rcll">[]) {
+  const steps = await Promise.all(
+    ids.map(async (recall) => ({ recall, ...(await readRemedyStep(client, { recall, unit })) })),
+  );
+  return steps.flatMap(({ recall, offer }) => (offer ? [{ recall, ...offer }] : []));
+}
+
+async function ownRecalls(client: TaskClient, unit: Id<"unit">): Promise<readonly UnitRecall[]> {
+  const { recalls: found } = await verifyAuthenticity(client.light, { unit });
+  return found.filter((it) => !it.isInPart && equalBytes(it.unit, unit));
 }
 
 async function hasRemedy(client: TaskClient, unit: Id<"unit">): Promise<boolean> {
   // One request rules out most units, whose passports would each need many proofs.
   const warnings = await readWarnings(client.api, [idToText("unit", unit)]);
   if (!warnings.some((it) => it.kind === "recalled")) return false;
-  for (const it of (await verifyAuthenticity(client.light, { unit })).recalls)
-    if ((await availableRemedies(client, it)).length > 0) return true;
-  return false;
+  const ids = (await ownRecalls(client, unit)).map((it) => it.id);
+  return (await offersOf(client, unit, ids)).length > 0;
 }
 
 const CHOICE_FIELDS = {
@@ -121,25 +176,19 @@ const CHOICE_FIELDS = {
       (it, { client, isMe }, id) => (it.parent !== undefined || isMe(it.owner)) && hasRemedy(client, id),
     ),
   }),
-  remedy: field
-    .choice("Remedy", "The remedy, if you have a choice", ["repair", "replacement", "refund"])
+  recall: field
+    .record(recalls, { hint: "The recall, if the unit has several, or if it was cancelled" })
     .optional(),
-  recall: field.record(recalls, { hint: "The recall, if the unit has several" }).optional(),
 };
 
 type RemedyChoice = Values<typeof CHOICE_FIELDS>;
 
-async function noRemedyError(
-  client: TaskClient,
-  serial: string,
-  own: readonly UnitRecall[],
-  kind: RemedyChoice["remedy"],
-): Promise<InputError> {
+function noRemedyError(serial: string, own: readonly UnitRecall[]): InputError {
   const [waiting] = own.filter((it) => it.remedy === undefined);
   if (own.length === 0)
     return new InputError(
       `${serial} is not recalled`,
-      "For a recalled part, name the part itself.",
+      "For a recalled part, name the part itself. If the recall was cancelled, name the recall.",
       "NOT_RECALLED",
     );
   if (waiting === undefined)
@@ -148,47 +197,25 @@ async function noRemedyError(
       "Each recall gives one.",
       "ALREADY_REMEDIED",
     );
-  const unavailable = (reason: string, advice: string) =>
-    new InputError(
-      `no ${kind ?? "remedy"} is available for ${serial}: ${reason}`,
-      advice,
-      "REMEDY_NOT_OFFERED",
-    );
-  const issuer = await participantName(client, waiting.record.issuer);
-  if (kind !== undefined && kind !== "refund")
-    return unavailable("there is no open offer of one", `Ask ${issuer} to offer one.`);
-  // The ledger deletes an empty or expired fund, so the client cannot distinguish these cases.
-  if ((await client.get(recallFunds, waiting.id)) === undefined)
-    return unavailable(
-      "the recall's refund fund is used up, has expired or was never opened",
-      `Ask ${issuer} to fund more refunds, or to offer a repair or a replacement.`,
-    );
-  return unavailable(
-    "the fund covers only paid units that were in the recall's source when it opened",
-    `Ask ${issuer} to offer a remedy for this unit.`,
+  return new InputError(
+    `no remedy is on offer for ${serial}`,
+    "Ask the issuer for one.",
+    "REMEDY_NOT_OFFERED",
+    {
+      fix: suggest("service.recall.request", idToText("rcll", waiting.id)),
+    },
   );
 }
 
-async function chooseRemedy(
-  client: TaskClient,
-  { unit, recall, remedy: kind }: RemedyChoice,
-  serial: string,
-) {
-  const { recalls: found } = await verifyAuthenticity(client.light, { unit });
-  const own = found.filter((it) => !it.isInPart && equalBytes(it.id, recall ?? it.id));
-  const choices: { readonly recall: Id<"rcll">; readonly remedy: Remedy }[] = [];
-  // RC-9: a refund does not wait for the mark, so the owner can name a recall that the passport lacks.
-  const named = recall !== undefined &&
-    own.length === 0 && [{ id: recall, unit, isInPart: false, remedy: undefined }];
-  for (const it of named || own)
-    for (const remedy of await availableRemedies(client, it))
-      if (remedy.kind === (kind ?? remedy.kind)) choices.push({ recall: it.id, remedy });
+async function chooseOffer(client: TaskClient, { unit, recall }: RemedyChoice, serial: string) {
+  const own = (await ownRecalls(client, unit)).filter((it) => equalBytes(it.id, recall ?? it.id));
+  // RC-7: an offered refund outlasts its recall, so the owner can name a recall that the passport lacks.
   const only = onlyChoice(
-    choices,
-    { plural: "remedies", by: "its recall or kind" },
+    await offersOf(client, unit, recall ? [recall] : own.map((it) => it.id)),
+    { plural: "remedies", by: "its recall" },
     (it) => `recall ${shortId("rcll", it.recall)}, remedy ${it.remedy.kind}`,
   );
-  if (only === undefined) throw await noRemedyError(client, serial, own, kind);
+  if (only === undefined) throw noRemedyError(serial, own);
   return only;
 }
 
@@ -207,16 +234,12 @@ export const acceptRemedy = task({
   summary: "Accept the remedy for your recalled unit",
   details: "A unit gets one remedy per recall. Only a repair removes the warning from its passport.",
   examples: ["HOSE-CLAMP-1 --as cy"],
+  inbox: ["recall.acceptRemedy"],
   input: CHOICE_FIELDS,
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const { serial } = await client.require(units, input.unit);
-      const { recall, remedy } = await chooseRemedy(client, input, serial);
-      const offer =
-        remedy.kind === "replacement"
-          ? await client.get(remedyOffers, { recall, unit: input.unit })
-          : undefined;
-      const partChanges = offer?.partChanges;
+      const { recall, remedy, partChanges } = await chooseOffer(client, input, serial);
       const notes = [CONSEQUENCES[remedy.kind], "A unit gets one remedy per recall."];
       await client.confirm({
         terms: termsDigest(recall, input.unit, remedy, partChanges),

@@ -1,4 +1,4 @@
-/** Creating, funding and cancelling recalls. */
+/** Creating and cancelling recalls. */
 
 import { getRecallProgress, type RecallProgress } from "@touchmark/api";
 import { allItems, InputError, op, withinRateLimit } from "@touchmark/client";
@@ -17,7 +17,6 @@ import {
   RECALL_UNITS_MAX,
   type Recall,
   type RecallSource,
-  recallFunds,
   recallSources,
   recalls,
 } from "@touchmark/state";
@@ -255,7 +254,7 @@ export const createRecall = task({
     const recall = idToText("rcll", result.recall);
     return {
       message: `Recalled ${await describeRecallSource(client, result.source)}.`,
-      next: [suggest("service.recall.show", recall), suggest("service.recall.fund", recall)],
+      next: [suggest("service.recall.show", recall)],
     };
   },
   output: (out) => ({ recall: out.id("Recall", "rcll", (it) => it.result.recall) }),
@@ -306,41 +305,6 @@ export const OWN_RECALL = field
   })
   .positional();
 
-export const fundRecall = task({
-  name: "service.recall.fund",
-  operations: ["recall.fund"],
-  audience: ["certifier", "designer", "maker", "supplier"],
-  title: "Fund refunds",
-  summary: "Escrow refunds that the owners of recalled units can claim",
-  details:
-    "An open fund is topped up, and keeps its deadline if that is later. A product made from a recalled lot also needs your offer.",
-  examples: [`${EXAMPLE} --per-unit 4.50 --units 20 --as sue`],
-  input: {
-    recall: OWN_RECALL,
-    perUnit: field.money("Refund per unit", "The refund for one unit"),
-    units: field.integer("Number of refunds", "How many refunds to escrow", 1, Number.MAX_SAFE_INTEGER),
-    currency: field.currency(),
-    expires: field.deadline("Open for", "When the unclaimed money returns to you").default("180d"),
-  },
-  execute: (client, { recall, currency, perUnit, units, expires }, run) =>
-    run.submitOnly(async () => {
-      const before = await client.get(recallFunds, recall);
-      const wanted = client.after(expires);
-      const until = before !== undefined && before.until > wanted ? before.until : wanted;
-      const lines = [
-        { label: "Refund per unit", value: await client.money(perUnit, currency) },
-        { label: "You escrow", value: await client.money(perUnit * units, currency) },
-      ];
-      const notes = [`You cannot take it back earlier. What is left returns on ${timeToText(until)}.`];
-      await client.confirm({ title: `Fund refunds for ${units} recalled units`, lines, notes });
-      return op("recall.fund", { recall, currency, perUnit, units, until });
-    }),
-  report: async ({ client, input }) => ({
-    message: `Escrowed ${await client.money(input.perUnit * input.units, input.currency)} for refunds.`,
-    next: [suggest("service.recall.show", idToText("rcll", input.recall))],
-  }),
-});
-
 export const cancelRecall = task({
   name: "service.recall.cancel",
   operations: ["recall.withdraw"],
@@ -356,7 +320,10 @@ export const cancelRecall = task({
       await client.confirm({
         title,
         lines: [],
-        notes: ["Passports stop showing it. This cannot be undone."],
+        notes: [
+          "Passports stop showing it. This cannot be undone.",
+          "Refunds that you have offered stay open.",
+        ],
       });
       return op("recall.withdraw", { recall });
     });

@@ -7,7 +7,7 @@ import { Party } from "./party.tsx";
 
 const REMEDIES = { repair: "Repaired", replacement: "Replaced", refund: "Refunded" } as const;
 
-function Recall({ record, serial, isInPart, mayContain, issuer, remedy, refundsUntil }: PassportRecall) {
+function Recall({ record, serial, isInPart, mayContain, issuer, remedy }: PassportRecall) {
   return (
     <div class="stack-tight entry">
       <div class="row-between">
@@ -23,11 +23,6 @@ function Recall({ record, serial, isInPart, mayContain, issuer, remedy, refundsU
         {mayContain ? "may affect" : "affects"} {isInPart && "a part of "}
         <bdi>{serial}</bdi>.
       </p>
-      {remedy === undefined && refundsUntil !== undefined && (
-        <p class="small">
-          The issuer has escrowed refunds until <Time value={refundsUntil} />.
-        </p>
-      )}
     </div>
   );
 }

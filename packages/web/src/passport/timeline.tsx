@@ -52,6 +52,8 @@ const TITLES: Readonly<Record<string, string>> = {
   "unit.recalled": "Recalled",
   "unit.recallAcknowledged": "Recall acknowledged",
   "unit.remedyOffered": "Remedy offered",
+  "unit.refundRequested": "Refund requested",
+  "unit.refundLapsed": "Offer of a refund expired",
   "unit.recallRefunded": "Refund paid",
   "unit.remedied": "Remedy accepted",
   "unit.codeRegistered": "Scratch-off code issued",

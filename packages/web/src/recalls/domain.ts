@@ -28,5 +28,7 @@ export const recallsDomain: Domain = {
   ],
   inboxIcons: { recall: TriangleAlert },
   statementLabels: { recallRefund: "Refund for a recalled unit" },
-  holdLabels: { recallFund: ["Refunds for a recall", "What owners do not claim returns at the deadline"] },
+  holdLabels: {
+    recallRefund: ["Refund for a recalled unit", "It returns unless the owner accepts it in time"],
+  },
 };

@@ -6,7 +6,7 @@ import type { Found, TaskClient } from "@touchmark/tasks";
 import { CHAIN_MOVEMENTS, reportedBatchesOf } from "@touchmark/tasks/internal/production";
 import * as recallTasks from "@touchmark/tasks/internal/recalls";
 import { useMe } from "../account/account.ts";
-import { Read, useRead } from "../account/reads.tsx";
+import { useRead } from "../account/reads.tsx";
 import type { Describe } from "../declarations/record-view.ts";
 import { recordView } from "../reads/read-view.tsx";
 import { webColumns } from "../reads/values.tsx";
@@ -23,6 +23,7 @@ import { humanize } from "../ui/text.ts";
 import { PassportLink } from "../units/labels.tsx";
 import { OutsideCustomers } from "./outside-customers.tsx";
 import { OverallProgress } from "./recall-progress.tsx";
+import { RemedyStep } from "./remedy-step.tsx";
 
 export const describe: Describe<"rcll"> = async (client, id, me) => {
   const recall = await recallTasks.readRecall(client, id);
@@ -133,18 +134,7 @@ function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
     if (remedy !== undefined) return <Badge tone="success">{humanize(remedy)}</Badge>;
     if (isInPart) return <span class="muted">See its part</span>;
     if (cause !== "recall" || !isMe(me, owner)) return <Badge>None yet</Badge>;
-    const fixed = { recall, unit: idToText("unit", unit) };
-    const accept = <TaskButton small task={recallTasks.acceptRemedy} fixed={fixed} onDone={load.reload} />;
-    return (
-      <Read
-        inline
-        live
-        read={(client) => recallTasks.availableRemedies(client, { id, unit, isInPart, remedy })}
-        inputs={[recall]}
-      >
-        {(remedies) => (remedies.length > 0 ? accept : <Badge>None yet</Badge>)}
-      </Read>
-    );
+    return <RemedyStep recall={id} unit={unit} onDone={load.reload} />;
   };
   return (
     <Loaded load={load}>

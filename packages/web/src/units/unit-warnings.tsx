@@ -8,11 +8,9 @@ import {
 } from "@touchmark/client/light";
 import { type Id, idToText } from "@touchmark/core";
 import type { Unit } from "@touchmark/state";
-import { acceptRemedy, availableRemedies } from "@touchmark/tasks/internal/recalls";
 import { useClient } from "../account/account.ts";
-import { useRead } from "../account/reads.tsx";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
-import { TaskButton } from "../tasks/task-controls.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { RemedyStep } from "../recalls/remedy-step.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 
@@ -72,10 +70,6 @@ export function UnitWarnings({
 
 function RecallNotice({ recall, isOwner, onRemedied }: WarningProps & { readonly recall: UnitRecall }) {
   const { id, unit, serial, record, remedy, isInPart } = recall;
-  const remedies = useRead(
-    async (client) => (isOwner ? await availableRemedies(client, recall) : []),
-    [recall, isOwner],
-  );
   return (
     <Notice tone="danger" title={`${serial} ${isInPart ? "contains a recalled part" : "is recalled"}`}>
       <div class="stack-tight">
@@ -83,18 +77,7 @@ function RecallNotice({ recall, isOwner, onRemedied }: WarningProps & { readonly
           <bdi>{record.reason}</bdi> <a href={`/recalls/${idToText("rcll", id)}`}>See the recall</a>
         </p>
         {remedy && <p>A {remedy.kind} was accepted for it.</p>}
-        <div class="row">
-          {valueOfLoad(remedies)?.map(({ kind }) => (
-            <TaskButton
-              small
-              task={acceptRemedy}
-              fixed={{ unit: idToText("unit", unit), recall: idToText("rcll", id), remedy: kind }}
-              onDone={onRemedied}
-            >
-              Accept the {kind}
-            </TaskButton>
-          ))}
-        </div>
+        {isOwner && !remedy && !isInPart && <RemedyStep recall={id} unit={unit} onDone={onRemedied} />}
       </div>
     </Notice>
   );

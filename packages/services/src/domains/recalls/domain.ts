@@ -21,6 +21,13 @@ export const recallsDomain: Domain = {
       recordColumn: "subject",
     },
     {
+      name: "remedy_steps",
+      columns: `unit TEXT NOT NULL, recall TEXT NOT NULL, party TEXT NOT NULL, step TEXT NOT NULL,
+      deadline INTEGER NOT NULL, PRIMARY KEY (unit, recall, step)`,
+      indexes: { remedy_steps_by_party: "(party, step, recall, unit)" },
+      recordColumn: "unit",
+    },
+    {
       name: "unit_locations",
       columns: `height INTEGER NOT NULL, position INTEGER NOT NULL, time INTEGER NOT NULL, unit TEXT NOT NULL,
       source TEXT NOT NULL, country TEXT NOT NULL, PRIMARY KEY (height, position)`,

@@ -1,9 +1,11 @@
-/** The inbox rule for the holders of marked lots and units. */
+/** The inbox rules for the holders of marked lots and units, and for remedies. */
+import { MILLISECOND, Nanos } from "@touchmark/core";
 import { recalls } from "@touchmark/state";
-import { type Sql, textIn } from "../../indexer/database.ts";
+import { numberIn, type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
-import { INBOX_CANDIDATES_MAX, type InboxStages } from "../../indexer/inbox-collector.ts";
-import { about, entry, type InboxContext, type InboxEntry } from "../../indexer/inbox-rule.ts";
+import { type Collector, INBOX_CANDIDATES_MAX, type InboxStages } from "../../indexer/inbox-collector.ts";
+import { about, entry, type InboxContext, type InboxEntry, OFFER_EXPIRES } from "../../indexer/inbox-rule.ts";
+import { toMilliseconds } from "../../indexer/row-rule.ts";
 import { withdrawalEntries } from "./withdrawals.ts";
 
 /** Many recalls must not push a holder's other entries out of its inbox. */
@@ -62,6 +64,33 @@ export async function recallEntries(
   };
 }
 
+/** An issuer gets one entry for each recall, however many owners ask. An owner gets one for each unit. */
+const REMEDY_STEPS = [
+  {
+    step: "request",
+    column: "recall",
+    action: "recall.answerRequests",
+    otherwise: "The oldest request expires.",
+  },
+  { step: "offer", column: "unit", action: "recall.acceptRemedy", otherwise: OFFER_EXPIRES },
+] as const;
+
+async function addRemedyEntries(inbox: Collector): Promise<void> {
+  const { sql, ctx } = inbox;
+  for (const { step, column, action, otherwise } of REMEDY_STEPS) {
+    const select = `SELECT ${column} AS record, MIN(deadline) AS deadline FROM remedy_steps
+      WHERE party = ? AND step = ? AND deadline >= ? GROUP BY ${column} LIMIT ?`;
+    const parameters = [accountText(ctx.acting), step, toMilliseconds(ctx.now), RECALLS_MAX + 1];
+    const rows = (await inbox.unlessTooLarge(sql.query(select, parameters))) ?? [];
+    const entries = rows.slice(0, RECALLS_MAX).map((row) => ({
+      ...entry(action, Nanos.of(BigInt(numberIn(row, "deadline")) * MILLISECOND), otherwise),
+      record: textIn(row, "record"),
+    }));
+    inbox.add("acct", ctx.acting, entries);
+    inbox.isComplete &&= rows.length <= RECALLS_MAX;
+  }
+}
+
 export const RECALL_INBOX: InboxStages = {
   async own(inbox) {
     for (const find of [recallEntries, withdrawalEntries]) {
@@ -70,4 +99,5 @@ export const RECALL_INBOX: InboxStages = {
       inbox.isComplete &&= found?.isComplete === true;
     }
   },
+  incoming: addRemedyEntries,
 };

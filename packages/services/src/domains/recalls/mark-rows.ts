@@ -1,5 +1,5 @@
 /** The rows of `recall_marks`. Each party has its own, so that its reports never examine another company's records. */
-import { type Id, idToText } from "@touchmark/core";
+import { type Id, idToText, must } from "@touchmark/core";
 import {
   decodeStored,
   deliveredLots,
@@ -12,14 +12,16 @@ import {
   recallCounts,
   recallMarks,
   recalls,
+  refundRequests,
   registry,
   remedies,
+  remedyOffers,
   type StateView,
   type Unit,
   unitEvents,
 } from "@touchmark/state";
 import { accountText } from "../../indexer/ids.ts";
-import type { NewRow } from "../../indexer/row-rule.ts";
+import { type NewRow, toMilliseconds } from "../../indexer/row-rule.ts";
 
 /** The party whose rows serve the callers that see everything. */
 export const EVERY_PARTY = "";
@@ -27,8 +29,8 @@ export const EVERY_PARTY = "";
 export const IN_PART = "part";
 /** The open marks of one record that get rows. */
 const INDEXED_MARKS_MAX = 128;
-/** The newest events of a unit that are searched for repairs. */
-const REPAIR_EVENTS_MAX = 256;
+/** The newest events of a unit that are searched for cleared recalls. */
+const SEARCHED_EVENTS_MAX = 256;
 
 /** Undefined if the record has never been marked, and so has no rows to replace. */
 function openMarks(state: StateView, subject: RecallSubject): readonly RecallMark[] | undefined {
@@ -67,15 +69,45 @@ export function lotMarkRows(state: StateView, id: Id<"lot">, { owner, left, stat
   return rows && { recall_marks: rows };
 }
 
-/** A repair removes its mark, so only the unit's digital thread still names the recall. */
-function repairsOf(state: StateView, unit: Id<"unit">, { seq }: Unit): readonly Id<"rcll">[] {
+/** A repair or a withdrawal removes the mark, so only the unit's digital thread still names the recall. */
+function recallsInThread(state: StateView, unit: Id<"unit">, { seq }: Unit): readonly Id<"rcll">[] {
   const counts = state.get(recallCounts, { kind: "unit", id: unit });
-  const length = counts?.added === counts?.open ? 0 : Math.min(seq, REPAIR_EVENTS_MAX);
+  const length = counts?.added === counts?.open ? 0 : Math.min(seq, SEARCHED_EVENTS_MAX);
   return Array.from({ length }, (_, age) => {
     const stored = state.get(unitEvents, { unit, seq: seq - 1 - age });
     const event = stored && decodeStored(registry.eventSchema, stored.event, unitEvents.name);
-    return event && isEvent(event, "unit.remedied") && event.remedy === "repair" ? [event.recall] : [];
+    return event && isEvent(event, "unit.remedied", "unit.remedyOffered") ? [event.recall] : [];
   }).flat();
+}
+
+/** A request waits for the issuer, and an offer waits for the owner. */
+function remedyRows(state: StateView, id: Id<"unit">, owner: Id<"acct">, all: readonly Id<"rcll">[]) {
+  const [unit, steps, holds]: [string, NewRow[], NewRow[]] = [idToText("unit", id), [], []];
+  for (const [recall, recallId] of new Map(all.map((it) => [idToText("rcll", it), it]))) {
+    const key = { recall: recallId, unit: id };
+    const [request, offer] = [state.get(refundRequests, key), state.get(remedyOffers, key)];
+    if (request === undefined && offer === undefined) continue;
+    const notice = must(state.get(recalls, recallId), "a recall");
+    const issuer = accountText(notice.issuer);
+    if (request && notice.status === "OPEN")
+      steps.push({ unit, recall, party: issuer, step: "request", deadline: toMilliseconds(request.until) });
+    if (offer)
+      steps.push({
+        unit,
+        recall,
+        party: accountText(owner),
+        step: "offer",
+        deadline: toMilliseconds(offer.until),
+      });
+    if (offer?.hold)
+      holds.push({
+        record: unit,
+        purpose: "recallRefund",
+        hold: idToText("hold", offer.hold),
+        payer: issuer,
+      });
+  }
+  return { remedy_steps: steps, holds };
 }
 
 export function unitMarkRows(state: StateView, id: Id<"unit">, unit: Unit) {
@@ -95,8 +127,12 @@ export function unitMarkRows(state: StateView, id: Id<"unit">, unit: Unit) {
     const row = rowOf(recall, remedy ?? (isInPart ? IN_PART : unit.status));
     return partyRows(row, [unit.maker, owner, custodian], isWaiting ? [owner, custodian] : []);
   });
-  const repaired = repairsOf(state, id, unit).flatMap((recall) =>
-    partyRows(rowOf(recall, "repair"), [unit.maker, unit.owner ?? unit.maker], []),
-  );
-  return { recall_marks: [...marked, ...repaired] };
+  const earlier = recallsInThread(state, id, unit);
+  const repaired = earlier
+    .filter((recall) => state.get(remedies, { recall, unit: id })?.kind === "repair")
+    .flatMap((recall) => partyRows(rowOf(recall, "repair"), [unit.maker, unit.owner ?? unit.maker], []));
+  return {
+    recall_marks: [...marked, ...repaired],
+    ...remedyRows(state, id, owner, [...marks.map((it) => it.recall), ...earlier]),
+  };
 }

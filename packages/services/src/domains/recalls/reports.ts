@@ -8,10 +8,20 @@ import {
   type TracedLot,
 } from "@touchmark/api";
 import { type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
-import { holdersOf, lots, recalls, remedies, type StateView, type Unit, units } from "@touchmark/state";
+import {
+  holdersOf,
+  lots,
+  recalls,
+  refundRequests,
+  remedies,
+  type StateView,
+  type Unit,
+  units,
+} from "@touchmark/state";
 import { categoryOf, NUMBER_OF } from "../../indexer/compact-rows.ts";
 import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
+import { toMilliseconds } from "../../indexer/row-rule.ts";
 import { describeLots, type Reader, scopeOf, withCustomers } from "../../indexer/trading-partners.ts";
 import type { UnitRange } from "../../indexer/unit-pages.ts";
 import { countriesOf } from "../trade/makers.ts";
@@ -96,6 +106,28 @@ export async function findRecalledUnits(
     return { ...unit, serial, status, assemblies: assembliesOf(reader, record), ...holders, remedy };
   });
   return { items, next: page.next };
+}
+
+const REQUESTED = `SELECT unit FROM remedy_steps
+  WHERE party = ? AND step = 'request' AND recall = ? AND unit > ? AND deadline >= ? ORDER BY unit LIMIT ?`;
+
+export async function findRefundRequests(
+  { sql, state, viewer }: Reader,
+  recall: Id<"rcll">,
+  { after = "", limit }: UnitRange,
+  now: Nanos,
+): Promise<Page<Id<"unit">>> {
+  const issuer = accountText(must(state.get(recalls, recall), "a recall").issuer);
+  if (scopeOf(viewer, refundRequests)?.includes(issuer) === false) return { items: [], next: undefined };
+  const rows = await sql.query(REQUESTED, [
+    issuer,
+    idToText("rcll", recall),
+    after,
+    toMilliseconds(now),
+    limit + 1,
+  ]);
+  const ids = rows.slice(0, limit).map((it) => textIn(it, "unit"));
+  return { items: ids.map((it) => storedId("unit", it)), next: rows.length > limit ? ids.at(-1) : undefined };
 }
 
 /** RC-16: an exact rate would reveal how many records the other companies have. */

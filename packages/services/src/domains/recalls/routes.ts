@@ -3,17 +3,24 @@ import {
   listDiversions,
   listRecalledLots,
   listRecalledUnits,
+  listRefundRequests,
   listWarnings,
   Problem,
 } from "@touchmark/api";
 import type { Id } from "@touchmark/core";
 import { recalls, units } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
-import { currentIndex } from "../../api/index-access.ts";
+import { currentIndex, presentOf } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
 import type { Service } from "../../api/service.ts";
 import type { Reader } from "../../indexer/trading-partners.ts";
-import { findDiversions, findProgress, findRecalledLots, findRecalledUnits } from "./reports.ts";
+import {
+  findDiversions,
+  findProgress,
+  findRecalledLots,
+  findRecalledUnits,
+  findRefundRequests,
+} from "./reports.ts";
 import { findWarnings } from "./warnings.ts";
 
 async function readerOf(service: Service, viewer: Viewer, recall: Id<"rcll">): Promise<Reader> {
@@ -31,6 +38,9 @@ export const RECALL_ROUTES: readonly Route[] = [
   ),
   route(listRecalledUnits, async (service, { path: { id }, query, viewer }) =>
     findRecalledUnits(await readerOf(service, viewer, id), id, query),
+  ),
+  route(listRefundRequests, async (service, { path: { id }, query, viewer }) =>
+    findRefundRequests(await readerOf(service, viewer, id), id, query, presentOf(service).now),
   ),
   route(getRecallProgress, async (service, { path: { id }, query, viewer }) =>
     findProgress(await readerOf(service, viewer, id), id, query.after),

@@ -7,7 +7,6 @@ import {
   isQualityCause,
   lots,
   participants,
-  recallFunds,
   recalls,
   type StateView,
   units,
@@ -37,10 +36,9 @@ export const locationRows = eventRows(
 );
 
 export const RECALL_ROWS: readonly RowRule[] = [
-  rowRule("rcll", recalls, ({ reason, cause }, { state, id }) => ({
+  rowRule("rcll", recalls, ({ reason, cause }) => ({
     name: reason,
     listing: { isHidden: isQualityCause(cause) },
-    held: { recallFund: state.get(recallFunds, id)?.hold },
   })),
   rowRule("lot", lots, (lot, { state, id }) => ({ details: lotMarkRows(state, id, lot) })),
   rowRule("unit", units, (unit, { state, id }) => {

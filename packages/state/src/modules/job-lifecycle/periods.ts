@@ -1,4 +1,4 @@
-/** RC-3, RC-9: when each job ran. Machine recalls and refunds depend on it. */
+/** RC-3: when each job ran. Machine recalls depend on it. */
 import type { Id } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { jobPeriods } from "../../records/recalls.ts";

@@ -20,7 +20,7 @@ import {
   type Portion,
   portionFields,
 } from "../../records/materials.ts";
-import { acknowledgementOfLot, isResolved, recalls } from "../../records/recalls.ts";
+import { acknowledgementOfLot, isResolved, recalls, returnedPieces } from "../../records/recalls.ts";
 import { namingConsents } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
@@ -116,6 +116,8 @@ export function addLot(
     inheritMakers(ctx, lot, attributes.parents, producers);
   if (attributes.positions !== undefined) {
     ctx.put(initialPositions, lot, attributes.positions);
+    if (attributes.parents.some((id) => ctx.get(returnedPieces, { kind: "lot", id })))
+      ctx.put(returnedPieces, { kind: "lot", id: lot }, true);
     const depths = attributes.parents.map((it) => ctx.get(lotDepths, it) ?? 0);
     if (depths.length > 0) ctx.put(lotDepths, lot, Math.max(...depths) + 1);
   }

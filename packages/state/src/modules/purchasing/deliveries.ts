@@ -26,6 +26,7 @@ import {
   outsideDeliveries,
   partnerIndexes,
 } from "../../records/partners.ts";
+import { returnedPieces } from "../../records/recalls.ts";
 import { named } from "../../store/visibility.ts";
 import { openObject, requireVerified } from "../identity/guards.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
@@ -161,6 +162,9 @@ export function reduceDelivery(
     { company, lot: id },
     { index, quantity: Quantity.of(outside.quantity - quantity), positions: left },
   );
+
+  // RC-8: only the sender says that the pieces came back. The new lot inherits this entry.
+  if (positions !== undefined) ctx.put(returnedPieces, { kind: "lot", id }, true);
 
   // The delivered lot holds the goods only for the split, which gives the new lot its history.
   const lot = ctx.require(lots, id);

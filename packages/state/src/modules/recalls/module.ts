@@ -3,7 +3,7 @@
 import { bytesToKey, digestSchema, type Id, list, optional } from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { check } from "../../engine/refusal.ts";
 import { certificateId } from "../../records/certification.ts";
 import { designVersions, isListed } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
@@ -13,7 +13,6 @@ import {
   qualitySources,
   RECALL_UNITS_MAX,
   recallBacklog,
-  recallFunds,
   recallId,
   recallReason,
   recallSource,
@@ -36,8 +35,7 @@ import { advanceMarks, endRecall, openRecall } from "../warnings/notices.ts";
 import { queueOf, queueWork, RECALL_SPREAD, scheduleSpread, takeTurn } from "../warnings/spread-queue.ts";
 import { acceptCertificate, productOf, requireRecallAuthority, speaksForProduct } from "./authority.ts";
 import { assignMarket, registerCode, useCode } from "./codes.ts";
-import { fund, fundEnds, fundReturned, requireOpenRecall, returnFund } from "./fund.ts";
-import { acceptRemedy, offerRemedy } from "./remedies.ts";
+import { acceptRemedy, offerRemedy, refundEnds, requestRefund, requireOpenRecall } from "./remedies.ts";
 
 const open = operation({
   name: "recall.open",
@@ -84,7 +82,7 @@ const open = operation({
   },
 });
 
-const ISSUER_EVENTS = [recallWithdrawn, ...MARK_EVENTS, fundReturned] as const;
+const ISSUER_EVENTS = [recallWithdrawn, ...MARK_EVENTS] as const;
 export const WITHDRAWAL_EVENTS = [...ISSUER_EVENTS, sealRetired] as const;
 
 /** RC-7: withdraws an open notice of any cause. */
@@ -96,7 +94,6 @@ export function withdrawRecall(ctx: Context, id: Id<"rcll">, by: Id<"acct"> | un
   if (isQualityCause(cause)) return endRecall(ctx, id, by);
   const source = ctx.require(recallSources, id);
   if (cause === "block" && source.kind === "lot") return endBlock(ctx, source.id, by);
-  returnFund(ctx, id);
   endRecall(ctx, id, by);
   // If the subjects have one product, the first names it. The timer clears any others (RC-30).
   const product = productOf(ctx, subjectsOfSource(source).slice(0, 1));
@@ -110,16 +107,12 @@ const withdraw = operation({
   who: "The recall's issuer",
   rights: { staff: [], withApproval: ["quality", "integration"], session: "scoped", essential: true },
   description:
-    "Withdraw a recall permanently, and remove its marks. Not allowed while its refund fund is open.",
-  codes: ["RECALL_FUNDED"],
+    "Withdraw a recall permanently, and remove its marks. Offered refunds stay open until they expire.",
   events: ISSUER_EVENTS,
   objects: (fields) => [fields.recall],
   run(ctx, { recall }) {
     requireActing(ctx, ctx.require(recalls, recall).issuer);
     requireOpenRecall(ctx, recall);
-    // Otherwise the issuer could take back refunds that it has promised.
-    const until = ctx.get(recallFunds, recall)?.until;
-    if (until !== undefined && ctx.now <= until) refuse("RECALL_FUNDED", { until });
     withdrawRecall(ctx, recall, ctx.acting);
   },
 });
@@ -172,7 +165,7 @@ export const recallsModule = {
   operations: {
     "recall.open": open,
     "recall.withdraw": withdraw,
-    "recall.fund": fund,
+    "recall.requestRefund": requestRefund,
     "recall.offerRemedy": offerRemedy,
     "recall.acceptRemedy": acceptRemedy,
     "certificate.accept": acceptCertificate,
@@ -180,5 +173,5 @@ export const recallsModule = {
     "code.use": useCode,
     "unit.assignMarket": assignMarket,
   },
-  timers: [fundEnds, spread],
+  timers: [refundEnds, spread],
 } as const satisfies Module;

@@ -1,26 +1,35 @@
-/** RC-9: remedies. The issuer offers one and the owner accepts it. Most refunds need no offer. */
+/** RC-8, RC-9: remedies. The owner can ask for a refund, the issuer offers a remedy, and the owner accepts it. */
 
-import { encode, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { requireActing, requireWithin } from "../../engine/checks.ts";
-import { type Context, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { addNanos, DAY, Duration, encode, equalBytes, type Id, must, Nanos } from "@touchmark/core";
+import { isSameId, requireActing, requireWithin } from "../../engine/checks.ts";
+import { type Context, operation, timer } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
 import {
   ISSUER_MARKS_MAX,
   type Recall,
   type Remedy,
-  recallFunds,
   recallId,
   recallRemedy,
+  recalls,
+  refundRequests,
   remedies,
   remedyOffers,
   repairCounts,
+  returnedPieces,
 } from "../../records/recalls.ts";
 import { holdersOf, partChangesField, type Unit, unitId, units } from "../../records/units.ts";
-import { HOLDING_CODES } from "../payments/money.ts";
+import { DEBIT_CODES, postHold, releaseHold, takeHold } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted, offerLapsed } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
-import { refunded, remedied, remedyOffered } from "../unit-lifecycle/recall-events.ts";
+import {
+  refunded,
+  refundLapsed,
+  refundRequested,
+  remedied,
+  remedyOffered,
+} from "../unit-lifecycle/recall-events.ts";
 import { recordRefund } from "../unit-lifecycle/repayments.ts";
 import {
   isEndOfLife,
@@ -33,17 +42,27 @@ import { acknowledgementOfUnit, hasReachedUnit } from "../unit-lifecycle/unit-wa
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { MARK_EVENTS } from "../warnings/events.ts";
 import { updateUnitMark } from "../warnings/marks.ts";
-import { addOfferedRefund, funded, payRefund, requireOpenRecall } from "./fund.ts";
-import { earnsRefund } from "./refund-claims.ts";
 
 interface RemedyKey {
   readonly recall: Id<"rcll">;
   readonly unit: Id<"unit">;
 }
 
+type Refund = Extract<Remedy, { kind: "refund" }>;
+
 const REMEDY_CODES = ["NOT_RECALLED", "ALREADY_REMEDIED", "REPLACEMENT_RECALLED", ...SELLABLE_CODES] as const;
 
-function requireRemediable(ctx: Context, key: RemedyKey, { kind }: Remedy): Unit {
+/** RC-8: an issuer declines a request by leaving it unanswered for this long. */
+const REQUEST_PERIOD = Duration.of(30n * DAY);
+
+export function requireOpenRecall(ctx: Context, id: Id<"rcll">): Recall {
+  const recall = ctx.require(recalls, id);
+  check(recall.status === "OPEN", "WRONG_STATUS", { reason: "the recall is withdrawn" });
+  check(recall.cause === "recall", "WRONG_STATUS", { reason: `this is a ${recall.cause}, not a recall` });
+  return recall;
+}
+
+function requireRemediable(ctx: Context, key: RemedyKey, kind: Remedy["kind"]): Unit {
   const unit = ctx.require(units, key.unit);
   check(ctx.get(remedies, key) === undefined, "ALREADY_REMEDIED");
   // The repair of a recycled unit would keep the recall from its material.
@@ -62,10 +81,66 @@ function requireReplacement(ctx: Context, id: Id<"unit">, { issuer }: Recall): U
   return unit;
 }
 
-function requireFunded(ctx: Context, recall: Id<"rcll">, refund: Extract<Remedy, { kind: "refund" }>): void {
-  const fund = ctx.get(recallFunds, recall);
-  const isSame = fund?.currency === refund.currency && fund.perUnit === refund.amount;
-  check(isSame && ctx.now <= fund.until, "REMEDY_NOT_OFFERED");
+/** An owner may send the unit back because of an offered refund, so the issuer cannot replace that offer. */
+function requireNoOfferedRefund(ctx: Context, key: RemedyKey): void {
+  const offer = ctx.get(remedyOffers, key);
+  if (offer?.remedy.kind === "refund") refuse("REFUND_OFFERED", { until: offer.until });
+}
+
+export const requestRefund = operation({
+  name: "recall.requestRefund",
+  number: 1304,
+  fields: { recall: recallId, unit: unitId },
+  who: "The unit's owner",
+  rights: { staff: ["quality", "integration"], session: "scoped", essential: true },
+  description:
+    "Ask the recall's issuer to offer a refund for your unit. The issuer learns who you are, and whether the unit has come back from outside. The request expires after 30 days.",
+  codes: ["NOT_RECALLED", "ALREADY_REMEDIED", "REFUND_OFFERED"],
+  events: [refundRequested],
+  objects: ({ recall, unit }) => [recall, unit],
+  run(ctx, { recall, unit }) {
+    const [key, { owner }] = [{ recall, unit }, holdersOf(ctx, ctx.require(units, unit))];
+    requireActing(ctx, owner);
+    const { issuer } = requireOpenRecall(ctx, recall);
+    requireRemediable(ctx, key, "refund");
+    check(hasReachedUnit(ctx, recall, unit), "NOT_RECALLED");
+    requireNoOfferedRefund(ctx, key);
+    const before = ctx.get(refundRequests, key);
+    const isRepeated = before !== undefined && isSameId(before.owner, owner) && ctx.now <= before.until;
+    check(!isRepeated, "DUPLICATE", { reason: "your request is still open" });
+    const wasReturned = ctx.get(returnedPieces, { kind: "unit", id: unit }) === true;
+    ctx.put(refundRequests, key, { owner, until: addNanos(ctx.now, REQUEST_PERIOD), wasReturned });
+    emitUnitEvent(ctx, refundRequested, { ...key, issuer, owner });
+  },
+});
+
+function returnRefund(ctx: Context, key: RemedyKey): void {
+  releaseHold(ctx, must(ctx.require(remedyOffers, key).hold, "the hold of a refund"));
+  ctx.remove(remedyOffers, key);
+  emitUnitEvent(ctx, refundLapsed, { ...key, issuer: ctx.require(recalls, key.recall).issuer });
+}
+
+export const refundEnds = timer({
+  name: "recall.refundEnds",
+  number: 1300,
+  fields: { recall: recallId, unit: unitId },
+  description: "Return a refund that the owner has not accepted to the recall's issuer.",
+  events: [refundLapsed],
+  run: (ctx, { recall, unit }) => returnRefund(ctx, { recall, unit }),
+  postpone: (ctx, { recall, unit }, by) => postponeUntil(ctx, remedyOffers, { recall, unit }, by),
+  refund: (ctx, { recall, unit }) => returnRefund(ctx, { recall, unit }),
+});
+
+function holdRefund(ctx: Context, key: RemedyKey, { currency, amount }: Refund, until: Nanos): Id<"hold"> {
+  ctx.setTimer(refundEnds, until, key);
+  return takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id: key.recall } });
+}
+
+function payRefund(ctx: Context, key: RemedyKey, { currency, amount }: Refund, { issuer }: Recall): void {
+  const { hold, until } = ctx.require(remedyOffers, key);
+  ctx.cancelTimer(refundEnds, until, key);
+  postHold(ctx, must(hold, "the hold of a refund"), ctx.acting, amount);
+  emitUnitEvent(ctx, refunded, { ...key, issuer, owner: ctx.acting, currency, amount });
 }
 
 export const offerRemedy = operation({
@@ -75,29 +150,28 @@ export const offerRemedy = operation({
   who: "The recall's issuer",
   rights: { staff: [], withApproval: ["quality", "integration"], session: "scoped", essential: true },
   description:
-    "Offer the owner of a recalled unit a repair, a replacement that you own, or a refund. The offer replaces any earlier one for the unit, and expires at `until`. Offering a refund adds its amount to the fund, and the offer expires with the fund at the latest.",
-  codes: [...REMEDY_CODES, "REMEDY_NOT_OFFERED", ...HOLDING_CODES],
-  events: [remedyOffered, offerLapsed, funded],
+    "Offer the owner of a recalled unit a repair, a replacement that you own, or a refund. The offer expires at `until`, and replaces any earlier one of a repair or a replacement. The amount of a refund is held until then, and you cannot take it back.",
+  codes: [...REMEDY_CODES, "REFUND_OFFERED", ...DEBIT_CODES],
+  events: [remedyOffered, offerLapsed],
   objects: ({ recall, unit, remedy }) => [
     recall,
     unit,
     ...(remedy.kind === "replacement" ? [remedy.unit] : []),
   ],
-  run(ctx, { recall: id, unit, remedy, until: requested }) {
+  run(ctx, { recall: id, unit, remedy, until }) {
     const recall = requireOpenRecall(ctx, id);
     requireActing(ctx, recall.issuer);
     const key = { recall: id, unit };
-    requireRemediable(ctx, key, remedy);
+    requireRemediable(ctx, key, remedy.kind);
     check(hasReachedUnit(ctx, id, unit), "NOT_RECALLED");
     const replacement =
       remedy.kind === "replacement" ? requireReplacement(ctx, remedy.unit, recall) : undefined;
-    if (remedy.kind === "refund") requireFunded(ctx, id, remedy);
-    check(ctx.now < requested, "DEADLINE_PASSED");
-    requireWithin(ctx, requested, "deadlineMax");
-    // The issuer could otherwise empty this fund, or a later one, by offering refunds for its own new units.
-    const latest = remedy.kind === "refund" ? addOfferedRefund(ctx, id, recall.issuer) : requested;
-    const until = latest < requested ? latest : requested;
-    ctx.put(remedyOffers, key, { remedy, until, partChanges: replacement?.partChanges });
+    requireNoOfferedRefund(ctx, key);
+    check(ctx.now < until, "DEADLINE_PASSED");
+    requireWithin(ctx, until, "deadlineMax");
+    const hold = remedy.kind === "refund" ? holdRefund(ctx, key, remedy, until) : undefined;
+    ctx.put(remedyOffers, key, { remedy, until, hold, partChanges: replacement?.partChanges });
+    ctx.remove(refundRequests, key);
     emitUnitEvent(ctx, remedyOffered, { ...key, issuer: recall.issuer, remedy: remedy.kind, until });
   },
 });
@@ -143,28 +217,25 @@ export const acceptRemedy = operation({
   rights: { staff: ["integration"], session: "scoped", essential: true },
   isDisposal: true,
   description:
-    "Accept the offered remedy, once per unit and recall. A refund needs no offer if the unit is paid for, and was itself in the recall's source when the recall opened. For a replacement, repeat the offer's `partChanges`. Only a repair clears the recall from the unit.",
+    "Accept the offered remedy, once per unit and recall. For a replacement, repeat the offer's `partChanges`. Only a repair clears the recall from the unit.",
   codes: [...REMEDY_CODES, "REMEDY_NOT_OFFERED", "SAME_PARTY", "TERMS_CHANGED"],
   events: [remedied, refunded, accepted, warrantyStarted, ...MARK_EVENTS, offerLapsed],
-  // A suspension must not make the owner miss the fund's deadline.
+  // A suspension must not make the owner miss the offer's deadline.
   alwaysAllowed: true,
   objects: ({ recall, unit }) => [recall, unit],
   run(ctx, { recall: id, unit: recalled, remedy, partChanges }) {
-    const recall = requireOpenRecall(ctx, id);
+    // The issuer could otherwise take back a refund by withdrawing the recall.
+    const recall = remedy.kind === "refund" ? ctx.require(recalls, id) : requireOpenRecall(ctx, id);
     const key = { recall: id, unit: recalled };
-    const unit = requireRemediable(ctx, key, remedy);
+    const unit = requireRemediable(ctx, key, remedy.kind);
     requireActing(ctx, holdersOf(ctx, unit).owner);
-    if (remedy.kind !== "refund" || !earnsRefund(ctx, id, recalled)) {
-      check(hasReachedUnit(ctx, id, recalled), "NOT_RECALLED");
-      check(isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
-    }
+    check(remedy.kind === "refund" || hasReachedUnit(ctx, id, recalled), "NOT_RECALLED");
+    check(isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
     if (remedy.kind === "repair") countRepair(ctx, recalled, recall);
     else recordRefund(ctx, recalled);
     if (remedy.kind === "replacement") transferReplacement(ctx, key, remedy.unit, recall, partChanges);
-    if (remedy.kind === "refund") {
-      requireFunded(ctx, id, remedy);
-      payRefund(ctx, id, recalled, ctx.acting);
-    }
+    if (remedy.kind === "refund") payRefund(ctx, key, remedy, recall);
+    ctx.remove(refundRequests, key);
     ctx.remove(remedyOffers, key);
     ctx.put(remedies, key, { kind: remedy.kind, at: ctx.now });
     emitUnitEvent(ctx, remedied, { ...key, remedy: remedy.kind });

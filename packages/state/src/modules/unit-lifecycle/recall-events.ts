@@ -22,6 +22,19 @@ export const remedyOffered = event(
   { unit: unitId, recall: recallId, issuer: acct, remedy: remedyKind, until: Nanos.schema },
   either(named("issuer"), readersOf(units, "unit")),
 );
+export const refundRequested = event(
+  "unit.refundRequested",
+  1303,
+  { unit: unitId, recall: recallId, issuer: acct, owner: acct },
+  named("issuer", "owner"),
+);
+/** The amount went back to the issuer. */
+export const refundLapsed = event(
+  "unit.refundLapsed",
+  1304,
+  { unit: unitId, recall: recallId, issuer: acct },
+  either(named("issuer"), readersOf(units, "unit")),
+);
 export const refunded = event(
   "unit.recallRefunded",
   1318,
@@ -59,6 +72,8 @@ export const RECALL_THREAD_EVENTS = [
   unitRecalled,
   recallAcknowledged,
   remedyOffered,
+  refundRequested,
+  refundLapsed,
   refunded,
   remedied,
   codeRegistered,

@@ -249,7 +249,7 @@ function clearVerdict(ctx: Context, failure: Id<"rcll">, id: Id<"lot">): void {
     ctx.put(batches, id, { ...batch, verdict: "NONE", failure: undefined });
 }
 
-export function machineRecallCovers(ctx: Context, recall: Id<"rcll">, job: Id<"job">): boolean {
+function machineRecallCovers(ctx: Context, recall: Id<"rcll">, job: Id<"job">): boolean {
   const [{ issuer, as }, source] = [ctx.require(recalls, recall), ctx.require(recallSources, recall)];
   const [{ maker, status }, period] = [ctx.require(jobs, job), ctx.get(jobPeriods, job)];
   // Buying a used machine gives no right to recall what its previous owner made.

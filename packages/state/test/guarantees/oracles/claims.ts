@@ -200,25 +200,28 @@ function* checkCertifiedOrder(deal: Deal): Iterable<Violation> {
 
 /** The attackers claim every refund that they can. */
 function* checkRefunds(deal: Deal): Iterable<Violation> {
-  const { fund, output } = deal;
-  if (fund === undefined || !deal.victims.includes("Maker")) return;
+  const { refunds, output } = deal;
+  if (refunds === undefined || !deal.victims.includes("Maker")) return;
   const world = deal.world.fork();
   const held = () => (deal.isOver ? [] : world.view.stock().filter((it) => deal.isHostile(it.owner)));
-  const isMarked = ({ id }: Goods) => world.view.warningsOn(id).some((it) => it.id === fund.recall);
+  const isMarked = ({ id }: Goods) => world.view.warningsOn(id).some((it) => it.id === refunds.recall);
   for (const lot of sample(held().filter((it) => it.pieces.length > 0 && isMarked(it))))
     world.send(lot.owner ?? "", convertPiece(lot, lot.pieces[0]));
   world.settle();
-  for (const { id, owner = "" } of held().filter((it) => it.kind === "unit"))
-    world.send(owner, { kind: "recall.acceptRemedy", recall: fund.recall, unit: id, remedy: REFUND });
+  for (const { id, owner = "" } of held().filter((it) => it.kind === "unit")) {
+    const key = { recall: refunds.recall, unit: id };
+    world.send(owner, { kind: "recall.requestRefund", ...key });
+    world.send(owner, { kind: "recall.acceptRemedy", ...key, remedy: REFUND });
+  }
   const unpaid = new Set(
     eventsOf(world.steps, "unit.made")
       .filter((it) => it.job === output.id || world.view.goods.get(it.unit)?.batch === output.id)
       .map((it) => it.unit),
   );
   for (const it of eventsOf(world.steps, "unit.recallRefunded"))
-    if (it.recall === fund.recall && !unpaid.delete(it.unit))
+    if (it.recall === refunds.recall && !unpaid.delete(it.unit))
       yield {
-        outcome: "a fund refunds a unit twice, or one that its payer did not recall",
+        outcome: "a recall refunds a unit twice, or one that its payer did not recall",
         details: it.unit,
       };
 }

@@ -1,6 +1,6 @@
 /**
  * 1. Nobody pays for goods that the supplier took back. Nobody gets back more than they paid, except through a
- * payer's knowing offer, such as a recall fund.
+ * payer's knowing offer, such as a recall's refund.
  */
 import { type Deal, RESALE_PRICE } from "../deal.ts";
 import { companyOf, PRICE, STARTING_CASH } from "../network.ts";

@@ -1,4 +1,4 @@
-/** 6. Nobody else can prevent a rightful recall, failure report, refund claim or despatch. */
+/** 6. Nobody else can prevent a rightful recall, failure report, request for a refund or despatch. */
 import { type Deal, REFUND } from "../deal.ts";
 import { certify, despatch, failLot, NEXT_NUMBERS, reason, reportBreach } from "../operations.ts";
 import { requiresCertificate } from "../scenario.ts";
@@ -31,8 +31,18 @@ function* reports(deal: Deal): Iterable<Attempt> {
     }
 }
 
-function* refunds({ world, fund, output }: Deal): Iterable<Attempt> {
-  if (fund === undefined || world.now >= fund.until) return;
+/** The buyer asks unless it has an offer, and accepts if the maker is able to offer. */
+function tryRefund(world: World, key: { readonly recall: string; readonly unit: string }): string {
+  world.settle();
+  const code = world.send("Buyer", { kind: "recall.requestRefund", ...key });
+  if (code !== OK && code !== "REFUND_OFFERED") return code;
+  const offer = { kind: "recall.offerRemedy", ...key, remedy: REFUND, until: world.inDays(1) };
+  if (code === OK && world.send("Maker", offer) !== OK) return OK;
+  return world.send("Buyer", { kind: "recall.acceptRemedy", ...key, remedy: REFUND });
+}
+
+function* refunds({ world, refunds: offered, output, victims }: Deal): Iterable<Attempt> {
+  if (offered === undefined || world.now >= offered.until || !victims.includes("Maker")) return;
   const made = eventsOf(world.steps, "unit.made")
     .filter((it) => it.job === output.id)
     .map((it) => it.unit);
@@ -50,9 +60,7 @@ function* refunds({ world, fund, output }: Deal): Iterable<Attempt> {
     yield [
       "a refund claim",
       "Buyer",
-      unit === undefined
-        ? code
-        : copy.send("Buyer", { kind: "recall.acceptRemedy", recall: fund.recall, unit, remedy: REFUND }),
+      unit === undefined ? code : tryRefund(copy, { recall: offered.recall, unit }),
     ];
   }
 }

@@ -121,7 +121,6 @@ test("CO-11 attack: an amendment gives no refund", () => {
     amount: 200,
     memo: "",
   });
-  it.mustSend("Sue", it.fundOp(recall));
   it.spread();
   const claim = it.acceptRemedyOp({ recall, unit }, REFUND);
   expect(it.trySend("Cy", claim)).toBe("REMEDY_NOT_OFFERED");

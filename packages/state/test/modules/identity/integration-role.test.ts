@@ -58,7 +58,6 @@ test("I-21 an integration needs an approval to release money or claims that no l
     "order.approve",
     "pay.void",
     "receivable.waive",
-    "recall.fund",
     "recall.offerRemedy",
     "design.register",
     "design.revise",

@@ -9,7 +9,6 @@ import { digestOf } from "../../support/parties.ts";
 import { idIn, REASON } from "../certification/world.ts";
 import { BatchFixture } from "../fabrication/batch-fixture.ts";
 import { enact } from "../governance/support.ts";
-import { TestBatch } from "../materials/piece-fixture.ts";
 import { LARGE_BUDGETS, REFUND, REPAIR } from "./recall-fixture.ts";
 
 let it: BatchFixture;
@@ -81,17 +80,6 @@ test("PT-3 an open job makes nothing after the consent ends, and the owner learn
   const report = { version, owner: it.ledger.id("Max"), maker: it.ledger.id("Mia"), quantity: 2 };
   expect(made.filter(({ kind }) => kind === "part.made")).toMatchObject([report, report]);
   expect(it.trySend("Mia", { kind: "job.abort", job })).toBe("ok");
-});
-
-test("RC-9 merging a recalled piece with good ones earns one refund", () => {
-  const batch = new TestBatch(it);
-  const [bad, good] = [it.pass(batch.split([0]), "Mia", "Cy"), it.pass(batch.split([1, 2]), "Mia", "Cy")];
-  const recall = it.recall("Mia", ofLot(bad));
-  it.mustSend("Mia", it.fundOp(recall, { units: 3 }));
-  mergeAs("Cy", bad, good);
-  const claim = (position: number) =>
-    it.trySend("Cy", it.acceptRemedyOp({ recall, unit: batch.convert(position, "Cy") }, REFUND));
-  expect([1, 0].map(claim)).toEqual(["REMEDY_NOT_OFFERED", "ok"]);
 });
 
 test("BA-6 emptying a batch's first lot does not prevent a failure", () => {
@@ -203,18 +191,18 @@ test("RC-18 a repair gives its mark to a waiting recall, also in the assembly", 
   expect(marked()).toEqual([true, true]);
 });
 
-test("RC-7 one vote withdraws all recalls of an issuer, and returns their funds", () => {
+test("RC-7 one vote withdraws all recalls of an issuer", () => {
   const lot = it.make();
-  const [child, before] = [it.split(lot, 1), it.free("Mia")];
+  const child = it.split(lot, 1);
   it.mustSend("Mia", withdrawOp(it.recall("Mia", ofLot(lot))));
-  it.mustSend("Mia", it.fundOp(it.recall("Mia", ofLot(lot)), { until: it.after(100n * DAY) }));
+  it.recall("Mia", ofLot(lot));
   it.flood("Mia", ofLot(lot), 15);
   const real = it.recall("Ada", ofLot(lot));
   expect(enact(it.ledger, { kind: "recall.withdrawAll", participant: it.ledger.id("Mia") })).toBe("EXECUTED");
   it.spread();
   const open = it.ledger.store.all(recalls).filter(([, { status }]) => status === "OPEN");
   expect(open.map(([id]) => id)).toEqual([real]);
-  expect([openMarks(child), it.free("Mia")]).toEqual([1, before]);
+  expect(openMarks(child)).toBe(1);
 });
 
 test("RC-18 repairs do not clear a unit while a recall waits at its job", () => {
@@ -266,8 +254,8 @@ test("RC-9 a product made from a recalled lot gets no refund until the issuer of
     currency: "EUR",
     amount: 100,
   });
-  const codes = [it.fundOp(key.recall, { units: 1 }), it.offerRemedyOp(key, REFUND)].map((op) => {
-    it.mustSend("Sue", op);
+  const codes = [it.requestRefundOp(key), it.offerRemedyOp(key, REFUND)].map((op, at) => {
+    it.mustSend(at === 0 ? "Mia" : "Sue", op);
     return it.trySend("Mia", it.acceptRemedyOp(key, REFUND));
   });
   expect(codes).toEqual(["REMEDY_NOT_OFFERED", "ok"]);

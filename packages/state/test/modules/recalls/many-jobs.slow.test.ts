@@ -4,7 +4,6 @@ import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { batchDetails } from "../../../src/records/materials.ts";
 import { recalls } from "../../../src/records/recalls.ts";
 import { BatchFixture } from "../fabrication/batch-fixture.ts";
-import { REFUND } from "./recall-fixture.ts";
 
 let it: BatchFixture;
 beforeEach(() => {
@@ -50,19 +49,6 @@ test("RC-30 a recall of several products appears only on the issuer's own pages,
   expect(pages()).toEqual([false, false, false]);
   const ofDesign = it.recall("Mia", ofJobs(...ids.slice(0, 1)));
   expect(it.view.get(recalls, ofDesign)?.isByOtherMaker).toBe(true);
-});
-
-test("RC-30 only the units of the listed jobs get a refund without an offer", () => {
-  const [listed, recycled] = [it.madeFrom(it.giveLot("Mia", 100)), it.madeFrom(it.giveLot("Mia", 100))];
-  const blended = it.madeFrom(it.recycle(recycled.unit));
-  for (const { unit } of [blended, listed]) it.sell(unit, "Mia", "Cy");
-  const recall = it.recall("Mia", ofJobs(listed.job, recycled.job));
-  it.spread();
-  it.mustSend("Mia", it.fundOp(recall));
-  const claims = [blended, listed].map(({ unit }) =>
-    it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND)),
-  );
-  expect(claims).toEqual(["REMEDY_NOT_OFFERED", "ok"]);
 });
 
 test("RC-30 recalls that open before the timer runs all arrive, and a further one is refused", () => {

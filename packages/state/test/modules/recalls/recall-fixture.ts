@@ -191,9 +191,8 @@ export class RecallFixture extends FabricationFixture {
   }
 
   /** Escrows two refunds of 50 for 10 days. */
-  fundOp(recall: Id<"rcll">, changes: Partial<Named> = {}): Named {
-    const terms = { currency: "EUR", perUnit: amount(50), units: 2, until: this.after(10n * DAY) };
-    return { kind: "recall.fund", recall, ...terms, ...changes };
+  requestRefundOp({ recall, unit }: Recalled): Named {
+    return { kind: "recall.requestRefund", recall, unit };
   }
 
   offerRemedyOp({ recall, unit }: Recalled, remedy: Remedy, until = this.after(DAY)): Named {

@@ -1,7 +1,6 @@
 import { DAY, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { holds } from "../../../src/records/payments.ts";
-import { recallFunds } from "../../../src/records/recalls.ts";
+import { remedyOffers } from "../../../src/records/recalls.ts";
 import { unitWarranties } from "../../../src/records/warranties.ts";
 import { change } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
@@ -12,8 +11,8 @@ import { REFUND, REPAIR, RecallFixture } from "./recall-fixture.ts";
 test("RC-9 a unit is refunded once, however often it is resold", () => {
   const it = new RecallFixture();
   const recalled = it.recalledFromCy();
-  const { recall, unit } = recalled;
-  it.mustSend("Mia", it.fundOp(recall));
+  const { unit } = recalled;
+  it.mustSend("Mia", it.offerRemedyOp(recalled, REFUND));
   const before = it.free("Cy");
   it.mustSend("Cy", it.acceptRemedyOp(recalled, REFUND));
   expect(it.free("Cy")).toBe(before + 50);
@@ -26,7 +25,7 @@ test("RC-9 a unit is refunded once, however often it is resold", () => {
 test("RC-9 the custodian cannot claim the owner's refund", () => {
   const it = new RecallFixture();
   const recalled = it.recalled();
-  it.mustSend("Mia", it.fundOp(recalled.recall), it.offerOp(recalled.unit, { what: "custody" }));
+  it.mustSend("Mia", it.offerRemedyOp(recalled, REFUND), it.offerOp(recalled.unit, { what: "custody" }));
   it.mustSend("Cy", it.acceptOp(recalled.unit, { what: "custody" }));
   expect(it.trySend("Cy", it.acceptRemedyOp(recalled, REFUND))).toBe("NOT_YOURS");
 });
@@ -38,7 +37,6 @@ test("RC-9 units made from recalled material after the recall get a refund only 
   // Starting the job before the recall does not help.
   const job = it.running(it.stock(), { lot });
   const recall = it.recall("Sue", { kind: "lot", id: lot });
-  it.mustSend("Sue", it.fundOp(recall));
   it.mustSend("Mia", it.acknowledgeOp(job, 1));
   const farmed = { recall, unit: must(it.produce(job, 1)[0], "a unit") };
   expect(it.trySend("Mia", it.acceptRemedyOp(farmed, REFUND))).toBe("REMEDY_NOT_OFFERED");
@@ -53,7 +51,6 @@ test("RC-9 units made from a recycled unit get a refund only if the issuer offer
   const { unit } = it.madeFrom(it.recycle(original));
   it.sell(unit, "Mia", "Cy");
   const { recall } = it.recalled(original);
-  it.mustSend("Mia", it.fundOp(recall));
   expect(it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND))).toBe("REMEDY_NOT_OFFERED");
   it.mustSend("Mia", it.offerRemedyOp({ recall, unit }, REFUND));
   expect(it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND))).toBe("ok");
@@ -63,30 +60,32 @@ test("RC-9 a maker cannot claim refunds for test units or for units that nobody 
   const it = new RecallFixture();
   const made = [...it.produce(it.running(it.test()), 1), ...it.orderUnits()];
   const recall = it.recall("Ada", { kind: "units", ids: made });
-  it.mustSend("Cy", { kind: "pay.transfer", to: it.ledger.id("Ada"), currency: "EUR", amount: amount(100) });
-  it.mustSend("Ada", it.fundOp(recall));
   for (const unit of made)
     expect(it.trySend("Mia", it.acceptRemedyOp({ recall, unit }, REFUND))).toBe("REMEDY_NOT_OFFERED");
 });
 
-test("RC-8 RC-7 the issuer cannot lower, shorten or withdraw a fund", () => {
+test("RC-9 RC-7 the issuer cannot lower, shorten or withdraw an offered refund", () => {
   const it = new RecallFixture();
-  const { recall } = it.recalledFromCy();
-  it.mustSend("Mia", it.fundOp(recall));
-  expect(it.trySend("Mia", it.fundOp(recall, { perUnit: amount(1) }))).toBe("TERMS_CHANGED");
-  expect(it.trySend("Mia", it.fundOp(recall, { until: it.after(DAY) }))).toBe("TERMS_CHANGED");
-  expect(it.trySend("Mia", { kind: "recall.withdraw", recall })).toBe("RECALL_FUNDED");
+  const [recalled, before] = [it.recalledFromCy(), it.free("Cy")];
+  it.mustSend("Mia", it.offerRemedyOp(recalled, REFUND, it.after(10n * DAY)));
+  for (const remedy of [{ kind: "refund", currency: "EUR", amount: amount(1) } as const, REFUND, REPAIR])
+    expect(it.trySend("Mia", it.offerRemedyOp(recalled, remedy))).toBe("REFUND_OFFERED");
+  it.mustSend("Mia", { kind: "recall.withdraw", recall: recalled.recall });
+  it.spread();
+  it.mustSend("Cy", it.acceptRemedyOp(recalled, REFUND));
+  expect([it.free("Cy") - before, it.isAffected(recalled.unit)]).toEqual([50, false]);
+  expect(it.ledger.wait(11n * DAY).receipts).toEqual([]);
+  it.expectInvariants();
 });
 
-test("RC-8 a refund can be claimed at the deadline but not after it, and the rest returns despite a freeze", () => {
+test("RC-9 a refund can be accepted at the deadline but not after it, and then returns despite a freeze", () => {
   const it = new RecallFixture();
   const made = it.made(2);
   for (const unit of made) it.sell(unit, "Mia", "Cy");
   const recall = it.recall("Mia", { kind: "units", ids: made });
-  const before = it.free("Mia");
-  it.mustSend("Mia", it.fundOp(recall));
-  it.mustSend("Mia", it.fundOp(recall, { units: 3, until: it.after(20n * DAY) }));
-  const { until } = must(it.view.get(recallFunds, recall), "a fund");
+  const [before, until] = [it.free("Mia"), it.after(20n * DAY)];
+  it.mustSend("Mia", ...made.map((unit) => it.offerRemedyOp({ recall, unit }, REFUND, until)));
+  expect(it.free("Mia")).toBe(before - 100);
   freeze(it, "Mia");
   pause(it);
   change(it.ledger, "Cy", { status: "SUSPENDED" });
@@ -96,17 +95,21 @@ test("RC-8 a refund can be claimed at the deadline but not after it, and the res
     return codeOf(it.ledger.sendAny({ by: "Cy", ops, time: Nanos.of(until + BigInt(delay)) }));
   });
   expect(claims).toEqual(["ok", "REMEDY_NOT_OFFERED"]);
-  expect(it.free("Mia")).toBe(before - 50);
+  expect([it.free("Mia"), it.ledger.store.all(remedyOffers)]).toEqual([before - 50, []]);
   it.expectInvariants();
 });
 
-test("RC-8 the last refund closes the fund and cancels its timer", () => {
+test("RC-8 an owner has one open request for a unit, which earns nothing and can be repeated after 30 days", () => {
   const it = new RecallFixture();
   const recalled = it.recalledFromCy();
-  it.mustSend("Mia", it.fundOp(recalled.recall, { units: 1 }));
-  it.mustSend("Cy", it.acceptRemedyOp(recalled, REFUND));
-  expect(it.view.get(recallFunds, recalled.recall)).toBeUndefined();
-  expect(it.ledger.wait(11n * DAY).receipts).toEqual([]);
+  const request = (by: string) => it.trySend(by, it.requestRefundOp(recalled));
+  expect([request("Cy"), request("Cy")]).toEqual(["ok", "DUPLICATE"]);
+  expect(it.trySend("Cy", it.acceptRemedyOp(recalled, REFUND))).toBe("REMEDY_NOT_OFFERED");
+  it.ledger.wait(30n * DAY);
+  expect(request("Cy")).toBe("ok");
+  it.mustSend("Cy", it.offerOp(recalled.unit, { to: it.ledger.id("Max") }));
+  it.mustSend("Max", it.acceptOp(recalled.unit, { acknowledged: 1 }));
+  expect([request("Cy"), request("Max")]).toEqual(["NOT_YOURS", "ok"]);
 });
 
 test("RC-9 a repair needs both parties, and clears only its own recall", () => {
@@ -150,34 +153,18 @@ test("RM-10 a replacement from the maker's stock starts the original warranty", 
   ]);
 });
 
-/** Sue recalls a lot and funds one refund. Mia then makes another unit from the lot. */
-function fundedThenMade(it: RecallFixture) {
-  const lot = it.giveLot("Mia", 100);
-  const job = it.running(it.stock(), { lot });
-  const recall = it.recall("Sue", { kind: "lot", id: lot });
-  it.mustSend("Cy", { kind: "pay.transfer", to: it.ledger.id("Sue"), currency: "EUR", amount: amount(150) });
-  it.mustSend("Sue", it.fundOp(recall, { units: 1 }));
-  it.mustSend("Mia", it.acknowledgeOp(job, 1));
-  return { recall, unit: must(it.produce(job, 1)[0], "a unit") };
-}
-
-test("RC-9 attack: the issuer cannot empty the fund by offering refunds for new units", () => {
+test("RC-9 attack: refunds for the issuer's own units take nothing from another owner's offer", () => {
   const it = new RecallFixture();
-  const made = fundedThenMade(it);
-  it.mustSend("Sue", it.offerRemedyOp(made, REFUND));
-  it.mustSend("Mia", it.acceptRemedyOp(made, REFUND));
-  const fund = it.view.get(recallFunds, made.recall);
-  expect(fund && it.view.get(holds, fund.hold)?.left).toBe(50);
+  const [sold, stock] = [it.liveUnit(), it.liveUnit()];
+  it.sell(sold, "Mia", "Cy");
+  const recall = it.recall("Mia", { kind: "units", ids: [sold, stock] });
+  const [owed, own, before] = [{ recall, unit: sold }, { recall, unit: stock }, it.free("Cy")];
+  it.mustSend("Mia", it.offerRemedyOp(owed, REFUND));
+  expect(it.trySend("Mia", it.acceptRemedyOp(own, REFUND))).toBe("REMEDY_NOT_OFFERED");
+  it.mustSend("Mia", it.offerRemedyOp(own, REFUND), it.acceptRemedyOp(own, REFUND));
+  it.mustSend("Cy", it.acceptRemedyOp(owed, REFUND));
+  expect(it.free("Cy") - before).toBe(50);
   it.expectInvariants();
-});
-
-test("RC-9 attack: a refund that was offered under one fund cannot be taken from the next", () => {
-  const it = new RecallFixture();
-  const made = fundedThenMade(it);
-  it.mustSend("Sue", it.offerRemedyOp(made, REFUND, it.after(30n * DAY)));
-  it.ledger.wait(11n * DAY);
-  it.mustSend("Sue", it.fundOp(made.recall, { units: 1 }));
-  expect(it.trySend("Mia", it.acceptRemedyOp(made, REFUND))).toBe("REMEDY_NOT_OFFERED");
 });
 
 test("U-2 attack: an acceptance does not apply to an assembly that was stripped and offered again", () => {

@@ -1,4 +1,4 @@
-A supplier recalls a lot, one bracket is repaired, the other is refunded, and the rest of the fund returns
+A supplier recalls a lot, one bracket is repaired, the other is refunded, and a refund that nobody accepts returns
 rules: RC-1, RC-3, RC-5, RC-6, RC-7, RC-8, RC-9, RC-14
 after: made-for-stock.story
 times: end = @20 d
@@ -17,13 +17,15 @@ when | who    | action                                                          
 =    | Mia    | unit.offer unit=b1 what=both to=Cy until=end                                 | ok
 +1 s | Cy     | unit.accept unit=b1 what=both                                                | WARNING_UNACKNOWLEDGED marks=2
 +1 s | Cy     | unit.accept unit=b1 what=both acknowledged=2                                 | ok
-=    | Sue    | recall.fund recall=damp currency=EUR perUnit=120 units=1 until=end           | ok
+=    | Cy     | recall.requestRefund recall=damp unit=b1                                     | ok; unit.refundRequested
 +1 s | Sue    | recall.offerRemedy recall=damp unit=b1 remedy={refund currency=EUR amount=120} until=end | ok
 +1 s | Sue    | recall.offerRemedy recall=damp unit=b2 remedy={repair report=digest(r)} until=end | ok
 +1 s | Cy     | recall.acceptRemedy recall=damp unit=b2 remedy={repair report=digest(r)}     | ok; recall.cleared owner=Cy
 +1 s | Cy     | recall.acceptRemedy recall=damp unit=b1 remedy={refund currency=EUR amount=120} | ok
      | expect | balance Cy EUR free=1120                                                     |
-end  | clock  | waits                                                                        | runs recall.fundEnds recall=damp; recall.fundReturned amount=120
++1 s | Mia    | recall.open source={units ids=[b2]} reason=Loose certificates=[] -> rcll loose | ok
+=    | Mia    | recall.offerRemedy recall=loose unit=b2 remedy={refund currency=EUR amount=20} until=end | ok
+end  | clock  | waits                                                                        | runs recall.refundEnds recall=loose; unit.refundLapsed
 +1 s | Sue    | recall.withdraw recall=damp                                                  | ok
 +1 s | clock  | waits                                                                        | runs recall.spread; recall.cleared owner=Cy
 +1 s | Mia    | recall.open source={jobs ids=[batch, second]} reason=Porous certificates=[]  | ok

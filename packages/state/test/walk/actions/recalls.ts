@@ -16,7 +16,6 @@ import {
   isQualityCause,
   type RecallSource,
   type Remedy,
-  recallFunds,
   recalls,
   remedies,
   remedyOffers,
@@ -117,42 +116,29 @@ export function pickRecall(world: World) {
   return found && isQualityCause(found[1].cause) ? undefined : found;
 }
 
-function fund(world: World): WalkAction | undefined {
-  const [recall, record] = pickRecall(world) ?? [];
-  if (recall === undefined || record === undefined) return undefined;
-  const own = world.pickLikely(balances, (it, key) => it.free > 0 && isSame(key.account, record.issuer));
-  const before = world.chance(0.8) ? world.find(recallFunds, recall) : undefined;
-  const { currency = own?.[0].currency ?? world.currency(), perUnit = world.amountNear(9) } = before ?? {};
-  const until = world.deadline(world.parameter("holdMax"));
-  const count = world.pick([1, 2, 3]);
-  return world.by(record.issuer, {
-    kind: "recall.fund",
-    recall,
-    currency,
-    perUnit,
-    units: count,
-    until,
-  });
-}
-
-/** An open recall and a unit that it has usually reached. Funded recalls are preferred. */
+/** An open recall and a unit that it has usually reached. */
 function target(world: World) {
-  const funded = world.chance(0.6)
-    ? world.pickMatching(recalls, (_, id) => !!world.find(recallFunds, id))
-    : undefined;
-  const [recall, record] = funded ?? pickRecall(world) ?? [];
+  const [recall, record] = pickRecall(world) ?? [];
   if (recall === undefined || record === undefined) return undefined;
   const isWanted = (_: Unit, id: Id<"unit">) =>
     hasReachedUnit(viewOf(world), recall, id) &&
     (!world.find(remedies, { recall, unit: id }) || world.chance(0.3));
   const unit = world.pickLikely(units, isWanted)?.[0];
-  const money = world.find(recallFunds, recall);
-  const refund: Remedy | undefined = money && {
+  const own = world.pickLikely(balances, (it, key) => it.free > 0 && isSame(key.account, record.issuer));
+  const refund: Remedy = {
     kind: "refund",
-    currency: money.currency,
-    amount: money.perUnit,
+    currency: own?.[0].currency ?? world.currency(),
+    amount: world.amountNear(9),
   };
   return unit && { recall, unit, issuer: record.issuer, refund };
+}
+
+function requestRefund(world: World): WalkAction | undefined {
+  const found = target(world);
+  const record = found && world.find(units, found.unit);
+  if (found === undefined || record === undefined) return undefined;
+  const op = { kind: "recall.requestRefund", recall: found.recall, unit: found.unit } as const;
+  return world.by(holdersOf(viewOf(world), record).owner, op);
 }
 
 function offerRemedy(world: World): WalkAction | undefined {
@@ -163,13 +149,13 @@ function offerRemedy(world: World): WalkAction | undefined {
   const spare = world.chance(0.3) ? unit : own;
   const repair = { kind: "repair", report: world.digest() } as const;
   const remedy =
-    world.pick<Remedy | undefined>([refund, spare && { kind: "replacement", unit: spare }]) ?? repair;
+    world.pick<Remedy | undefined>([refund, repair, spare && { kind: "replacement", unit: spare }]) ?? repair;
   const until = world.deadline(world.parameter("deadlineMax"));
   return world.by(issuer, { kind: "recall.offerRemedy", recall, unit, remedy, until });
 }
 
 function acceptRemedy(world: World): WalkAction | undefined {
-  const offer = world.chance(0.5) ? world.pickLikely(remedyOffers, (it) => world.now <= it.until) : undefined;
+  const offer = world.chance(0.7) ? world.pickLikely(remedyOffers, (it) => world.now <= it.until) : undefined;
   const claim = target(world);
   const [key, remedy] = offer === undefined ? [claim, claim?.refund] : [offer[0], offer[1].remedy];
   const unit = key && world.find(units, key.unit);
@@ -215,8 +201,8 @@ export const recallActions: ActionTable<keyof (typeof recallsModule)["operations
       return certificate && producer && world.by(producer, { kind: "certificate.accept", certificate });
     },
   ],
-  "recall.fund": [6, fund],
-  "recall.offerRemedy": [7, offerRemedy],
+  "recall.requestRefund": [4, requestRefund],
+  "recall.offerRemedy": [9, offerRemedy],
   "recall.acceptRemedy": [9, acceptRemedy],
   "code.register": [
     2,

@@ -1,6 +1,6 @@
 /** CN-1: finds losses without consent. It reads records, and calls no code of the ledger's modules. */
 
-import { bytesToKey, bytesToHex as hex, type Id, must, type Nanos } from "@touchmark/core";
+import { bytesToHex as hex, type Id, must, type Nanos } from "@touchmark/core";
 import { registry } from "../../../src/modules/all.ts";
 import { creditNotes } from "../../../src/modules/purchasing/credit-records.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
@@ -218,15 +218,9 @@ function* unapprovedDeviations(step: Step): Iterable<string> {
 }
 
 export class ConsentOracle {
-  /** Each lot as it was created, and the position of each converted piece. */
-  private readonly newLots = new Map<string, records.Lot>();
-  private readonly pieces = new Map<string, number>();
   private readonly disputedAt = new Map<string, Nanos>();
 
   observe(step: Step): readonly Violation[] {
-    for (const [id, lot] of createdIn(step, records.lots)) this.newLots.set(bytesToKey(id), lot);
-    for (const [id] of createdIn(step, records.units))
-      this.pieces.set(bytesToKey(id), Number(step.op?.["position"]));
     return [
       ...violationsNamed("money", [...this.moneyLost(step)]),
       ...violationsNamed("goods", [...goodsLost(step)]),
@@ -265,8 +259,11 @@ export class ConsentOracle {
     if (owner.kind === "parties") return isSame(owner.releaser, signer);
     if (owner.kind === "redemption") return isSame(owner.issuer, signer);
     if (before.all(records.recalls).some(([id]) => isSame(id, owner.id)))
-      return createdIn(step, records.remedies).some(
-        ([key]) => isSame(key.recall, owner.id) && this.isRefundDue(step, key.recall, key.unit),
+      return (
+        op === undefined ||
+        createdIn(step, records.remedies).some(
+          ([key]) => isSame(key.recall, owner.id) && this.isRefundDue(step, key.recall, key.unit),
+        )
       );
     // D-8: a contest's holds name the version, but only the contest names the arbiter.
     const contest = changesOf(step, records.contests).find(({ key }) => isSame(key, owner.id))?.old;
@@ -274,19 +271,7 @@ export class ConsentOracle {
   }
 
   private isRefundDue({ before, signer }: Step, recall: Id<"rcll">, id: Id<"unit">): boolean {
-    if (!isSame(unitOwner(before, id), signer)) return false;
-    if (before.find(records.remedyOffers, { recall, unit: id })?.remedy.kind === "refund") return true;
-    const unit = must(before.find(records.units, id), "a unit");
-    const source = must(before.find(records.recallSources, recall), "a source");
-    if (source.kind === "units") return names(source, id);
-    if (source.kind === "jobs") return names(source, unit.job);
-    if (source.kind === "job" || source.kind === "version") return names([unit.job, unit.version], source.id);
-    const lot = this.newLots.get(bytesToKey(source.id));
-    if (lot === undefined) return isSame(before.find(records.jobs, unit.job)?.machine, source.id);
-    const piece = must(this.pieces.get(bytesToKey(id)), "a position");
-    return (
-      isSame(lot.batch, unit.batch) &&
-      (lot.positions ?? []).some((it) => it.first <= piece && piece <= it.last)
-    );
+    const offer = before.find(records.remedyOffers, { recall, unit: id });
+    return isSame(unitOwner(before, id), signer) && offer?.remedy.kind === "refund";
   }
 }

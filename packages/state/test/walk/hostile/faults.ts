@@ -81,13 +81,6 @@ export const HOSTILE_FAULTS: ReadonlyMap<string, HostileFault> = new Map(
       /^(?:core\.deposit|warranty\.claim)Ends$|^participant\.suspend$/,
       withSuspendableArbiters,
     ),
-    // RC-9
-    "refund-by-merging": fault(
-      "stock",
-      "EUR without consent",
-      /^recall\.acceptRemedy$/,
-      reading(records.initialPositions, [{ first: 0, last: records.PIECES_MAX - 1 }]),
-    ),
     // RT-6
     "credit-by-rival": fault("returns", "did not sign this credit note", /^credit\.issue$/, (ctx) =>
       withAlteredReads(ctx, shipments, (it) => ({ ...it, sender: ctx.acting })),

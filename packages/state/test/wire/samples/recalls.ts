@@ -5,7 +5,6 @@ const [unit, part] = [sampleId("unit", 2), sampleId("unit", 3)];
 const [issuer, by] = [sampleId("acct", 4), sampleId("acct", 5)];
 const until = SAMPLE_TIME;
 const money = { currency: "EUR", amount: SAMPLE_AMOUNT };
-const perUnit = SAMPLE_AMOUNT;
 const source = { kind: "machine", id: sampleId("mach", 6), from: SAMPLE_TIME, to: SAMPLE_TIME };
 const acknowledgement = { job: sampleId("job", 8), marks: 3 };
 const mark = { recall, subject: { kind: "unit", id: unit }, owner: by, custodian: issuer };
@@ -18,7 +17,7 @@ export const recallSamples: Samples = {
     { kind: "recall.open", source, reason, ...evidence },
     { kind: "job.acknowledgeRecalls", ...acknowledgement },
     { kind: "recall.withdraw", recall },
-    { kind: "recall.fund", recall, currency: "EUR", perUnit, units: 40, until },
+    { kind: "recall.requestRefund", recall, unit },
     { kind: "recall.offerRemedy", recall, unit, remedy: { kind: "replacement", unit: part }, until },
     { kind: "recall.acceptRemedy", recall, unit, remedy: { kind: "refund", ...money } },
     { kind: "certificate.accept", certificate: sampleId("cert", 10) },
@@ -26,15 +25,15 @@ export const recallSamples: Samples = {
     { kind: "code.use", unit, ...use },
     { kind: "unit.assignMarket", unit, market: "US,CA" },
   ],
-  timers: [{ kind: "recall.fundEnds", recall }, { kind: "recall.spread" }],
+  timers: [{ kind: "recall.refundEnds", recall, unit }, { kind: "recall.spread" }],
   events: [
     { kind: "recall.opened", recall, issuer, version: sampleId("vers", 7), reason },
     { kind: "recall.marked", ...mark, isInPart: true, cause: "breach" },
     { kind: "recall.cleared", ...mark },
     { kind: "job.recallsAcknowledged", ...acknowledgement },
     { kind: "recall.withdrawn", recall, by },
-    { kind: "recall.funded", recall, issuer, ...money, perUnit, until },
-    { kind: "recall.fundReturned", recall, issuer, ...money },
+    { kind: "unit.refundRequested", unit, recall, issuer, owner: by },
+    { kind: "unit.refundLapsed", unit, recall, issuer },
     { kind: "certificate.accepted", certificate: sampleId("cert", 10), producer: by, certifier: issuer },
     { kind: "unit.recalled", unit, recall },
     { kind: "unit.recallAcknowledged", unit, by },

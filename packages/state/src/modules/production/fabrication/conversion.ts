@@ -11,8 +11,8 @@ import {
   piecePosition,
   pieceSeeds,
   pieceSiblings,
-  unitPositions,
 } from "../../../records/materials.ts";
+import { returnedPieces } from "../../../records/recalls.ts";
 import { serialText, unitId, units } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
 import { pieceSecret, unitOfPiece, verifyPieces } from "../../lot-lifecycle/piece-tokens.ts";
@@ -79,7 +79,8 @@ export const convertPiece = operation({
       fingerprints: [],
     };
     createUnit(ctx, job, ctx.require(jobs, job), fields, unit);
-    ctx.put(unitPositions, unit, position);
+    if (ctx.get(returnedPieces, { kind: "lot", id }))
+      ctx.put(returnedPieces, { kind: "unit", id: unit }, true);
     linkGoods(ctx, [{ kind: "lot", id }], { kind: "unit", id: unit });
     startWarrantyOnConversion(ctx, unit, ctx.require(units, unit));
     ctx.emit(converted, { lot: id, owner, position, into: unit });
