@@ -40,8 +40,7 @@ async function outcomes(
 ) {
   it.spread();
   const get = async <K, V>(space: Keyspace<K, V>, key: K) => it.view.get(space, key);
-  const require = async <K, V>(space: Keyspace<K, V>, key: K) => must(await get(space, key), space.name);
-  const issuer = { get, require, me: async () => it.ledger.id("Mia") };
+  const issuer = { get, me: async () => it.ledger.id("Mia") };
   const results: (string | number)[] = [];
   for (const [owner, unit] of requests) {
     const [key, before] = [{ recall, unit }, it.free(owner)];

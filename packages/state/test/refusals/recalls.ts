@@ -25,7 +25,7 @@ function offered(it: RecallFixture): Recalled {
   return recalled;
 }
 
-function reoffered(it: RecallFixture): Recalled {
+function refunded(it: RecallFixture): Recalled {
   const recalled = offered(it);
   it.mustSend("Cy", it.acceptRemedyOp(recalled, REFUND));
   return recalled;
@@ -191,7 +191,7 @@ const REMEDIES = casesOf(setUp, {
     ...REPLACEMENTS,
     NOT_RECALLED: (it) =>
       it.trySend("Mia", it.offerRemedyOp({ ...it.recalled(), unit: it.liveUnit() }, REPAIR)),
-    ALREADY_REMEDIED: (it) => it.trySend("Mia", it.offerRemedyOp(reoffered(it), REPAIR)),
+    ALREADY_REMEDIED: (it) => it.trySend("Mia", it.offerRemedyOp(refunded(it), REPAIR)),
     REFUND_OFFERED: (it) => it.trySend("Mia", it.offerRemedyOp(offered(it), REPAIR)),
     AMOUNT_ZERO: (it) =>
       it.trySend(
@@ -214,7 +214,7 @@ const REMEDIES = casesOf(setUp, {
     ...REPLACEMENTS,
     NOT_RECALLED: (it) =>
       it.trySend("Mia", it.acceptRemedyOp({ ...it.recalled(), unit: it.liveUnit() }, REPAIR)),
-    ALREADY_REMEDIED: (it) => it.trySend("Cy", it.acceptRemedyOp(reoffered(it), REFUND)),
+    ALREADY_REMEDIED: (it) => it.trySend("Cy", it.acceptRemedyOp(refunded(it), REFUND)),
     REMEDY_NOT_OFFERED: (it) => {
       const recalled = it.recalledFromCy();
       it.mustSend("Mia", it.offerRemedyOp(recalled, REPAIR));

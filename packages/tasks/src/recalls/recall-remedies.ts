@@ -50,9 +50,9 @@ async function describeDoubts(client: TaskClient, label: string, reviews: readon
 /** The requests that the task does not preselect are shown, so that a person decides about them. */
 async function preselect(client: TaskClient, recall: Id<"rcll">) {
   const reviews = await reviewRefunds(client, recall, await requestedUnits(client, recall));
-  const units = reviews.filter((it) => !it.doubt).map((it) => it.unit);
+  const selected = reviews.filter((it) => !it.doubt).map((it) => it.unit);
   const others = await describeDoubts(client, "Not selected", reviews);
-  if (units.length > 0) return { units, others };
+  if (selected.length > 0) return { selected, others };
   throw new InputError(
     others.length > 0 ? "every open request needs your decision" : "no request for a refund is open",
     [...others, NAME_TO_REFUND].join("\n"),
@@ -133,7 +133,7 @@ export const offerRemedy = task({
         if (named !== undefined) return named;
         const found = await preselect(client, recall);
         others = found.others;
-        return found.units;
+        return found.selected;
       },
       async confirm(ids) {
         if (remedy.kind === "refund")

@@ -1,7 +1,7 @@
 /** RC-8: an owner asks for a refund, and the issuer reviews the requests. */
 import { listRecalledUnits, listRefundRequests } from "@touchmark/api";
 import { InputError, op } from "@touchmark/client";
-import { equalBytes, ID_BYTES, type Id, idToText, toId } from "@touchmark/core";
+import { equalBytes, ID_BYTES, type Id, idToText, must, toId } from "@touchmark/core";
 import {
   type JobPeriod,
   jobPeriods,
@@ -124,11 +124,11 @@ export const requestRefund = task({
     `Asked for a refund for ${counted(result, "unit")}. Your inbox will show any offer.`,
 });
 
-type Reader = Pick<TaskClient, "get" | "require" | "me">;
+type Reader = Pick<TaskClient, "get" | "me">;
 
 /** For a unit that the caller made. A mark is no evidence, because any holder can spread it to other goods. */
 async function isInSource(client: Reader, source: RecallSource, id: Id<"unit">): Promise<boolean> {
-  const { batch, job, version } = await client.require(unitDetails, id);
+  const { batch, job, version } = must(await client.get(unitDetails, id), "the details of a unit");
   const machine = source.kind === "machine" ? await machineInPeriod(client, job, source) : undefined;
   // A batch has the id of its first lot. The issuer cannot read which pieces a later lot had.
   const origins = [id, job, version, batch, machine];
@@ -138,7 +138,7 @@ async function isInSource(client: Reader, source: RecallSource, id: Id<"unit">):
 async function machineInPeriod(client: Reader, job: Id<"job">, { from, to }: JobPeriod) {
   const period = await client.get(jobPeriods, job);
   return period && period.from <= to && period.to >= from
-    ? (await client.require(jobs, job)).machine
+    ? (await client.get(jobs, job))?.machine
     : undefined;
 }
 
@@ -157,9 +157,9 @@ export async function reviewRefunds(
   recall: Id<"rcll">,
   ids: readonly Id<"unit">[],
 ): Promise<readonly Review[]> {
-  const [me, source] = [await client.me(), await client.require(recallSources, recall)];
+  const [me, source] = [await client.me(), must(await client.get(recallSources, recall), "the recall's source")];
   const review = async (unit: Id<"unit">): Promise<Review> => {
-    const { serial, maker } = await client.require(publicUnits, unit);
+    const { serial, maker } = must(await client.get(publicUnits, unit), "a requested unit");
     const request = await client.get(refundRequests, { recall, unit });
     const result = (doubt?: string) => ({ unit, serial, owner: request?.owner, doubt });
     if (!equalBytes(maker, me)) return result("another company made it");
