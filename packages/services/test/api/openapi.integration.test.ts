@@ -161,7 +161,7 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       404,
     ),
     get("/v1/warnings", `/v1/warnings?records=${idToText("lot", toId("lot", new Uint8Array(20)))}`),
-    ...["lots", "units", "progress"].map((it) =>
+    ...["lots", "units", "requests", "progress"].map((it) =>
       get(
         `/v1/recalls/{id}/${it}`,
         `/v1/recalls/${idToText("rcll", toId("rcll", new Uint8Array(20)))}/${it}`,

@@ -6,6 +6,7 @@ import { change } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
+import { TestBatch } from "../materials/piece-fixture.ts";
 import { REFUND, REPAIR, RecallFixture } from "./recall-fixture.ts";
 
 test("RC-9 a unit is refunded once, however often it is resold", () => {
@@ -110,6 +111,18 @@ test("RC-8 an owner has one open request for a unit, which earns nothing and can
   it.mustSend("Cy", it.offerOp(recalled.unit, { to: it.ledger.id("Max") }));
   it.mustSend("Max", it.acceptOp(recalled.unit, { acknowledged: 1 }));
   expect([request("Cy"), request("Max")]).toEqual(["NOT_YOURS", "ok"]);
+});
+
+test("RC-8 RC-9 one transaction asks for 63 refunds, and one transaction offers them", () => {
+  const it = new RecallFixture();
+  const batch = new TestBatch(it, { count: 63 });
+  const made = Array.from({ length: 63 }, (_, position) => batch.convert(position));
+  const recall = it.recall("Mia", { kind: "lot", id: batch.id });
+  it.spread();
+  const [before, cent] = [it.free("Mia"), { kind: "refund", currency: "EUR", amount: amount(1) } as const];
+  it.mustSend("Mia", ...made.map((unit) => it.requestRefundOp({ recall, unit })));
+  it.mustSend("Mia", ...made.map((unit) => it.offerRemedyOp({ recall, unit }, cent)));
+  expect(before - it.free("Mia")).toBe(63);
 });
 
 test("RC-9 a repair needs both parties, and clears only its own recall", () => {
