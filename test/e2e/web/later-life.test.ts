@@ -51,8 +51,8 @@ test("a unit is remanufactured under a licence, its passport shows the warranty,
   await button(card(page, serial), "Answer the claim").waitFor();
 });
 
-test("a designer recalls a design, and the passport of its unit shows the warning", async () => {
-  const { title, serial, passport } = await newUnit();
+test("a designer recalls a design, the passport of its unit shows the warning, and its owner gets a refund", async () => {
+  const { title, serial, passport, unit } = await newUnit();
   const page = await visit("/recalls", "ben");
   await button(page, "Open a recall").click();
   await page.getByLabel("What to recall").selectOption("design");
@@ -62,6 +62,20 @@ test("a designer recalls a design, and the passport of its unit shows the warnin
   const tab = await openTab(passport);
   expect(await card(tab, "Recalls").innerText()).toMatch(new RegExp(`The rim can crack.*${serial}`, "s"));
   expect(await tab.locator("h1").innerText()).toBe("Recalled");
+
+  const recall = new URL(page.url()).pathname;
+  const unitCard = page.locator(".unit-card", { hasText: serial });
+  await goTo(page, "/units/manage", "max");
+  await press(unitCard, "Ask for a refund");
+  await unitCard.getByText("Refund requested").waitFor();
+  await goTo(page, recall, "ben");
+  await submitForm(page, "Offer a remedy", {
+    "Recalled units": idToText("unit", unit),
+    "Refund per unit": "2",
+  });
+  await goTo(page, "/units/manage", "max");
+  await press(unitCard, "Accept the refund");
+  await unitCard.getByText("A refund was accepted").waitFor();
 });
 
 test("a maker's recalled lot is not shown as in stock, and its inbox leads to the lot's supplier", async () => {

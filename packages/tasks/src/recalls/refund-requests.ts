@@ -157,7 +157,10 @@ export async function reviewRefunds(
   recall: Id<"rcll">,
   ids: readonly Id<"unit">[],
 ): Promise<readonly Review[]> {
-  const [me, source] = [await client.me(), must(await client.get(recallSources, recall), "the recall's source")];
+  const [me, source] = [
+    await client.me(),
+    must(await client.get(recallSources, recall), "the recall's source"),
+  ];
   const review = async (unit: Id<"unit">): Promise<Review> => {
     const { serial, maker } = must(await client.get(publicUnits, unit), "a requested unit");
     const request = await client.get(refundRequests, { recall, unit });
