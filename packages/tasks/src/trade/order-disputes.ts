@@ -338,7 +338,7 @@ export const ruleOnOrder = task({
         lines,
         notes: [
           ...notes,
-          `A ruling cannot be changed. It takes effect in ${delay}, or when a party approves it.`,
+          `A ruling cannot be changed. It takes effect in ${delay} without further steps. Either side can apply it sooner.`,
         ],
       });
       return op("order.rule", { order: id, ruling, digest });
@@ -368,7 +368,15 @@ export async function describeSettlement(
   if (penalty > 0) notes.push(`The maker pays a late penalty of ${await client.money(penalty, currency)}.`);
   if (order.ruling !== undefined)
     notes.push(await describeArbiterFee(client, order.terms, ruling.feeOnBuyerBps));
-  notes.push("The rest of the maker's bond and the buyer's deposit is returned.");
+  if (payouts.some((it) => it.purpose === "early refund"))
+    notes.push("The early refund has already been paid.");
+  const { bond, arbiterFee: deposit } = order.terms;
+  const { forfeited, arbiterFee } = settlement;
+  const [toMaker, toBuyer] = [
+    await client.money(bond - forfeited - arbiterFee.maker, currency),
+    await client.money(deposit - arbiterFee.buyer, currency),
+  ];
+  notes.push(`The maker gets ${toMaker} of its bond back, and the buyer ${toBuyer} of its deposit.`);
   return {
     lines: [
       await moneyLine(client, "Paid out", payoutTotal(payouts), currency),

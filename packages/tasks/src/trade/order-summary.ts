@@ -118,6 +118,7 @@ export async function describeTerms(
     `Late delivery costs the maker ${formatPercent(lateBpsPerDay)} per day, up to ${formatPercent(lateCapBps)}.`,
     `The maker's bond is ${await client.money(terms.bond, currency)}. If the maker does not ship, the buyer receives ${await client.money(compensationOf(terms), currency)} of it.`,
     `A ruling on a dispute costs ${await client.money(terms.arbiterFee, currency)}. Arbiter: ${await name(terms.arbiter)}.`,
+    "The arbiter decides which side pays that fee. The buyer's deposit and the maker's bond each cover it.",
     !equalBytes(terms.termsDigest, ZERO_DIGEST) && "A contract document also applies.",
   ];
   return sentences.filter((it) => it !== false);
