@@ -128,10 +128,12 @@ function withInspection(
   if (source?.inspected === undefined) return edges;
   const from = { kind: "lot", id: source.inspected.lot } as const;
   const failed = hex(must(source.subjects[0], "the failed lot").id);
-  const earlier = Array.from(
-    { length: source.inspected.links },
-    (_, index) => must(view.get(forwardLinks, { from, index }), "a link").to,
-  );
+  const earlier = Array.from({ length: source.inspected.links }, (_, index) =>
+    must(view.get(forwardLinks, { from, index }), "a link"),
+  )
+    // CO-2: a final copy is closed to later notices.
+    .filter(({ kind, to }) => kind !== "mayContainNow" || marked.has(hex(to.id)))
+    .map((it) => it.to);
   const { since } = source.inspected;
   const holder = since === undefined ? source.originator : must(view.get(lots, from.id), "a lot").owner;
   const reached = earlier.filter(({ kind, id }) => {
