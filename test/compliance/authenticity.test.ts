@@ -1,7 +1,7 @@
 /** The client's authenticity result, on records that the real ledger rules produced. */
 import { ApiError, ClientError } from "@touchmark/client";
 import { type AuthenticitySubject, type ProvenReader, verifyAuthenticity } from "@touchmark/client/light";
-import { type Id, must, toId } from "@touchmark/core";
+import { Amount, DAY, type Id, must, toId } from "@touchmark/core";
 import { type Keyspace, publicUnits, UNIT_SEALS_MAX, units } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { idIn, quantity, REASON } from "../../packages/state/test/modules/certification/world.ts";
@@ -161,6 +161,80 @@ test("N-162 an item is present only if its record is genuine and its chip answer
     result: "suspected clone",
     isPresent: false,
   });
+});
+
+test("SE-8 of eight seals on one unit, only one proves that an item is present", async () => {
+  const unit = fixture.liveUnit();
+  const seals = Array.from({ length: UNIT_SEALS_MAX }, (_, at) => fixture.sealed(unit, `slot ${at}`));
+  const challenge = { kind: "executed", height: 1 } as const;
+  const checkAll = () =>
+    Promise.all(seals.map(({ seal }) => verifyAuthenticity(fixture, { seal, challenge })));
+  const results = await checkAll();
+  expect(results.map((it) => it.isPresent)).toEqual([true, ...Array(UNIT_SEALS_MAX - 1).fill(false)]);
+  expect(results[3]).toMatchObject({
+    result: "genuine",
+    furtherSeal: { slot: "slot 3", identifyingSlot: "slot 0" },
+  });
+  retire(must(seals[0], "a seal"));
+  seals.push(fixture.sealed(unit, "slot 0"));
+  expect((await checkAll()).filter((it) => it.isPresent)).toHaveLength(1);
+});
+
+const FEE = Amount.of(1_000);
+
+/** Cy orders from Mia, who makes and seals a unit. */
+function orderedUnit(price: number) {
+  const world = new PassportFixture();
+  const { ledger, version } = world;
+  world.plantVersion({ price: Amount.of(price), table: [{ version, amount: Amount.of(price) }] });
+  const agreement = {
+    ...world.terms(),
+    quantity: 1,
+    activation: "inspector",
+    bond: FEE,
+    arbiterFee: FEE,
+  } as const;
+  const dates = { acceptBy: world.after(DAY), dueAt: world.after(DAY) };
+  const terms = { maker: ledger.id("Mia"), agreement, unitPrice: Amount.of(200), ...dates };
+  const order = idIn(
+    world.mustSend("Cy", { kind: "order.place", ...terms }),
+    "order.placed",
+    "ordr",
+    "order",
+  );
+  world.mustSend("Mia", { kind: "order.accept", order });
+  const made = must(world.produce(world.running({ kind: "order", order }, { quantity: 1 }), 1)[0], "a unit");
+  const { unit } = world.sealed(made);
+  /** The maker's node serves every record to everyone. */
+  const read = <K, V>(space: Keyspace<K, V>, key: K) =>
+    Promise.resolve({ value: world.view.get(space, key), height: ledger.engine.height, time: ledger.now });
+  const checkAs = async (name: string | undefined) => {
+    const viewer = () => Promise.resolve(name === undefined ? undefined : ledger.id(name));
+    const { result, reasons } = await verifyAuthenticity({ read, viewer }, { unit });
+    return [result, ...reasons.map((it) => it.code)].join(" ");
+  };
+  const cancel = () => {
+    world.mustSend("Mia", { kind: "order.propose", order, proposal: { kind: "cancel" } });
+    world.mustSend("Cy", { kind: "order.approve", order, proposal: { kind: "cancel" } });
+  };
+  return { world, unit, checkAs, cancel };
+}
+
+test("N-161 a unit with an unpaid royalty is genuine only to the parties of its open order", async () => {
+  const { world, unit, checkAs, cancel } = orderedUnit(100);
+  const unpaid = "unverified ROYALTY_UNPAID";
+  const checkAll = () => Promise.all(["Cy", "Mia", "Ben", undefined].map(checkAs));
+  expect(await checkAll()).toEqual(["genuine", "genuine", unpaid, unpaid]);
+  cancel();
+  expect(await checkAll()).toEqual(Array(4).fill(unpaid));
+  world.mustSend("Mia", { kind: "unit.regularise", unit });
+  expect(await checkAll()).toEqual(Array(4).fill("genuine"));
+});
+
+test("N-161 a unit of a free design is genuine to everyone, even after its order is cancelled", async () => {
+  const { checkAs, cancel } = orderedUnit(0);
+  cancel();
+  expect(await checkAs(undefined)).toBe("genuine");
 });
 
 test("N-161 a rate-limited check waits and continues, but not for ever", async () => {

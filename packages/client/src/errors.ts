@@ -224,9 +224,12 @@ export function inputErrorFrom(cause: unknown, message: string, advice: string, 
 
 /** For `catch`: turns a record that the reader may not see, or must sign in for, into undefined. */
 export function ignoreDenial(error: unknown): undefined {
+  if (isReadDenied(error)) return undefined;
+  throw error;
+}
+
+export function isReadDenied(error: unknown): boolean {
   const isDenied = error instanceof ApiError && (error.status === 401 || error.status === 403);
   // A token source reports with this code that it has no key to sign in with.
-  if (isDenied || (error instanceof Error && "code" in error && error.code === "SIGN_IN_REQUIRED"))
-    return undefined;
-  throw error;
+  return isDenied || (error instanceof Error && "code" in error && error.code === "SIGN_IN_REQUIRED");
 }

@@ -52,8 +52,6 @@ test("L-38 outside its parties, an amount appears only in list prices, currency 
       "design.registered",
       "design.repriced",
       "designVersions",
-      "file.feeSet",
-      "files",
       "kit.published",
       "kit.repriced",
       "kits",
@@ -63,6 +61,8 @@ test("L-38 outside its parties, an amount appears only in list prices, currency 
   );
   expect(withAmounts("members")).toEqual(
     [
+      "accessTerms",
+      "file.feeSet",
       "design.contestDismissed",
       "design.contestLapsed",
       "design.contested",

@@ -1,6 +1,6 @@
 /** Tests of holds, movements and earnings against the ledger's own balances. They run on both databases. */
 import { Height, idToText, must } from "@touchmark/core";
-import { balances, contests, holds, participants, type Write } from "@touchmark/state";
+import { balances, holds, participants, type Write, withheldRoyalties } from "@touchmark/state";
 import { expect, test } from "vitest";
 import {
   FakeChainReader,
@@ -28,7 +28,7 @@ function add(sums: Sums, key: string, amount: number): void {
   if (sums[key] === 0) delete sums[key];
 }
 
-/** Royalties that a contest withholds are in the contester's name, but are not its money yet. */
+/** Royalties that a contest withholds are in the name of the design's owner, but are not its money. */
 function moneyIn(chain: FakeChainReader) {
   const [total, held]: [Sums, Sums] = [{}, {}];
   for (const { key, value } of chain.all(balances)) {
@@ -36,8 +36,8 @@ function moneyIn(chain: FakeChainReader) {
     add(total, name, value.free + value.held);
     add(held, name, value.held);
   }
-  for (const { value } of chain.all(contests)) {
-    const hold = value.royalties && chain.view.get(holds, value.royalties);
+  for (const { value } of chain.all(withheldRoyalties)) {
+    const hold = chain.view.get(holds, value);
     if (hold !== undefined) add(total, `${idToText("acct", hold.payer)} ${hold.currency}`, -hold.left);
   }
   return { total, held };

@@ -1,6 +1,6 @@
 import { recordOf } from "@touchmark/api";
 import { eachPage } from "@touchmark/client";
-import { type LightClient, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
+import { parseSubject, verifyAuthenticity } from "@touchmark/client/light";
 import {
   describeEntry,
   parseEntryKey,
@@ -35,7 +35,7 @@ import {
 import { type Command, Option } from "commander";
 import { type AddCommands, command } from "../session/command.ts";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
-import { withInvocation } from "../session/invocation.ts";
+import { provenReader, withInvocation } from "../session/invocation.ts";
 import { isDenial, RecordFormatter } from "../session/record-formatter.ts";
 import type { Session, SessionOf } from "../session/session.ts";
 import { withWarnings } from "../session/warnings.ts";
@@ -126,7 +126,7 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
   if (record === undefined) throw notFoundError(`${id} not found`);
   const isProven = light !== undefined;
   const subject = parseSubject(id);
-  const authenticity = subject && (await verifyAuthenticity(light, subject));
+  const authenticity = subject && (await verifyAuthenticity(await provenReader(session), subject));
   const warnings = (await warningLines(api, [id])).join("; ") || undefined;
   const counters = await readCounters(session, id, objectOf(record));
   if (isJson)
@@ -157,10 +157,10 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
  * Puts the authenticity result first in the row of a unit or seal. The proven fields replace the node's,
  * which could pair the id of a genuine unit with the serial number of a fake.
  */
-async function withAuthenticity(light: LightClient | undefined, row: JsonObject, record: unknown) {
+async function withAuthenticity(session: Session, row: JsonObject, record: unknown) {
   const subject = parseSubject(`${row["id"]}`);
   if (subject === undefined) return { row, record };
-  const { result, unitRecord, sealRecord } = await verifyAuthenticity(light, subject);
+  const { result, unitRecord, sealRecord } = await verifyAuthenticity(await provenReader(session), subject);
   const proven =
     "seal" in subject
       ? sealRecord && toJson(publicSeals.value, sealRecord)
@@ -324,7 +324,7 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         const { id, record } = objectOf(toJson(recordOf(entity), item));
         const counters = session.isCsv ? undefined : await readCounters(session, `${id}`, objectOf(record));
         const row = { id: `${id}`, ...objectOf(record), ...counters };
-        const checked = await withAuthenticity(light, row, item.record);
+        const checked = await withAuthenticity(session, row, item.record);
         items.push(checked.row);
         records.push({ ...item, record: checked.record });
       }

@@ -6,6 +6,7 @@ import type { OnceOutcome } from "@touchmark/client";
 import { type ChipChallenge, verifyAuthenticity } from "@touchmark/client/light";
 import type { Id } from "@touchmark/core";
 import { isChipRefusal } from "@touchmark/tasks/internal";
+import { provenReader } from "../session/invocation.ts";
 import { outcomeRow, printOutcome } from "../session/outcomes.ts";
 import type { Session } from "../session/session.ts";
 import {
@@ -31,7 +32,7 @@ export async function printProofOutcome(
   outcome: OnceOutcome,
 ): Promise<void> {
   const { out, isJson } = session;
-  const authenticity = await verifyAuthenticity(await session.light(), {
+  const authenticity = await verifyAuthenticity(await provenReader(session), {
     seal,
     challenge: challengeOf(outcome),
   });

@@ -277,8 +277,7 @@ function demoOutput(out: Output): DemoOutput {
   return {
     note: (...lines) => out.note(...lines),
     list: (columns, rows, emptyMessage) => out.list(columns, rows, emptyMessage),
-    thread: async ({ api, options }, unit) =>
-      out.note(...(await new ThreadFormatter(api, options.trusted).lines(unit))),
+    thread: async (client, unit) => out.note(...(await new ThreadFormatter(client).lines(unit))),
   };
 }
 

@@ -5,6 +5,7 @@ import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RunEntries } from "@touchmark/client";
+import type { ProvenReader } from "@touchmark/client/light";
 import {
   directorySpool,
   Journal,
@@ -331,4 +332,11 @@ export async function withInvocation<T>(
   } finally {
     await cli.close();
   }
+}
+
+/** The session's light client, reading as the participant of the selected key. Undefined without a genesis. */
+export async function provenReader(session: Session): Promise<ProvenReader | undefined> {
+  const light = await session.light();
+  const viewer = () => withInvocation(session, session.readFlags, (cli) => cli.reader());
+  return light && { read: (space, key, options) => light.read(space, key, options), viewer };
 }

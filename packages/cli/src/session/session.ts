@@ -94,6 +94,8 @@ export class Session {
   /** The home of this chain's local node. */
   readonly nodeHome: string;
   readonly readAccess: ReadAccess;
+  /** The flag that selects the key with which the session signs in. */
+  readonly readFlags: { readonly as?: string };
   /** The main-chain session from which this one was derived. */
   private readonly main: Session | undefined;
   readonly options: GlobalOptions;
@@ -136,6 +138,7 @@ export class Session {
     );
     const { readAs, apiKeyFile } = options;
     const as = readAs ?? options.as ?? io.env["TOUCHMARK_AS"];
+    this.readFlags = as === undefined ? {} : { as };
     const { keys, timeoutMs } = this;
     const access = { io, home: this.home, keys, timeoutMs, isJson: json, as, apiKeyFile };
     this.readAccess = new ReadAccess({ ...access, isChannel: this.channel !== undefined });

@@ -2,10 +2,12 @@
 import { ApiError, ClientError } from "@touchmark/client";
 import {
   type Authenticity,
+  describeFurtherSeal,
   designTitle,
   FAULT_TEXT,
   formerPartName,
   isOnlyUnavailable,
+  isOnlyUnpaid,
   isOnlyUnsealed,
   isPrivatePerson,
   isTap,
@@ -31,10 +33,12 @@ import { CliError, EXIT } from "../terminal/errors.ts";
 import { formatTime, type Row } from "../terminal/output.ts";
 
 export function authenticityJson(authenticity: Authenticity): Row {
-  const { result, isPresent, reasons, recalls, checked, notChecked, unit, height, time } = authenticity;
+  const { result, isPresent, furtherSeal, reasons, recalls, checked, notChecked, unit, height, time } =
+    authenticity;
   return {
     result,
     isPresent,
+    furtherSeal,
     reasons,
     checked,
     recalls: recalls.map((it) => ({
@@ -61,13 +65,16 @@ export async function passportName(client: TaskClient, id: Id<"acct">): Promise<
 
 /** Only a passed chip check is reported as genuine. */
 function headline(authenticity: Authenticity): string {
-  const { result, isPresent, challenge } = authenticity;
+  const { result, isPresent, furtherSeal, challenge } = authenticity;
   if (isOnlyUnsealed(authenticity))
     return "NO SEAL: the records are verified, but only a seal can show that an item is genuine";
   if (isOnlyUnavailable(authenticity))
     return "UNAVAILABLE: the node lacks some records, so it cannot show whether the unit is genuine";
+  if (isOnlyUnpaid(authenticity)) return "NOT PAID: the designer has not been paid for this unit";
   if (result === "unverified" && challenge?.kind === "replayed") return "REPLAYED";
   if (result !== "genuine") return result.toUpperCase();
+  if (furtherSeal !== undefined)
+    return `RECORDS VERIFIED, item not checked. ${describeFurtherSeal(furtherSeal)}`;
   if (isTap(challenge)) return "GENUINE: the record is sound, and the tap is fresh";
   return isPresent
     ? "GENUINE: the record is sound, and its chip answered a new challenge"
@@ -224,15 +231,24 @@ const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], s
     "Its owner can attach one with `touchmark unit seal attach`. Until then, do not rely on this record.",
   SEAL_NOT_ACTIVATED:
     "The order's inspector or buyer, or an independent participant, must run `touchmark unit seal activate`, or `touchmark unit ntag activate` for an NFC tag.",
+  ROYALTY_UNPAID:
+    "If the unit belongs to your open order, repeat the command with --as NAME. Otherwise do not accept it until its maker has paid the royalty.",
   NO_GENESIS: "Pass the network's genesis file with --trust GENESIS.",
   NOT_PROVEN:
     "Run `touchmark config network trust`, which checks the trusted validators and says how to renew them. Otherwise check the genesis file, or choose another node with --node URL.",
   NOT_FOUND: "Check the id, and that you are using the right network.",
 };
 
-/** Gives the command a non-zero exit code unless the result is genuine. */
+/** Gives the command a non-zero exit code unless the result is genuine, and any chip check shows the item. */
 export function requireGenuine(authenticity: Authenticity): void {
-  const { result, reasons } = authenticity;
+  const { result, reasons, challenge, furtherSeal } = authenticity;
+  if (result === "genuine" && challenge !== undefined && furtherSeal !== undefined)
+    throw new CliError(
+      "NOT_GENUINE",
+      EXIT.notGenuine,
+      "this seal does not identify the unit",
+      describeFurtherSeal(furtherSeal),
+    );
   if (result === "genuine") return;
   if (result === "recalled")
     throw new CliError(

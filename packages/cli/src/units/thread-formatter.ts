@@ -5,11 +5,9 @@ import {
   type ProvenThread,
   readThread,
   readUnitLinks,
-  type TrustPoint,
   unlessRestricted,
   verifyAuthenticity,
 } from "@touchmark/client/light";
-import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { formatMeasurement, formatTotals, shortId, shownJson } from "@touchmark/client/text";
 import { fromJson, type Id, idFromText, idToText, isRejection, type Json, toJson } from "@touchmark/core";
 import {
@@ -23,7 +21,7 @@ import {
   registry,
   unitDetails,
 } from "@touchmark/state";
-import { describeQuality, namedUnits, TaskClient, versionTitle } from "@touchmark/tasks/internal";
+import { describeQuality, namedUnits, type TaskClient, versionTitle } from "@touchmark/tasks/internal";
 import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines, passportName } from "./authenticity-output.ts";
 
@@ -68,10 +66,10 @@ export class ThreadFormatter {
   private readonly client: TaskClient;
   private readonly light: LightClient;
 
-  constructor(api: Api, trusted: TrustPoint) {
-    this.api = api;
-    this.client = new TaskClient({ apis: [api], trusted, crypto: NATIVE_CRYPTO });
-    this.light = this.client.light;
+  constructor(client: TaskClient) {
+    this.api = client.api;
+    this.client = client;
+    this.light = client.light;
   }
 
   async json(unit: Id<"unit">): Promise<Readonly<Record<string, unknown>>> {

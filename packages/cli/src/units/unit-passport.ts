@@ -210,7 +210,7 @@ const verifyCommand = command("unit verify <unit>", {
   // For a full id, a missing genesis or a failing node is a result ("unverified"), not an error.
   if (exact !== undefined && (await session.trusted()) === undefined)
     return await printAuthenticity(session, undefined, await verifyAuthenticity(undefined, exact));
-  await withInvocation(session, {}, async (cli) => {
+  await withInvocation(session, session.readFlags, async (cli) => {
     const item = await showBatchItem(cli, text, flags);
     if (item !== undefined) return requireGenuine(item);
     const subject = exact ?? (await findSubject(cli, text, flags));
@@ -226,7 +226,7 @@ const threadCommand = command("unit thread <unit>", {
 }).onRead(async (cli, text: string, flags: UnitFlags) => {
   cli.session.readAccess.warnIfAnonymous();
   const { id } = await findUnit(cli, text, flags);
-  const formatter = new ThreadFormatter(cli.client.api, cli.client.light.trusted);
+  const formatter = new ThreadFormatter(cli.client);
   if (cli.session.isJson) return cli.out.record(await formatter.json(id));
   cli.out.note(...(await formatter.lines(id)));
 });

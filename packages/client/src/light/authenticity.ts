@@ -1,12 +1,15 @@
 /**
- * N-161: decides whether a unit is genuine. It reads only the restricted passport (U-21), so it needs no
- * key and no trust in the node. See docs/spec/authenticity.md.
+ * N-161: decides whether a unit is genuine. It reads the restricted passport (U-21), so it needs no key and no
+ * trust in the node. Only a unit with an unpaid royalty needs more. See docs/spec/authenticity.md.
  */
-import { type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
+import { equalBytes, type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
 import {
   assemblyFlags,
   describeReport,
+  isOrderEnded,
   type Keyspace,
+  namedParties,
+  orders,
   type PublicSeal,
   type PublicUnit,
   publicSeals,
@@ -20,10 +23,11 @@ import {
   sealSlots,
   subjectsOfUnit,
   tokenToText,
+  units,
 } from "@touchmark/state";
-import { ApiError, ClientError } from "../errors.ts";
+import { ApiError, ClientError, ignoreDenial } from "../errors.ts";
 import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
-import type { LightClient, Proven } from "./light-client.ts";
+import type { LightClient, Proven, Viewer } from "./light-client.ts";
 import { type BatchItem, type BatchSubject, batchSubjectIn } from "./pieces.ts";
 import { isUnrepaired, openRecallsOn, type UnitRecall } from "./recalls.ts";
 
@@ -61,6 +65,7 @@ const REASONS = {
     "quality warning",
     "A correction shows that the item may contain blocked or unsuitable material.",
   ],
+  ROYALTY_UNPAID: ["unverified", "The designer has not been paid for this unit."],
   NO_SEAL: ["unverified", "The unit has no seal, so nothing links an item to this record."],
   SEAL_NOT_BOUND: ["unverified", "The seal is not bound to a unit."],
   SEAL_NOT_ACTIVATED: ["unverified", "Nobody has confirmed yet that the seal is on this unit."],
@@ -103,11 +108,23 @@ export interface AuthenticityReason {
   readonly isUnavailable?: true;
 }
 
+export interface FurtherSeal {
+  readonly slot: string;
+  /** The slot of the seal that identifies the unit. */
+  readonly identifyingSlot: string;
+}
+
+export function describeFurtherSeal({ slot, identifyingSlot }: FurtherSeal): string {
+  return `This seal protects the position "${slot}", and does not prove that the item is present. Check the seal at "${identifyingSlot}".`;
+}
+
 export interface Authenticity {
   /** Describes the ledger's records. Anyone can copy a genuine unit's id onto a fake: see `isPresent`. */
   readonly result: AuthenticityResult;
-  /** N-162: whether the result is genuine and the seal's chip answered the caller's own challenge. */
+  /** N-162: whether the result is genuine and the identifying seal answered the caller's own challenge. */
   readonly isPresent: boolean;
+  /** SE-8: set if the subject is a seal that only protects its position. */
+  readonly furtherSeal: FurtherSeal | undefined;
   /** The caller's own challenge, if it made one. */
   readonly challenge: ChipChallenge | undefined;
   /** Most serious first. Empty if and only if the result is genuine. */
@@ -173,7 +190,9 @@ export interface AuthenticityOptions {
   readonly timer?: RetryTimer;
 }
 
-export type ProvenReader = Pick<LightClient, "read">;
+export interface ProvenReader extends Pick<LightClient, "read"> {
+  readonly viewer?: Viewer | undefined;
+}
 
 const ENTRIES_MAX = 1_000;
 const ENDED_EARLY = "The remaining records: the check ended early";
@@ -259,6 +278,8 @@ class AuthenticityCheck {
   private oldest: { readonly height: number; readonly time: Nanos } | undefined;
   private unitRecord: PublicUnit | undefined;
   private sealRecord: PublicSeal | undefined;
+  private furtherSeal: FurtherSeal | undefined;
+  private isUnpaidInOrder = false;
   private readonly retries: BusyRetries;
   private isComplete = false;
 
@@ -296,7 +317,7 @@ class AuthenticityCheck {
   }
 
   report(): Authenticity {
-    const { unit, unitRecord, sealRecord, oldest, challenge } = this;
+    const { unit, unitRecord, sealRecord, furtherSeal, oldest, challenge } = this;
     // The seal's own reason is more exact than its mark.
     const hasSealReason = this.reasons.some(
       (it) => it.result === "suspected clone" || it.result === "tampered",
@@ -305,11 +326,12 @@ class AuthenticityCheck {
     const found = [...this.reasons, ...marks];
     const reasons = FAILING_RESULTS.flatMap((name) => found.filter((it) => it.result === name));
     const result = reasons[0]?.result ?? "genuine";
-    const isPresent = result === "genuine" && challenge?.kind === "executed";
+    const isPresent = result === "genuine" && challenge?.kind === "executed" && furtherSeal === undefined;
     const scope = { checked: this.checked(isPresent), notChecked: this.notChecked() };
     return {
       result,
       isPresent,
+      furtherSeal,
       challenge,
       reasons,
       recalls: [...this.recalls.values()].filter((it) => it.record.cause === "recall"),
@@ -362,6 +384,9 @@ class AuthenticityCheck {
     return [
       ...(this.isComplete ? [] : [ENDED_EARLY]),
       ...(this.challenge === undefined ? [presence] : []),
+      ...(this.isUnpaidInOrder
+        ? ["The royalty: others see the unit as genuine only once your order has paid it"]
+        : []),
       ...(isTap(this.challenge) ? ["When the tag was tapped: someone may have saved the link earlier"] : []),
       ...(this.backlogSince === undefined
         ? []
@@ -405,11 +430,30 @@ class AuthenticityCheck {
       this.add("END_OF_LIFE", name);
       return unit;
     }
+    if (unit.isRoyaltyUnpaid) await this.checkRoyalty(id, name);
     for (const slot of unsealedSlots) this.add("SEAL_REMOVED", name, `Slot: ${slot}`);
     const slots = (await this.read(sealSlots, id)) ?? [];
     for (const { seal } of slots) if (!this.seals.has(idToText("seal", seal))) await this.checkSeal(seal);
     if (slots.length === 0 && unsealedSlots.length === 0) this.add("NO_SEAL", name);
+    const [identifyingSlot, slot] = [slots[0]?.slot, this.sealRecord?.slot];
+    if (identifyingSlot !== undefined && slot !== undefined && slot !== identifyingSlot)
+      this.furtherSeal = { slot, identifyingSlot };
     return unit;
+  }
+
+  private async checkRoyalty(id: Id<"unit">, name: string): Promise<void> {
+    this.isUnpaidInOrder = (await this.isInOpenOrderOfViewer(id).catch(ignoreDenial)) === true;
+    if (!this.isUnpaidInOrder) this.add("ROYALTY_UNPAID", name);
+  }
+
+  /** The proven order must name the viewer. Access to it shows nothing, because the maker's node can serve anyone. */
+  private async isInOpenOrderOfViewer(unit: Id<"unit">): Promise<boolean> {
+    const viewer = await this.light?.viewer?.();
+    if (viewer === undefined) return false;
+    const id = (await this.read(units, unit))?.order;
+    const order = id && (await this.read(orders, id));
+    if (order === undefined || isOrderEnded(order)) return false;
+    return namedParties(order).some((it) => equalBytes(it, viewer));
   }
 
   private checkFlag({ flag }: Pick<PublicUnit, "flag">, name: string, detail?: string): void {
@@ -509,4 +553,10 @@ export function isOnlyUnavailable({ reasons }: Pick<Authenticity, "reasons">): b
 /** Whether the records are sound, and the only reason against the unit is that it never had a seal. */
 export function isOnlyUnsealed({ reasons }: Pick<Authenticity, "reasons">): boolean {
   return reasons.length > 0 && reasons.every((it) => it.code === "NO_SEAL");
+}
+
+/** Whether the royalty is unpaid, and the records show no other problem than a missing seal. */
+export function isOnlyUnpaid({ reasons }: Pick<Authenticity, "reasons">): boolean {
+  const problems = reasons.filter((it) => it.code !== "NO_SEAL");
+  return problems.length > 0 && problems.every((it) => it.code === "ROYALTY_UNPAID");
 }

@@ -8,6 +8,7 @@ import {
   equalBytes,
   fromJson,
   type Hasher,
+  type Id,
   isRegistrableKey,
   isRejection,
   MILLISECOND,
@@ -40,9 +41,13 @@ export interface Proven<V> {
   readonly time: Nanos;
 }
 
+export type Viewer = () => Promise<Id<"acct"> | undefined>;
+
 export interface LightOptions extends Partial<LightCrypto> {
   /** Reject state older than this. The default is 3 minutes. */
   readonly maxAgeMs?: number | undefined;
+  /** Finds the participant that reads, if there is one. N-161 treats the parties to an order differently. */
+  readonly viewer?: Viewer | undefined;
   /** Overrides how a witness is reached. */
   readonly witnessAt?: ((url: string) => LightSource) | undefined;
 }
@@ -111,6 +116,10 @@ export class LightClient {
   /** The trust point with the newest verified set. */
   get trusted(): TrustPoint {
     return this.set.trusted;
+  }
+
+  get viewer(): Viewer | undefined {
+    return this.options.viewer;
   }
 
   /** The highest height proven so far. No read returns an older state. */

@@ -15,10 +15,11 @@ import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import type { LightApi } from "../http/light-api.ts";
 import { readAttachment } from "./attachments.ts";
 import { type ProvenThread, readThread } from "./digital-thread.ts";
-import type { LightClient, Proven } from "./light-client.ts";
+import type { LightClient, Proven, Viewer } from "./light-client.ts";
 import type { PieceSource } from "./pieces.ts";
 
 export interface PassportSource extends PieceSource {
+  readonly viewer?: Viewer | undefined;
   /** Returns the same entry every time, so that all parts of a passport agree. */
   read<K, V>(space: Keyspace<K, V>, key: K): Promise<Proven<V>>;
   thread(unit: Id<"unit">): Promise<ProvenThread>;
@@ -45,6 +46,10 @@ export class NodePassportSource implements PassportSource {
 
   get chain(): LightClient["chain"] {
     return this.light.chain;
+  }
+
+  get viewer(): Viewer | undefined {
+    return this.light.viewer;
   }
 
   async read<K, V>(space: Keyspace<K, V>, key: K): Promise<Proven<V>> {

@@ -1,7 +1,15 @@
 /** Reads the passport of a unit, a piece or a batch. Either everything in it is proven, or it shows no product at all. */
 import { durationBetween, type Id, MINUTE } from "@touchmark/core";
-import { CHALLENGE_EVENTS, type Keyspace, publicSeals, publicUnits, sealSlots } from "@touchmark/state";
-import { ApiError, ClientError } from "../errors.ts";
+import {
+  CHALLENGE_EVENTS,
+  type Keyspace,
+  orders,
+  publicSeals,
+  publicUnits,
+  sealSlots,
+  units,
+} from "@touchmark/state";
+import { ApiError, ClientError, isReadDenied } from "../errors.ts";
 import {
   type Authenticity,
   type AuthenticitySubject,
@@ -55,7 +63,9 @@ export async function readPassport(
   // The check also runs after a failure, because a proven clone is worse than an unproven record.
   const read: ProvenReader["read"] = (space, key, since) =>
     readSince(source, space, key, since).catch((error: unknown) => {
-      record(error);
+      // Only the parties to a unit and to its order may read these two records.
+      const isPrivate = space.number === units.number || space.number === orders.number;
+      if (!isPrivate || !isReadDenied(error)) record(error);
       throw error;
     });
   let authenticity: Authenticity;
@@ -67,7 +77,8 @@ export async function readPassport(
     request = item && { id: item.id, unit: item.unit, thread: undefined, batchItem: item };
   } else {
     const history = await readHistory(source, subject, asParty).catch(record);
-    authenticity = await verifyAuthenticity({ read }, history?.subject ?? withoutPresence(subject));
+    const viewer = asParty ? source.viewer : undefined;
+    authenticity = await verifyAuthenticity({ read, viewer }, history?.subject ?? withoutPresence(subject));
     if (authenticity.unitRecord === undefined && authenticity.reasons.some((it) => it.code === "NOT_FOUND"))
       return { authenticity, product: undefined, failure: undefined };
     request = history?.item;

@@ -6,6 +6,7 @@
 import { listShares, recordPathOf } from "@touchmark/api";
 import { equalBytes, type Id, Nanos } from "@touchmark/core";
 import {
+  accessTerms,
   bills,
   budgetUsage,
   type FileRecord,
@@ -109,6 +110,7 @@ const ENTRY_RULES: ReadonlyMap<number, Rule<unknown, unknown>> = new Map([
   rule(releasedSerials, ({ owner }, key) => isSame(key.maker, owner)),
   rule(licences, (it, _, licence) => isOwn(it, licence?.machine ?? it.id, licence?.grantee)),
   rule(files, (it, _, file) => file?.attachedTo !== undefined || isOwnFile(it, file)),
+  rule(accessTerms, () => true),
   rule(fileCustody, (it, file) => canReadExisting(it, files, file)),
   rule(fileDigests, (it, _, file) => file !== undefined && isOwnFile(it, it.state.get(files, file))),
   rule(fileRequests, (it, _, request) => isOwn(it, request?.machine, request?.requester)),

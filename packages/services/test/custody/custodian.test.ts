@@ -58,7 +58,7 @@ async function custodianNode() {
       mediaType: "model/stl",
       plainDigest: ZERO_DIGEST,
     },
-    ...{ attachedTo: undefined, restriction: undefined, fee: undefined, registeredAt: at },
+    ...{ attachedTo: undefined, registeredAt: at },
     status: "LIVE",
   };
   const request: FileRequest = {

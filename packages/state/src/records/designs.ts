@@ -169,7 +169,12 @@ export const termsFields = {
   termsDigest: digestSchema,
   authors: list(author, 1, AUTHORS_MAX),
 } as const;
-export const remixFields = { remix: remixSchema, remixBps: bps, remixFloor: Amount.schema } as const;
+export const remixFields = {
+  remix: remixSchema,
+  remixBps: bps,
+  /** D-3: the least that a remix pays for each unit. If absent, it is the version's price. */
+  remixFloor: optional(Amount.schema),
+} as const;
 
 export const PARTS_PER_OPERATION_MAX = 256;
 export const PART_SOURCES_MAX = 32;
@@ -216,9 +221,7 @@ const version = tuple({
   unconfirmedAuthors: list(acct, 0, AUTHORS_MAX),
   parents: list(versionParent, 0, VERSION_PARENTS_MAX),
   ...remixFields,
-  /**
-   * The least royalty that a remix owes this version: `remixFloor` or the parents' total `minIn`, if higher.
-   */
+  /** The least royalty that a new remix owes this version: its own minimum or its parents' total, if higher. */
   minIn: Amount.schema,
   currency: currencyCode,
   price: Amount.schema,
@@ -348,7 +351,7 @@ export const contentDigests = keyspace(
   "blinded",
 );
 
-/** An undecided contest. The version's royalties go into the `royalties` hold until it is decided. */
+/** An undecided contest. */
 const contest = tuple({
   contester: acct,
   /** The digest of the contester's evidence. */
@@ -363,7 +366,6 @@ const contest = tuple({
   ruling: optional(tuple({ by: acct, upheld: boolean, reason: digestSchema })),
   appeal: optional(tuple({ by: acct, reason: digestSchema })),
   bond: idSchema("hold"),
-  royalties: optional(idSchema("hold")),
   /** Whether the version was LIVE before the contest. If so, it can still be made meanwhile. */
   wasLive: boolean,
   until: Nanos.schema,
@@ -381,6 +383,16 @@ export const contests = keyspace("contests", 84, versionId, contest, {
     },
   },
 });
+
+/** D-8: the hold with a contested version's royalties. In the contest's record, it would show the first sale. */
+export const withheldRoyalties = keyspace(
+  "withheldRoyalties",
+  91,
+  versionId,
+  idSchema("hold"),
+  "operator",
+  "blinded",
+);
 
 /** How many of a participant's contests of a version ended undecided. Each doubles its next bond. */
 export const lapsedContests = keyspace(
@@ -517,6 +529,7 @@ export const designsManifest = {
     versionReaders,
     contentDigests,
     contests,
+    withheldRoyalties,
     lapsedContests,
     remixApprovals,
   ],

@@ -162,7 +162,7 @@ function* fileChallenge(deal: Deal): Stages {
   const content = { size: 1, mediaType: "model/3mf", digest: digest("ciphertext"), encryption };
   const file = yield* step(deal, "Designer", { kind: "file.register", ...content }, "file");
   if (file === undefined) return;
-  yield* step(deal, "Designer", { kind: "file.setFee", file, fee });
+  yield* step(deal, "Designer", { kind: "file.setFee", subject, fee });
   yield* step(deal, "Designer", { kind: "file.attach", file, subject, role: "content" });
   const terms = { subject, grantee: "Maker", quota: 1, scrap: 0, tests: 0, until: deal.world.inDays(100) };
   const licence = yield* step(deal, "Designer", { kind: "licence.grant", ...terms }, "licence");

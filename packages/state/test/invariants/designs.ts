@@ -8,6 +8,7 @@ import {
   designs,
   designVersions,
   type Version,
+  withheldRoyalties,
 } from "../../src/records/designs.ts";
 import { kitSettings, kits, settingsAuthors } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
@@ -140,15 +141,22 @@ function* checkContentIndex(reader: Reader): Iterable<string> {
   }
 }
 
-/** A contest's holds are in the contester's name and the version's currency. */
+/** A contest's holds are in the version's currency, and its bond is in the contester's name. */
 function* checkContests(reader: Reader): Iterable<string> {
   const view = viewOf(reader);
-  for (const [id, { contester, bond, royalties }] of readAll(reader, contests)) {
-    const currency = view.get(designVersions, id)?.currency;
+  for (const [id] of readAll(reader, withheldRoyalties))
+    if (view.get(contests, id) === undefined)
+      yield `version ${bytesToHex(id)}: royalties are withheld without a contest`;
+  for (const [id, { contester, bond }] of readAll(reader, contests)) {
+    const [currency, royalties] = [view.get(designVersions, id)?.currency, view.get(withheldRoyalties, id)];
     for (const holdId of royalties === undefined ? [bond] : [bond, royalties]) {
       const hold = view.get(holds, holdId);
       const isOwnedByContest = hold?.owner.kind === "object" && equalBytes(hold.owner.id, id);
-      if (!isOwnedByContest || !equalBytes(hold.payer, contester) || hold.currency !== currency)
+      if (
+        !isOwnedByContest ||
+        (holdId === bond && !equalBytes(hold.payer, contester)) ||
+        hold.currency !== currency
+      )
         yield `contest of ${bytesToHex(id)}: a hold has the wrong owner, payer or currency`;
     }
   }

@@ -161,14 +161,11 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
   "file.revoke": { ok: (it) => [grant(it), revoke(it)], NOT_FOUND: revoke },
   "file.restrict": {
     ok: (it) => it.restrictedRequest(),
-    NOT_ENCRYPTED: (it) =>
-      it.code("Ada", { kind: "file.restrict", file: publicFile(it), restriction: undefined }),
   },
   "file.setFee": {
-    ok: (it) => it.code("Ada", { kind: "file.setFee", file: it.file, fee: undefined }),
-    NOT_ENCRYPTED: (it) => it.code("Ada", { kind: "file.setFee", file: publicFile(it), fee: FEE }),
+    ok: (it) => it.code("Ada", { kind: "file.setFee", subject: it.subject, fee: undefined }),
     AMOUNT_ZERO: (it) =>
-      it.code("Ada", { kind: "file.setFee", file: it.file, fee: { ...FEE, amount: amount(0) } }),
+      it.code("Ada", { kind: "file.setFee", subject: it.subject, fee: { ...FEE, amount: amount(0) } }),
   },
   "file.request": {
     ok: (it) => it.request(),

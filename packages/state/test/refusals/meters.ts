@@ -46,7 +46,7 @@ function otherFile(it: MeterFixture): Id<"file"> {
       digest: digestOf("another report"),
       mediaType: "text/plain",
     },
-    ...{ plainDigest: undefined, attachedTo: undefined, restriction: undefined, fee: undefined },
+    ...{ plainDigest: undefined, attachedTo: undefined },
     ...{ registeredAt: it.ledger.now, status: "LIVE" },
   });
   return file;

@@ -257,7 +257,7 @@ const LIFECYCLES: readonly Lifecycle[] = [
     fieldViolation: (previous, current) => {
       const isUnchanged =
         isSame(previous.contentDigest, current.contentDigest) && isSame(previous.design, current.design);
-      if (!isUnchanged || previous.minIn !== current.minIn || previous.depth !== current.depth)
+      if (!isUnchanged || previous.remixFloor !== current.remixFloor || previous.depth !== current.depth)
         return "an immutable field changed";
       if (previous.wrongful && (!current.wrongful || current.status === "LIVE"))
         return "an upheld contest was reversed";

@@ -5,7 +5,7 @@ import { equalBytes, type Id } from "@touchmark/core";
 import { designVersions, licences, type Terms } from "@touchmark/state";
 import { KEY_PENDING } from "../files/direct-key.ts";
 import { discardBytes, fetchFile, liveFile } from "../files/fetch-file.ts";
-import { meetRestriction } from "../files/file-access.ts";
+import { meetRestriction, readAccessTerms } from "../files/file-access.ts";
 import { readAddress } from "../messages/order-details.ts";
 import { checkPurchasePrice, isPurchase, readOrderedPart } from "../pricing/price-check.ts";
 import { versionFiles } from "../records/design-metadata.ts";
@@ -53,9 +53,10 @@ export async function accessFeeOf({ client, policy }: AgentContext, version: Id<
   if (file === undefined) return 0;
   const { record } = await liveFile(client, file).catch(declineInputError);
   await meetRestriction(client, record, undefined, []).catch(declineInputError);
-  if (record.fee !== undefined && record.fee.currency !== policy.currency)
-    throw new Declined(`the design has an access fee in ${record.fee.currency}`);
-  return record.fee?.amount ?? 0;
+  const { fee } = await readAccessTerms(client, record);
+  if (fee !== undefined && fee.currency !== policy.currency)
+    throw new Declined(`the design has an access fee in ${fee.currency}`);
+  return fee?.amount ?? 0;
 }
 
 /** A-14: the buyer states the price of a shop order, and sends its address off the ledger. */

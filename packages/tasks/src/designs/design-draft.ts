@@ -37,6 +37,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import {
+  type AccessTerms,
   type Attachment,
   AUTHORS_MAX,
   BILL_LINES_MAX,
@@ -44,7 +45,6 @@ import {
   type BillLines,
   BPS,
   CHARACTERISTICS_MAX,
-  type FileRecord,
   installedLine,
   materialLine,
   REQUIRED_STEPS_MAX,
@@ -59,8 +59,8 @@ import { type DesignOptions, REMIX_BPS_DEFAULT } from "./design-options.ts";
 export interface DraftInput extends DesignOptions {
   readonly file: FileInput;
   readonly currency: string;
-  /** Carried over from the previous version's design file. */
-  readonly restriction?: FileRecord["restriction"];
+  /** Carried over from the previous version. */
+  readonly restriction?: AccessTerms["restriction"];
   /** The lines of the previous version's bill that `materials` and `parts` do not replace. */
   readonly keptLines?: BillLines | undefined;
 }
@@ -259,7 +259,7 @@ function fieldsOf(
     authors: authorsOf(input.coAuthors ?? [], publisher),
     remix: input.remix ?? (policy === "private" ? "none" : "open"),
     remixBps: input.remixBps ?? (price === 0 ? 0 : REMIX_BPS_DEFAULT),
-    remixFloor: input.remixFloor ?? Amount.of(0),
+    remixFloor: input.remixFloor,
     ...{ policy, currency, price, characteristics, requiredSteps: machineSteps(steps) },
   };
 }

@@ -196,7 +196,11 @@ export const DESIGN_OPTIONS = {
     .flag("remix-share")
     .under(REMIXES),
   remixFloor: field
-    .money("Remix minimum", "The least that you earn for each unit of a remix", MAY_BE_ZERO)
+    .money(
+      "Remix minimum",
+      "The least that you earn for each unit of a remix. The default is your price",
+      MAY_BE_ZERO,
+    )
     .optional()
     .flag("remix-minimum")
     .under(REMIXES),

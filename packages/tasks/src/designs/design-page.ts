@@ -4,7 +4,9 @@ import { ignoreDenial } from "@touchmark/client";
 import type { DesignMetadata, ProcessStep } from "@touchmark/client/files";
 import { bytesToKey, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
+  type AccessTerms,
   type Attachment,
+  accessTerms,
   type Contest,
   contests,
   type Design,
@@ -37,8 +39,9 @@ export interface DesignPage {
   readonly design: Design;
   readonly metadata: DesignMetadata | undefined;
   readonly files: readonly Attachment[];
-  /** The record of the design file, with its fee and restriction. */
+  /** The record of the design file. */
   readonly content: FileRecord | undefined;
+  readonly access: AccessTerms | undefined;
   readonly ancestors: readonly DesignAncestor[];
   readonly bill: BillOfMaterials;
   /** Undefined if the bill of process is unavailable or invalid. */
@@ -85,6 +88,7 @@ export async function readDesignPage(client: TaskClient, id: Id<"vers">): Promis
     ...{ version, design, metadata, ancestors, royalties, offer, bill, process },
     files: attached,
     content: record,
+    access: record?.plainDigest && (await client.get(accessTerms, { kind: "version", id })),
     contest: contest && { ...contest, ...(await documentsOf(client, contest)) },
   };
 }

@@ -15,11 +15,11 @@ import { readAttachment } from "@touchmark/client/light";
 import { type Amount, equalBytes, type Id, toId } from "@touchmark/core";
 import {
   type Attachment,
+  accessTerms,
   bills,
   designVersions,
   type FileRecord,
   files,
-  type Op,
   REPRESENTATIONS_MAX,
   type Version,
 } from "@touchmark/state";
@@ -193,25 +193,17 @@ async function publishVersion(
   const { id: file } = await storeFile(client, content, run);
   const subject = { kind: "version", id: version } as const;
   const fee = input.accessFee ? { currency: fields.currency, amount: input.accessFee } : undefined;
+  const { restriction } = input;
+  // The terms precede the attachment, which opens the file to licence holders.
   // The metadata is attached last, so that the title appears in the catalogue only once the version is complete.
   const ops = [
-    ...(content.isPublic === true ? [] : protect(file, { fee, restriction: input.restriction })),
+    ...(fee === undefined ? [] : [op("file.setFee", { subject, fee })]),
+    ...(restriction === undefined ? [] : [op("file.restrict", { subject, restriction })]),
     op("file.attach", { file, subject, role: "content" }),
     ...stored.toReversed().map((it) => op("file.attach", { ...it, subject })),
   ];
   for (const [at, batch] of batchesOf(ops).entries()) await run.submit(`attach ${at}`, () => batch);
   return { design: receipt.event("design.registered").design, version, file, metadata };
-}
-
-/** These operations must precede the attachment, which opens the file to licence holders. */
-function protect(
-  file: Id<"file">,
-  { fee, restriction }: Pick<FileRecord, "fee" | "restriction">,
-): readonly Op[] {
-  return [
-    ...(fee === undefined ? [] : [op("file.setFee", { file, fee })]),
-    ...(restriction === undefined ? [] : [op("file.restrict", { file, restriction })]),
-  ];
 }
 
 function warnOfTolerances(client: TaskClient, all: Version["characteristics"], { geometry }: DesignMetadata) {
@@ -278,7 +270,7 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
     if (currency === input.currency || !amount) return amount;
     throw new InputError(`the previous ${name} is in ${currency}`, `Give the ${name} in ${input.currency}.`);
   };
-  const fee = policy === "open" ? undefined : content?.fee;
+  const terms = policy === "open" ? undefined : await client.get(accessTerms, { kind: "version", id });
   // The other formats state their own unit.
   const isStillStl = metadata?.file.format === "stl" && formatOf(input.file.name) === "stl";
   return {
@@ -293,8 +285,8 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
     images: input.images ?? (await copiesOf(client, id, "image")),
     policy,
     price: input.price ?? kept("price", previous.price),
-    accessFee: input.accessFee ?? kept("access fee", fee?.amount, fee?.currency),
-    restriction: content?.restriction,
+    accessFee: input.accessFee ?? kept("access fee", terms?.fee?.amount, terms?.fee?.currency),
+    restriction: terms?.restriction,
     coAuthors: input.coAuthors ?? previous.authors,
     parents: input.parents ?? previous.parents,
     remix: input.remix ?? previous.remix,
@@ -310,12 +302,12 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
 
 export const addDesignFile = task({
   name: "design.add-file",
-  operations: ["design.addRepresentation", "file.attach", "design.claim", "file.setFee", "file.restrict"],
+  operations: ["design.addRepresentation", "file.attach", "design.claim"],
   audience: ["designer"],
   title: "Add a file",
   summary: "Add the same model in another file format",
   details:
-    "The file gets the fee, the restriction and the kind of key custody of the main file. A file that the version already has is stored again, to replace a lost copy.",
+    "The version's fee and restriction cover the file, which gets the main file's kind of key custody. A file that the version already has is stored again, to replace a lost copy.",
   examples: ['"Wheel hub" hub.step --as ada'],
   input: { version: ownDesignField((it) => it.part === undefined), file: DESIGN_FILE },
   async execute(client, { version: id, file }, run) {
@@ -335,11 +327,9 @@ export const addDesignFile = task({
       );
     }
     const stored = await storeFile(client, upload, run);
-    await run.submit("attach", async () => {
-      const main = upload.isPublic ? undefined : await contentRecord(client, id);
-      const attach = op("file.attach", { file: stored.id, subject: { kind: "version", id }, role });
-      return [...(main === undefined ? [] : protect(stored.id, main)), attach];
-    });
+    await run.submit("attach", () =>
+      op("file.attach", { file: stored.id, subject: { kind: "version", id }, role }),
+    );
     return { file: stored.id };
   },
   report: ({ input, shown }) => ({

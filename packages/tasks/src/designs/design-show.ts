@@ -79,7 +79,7 @@ async function loadDesign(client: TaskClient, id: Id<"vers">) {
       fix: suggest("part.show", idToText("vers", id)),
     });
   const page = await readDesignPage(client, id);
-  const restriction = page.content?.restriction;
+  const restriction = page.access?.restriction;
   const standard = restriction && (await client.require(standards, restriction.standard)).code;
   const certified = restriction?.kind === "machine" ? "machines" : "makers with a machine";
   return {
@@ -107,7 +107,7 @@ function termsOutputs(out: DesignOutputs) {
     restriction: out.text("Restriction", (it) =>
       isFeeHidden(it) ? "sign in to see any fee or restriction" : it.restriction,
     ),
-    accessFee: out.price("Access fee", (it) => it.content?.fee),
+    accessFee: out.price("Access fee", (it) => it.access?.fee),
     remixes: out.text(
       "Remixes",
       ({ version: it }) => `by ${REMIX_RULES[it.remix]}, for ${formatShare(it.remixBps)} of the price`,

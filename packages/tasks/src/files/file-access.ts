@@ -6,6 +6,8 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   type AccessReason,
+  type AccessTerms,
+  accessTermsOf,
   certificateStatus,
   certificates,
   contests,
@@ -44,6 +46,10 @@ export type Entitlement =
 
 export function fileOwnerOf(client: TaskClient, record: FileRecord): Promise<Id<"acct">> {
   return withProvenState(client, (state) => fileOwner(state, record));
+}
+
+export function readAccessTerms(client: TaskClient, record: FileRecord): Promise<AccessTerms> {
+  return withProvenState(client, (state) => accessTermsOf(state, record));
 }
 
 function isSame(id: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
@@ -150,10 +156,11 @@ export interface RestrictionProof {
 /** Finds a certificate that meets the file's restriction. `only` is the one machine that a licence allows. */
 export async function meetRestriction(
   client: TaskClient,
-  { restriction }: FileRecord,
+  file: FileRecord,
   only: Id<"mach"> | undefined,
   machineKeys: readonly EncryptionKeyPair[],
 ): Promise<RestrictionProof> {
+  const { restriction } = await readAccessTerms(client, file);
   if (restriction === undefined) return { certificate: undefined, recipient: undefined };
   const me = await client.me();
   const own = linkedRecords(client, machines, idToText("acct", me), (it) => {

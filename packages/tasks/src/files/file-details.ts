@@ -4,16 +4,16 @@ import type { CopiesResponse } from "@touchmark/api";
 import { PAGE_MAX } from "@touchmark/api";
 import { equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
+  type AccessTerms,
   type Attachment,
   attachments,
-  type FileRecord,
   fileCustody,
   files,
   kits,
   standards,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
-import { type FileRef, fileOwnerOf } from "./file-access.ts";
+import { type FileRef, fileOwnerOf, readAccessTerms } from "./file-access.ts";
 import { fileGrantsOf } from "./manage-file.ts";
 
 /** Stops a malicious node from serving pages forever. */
@@ -28,13 +28,14 @@ export interface FileDetails extends FileRef {
   readonly sharedAt: Nanos | undefined;
   /** Undefined if the node shows them only to the owner. */
   readonly grantees: readonly Id<"acct">[] | undefined;
+  readonly fee: AccessTerms["fee"];
   /** For example "machines certified to DEV-1". */
   readonly restriction: string | undefined;
   /** The node's word. Undefined if the file was removed. */
   readonly stored: CopiesResponse | undefined;
 }
 
-async function restrictionText(client: TaskClient, { restriction }: FileRecord) {
+async function restrictionText(client: TaskClient, { restriction }: AccessTerms) {
   if (restriction === undefined) return undefined;
   const { code } = await client.require(standards, restriction.standard);
   return `${restriction.kind === "machine" ? "machines" : "makers with a machine"} certified to ${code}`;
@@ -42,16 +43,28 @@ async function restrictionText(client: TaskClient, { restriction }: FileRecord) 
 
 export async function readFileDetails(client: TaskClient, id: Id<"file">): Promise<FileDetails> {
   const record = await client.require(files, id);
+  const terms = await readAccessTerms(client, record);
   const [owner, custody, grantees, restriction, stored] = await Promise.all([
     fileOwnerOf(client, record),
     client.get(fileCustody, id),
     fileGrantsOf(client, { file: id }),
-    restrictionText(client, record),
+    restrictionText(client, terms),
     record.status === "LIVE" ? client.api.fileCopies(id) : undefined,
   ]);
   const custodians = custody?.shares.map((it) => it.custodian) ?? [];
   const { threshold, sharedAt } = custody ?? {};
-  return { id, record, owner, threshold, sharedAt, custodians, grantees, restriction, stored };
+  return {
+    id,
+    record,
+    owner,
+    threshold,
+    sharedAt,
+    custodians,
+    grantees,
+    fee: terms.fee,
+    restriction,
+    stored,
+  };
 }
 
 export interface FileUse {

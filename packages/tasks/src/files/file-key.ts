@@ -17,8 +17,8 @@ import { DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type AccessReason,
   balances,
-  type FileRecord,
   type FileRequest,
+  feeOfFirstRequest,
   fileCustody,
   fileRequests,
   firstRequests,
@@ -28,6 +28,7 @@ import {
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
@@ -94,7 +95,7 @@ export function isLiveRequest({ status, released }: FileRequest, { record }: Fil
 interface Access {
   readonly reason: AccessReason;
   readonly recipient?: EncryptionKeyPair | undefined;
-  readonly fee?: FileRecord["fee"];
+  readonly fee?: FileRequest["fee"];
 }
 
 /** Checks everything that the request needs before it asks for confirmation and takes a licence. */
@@ -109,8 +110,14 @@ async function prepareAccess(
   if (found.kind !== "licence" && found.kind !== "takeLicence") return { reason: found };
   const machine = found.kind === "licence" ? found.machine : undefined;
   const { certificate, recipient } = await meetRestriction(client, file.record, machine, machineKeys);
-  const first = await client.get(firstRequests, { file: file.id, requester: await client.me() });
-  const fee = first === undefined ? file.record.fee : undefined;
+  const requester = await client.me();
+  const isFirst = (await client.get(firstRequests, { file: file.id, requester })) === undefined;
+  // A machine cannot read the requests that its owner signed.
+  const fee = await withProvenState(
+    client,
+    (state) => (isFirst ? feeOfFirstRequest(state, file.record, requester) : undefined),
+    { isDenialAbsent: true },
+  );
   if (fee !== undefined || found.kind === "takeLicence")
     await confirmAccess(client, file, fee, found.kind === "takeLicence");
   const licence = found.kind === "licence" ? found.licence : await takeLicence(client, run, found.version);
@@ -120,7 +127,7 @@ async function prepareAccess(
 async function confirmAccess(
   client: TaskClient,
   { id, record }: FileRef,
-  fee: FileRecord["fee"],
+  fee: FileRequest["fee"],
   takesLicence: boolean,
 ): Promise<void> {
   const subject = record.attachedTo;
@@ -141,7 +148,9 @@ async function confirmAccess(
       "Add money to your account, then repeat the command.",
       "INSUFFICIENT_FUNDS",
     );
-  notes.push("You pay once. If the file is unavailable or wrong, you can ask an arbiter for a refund.");
+  notes.push(
+    "You pay once, for every format. If the file is unavailable or wrong, you can ask an arbiter for a refund.",
+  );
   const lines = [{ label: `You pay ${owner} (access fee)`, value }];
   await client.confirm({ title, lines, notes, terms: termsDigest(id, fee) });
 }

@@ -7,9 +7,11 @@ import {
   attachments,
   type FileRecord,
   type FileRequest,
+  type FileSubject,
   fileGrantees,
   fileRequests,
   hasFileGrant,
+  isLicensedContent,
   isPartFile,
   standards,
 } from "@touchmark/state";
@@ -49,11 +51,12 @@ export async function ownEncryptedFile(client: TaskClient, id: Id<"file">): Prom
   );
 }
 
-/** Fees and restrictions apply to licence holders, so the file must belong to a design or a kit. */
-async function requireLicensable(client: TaskClient, id: Id<"file">): Promise<void> {
-  if ((await ownEncryptedFile(client, id)).record.attachedTo !== undefined) return;
+/** The version or kit whose fee and restriction cover the file. */
+async function licensedSubjectOf(client: TaskClient, id: Id<"file">): Promise<FileSubject> {
+  const { record } = await ownEncryptedFile(client, id);
+  if (record.attachedTo !== undefined && (await isLicensed(client, record))) return record.attachedTo;
   throw new InputError(
-    `${shortId("file", id)} does not belong to a design or kit, so nobody reads it under a licence`,
+    `${shortId("file", id)} is neither a design's model nor a kit's settings, so it has no fee or restriction`,
     "Publish it as a design, or grant access to its readers.",
     "USAGE",
     { fix: suggest("file.grant", idToText("file", id)) },
@@ -68,8 +71,12 @@ async function isOwn(record: FileRecord, { client, isMe }: Viewer): Promise<bool
   return record.status === "LIVE" && isMe(await fileOwnerOf(client, record));
 }
 
+function isLicensed(client: TaskClient, record: FileRecord): Promise<boolean> {
+  return withProvenState(client, (state) => isLicensedContent(state, record));
+}
+
 const LICENSED_FILE = fileFields({
-  where: (it, viewer) => it.attachedTo !== undefined && isOwnEncrypted(it, viewer),
+  where: async (it, viewer) => (await isOwn(it, viewer)) && (await isLicensed(viewer.client, it)),
 });
 
 function fileReport(file: Id<"file">, message: string): TaskReport {
@@ -128,6 +135,7 @@ export const restrictFile = task({
   audience: ["verified"],
   title: "Restrict access",
   summary: "Require a certificate from licence holders",
+  details: "The restriction belongs to the version, so it covers every file format.",
   examples: ['"Wheel hub" --makers DEV-1 --as ada', '"Wheel hub" --none --as ada'],
   input: {
     ...LICENSED_FILE,
@@ -153,8 +161,8 @@ export const restrictFile = task({
       );
     const [standard, kind] = makers ? ([makers, "certificate"] as const) : ([machines, "machine"] as const);
     await run.submitOnly(async () => {
-      await requireLicensable(client, file);
-      return op("file.restrict", { file, restriction: standard && { kind, standard } });
+      const subject = await licensedSubjectOf(client, file);
+      return op("file.restrict", { subject, restriction: standard && { kind, standard } });
     });
   },
   async report({ client, input: { file, makers, machines } }) {
@@ -172,7 +180,8 @@ export const setFileFee = task({
   audience: ["verified"],
   title: "Set the access fee",
   summary: "Set the fee that a licence holder pays once to read the file",
-  details: "You receive a fee when its challenge period ends.",
+  details:
+    "The fee belongs to the version, so it covers every file format. You receive a fee when its challenge period ends.",
   examples: ['"Wheel hub" 5.00 --as ada'],
   input: {
     ...LICENSED_FILE,
@@ -181,8 +190,8 @@ export const setFileFee = task({
   },
   execute: (client, { file, amount, currency }, run) =>
     run.submitOnly(async () => {
-      await requireLicensable(client, file);
-      return op("file.setFee", { file, fee: amount === 0 ? undefined : { amount, currency } });
+      const subject = await licensedSubjectOf(client, file);
+      return op("file.setFee", { subject, fee: amount === 0 ? undefined : { amount, currency } });
     }),
   report: ({ input, shown }) =>
     fileReport(

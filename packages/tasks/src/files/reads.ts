@@ -64,7 +64,7 @@ export const showFile = read({
     storedAt: out.time("Stored", (it) => it.record.registeredAt),
     digest: out.text("Digest", (it) => bytesToHex(contentDigestOf(it.record))).only("text"),
     fee: out
-      .moneyIn((it) => it.record.fee?.currency ?? "")("Access fee", (it) => it.record.fee?.amount)
+      .moneyIn((it) => it.fee?.currency ?? "")("Access fee", (it) => it.fee?.amount)
       .only("text"),
     restriction: out.text("Restricted to", (it) => it.restriction).only("text"),
     grantees: out

@@ -324,7 +324,9 @@ export class TaskClient {
     if (api === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
     this.options = { ...options, trusted };
     this.api = api;
-    this.light = new LightClient(api, trusted, options.crypto);
+    // A client without a registered key reads as an outsider.
+    const viewer = () => this.me().catch(() => undefined);
+    this.light = new LightClient(api, trusted, { ...options.crypto, viewer });
     this.chainId = trusted.chainId;
     this.proofs = new ProofBuilder(trusted.chainId);
     this.signal = signal;

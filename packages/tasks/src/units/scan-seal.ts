@@ -1,4 +1,5 @@
 import { findSealOfChip, InputError, type SealChip } from "@touchmark/client";
+import { type Authenticity, describeFurtherSeal } from "@touchmark/client/light";
 import { equalBytes, idToText } from "@touchmark/core";
 import type { PublicSeal } from "@touchmark/state";
 import { checkSeal, chipOf } from "../chips/seal-scans.ts";
@@ -44,13 +45,20 @@ export const scanSeal = task({
       throw new InputError("this chip is not a registered seal", NOT_GENUINE_ADVICE, "NOT_GENUINE");
     return await checkSeal(client, { seal, chip });
   },
-  report: ({ result: { result, isPresent, unit } }) => ({
+  report: ({ result }) => ({
     message: "The item is genuine. Its record is sound, and its chip answered a new challenge.",
-    failure:
-      result === "genuine" && isPresent
-        ? undefined
-        : new InputError(`the result is "${result}"`, NOT_GENUINE_ADVICE, "NOT_GENUINE", {
-            fix: unit && suggest("unit.verify", idToText("unit", unit)),
-          }),
+    failure: result.isPresent ? undefined : failureOf(result),
   }),
 });
+
+function failureOf({ result, reasons, furtherSeal, unit }: Authenticity): InputError {
+  if (result === "genuine" && furtherSeal !== undefined)
+    return new InputError(
+      "this seal does not identify the unit",
+      describeFurtherSeal(furtherSeal),
+      "NOT_GENUINE",
+    );
+  const advice = [...reasons.map((it) => it.message), NOT_GENUINE_ADVICE].join(" ");
+  const fix = unit && suggest("unit.verify", idToText("unit", unit));
+  return new InputError(`the result is "${result}"`, advice, "NOT_GENUINE", { fix });
+}

@@ -3,7 +3,13 @@ import { InputError } from "@touchmark/client";
 import { readAttachment } from "@touchmark/client/light";
 import { formatSize } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
-import { type Attachment, FILE_BYTES_MAX, type FileRecord, standards } from "@touchmark/state";
+import {
+  type AccessTerms,
+  type Attachment,
+  FILE_BYTES_MAX,
+  type FileRecord,
+  standards,
+} from "@touchmark/state";
 import { mayReadFile } from "@touchmark/tasks/internal/files";
 import { Download } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
@@ -26,7 +32,7 @@ import { policyOf } from "./policies.tsx";
 /** Allows for a large file on a slow connection. */
 const DOWNLOAD_TIMEOUT_MS = 3_600_000;
 
-export function DesignFile({ page: { version, metadata, files, content } }: DesignView) {
+export function DesignFile({ page: { version, metadata, files, content, access } }: DesignView) {
   const me = useMe();
   const attached = files.find((it) => it.role === "content");
   const terms = files.find((it) => it.role === "terms");
@@ -46,14 +52,14 @@ export function DesignFile({ page: { version, metadata, files, content } }: Desi
           ],
           [
             "Access fee",
-            content?.fee && (
+            access?.fee && (
               <>
-                <Money {...content.fee} />, paid once
+                <Money {...access.fee} />, paid once
               </>
             ),
           ],
           ["Key", content?.isDirect && "The owner releases it to each maker, so you may have to wait"],
-          ["Restricted to", content?.restriction && <Restriction {...content.restriction} />],
+          ["Restricted to", access?.restriction && <Restriction {...access.restriction} />],
         ]}
       />
       {attached === undefined && (
@@ -73,7 +79,7 @@ export function DesignFile({ page: { version, metadata, files, content } }: Desi
   );
 }
 
-function Restriction({ standard }: NonNullable<FileRecord["restriction"]>) {
+function Restriction({ standard }: NonNullable<AccessTerms["restriction"]>) {
   return (
     <Read read={(client) => client.require(standards, standard)} inputs={[standard]} inline>
       {(it) => `Machines certified to ${it.code}`}

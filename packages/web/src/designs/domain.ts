@@ -51,7 +51,7 @@ export const designsDomain: Domain = {
   statementLabels: { royalty: "Royalty", kitFee: "Kit fee" },
   holdLabels: {
     contestBond: ["Bond for a contest", "Returns to you unless the contest is dismissed"],
-    withheldRoyalties: ["Contested royalties", "Yours only if your contest is upheld"],
+    withheldRoyalties: ["Contested royalties", "Paid to the authors unless the contest is upheld"],
   },
   parameterLabels: {
     claimTerm: { group: "designs", label: "Time to register a claimed design" },

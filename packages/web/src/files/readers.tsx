@@ -65,7 +65,7 @@ function RevokeButton({ file, grantee }: { readonly file: Id<"file">; readonly g
 }
 
 /** F-6: those who may read an attached file without a grant. */
-function licensedReaders({ record: { attachedTo, fee }, restriction }: FileDetails): readonly Reader[] {
+function licensedReaders({ record: { attachedTo }, fee, restriction }: FileDetails): readonly Reader[] {
   if (attachedTo === undefined) return [];
   const terms = (
     <>

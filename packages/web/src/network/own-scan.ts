@@ -5,12 +5,14 @@
 import {
   type Authenticity,
   type ChipChallenge,
+  isTap,
   type PassportSubject,
   parsePassportSubject,
 } from "@touchmark/client/light";
 import { type Id, idToText } from "@touchmark/core";
 
 const FAILED = "failed";
+const TAP_SUFFIX = " tap";
 
 function keyOf(seal: Id<"seal">): string {
   return `touchmark.scan.${idToText("seal", seal)}`;
@@ -18,8 +20,12 @@ function keyOf(seal: Id<"seal">): string {
 
 /** Takes the result of `checkSeal`. */
 export function saveOwnScan(seal: Id<"seal">, { challenge }: Pick<Authenticity, "challenge">): void {
-  if (challenge !== undefined)
-    sessionStorage.setItem(keyOf(seal), challenge.kind === "executed" ? `${challenge.height}` : FAILED);
+  if (challenge === undefined) return;
+  const suffix = isTap(challenge) ? TAP_SUFFIX : "";
+  sessionStorage.setItem(
+    keyOf(seal),
+    challenge.kind === "executed" ? `${challenge.height}${suffix}` : FAILED,
+  );
 }
 
 /** Returns the challenge only once, because the next visit may be for another item with a copied code. */
@@ -28,7 +34,11 @@ function takeOwnScan(seal: Id<"seal">): ChipChallenge | undefined {
   if (stored === null) return undefined;
   sessionStorage.removeItem(keyOf(seal));
   if (stored === FAILED) return { kind: "failed", detail: "the chip gave a wrong or late answer" };
-  return { kind: "executed", height: Number(stored) };
+  return {
+    kind: "executed",
+    height: Number.parseInt(stored, 10),
+    ...(stored.endsWith(TAP_SUFFIX) && { isTap: true }),
+  };
 }
 
 /** Parses the id in a passport's address, and adds this tab's challenge of that seal. */

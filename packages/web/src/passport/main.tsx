@@ -1,6 +1,6 @@
 /** The passport that a node serves at /p/{id of a unit, seal or disclosure}, and at /01/{GTIN}/21/{serial}. */
 
-import { DELIVERY_PREFIX } from "@touchmark/client/light";
+import { DELIVERY_PREFIX, subjectToText } from "@touchmark/client/light";
 import { digitalLinkIn } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { unitUrl } from "@touchmark/standards";
@@ -61,7 +61,7 @@ async function content() {
   const site: Site = {
     kind: "node",
     trusted: network().trusted,
-    partyHrefOf: (unit) => `/units/passport/${idToText("unit", unit)}`,
+    partyHrefOf: (it) => `/units/passport/${subjectToText(it)}`,
     hrefOf: (unit) => `/p/${idToText("unit", unit)}`,
     publicUrlOf: (product) => unitUrl(location.origin, product),
     Model: ModelButton,

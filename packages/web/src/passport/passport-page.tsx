@@ -1,4 +1,4 @@
-import { UnitNotLinked } from "@touchmark/client/light";
+import { isOnlyUnpaid, UnitNotLinked } from "@touchmark/client/light";
 import { idToText } from "@touchmark/core";
 import { useEffect } from "preact/hooks";
 import { Card } from "../ui/card.tsx";
@@ -9,6 +9,7 @@ import type { ProductProps } from "./documents.tsx";
 import { CertificateHeading, Documents } from "./documents.tsx";
 import { Inspections } from "./inspections.tsx";
 import { Condition } from "./later-life.tsx";
+import { OrderNote } from "./order-note.tsx";
 import { Process } from "./process.tsx";
 import { Origin, Parts, ProductCard, Seals } from "./product.tsx";
 import { ProductNotices } from "./product-notices.tsx";
@@ -31,9 +32,12 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
   useEffect(() => {
     document.title = product === undefined ? "Product passport" : `${product.unit.serial} · Product passport`;
   }, [product]);
-  const seal = product?.seals.find(({ record }) => record.status === "ACTIVE");
+  // SE-8: only the first seal identifies the unit.
+  const [seal] = product?.seals ?? [];
   const checkHref =
-    site.kind === "node" && seal !== undefined ? `/units/check/${idToText("seal", seal.id)}` : undefined;
+    site.kind === "node" && seal?.record.status === "ACTIVE"
+      ? `/units/check/${idToText("seal", seal.id)}`
+      : undefined;
   const isAlarm = authenticity !== undefined && Object.hasOwn(WARNINGS, authenticity.result);
   const heading =
     state.status === "loading" ? (
@@ -60,6 +64,7 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
             {site.kind === "node" && "subject" in request && "seal" in request.subject && (
               <TapNote seal={request.subject.seal} authenticity={authenticity} />
             )}
+            {passport?.api && isOnlyUnpaid(authenticity) && <OrderNote site={site} passport={passport} />}
           </Result>
         )}
       </div>
@@ -116,7 +121,7 @@ function ProductSections(props: ProductProps) {
             (product.timeline.length === 0 ||
               product.hiddenParts > 0 ||
               product.unit.status === "INSTALLED") && (
-              <a class="small screen-only" href={site.partyHrefOf(product.id)}>
+              <a class="small screen-only" href={site.partyHrefOf({ unit: product.id })}>
                 If this item is yours, sign in to see its full passport
               </a>
             )}

@@ -2,7 +2,9 @@
 import { ApiError, ClientError, InputError } from "@touchmark/client";
 import {
   type Authenticity,
+  describeFurtherSeal,
   isOnlyUnavailable,
+  isOnlyUnpaid,
   isOnlyUnsealed,
   isTap,
   isUnavailableError,
@@ -44,6 +46,7 @@ const NOT_VERIFIED = [
   "Do not rely on this passport to show that the item is genuine.",
 ] as const;
 const REPLAYED = ["Replayed link", "This link does not show that the item is genuine."] as const;
+const UNPAID = ["Designer not paid", "Do not buy this item as genuine unless you ordered it."] as const;
 
 const UNPROVEN = "The records failed verification, so this page shows none of them.";
 const NO_ANSWER = "The node did not supply the records. Check your connection, and reload the page.";
@@ -205,7 +208,8 @@ function Verdict(props: ResultProps) {
   if (result === "genuine" || (failure === undefined && isOnlyUnsealed(authenticity)))
     return <SoundRecords {...props} />;
   if (failure !== undefined && isOnlyUnavailable(authenticity)) return <Unavailable failure={failure} />;
-  const unverified = authenticity.challenge?.kind === "replayed" ? REPLAYED : NOT_VERIFIED;
+  const otherwise = isOnlyUnpaid(authenticity) ? UNPAID : NOT_VERIFIED;
+  const unverified = authenticity.challenge?.kind === "replayed" ? REPLAYED : otherwise;
   const [title, advice] = result === "unverified" ? unverified : WARNINGS[result];
   const reasons = authenticity.reasons.filter((it) => it.code !== "NOT_PROVEN");
   return (
@@ -256,6 +260,11 @@ function SoundRecords({ authenticity, checkHref, isFromFile }: ResultProps) {
           ? "This product has no chip, so this page cannot show that your item is genuine."
           : "Only a check of its chip shows that your item is genuine."}
       </p>
+      {authenticity.furtherSeal && (
+        <p>
+          <strong>{describeFurtherSeal(authenticity.furtherSeal)}</strong>
+        </p>
+      )}
       {findings}
       {checkHref && (
         <div class="screen-only">

@@ -1,4 +1,4 @@
-import type { PassportSource, Product, TrustPoint } from "@touchmark/client/light";
+import type { AuthenticitySubject, PassportSource, Product, TrustPoint } from "@touchmark/client/light";
 import type { Id } from "@touchmark/core";
 import type { ComponentType } from "preact";
 
@@ -6,7 +6,7 @@ import type { ComponentType } from "preact";
 export interface Site {
   readonly kind: "node" | "static";
   /** The page that shows a unit's parties all of its passport. */
-  readonly partyHrefOf?: (unit: Id<"unit">) => string;
+  readonly partyHrefOf?: (subject: AuthenticitySubject) => string;
   readonly trusted: TrustPoint;
   /** The address of a unit's passport, for links. */
   hrefOf(unit: Id<"unit">): string;

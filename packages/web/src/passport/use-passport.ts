@@ -26,6 +26,7 @@ export type PassportRequest =
       readonly subject: PassportTarget;
       readonly nodes: readonly (string | LightApi)[];
       readonly asParty?: boolean;
+      readonly viewer?: LightClient["viewer"];
     }
   /** `expected` is the id in the page's address, if it has one. */
   | { readonly file: File; readonly expected: PassportTarget | undefined };
@@ -94,11 +95,11 @@ async function open(
   onResult: (early: Authenticity) => void,
 ): Promise<OpenedPassport> {
   if ("file" in request) return await openFile(trusted, request.file, request.expected);
-  const { subject: target, nodes, asParty = false } = request;
+  const { subject: target, nodes, asParty = false, viewer } = request;
   let opened: OpenedPassport | undefined;
   for (const [at, node] of nodes.entries()) {
     const api = typeof node === "string" ? new LightApi({ url: node }) : node;
-    const source = new NodePassportSource(api, new LightClient(api, trusted));
+    const source = new NodePassportSource(api, new LightClient(api, trusted, { viewer }));
     const subject = await subjectOf(source, target).catch((error: unknown) => {
       const isNodeFailure = error instanceof ClientError || error instanceof ApiError;
       if (!isNodeFailure || at === nodes.length - 1) throw error;

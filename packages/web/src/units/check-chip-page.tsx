@@ -102,7 +102,9 @@ function Challenge({ id, seal, unitId, chip }: Subject) {
       run: (client) => checkSeal(client, { seal: id, chip: present }),
       onDone(result) {
         saveOwnScan(id, result);
-        openPage(`/p/${idToText("seal", id)}`);
+        // The public passport has no viewer, so it cannot recognise a party to the unit's order.
+        const page = result.unitRecord?.isRoyaltyUnpaid ? "/units/passport" : "/p";
+        openPage(`${page}/${idToText("seal", id)}`);
       },
     });
   if (seal.profile === "attested" && (seal.status === "ACTIVE" || seal.status === "BOUND"))

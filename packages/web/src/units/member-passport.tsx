@@ -16,8 +16,11 @@ import { PassportPage } from "../passport/passport-page.tsx";
 import type { Site } from "../passport/site.ts";
 
 function Passport({ subject }: { readonly subject: PassportSubject }) {
-  const { api } = useClient();
-  const request = useMemo(() => ({ subject, nodes: [api], asParty: true }), [subject, api]);
+  const { api, light } = useClient();
+  const request = useMemo(
+    () => ({ subject, nodes: [api], asParty: true, viewer: light.viewer }),
+    [subject, api, light],
+  );
   const site: Site = {
     kind: "node",
     trusted: currentChain().trusted,

@@ -13,6 +13,7 @@ import {
   ownerOfVersion,
   subjectOwner,
   versionsOfLine,
+  withheldRoyalties,
 } from "@touchmark/state";
 import { accountText } from "../../indexer/ids.ts";
 import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
@@ -63,7 +64,7 @@ export const DESIGN_ROWS: readonly RowRule[] = [
         contester: contest?.contester,
         arbiter: contest?.arbiter,
       },
-      held: { contestBond: contest?.bond, withheldRoyalties: contest?.royalties },
+      held: { contestBond: contest?.bond, withheldRoyalties: contest && state.get(withheldRoyalties, id) },
       details: {
         ...(part === undefined
           ? {

@@ -32,6 +32,7 @@ import {
   type Version,
   versionId,
   versionParties,
+  withheldRoyalties,
 } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
@@ -282,7 +283,6 @@ export const contest = operation({
       arbiter: undefined,
       isReassigned: false,
       bond,
-      royalties: undefined,
       wasLive,
       until,
     });
@@ -357,7 +357,7 @@ function endContest(ctx: Context, id: Id<"vers">, { contester }: Contest): void 
 
 /** Existing orders for the version stay valid and pay their royalties to the contester. */
 function uphold(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest): void {
-  const { contester, bond, royalties, wasLive } = record;
+  const { contester, bond, wasLive } = record;
   const version = ctx.require(designVersions, id);
   const refunded = releaseHold(ctx, bond);
   addDependent(ctx, contester);
@@ -371,7 +371,7 @@ function uphold(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest): 
     wrongful: true,
     status: "RETIRED",
   });
-  const earned = payWithheldRoyalties(ctx, id, royalties);
+  const earned = payWithheldRoyalties(ctx, id);
   if (wasLive) adjustAvailableVersions(ctx, version.design, -1);
   endContest(ctx, id, record);
   const amount = addAmounts(refunded, earned);
@@ -398,14 +398,16 @@ function lapse(ctx: Context, id: Id<"vers">, record: Contest): void {
 
 /** Ends a contest that was not upheld. The version gets its previous status back. */
 function restore(ctx: Context, id: Id<"vers">, record: Contest, version: Version): void {
-  payWithheldRoyalties(ctx, id, record.royalties);
+  payWithheldRoyalties(ctx, id);
   ctx.put(designVersions, id, { ...version, status: record.wasLive ? "LIVE" : "RETIRED" });
   endContest(ctx, id, record);
 }
 
 /** Pays the version's current authors, and returns the amount. */
-function payWithheldRoyalties(ctx: Context, id: Id<"vers">, royalties: Id<"hold"> | undefined): number {
+function payWithheldRoyalties(ctx: Context, id: Id<"vers">): number {
+  const royalties = ctx.get(withheldRoyalties, id);
   if (royalties === undefined) return 0;
+  ctx.remove(withheldRoyalties, id);
   const { left: amount, currency } = ctx.require(holds, royalties);
   const { authors } = ctx.require(designVersions, id);
   payAuthors(ctx, royalties, { version: id, authors, currency, amount });

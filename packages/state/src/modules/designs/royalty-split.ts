@@ -13,12 +13,13 @@ import {
   ANCESTORS_MAX,
   AUTHORS_MAX,
   BPS,
-  contests,
   DEPTH_MAX,
+  designs,
   designVersions,
   type Payout,
   type Version,
   versionId,
+  withheldRoyalties,
 } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
@@ -150,7 +151,7 @@ function payVersion(ctx: Context, from: Id<"hold">, id: Id<"vers">, amount: Amou
     payAuthors(ctx, from, { version: id, authors: version.authors, currency, amount });
     return;
   }
-  const into = withhold(ctx, from, id, amount);
+  const into = withhold(ctx, from, id, ctx.require(designs, version.design).owner, amount);
   ctx.emit(royaltiesWithheld, { version: id, hold: from, currency, amount, into });
 }
 
@@ -167,13 +168,21 @@ export function payAuthors(ctx: Context, from: Id<"hold">, royalties: Royalties)
   ctx.emit(royaltiesPaid, { version, hold: from, currency, payees });
 }
 
-/** Moves a contested version's royalties to a hold in the contester's name until the contest ends. */
-function withhold(ctx: Context, from: Id<"hold">, id: Id<"vers">, amount: Amount): Id<"hold"> {
-  const contest = ctx.require(contests, id);
-  const newHold = { payer: contest.contester, owner: { kind: "object", id } } as const;
-  const royalties = moveHold(ctx, from, amount, contest.royalties ?? newHold);
-  ctx.put(contests, id, { ...contest, royalties });
-  return royalties;
+/**
+ * Keeps a contested version's royalties on hold until the contest ends. The hold is in the name of the design's
+ * owner, because its payer can read it, and so learns the size of every sale.
+ */
+function withhold(
+  ctx: Context,
+  from: Id<"hold">,
+  id: Id<"vers">,
+  payer: Id<"acct">,
+  amount: Amount,
+): Id<"hold"> {
+  const into = ctx.get(withheldRoyalties, id) ?? ({ payer, owner: { kind: "object", id } } as const);
+  const hold = moveHold(ctx, from, amount, into);
+  ctx.put(withheldRoyalties, id, hold);
+  return hold;
 }
 
 /** Authors are sorted by id, which is the order in which rounding ties are broken (L-21). */

@@ -154,7 +154,7 @@ const versionFields = {
 type VersionFields = TupleOf<typeof versionFields>;
 
 const VERSION_PRECONDITIONS =
-  "Requires the designer role and a `design.claim` for the content that is more than one second old. Author shares must total 10,000 basis points, and `price` must cover what the version's ancestors charge. `bill` lists the materials and parts of each unit.";
+  "Requires the designer role and a `design.claim` for the content that is more than one second old. Author shares must total 10,000 basis points, and `price` must cover what the version's ancestors charge. Without `remixFloor`, a remix pays at least `price` for each unit. `bill` lists the materials and parts of each unit.";
 const VERSION_CODES: readonly RefusalCode[] = [
   "CLAIM_TOO_RECENT",
   "INVALID_SHARES",
@@ -210,11 +210,11 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
   const owner = ctx.acting;
   requireRole(ctx, owner, "designer");
   checkSpecification(fields);
-  const { salt, contentDigest, price, currency, remixFloor } = fields;
+  const { salt, contentDigest, price, currency } = fields;
   ctx.require(currencies, currency);
   const claimedAt = consumeClaim(ctx, id, { contentDigest, salt });
   const authors = registerAuthors(ctx, fields);
-  const { parents, depth, parentsMinIn } = resolveParents(ctx, fields);
+  const { parents, depth } = resolveParents(ctx, fields);
   const table = computePayoutTable(ctx, id, { parents, depth, currency }, price);
   const record = ctx.require(designs, design);
   const seq = record.seq + 1;
@@ -227,7 +227,7 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
     confirmedAuthors: authors.map((it) => it.payee).filter((it) => equalBytes(it, owner)),
     unconfirmedAuthors: authors.map((it) => it.payee).filter((it) => !equalBytes(it, owner)),
     representations: [],
-    minIn: Amount.of(Math.max(remixFloor, parentsMinIn)),
+    minIn: remixMinimum({ ...fields, parents }),
     priceSeq: 1,
     dismissals: 0,
     wrongful: false,
@@ -264,14 +264,20 @@ function registerAuthors(ctx: Context, { authors }: VersionFields): Version["aut
   return [...authors].sort((a, b) => compareBytes(a.payee, b.payee));
 }
 
-interface Parentage {
-  readonly parents: Version["parents"];
-  readonly depth: number;
-  /** The sum of the parents' per-unit minimums. */
-  readonly parentsMinIn: Amount;
+/** D-3: by default the minimum is the price, so that a trivial remix cannot undercut the version. */
+function remixMinimum({
+  remixFloor,
+  price,
+  parents,
+}: Pick<Version, "remixFloor" | "price" | "parents">): Amount {
+  const ofParents = parents.reduce((sum, it) => addAmounts(sum, it.minIn), ZERO);
+  return Amount.of(Math.max(remixFloor ?? price, ofParents));
 }
 
-function resolveParents(ctx: Context, { parents, currency }: VersionFields): Parentage {
+function resolveParents(
+  ctx: Context,
+  { parents, currency }: VersionFields,
+): Pick<Version, "parents" | "depth"> {
   requireDistinct(parents.map((it) => bytesToKey(it.version)));
   const totalBps = parents.reduce((sum, it) => sum + it.bps, 0);
   check(totalBps <= BPS, "INVALID_SHARES", { totalBps });
@@ -286,7 +292,6 @@ function resolveParents(ctx: Context, { parents, currency }: VersionFields): Par
       .map(({ version, bps: share, parent }) => ({ version, bps: share, minIn: parent.minIn }))
       .sort((a, b) => compareBytes(a.version, b.version)),
     depth: depthOf(found.map((it) => it.parent)),
-    parentsMinIn: found.reduce((sum, it) => addAmounts(sum, it.parent.minIn), Amount.of(0)),
   };
 }
 
@@ -311,7 +316,7 @@ export const reprice = operation({
   who: "The design's owner",
   rights: { staff: [], session: "scoped", essential: false },
   description:
-    "Change the price of a LIVE version and recompute how its royalties are divided. The price must cover what its ancestors charge. Existing orders keep their price.",
+    "Change the price of a LIVE version and recompute how its royalties are divided. The price must cover what its ancestors charge. Existing orders keep their price, and existing remixes their minimum.",
   codes: ["PARENT_TERMS_UNMET"],
   events: [repriced, offerLapsed],
   objects: (fields) => [fields.version],
@@ -320,7 +325,8 @@ export const reprice = operation({
     requireNotPart(version);
     const priceSeq = version.priceSeq + 1;
     const table = computePayoutTable(ctx, id, version, price);
-    ctx.put(designVersions, id, { ...version, price, priceSeq, table });
+    const minIn = remixMinimum({ ...version, price });
+    ctx.put(designVersions, id, { ...version, price, priceSeq, table, minIn });
     ctx.emit(repriced, { version: id, currency: version.currency, price, priceSeq });
   },
 });

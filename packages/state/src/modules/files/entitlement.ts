@@ -8,6 +8,9 @@ import type { RefusalCode } from "../../records/all.ts";
 import { contests } from "../../records/designs.ts";
 import {
   type AccessReason,
+  type AccessTerms,
+  accessTermsOf,
+  attachments,
   type FileRecord,
   type FileRequest,
   fileOwner,
@@ -40,7 +43,8 @@ export function requireEntitled(ctx: Context, file: FileRecord, access: Access):
   // A machine's key is kept on an exposed host, so it does not open its owner's own or granted files.
   check(ctx.via !== "machine" || reason.kind === "licence", "NOT_PERMITTED");
   check(isEntitled(ctx, file, access), "NOT_ENTITLED", { reason: reason.kind });
-  if (reason.kind === "licence") requireRestrictionMet(ctx, file, reason, access.recipient);
+  if (reason.kind === "licence")
+    requireRestrictionMet(ctx, accessTermsOf(ctx, file), reason, access.recipient);
   else if (reason.kind !== "owner" && reason.kind !== "grant") requireArbiter(ctx, ctx.acting);
 }
 
@@ -57,10 +61,28 @@ export function awaitsRelease(state: StateView, request: FileRequest, now: Nanos
   if (reason.kind !== "licence") return true;
   const licence = state.get(licences, reason.licence);
   if (licence?.status !== "ACTIVE" || now > licence.until) return false;
-  if (file.restriction === undefined) return true;
+  const { restriction } = accessTermsOf(state, file);
+  if (restriction === undefined) return true;
   const { certificate } = reason;
   const isCertified = certificate !== undefined && certificateStatus(state, certificate, now) === "VALID";
-  return isCertified && (isMachineOnly || file.restriction.kind === "certificate");
+  return isCertified && (isMachineOnly || restriction.kind === "certificate");
+}
+
+/** F-7: the fee of a first request for the file. A licence holder pays once for all formats of a model. */
+export function feeOfFirstRequest(
+  state: StateView,
+  file: FileRecord,
+  requester: Id<"acct">,
+): AccessTerms["fee"] {
+  const { fee } = accessTermsOf(state, file);
+  const attached = (fee && file.attachedTo && state.get(attachments, file.attachedTo)) ?? [];
+  const formats = attached.filter(({ role }) => role === "content" || role === "representation");
+  const hasPaid = formats.some((it) => {
+    const first = state.get(firstRequests, { file: it.file, requester });
+    // F-14: a waiting request is refunded if the owner does not answer it.
+    return first !== undefined && state.get(fileRequests, first)?.status !== "WAITING";
+  });
+  return hasPaid ? undefined : fee;
 }
 
 function isEntitled(ctx: Context, file: FileRecord, { file: id, reason }: Access): boolean {
@@ -123,7 +145,7 @@ function arbitratesDispute(ctx: Context, id: Id<"file">, file: FileRecord, order
 
 function requireRestrictionMet(
   ctx: Context,
-  { restriction }: FileRecord,
+  { restriction }: AccessTerms,
   reason: Extract<AccessReason, { kind: "licence" }>,
   recipient: Uint8Array,
 ): void {

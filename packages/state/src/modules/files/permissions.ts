@@ -6,18 +6,24 @@ import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { standards } from "../../records/certification.ts";
 import {
+  type AccessTerms,
   accessFee,
+  accessTerms,
   FILE_GRANTS_MAX,
   type FileRecord,
+  type FileSubject,
   fileGrantees,
   fileGrants,
   fileId,
   fileOwner,
   fileRestriction,
+  fileSubject,
   files,
   grantedKey,
   isPartFile,
+  NO_ACCESS_TERMS,
   ownerOfFile,
+  subjectOwner,
 } from "../../records/files.ts";
 import { currencies } from "../../records/payments.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
@@ -25,10 +31,10 @@ import { addGrant, granted, grantFields, keepGrantees } from "../file-lifecycle/
 import { requireNotClosed } from "../identity/guards.ts";
 
 const revoked = event("file.revoked", 1105, grantFields, either(named("grantee"), ownerOfFile));
-const restrictionFields = { file: fileId, restriction: optional(fileRestriction) } as const;
-const restricted = event("file.restricted", 1106, restrictionFields, readersOf(files, "file"));
-const feeFields = { file: fileId, fee: accessFee } as const;
-const feeSet = event("file.feeSet", 1107, feeFields, readersOf(files, "file"));
+const restrictionFields = { subject: fileSubject, restriction: optional(fileRestriction) } as const;
+const restricted = event("file.restricted", 1106, restrictionFields, readersOf(accessTerms, "subject"));
+const feeFields = { subject: fileSubject, fee: accessFee } as const;
+const feeSet = event("file.feeSet", 1107, feeFields, readersOf(accessTerms, "subject"));
 
 export function requireOwnFile(ctx: Context, id: Id<"file">): FileRecord {
   const file = ctx.require(files, id);
@@ -43,11 +49,10 @@ export function requireOwnEncryptedFile(ctx: Context, id: Id<"file">): FileRecor
   return file;
 }
 
-/** D-12: a buyer must not charge the maker for its own part's file, or withhold it after the maker accepted. */
-function requireRestrictableFile(ctx: Context, id: Id<"file">): FileRecord {
-  const file = requireOwnEncryptedFile(ctx, id);
-  check(!isPartFile(ctx, file), "WRONG_STATUS", { reason: "the file is an unlisted part" });
-  return file;
+/** D-12: an unlisted part has no owner here, so a buyer cannot charge its maker or withhold the file. */
+function changeAccessTerms(ctx: Context, subject: FileSubject, change: Partial<AccessTerms>): void {
+  requireActing(ctx, subjectOwner(ctx, subject));
+  ctx.put(accessTerms, subject, { ...(ctx.get(accessTerms, subject) ?? NO_ACCESS_TERMS), ...change });
 }
 
 export const grant = operation({
@@ -98,18 +103,16 @@ export const restrict = operation({
   name: "file.restrict",
   number: 1106,
   fields: restrictionFields,
-  who: "The file's owner",
+  who: "The owner of the version or kit",
   rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description:
-    "Require licence holders to have a machine that is certified to a standard. With `machine`, the key is released only to the encryption key in that certificate. Omit `restriction` to lift it.",
-  codes: ["NOT_ENCRYPTED"],
+    "Release a version's model in any format, or a kit's settings, only to licence holders with a machine that is certified to a standard. With `machine`, the key is released only to the encryption key in that certificate. Omit `restriction` to lift it.",
   events: [restricted],
-  objects: (fields) => [fields.file],
-  run(ctx, { file: id, restriction }) {
-    const file = requireRestrictableFile(ctx, id);
+  objects: (fields) => [fields.subject.id],
+  run(ctx, { subject, restriction }) {
+    changeAccessTerms(ctx, subject, { restriction });
     if (restriction !== undefined) ctx.require(standards, restriction.standard);
-    ctx.put(files, id, { ...file, restriction });
-    ctx.emit(restricted, { file: id, restriction });
+    ctx.emit(restricted, { subject, restriction });
   },
 });
 
@@ -117,20 +120,19 @@ export const setFee = operation({
   name: "file.setFee",
   number: 1107,
   fields: feeFields,
-  who: "The file's owner",
+  who: "The owner of the version or kit",
   rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description:
-    "Set the fee that a licence holder pays at its first request for the file. Omit `fee` to charge nothing.",
-  codes: ["NOT_ENCRYPTED", "AMOUNT_ZERO"],
+    "Set the fee that a licence holder pays once to read a version's model in any format, or a kit's settings. Omit `fee` to charge nothing.",
+  codes: ["AMOUNT_ZERO"],
   events: [feeSet],
-  objects: (fields) => [fields.file],
-  run(ctx, { file: id, fee }) {
-    const file = requireRestrictableFile(ctx, id);
+  objects: (fields) => [fields.subject.id],
+  run(ctx, { subject, fee }) {
+    changeAccessTerms(ctx, subject, { fee });
     if (fee !== undefined) {
       ctx.require(currencies, fee.currency);
       check(fee.amount > 0, "AMOUNT_ZERO");
     }
-    ctx.put(files, id, { ...file, fee });
-    ctx.emit(feeSet, { file: id, fee });
+    ctx.emit(feeSet, { subject, fee });
   },
 });

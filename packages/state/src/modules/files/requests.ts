@@ -19,8 +19,8 @@ import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields
 import {
   accessFee,
   accessReason,
+  accessTermsOf,
   FILE_REQUEST_TERM,
-  type FileRecord,
   type FileRequest,
   fileId,
   fileOwner,
@@ -58,7 +58,7 @@ import {
 import { closeObject, openObject } from "../identity/guards.ts";
 import { HOLDING_CODES, payeeOrFund, postHold, releaseHold, takeHold } from "../payments/money.ts";
 import { isSamePrice } from "../payments/offers.ts";
-import { awaitsRelease, ENTITLEMENT_CODES, requireEntitled } from "./entitlement.ts";
+import { awaitsRelease, ENTITLEMENT_CODES, feeOfFirstRequest, requireEntitled } from "./entitlement.ts";
 import { requireOwnFile } from "./permissions.ts";
 
 const about = { request: fileRequestId, file: fileId, requester: acct } as const;
@@ -189,9 +189,9 @@ function chargeFirstRequest(
   ctx: Context,
   id: Id<"freq">,
   file: Id<"file">,
-  agreed: FileRecord["fee"],
+  agreed: FileRequest["fee"],
 ): Pick<FileRequest, "fee" | "hold"> {
-  const { fee } = ctx.require(files, file);
+  const fee = feeOfFirstRequest(ctx, ctx.require(files, file), ctx.acting);
   // No spending limit applies to a machine's key.
   if (fee !== undefined) check(ctx.via !== "machine" && isSamePrice(agreed, fee), "FEE_NOT_AGREED", fee);
   const hold = fee && takeHold(ctx, { payer: ctx.acting, ...fee, owner: { kind: "object", id } });
@@ -206,7 +206,7 @@ export const request = operation({
   who: "The file's owner, a grantee, a licence holder or its machine, or the arbiter of a case about the file",
   rights: { staff: ["production", "quality", "integration"], session: "daily", essential: false },
   description:
-    "Ask the custodians to release the key of an encrypted file to the X25519 key `recipient`. They answer for 15 minutes. If the file has no custodians, the request waits for `file.release`. A licence holder's first request must state the file's access fee in `fee`, which is then held for the `challengeTerm` parameter.",
+    "Ask the custodians to release the key of an encrypted file to the X25519 key `recipient`. They answer for 15 minutes. If the file has no custodians, the request waits for `file.release`. A licence holder's first request must state the access fee in `fee`, which is then held for the `challengeTerm` parameter.",
   codes: ["NOT_ENCRYPTED", ...ENTITLEMENT_CODES, "FEE_NOT_AGREED", ...HOLDING_CODES],
   events: [requested],
   by: ["key", "session", "delegation", "machine"],
@@ -233,7 +233,8 @@ export const request = operation({
     if (reason.kind === "challenge") markExamined(ctx, reason.request);
     const limit = reason.kind === "licence" ? ctx.require(licences, reason.licence).until : expiry;
     const summary = { file, requester, reason, until: limit < expiry ? limit : expiry };
-    const isMachineOnly = reason.kind === "licence" && record.restriction?.kind === "machine";
+    const isMachineOnly =
+      reason.kind === "licence" && accessTermsOf(ctx, record).restriction?.kind === "machine";
     const details = { machine: ctx.machine, recipient, isMachineOnly, at: ctx.now, challenge: undefined };
     ctx.put(fileRequests, id, { ...summary, ...details, ...payment, status, statusAt });
     ctx.setTimer(requestEnds, statusAt, { request: id });

@@ -95,8 +95,13 @@ export function addFile(
     putCustody(ctx, id, encryption);
   }
   const summary = { registrant, size, digest, plainDigest: encryption?.plainDigest };
-  const unset = { attachedTo: undefined, restriction: undefined, fee: undefined };
-  const record: FileRecord = { ...summary, ...unset, mediaType, registeredAt: ctx.now, status: "LIVE" };
+  const record: FileRecord = {
+    ...summary,
+    attachedTo: undefined,
+    mediaType,
+    registeredAt: ctx.now,
+    status: "LIVE",
+  };
   ctx.put(files, id, {
     ...record,
     ...(machine && { machine }),
@@ -321,7 +326,7 @@ export const replace = operation({
   who: "The owner of both files",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Give an encrypted file the bytes and the key of `replacement`, which has the same contents under another key. The file keeps its id, grants, fee and access log. `replacement` is removed, and nodes delete the old bytes. The file must not be challenged, contested, on offer or part of a disputed order.",
+    "Give an encrypted file the bytes and the key of `replacement`, which has the same contents under another key. The file keeps its id, grants and access log. `replacement` is removed, and nodes delete the old bytes. The file must not be challenged, contested, on offer or part of a disputed order.",
   codes: ["NOT_ENCRYPTED", "REPLACEMENT_MISMATCH", "CUSTODIANS_FIXED"],
   events: [replaced, removed],
   objects: ({ file, replacement }) => [file, replacement],

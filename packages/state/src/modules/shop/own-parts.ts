@@ -69,7 +69,7 @@ export const registerPart = operation({
     });
     const subject = { kind: "version", id: version } as const;
     ctx.put(attachments, subject, [{ role: "content", digest: contentDigest, file: id }]);
-    ctx.put(files, id, { ...file, attachedTo: subject, fee: undefined, restriction: undefined });
+    ctx.put(files, id, { ...file, attachedTo: subject });
     ctx.emit(registered, { version, file: id, owner: ctx.acting });
   },
 });

@@ -70,6 +70,7 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   const before = ctx.require(units, id);
   const after = { ...before, ...change };
   if (after.isReworked && after.quality !== "NONE") after.isReworked = undefined;
+  if (after.isRoyaltyUnpaid && after.royalty !== "DUE") after.isRoyaltyUnpaid = undefined;
   const formerOwner = isSameId(before.owner, after.owner) ? undefined : before.owner;
   const isDeparture = formerOwner !== undefined && before.status === "LIVE";
   if ("children" in change)

@@ -1,8 +1,10 @@
 import { addNanos, DAY, Duration, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { contests } from "../../../src/records/designs.ts";
+import { contests, withheldRoyalties } from "../../../src/records/designs.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
+import { balances, holds } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { canRead } from "../../../src/store/visibility.ts";
 import { amount, free, held } from "../../support/money.ts";
 import { participantOf, plantSameLegalEntity } from "../certification/world.ts";
 import { DesignFixture } from "./design-fixture.ts";
@@ -17,7 +19,7 @@ describe("D-8 contests", () => {
     const arbiter = fixture.contest(version);
     expect(fixture.sendStub("Mia", { kind: "stub.pay", version, units: 3 })).toBe("ok");
     expect([free(fixture.ledger, "Ada"), free(fixture.ledger, "Ben")]).toEqual([10_348, 0]);
-    expect([held(fixture.ledger, "Cy"), free(fixture.ledger, "Cy")]).toEqual([1_699, 99_000]);
+    expect([held(fixture.ledger, "Cy"), held(fixture.ledger, "Ben")]).toEqual([1_000, 699]);
     expect(fixture.code("Ben", { kind: "design.reprice", version, price: amount(0) })).toBe("WRONG_STATUS");
     expect(fixture.code("Ada", fixture.resolveOp(version, false))).toBe("NOT_YOURS");
     fixture.decide(arbiter, version, false);
@@ -27,6 +29,31 @@ describe("D-8 contests", () => {
     expect(fixture.version(version)).toMatchObject({ status: "LIVE", dismissals: 1 });
     fixture.expectInvariants();
   });
+
+  test.each(["licensed", "private"] as const)(
+    "D-8 sales of a contested %s design change nothing that the contester can read",
+    (policy) => {
+      const fixture = new RoyaltyFixture();
+      const { ledger } = fixture;
+      const version = fixture.register("Ben", { price: 100, policy });
+      fixture.contest(version);
+      const contester = { id: ledger.id("Cy"), state: ledger.view, now: ledger.now, isBusiness: true };
+      const seen = () => ({
+        balance: ledger.view.get(balances, { account: contester.id, currency: "EUR" }),
+        contest: ledger.view.get(contests, version),
+        version: fixture.version(version),
+      });
+      const before = seen();
+      for (const units of [7, 23])
+        expect(fixture.sendStub("Mia", { kind: "stub.pay", version, units })).toBe("ok");
+      expect(seen()).toEqual(before);
+      const hold = must(ledger.view.get(withheldRoyalties, version), "a hold");
+      expect([canRead(contester, withheldRoyalties, version), canRead(contester, holds, hold)]).toEqual([
+        false,
+        false,
+      ]);
+    },
+  );
 
   test("D-8 an upheld contest gives the contester the withheld and all future royalties", () => {
     const fixture = new RoyaltyFixture();

@@ -5,7 +5,7 @@ import { allows } from "../../../src/store/visibility.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
-import { idIn, participantOf, plantParticipant } from "../certification/world.ts";
+import { idIn, idIn, participantOf, plantParticipant } from "../certification/world.ts";
 import { DesignFixture, SALT } from "./design-fixture.ts";
 
 const CONTENT = digestOf("a bracket");
@@ -213,4 +213,19 @@ test.each([
   const canFind = (name: string) =>
     allows(contentDigests.visibility, { id: ledger.id(name), state: ledger.view, now: ledger.now }, entry);
   expect(["Ada", "Ben"].filter(canFind)).toEqual(readers);
+});
+
+test("D-3 by default, a remix pays its parent the parent's current price", () => {
+  const fixture = new DesignFixture();
+  const draft = fixture.registerOp("Ada", { price: 1_000, remix: "open", remixBps: 1_000 });
+  const version = idIn(fixture.ledger.send("Ada", { ...draft, remixFloor: undefined }), "design.registered", "vers", "version");
+  const parents = [{ version, bps: 1_000 }];
+  const remixAt = (price: number) => fixture.code("Ben", fixture.registerOp("Ben", { price, policy: "open", parents }));
+  expect([remixAt(0), remixAt(999)]).toEqual(["PARENT_TERMS_UNMET", "PARENT_TERMS_UNMET"]);
+  const remix = fixture.register("Ben", { price: 1_200, parents });
+  expect(fixture.version(remix).table).toContainEqual({ version, amount: 1_000 });
+  fixture.ledger.send("Ada", { kind: "design.reprice", version, price: amount(2_000) });
+  expect([remixAt(1_999), remixAt(2_000)]).toEqual(["PARENT_TERMS_UNMET", "ok"]);
+  expect(fixture.code("Ben", { kind: "design.reprice", version: remix, price: amount(1_100) })).toBe("ok");
+  fixture.expectInvariants();
 });

@@ -1,10 +1,9 @@
 import { type Id, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { publicJobs } from "../../../src/records/fabrication.ts";
-import { attachments, type FileRecord, files } from "../../../src/records/files.ts";
+import { accessTerms } from "../../../src/records/files.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
-import { digestOf } from "../../support/parties.ts";
 import { idIn, quantity } from "../certification/world.ts";
 import { FabricationFixture } from "./fabrication-fixture.ts";
 
@@ -13,18 +12,8 @@ function declare(it: FabricationFixture, order: Id<"ordr">, count = 2): Id<"job"
 }
 
 function restrictFile(it: FabricationFixture): void {
-  const registration = { size: 10, mediaType: "model/stl", digest: digestOf("file"), encryption: undefined };
-  const file = idIn(
-    it.mustSend("Mia", { kind: "file.register", ...registration }),
-    "file.registered",
-    "file",
-    "file",
-  );
-  const record: FileRecord = must(it.view.get(files, file), "the file");
-  it.ledger.plant(files, file, { ...record, restriction: { kind: "machine", standard: it.standard } });
-  it.ledger.plant(attachments, { kind: "version", id: it.version }, [
-    { role: "content", file, digest: record.digest },
-  ]);
+  const restriction = { kind: "machine", standard: it.standard } as const;
+  it.ledger.plant(accessTerms, { kind: "version", id: it.version }, { fee: undefined, restriction });
 }
 
 describe("declared units", () => {

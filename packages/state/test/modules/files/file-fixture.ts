@@ -31,7 +31,7 @@ export class FileFixture extends RoyaltyFixture {
     this.file = this.store("Ada", this.version(this.subject.id).contentDigest);
     this.ledger.send(
       "Ada",
-      { kind: "file.setFee", file: this.file, fee: FEE },
+      { kind: "file.setFee", subject: this.subject, fee: FEE },
       this.attachOp(this.file, "content"),
     );
     const take = { version: this.subject.id, order: undefined, quota: 1, until: this.after(100n * DAY) };
@@ -91,7 +91,7 @@ export class FileFixture extends RoyaltyFixture {
   /** Restricts the file to machines, and returns Mia's request with a certificate that names the key "machine". */
   restrictedRequest() {
     const digest = digestOf("document");
-    const { ledger, file, licence } = this;
+    const { ledger, subject, licence } = this;
     const published = ledger.send("Std", {
       kind: "standard.publish",
       code: "S",
@@ -116,7 +116,7 @@ export class FileFixture extends RoyaltyFixture {
       ...statement,
       encryptionKey: keyOf("machine"),
     });
-    this.code("Ada", { kind: "file.restrict", file, restriction: { kind: "machine", standard } });
+    this.code("Ada", { kind: "file.restrict", subject, restriction: { kind: "machine", standard } });
     const certificate = idIn(issued, "certificate.issued", "cert", "certificate");
     return this.requestOp({ kind: "licence", licence, certificate });
   }

@@ -30,6 +30,7 @@ import { genesisBodyOf, genesisBytesOf } from "../../support/genesis.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
+import { SALT } from "../designs/design-fixture.ts";
 import { FEE, FileFixture } from "./file-fixture.ts";
 
 const digest = digestOf("document");
@@ -311,4 +312,46 @@ test("D-13 attack: a rival cannot find a private design's file by its digest", (
     policy: "private",
   });
   expect(canFind()).toBe(false);
+});
+
+/** Ada adds her model as a STEP file. */
+function addFormat(fixture: FileFixture) {
+  const content = fixture.claim("Ada");
+  const file = fixture.store("Ada", content);
+  const add = {
+    kind: "design.addRepresentation",
+    version: fixture.subject.id,
+    digest: content,
+    salt: SALT,
+  } as const;
+  fixture.ledger.send("Ada", add, fixture.attachOp(file, "representation"));
+  return file;
+}
+
+test("F-6 a restriction covers every format of the version, and a copy that was replaced", () => {
+  const fixture = new FileFixture();
+  const step = addFormat(fixture);
+  const copy = fixture.store("Ada", fixture.version(fixture.subject.id).contentDigest);
+  fixture.ledger.send("Ada", fixture.attachOp(copy, "content"));
+  fixture.restrictedRequest();
+  const codes = [fixture.file, copy, step].map((file) =>
+    fixture.code("Mia", { ...fixture.requestOp(), file }),
+  );
+  expect(codes).toEqual(Array(3).fill("RESTRICTION_UNMET"));
+});
+
+test("F-7 a licence holder pays the fee once, whichever format it reads first", () => {
+  const fixture = new FileFixture();
+  const request = { ...fixture.requestOp(), file: addFormat(fixture) };
+  expect(fixture.code("Mia", { ...request, fee: undefined })).toBe("FEE_NOT_AGREED");
+  expect([fixture.code("Mia", request), fixture.code("Mia", fixture.requestOp())]).toEqual(["ok", "ok"]);
+  const key = { account: fixture.ledger.id("Mia"), currency: "EUR" };
+  expect(fixture.ledger.view.get(balances, key)?.held).toBe(FEE.amount);
+});
+
+test("F-7 a request that waits for the owner does not pay for another format", () => {
+  const fixture = new FileFixture().makeDirect();
+  const file = addFormat(fixture);
+  fixture.request();
+  expect(fixture.code("Mia", { ...fixture.requestOp(), file, fee: undefined })).toBe("FEE_NOT_AGREED");
 });

@@ -82,7 +82,7 @@ test("D-12 only its owner can order a part, and only on a rate card", () => {
 
 test("D-12 a part cannot become a product, earn money or be contested", () => {
   const it = new PurchaseFixture();
-  const { version, file } = it.part();
+  const { version } = it.part();
   const [subject, until] = [{ kind: "version", id: version }, it.after(DAY)];
   const grant = { subject, grantee: it.ledger.id("Mia"), quota: 1, scrap: 0, tests: 0, until };
   const image = it.store("Cy", undefined);
@@ -91,23 +91,12 @@ test("D-12 a part cannot become a product, earn money or be contested", () => {
     it.code("Cy", { kind: "design.reprice", version, price: 100 }),
     it.code("Cy", { kind: "licence.grant", ...grant }),
     it.code("Cy", { kind: "file.attach", file: image, subject, role: "image" }),
-    it.code("Cy", { kind: "file.setFee", file, fee: FEE }),
+    it.code("Cy", { kind: "file.setFee", subject, fee: FEE }),
     it.code("Mia", { kind: "licence.take", version, quota: 1, until }),
     it.code("Ben", { kind: "design.contest", version, bond: 1_000, reason: ZERO_DIGEST }),
     it.code("Ada", { ...design, parents: [{ version, bps: 0 }] }),
     it.code("Ada", { ...design, bill: [installedLine({ version, quantity: 1 })] }),
-  ]).toEqual([...Array(3).fill("NOT_YOURS"), ...Array(5).fill("WRONG_STATUS")]);
-});
-
-test("D-12 a fee that was set before the registration does not reach the maker", () => {
-  const it = new PurchaseFixture();
-  const file = it.store("Cy", CONTENT);
-  it.mustSend(
-    "Cy",
-    { kind: "file.setFee", file, fee: FEE },
-    { kind: "design.registerPart", file, currency: "EUR" },
-  );
-  expect(it.ledger.view.get(files, file)?.fee).toBeUndefined();
+  ]).toEqual([...Array(4).fill("NOT_YOURS"), ...Array(4).fill("WRONG_STATUS")]);
 });
 
 test("D-12 removing the file ends the part, so its open order cannot be accepted", () => {

@@ -20,6 +20,6 @@ when  | who    | action                                                         
                  ... ownerCopies=[{key=key(owner) encrypted=key(copy)}] shares=[{custodian=Std key=key(Std box) encrypted=key(share of Std) digest=digest(share of Std)},
                  ... {custodian=Aud key=key(Aud box) encrypted=key(share of Aud) digest=digest(share of Aud)}]}
                  ... -> file plan | ok; file.registered registrant=Ada
-+1 s  | Ada    | file.setFee file=plan fee={currency=EUR amount=300}                              | ok
++1 s  | Ada    | file.setFee subject={version id=d1} fee={currency=EUR amount=300}                              | ok
 =     | Ada    | file.attach file=plan subject={version id=d1} role=content                       | ok; file.attached role=content
 =     | Mia    | licence.take version=d1 quota=5 until=@100 d -> licn five                        | ok

@@ -10,7 +10,7 @@ when  | who    | action                                                         
 +1 s  | Cy     | design.accept design=brackets head=d1 current=1                                  | ok
 +1 s  | Ada    | file.request file=plan reason={owner} recipient=key(laptop)                      | NOT_ENTITLED
 +1 s  | Ada    | file.request file=plan reason={grant} recipient=key(laptop)                      | NOT_ENTITLED
-+1 s  | Ada    | file.setFee file=plan                                                            | NOT_YOURS
++1 s  | Ada    | file.setFee subject={version id=d1}                                                            | NOT_YOURS
 +1 s  | Cy     | file.request file=plan reason={owner} recipient=key(laptop)                      | ok
 +1 s  | Cy     | file.rekey file=plan threshold=1 ownerCopies=[{key=key(owner) encrypted=key(copy)}] shares=[{custodian=Aud key=key(Aud box) encrypted=key(share of Aud) digest=digest(share of Aud)}]
                  ... | ok

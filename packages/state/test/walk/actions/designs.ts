@@ -117,7 +117,7 @@ function drawVersion(world: World, by: Id<"acct">, content: Content): Registrati
     parents,
     remix: world.pick(["open", "open", "approval", "none"]),
     remixBps: world.pick([0, 1, 1_000, 2_500]),
-    remixFloor: world.amountUpTo(world.pick([1, 5])),
+    remixFloor: world.chance(0.1) ? undefined : world.amountUpTo(world.pick([1, 5])),
     currency: parent?.currency ?? world.currency(),
     price: world.amountUpTo(world.pick([10, 500, 500, 99_991])),
     bill: world.chance(0.5) ? [] : [drawMaterial(world)],

@@ -8,6 +8,7 @@ import { standards } from "../../../src/records/certification.ts";
 import { contests, designVersions } from "../../../src/records/designs.ts";
 import {
   type AccessReason,
+  accessTermsOf,
   attachments,
   contentDigestOf,
   encryptionKeys,
@@ -130,8 +131,15 @@ function request(world: World): WalkAction | undefined {
   const claims = claimsTo(world, file, record.attachedTo);
   const own: Claim = [fileOwner(viewOf(world), record), { kind: "owner" }];
   const [requester, reason] = claims.length === 0 || world.chance(0.1) ? own : world.pick(claims);
-  const fee = world.chance(0.95) ? record.fee : undefined;
+  const fee = world.chance(0.95) ? accessTermsOf(viewOf(world), record).fee : undefined;
   return world.by(requester, { kind: "file.request", file, reason, recipient: world.prng.bytes(32), fee });
+}
+
+function termsAction(opOf: (subject: FileSubject, world: World) => Op) {
+  return ownerAction(
+    (_, world, { attachedTo }) => attachedTo && opOf(attachedTo, world),
+    (it) => it.plainDigest !== undefined && it.attachedTo !== undefined,
+  );
 }
 
 /** Accepts the request, or releases the key if it is accepted. */
@@ -148,10 +156,7 @@ function answerWaiting(world: World): WalkAction | undefined {
 }
 
 /** The next step from a maker's request to the ruling on its challenge. */
-function challengeStep(
-  world: World,
-  [id, record]: Entry<Id<"freq">, FileRequest>,
-): WalkAction | undefined {
+function challengeStep(world: World, [id, record]: Entry<Id<"freq">, FileRequest>): WalkAction | undefined {
   const { file, requester, challenge, status } = record;
   const digest = world.digest();
   if (status === "WAITING") return answer(world, [id, record]);
@@ -204,7 +209,7 @@ export function advanceChallenge(world: World): WalkAction | undefined {
     file,
     reason,
     recipient: world.digest(),
-    fee: record.fee,
+    fee: accessTermsOf(viewOf(world), record).fee,
   });
 }
 
@@ -283,17 +288,17 @@ export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> 
   ],
   "file.restrict": [
     0.3,
-    ownerAction((file, world) => {
+    termsAction((subject, world) => {
       const standard = world.chance(0.4) ? world.pickMatching(standards, () => true)?.[0] : undefined;
       const kind = world.pick(["certificate", "machine"] as const);
-      return { kind: "file.restrict", file, restriction: standard && { kind, standard } };
+      return { kind: "file.restrict", subject, restriction: standard && { kind, standard } };
     }),
   ],
   "file.setFee": [
     1.5,
-    ownerAction((file, world) => {
+    termsAction((subject, world) => {
       const fee = { currency: world.currency(), amount: world.amountNear(40) };
-      return { kind: "file.setFee", file, fee: world.chance(0.9) ? fee : undefined };
+      return { kind: "file.setFee", subject, fee: world.chance(0.9) ? fee : undefined };
     }),
   ],
   "file.request": [4, request],

@@ -9,7 +9,8 @@ const custody = {
   shares: [{ custodian: ada, key, encrypted: Uint8Array.of(1, 2, 3), digest }],
   ownerCopies: [{ key, encrypted: Uint8Array.of(4, 5) }],
 };
-const attachment = { file, subject: { kind: "version", id: sampleId("vers", 8) }, role: "content" };
+const subject = { kind: "version", id: sampleId("vers", 8) };
+const attachment = { file, subject, role: "content" };
 const restriction = { kind: "machine", standard: sampleId("stnd", 9) };
 const reason = { kind: "licence", licence: sampleId("licn", 10), certificate: sampleId("cert", 11) };
 const fee = { currency: "EUR", amount: SAMPLE_AMOUNT };
@@ -38,8 +39,8 @@ export const fileSamples: Samples = {
     { kind: "arbiter.reject", case: draw.case },
     { kind: "file.grant", file, grantee: mia },
     { kind: "file.revoke", file, grantee: mia },
-    { kind: "file.restrict", file, restriction },
-    { kind: "file.setFee", file, fee },
+    { kind: "file.restrict", subject, restriction },
+    { kind: "file.setFee", subject, fee },
     { kind: "file.request", file, reason, recipient: key, fee },
     { kind: "file.accept", request },
     { kind: "file.release", request, encrypted: new Uint8Array(64).fill(8) },
@@ -61,8 +62,8 @@ export const fileSamples: Samples = {
     { kind: "arbiter.deadlineExtended", case: draw.case, party: mia, successor: arbiter, until },
     { kind: "file.granted", file, grantee: mia },
     { kind: "file.revoked", file, grantee: mia },
-    { kind: "file.restricted", file, restriction },
-    { kind: "file.feeSet", file, fee },
+    { kind: "file.restricted", subject, restriction },
+    { kind: "file.feeSet", subject, fee },
     { kind: "file.requested", ...about, owner: ada, reason, fee, until },
     { kind: "file.challenged", ...about, digest, until },
     { kind: "file.accessConfirmed", ...about, fee, digest, payee: ada },

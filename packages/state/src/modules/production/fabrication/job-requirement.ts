@@ -1,7 +1,7 @@
 import type { Id } from "@touchmark/core";
 import { bills } from "../../../records/bills.ts";
 import { designVersions } from "../../../records/designs.ts";
-import { attachments, files } from "../../../records/files.ts";
+import { accessTerms } from "../../../records/files.ts";
 import { licences } from "../../../records/licences.ts";
 import type { Order } from "../../../records/orders.ts";
 import type { StateView } from "../../../store/keyspace.ts";
@@ -35,7 +35,6 @@ export function machineRequirement(
   if (requiredSteps.length > 0) return "the design requires process steps that a machine records";
   if (licence !== undefined && state.get(licences, licence)?.machine !== undefined)
     return "the licence is for one machine";
-  const attached = state.get(attachments, { kind: "version", id: version }) ?? [];
-  const isRestricted = attached.some((it) => state.get(files, it.file)?.restriction !== undefined);
+  const isRestricted = state.get(accessTerms, { kind: "version", id: version })?.restriction !== undefined;
   return isRestricted ? "the design is restricted to certified machines" : undefined;
 }

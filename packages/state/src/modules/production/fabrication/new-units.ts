@@ -8,6 +8,7 @@ import { servicePlans } from "../../../records/meters.ts";
 import { orders } from "../../../records/orders.ts";
 import { jobPeriods } from "../../../records/recalls.ts";
 import { FINGERPRINTS_MAX, serialText, type Unit, unitSerials } from "../../../records/units.ts";
+import { royaltyPerUnit } from "../../designs/royalty-split.ts";
 import { claimUnitSerial } from "../../lot-lifecycle/pieces.ts";
 import { addUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { made as unitMade } from "../../unit-lifecycle/events.ts";
@@ -83,6 +84,7 @@ export function createUnit(
     offer: undefined,
     ...EMPTY_THREAD,
     ...INITIAL_UNIT_STATE[job.type],
+    isRoyaltyUnpaid: (job.type === "order" && royaltyPerUnit(job.table) > 0) || undefined,
     ...submitted,
   });
   emitUnitEvent(ctx, unitMade, { unit, job: id, order, version, maker, serial });
