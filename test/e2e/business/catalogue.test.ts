@@ -176,7 +176,7 @@ test.concurrent("a remix pays every ancestor, and the lowest price in the error 
   expect(await authors()).toBe("ada, mia");
 });
 
-test.concurrent("a revision and another format keep the fee and the restriction, and a revision keeps the terms", async () => {
+test.concurrent("a revision keeps the terms, which cover another format and protect the price from a remix", async () => {
   const image = save("a.png", Buffer.from("\x89PNG\r\n\x1a\n", "latin1"));
   const catalogue = [
     "--title",
@@ -217,6 +217,10 @@ test.concurrent("a revision and another format keep the fee and the restriction,
     expect(out).toContain("7.00 EUR");
     expect(out).toContain("DEV-1");
   }
+  await as("ada", "file", "fee", "Crank", "9");
+  expect((await tryAs("ada", "file", "show", other.file)).out).toContain("9.00 EUR");
+  const copy = ["design", "create", save("Crank copy.stl"), "--remix-of", "Crank", "--price", "0"];
+  expect(await errorAs("ben", ...copy)).toContain("at least 6.00 EUR");
   await as("ada", "design", "retire", "Crank");
   expect(await as("cy", "design", "show", "Crank")).toMatchObject({ id: first.version });
 });
