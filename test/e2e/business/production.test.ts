@@ -76,7 +76,14 @@ test("an order is made by a machine with its own key, inspected, sealed and rece
 
   expect(await run("unit seal attach --order Hub --as mia")).toContain("inspector must activate");
   expect(await errorOf("unit seal activate HUB-1 --as mia")).toContain("you may not activate");
+  await run("unit seal attach HUB-1 --slot lid --as mia");
   await run("unit seal activate --order Hub --as ivo");
+  const label = await devnet.labelOf("HUB-1");
+  expect(await errorOf(`unit verify ${label} --as max`)).toMatch(/^NOT PAID/);
+  for (const command of ["unit verify", "unit show", "unit thread", "chain show"])
+    expect(await run(`${command} ${label} --as cy`), command).toMatch(/^RECORDS VERIFIED/);
+  expect(await run("unit seal scan HUB-1 --slot body --as cy")).toMatch(/^GENUINE/);
+  expect(await errorOf("unit seal scan HUB-1 --slot lid --as cy")).toContain('protects the position "lid"');
   await run("order ship Hub --as mia");
   await run("order receive Hub --as cy");
   expect(await run("unit verify HUB-2 --as mia")).toMatch(/^RECORDS VERIFIED.*design +Hub\nmaker +mia\n/s);

@@ -74,9 +74,12 @@ test("the inspector activates a tag with a tap, and the next tap is fresh once, 
     body ||= await response.text();
     await route.fulfill({ response });
   });
-  await phone.goto(await tap());
-  expect(await resultOf(phone)).toBe("Genuine item");
-  await phone.reload();
+  const url = await tap();
+  await phone.goto(url);
+  expect(await resultOf(phone)).toBe("Designer not paid");
+  await phone.getByRole("link", { name: "Check it with your account" }).click();
+  await phone.getByRole("heading", { name: "Genuine item" }).waitFor();
+  await phone.goto(url);
   expect(await resultOf(phone)).toBe("Replayed link");
 
   const headers = { "access-control-allow-origin": "*", "content-type": "application/json" };

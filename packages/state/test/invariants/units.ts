@@ -30,12 +30,13 @@ export function unitViolations(reader: Reader): readonly string[] {
 
 function* statusFaults(
   view: StateView,
-  { status, royalty, order, offer, lien, seq }: Unit,
+  { status, royalty, isRoyaltyUnpaid, order, offer, lien, seq }: Unit,
 ): Iterable<string> {
   const isUsed = status === "LIVE" || status === "INSTALLED" || status === "RETIRED";
   if (isUsed && royalty !== "PAID") yield `${status} with royalty ${royalty}`;
   if (isUsed && isOrderOpen(view, order)) yield `${status} while its order is open`;
   if (royalty === "DUE" && status !== "MADE") yield `${status} with royalty DUE`;
+  if (isRoyaltyUnpaid && royalty !== "DUE") yield `shown as unpaid with royalty ${royalty}`;
   if (status === "MADE" && royalty === "PAID") yield "MADE with royalty PAID";
   if (offer !== undefined && status !== "MADE" && status !== "LIVE") yield `${status} with a pending offer`;
   if (lien !== undefined && status !== "LIVE") yield `${status} with a lien`;

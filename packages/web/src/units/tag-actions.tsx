@@ -37,7 +37,7 @@ function Activation({ seal }: TagProps) {
           task={activateByTap}
           fixed={{ tap: url }}
           provide={() => ({ seal })}
-          onDone={() => openPage(`/p/${idToText("seal", seal)}`)}
+          onDone={() => openPage(`/units/passport/${idToText("seal", seal)}`)}
         />
       </div>
     </Card>

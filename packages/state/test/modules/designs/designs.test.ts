@@ -5,7 +5,7 @@ import { allows } from "../../../src/store/visibility.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
-import { idIn, idIn, participantOf, plantParticipant } from "../certification/world.ts";
+import { idIn, participantOf, plantParticipant } from "../certification/world.ts";
 import { DesignFixture, SALT } from "./design-fixture.ts";
 
 const CONTENT = digestOf("a bracket");

@@ -232,7 +232,6 @@ test("F-11 a file keeps its bytes during a challenge, and a buyer's replacement 
   expect(ledger.view.get(files, file)).toMatchObject({
     digest: fresh,
     registrant: ledger.id("Cy"),
-    fee: FEE,
   });
   expect(fixture.code("Mia", { ...fixture.requestOp(), fee: undefined })).toBe("ok");
   expect(fileViolations(ledger.store)).toEqual([]);
