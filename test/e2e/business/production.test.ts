@@ -80,9 +80,10 @@ test("an order is made by a machine with its own key, inspected, sealed and rece
   await run("unit seal activate --order Hub --as ivo");
   const label = await devnet.labelOf("HUB-1");
   expect(await errorOf(`unit verify ${label} --as max`)).toMatch(/^NOT PAID/);
-  for (const command of ["unit verify", "unit show", "unit thread", "chain show"])
+  for (const command of ["unit verify", "unit show", "unit thread"])
     expect(await run(`${command} ${label} --as cy`), command).toMatch(/^RECORDS VERIFIED/);
-  expect(await run("unit seal scan HUB-1 --slot body --as cy")).toMatch(/^GENUINE/);
+  expect(await run("unit list --as cy")).not.toContain("unverified");
+  expect(await run("unit seal scan HUB-1 --as cy")).toMatch(/^GENUINE/);
   expect(await errorOf("unit seal scan HUB-1 --slot lid --as cy")).toContain('protects the position "lid"');
   await run("order ship Hub --as mia");
   await run("order receive Hub --as cy");

@@ -1,7 +1,7 @@
 import { findSealOfChip, InputError, type SealChip } from "@touchmark/client";
 import { type Authenticity, describeFurtherSeal } from "@touchmark/client/light";
 import { equalBytes, idToText } from "@touchmark/core";
-import type { PublicSeal } from "@touchmark/state";
+import { type PublicSeal, sealSlots } from "@touchmark/state";
 import { checkSeal, chipOf } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { makerField } from "../fields/units.ts";
@@ -25,7 +25,7 @@ export const scanSeal = task({
       .text("Unit or seal", "The unit's serial number or id, or the seal's id")
       .optional()
       .positional(),
-    slot: field.text("Slot", "Which seal, if the unit has several").optional(),
+    slot: field.text("Slot", "Which seal. The default is the one that identifies the unit").optional(),
     maker: makerField,
     /** The chip on the item. The default is the one among the client's chips that has the seal's UID. */
     chip: field.provided<SealChip>("Chip", (it) => it.uid).optional(),
@@ -33,8 +33,12 @@ export const scanSeal = task({
   // N-162: `checkSeal` has a run of its own, because a scan must never be resumed.
   async execute(client, { unit, slot, maker, chip }) {
     if (unit !== undefined) {
-      const isGiven = (it: PublicSeal) => chip !== undefined && equalBytes(it.uid, chip.uid);
-      const found = await findSeal(client, { text: unit, slot, maker }, isGiven);
+      // SE-8: without a chip or a slot, the scan is for the seal that identifies the unit.
+      const isPreferred = async (it: PublicSeal) =>
+        chip === undefined
+          ? it.unit !== undefined && (await client.get(sealSlots, it.unit))?.[0]?.slot === it.slot
+          : equalBytes(it.uid, chip.uid);
+      const found = await findSeal(client, { text: unit, slot, maker }, isPreferred);
       // A chip with another UID is challenged too, so that a fake gets the same result as every other wrong chip.
       return await checkSeal(client, { seal: found.seal, chip: chip ?? chipOf(found, await client.chips()) });
     }

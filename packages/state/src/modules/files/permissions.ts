@@ -14,7 +14,6 @@ import {
   type FileSubject,
   fileGrantees,
   fileGrants,
-  fileId,
   fileOwner,
   fileRestriction,
   fileSubject,
