@@ -82,7 +82,7 @@ test("an order is made by a machine with its own key, inspected, sealed and rece
   expect(await errorOf(`unit verify ${label} --as max`)).toMatch(/^NOT PAID/);
   for (const command of ["unit verify", "unit show", "unit thread"])
     expect(await run(`${command} ${label} --as cy`), command).toMatch(/^RECORDS VERIFIED/);
-  expect(await run("unit list --as cy")).not.toContain("unverified");
+  expect(await run("unit list --as cy")).toContain("genuine");
   expect(await run("unit seal scan HUB-1 --as cy")).toMatch(/^GENUINE/);
   expect(await errorOf("unit seal scan HUB-1 --slot lid --as cy")).toContain('protects the position "lid"');
   await run("order ship Hub --as mia");

@@ -4,9 +4,9 @@ import { InputError } from "@touchmark/client";
 import { durationInWords } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
 import {
+  accessTerms,
   chargesOf,
   designVersions,
-  files,
   jobRequirement,
   makerShare,
   type Order,
@@ -19,7 +19,6 @@ import {
   type PurchaseOrder,
   readOrderedPart,
 } from "../pricing/price-check.ts";
-import { versionFiles } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
@@ -106,8 +105,7 @@ async function fileNotes(
   licenceNotes: readonly string[],
 ): Promise<readonly string[]> {
   if ((await client.require(designVersions, version)).status === "UNLISTED") return [];
-  const content = (await versionFiles(client, version)).find((it) => it.role === "content");
-  const fee = content && (await getIfReadable(client, files, content.file))?.fee;
+  const fee = (await getIfReadable(client, accessTerms, { kind: "version", id: version }))?.fee;
   return [
     ...licenceNotes,
     ...(fee
