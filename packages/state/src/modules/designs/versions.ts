@@ -215,6 +215,7 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
   const claimedAt = consumeClaim(ctx, id, { contentDigest, salt });
   const authors = registerAuthors(ctx, fields);
   const { parents, depth } = resolveParents(ctx, fields);
+  const minIn = remixMinimum({ ...fields, parents });
   const table = computePayoutTable(ctx, id, { parents, depth, currency }, price);
   const record = ctx.require(designs, design);
   const seq = record.seq + 1;
@@ -223,11 +224,10 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
   adjustAvailableVersions(ctx, design, 1);
   ctx.put(designVersions, id, {
     ...submittedFields(fields),
-    ...{ design, seq, previous, claimedAt, authors, parents, depth, table },
+    ...{ design, seq, previous, claimedAt, authors, parents, depth, table, minIn },
     confirmedAuthors: authors.map((it) => it.payee).filter((it) => equalBytes(it, owner)),
     unconfirmedAuthors: authors.map((it) => it.payee).filter((it) => !equalBytes(it, owner)),
     representations: [],
-    minIn: remixMinimum({ ...fields, parents }),
     priceSeq: 1,
     dismissals: 0,
     wrongful: false,
