@@ -206,7 +206,9 @@ describe("what a disclosure reveals", () => {
   test("N-480 the confirmation says why an unsealed unit will not be vouched for", async () => {
     const notesOf = async (id: Id<"unit">) =>
       disclosureSummary(await shared.prepare({ subject: unitSubject(id) }), "everyone").notes?.join("\n");
-    expect(await notesOf(unit)).toMatch(/^WARNING: .*"unverified".*not to rely.*\n- The designer has not been paid.*\n- The unit has no seal/);
+    expect(await notesOf(unit)).toMatch(
+      /^WARNING: .*"unverified".*not to rely.*\n- The designer has not been paid.*\n- The unit has no seal/,
+    );
     expect(await notesOf(assembly)).not.toContain("WARNING");
   });
 

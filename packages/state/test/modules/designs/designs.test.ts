@@ -218,9 +218,15 @@ test.each([
 test("D-3 by default, a remix pays its parent the parent's current price", () => {
   const fixture = new DesignFixture();
   const draft = fixture.registerOp("Ada", { price: 1_000, remix: "open", remixBps: 1_000 });
-  const version = idIn(fixture.ledger.send("Ada", { ...draft, remixFloor: undefined }), "design.registered", "vers", "version");
+  const version = idIn(
+    fixture.ledger.send("Ada", { ...draft, remixFloor: undefined }),
+    "design.registered",
+    "vers",
+    "version",
+  );
   const parents = [{ version, bps: 1_000 }];
-  const remixAt = (price: number) => fixture.code("Ben", fixture.registerOp("Ben", { price, policy: "open", parents }));
+  const remixAt = (price: number) =>
+    fixture.code("Ben", fixture.registerOp("Ben", { price, policy: "open", parents }));
   expect([remixAt(0), remixAt(999)]).toEqual(["PARENT_TERMS_UNMET", "PARENT_TERMS_UNMET"]);
   const remix = fixture.register("Ben", { price: 1_200, parents });
   expect(fixture.version(remix).table).toContainEqual({ version, amount: 1_000 });

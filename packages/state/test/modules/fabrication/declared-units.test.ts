@@ -1,4 +1,4 @@
-import { type Id, must, toId } from "@touchmark/core";
+import { type Id, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { publicJobs } from "../../../src/records/fabrication.ts";
 import { accessTerms } from "../../../src/records/files.ts";
