@@ -214,12 +214,12 @@ describe("D-8 appeals", () => {
   test.each([
     [true, "Ben", [100_200, 0]],
     [false, "Cy", [99_000, 1_000]],
-  ])("D-8 the first ruling stands if nobody decides the appeal (upheld: %s)", (upheld, by, balances) => {
+  ])("D-8 the first ruling stands if nobody decides the appeal (upheld: %s)", (upheld, by, expected) => {
     const { fixture, version } = ruled(upheld);
     expect(fixture.code(by, fixture.appealOp(version))).toBe("ok");
     fixture.ledger.wait(70n * DAY);
     expect(fixture.version(version).status).toBe(upheld ? "RETIRED" : "LIVE");
-    expect([free(fixture.ledger, "Cy"), free(fixture.ledger, "Fund")]).toEqual(balances);
+    expect([free(fixture.ledger, "Cy"), free(fixture.ledger, "Fund")]).toEqual(expected);
     fixture.expectInvariants();
   });
 
