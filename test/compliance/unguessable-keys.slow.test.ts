@@ -75,7 +75,7 @@ const REVIEWED: Readonly<Record<string, readonly string[]>> = {
     ...["recent", "timerQueues", "timerPages", "parkedTimers", "spreadTurns"],
     ...["openProposals", "memberVotes", "evidence", "raisedLimits"],
   ],
-  "prices depend on proven absence, and the key is the id of a version": ["bills"],
+  "prices depend on proven absence, and the key is the id of a version or kit": ["bills", "accessTerms"],
   "the key has a digest of a secret": ["timers", "assemblyFlags", "assemblyCounters", "piecePages"],
   "the key is a secret token": ["deliveryLinks"],
   "its existence and its changes follow from a shared record": ["fileCustody", "firstKits", "recallSources"],
