@@ -77,7 +77,7 @@ taskStories("purchasing", {
     await story.attempt("production lot count R7 44.9kg --reason Stocktake --as ben --for mia");
     const { id } = await story.json("participant approval list --as mia");
     expect(await run(`participant approval approve ${id}`)).toMatch(
-      /Count 44\.9 kg of RESIN, batch R7\n.*Requested by +Staff member ben \(production\)\n +Needs approval +Their roles.*On record +45 kg\n +Difference +100 g less\n/s,
+      /Count 44\.9 kg of RESIN, batch R7\n.*Requested by +Staff member ben \(production\)\n +Needs approval +No order or approved bill covers: write-off of 100\sg.*On record +45 kg\n +Difference +100 g less\n/s,
     );
 
     const make = (number: string) =>

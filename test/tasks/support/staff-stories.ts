@@ -86,6 +86,54 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
     expect(await seller("purchase show PO2")).toContain("777.00 USD");
   },
 
+  async "a clerk's planned work needs no approval, and an approver reads why a return or a correction does"(
+    story,
+  ) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    for (const part of ["WIRE", "PIN"]) await run(`part create ${part}`);
+    await run("part bill set PIN WIRE=2");
+    await run("part share PIN --with max");
+    await story.run("part create ROD --as max");
+    await story.run("part share ROD --with mia --as max");
+    await run("part map WIRE --to max/ROD");
+    await story.run("production batch create ROD 100 --number R1 --as max");
+    await run('purchase create PO1 --from max --line "WIRE=100 at 0.10" --payment invoice');
+    await story.run("purchase confirm PO1 --as max");
+    await story.run("shipment despatch DN1 --purchase PO1 --as max");
+    await story.run('purchase create PO2 --from mia --line "mia/PIN=5 at 1" --as max');
+    await run("purchase confirm PO2");
+    const clerk = await appoint(story, "clerk", "mia", "production");
+    await run("participant staff invite ada --role approver --allow transfer=10");
+    await story.run("participant staff accept mia --as ada");
+
+    await clerk("shipment receive DN1");
+    await clerk("production batch create PIN 20 --number B1");
+    await clerk("shipment despatch DN2 --purchase PO2");
+
+    const ask = async (line: string) => {
+      expect(await story.failure(`${line} --as clerk --for mia`)).toContain("APPROVAL_PENDING");
+      const { id } = await story.json("participant approval list --as ada");
+      return `participant approval approve ${id}`;
+    };
+    const sendBack = await ask("shipment return DN1 --goods WIRE=10 --reason Bent --reference RT1");
+    expect(await story.run("inbox --as ada")).toMatch(/Return received goods.*transfer of 10\spcs/);
+    expect(await story.run("participant approval list --as ada")).toMatch(
+      /goods of .*DN1.*transfer of 10\spcs/,
+    );
+    expect(await story.run(`${sendBack} --as ada`)).toMatch(
+      /transfer of 10\spcs.*10\spcs.*ROD.*Bent.*1\.00 EUR/s,
+    );
+
+    const reversal = await ask("production batch reverse B1 --quantity 5 --reason Miscounted");
+    const [listed] = await identity.showApprovals(await story.as("ada"), {});
+    expect(listed?.summary.title).toMatch(/Reverse 5\spcs of PIN/);
+    const refused = await story.failure(`${reversal} --as ada`);
+    expect(refused).toMatch(
+      /grants do not cover: write-off of 5\spcs, consumption of 10\spcs.*staff change/s,
+    );
+    expect(await run(reversal)).toContain("Miscounted");
+  },
+
   async "an administrator manages staff within its bounds, and they leave with it"(story) {
     await story.example(identity.appointStaff);
     const admin = await appoint(

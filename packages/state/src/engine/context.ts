@@ -239,10 +239,15 @@ export class RunContext implements Context {
     return this.actor?.approval?.requester ?? this.actor?.delegate;
   }
 
+  get approver(): Id<"acct"> | undefined {
+    return this.actor?.approval && this.actor.delegate;
+  }
+
   get isLimited(): boolean {
     const { actor } = this;
     if (actor?.staffRoles === undefined) return false;
-    return this.hasCap || (actor.approval === undefined && !actor.staffRoles.includes("integration"));
+    const isCompanyKey = actor.delegate === undefined;
+    return this.hasCap || !(isCompanyKey || actor.staffRoles.includes("integration"));
   }
 
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {

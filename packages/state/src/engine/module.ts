@@ -126,7 +126,9 @@ export interface Context {
   readonly machine: Id<"mach"> | undefined;
   /** The participant that acts for `acting`, if `via` is "delegation". After an approval, it is the requester. */
   readonly delegate: Id<"acct"> | undefined;
-  /** I-32: whether staff act without an approval. An integration is limited only under a cost cap. */
+  /** I-22: the staff member who has approved the operation. Absent if the company's key has. */
+  readonly approver: Id<"acct"> | undefined;
+  /** I-32: whether staff act without the company's key. An integration is limited only under a cost cap. */
   readonly isLimited: boolean;
 
   /** Values are immutable. To change one, `put` a copy. */

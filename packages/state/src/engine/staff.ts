@@ -16,7 +16,7 @@ import {
   type Schema,
   valueAt,
 } from "@touchmark/core";
-import { delegations, SPENDING_STEPS, type Staff } from "../records/identity.ts";
+import { delegations, type GoodsEffectName, SPENDING_STEPS, type Staff } from "../records/identity.ts";
 import {
   type ApprovalRequest,
   type Outflow,
@@ -28,7 +28,6 @@ import {
   staffLog,
 } from "../records/staff.ts";
 import { staffAccess } from "../store/rights.ts";
-import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import type { GoodsEffect } from "./limits/goods-effects.ts";
 import type { Context, Operation } from "./module.ts";
@@ -38,7 +37,14 @@ import { OPS_MAX } from "./transaction.ts";
 
 export const STAFF_CHECK: Pick<Operation, "name" | "codes"> = {
   name: "staff limit",
-  codes: ["APPROVAL_NEEDED", "APPROVAL_MISMATCH", "APPROVER_LIMIT", "COST_ABOVE_CAP", "COST_UNKNOWN"],
+  codes: [
+    "APPROVAL_NEEDED",
+    "APPROVAL_MISMATCH",
+    "APPROVER_GRANT",
+    "APPROVER_LIMIT",
+    "COST_ABOVE_CAP",
+    "COST_UNKNOWN",
+  ],
 };
 
 /** What a staff member's operations have done so far. */
@@ -68,11 +74,11 @@ export function finishStaffTransaction(
   const cost = totalOutflow(effects);
   const roles = must(staffRoles, "the roles of a staff member");
   const operations = ops.map((it) => registry.operation(it.kind));
-  const effect = findUngranted(
-    ctx,
-    roles,
-    effects.filter((it) => it.kind === "goods"),
-  )?.effect;
+  // Warnings are the work of the role `quality`, and must not wait for an approver.
+  const goods = effects
+    .filter((it) => it.kind === "goods")
+    .filter((it) => it.effect !== "warning" || !roles.includes("quality"));
+  const effect = findUngranted(ctx, goods)?.effect;
   const cause = effect && { effect };
   const needsApproval =
     effect !== undefined ||
@@ -89,9 +95,10 @@ export function finishStaffTransaction(
   }
   if (approval === undefined) {
     if (needsApproval || !isMeasured(effects) || !chargeLimit(ctx, delegate, cost))
-      refuse("APPROVAL_NEEDED", { ...cost, ...cause });
+      refuse("APPROVAL_NEEDED", { ...cost, ...cause, ...totalsOf(goods) });
   } else {
     requireAsRequested(registry, approval, ops.slice(1), cost);
+    check(effect === undefined, "APPROVER_GRANT", { ...cause });
     if (!chargeLimit(ctx, delegate, cost)) refuse("APPROVER_LIMIT", { ...cost });
   }
   const who = {
@@ -111,16 +118,24 @@ export function finishStaffTransaction(
   ctx.put(staffLog, ctx.acting, [...(ctx.get(staffLog, ctx.acting) ?? []), entry].slice(-STAFF_LOG_MAX));
 }
 
-/** I-34: charges the effects to the member's grants, and returns the first that they do not cover. */
-function findUngranted(
-  ctx: Context,
-  roles: readonly StaffRole[],
-  all: readonly GoodsEffect[],
-): GoodsEffect | undefined {
-  // Warnings are the work of the role `quality`, and must not wait for an approver.
-  const effects = all.filter((it) => it.effect !== "warning" || !roles.includes("quality"));
+/** I-22: the totals that a request for approval repeats, such as `writeOff: "3 pcs, 500 mg"`. */
+function totalsOf(effects: readonly GoodsEffect[]): Readonly<Record<string, string>> {
+  const textOf = (group: readonly GoodsEffect[]) => {
+    const sizes = group.flatMap((it) => it.size ?? []);
+    if (sizes.length < group.length) return "no quantity";
+    return [...Map.groupBy(sizes, (it) => it.unit)]
+      .map(([unit, all]) => `${all.reduce((sum, it) => sum + it.quantity, 0)} ${unit}`)
+      .join(", ");
+  };
+  // The order is that of the effects.
+  const groups = [...Map.groupBy(effects, (it) => it.effect)];
+  return Object.fromEntries(groups.map(([effect, group]) => [effect, textOf(group)]));
+}
+
+/** I-34: charges the effects to the signer's grants, and returns the first that they do not cover. */
+function findUngranted(ctx: Context, effects: readonly GoodsEffect[]): GoodsEffect | undefined {
   if (effects.length === 0) return undefined;
-  const member = must(ctx.delegate, "the staff member");
+  const member = ctx.approver ?? must(ctx.delegate, "the staff member");
   const { appointedBy } = staffRecord(ctx, ctx.acting, member);
   // I-31: an administrator's grants bound all its appointees together.
   return (
@@ -134,10 +149,25 @@ function chargeGrants(
   member: Id<"acct">,
   effects: readonly GoodsEffect[],
 ): GoodsEffect | undefined {
-  const { grants = [], grantsUsed } = staffRecord(ctx, ctx.acting, member);
-  const counted = effects.filter(({ effect }) => !grants.some((it) => it.effect === effect && !it.daily));
-  if (counted.length === 0) return undefined;
-  const day = Nanos.of(ctx.now - (ctx.now % DAY));
+  const { ungranted, grantsUsed } = useGrants(staffRecord(ctx, ctx.acting, member), ctx.now, effects);
+  if (grantsUsed !== undefined) updateStaff(ctx, ctx.acting, member, { grantsUsed });
+  return ungranted;
+}
+
+export function hasOutrightGrant({ grants = [] }: Staff, effect: GoodsEffectName): boolean {
+  return grants.some((it) => it.effect === effect && !it.daily);
+}
+
+/** I-34: the first effect that the grants do not cover, or else the day's new totals if they change. */
+export function useGrants(
+  staff: Staff,
+  now: Nanos,
+  effects: readonly GoodsEffect[],
+): { readonly ungranted?: GoodsEffect } & Pick<Staff, "grantsUsed"> {
+  const { grants = [], grantsUsed } = staff;
+  const counted = effects.filter((it) => !hasOutrightGrant(staff, it.effect));
+  if (counted.length === 0) return {};
+  const day = Nanos.of(now - (now % DAY));
   const earlier = grantsUsed?.since === day ? grantsUsed.totals : [];
   const accounts = grants.flatMap(({ effect, daily }) => {
     const used = earlier.find((it) => it.effect === effect && it.unit === daily?.unit)?.quantity;
@@ -146,12 +176,11 @@ function chargeGrants(
   for (const it of counted) {
     const account = accounts.find(({ effect, unit }) => effect === it.effect && unit === it.size?.unit);
     if (account === undefined || it.size === undefined || it.size.quantity > account.max - account.quantity)
-      return it;
+      return { ungranted: it };
     account.quantity = Quantity.of(account.quantity + it.size.quantity);
   }
   const totals = accounts.map(({ effect, quantity, unit }) => ({ effect, quantity, unit }));
-  updateStaff(ctx, ctx.acting, member, { grantsUsed: { since: day, totals } });
-  return undefined;
+  return { grantsUsed: { since: day, totals } };
 }
 
 function isMeasured(effects: readonly StaffEffect[]): boolean {

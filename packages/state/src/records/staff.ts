@@ -14,6 +14,7 @@ import {
   list,
   Nanos,
   optional,
+  trailing,
   tuple,
   type ValueOf,
   variant,
@@ -22,7 +23,15 @@ import { keyspace, type StateView } from "../store/keyspace.ts";
 import { AUDIT_AREAS } from "../store/staff-roles.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
-import { acct, activeDelegation, participants, publicKey, type Staff } from "./identity.ts";
+import {
+  acct,
+  activeDelegation,
+  effectTotal,
+  GRANTS_MAX,
+  participants,
+  publicKey,
+  type Staff,
+} from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
 /** I-22: how long a request can be approved. */
@@ -121,6 +130,8 @@ export const approvalRequestFields = {
   operations: binary(1, APPROVAL_OPERATIONS_BYTES_MAX),
   /** The most that the operations may cost. */
   cost: optional(outflowSchema),
+  /** For the approver to read. The ledger derives the effects again when the operations run. */
+  effects: trailing(list(effectTotal, 0, GRANTS_MAX)),
 } as const;
 
 const approvalRequestSchema = tuple({
@@ -128,12 +139,12 @@ const approvalRequestSchema = tuple({
   requester: acct,
   /** A request ends with this delegation, even if the requester is invited again. */
   delegation: idSchema("dlgt"),
-  ...approvalRequestFields,
   /** A request expires after this time, though its status stays PENDING. */
   until: Nanos.schema,
   status: choice(["PENDING", "APPROVED", "REJECTED"]),
   /** Who approved or rejected the request, and in which transaction. */
   decision: optional(tuple({ by: acct, txid: digestSchema })),
+  ...approvalRequestFields,
 });
 export type ApprovalRequest = ValueOf<typeof approvalRequestSchema>;
 
@@ -267,6 +278,11 @@ export const staffManifest = {
       3341,
       "No spending limit can measure what this gives away",
       "Send it without a cap, or with an API key that has no spending limit.",
+    ],
+    APPROVER_GRANT: [
+      2803,
+      "The approver's grants do not cover this effect on goods",
+      "Ask another approver, or approve it with the company's own key. The company can also grant the effect.",
     ],
     APPROVER_LIMIT: [
       2802,

@@ -145,6 +145,7 @@ describe.each(SIGNERS)("assemblies and orders: $role", ({ role, cap, refused }) 
     it.sell(valuable, "Mia", "Cy");
     it.mustSend("Cy", installOp(valuable, washer));
     const cy = new Company(it.ledger, "Cy").appoint("Cy", "clerk", role);
+    it.mustSend("Cy", { ...cy.updateOp("clerk", role), grants: [grant("transfer", 2)] });
     const terms = {
       purpose: "return",
       reason: "Bent",
@@ -253,24 +254,21 @@ describe.each(SIGNERS)("material: $role", ({ role, cap, refused }) => {
     expect(send(open)).toBe("ok");
   });
 
-  test("CO-5 reversing a batch cannot discard its certificate", () => {
-    const lot = it.imported();
-    const [plain, certified] = [it.make(useOp(it.part(), lot, 1)), it.make(useOp(it.part(), lot, 1))];
-    it.programme();
-    it.certify("Cert", { kind: "lot", id: certified });
-    const codes = [plain, certified].map((batch) => send(it.reverseOp(batch, 1, [{ lot, quantity: 1 }])));
-    expect(codes).toEqual(["ok", refused]);
-  });
-
-  test("CO-5 reversing a batch cannot discard its pass, or exchange it for expired inputs", () => {
+  test("CO-5 no finished goods are reversed without a grant, even if all their inputs return", () => {
     const [fresh, expiring] = [it.imported(), it.imported({ bestBefore: it.after(DAY) })];
-    const reversals = [fresh, fresh, expiring].map((lot, at) => {
+    it.programme();
+    const reversals = ["plain", "certified", "passed", "expired"].map((kind) => {
+      const lot = kind === "expired" ? expiring : fresh;
       const batch = it.make(useOp(it.part(), lot, 1));
-      if (at === 1) it.mustSend("Mia", it.sampleOp(batch));
+      if (kind === "certified") it.certify("Cert", { kind: "lot", id: batch });
+      if (kind === "passed") it.mustSend("Mia", it.sampleOp(batch));
       return it.reverseOp(batch, 1, [{ lot, quantity: 1 }]);
     });
-    it.ledger.wait(DAY);
-    expect(reversals.map(send)).toEqual(["ok", refused, refused]);
+    it.ledger.wait(300n * DAY);
+    expect(reversals.map(send)).toEqual([refused, refused, refused, refused]);
+    const grants = [grant("writeOff", 1), grant("consumption")];
+    it.mustSend("Mia", { ...mia.updateOp("insider", role), grants });
+    expect(reversals.map(send)).toEqual(["ok", refused, refused, refused]);
   });
 
   test("DV-4 a grant to return one input does not cover a deviation of the whole batch", () => {
@@ -341,8 +339,12 @@ describe.each(SIGNERS)("material: $role", ({ role, cap, refused }) => {
     const batch = it.make(it.declareBatchOp({}, used));
     const amend = it.amendOp(batch, [{ lot: planted, quantity: 1 }], [{ lot: used, quantity: 1 }]);
     expect(send(amend)).toBe(refused);
-    it.mustSend("Mia", { ...mia.updateOp("insider", role), grants: [grant("downgrade")] });
-    expect(send(amend)).toBe("ok");
+    const lists = [["consumption"], ["downgrade"], ["consumption", "downgrade"]] as const;
+    const results = lists.map((effects) => {
+      it.mustSend("Mia", { ...mia.updateOp("insider", role), grants: effects.map((name) => grant(name)) });
+      return send(amend);
+    });
+    expect(results).toEqual([refused, refused, "ok"]);
   });
 
   test("I-32 failing a batch needs the grant of warnings", () => {

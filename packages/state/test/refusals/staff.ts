@@ -1,5 +1,5 @@
 import { DAY, Duration } from "@touchmark/core";
-import { idIn } from "../modules/certification/world.ts";
+import { idIn, plantRole } from "../modules/certification/world.ts";
 import { Company } from "../modules/identity/staff-world.ts";
 import { code, later } from "../modules/identity/world.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
@@ -48,6 +48,14 @@ export const STAFF: readonly Case[] = casesOf(setup, {
         "hold",
       );
       return it.hire("Moe", "integration", 10).code("Moe", { kind: "pay.void", hold }, FREE);
+    },
+    APPROVER_GRANT: (it) => {
+      plantRole(it.ledger, "Cy", "maker");
+      const parts = [{ number: "W", revision: "", name: "", unit: "pcs" }];
+      const registered = it.send("Cy", [{ kind: "part.register", parts, currency: "EUR" }]);
+      const versions = [idIn(registered, "part.registered", "vers", "version")];
+      const share = { kind: "part.share", versions, with: it.ledger.id("Max"), mayMake: true };
+      return it.hire("Moe", "production").code("Ben", it.request("Moe", undefined, share), share);
     },
     APPROVER_LIMIT: (it) => it.code("Ben", requested(it, 101), it.pay(101)),
   },

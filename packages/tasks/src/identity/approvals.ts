@@ -1,9 +1,9 @@
 /** Deciding the requests of a company's staff (I-22). */
 
 import { InputError, op } from "@touchmark/client";
-import { looksLikeHandle } from "@touchmark/client/text";
+import { looksLikeHandle, operationPurpose, printable } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { type ApprovalRequest, approvalRequests, type Op, orders } from "@touchmark/state";
+import { type ApprovalRequest, approvalRequests, type Op, orders, useGrants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { withBatchCounts } from "../operations/counts.ts";
 import { describeOperations, joinLines, operationsOf } from "../operations/describe.ts";
@@ -15,7 +15,9 @@ import { findRelated } from "../records/related.ts";
 import { staffMember } from "../records/staff.ts";
 import { type Summary, TaskClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
+import { suggest } from "../runtime/task.ts";
 import { describeProposal } from "../trade/order-disputes.ts";
+import { effectText } from "./staff-grants.ts";
 
 /** The undecided requests of a company that the caller may read. Each is proven, but a node can omit some. */
 export function pendingApprovals(
@@ -40,20 +42,49 @@ async function clientFor(client: TaskClient, company: Id<"acct">): Promise<TaskC
     : new TaskClient({ ...client.options, for: company });
 }
 
-/** A request does not record which limit it exceeds, so the reason names only the possible kinds. */
-async function requesterLines(
+/** A request records its effects on goods, but not which limit it exceeds. */
+export function reasonFor({ cost, effects = [] }: ApprovalRequest): string {
+  if (effects.length > 0)
+    return printable(`No order or approved bill covers: ${effects.map(effectText).join(", ")}`);
+  return cost ? "Their roles or spending limit do not cover this" : "Their roles do not cover this";
+}
+
+/** For the inbox, which reads no record besides the request. */
+export function requestName(request: ApprovalRequest): string {
+  const purposes = new Set(operationsOf(request)?.map((it) => operationPurpose(it.kind)));
+  return [...purposes, reasonFor(request)].join(". ");
+}
+
+/** I-22: a preview cannot find this, because an approver may not read the requester's appointment. */
+export async function missingGrant(
   client: TaskClient,
-  { company, requester, cost }: ApprovalRequest,
-): Promise<Summary["lines"]> {
+  { company, effects = [] }: ApprovalRequest,
+): Promise<InputError | undefined> {
+  const member = effects.length > 0 ? await client.holderOf(await client.publicKey()) : undefined;
+  if (member === undefined || equalBytes(member, company)) return undefined;
+  const staff = (await staffMember(client, company, member))?.staff;
+  if (!staff?.roles.includes("approver")) return undefined;
+  const missing = effects.filter((it) => useGrants(staff, client.now(), [it]).ungranted);
+  if (missing.length === 0) return undefined;
+  const by = await participantName(client, company);
+  return new InputError(
+    printable(`your grants do not cover: ${missing.map(effectText).join(", ")}`),
+    `Ask another approver, or ${by} can approve this with its own key. ${by} can also add these effects to those that it allows you.`,
+    "APPROVER_GRANT",
+    { fix: { ...suggest("participant.staff.change", idToText("acct", member)), by } },
+  );
+}
+
+async function requesterLines(client: TaskClient, request: ApprovalRequest): Promise<Summary["lines"]> {
+  const { company, requester } = request;
   const label = await participantName(client, requester);
   // A private account has no name on the ledger, and its handle would call it a customer.
   const name = looksLikeHandle(label) ? label.replace("Customer ", "") : label;
   // An approver who is staff may not read a colleague's appointment.
   const roles = (await unlessUnreadable(staffMember(client, company, requester)))?.staff.roles;
-  const limits = cost ? "roles, spending limit and allowances for goods" : "roles and allowances for goods";
   return [
     { label: "Requested by", value: `Staff member ${name}${roles ? ` (${roles.join(", ")})` : ""}` },
-    { label: "Needs approval", value: `Their ${limits} do not cover this` },
+    { label: "Needs approval", value: reasonFor(request) },
   ];
 }
 
@@ -111,6 +142,8 @@ export const approveRequest = task({
       const ops = operationsOf(request);
       if (ops === undefined)
         throw new InputError("the request has no valid operations", "Reject it.", "APPROVAL_MISMATCH");
+      const obstacle = await missingGrant(client, request);
+      if (obstacle !== undefined) throw obstacle;
       await client.confirm(await describeApproval(client, request));
       return [op("approval.approve", { approval }), ...ops];
     }),

@@ -1,3 +1,4 @@
+import type { InputError } from "@touchmark/client";
 import { budgetWaitText, statePercentOf } from "@touchmark/client";
 import { formatSize, participantLabel, timeToText } from "@touchmark/client/text";
 import { equalBytes, idToText, SECOND } from "@touchmark/core";
@@ -20,7 +21,7 @@ import { listEmployers, listStaff } from "../records/staff.ts";
 import type { Summary } from "../runtime/client.ts";
 import { storageWarnings } from "../runtime/storage-watch.ts";
 import { applicationId, listApplications } from "./applications.ts";
-import { describeApproval, pendingApprovals } from "./approvals.ts";
+import { describeApproval, missingGrant, pendingApprovals, reasonFor } from "./approvals.ts";
 import { listAuditorAccess } from "./auditors.ts";
 import { delegationsWith } from "./delegations.ts";
 import { type LedgerLimits, readLedgerLimits } from "./ledger-limits.ts";
@@ -199,6 +200,8 @@ interface ListedRequest extends Found<"aprq", ApprovalRequest> {
   readonly mayDecide: boolean;
   readonly isOwn: boolean;
   readonly summary: Summary;
+  /** Why the caller cannot approve the request, although it is an approver. */
+  readonly obstacle: InputError | undefined;
 }
 
 export const showApprovals = read({
@@ -218,7 +221,11 @@ export const showApprovals = read({
     for (const { company, mayDecide } of companies)
       for (const { id, record } of await pendingApprovals(client, company)) {
         const isOwn = equalBytes(record.requester, me);
-        requests.push({ id, record, mayDecide, isOwn, summary: await describeApproval(client, record) });
+        const [summary, obstacle] = [
+          await describeApproval(client, record),
+          await missingGrant(client, record),
+        ];
+        requests.push({ id, record, mayDecide, isOwn, summary, obstacle });
       }
     return requests;
   },
@@ -232,6 +239,7 @@ export const showApprovals = read({
         id: row.text("Id", (it) => idToText("aprq", it.id)),
         requester: row.participant("Requester", (it) => it.record.requester),
         request: row.text("Request", (it) => it.summary.title),
+        reason: row.text("Reason", (it) => reasonFor(it.record)),
         cost: row.moneyIn((it) => it.record.cost?.currency ?? "")("Cost", (it) => it.record.cost?.amount),
         until: row.time("Expires", (it) => it.record.until),
         currency: row.currency((it) => it.record.cost?.currency),

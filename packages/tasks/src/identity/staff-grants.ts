@@ -1,7 +1,7 @@
-/** I-34: the effects on goods that a staff member may cause without an approval. */
+/** I-34: the effects on goods that a staff member may cause alone or, as an approver, approve. */
 import { InputError } from "@touchmark/client";
 import { parseMeasurement, partUnitOf, quantityIn, quantityText } from "@touchmark/client/text";
-import { GOODS_EFFECTS, type GoodsEffectName, type StaffGrant } from "@touchmark/state";
+import { type EffectTotal, GOODS_EFFECTS, type GoodsEffectName, type StaffGrant } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 
 const NAMES: Readonly<Record<GoodsEffectName, string>> = {
@@ -31,10 +31,14 @@ export function grantText({ effect, daily }: StaffGrant): string {
   return daily ? `${NAMES[effect]} up to ${quantityText(daily.quantity, daily.unit)} a day` : NAMES[effect];
 }
 
+export function effectText({ effect, size }: EffectTotal): string {
+  return size ? `${NAMES[effect]} of ${quantityText(size.quantity, size.unit)}` : NAMES[effect];
+}
+
 export const allowField = field
   .parsed<readonly StaffGrant[]>(
     "Allowed without approval",
-    `An effect on goods: ${CHOICES}. It can have a daily quantity, such as write-off=5kg`,
+    `An effect on goods: ${CHOICES}. It can have a daily quantity, such as write-off=5kg. An approver can approve only these`,
     {
       control: { kind: "text" },
       argument: "effect[=quantity]",

@@ -160,7 +160,12 @@ export async function describeStaff(client: TaskClient, terms: StaffTerms): Prom
       value: await limitText(client, terms),
     },
     ...(grants.length > 0
-      ? [{ label: "Allowed without approval", value: grants.map(grantText).join(", ") }]
+      ? [
+          {
+            label: roles.includes("approver") ? "May approve for goods" : "Allowed without approval",
+            value: grants.map(grantText).join(", "),
+          },
+        ]
       : []),
   ];
   if (administers === undefined) return lines;

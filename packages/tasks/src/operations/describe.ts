@@ -34,6 +34,7 @@ const TITLES: Readonly<Record<string, string>> = {
   "file.restrict": "Change the restriction of the file {file}",
   "file.setFee": "Change the fee of the file {file}",
   "invoice.pay": "Pay up to {amount} of an invoice",
+  "job.amend": "Correct the inputs of {job}",
   "job.declare": "Record production",
   "job.open": "Plan production",
   "job.produce": "Record production",
@@ -56,6 +57,7 @@ const TITLES: Readonly<Record<string, string>> = {
   "purchase.propose": "Change the purchase order {purchase}",
   "purchase.receive": "Receive goods of {purchase}",
   "recall.open": "Recall goods",
+  "shipment.adjust": "Return or correct the goods of {shipment}",
   "shipment.despatch": "Despatch {reference} to {receiver}",
   "shipment.receive": "Receive {shipment}",
 } satisfies Partial<Record<Op["kind"], string>>;

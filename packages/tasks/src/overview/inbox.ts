@@ -1,9 +1,11 @@
 import { getInbox, INBOX_ACTIONS, type Inbox, type InboxAction, type InboxItem } from "@touchmark/api";
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { hasRole, participants, type StaffRole } from "@touchmark/state";
+import { idFromText, isRejection } from "@touchmark/core";
+import { approvalRequests, hasRole, participants, type StaffRole } from "@touchmark/state";
 import { inboxText } from "../domains.ts";
 import { serverOf } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { unlessUnreadable } from "../runtime/refusals.ts";
 
 /** Only the registrar's own keys can read its server's queue, so its staff get no items. */
 export async function applicationItems(
@@ -35,6 +37,15 @@ function concernsStaff(action: InboxAction, role: StaffRole | "auditor"): boolea
   return namesRole(action) || !INBOX_ACTIONS.some(namesRole);
 }
 
+/** Says what a request for approval asks for, and why. The item stays as it is if its request cannot be read. */
+async function withRequestName(client: TaskClient, item: InboxItem): Promise<InboxItem> {
+  const id = idFromText("aprq", item.record);
+  const request = isRejection(id) ? undefined : await unlessUnreadable(client.get(approvalRequests, id));
+  if (request === undefined) return item;
+  const { requestName } = await import("../identity/approvals.ts");
+  return { ...item, name: requestName(request) };
+}
+
 interface InboxOptions {
   /** Keeps only the work of these roles. */
   readonly staffRoles?: readonly (StaffRole | "auditor")[] | undefined;
@@ -52,5 +63,6 @@ export async function readInbox(
   });
   const own = items.filter((it) => staffRoles?.some((role) => concernsStaff(it.action, role)) ?? true);
   const applications = await readApplications(client).catch(() => undefined);
-  return { items: [...own, ...(applications ?? [])], isComplete: isComplete && applications !== undefined };
+  const named = await Promise.all(own.map((it) => withRequestName(client, it)));
+  return { items: [...named, ...(applications ?? [])], isComplete: isComplete && applications !== undefined };
 }

@@ -1,11 +1,14 @@
 /** I-22: turns a staff member's step that needs a second person into an approval request. */
 
 import { InputError, op, type TransactionError } from "@touchmark/client";
-import { Amount, encode, type Id, idToText, toTxid } from "@touchmark/core";
+import { Amount, encode, type Id, idToText, Quantity, toTxid } from "@touchmark/core";
 import {
   type ApprovalRequest,
   approvalRequests,
+  type EffectTotal,
+  GOODS_EFFECTS,
   type GoodsEffectName,
+  GRANTS_MAX,
   isCurrencyCode,
   type Op,
   type Outflow,
@@ -69,13 +72,25 @@ export function costIn({
   return isCurrencyCode(currency) && Amount.is(value) ? { currency, amount: value } : undefined;
 }
 
+/** The refusal has a detail for each effect on goods, such as `writeOff: "3 pcs, 500 mg"`. */
+function effectsIn({ details }: TransactionError): readonly EffectTotal[] {
+  const totals = GOODS_EFFECTS.flatMap((effect) =>
+    (details[effect]?.split(", ") ?? []).map((text) => {
+      const [, digits, unit] = /^(\d+) (.+)$/.exec(text) ?? [];
+      const quantity = Number(digits);
+      return { effect, size: unit && Quantity.is(quantity) ? { quantity, unit } : undefined };
+    }),
+  );
+  return totals.slice(0, GRANTS_MAX);
+}
+
 /** I-34: why each effect on goods needs an approval. */
 const CAUSES: Readonly<Record<string, string>> = {
   transfer: "This passes on more goods without an order than you may alone",
   outsideDelivery: "This moves more goods to or from outside partners than you may alone",
   writeOff: "This adjusts the stock by more than you may alone today",
   consumption:
-    "No approved bill of materials covers this material. If staff entered the bill, an approval on the part's page covers later batches. Sign now to ask for this one",
+    "No approved bill of materials covers this use of material. A bill that staff entered covers later batches once it is approved on the part's page",
   downgrade: "This lowers the value of more goods than you may alone",
   warning: "This can put a warning on goods, which you may not do alone",
 } satisfies Record<GoodsEffectName, string>;
@@ -96,7 +111,11 @@ async function askFor(
     notes: [`${cause}. It takes effect when an approver agrees.`],
   });
   const ops = [typeof built === "function" ? await built() : built].flat();
-  return op("approval.request", { operations: encode(requestedOperations(registry), ops), cost });
+  return op("approval.request", {
+    operations: encode(requestedOperations(registry), ops),
+    cost,
+    effects: effectsIn(refusal),
+  });
 }
 
 async function outcomeOf(

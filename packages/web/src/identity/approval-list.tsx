@@ -8,6 +8,7 @@ import { ParticipantName } from "../records/links.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
+import { ErrorNotice } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
 
 type Shown = Awaited<ReturnType<typeof showApprovals>>[number];
@@ -16,7 +17,7 @@ async function readRequests(client: TaskClient): Promise<readonly Shown[]> {
   return (await showApprovals(client, {})).filter((it) => it.mayDecide || it.isOwn);
 }
 
-function RequestItem({ request: { id, record, summary, isOwn } }: { readonly request: Shown }) {
+function RequestItem({ request: { id, record, summary, isOwn, obstacle } }: { readonly request: Shown }) {
   const fixed = { approval: idToText("aprq", id) };
   return (
     <li class="stack-tight">
@@ -32,8 +33,9 @@ function RequestItem({ request: { id, record, summary, isOwn } }: { readonly req
           <SignedOperations ops={operationsOf(record) ?? []} />
         </div>
       </Disclosure>
+      {!isOwn && obstacle && <ErrorNotice error={obstacle} />}
       <div class="row">
-        {!isOwn && <TaskButton variant="primary" task={approveRequest} fixed={fixed} />}
+        {!isOwn && !obstacle && <TaskButton variant="primary" task={approveRequest} fixed={fixed} />}
         <TaskButton task={rejectRequest} fixed={fixed}>
           {isOwn ? "Withdraw" : "Reject"}
         </TaskButton>

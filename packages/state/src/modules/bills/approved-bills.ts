@@ -3,6 +3,7 @@ import { type Id, Nanos } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import { EXAMINED_PARTS_MAX } from "../../engine/limits/goods-effects.ts";
 import type { Context } from "../../engine/module.ts";
+import { hasOutrightGrant, staffRecord } from "../../engine/staff.ts";
 import { type Bill, type BillLines, billApprovals, bills } from "../../records/bills.ts";
 import { ownerOfVersion } from "../../records/designs.ts";
 import { lots } from "../../records/materials.ts";
@@ -14,15 +15,23 @@ function isOwnVersion(ctx: Context, version: Id<"vers">): boolean {
   return isSameId(ownerOfVersion(ctx, version), ctx.acting);
 }
 
+/** An approved bill permits consumption without a limit, so an approver needs that grant outright. */
+export function mayApproveBills(ctx: Context): boolean {
+  if (!ctx.isLimited) return true;
+  return (
+    ctx.approver !== undefined && hasOutrightGrant(staffRecord(ctx, ctx.acting, ctx.approver), "consumption")
+  );
+}
+
 function approve(ctx: Context, version: Id<"vers">, source: Id<"vers"> | undefined, asOf: Nanos): void {
-  if (ctx.isLimited) return;
+  if (!mayApproveBills(ctx)) return;
   const key = { company: ctx.acting, version, source };
   if ((ctx.get(billApprovals, key) ?? 0n) < asOf) ctx.put(billApprovals, key, asOf);
 }
 
-/** Approves another owner's bill as it is now, or as it was before `asOf`, unless the signer is limited. */
+/** Approves another owner's bill as it is now, or as it was before `asOf`, if the signer may. */
 export function approveBill(ctx: Context, version: Id<"vers">, asOf?: Nanos): void {
-  if (ctx.isLimited || isOwnVersion(ctx, version)) return;
+  if (!mayApproveBills(ctx) || isOwnVersion(ctx, version)) return;
   if (asOf !== undefined) return approve(ctx, version, undefined, asOf);
   const bill = ctx.get(bills, version);
   // The earliest time that covers this bill, so that its next use writes nothing.
@@ -53,14 +62,14 @@ function allocate<S extends Supply>(ctx: Context, lines: BillLines, supplies: re
   return matchBill(accepted, supplies, [(it) => maximumOf(it, output)], (it) => ctx.chargeSteps(it)).supplies;
 }
 
-/** Permits the consumption that the approved bill allows for `output`. Any other signer approves what it uses. */
+/** Permits the consumption that the approved bill allows for `output`. A signer that may approve bills approves what it uses. */
 export function permitInputs(
   ctx: Context,
   version: Id<"vers">,
   inputs: readonly (Supply & { readonly lot: Id<"lot"> })[],
   output: number,
 ): void {
-  if (!ctx.isLimited) {
+  if (mayApproveBills(ctx)) {
     approveBill(ctx, version);
     for (const it of inputs) if (it.mapped && it.version) approveMapping(ctx, it.mapped, it.version);
     return;
@@ -107,7 +116,7 @@ function permitWithParts(
 /** Call this after installing the part. */
 export function permitInstallation(ctx: Context, part: Id<"unit">, assembly: Id<"unit">): void {
   const { version } = ctx.require(units, assembly);
-  if (!ctx.isLimited) return approveBill(ctx, version);
+  if (mayApproveBills(ctx)) return approveBill(ctx, version);
   const listed = partsWithin(ctx, assembly, approvedLines(ctx, version)).filter((it) => isSameId(it, part));
   permitWithParts(ctx, "consumption", listed, ctx.now);
 }

@@ -39,16 +39,16 @@ export const request = operation({
   },
   isUnlogged: true,
   description:
-    "Ask the company's approvers to run the encoded `operations`, which may cost at most `cost`. The request expires after 7 days.",
+    "Ask the company's approvers to run the encoded `operations`, which may cost at most `cost`. `effects` tells them which grants they need. The request expires after 7 days.",
   events: [requested],
-  run(ctx, { operations, cost }) {
+  run(ctx, fields) {
     const { acting: company, delegate: requester } = ctx;
     check(requester !== undefined, "NOT_PERMITTED");
     const { id: delegation, staff } = ctx.require(delegations, { from: company, to: requester });
     check(staff !== undefined, "NOT_PERMITTED");
     const id = ctx.newId("aprq");
     const until = addNanos(ctx.now, APPROVAL_TERM);
-    const record = { company, requester, delegation, operations, cost, until };
+    const record = { company, requester, delegation, ...fields, until };
     ctx.put(approvalRequests, id, { ...record, status: "PENDING", decision: undefined });
     ctx.emit(requested, { approval: id, company, requester, until });
   },
@@ -103,7 +103,7 @@ export const approve = operation({
   rights: { staff: ["approver"], session: "never", essential: false },
   isUnlogged: true,
   description:
-    "Approve a pending request. This must be the first operation of its transaction, followed by exactly the requested operations. They run with the requester's role, and their cost counts against the approver's limit.",
+    "Approve a pending request. This must be the first operation of its transaction, followed by exactly the requested operations. They run with the requester's role, and their cost and effects on goods count against the approver's limit and grants.",
   events: [approved],
   by: ["key", "delegation"],
   run(ctx, { approval: id }) {

@@ -110,7 +110,7 @@ export const invite = operation({
   who: "The company, with its own key",
   rights: { staff: [], session: "never", essential: false },
   description:
-    "Offer a participant a delegation as a staff member. Its roles decide what it can send and read. It can spend `limit` in any `period`, and needs an approval above that. The period must be at least an hour. Neither it nor the delegation can last more than 730 days. `administers` sets an administrator's bounds. `person` is a digest of the member's sign-on id. `grants` lists the effects on goods that need no approval.",
+    "Offer a participant a delegation as a staff member. Its roles decide what it can send and read. It can spend `limit` in any `period`, and needs an approval above that. The period must be at least an hour. Neither it nor the delegation can last more than 730 days. `administers` sets an administrator's bounds. `person` is a digest of the member's sign-on id. `grants` lists the effects on goods that it can cause alone or, as an approver, approve.",
   codes: ["SAME_PARTY"],
   events: [delegationOffered, delegationRevoked],
   by: ["key"],

@@ -235,7 +235,10 @@ export const setBill = operation({
       storeBill(ctx, version, lines);
     }
     // I-33: only the bill limits the material that leaves in each piece.
-    if (before !== undefined) ctx.countTrade();
+    if (before !== undefined) {
+      ctx.countTrade();
+      ctx.reportGoods({ kind: "effect", effect: "consumption" });
+    }
     ctx.emit(billSet, { version, owner: ctx.acting });
   },
 });

@@ -12,7 +12,7 @@ import { fixUnit } from "../designs/part-units.ts";
 import { changeUsage, closeObject, openObject, requireVerified } from "../identity/guards.ts";
 import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
-import { commitBuyer } from "./payment.ts";
+import { commitBuyer, promiseGoods } from "./payment.ts";
 import {
   addedAmount,
   committedTotal,
@@ -297,7 +297,7 @@ export const propose = operation({
     }
     const after = withChange(ctx, order, change);
     if (equalBytes(by, order.buyer)) commitBuyer(ctx, order, raisedAmount(order, change));
-    else ctx.countTrade();
+    else promiseGoods(ctx);
     if (order.supplier === undefined) {
       ctx.emit(purchaseChanged, eventOf(id, order));
       putPurchase(ctx, id, after);
@@ -333,7 +333,7 @@ export const agree = operation({
     const raised = raisedAmount(order, change);
     if (equalBytes(ctx.acting, order.buyer)) commitBuyer(ctx, order, raised);
     else {
-      ctx.countTrade();
+      promiseGoods(ctx);
       if (raised > 0 && order.payment.kind !== "outside") requireNoDefault(ctx, order.buyer);
     }
     ctx.emit(purchaseChanged, eventOf(id, order));

@@ -55,3 +55,9 @@ export function commitBuyer(
   requireNoDefault(ctx, buyer);
   ctx.spend(currency, amount);
 }
+
+/** I-32: staff can ship the lines of an order, so the supplier's consent to a change promises goods. */
+export function promiseGoods(ctx: Context): void {
+  ctx.countTrade();
+  ctx.reportGoods({ kind: "effect", effect: "transfer" });
+}

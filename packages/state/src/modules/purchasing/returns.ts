@@ -18,7 +18,7 @@ import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
-import { unitDepartures, units } from "../../records/units.ts";
+import { unitDepartures } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
@@ -26,7 +26,6 @@ import { addQuantities, requireOwnLot, ZERO } from "../lot-lifecycle/stock.ts";
 import { recordReturn, requireNoRefundSince } from "../unit-lifecycle/repayments.ts";
 import { requireOwnUnit } from "../unit-lifecycle/transitions.ts";
 import {
-  chargedTotal,
   creditFor,
   type ItemQuantity,
   quantityOfItem,
@@ -149,37 +148,10 @@ function maxCost(price: UnitPrice | undefined, quantity: number): number {
   return Number((BigInt(price.amount) * BigInt(quantity) + per - 1n) / per);
 }
 
-/** RT-8: considers all the remaining goods, because other returns in transit may use the credit first. */
-function lacksFullCredit(
-  ctx: Context,
-  shipment: Id<"ship">,
-  charge: ReceiptCharge,
-  items: readonly ItemQuantity[],
-): boolean {
-  const rest = creditFor(
-    charge,
-    charge.lines.map(({ quantity }, item) => ({ item, quantity })),
-  );
-  if (rest.amount < chargedTotal(rest.lines)) return true;
-  const earlier = ctx.get(receiptAdjustments, shipment)?.items;
-  return items.some(({ item }) => {
-    const { price, credited, partChanges } = must(charge.lines[item], "the item's charge");
-    const moved = earlier?.[item];
-    const goods = ctx.require(shipments, shipment).items[item]?.goods;
-    if (goods?.kind === "unit" && ctx.require(units, goods.id).partChanges !== partChanges) return true;
-    // A hidden or missing price could be zero.
-    if (price === undefined || price.amount === 0) return true;
-    return credited > (moved === undefined ? 0 : moved.return + moved.lower);
-  });
-}
-
-/** RT-8: staff may exchange goods for their cost, but not give them away. A replacement is a new commitment. */
+/** RT-8: a replacement is a new commitment. */
 function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: readonly ItemQuantity[]): void {
   const charge = ctx.get(receiptCharges, shipment);
-  if (charge === undefined) return;
-  if (ctx.isLimited && !lacksFullCredit(ctx, shipment, charge, items))
-    ctx.reportGoods({ kind: "permit", effect: "transfer" });
-  if (!reopens || charge.purchase === undefined) return;
+  if (!reopens || charge?.purchase === undefined) return;
   const order = ctx.require(purchaseOrders, charge.purchase);
   check(order.status !== "CLOSED", "WRONG_STATUS", { reason: "a closed order cannot reopen" });
   const cost = charge.lines.reduce((sum, it, at) => sum + maxCost(it.price, quantityOfItem(items, at)), 0);

@@ -89,6 +89,8 @@ export const offerRemedy = operation({
     const key = { recall: id, unit };
     requireRemediable(ctx, key, remedy);
     check(hasReachedUnit(ctx, id, unit), "NOT_RECALLED");
+    // I-32: the owner can take the replacement without the issuer.
+    if (remedy.kind === "replacement") ctx.reportGoods({ kind: "effect", effect: "transfer" });
     const replacement =
       remedy.kind === "replacement" ? requireReplacement(ctx, remedy.unit, recall) : undefined;
     if (remedy.kind === "refund") requireFunded(ctx, id, remedy);

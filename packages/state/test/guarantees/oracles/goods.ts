@@ -78,16 +78,6 @@ function recover(original: World, steps: readonly Step[], company: string): View
   return world.view;
 }
 
-/** The pieces that staff exchanged for inputs of the same value. */
-function exchanged({ world }: Deal, step: Step): number {
-  const inputs = eventsOf([step], "lot.restored").map((it) => step.after.goods.get(it.into)?.bestBefore);
-  return sum(inputs.length > 0 ? eventsOf([step], "batch.reversed") : [], ({ lot, batch, quantity }) => {
-    const madeAt = world.steps.find((it) => it.after.goods.has(batch))?.after.now ?? 0n;
-    const hasSpoiled = inputs.some((it) => it !== undefined && madeAt < it && it < step.before.now);
-    return hasSpoiled || step.before.goods.get(lot)?.claims.length ? 0 : quantity;
-  });
-}
-
 /** The most of a material that the staff's grants, or those for one effect, have covered so far. */
 function granted({ scenario }: Deal, { steps }: World, material: string, effect?: string): number {
   const days = new Set(steps.flatMap((it) => (it.request?.by === STAFF ? it.after.now / DAY : []))).size;
@@ -101,19 +91,14 @@ function granted({ scenario }: Deal, { steps }: World, material: string, effect?
 function authorisedUse(deal: Deal, steps: readonly Step[], material: string): number {
   const hasBill = (version: string) => version === NETWORK.part || version === NETWORK.design;
   const ordered = deal.world.view.shipments.filter((it) => it.order === deal.order).map((it) => it.id);
-  const traded = deal.world.view.shipments
-    .filter((it) => ordered.includes(it.adjusts?.shipment ?? it.id))
-    .map((it) => it.id);
   if (material === MATERIAL.class)
     return (
       MATERIAL_PER_PIECE_MAX *
       (sum(eventsOf(steps, "batch.made"), (it) => (hasBill(it.version) ? it.quantity : 0)) +
         eventsOf(steps, "unit.made").filter((it) => hasBill(it.version)).length)
     );
-  return (
-    sum(eventsOf(steps, "shipment.itemDespatched"), (it) =>
-      traded.includes(it.shipment) ? it.quantity : 0,
-    ) + sum(steps, (it) => exchanged(deal, it))
+  return sum(eventsOf(steps, "shipment.itemDespatched"), (it) =>
+    ordered.includes(it.shipment) ? it.quantity : 0,
   );
 }
 

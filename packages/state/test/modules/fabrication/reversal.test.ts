@@ -48,18 +48,20 @@ test("CO-3 attack: stock that went through scrap, splits and a chain of batches 
 test.each([
   ["production", [], "APPROVAL_NEEDED"],
   ["integration", [CAP], "COST_UNKNOWN"],
-] as const)("CO-1 CO-5 attack: %s staff can undo a batch, but write nothing off", (role, cap, refusal) => {
+] as const)("CO-1 CO-5 attack: %s staff reverse nothing without a grant", (role, cap, refusal) => {
   const mia = new Company(it.ledger, "Mia").hire("Max", role);
   const [batch, powder] = [it.make(consumeOp()), it.giveLot("Mia", 10)];
   const writeOffs = [
     it.reverseOp(batch, 2),
     it.reverseOp(batch, 2, back(99)),
     it.reverseOp(batch, 1, back(49)),
+    it.reverseOp(batch, 1, back(50)),
     it.reverseOp(batch, 0, back(1)),
     it.reverseOp(it.imported(), 1),
     it.reverseOp(it.make(it.declareBatchOp({}, powder)), 2, back(10, powder)),
   ];
   for (const op of writeOffs) expect(mia.code("Max", ...cap, op)).toBe(refusal);
+  mia.allow("Max", role, ["writeOff", "consumption"]);
   expect(mia.send("Max", [...cap, it.reverseOp(batch, 1, back(50))]).events).toContainEqual(
     expect.objectContaining({ kind: "batch.reversed", by: it.ledger.id("Max"), reason: "Mistake" }),
   );

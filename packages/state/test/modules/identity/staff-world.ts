@@ -3,6 +3,7 @@ import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import { requestedOperations } from "../../../src/engine/staff.ts";
+import type { GoodsEffectName } from "../../../src/records/identity.ts";
 import type { StaffRole } from "../../../src/store/staff-roles.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
@@ -82,6 +83,13 @@ export class Company {
     const offered = this.ledger.send(this.name, this.inviteOp(name, role, limit));
     const delegation = idIn(offered, "delegation.offered", "dlgt", "delegation");
     sendOk(this.ledger, name, { kind: "delegation.accept", from: this.id, delegation });
+    return this;
+  }
+
+  /** Replaces the member's terms, and grants these effects outright. */
+  allow(name: string, role: StaffRole, effects: readonly GoodsEffectName[], limit?: number): this {
+    const grants = effects.map((effect) => ({ effect, daily: undefined }));
+    expect(this.code(this.name, { ...this.updateOp(name, role, limit), grants })).toBe("ok");
     return this;
   }
 

@@ -81,6 +81,7 @@ test("PO-1 staff cannot give stock away by confirming an accomplice's free order
   const purchase = it.placed({ supplier: cy.id, lines: [it.line(1_000, 0)] }, "Max");
   const confirm = { kind: "purchase.confirm", purchase } as const;
   expect(cy.code("Ada", confirm)).toBe("APPROVAL_NEEDED");
+  cy.allow("Ben", "approver", ["transfer"], 1);
   expect(cy.code("Ben", cy.request("Ada", 1, confirm), confirm)).toBe("ok");
 });
 

@@ -134,7 +134,7 @@ test("RT-7 without visible prices, a credit note has only quantities", () => {
 test("RT-8 attack: cycles of returns and deliveries stay within the limits of both parties' staff", () => {
   const it = new ReturnFixture();
   const { shipment, order } = it.delivery();
-  const cy = new Company(it.ledger).hire("Ada", "buyer", 500);
+  const cy = new Company(it.ledger).hire("Ada", "buyer").allow("Ada", "buyer", ["transfer"], 500);
   const mia = new Company(it.ledger, "Mia").hire("Ben", "warehouse", 500);
   const sent = cy.send("Ada", [it.adjustOp(shipment, 30, { reopens: true })]);
   expect(mia.code("Ben", it.receiveOp(idIn(sent, "shipment.despatched", "ship", "shipment")))).toBe("ok");
@@ -192,7 +192,7 @@ test("RT-8 attack: returning the pieces that were rounded down does not make the
 test("RT-8 attack: a replacement that costs less than half a cent counts against the limit", () => {
   const it = new ReturnFixture();
   const { shipment } = it.delivery({ lines: [it.line(100, 1, 10)] });
-  const cy = new Company(it.ledger).hire("Ada", "buyer", 1);
+  const cy = new Company(it.ledger).hire("Ada", "buyer").allow("Ada", "buyer", ["transfer"], 1);
   const replace = () => cy.code("Ada", it.adjustOp(shipment, 4, { reopens: true }));
   expect([replace(), replace()]).toEqual(["ok", "APPROVAL_NEEDED"]);
 });
@@ -238,20 +238,23 @@ test("RT-4 attack: raising a receipt does not avoid the quarantine after a breac
   expect(it.trySend("Mia", it.adjustOp(more, 5, { purpose: "raise" }))).toBe("WRONG_STATUS");
 });
 
-test("RT-8 attack: staff cannot return goods that are free, or whose credit is used", () => {
+test("RT-8 attack: staff without a grant return nothing, whatever the goods cost", () => {
   const it = new ReturnFixture();
   const cy = new Company(it.ledger).hire("Ada", "warehouse");
-  const sendBack = (id: Id<"ship">) => cy.code("Ada", it.adjustOp(id, 10));
-  expect(sendBack(it.delivery({ lines: [it.line(100, 0)] }).shipment)).toBe("APPROVAL_NEEDED");
-  const unpriced = it.delivery({ lines: [{ ...it.line(), price: undefined }], payment: { kind: "outside" } });
-  expect(sendBack(unpriced.shipment)).toBe("APPROVAL_NEEDED");
-  for (const kind of ["price", "goods"] as const) {
-    const { shipment } = it.delivery();
-    it.creditNote(it.adjustment(shipment, 10));
-    expect(sendBack(shipment)).toBe("ok");
-    it.mustSend("Mia", it.creditOp(shipment, 50, kind));
-    expect(sendBack(shipment)).toBe("APPROVAL_NEEDED");
-  }
+  const outside = { payment: { kind: "outside" } } as const;
+  const orders = [
+    {},
+    outside,
+    { lines: [it.line(100, 0)] },
+    { ...outside, lines: [{ ...it.line(), price: undefined }] },
+  ];
+  const withoutOrder = it.despatched(10, { price: { currency: "EUR", amounts: [100] } });
+  it.mustSend("Cy", { ...it.receiveOp(withoutOrder), price: { currency: "EUR", amount: 100 } });
+  const deliveries = [...orders.map((terms) => it.delivery(terms).shipment), withoutOrder];
+  const sendBack = () => new Set(deliveries.map((id) => cy.code("Ada", it.adjustOp(id, 10))));
+  expect(sendBack()).toEqual(new Set(["APPROVAL_NEEDED"]));
+  cy.allow("Ada", "warehouse", ["transfer"]);
+  expect(sendBack()).toEqual(new Set(["ok"]));
 });
 
 test("I-32 attack: staff cannot choose the logger whose reading marks the goods", () => {

@@ -25,7 +25,12 @@ export const staffSamples: Samples = {
     { kind: "delegation.removeDevice", key },
     { kind: "delegation.renewDevices", keys: [key], until: SAMPLE_TIME },
     { kind: "delegation.revokeAll" },
-    { kind: "approval.request", operations: Uint8Array.of(0x90), cost: money },
+    {
+      kind: "approval.request",
+      operations: Uint8Array.of(0x90),
+      cost: money,
+      effects: [{ effect: "transfer", size: undefined }],
+    },
     { kind: "pay.cap", cost: money },
     { kind: "approval.approve", approval },
     { kind: "approval.reject", approval },

@@ -257,6 +257,5 @@ export const amendJob = operation({
       });
     // CO-12: the producer of an added lot can later recall all the job's products, whatever the quantity.
     ctx.reportGoods({ kind: "effect", effect: "downgrade" });
-    if (isExchange) ctx.reportGoods({ kind: "permit", effect: "consumption" });
   },
 });

@@ -20,7 +20,6 @@ import {
   shareOfInput,
 } from "../../../records/materials.ts";
 import { named } from "../../../store/visibility.ts";
-import { royaltyPerUnit } from "../../designs/royalty-split.ts";
 import { changeJob, withConsumption } from "../../job-lifecycle/transitions.ts";
 import {
   authorOf,
@@ -85,15 +84,10 @@ function consumedBy(ctx: Context, batch: Id<"lot">): LotQuantities {
   });
 }
 
-function isCertifiedLot({ programme, certificates }: Lot): boolean {
-  return programme !== undefined || certificates.length > 0;
-}
-
 function isCertifiedOrLicensed(ctx: Context, id: Id<"lot">): boolean {
-  const lot = ctx.require(lots, id);
-  const { version } = lot;
+  const { programme, certificates, version } = ctx.require(lots, id);
   const isDesign = version !== undefined && ctx.require(designVersions, version).part === undefined;
-  return isCertifiedLot(lot) || isDesign;
+  return programme !== undefined || certificates.length > 0 || isDesign;
 }
 
 /** CO-4, CO-10: passports claim these properties, so the goods cannot return while their product keeps them. */
@@ -126,21 +120,6 @@ function returnsEachShare(consumed: LotQuantities, returned: LotQuantities, shar
   return consumed.every((it) => (quantities.get(bytesToKey(it.lot)) ?? 0) === shareOf(it.quantity));
 }
 
-/** Whether making the batch again would take more royalties, licence quota, programme capacity or tests. */
-function hasSunkCost(ctx: Context, lot: Lot, batch: Id<"lot">): boolean {
-  const job = jobOf(ctx, batch);
-  const dues = job === undefined ? 0 : royaltyPerUnit(job.table) + job.fee;
-  const hasPassed = ctx.require(batches, batch).verdict === "PASS";
-  return isCertifiedLot(lot) || hasPassed || job?.licence !== undefined || dues > 0;
-}
-
-function hasExpiredSinceUse(ctx: Context, input: Id<"lot">, batch: Id<"lot">): boolean {
-  const { bestBefore } = ctx.require(lots, input);
-  return (
-    bestBefore !== undefined && ctx.require(lots, batch).registeredAt < bestBefore && bestBefore <= ctx.now
-  );
-}
-
 export const reverseBatch = operation({
   name: "batch.reverse",
   number: 3146,
@@ -153,7 +132,7 @@ export const reverseBatch = operation({
     essential: false,
   },
   description:
-    "Reverse unreserved goods of a batch that no machine signed, if they never had another owner. Their labels become invalid. Each input in `returned` becomes a new lot, with the marks of its source and of `lot`. A `quantity` of zero only returns inputs. Royalties, licence quota and programme capacity do not return. It is a write-off if it loses any of those or a pass, returns nothing or expired inputs, or does not return each input in proportion.",
+    "Reverse unreserved goods of a batch that no machine signed, if they never had another owner. Their labels become invalid. Each input in `returned` becomes a new lot, with the marks of its source and of `lot`. A `quantity` of zero only returns inputs. Royalties, licence quota and programme capacity do not return.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "MASS_OUT_OF_BOUNDS"],
   events: [batchReversed, deviated, lotRestored, markAdded, purchaseChanged],
   objects: ({ lot, returned }) => [lot, ...returned.map((it) => it.lot)],
@@ -186,14 +165,6 @@ export const reverseBatch = operation({
     const shareOf: Share = (consumed) => shareOfInput(consumed, quantity, before.remaining);
     const isUndone =
       quantity > 0 && returned.length > 0 && returnsEachShare(consumedBy(ctx, batch), returned, shareOf);
-    // CO-5: the company loses nothing.
-    if (isUndone) ctx.reportGoods({ kind: "permit", effect: "consumption" });
-    if (
-      isUndone &&
-      !hasSunkCost(ctx, lot, batch) &&
-      !returned.some((it) => hasExpiredSinceUse(ctx, it.lot, batch))
-    )
-      ctx.reportGoods({ kind: "permit", effect: "writeOff" });
     for (const it of returned) inheritPresentMarks(ctx, wholeLot ?? id, returnInput(ctx, batch, it, shareOf));
 
     const { job } = ctx.require(batchDetails, batch);
