@@ -112,6 +112,17 @@ test("after a reload, staff see the expected lines of an order and the outside s
   await press(page, "Import 1 row");
   await button(page, "Ask to approve the bill").click();
   await expectVisible(page.getByRole("dialog").getByText(`25 g of ${part}`));
+  await button(page, "Sign").click();
+  await page.getByText("Sent for approval").waitFor();
+
+  const approver = await newcomer("Lee");
+  await run(`participant staff invite "${approver.name}" --role approver`);
+  await goTo(approver.page, "/account/staff");
+  await pressWithPassphrase(approver.page, "Accept the invitation");
+  const waiting = card(approver.page, "Waiting for approval");
+  await expectVisible(waiting.getByText("No order or approved bill covers: consumption"));
+  await expectVisible(waiting.getByText("Your grants do not cover: consumption"));
+  expect(await button(waiting, "Approve").count()).toBe(0);
 });
 
 test("a visitor asks for a recovery, and the owner sees it on any page and stops it", async () => {

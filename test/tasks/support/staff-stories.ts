@@ -115,7 +115,7 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
       const { id } = await story.json("participant approval list --as ada");
       return `participant approval approve ${id}`;
     };
-    const sendBack = await ask("shipment return DN1 --goods WIRE=10 --reason Bent --reference RT1");
+    const sendBack = await ask("shipment return DN1 --goods ROD=10 --reason Bent --reference RT1");
     expect(await story.run("inbox --as ada")).toMatch(/Return received goods.*transfer of 10\spcs/);
     expect(await story.run("participant approval list --as ada")).toMatch(
       /goods of .*DN1.*transfer of 10\spcs/,
@@ -129,7 +129,7 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
     expect(listed?.summary.title).toMatch(/Reverse 5\spcs of PIN/);
     const refused = await story.failure(`${reversal} --as ada`);
     expect(refused).toMatch(
-      /grants do not cover: write-off of 5\spcs, consumption of 10\spcs.*staff change/s,
+      /grants do not cover: write-off of 5\spcs, consumption of 10\spcs.*mia must run .*approval approve/s,
     );
     expect(await run(reversal)).toContain("Miscounted");
   },

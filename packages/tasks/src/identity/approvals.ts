@@ -58,7 +58,7 @@ export function requestName(request: ApprovalRequest): string {
 /** I-22: a preview cannot find this, because an approver may not read the requester's appointment. */
 export async function missingGrant(
   client: TaskClient,
-  { company, effects = [] }: ApprovalRequest,
+  { id, record: { company, effects = [] } }: Found<"aprq", ApprovalRequest>,
 ): Promise<InputError | undefined> {
   const member = effects.length > 0 ? await client.holderOf(await client.publicKey()) : undefined;
   if (member === undefined || equalBytes(member, company)) return undefined;
@@ -69,9 +69,9 @@ export async function missingGrant(
   const by = await participantName(client, company);
   return new InputError(
     printable(`your grants do not cover: ${missing.map(effectText).join(", ")}`),
-    `Ask another approver, or ${by} can approve this with its own key. ${by} can also add these effects to those that it allows you.`,
+    `${by} can approve this with its own key, or change your appointment to allow these effects. Another approver may have them.`,
     "APPROVER_GRANT",
-    { fix: { ...suggest("participant.staff.change", idToText("acct", member)), by } },
+    { fix: { ...suggest("participant.approval.approve", idToText("aprq", id)), by } },
   );
 }
 
@@ -142,7 +142,7 @@ export const approveRequest = task({
       const ops = operationsOf(request);
       if (ops === undefined)
         throw new InputError("the request has no valid operations", "Reject it.", "APPROVAL_MISMATCH");
-      const obstacle = await missingGrant(client, request);
+      const obstacle = await missingGrant(client, { id: approval, record: request });
       if (obstacle !== undefined) throw obstacle;
       await client.confirm(await describeApproval(client, request));
       return [op("approval.approve", { approval }), ...ops];

@@ -223,7 +223,7 @@ export const showApprovals = read({
         const isOwn = equalBytes(record.requester, me);
         const [summary, obstacle] = [
           await describeApproval(client, record),
-          await missingGrant(client, record),
+          await missingGrant(client, { id, record }),
         ];
         requests.push({ id, record, mayDecide, isOwn, summary, obstacle });
       }

@@ -23,7 +23,7 @@ export interface GoodsEffect {
   readonly effect: GoodsEffectName;
   readonly id?: GoodsId;
   /** Absent if no quantity bounds the effect. */
-  readonly size?: { readonly quantity: number; readonly unit: string };
+  readonly size?: { readonly quantity: number; readonly unit: string } | undefined;
 }
 
 interface Write<K, V> {

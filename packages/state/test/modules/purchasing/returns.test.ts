@@ -5,6 +5,7 @@ import { creditRecords } from "../../../src/records/finance.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { reputations } from "../../../src/records/reputation.ts";
 import { readAll } from "../../invariants/reader.ts";
+import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
@@ -248,7 +249,7 @@ test("RT-8 attack: staff without a grant return nothing, whatever the goods cost
     { lines: [it.line(100, 0)] },
     { ...outside, lines: [{ ...it.line(), price: undefined }] },
   ];
-  const withoutOrder = it.despatched(10, { price: { currency: "EUR", amounts: [100] } });
+  const withoutOrder = it.despatched(10, { price: { currency: "EUR", amounts: [amount(100)] } });
   it.mustSend("Cy", { ...it.receiveOp(withoutOrder), price: { currency: "EUR", amount: 100 } });
   const deliveries = [...orders.map((terms) => it.delivery(terms).shipment), withoutOrder];
   const sendBack = () => new Set(deliveries.map((id) => cy.code("Ada", it.adjustOp(id, 10))));
