@@ -52,7 +52,6 @@ const warning = tuple({
     "recallsPending",
     "inspectionFailed",
     "transportBreach",
-    "unconfirmedReturn",
     "readingsPending",
     "sealCompromised",
     "suspectMaterial",

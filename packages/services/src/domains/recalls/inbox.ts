@@ -34,7 +34,6 @@ const ENTRIES = {
   block: BLOCKED,
   failure: WARNED,
   breach: WARNED,
-  return: WARNED,
   readings: WARNED,
   seal: WARNED,
   correction: WARNED,
