@@ -3,6 +3,7 @@
 import { type Digest, idToText, portableHasher } from "@touchmark/core";
 import { approveRegistration, requestRegistration } from "@touchmark/tasks/identity";
 import { participantName, performTask, suggest } from "@touchmark/tasks/internal";
+import { BUSINESS_CODE_ADVICE, newRecoveryCode } from "@touchmark/tasks/internal/identity";
 import { Option } from "commander";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -40,7 +41,7 @@ interface RequestFlags extends NewKeyFlags {
 const requestCommand = command("participant request", {
   summary: "Create a key and print a request to join the network",
   details:
-    "Send the output to a registrar. It contains no secret, and cannot be used to register anything else.",
+    "Send the output to a registrar. It contains no secret, and cannot be used to register anything else. The command also shows a recovery code, which you must keep offline.",
   examples: ['participant request --name "Dana" --country DE > dana.json'],
   flags: [
     requiredOption("--name <name>", "Your public name, which stays on the ledger permanently"),
@@ -59,13 +60,16 @@ const requestCommand = command("participant request", {
   ],
 }).onRead(async (cli, flags: RequestFlags) => {
   const { name, country, key = keyNameOf(name) } = flags;
+  const recoveryCode = newRecoveryCode();
   const request = await requestRegistration(cli.client, {
     name,
     country,
     legal: (await documentDigest(cli, flags.legal)) ?? flags.legalId,
     registrar: flags.registrar === undefined ? undefined : await cli.participant(flags.registrar),
     signer: () => openOrCreateKey(cli, key, flags),
+    recoveryCode,
   });
+  cli.client.warn(`Write down the recovery code of this request: ${recoveryCode}. ${BUSINESS_CODE_ADVICE}`);
   printKeyRequest(
     cli,
     request,

@@ -4,6 +4,7 @@ import { bytesToHex, hexToBytes, idToText } from "@touchmark/core";
 import { TRADING_ROLES } from "@touchmark/state";
 import { participantName, TaskClient } from "@touchmark/tasks/internal";
 import {
+  BUSINESS_CODE_ADVICE,
   checkSignUp,
   chooseRegistrarServer,
   confirmEmail,
@@ -98,9 +99,10 @@ const signUpCommand = command("participant sign-up", {
   }
   const confirmation = await confirmEmail(client, server, sent, code);
   const signer = await openOrCreateKey(cli, key, flags);
-  const recoveryCode = profile.business ? undefined : newRecoveryCode();
+  const recoveryCode = newRecoveryCode();
   // Shown first, because the account can exist even if the command fails.
-  if (recoveryCode) client.warn(`Write down your recovery code, and do not email it: ${recoveryCode}`);
+  client.warn(`Write down your recovery code, and do not email it: ${recoveryCode}`);
+  if (profile.business) client.warn(BUSINESS_CODE_ADVICE);
   const account = await signUp(client, { ...profile, server, confirmation, signer, recoveryCode });
   cli.session.readAccess.prefer(key);
   if (account !== undefined)

@@ -1,4 +1,10 @@
-import { keyFromSeed, newKey, SEED_BYTES } from "@touchmark/client/keys";
+import {
+  keyFromRecoveryCode,
+  keyFromSeed,
+  newKey,
+  RECOVERY_CODE_BYTES,
+  SEED_BYTES,
+} from "@touchmark/client/keys";
 import { bytesToHex, hexToBytes, type SecretKey } from "@touchmark/core";
 import { command, commands } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
@@ -47,13 +53,16 @@ const showCommand = command("key show <name>", {
 });
 
 const importCommand = command("key import <name> <file>", {
-  summary: "Import a secret key in hex from a file, or - for standard input",
+  summary: "Import a secret key in hex, or a recovery code, from a file, or - for standard input",
   examples: ["key import acme secret.txt"],
   flags: [PLAIN_FLAG],
 }).onSession(async (session, name: string, file: string, options: SaveOptions) => {
   const text = await readText(session.io, file);
-  const seed = hexToBytes(text.trim());
-  if (seed?.length !== SEED_BYTES) throw usageError("invalid secret key", "Expected 64 hex digits.");
+  const seed = hexToBytes(text.replaceAll(/[\s-]/g, ""));
+  if (seed?.length === RECOVERY_CODE_BYTES)
+    return await saveKey(session, name, keyFromRecoveryCode(text), options);
+  if (seed?.length !== SEED_BYTES)
+    throw usageError("invalid secret key", "Expected 64 hex digits, or a recovery code of 32.");
   await saveKey(session, name, keyFromSeed(seed), options);
 });
 

@@ -1,5 +1,12 @@
 import { ed25519 } from "@noble/curves/ed25519.js";
-import { portableSigner, type SecretKey, type Signer, secretKeyFromSeed } from "@touchmark/core";
+import {
+  portableHasher,
+  portableSigner,
+  type SecretKey,
+  type Signer,
+  secretKeyFromSeed,
+  utf8ToBytes,
+} from "@touchmark/core";
 import { LEDGER_SECRET_BYTES, type LedgerSecret, toLedgerSecret } from "@touchmark/state";
 
 /** N-82: client keys are Ed25519 (L-2). To keep a key elsewhere, such as in hardware, implement `AsyncSigner`. */
@@ -14,6 +21,15 @@ export interface AsyncSigner<Signature = Uint8Array | Promise<Uint8Array>> exten
 
 export function keyFromSeed(seed: Uint8Array): SecretKey {
   return secretKeyFromSeed("ed25519", seed);
+}
+
+/** Its public key is on the ledger, so a code must withstand an offline search. */
+export const RECOVERY_CODE_BYTES = 16;
+
+/** I-6, I-28: the key that a recovery code stands for. Case, spaces and hyphens do not matter. */
+export function keyFromRecoveryCode(code: string): SecretKey {
+  const digits = code.toLowerCase().replaceAll(/[\s-]/g, "");
+  return keyFromSeed(portableHasher.sha256(utf8ToBytes(digits)));
 }
 
 /** Generates a random key. */

@@ -34,9 +34,9 @@ export class ProofBuilder {
     return this.possession("participant", signer, participant);
   }
 
-  /** Proof of possession for `participant.setRecoveryKey`. */
-  recoveryKey<Proof>(signer: AsyncSigner<Proof>, participant: Id<"acct">): Proof {
-    return this.possession("participant", signer, recoveryKeyBinding(participant));
+  /** Proof of possession for a recovery key. `holder` is the participant's id, or its first key at a registration. */
+  recoveryKey<Proof>(signer: AsyncSigner<Proof>, holder: Uint8Array): Proof {
+    return this.possession("participant", signer, recoveryKeyBinding(holder));
   }
 
   /** Proof of possession for `machine.register` and `machine.rotate`. */

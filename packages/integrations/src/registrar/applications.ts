@@ -39,7 +39,7 @@ function profileOf({ details, email }: Pick<Person, "details" | "email">) {
   const { name, country } = details;
   return details.kind === "customer"
     ? { legalDigest: personDigest({ salt: details.salt, name, email }), name: undefined, country }
-    : { legalDigest: legalDigestOf(country, details.legalId), name, country };
+    : { legalDigest: legalDigestOf(country, details.legalId), name, country, recovery: details.recovery };
 }
 
 export class Applications {

@@ -83,6 +83,7 @@ export class RunContext implements Context {
   /** The later of the block's time and its last transaction's. Zero in a preview. */
   blockClock: Nanos = Nanos.of(0n);
   opIndex = 0;
+  handler: Context["handler"] = { name: "" };
   /** L-102: the charge for the work that the current operation has queued. */
   queuedBytes = 0;
   events: Named[] = [];
@@ -173,7 +174,9 @@ export class RunContext implements Context {
   }
 
   /** L-6, L-50: returns the handler's refusal, which is HANDLER_FAULT if it throws or does not declare the code. */
-  runHandler({ name, codes }: Handler, run: () => void, common = COMMON_CODES): Refusal | undefined {
+  runHandler(handler: Handler, run: () => void, common = COMMON_CODES): Refusal | undefined {
+    const { name, codes } = handler;
+    this.handler = handler;
     try {
       const refusal = catchRefusal(run);
       this.overlay.rethrowReadFailure();

@@ -114,6 +114,8 @@ export interface Context {
   readonly cause: Digest;
   /** The index of the operation in its transaction, or 0 in a timer. */
   readonly opIndex: number;
+  /** The running operation or timer. The checks that the engine runs itself have no number. */
+  readonly handler: { readonly name: string; readonly number?: number };
   readonly via: Via | "timer";
   /** The signing key. Not available in a timer. */
   readonly sender: Uint8Array;

@@ -19,6 +19,7 @@ import {
 import { type Keyspace, keyspace, type Parties, SINGLETON_KEY, type StateView } from "../store/keyspace.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { channelLink } from "./channels.ts";
+import { CUSTOM_NUMBERS } from "./custom.ts";
 import { countSchema, currencyCode } from "./fields.ts";
 import { acct, type Participant, participants } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -225,7 +226,14 @@ export const lockId = digestSchema;
 /** Determines who may move the money in a hold. */
 const holdOwner = variant({
   /** An entity of another module, such as an order. Only that module moves the money. */
-  object: [1, { id: binary(20) }],
+  object: [
+    1,
+    {
+      id: binary(20),
+      /** N-472: the operation of a custom module that created the hold. */
+      operation: trailing(integer(CUSTOM_NUMBERS.first, CUSTOM_NUMBERS.last)),
+    },
+  ],
   /** Created by `pay.hold`. The releaser decides how much of the money goes to the payee. */
   parties: [2, { releaser: acct, payee: acct }],
   /** Created by `pay.redeem`. `payout` is a salted digest of the bank account. A locked hold has no `until`. */

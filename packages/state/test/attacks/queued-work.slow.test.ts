@@ -170,6 +170,17 @@ describe("a full queue", () => {
     ]);
   });
 
+  test("L-102 a sender cannot collect loggers cheaply, and then queue all their labels by reversals", () => {
+    const lots = Array.from({ length: 16 }, () => it.imported({ quantity: PIECES, pieces: SERIALISED }));
+    shrinkBudgets();
+    const despatches = lots.map((lot) => it.send("Mia", { ...despatchOp(lot, PIECES), ...LOGGED }));
+    for (const receipt of despatches.filter((sent) => codeOf(sent) === "ok")) {
+      const shipment = idIn(receipt, "shipment.despatched", "ship", "shipment");
+      it.mustSend("Mia", { kind: "shipment.takeBack", shipment, reason: "Typo" });
+    }
+    expect(new Set(despatches.map(codeOf))).toEqual(new Set(["ok", "QUEUE_FULL"]));
+  });
+
   test("L-102 an amendment counts every record that it marks", () => {
     const [first, second] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
     const batch = it.make(it.declareBatchOp({ version: it.part(), quantity: 100 }));

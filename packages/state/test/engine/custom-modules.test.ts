@@ -3,17 +3,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { encode, type Fields, isRejection, must, type Result } from "@touchmark/core";
 import { afterEach, expect, onTestFinished, test } from "vitest";
+import type { Named } from "../../src/engine/registry.ts";
 import { diffStores, StateStore } from "../../src/engine/state-store.ts";
 import { versionOfNumber } from "../../src/engine/version-numbers.ts";
 import * as tm from "../../src/module-api.ts";
 import { KEYSPACE_DEFINITIONS, registry, setCustomModules } from "../../src/modules/all.ts";
 import { ENTITIES, KEYSPACE_NUMBERS, REFUSALS } from "../../src/records/all.ts";
 import { CUSTOM_NUMBERS, routeOf } from "../../src/records/custom.ts";
+import { holds } from "../../src/records/payments.ts";
 import { Snapshot } from "../../src/snapshot/export.ts";
 import { SnapshotImport } from "../../src/snapshot/import.ts";
 import { storeKey } from "../../src/store/keyspace.ts";
 import { MemoryStore } from "../../src/store/store.ts";
-import { Ledger } from "../support/ledger.ts";
+import { codeOf, Ledger } from "../support/ledger.ts";
+import { fundedLedger } from "../support/money.ts";
+import { digestOf } from "../support/parties.ts";
 import { TEST_RIGHTS } from "../support/rights.ts";
 import { runStoryFile } from "../testing.ts";
 
@@ -67,6 +71,27 @@ function tips(changes: Partial<typeof DEFAULTS> = {}): tm.CustomModule {
     },
   });
   return tm.customModule({ manifest, operations: [give] });
+}
+
+/** Keeps escrow, and spends any hold that the sender names. */
+function carelessModule(noun: string, number: number): tm.CustomModule {
+  const operation = tm.operation({
+    name: `${noun}.use`,
+    number,
+    fields: { hold: tm.optional(tm.idSchema("hold")), to: tm.optional(tm.acct) },
+    who: "Anyone",
+    rights: TEST_RIGHTS,
+    description: "Take, pay or refund escrow.",
+    codes: tm.DEBIT_CODES,
+    events: tm.MONEY_EVENTS,
+    run(ctx, { hold, to }) {
+      if (hold === undefined) tm.takeEscrow(ctx, ctx.acting, { currency: "EUR", amount: tm.Amount.of(5) });
+      else if (to === undefined) tm.refundEscrow(ctx, hold);
+      else tm.payFromEscrow(ctx, hold, to, tm.Amount.of(1));
+    },
+  });
+  const manifest = { name: noun, keyspaces: [], commands: { [noun]: "Use escrow" }, refusals: {} };
+  return tm.customModule({ manifest, operations: [operation] });
 }
 
 function allNumbers(): readonly number[] {
@@ -141,6 +166,24 @@ test("N-472 the money helpers move money and emit the built-in payment events", 
  | expect | balance Mia EUR free=14 held=0 |
  | expect | balance Cy EUR free=6 |`;
   expect(() => runRows(rows)).not.toThrow();
+});
+
+test("N-472 a module cannot pay or refund a built-in hold, or one of another module", () => {
+  setCustomModules([carelessModule("tip", 30_000), carelessModule("gift", 30_100)]);
+  const ledger = fundedLedger({ Mia: 100, Max: 100_000 });
+  const send = (by: string, op: Named) => codeOf(ledger.sendAny({ by, ops: [op] }));
+  const holdOf = (name: string) =>
+    must(
+      ledger.store.all(holds).find(([, it]) => tm.isSameId(it.payer, ledger.id(name))),
+      "a hold",
+    )[0];
+  const redemption = { kind: "pay.redeem", currency: "EUR", amount: 100_000, payout: digestOf("account") };
+  expect([send("Max", redemption), send("Mia", { kind: "tip.use" })]).toEqual(["ok", "ok"]);
+  const spend = (kind: string, payer: string) =>
+    [ledger.id("Cy"), undefined].map((to) => send("Cy", { kind, hold: holdOf(payer), to }));
+  expect(spend("tip.use", "Max")).toEqual(["NOT_YOURS", "NOT_YOURS"]);
+  expect(spend("gift.use", "Mia")).toEqual(["NOT_YOURS", "NOT_YOURS"]);
+  expect(spend("tip.use", "Mia")).toEqual(["ok", "ok"]);
 });
 
 function unwrap<T>(result: Result<T>): T {

@@ -20,7 +20,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { firstKeyBinding, possessionDigest } from "@touchmark/state";
+import { firstKeyBinding, firstRecoveryKey, possessionDigest } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { field } from "./field.ts";
 
@@ -35,7 +35,10 @@ export function keyRequestSchema() {
     legalDigest: digestSchema,
   };
   return variant({
-    registration: [1, { ...applicant, registrar: idSchema("acct"), ...common }],
+    registration: [
+      1,
+      { ...applicant, registrar: idSchema("acct"), ...common, recovery: trailing(firstRecoveryKey) },
+    ],
     recovery: [2, { participant: idSchema("acct"), ...common, codeProof: trailing(common.proof) }],
     validator: [3, { participant: idSchema("acct"), ...common }],
     device: [4, { participant: idSchema("acct"), ...common }],

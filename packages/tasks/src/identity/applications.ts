@@ -61,16 +61,21 @@ async function findApplication(client: TaskClient, id: string): Promise<QueuedAp
 export function requestOfApplication(
   chainId: string,
   registrar: Id<"acct">,
-  {
-    key,
+  { key, name, country, legalId, proof, recovery }: QueuedApplication,
+): KeyRequestOf<"registration"> {
+  const legalDigest = legalDigestOf(country, legalId);
+  return {
+    kind: "registration",
     name,
     country,
     legalId,
+    legalDigest,
+    registrar,
+    chainId,
+    key,
     proof,
-  }: Pick<QueuedApplication, "key" | "name" | "country" | "legalId" | "proof">,
-): KeyRequestOf<"registration"> {
-  const legalDigest = legalDigestOf(country, legalId);
-  return { kind: "registration", name, country, legalId, legalDigest, registrar, chainId, key, proof };
+    recovery,
+  };
 }
 
 const applicationField = field.text("Application", "Its id in the list of applications").positional();

@@ -11,7 +11,7 @@ export * from "./participant-keys.ts";
 export * from "./personal-data.ts";
 export * from "./profiles.ts";
 export * from "./reads.ts";
-export { checkRecoveryCode, newRecoveryCode } from "./recovery-code.ts";
+export { BUSINESS_CODE_ADVICE, checkRecoveryCode, newRecoveryCode } from "./recovery-code.ts";
 export * from "./recovery-requests.ts";
 export * from "./registrar-api.ts";
 export * from "./registration.ts";

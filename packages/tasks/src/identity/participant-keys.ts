@@ -115,7 +115,8 @@ export const setRecoveryKey = task({
   audience: ["verified"],
   title: "Create a recovery key",
   summary: "Create a recovery key, which can replace a lost or stolen key",
-  details: "It becomes active after the period in the parameter recoveryKeyDelay.",
+  details:
+    "It becomes active after the period in the parameter recoveryKeyDelay, or recoveryDelay if it replaces one.",
   examples: ["--as dana"],
   input: { signer: newKeyField },
   execute: (client, { signer }, run) =>

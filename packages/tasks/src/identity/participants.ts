@@ -239,8 +239,9 @@ export const closeAccount = task({
   audience: ["participant"],
   title: "Close your account",
   summary: "Close your account permanently",
-  details: "The account must have no money and no unfinished records.",
-  examples: ["--as dana"],
+  details:
+    "The account must have no money and no unfinished records. If it has a recovery key, sign with that key.",
+  examples: ["--as dana-recovery"],
   input: {},
   execute: (client, _, run) =>
     run.submitOnly(async () => {

@@ -1,28 +1,37 @@
-/** I-28: a recovery code is the seed of a signing key, so neither a registrar nor the ledger ever sees it. */
+/** I-6, I-28: a recovery code is the seed of a signing key, so neither a registrar nor the ledger ever sees it. */
 import { InputError, op } from "@touchmark/client";
-import { keyFromSeed, signerOf } from "@touchmark/client/keys";
-import { bytesToHex, equalBytes, type Id, portableHasher, utf8ToBytes } from "@touchmark/core";
+import { keyFromRecoveryCode, RECOVERY_CODE_BYTES, signerOf } from "@touchmark/client/keys";
+import { bytesToHex, equalBytes, type Id, utf8ToBytes } from "@touchmark/core";
 import { knownPayers, participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
 
-/** Its public key is on the ledger, so a code must withstand an offline search. */
-const CODE_BYTES = 16;
-
 export function newRecoveryCode(): string {
-  return bytesToHex(crypto.getRandomValues(new Uint8Array(CODE_BYTES))).replaceAll(/.{4}(?!$)/g, "$&-");
+  return bytesToHex(crypto.getRandomValues(new Uint8Array(RECOVERY_CODE_BYTES))).replaceAll(
+    /.{4}(?!$)/g,
+    "$&-",
+  );
 }
 
+/** What a business must know about the code that is its recovery key. */
+export const BUSINESS_CODE_ADVICE =
+  "Keep it offline, apart from your key. If your key is stolen, only this code can take your account back.";
+
 export function signerOfCode(code: string) {
-  const digits = code.toLowerCase().replaceAll(/[\s-]/g, "");
-  return signerOf(keyFromSeed(portableHasher.sha256(utf8ToBytes(digits))));
+  return signerOf(keyFromRecoveryCode(code));
 }
 
 export async function checkRecoveryCode(client: TaskClient, id: Id<"acct">, code: string): Promise<void> {
-  const { recoveryCode } = await client.require(participants, id);
-  if (recoveryCode !== undefined && equalBytes(recoveryCode, signerOfCode(code).publicKey)) return;
+  const { recoveryCode, recoveryKey } = await client.require(participants, id);
+  const { publicKey } = signerOfCode(code);
+  if (recoveryCode !== undefined && equalBytes(recoveryCode, publicKey)) return;
+  if (recoveryKey !== undefined && equalBytes(recoveryKey, publicKey))
+    throw new InputError(
+      "this code is the account's recovery key, so you need no registrar",
+      "Enter it in `touchmark key import recovery -`, and then run `touchmark participant rotate --as recovery --key NAME`.",
+    );
   throw new InputError(
     "the ledger does not have this recovery code for the account",
     "Check the code. If it is the one that you got last, ask your registrar.",

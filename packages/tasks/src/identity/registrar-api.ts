@@ -21,7 +21,14 @@ import {
   variant,
   where,
 } from "@touchmark/core";
-import { chainDigest, countryCode, publicKey, roleSchema, TRADING_ROLES } from "@touchmark/state";
+import {
+  chainDigest,
+  countryCode,
+  firstRecoveryKey,
+  publicKey,
+  roleSchema,
+  TRADING_ROLES,
+} from "@touchmark/state";
 import { callServer, type ListedServer } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
 
@@ -70,6 +77,7 @@ const businessFields = {
     TRADING_ROLES.size,
   ),
   proof,
+  recovery: trailing(firstRecoveryKey),
 } as const;
 
 export const applicantSchema = variant({

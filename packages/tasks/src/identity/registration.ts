@@ -14,6 +14,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 import { requireRegistrar, requireTradingRoles, requireUnusedKey } from "./checks.ts";
+import { signerOfCode } from "./recovery-code.ts";
 
 const NAME_BYTES_MAX = 64;
 const LEGAL_ID_BYTES_MAX = 128;
@@ -38,6 +39,8 @@ export interface RegistrationInput {
   readonly registrar?: Id<"acct"> | undefined;
   /** Creates or unlocks the applicant's key. It is called only once the input is valid. */
   readonly signer: () => Promise<AsyncSigner>;
+  /** I-6: 128 random bits in hex, which become the account's recovery key. The owner must keep them offline. */
+  readonly recoveryCode?: string | undefined;
 }
 
 /** Signs a request for a registrar. Nothing is sent. */
@@ -54,7 +57,12 @@ export async function requestRegistration(
   await requireRegistrar(client, registrar);
   const signer = await input.signer();
   await requireUnusedKey(client, signer.publicKey);
-  const applicant = { name, country, legalDigest };
+  const recoverySigner = input.recoveryCode === undefined ? undefined : signerOfCode(input.recoveryCode);
+  const recovery = recoverySigner && {
+    key: recoverySigner.publicKey,
+    proof: client.proofs.recoveryKey(recoverySigner, signer.publicKey),
+  };
+  const applicant = { name, country, legalDigest, recovery };
   const proof = await client.proofs.firstKey(signer, applicant, registrar);
   return {
     kind: "registration",
@@ -131,7 +139,7 @@ export const APPROVAL_FIELDS = {
 
 /** The steps that register an applicant and grant its roles. */
 export async function registerApplicant(client: TaskClient, run: Run, input: Approval) {
-  const { key, proof, legalDigest, name, country, legalId = "see the document" } = input.request;
+  const { key, proof, legalDigest, name, country, recovery, legalId = "see the document" } = input.request;
   const roles = [...new Set(input.roles)];
   requireTradingRoles(roles, "grant");
   const registered = await run.submit("register", async () => {
@@ -145,7 +153,7 @@ export async function registerApplicant(client: TaskClient, run: Run, input: App
       ],
       notes: ["You vouch that the request comes from this legal entity."],
     });
-    return op("participant.register", { key, proof, legalDigest, name, country });
+    return op("participant.register", { key, proof, legalDigest, name, country, recovery });
   });
   const { participant } = registered.event("participant.registered");
   if (roles.length > 0)

@@ -115,7 +115,7 @@ interface SignUpInput extends SignUpProfile {
   readonly confirmation: EmailConfirmation;
   /** The new key. Store it first. A repeated call with the same key has no further effect. */
   readonly signer: AsyncSigner;
-  /** I-28: for a customer, the result of `newRecoveryCode`. Show it first. */
+  /** The result of `newRecoveryCode`. Show it first. For a business, it becomes the recovery key (I-6). */
   readonly recoveryCode?: string | undefined;
   readonly passkey?: NewPasskey | undefined;
 }
@@ -126,8 +126,11 @@ async function detailsOf(client: TaskClient, input: SignUpInput): Promise<Applic
   if (business !== undefined) {
     const legalId = business.legalId ?? name;
     const request = { name, country, legal: legalId, registrar, signer: () => Promise.resolve(signer) };
-    const { proof } = await requestRegistration(client, request);
-    return { kind: "business", name, country, legalId, roles: [...new Set(business.roles)], proof };
+    const { proof, recovery } = await requestRegistration(client, {
+      ...request,
+      recoveryCode: input.recoveryCode,
+    });
+    return { kind: "business", name, country, legalId, roles: [...new Set(business.roles)], proof, recovery };
   }
   const salt = crypto.getRandomValues(new Uint8Array(PERSON_SALT_BYTES));
   const legalDigest = personDigest({ salt, name, email: confirmation.email });
@@ -148,7 +151,8 @@ export async function signUp(client: TaskClient, input: SignUpInput): Promise<Id
   for (let reads = 0; account !== undefined && reads < ACCOUNT_READS_MAX; reads++) {
     const holder = await client.holderOf(signer.publicKey);
     // The server could have registered a code of its own.
-    if (holder && recoveryCode) await checkRecoveryCode(client, holder, recoveryCode);
+    if (holder && recoveryCode && details.kind === "customer")
+      await checkRecoveryCode(client, holder, recoveryCode);
     if (holder !== undefined) return holder;
     await client.sleep(ACCOUNT_READ_PAUSE_MS);
   }

@@ -140,7 +140,7 @@ function KeyStep({ lookup, onDone }: { readonly lookup: Lookup; readonly onDone:
       )}
       <TextField
         label="Recovery code"
-        hint="Private customers got one at sign-up. Leave this empty if you have none."
+        hint="You got one at sign-up. Leave this empty if you have none."
         autoComplete="off"
         {...bind("recoveryCode")}
       />

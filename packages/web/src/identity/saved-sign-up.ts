@@ -28,7 +28,7 @@ const savedSchema = tuple({
   registrar: idSchema("acct"),
   profile: tuple({ name: entry, country: countryCode, business: optional(business) }),
   sent: tuple({ email: entry, ticket: binary(TICKET_BYTES) }),
-  recoveryCode: optional(entry),
+  recoveryCode: entry,
   sentAt: Nanos.schema,
 });
 type SavedSignUp = ValueOf<typeof savedSchema>;

@@ -5,6 +5,7 @@ import { equalBytes, idToText, type SecretKey } from "@touchmark/core";
 import type { Role } from "@touchmark/state";
 import { participantName, type TaskClient } from "@touchmark/tasks/internal";
 import {
+  BUSINESS_CODE_ADVICE,
   checkSignUp,
   confirmEmail,
   type EmailConfirmation,
@@ -61,7 +62,7 @@ interface Started {
   readonly server: NamedServer;
   readonly profile: SignUpProfile;
   readonly sent: SentCode;
-  readonly recoveryCode: string | undefined;
+  readonly recoveryCode: string;
 }
 
 /** What an attempt has achieved, so that a retry makes neither a second key nor a second passkey. */
@@ -122,7 +123,7 @@ function useCreateAccount({ started, onDone }: CodeStepProps) {
 }
 
 function CodeStep(props: CodeStepProps) {
-  const { server, sent, recoveryCode } = props.started;
+  const { server, profile, sent, recoveryCode } = props.started;
   const [draft, bind] = useForm({ code: "", passphrase: { text: "", repeated: "" } });
   const [usesPasskey, setUsesPasskey] = useState(acceptsPasskeys(server));
   const { create, isWaiting } = useCreateAccount(props);
@@ -158,12 +159,11 @@ function CodeStep(props: CodeStepProps) {
           required
           {...bind("code")}
         />
-        {recoveryCode && (
-          <Notice title="Write down your recovery code">
-            <code class="fingerprint">{recoveryCode}</code> It brings your account back if you cannot sign in.
-            Keep it out of your email. It is not shown again.
-          </Notice>
-        )}
+        <Notice title="Write down your recovery code">
+          <code class="fingerprint">{recoveryCode}</code>{" "}
+          {profile.business ? BUSINESS_CODE_ADVICE : "It brings your account back if you cannot sign in."}{" "}
+          Keep it out of your email. It is not shown again.
+        </Notice>
         {!usesPasskey && <NewPassphraseFields {...bind("passphrase")} />}
         <p class="muted small">
           {usesPasskey
@@ -207,7 +207,7 @@ function Steps({
   const [{ url }] = servers;
   const [draft, bind] = useForm({ name: "", email: "", country: "", legalId: "", url, roles });
   const [started, setStarted] = useState(() => restoreStep(client, servers, isBusiness));
-  const [recoveryCode] = useState(isBusiness ? undefined : (started?.recoveryCode ?? newRecoveryCode()));
+  const [recoveryCode] = useState(started?.recoveryCode ?? newRecoveryCode());
   const server = servers.find((it) => it.url === draft.url) ?? servers[0];
   const send = async (): Promise<void> => {
     const business = isBusiness

@@ -12,7 +12,7 @@ import {
 import { ENTITIES } from "../../records/all.ts";
 import { isCustomNumber } from "../../records/custom.ts";
 import { holds } from "../../records/payments.ts";
-import { refundEscrow } from "../payments/escrow.ts";
+import { refundHold } from "../payments/escrow.ts";
 
 const ID_BYTES = 20;
 
@@ -25,7 +25,7 @@ export function retryTimers(ctx: Context): void {
 export function refundTimer(ctx: Context, number: number): void {
   const { subjects } = ctx.require(parkedTimers, number);
   if (ctx.endParkedTimer(number)) return;
-  for (const hold of subjects.flatMap((it) => customEscrows(ctx, it))) refundEscrow(ctx, hold);
+  for (const hold of subjects.flatMap((it) => customEscrows(ctx, it))) refundHold(ctx, hold);
 }
 
 /** A channel cannot replace a custom module, so its holds are found without running any of its code. */

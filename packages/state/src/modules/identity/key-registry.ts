@@ -14,7 +14,7 @@ import {
 } from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { keys } from "../../records/identity.ts";
+import { keys, publicKey } from "../../records/identity.ts";
 
 /**
  * The digest signed in a proof of possession. It binds the key to its purpose and to `binding` (usually the
@@ -65,9 +65,13 @@ export const proofSchema = binary(SIGNATURE_BYTES);
 
 export const profileSchema = tuple({ name: optional(text(1, 64)), country: text(2, 2) });
 
+/** I-1: a recovery key that is active from the registration. */
+export const firstRecoveryKey = tuple({ key: publicKey, proof: proofSchema });
+
 /** What an applicant asks to be registered as. */
 export interface Applicant extends ValueOf<typeof profileSchema> {
   readonly legalDigest: Uint8Array;
+  readonly recovery?: ValueOf<typeof firstRecoveryKey> | undefined;
 }
 
 /**
@@ -76,17 +80,20 @@ export interface Applicant extends ValueOf<typeof profileSchema> {
  * to become the participant's registrar.
  */
 export function firstKeyBinding(
-  { legalDigest, name, country }: Applicant,
+  { legalDigest, name, country, recovery }: Applicant,
   registrar: Id<"acct"> | undefined,
 ): Uint8Array {
-  const fields = concatBytes(legalDigest, encode(profileSchema, { name, country }));
-  return registrar === undefined ? fields : concatBytes(fields, registrar);
+  const optionalParts = [registrar, recovery?.key].filter((it) => it !== undefined);
+  return concatBytes(legalDigest, encode(profileSchema, { name, country }), ...optionalParts);
 }
 
 /** Part of the signed bytes: do not change. */
 const RECOVERY_KEY_SUFFIX = utf8ToBytes("cold");
 
-/** I-2: the proof binding for a recovery key. The suffix stops the proof being reused for a signing key. */
-export function recoveryKeyBinding(id: Id<"acct">): Uint8Array {
-  return concatBytes(id, RECOVERY_KEY_SUFFIX);
+/**
+ * I-2: the proof binding for a recovery key. The suffix stops the proof being reused for a signing key.
+ * `holder` is the participant's id, or its first key if it has no id yet.
+ */
+export function recoveryKeyBinding(holder: Uint8Array): Uint8Array {
+  return concatBytes(holder, RECOVERY_KEY_SUFFIX);
 }

@@ -121,18 +121,19 @@ export const setRecoveryKey = operation({
   who: "The participant",
   rights: { staff: [], session: "never", essential: true },
   description:
-    "Name a new recovery key, given a proof of possession. It activates after a delay (the `recoveryKeyDelay` parameter) unless you object. Refused while another recovery key is pending or a recovery is in progress.",
+    "Name a new recovery key, given a proof of possession. It activates after a delay (the `recoveryKeyDelay` parameter, or `recoveryDelay` if it replaces one) unless you object. Refused while another recovery key is pending or a recovery is in progress.",
   events: [recoveryKeyPending],
   by: ["key"],
   run(ctx, { key, proof }) {
     const id = ctx.acting;
-    const { pendingRecoveryKey, recovery } = requireNotClosed(ctx, id);
+    const { recoveryKey, pendingRecoveryKey, recovery } = requireNotClosed(ctx, id);
     check(pendingRecoveryKey === undefined && recovery === undefined, "WRONG_STATUS", {
       reason: "a recovery key or a recovery is pending",
     });
     const record = { kind: "participant", id } as const;
     claimKey(ctx, { algorithm: "ed25519", key, record, binding: recoveryKeyBinding(id), proof });
-    const due = fromNow(ctx, "recoveryKeyDelay");
+    // A thief that replaces the recovery key takes the account, so the owner has as long to object as in I-7.
+    const due = fromNow(ctx, recoveryKey === undefined ? "recoveryKeyDelay" : "recoveryDelay");
     updateParticipant(ctx, id, { pendingRecoveryKey: { key, due } });
     ctx.setTimer(recoveryKeyActivates, due, { participant: id });
     ctx.emit(recoveryKeyPending, { participant: id, key, due });

@@ -30,7 +30,7 @@ import {
   recourseEnded,
 } from "../invoice-lifecycle/events.ts";
 import { MATURITY_TIMER, putReceivable } from "../invoice-lifecycle/transitions.ts";
-import { refundEscrow } from "../payments/escrow.ts";
+import { refundHold } from "../payments/escrow.ts";
 import { balanceOf, creditHold, DEBIT_CODES, debit, passOnHold } from "../payments/money.ts";
 import { holdReleased } from "../payments/transfers.ts";
 import { accruedInterest, amountDue } from "./interest.ts";
@@ -221,7 +221,7 @@ export const matures = timer({
   // The debt remains, so the invoice matures again later.
   refund(ctx, { invoice: id }) {
     const { pool } = ctx.require(invoices, id);
-    if (pool !== undefined) refundEscrow(ctx, pool);
+    if (pool !== undefined) refundHold(ctx, pool);
     changeInvoice(ctx, id, { pool: undefined, pooled: Amount.of(0) });
     deferMaturity(ctx, id, fromNow(ctx, "repaymentTerm"));
   },

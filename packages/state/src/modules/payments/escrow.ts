@@ -4,7 +4,10 @@
  */
 import type { Amount, Id, IdKind } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
-import { holds } from "../../records/payments.ts";
+import { check } from "../../engine/refusal.ts";
+import { MANIFESTS } from "../../records/all.ts";
+import type { Manifest } from "../../records/manifest.ts";
+import { type Hold, holds } from "../../records/payments.ts";
 import { payeeOrFund, postHold, releaseHold, requireHeld, takeHold, transfer } from "./money.ts";
 import { holdPosted, holdReleased, transferred } from "./transfers.ts";
 
@@ -25,12 +28,29 @@ export function pay(ctx: Context, to: Id<"acct">, { currency, amount }: Debit): 
 
 /** Moves the acting participant's money into a hold for the record `id`. Only the module can end that hold. */
 export function takeEscrow(ctx: Context, id: Id<IdKind>, { currency, amount }: Debit): Id<"hold"> {
-  return takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id } });
+  const owner = { kind: "object", id, operation: ctx.handler.number } as const;
+  return takeHold(ctx, { payer: ctx.acting, currency, amount, owner });
+}
+
+/** A name has the form NOUN.verb, and each noun belongs to one module (N-471). */
+function moduleOf(handlerName: string | undefined): Manifest | undefined {
+  const noun = handlerName?.split(".")[0] ?? "";
+  return MANIFESTS.find((it) => Object.hasOwn(it.commands, noun));
+}
+
+/** A module may take a hold's id from its sender, who could name an order's escrow. */
+function requireOwnHold(ctx: Context, { owner }: Hold): void {
+  const number = owner.kind === "object" ? owner.operation : undefined;
+  const isOwn =
+    number !== undefined && moduleOf(ctx.operationOf(number)?.name) === moduleOf(ctx.handler.name);
+  check(isOwn, "NOT_YOURS", { reason: "this module did not create the hold" });
 }
 
 /** Pays `amount`, by default all that remains. If the payee has closed its account, the community fund gets it. */
 export function payFromEscrow(ctx: Context, hold: Id<"hold">, to: Id<"acct">, amount?: Amount): void {
-  const { payer, currency, left } = ctx.require(holds, hold);
+  const record = ctx.require(holds, hold);
+  requireOwnHold(ctx, record);
+  const { payer, currency, left } = record;
   const payment = { currency, amount: amount ?? left, hold, payer, payee: payeeOrFund(ctx, to) };
   if (payment.amount === 0) return;
   requireHeld(ctx, hold, payment.amount);
@@ -40,6 +60,13 @@ export function payFromEscrow(ctx: Context, hold: Id<"hold">, to: Id<"acct">, am
 
 /** Returns all that remains to the payer. A hold that has been paid out in full no longer exists, and is ignored. */
 export function refundEscrow(ctx: Context, hold: Id<"hold">): void {
+  const record = ctx.get(holds, hold);
+  if (record !== undefined) requireOwnHold(ctx, record);
+  refundHold(ctx, hold);
+}
+
+/** Like `refundEscrow`, for built-in modules. It refunds a hold of any module. */
+export function refundHold(ctx: Context, hold: Id<"hold">): void {
   const record = ctx.get(holds, hold);
   if (record === undefined) return;
   const { payer, currency } = record;

@@ -14,6 +14,8 @@ import {
 import { holdersOf, installedParts, units } from "../../records/units.ts";
 import { MARK_EVENTS, recallWithdrawn } from "../warnings/events.ts";
 import { endRecall, openQualityNotice } from "../warnings/notices.ts";
+import { labelWorkOf } from "../warnings/piece-labels.ts";
+import { STEP_BYTES } from "../warnings/spread-queue.ts";
 import { LATE_READING_PERIOD, type Shipment, type ShipmentItem, takeBackTime } from "./records.ts";
 
 type Goods = ShipmentItem["goods"];
@@ -51,6 +53,13 @@ export function requireMarkable(ctx: Context, shipment: Shipment): void {
   check(goodsOf(ctx, shipment.items).length <= QUALITY_SUBJECTS_MAX, "LIST_FULL", {
     max: QUALITY_SUBJECTS_MAX,
   });
+}
+
+/** L-102: nothing refuses a logger's notices, so the despatch pays in advance for the labels that they can change. */
+export function chargeLogger(ctx: Context, { sender, items }: Shipment): void {
+  let bytes = STEP_BYTES;
+  for (const { goods } of items) if (goods.kind === "lot") bytes += labelWorkOf(ctx, goods.id);
+  ctx.chargeLaterWork(sender, bytes);
 }
 
 function isAcceptedInFull({ quantity, receipt }: ShipmentItem): boolean {

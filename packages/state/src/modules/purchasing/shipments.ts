@@ -49,9 +49,8 @@ import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import { offerLapsed } from "../unit-lifecycle/events.ts";
 import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
 import { markAdded } from "../warnings/events.ts";
-import { STEP_BYTES } from "../warnings/spread-queue.ts";
 import { deliveryReduced, reduceDelivery } from "./deliveries.ts";
-import { markBreach, markPendingReadings, requireMarkable } from "./late-readings.ts";
+import { chargeLogger, markBreach, markPendingReadings, requireMarkable } from "./late-readings.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
 import { recordPrice } from "./prices.ts";
 import {
@@ -226,8 +225,6 @@ function checkLogger(ctx: Context, { key, limits }: NonNullable<Shipment["logger
   check(ctx.get(keys, key) === undefined, "KEY_USED");
   check(ctx.chain.isRegistrableKey("ed25519", key), "KEY_INVALID");
   requireDistinct(limits.map((it) => it.measure));
-  // L-102: nothing refuses a breach, so a full queue must refuse the logger.
-  ctx.chargeLaterWork(ctx.acting, STEP_BYTES);
 }
 
 /** SH-6: a sender uses each SSCC once. */
@@ -319,7 +316,10 @@ export function sendShipment(
     endedAt: undefined,
     status: "IN_TRANSIT",
   };
-  if (logger !== undefined) requireMarkable(ctx, shipment);
+  if (logger !== undefined) {
+    requireMarkable(ctx, shipment);
+    chargeLogger(ctx, shipment);
+  }
   bookDespatch(ctx, shipment);
   if (fields.price !== undefined) recordPrice(ctx, id, shipment, fields.price);
   // This also keeps the sender's account open for its payment.

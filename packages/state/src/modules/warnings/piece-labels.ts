@@ -13,7 +13,7 @@ import {
   pieceSeeds,
 } from "../../records/materials.ts";
 import { expandRuns, pageRoot, pageStart, piecePageKey } from "./piece-pages.ts";
-import { queueWork } from "./spread-queue.ts";
+import { queueWork, STEP_BYTES, TURN_STEPS_MAX } from "./spread-queue.ts";
 
 /** After this many quota units, a transaction leaves the other pages to the timer. */
 const LABEL_COST_MAX = 500;
@@ -83,6 +83,12 @@ export function showLotOnLabels(ctx: Context, lot: Id<"lot">, payer: Id<"acct">,
   let left = pagesOf(ctx.require(initialPositions, lot)).length;
   while (left > 0 && ctx.cost < LABEL_COST_MAX) showLotOnPage(ctx, lot, --left);
   if (left > 0) queueWork(ctx, payer, { kind: "labels", lot, notice, left });
+}
+
+/** L-102: the charge for updating all labels of the lot. */
+export function labelWorkOf(ctx: Context, lot: Id<"lot">): number {
+  if (ctx.get(lotDepths, lot) === undefined) return 0;
+  return pagesOf(ctx.require(initialPositions, lot)).length * TURN_STEPS_MAX * STEP_BYTES;
 }
 
 /** One page takes a whole turn (RC-12). Returns the number of pages left. */

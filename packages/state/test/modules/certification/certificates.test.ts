@@ -6,6 +6,7 @@ import { machines } from "../../../src/records/identity.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { keyOf } from "../../support/parties.ts";
 import { shipLot } from "../../support/shipments.ts";
+import { BatchFixture } from "../fabrication/batch-fixture.ts";
 import { Company } from "../identity/staff-world.ts";
 import { CertificationWorld, idIn, nanos, plantParticipant, plantSameLegalEntity, REASON } from "./world.ts";
 
@@ -168,14 +169,28 @@ test("Q-4 a withdrawn lot cannot be certified, but an exhausted one can", () => 
   world.expectInvariants();
 });
 
-test("Q-4 attack: a dismissal and a revocation by the standards body free a list that a laboratory has filled", () => {
+test("Q-4 attack: a revocation by the standards body frees a list that a laboratory has filled", () => {
   const world = new CertificationWorld();
   const lot = world.register(100);
   const certificate = world.issue(lot);
   for (let i = 1; i < 16; i++) world.issue(lot);
   expect(world.code("Cert", world.certificateOp(lot))).toBe("LIST_FULL");
-  world.dismiss("Sue", "Otto");
   expect(world.code("Std", { kind: "certificate.revoke", certificate, reason: REASON })).toBe("ok");
-  expect(world.code("Otto", world.certificateOp(lot))).toBe("NOT_APPOINTED");
   expect(world.code("Cert", world.certificateOp(lot))).toBe("ok");
+  world.dismiss("Sue", "Otto");
+  expect(world.code("Otto", world.certificateOp(lot))).toBe("NOT_APPOINTED");
+});
+
+test("Q-4 attack: a seller's laboratory cannot stop the buyer's certifier with 16 passes, or displace its pass", () => {
+  const world = new BatchFixture();
+  world.dismiss("Mia", "Otto");
+  const lot = world.giveLot("Mia", 500);
+  const original = world.issue(lot);
+  const stuff = () => world.trySend("Otto", world.certificateOp(lot));
+  for (let i = 1; i < 16; i++) expect(stuff()).toBe("ok");
+  for (const subject of [world.split(lot, 100), lot]) {
+    const own = world.issue(subject, "PASS", "Cert");
+    expect(stuff()).toBe("LIST_FULL");
+    expect(world.lot(subject).certificates).toEqual(expect.arrayContaining([original, own]));
+  }
 });

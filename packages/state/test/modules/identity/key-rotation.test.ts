@@ -19,6 +19,7 @@ import {
   participantOf,
   proofOf,
   recoveryKey,
+  registrationWithRecovery,
   rotation,
   sendOk,
   sessionGrant,
@@ -48,6 +49,34 @@ test("I-6 after a rotation the new key acts, and the previous key can only objec
   expect(codeAt(ledger, "Mia", Nanos.of(until + 1n), objectTo("recoveryKey"))).toBe("UNKNOWN_SENDER");
   expect(participantOf(ledger, mia)).toMatchObject({ previousKey: undefined, previousKeyUntil: undefined });
   expectInvariants(ledger);
+});
+
+test("I-6 attack: a new business takes its account back from a thief that replaced its key", () => {
+  const ledger = new Ledger();
+  sendOk(ledger, "Reg", registrationWithRecovery(ledger, "Nia", "safe"));
+  const nia = ledger.id("Nia");
+  const close = { kind: "participant.close" } as const;
+  sendOk(ledger, "Nia", rotation(ledger, nia, "thief"));
+  sendOk(ledger, "thief", recoveryKey(ledger, nia, "thief's safe"));
+  expect(code(ledger, "thief", close)).toBe("NOT_PERMITTED");
+  sendOk(ledger, "Reg", { kind: "participant.suspend", participant: nia });
+  expect(code(ledger, "safe", close)).toBe("NOT_PERMITTED");
+  ledger.wait(6n * DAY);
+  sendOk(ledger, "safe", rotation(ledger, nia, "new"));
+  ledger.wait(60n * DAY);
+  for (const key of ["Nia", "thief", "thief's safe"])
+    expect(code(ledger, key, rotation(ledger, nia, "thief again"))).toBe("UNKNOWN_SENDER");
+  expect(participantOf(ledger, nia)).toMatchObject({ key: keyOf("new"), recoveryKey: keyOf("safe") });
+  sendOk(ledger, "safe", close);
+  expectInvariants(ledger);
+});
+
+test("I-2 a registrar cannot remove or replace the recovery key, and an applicant must hold it", () => {
+  const ledger = new Ledger();
+  const request = registrationWithRecovery(ledger, "Nia", "safe");
+  const { recovery: other } = registrationWithRecovery(ledger, "Nia", "registrar's safe");
+  for (const recovery of [undefined, other, { ...request.recovery, proof: other.proof }])
+    expect(code(ledger, "Reg", { ...request, recovery })).toBe("POSSESSION_UNPROVEN");
 });
 
 test("I-6 a key that was rotated out can never be registered again", () => {
@@ -93,7 +122,7 @@ test("I-6 a rotation revokes all sessions", () => {
   expectInvariants(ledger);
 });
 
-test("I-6 a recovery key activates after 72 hours and can then only rotate and object", () => {
+test("I-6 a recovery key activates after 72 hours and can then rotate the key, but not pay", () => {
   const ledger = fundedLedger({ Mia: 1_000 });
   const mia = ledger.id("Mia");
   const due = later(ledger, 72n * HOUR + SECOND);
@@ -106,7 +135,6 @@ test("I-6 a recovery key activates after 72 hours and can then only rotate and o
   const pay = { kind: "pay.transfer", to: ledger.id("Cy"), currency: "EUR", amount: amount(1) } as const;
   expect(code(ledger, "recovery key", pay)).toBe("NOT_PERMITTED");
   expect(code(ledger, "recovery key", recoveryKey(ledger, mia, "recovery key 2"))).toBe("NOT_PERMITTED");
-  expect(code(ledger, "recovery key", { kind: "participant.close" })).toBe("NOT_PERMITTED");
   sendOk(ledger, "recovery key", rotation(ledger, mia, "second"));
   expect(code(ledger, "second", pay)).toBe("ok");
   expectInvariants(ledger);
@@ -117,10 +145,9 @@ test("I-6 the current, previous and recovery keys can each reject a pending reco
     const ledger = withRecoveryKey();
     const mia = ledger.id("Mia");
     sendOk(ledger, "Mia", rotation(ledger, mia, "second"));
-    const due = later(ledger, 72n * HOUR + SECOND);
+    const [previousUntil, due] = [later(ledger, OBJECTION_PERIOD), later(ledger, 7n * DAY + SECOND)];
     sendOk(ledger, "second", recoveryKey(ledger, mia, "thief's recovery key"));
-    // The previous key expires one second earlier.
-    const time = signer === "Mia" ? Nanos.of(due - SECOND) : due;
+    const time = signer === "Mia" ? previousUntil : due;
     expect([signer, codeAt(ledger, signer, time, objectTo("recoveryKey"))]).toEqual([signer, "ok"]);
     expect(lastEvents(ledger)).toEqual(["participant.objected"]);
     ledger.wait(DAY);

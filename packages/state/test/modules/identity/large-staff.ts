@@ -71,7 +71,7 @@ export class LargeStaff {
       reads,
       dismissal: costOf("Cy", cy.dismissOp("server")),
       recovery: costOf("safe", rotation(ledger, cy.id, "new")),
-      closing: costOf("new", { kind: "participant.close" }),
+      closing: costOf("safe", { kind: "participant.close" }),
     };
   }
 

@@ -36,6 +36,17 @@ export function registration(ledger: Ledger, name: string, registrar: string | u
   return { kind: "participant.register", key, proof, legalDigest, name, country: "DE" } as const;
 }
 
+/** A registration by Reg with a recovery key. */
+export function registrationWithRecovery(ledger: Ledger, name: string, recoveryKeyName: string) {
+  const plain = registration(ledger, name, "Reg");
+  const recovery = {
+    key: keyOf(recoveryKeyName),
+    proof: proofOf(ledger, "participant", recoveryKeyName, recoveryKeyBinding(plain.key)),
+  };
+  const binding = firstKeyBinding({ ...plain, recovery }, ledger.id("Reg"));
+  return { ...plain, recovery, proof: proofOf(ledger, "participant", name, binding) };
+}
+
 /** The admission of a customer by Reg. */
 export function admission(ledger: Ledger, name: string, digest = digestOf(`salted data of ${name}`)) {
   const binding = firstKeyBinding({ legalDigest: digest, name: undefined, country: "DE" }, ledger.id("Reg"));
