@@ -12,10 +12,9 @@ import { STAFF_STORIES } from "./support/staff-stories.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
 async function admitDana(story: Story): Promise<void> {
-  writeFileSync(
-    "dana.json",
-    JSON.stringify(await story.json("participant request --name Dana --country DE")),
-  );
+  const { out, err } = await story.attempt("participant request --name Dana --country DE");
+  writeFileSync("dana.json", out);
+  writeFileSync("code.txt", /recovery code of this request: ([\w-]+)/.exec(err)?.[1] ?? "");
   await story.example(identity.approveRegistration);
 }
 
@@ -96,6 +95,8 @@ taskStories("identity", {
       { url: "https://registrar.example.org" },
     ]);
 
+    expect(await story.failure("participant close --as dana")).toContain("recovery key");
+    await story.run("key import dana-recovery code.txt");
     await story.example(identity.closeAccount);
     expect(await show(story, "dana")).toMatchObject({ status: "CLOSED" });
   },

@@ -86,7 +86,8 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     await startServers(story);
     const business = (name: string) =>
       `--name ${name} --country DE --role maker --role designer --legal-id ${name}1`;
-    expect(await signUp(story, "tools@example.org", business("Tools"))).not.toHaveProperty("participant");
+    const applied = await signUp(story, "tools@example.org", business("Tools"));
+    expect(applied).not.toHaveProperty("participant");
     story.advance("1s");
     await signUp(story, EMAIL, business("Quillfeather"));
     const registrar = await story.as("registrar");
@@ -123,6 +124,13 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     await story.uninterruptedExample(identity.rejectApplication, { "3f9c…": identity.applicationId(second) });
     expect(await identity.listApplications(registrar)).toEqual([]);
     expect((await mailTo(story.actors, "tools@example.org"))[0]?.subject).toBe("Your account is ready");
+
+    // I-6: a thief replaces the key, and the owner takes the account back with the code from the sign-up.
+    await story.run("participant rotate --as tools --key thief");
+    writeFileSync("code.txt", applied["recoveryCode"] ?? "");
+    await story.run("key import safe code.txt");
+    const { publicKey } = await story.json("participant rotate --as safe --key tools-new");
+    expect(await story.json("participant show Tools --as tools-new")).toMatchObject({ key: publicKey });
     expect((await mailTo(story.actors, EMAIL))[0]?.text).toContain("The register number is unknown.");
     expect(filesWith(story, EMAIL)).toEqual([]);
   },

@@ -166,7 +166,7 @@ test("I-6 a new recovery key replaces the old one, which can no longer act", () 
   const ledger = withRecoveryKey();
   const mia = ledger.id("Mia");
   sendOk(ledger, "Mia", recoveryKey(ledger, mia, "recovery key 2"));
-  ledger.wait(72n * HOUR);
+  ledger.wait(7n * DAY);
   expect(code(ledger, "recovery key", rotation(ledger, mia, "second"))).toBe("UNKNOWN_SENDER");
   sendOk(ledger, "recovery key 2", rotation(ledger, mia, "second"));
   expectInvariants(ledger);

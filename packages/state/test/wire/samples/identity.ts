@@ -24,7 +24,7 @@ const condition = { level: "fault", code: "E7", text: "Spindle overload", observ
 
 export const identitySamples: Samples = {
   operations: [
-    { kind: "participant.register", key, proof, ...registered },
+    { kind: "participant.register", key, proof, ...registered, recovery: { key, proof } },
     { kind: "participant.admit", key, proof, digest, country: "DE" },
     { kind: "participant.verify", participant: ada },
     { kind: "participant.grant", participant: ada, role: "maker", until },
