@@ -169,6 +169,7 @@ taskStories("purchasing", {
     expect(await run("shipment list --status REVERSED")).toMatch(/DN-74 +REVERSED/);
     await run("shipment despatch ZN-1 --to Galvano --subcontract Plating --part VALVE=30");
     expect(await run("shipment list --search galvano")).toMatch(/ZN-1 +AT_SUBCONTRACTOR/);
+    expect(await run("shipment show ZN-1")).not.toContain("Link");
     expect(await run("shipment receive ZN-1")).toContain("in your stock again");
     await run("shipment despatch DN-76 --to Spared --part VALVE=30");
     await run("participant staff invite cy --role warehouse --allow outside-delivery");
@@ -203,6 +204,17 @@ taskStories("purchasing", {
     await story.example(purchasing.createCreditNote);
     expect(await story.run("shipment show DN-5 --as mia")).toMatch(/10pcs returned.*5pcs fewer received/s);
     expect(await story.run("finance invoice list --as mia")).toContain("39.50 EUR");
+    await story.run(
+      "shipment return DN-5 --goods BUSH=17 --credit 8.50 --reference RMA-2 --reason Bent --as mia",
+    );
+    expect(await story.run("shipment show RMA-2 --as max")).toMatch(/credit incl\. vat +8\.50 EUR/);
+    expect(await story.failure("shipment receive RMA-2 --as max")).toContain("worth less than their credit");
+    await story.run("shipment return DN-5 --goods BUSH=17 --reference RMA-3 --reason Bent --as mia");
+    await story.run("shipment receive RMA-3 --as max");
+    expect(await story.run("purchase credit show RMA-3 --as mia")).toMatch(/17pcs +0\.50 EUR +7\.90 EUR/);
+    await story.run("purchase credit create DN-5 --goods BUSH=2 --reference CN-3 --reason Rust --as max");
+    await story.run("shipment return DN-5 --goods BUSH=2 --reference RMA-4 --reason Rust --as mia");
+    expect(await story.run("shipment show RMA-4 --as max")).toMatch(/credit incl\. vat +0\.00 EUR/);
 
     await deliver(6, "--hide-prices");
     await story.run("purchase credit create DN-6 --goods BUSH=7 --reference CN-2 --reason Rust --as max");

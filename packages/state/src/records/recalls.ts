@@ -22,7 +22,7 @@ import { jobId, jobs } from "./fabrication.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { lotId } from "./materials.ts";
+import { lotId, portionFields } from "./materials.ts";
 import { partChangesField, unitId, units } from "./units.ts";
 
 export const recallId = idSchema("rcll");
@@ -53,16 +53,7 @@ export type RecallSource = ValueOf<typeof recallSource>;
 export const recallReason = text(1, RECALL_REASON_BYTES_MAX);
 
 /** RC-15, RC-19: every lasting warning spreads like a recall. */
-export const markCause = choice([
-  "recall",
-  "block",
-  "failure",
-  "breach",
-  "return",
-  "readings",
-  "seal",
-  "correction",
-]);
+export const markCause = choice(["recall", "block", "failure", "breach", "readings", "seal", "correction"]);
 export type MarkCause = ValueOf<typeof markCause>;
 
 /** RC-19: these notices show only their author's role, and are not listed. */
@@ -345,8 +336,11 @@ const spreadTask = variant({
   copy: [3, { from: recallSubject, link, left: optional(countSchema), paid: trailing(countSchema) }],
   /** RC-7: withdraws the issuer's first `left` recalls. */
   withdraw: [4, { issuer: acct, left: countSchema }],
-  /** PC-9: shows the lot on the labels of its first `left` pages. */
-  labels: [5, { lot: lotId, notice: optional(recallId), left: countSchema }],
+  /** PC-9: shows the lot on the labels of its first `left` pages. `positions` limits this to some of its pieces. */
+  labels: [
+    5,
+    { lot: lotId, notice: optional(recallId), left: countSchema, positions: portionFields.positions },
+  ],
   /** RC-30: applies the recall to the first `left` jobs of its source. */
   jobs: [39, { recall: recallId, left: countSchema }],
 });
@@ -434,16 +428,6 @@ export const jobPeriods = keyspace("jobPeriods", 225, jobId, jobPeriod, JOB_READ
 /** RC-6: the number of marks that the recipient of a lot or a unit has seen. */
 export const recallAcknowledgement = trailing(countSchema);
 
-const recallFund = tuple({
-  currency: currencyCode,
-  perUnit: Amount.schema,
-  /** Always holds a positive multiple of `perUnit`. */
-  hold: idSchema("hold"),
-  until: Nanos.schema,
-});
-export type RecallFund = ValueOf<typeof recallFund>;
-export const recallFunds = keyspace("recallFunds", 226, recallId, recallFund, "public");
-
 export const recallRemedy = variant({
   /** `report` is the digest of the repair report. */
   repair: [1, { report: digestSchema }],
@@ -459,11 +443,30 @@ export const remedyOffers = keyspace(
   "remedyOffers",
   227,
   remedyKey,
-  tuple({ remedy: recallRemedy, until: Nanos.schema, ...partChangesField }),
+  /** `hold` has the amount of a refund. */
+  tuple({ remedy: recallRemedy, until: Nanos.schema, hold: optional(idSchema("hold")), ...partChangesField }),
   {
     who: "The recall's issuer, and the readers of the unit",
     includes: (member, { key }) =>
       isAmong(member, [member.state.get(recalls, key.recall)?.issuer]) || canRead(member, units, key.unit),
+  },
+  "blinded",
+);
+
+/** RC-8: the serialised lots with pieces that have come back from outside, and the units converted from them. */
+export const returnedPieces = keyspace("returnedPieces", 847, recallSubject, boolean, "operator", "blinded");
+
+/** `wasReturned` is a copy from `returnedPieces`, which the issuer cannot read. */
+const refundRequest = tuple({ owner: acct, until: Nanos.schema, wasReturned: boolean });
+export const refundRequests = keyspace(
+  "refundRequests",
+  226,
+  remedyKey,
+  refundRequest,
+  {
+    who: "The recall's issuer, and the owner that asked",
+    includes: (member, { key, value }) =>
+      isAmong(member, [member.state.get(recalls, key.recall)?.issuer, value?.owner]),
   },
   "blinded",
 );
@@ -546,7 +549,8 @@ export const recallsManifest = {
     waitingCopyCounts,
     jobAcknowledgements,
     jobPeriods,
-    recallFunds,
+    returnedPieces,
+    refundRequests,
     remedyOffers,
     remedies,
     scratchCodes,
@@ -566,11 +570,7 @@ export const recallsManifest = {
       "The recall has not reached this unit",
       "Check the unit's id, or wait until the recall has spread.",
     ],
-    RECALL_FUNDED: [
-      1303,
-      "Recall has an open refund fund",
-      "Wait until the fund's deadline, or ask a validator to propose the withdrawal.",
-    ],
+    REFUND_OFFERED: [1303, "A refund is on offer for this unit", "Its owner can accept it until `until`."],
     ALREADY_REMEDIED: [1304, "Unit has already had a remedy in this recall", "Check the unit's id."],
     REMEDY_NOT_OFFERED: [1305, "This remedy is not on offer", "Ask the recall's issuer to offer it."],
     REPLACEMENT_RECALLED: [1306, "Replacement is recalled too", "Offer a unit that no recall affects."],
@@ -599,7 +599,14 @@ export const recallsManifest = {
   },
   staffAreas: {
     goods: {
-      reads: ["remedyOffers", "recallSources", "recallConsents", "jobPeriods", "jobAcknowledgements"],
+      reads: [
+        "refundRequests",
+        "remedyOffers",
+        "recallSources",
+        "recallConsents",
+        "jobPeriods",
+        "jobAcknowledgements",
+      ],
       events: ["recall"],
     },
   },
