@@ -30,7 +30,7 @@ async function holdsOrBuys(client: TaskClient, id: Id<"unit">): Promise<boolean>
   const me = await client.me();
   const unit = await topUnitOf(client, await getIfReadable(client, units, id));
   const order = unit?.order && (await getIfReadable(client, orders, unit.order));
-  const buyer = order?.status === "SHIPPED" || order?.status === "DELIVERED" ? order.terms.buyer : undefined;
+  const buyer = order?.shippedAt !== undefined && order.until !== undefined ? order.terms.buyer : undefined;
   return [unit?.owner, unit?.custodian, buyer].some((it) => it && equalBytes(it, me));
 }
 
