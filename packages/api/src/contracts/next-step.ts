@@ -2,22 +2,22 @@ import { type Contract, hasOpenDispute } from "@touchmark/state/contracts";
 
 export interface ContractStep {
   readonly by: "provider" | "customer" | "arbiter";
+  readonly action: "accept" | "fund" | "return" | "close" | "rule";
   /** What happens at the contract's deadline, as a sentence. */
   readonly otherwise: string;
 }
 
 const STEPS: Readonly<Partial<Record<Contract["status"], ContractStep>>> = {
-  OFFERED: { by: "customer", otherwise: "The offer expires." },
+  OFFERED: { by: "customer", action: "accept", otherwise: "The offer expires." },
   SUSPENDED: {
     by: "customer",
+    action: "fund",
     otherwise: "The period is charged, although the unit may not be used.",
   },
-  ENDED: {
-    by: "customer",
-    otherwise: "The arbiter decides on the deposit.",
-  },
+  ENDED: { by: "customer", action: "return", otherwise: "The arbiter decides on the deposit." },
   RETURNED: {
     by: "provider",
+    action: "close",
     otherwise: "The return counts as accepted, and the deposit is refunded.",
   },
 };
@@ -39,7 +39,12 @@ export function contractDisputeDefault({ status, account, dispute }: Contract): 
 export function nextContractStep(contract: Contract): ContractStep | undefined {
   const { status } = contract;
   if (status === "RETURNED" && hasOpenDispute(contract))
-    return { by: "provider", otherwise: "The review is extended, until the open dispute has ended." };
+    return {
+      by: "provider",
+      action: "close",
+      otherwise: "The review is extended, until the open dispute has ended.",
+    };
   const otherwise = contractDisputeDefault(contract);
-  return status === "DISPUTED" && otherwise !== undefined ? { by: "arbiter", otherwise } : STEPS[status];
+  if (status === "DISPUTED" && otherwise !== undefined) return { by: "arbiter", action: "rule", otherwise };
+  return STEPS[status];
 }

@@ -8,8 +8,7 @@ import type { EventLog } from "../server/event-log.ts";
 import type { Logger } from "../server/integration.ts";
 import { matches, matchesNotice } from "./filter.ts";
 import { hiddenIn, type JobLookup } from "./implicit-jobs.ts";
-import { headersOf, type Message, messageOf } from "./message.ts";
-import type { Notice } from "./notices.ts";
+import { headersOf, type Message, messageOf, type Notice } from "./message.ts";
 import type { Failure, Sender } from "./send.ts";
 import type { Webhook, WebhookStore } from "./store.ts";
 

@@ -1,6 +1,6 @@
 /** The body and the signature of a message, as the Standard Webhooks specification defines them. */
 import { createHash, createHmac, randomBytes } from "node:crypto";
-import type { FeedEvent, OrderNotice } from "@touchmark/api";
+import type { FeedEvent, InboxItem } from "@touchmark/api";
 import { shownJson } from "@touchmark/client/text";
 import { idToText, MILLISECOND, type Nanos, toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
@@ -44,23 +44,25 @@ export function messageOf(
   return { id: messageId(chainId, cursor), body: JSON.stringify(body) };
 }
 
-interface DatedNotice extends OrderNotice {
+export interface Notice extends Message {
   readonly order: string;
-  readonly deadline: Nanos;
-  readonly text: string;
 }
 
 /** The id changes with the deadline, and when the notice is ending. Each change causes a new delivery. */
-export function noticeMessageOf(chainId: string, notice: DatedNotice, nowMs: number): Message {
-  const { order, deadline, isEnding, outcome, text } = notice;
-  const unitsWithWarnings = notice.unitsWithWarnings.map((it) => idToText("unit", it));
-  const body = {
-    type: NOTICE_TYPE,
-    timestamp: new Date(nowMs).toISOString(),
-    data: { order, deadline: isoTime(deadline), isEnding, outcome, unitsWithWarnings, text },
-    ledger: { chainId },
-  };
-  return { id: messageId(chainId, `${order} ${deadline} ${isEnding}`), body: JSON.stringify(body) };
+export function noticesIn(chainId: string, items: readonly InboxItem[], nowMs: number): readonly Notice[] {
+  return items.flatMap(({ record: order, deadline, otherwise: text, notice }) => {
+    if (notice === undefined || deadline === undefined) return [];
+    const { isEnding, outcome } = notice;
+    const unitsWithWarnings = notice.unitsWithWarnings.map((it) => idToText("unit", it));
+    const body = {
+      type: NOTICE_TYPE,
+      timestamp: new Date(nowMs).toISOString(),
+      data: { order, deadline: isoTime(deadline), isEnding, outcome, unitsWithWarnings, text },
+      ledger: { chainId },
+    };
+    const id = messageId(chainId, `${order} ${deadline} ${isEnding}`);
+    return [{ order, id, body: JSON.stringify(body) }];
+  });
 }
 
 export function headersOf(

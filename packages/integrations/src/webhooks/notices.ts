@@ -1,23 +1,11 @@
 /** the notices of the organisation's orders. They are not ledger events, so they come from its inbox. */
-import { getInbox, type InboxItem } from "@touchmark/api";
+import { getInbox } from "@touchmark/api";
 import type { TaskClient } from "@touchmark/tasks";
 import { NOTICE_TYPE, selects } from "./filter.ts";
-import { type Message, noticeMessageOf } from "./message.ts";
+import { type Notice, noticesIn } from "./message.ts";
 import type { WebhookStore } from "./store.ts";
 
 const POLL_MS = 15_000;
-
-export interface Notice extends Message {
-  readonly order: string;
-}
-
-export function noticesIn(chainId: string, items: readonly InboxItem[], nowMs: number): readonly Notice[] {
-  return items.flatMap(({ record: order, deadline, otherwise, notice }) =>
-    notice === undefined || deadline === undefined
-      ? []
-      : [{ order, ...noticeMessageOf(chainId, { ...notice, order, deadline, text: otherwise }, nowMs) }],
-  );
-}
 
 /** Reports the running notices until the client's signal aborts. It reads the inbox only if a webhook selects them. */
 export async function followNotices(

@@ -13,7 +13,7 @@ import { Database } from "../../src/server/database.ts";
 import { EventLog } from "../../src/server/event-log.ts";
 import { openSharedDatabase } from "../../src/server/shared-database.ts";
 import { deliverWebhooks } from "../../src/webhooks/delivery.ts";
-import { noticesIn } from "../../src/webhooks/notices.ts";
+import { noticesIn } from "../../src/webhooks/message.ts";
 import { Sender } from "../../src/webhooks/send.ts";
 import { type NewWebhook, WebhookStore } from "../../src/webhooks/store.ts";
 import { type Resolver, TargetPolicy } from "../../src/webhooks/targets.ts";

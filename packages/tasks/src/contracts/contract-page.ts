@@ -92,17 +92,11 @@ export async function unitWarnings(client: TaskClient, id: Id<"unit">): Promise<
   ];
 }
 
-const NEXT_TASKS: Readonly<Partial<Record<Contract["status"], string>>> = {
-  OFFERED: "accept",
-  SUSPENDED: "fund",
-  ENDED: "return",
-  RETURNED: "close",
-};
-
 /** The task that the contract waits for, or the command that shows it. */
-export function nextContractTask(id: Id<"ctrt">, { status }: Contract): Suggestion {
-  if (status === "DISPUTED") return suggest("dispute.rule.contract", idToText("ctrt", id));
-  return suggest(`trade.contract.${NEXT_TASKS[status] ?? "show"}`, idToText("ctrt", id));
+export function nextContractTask(id: Id<"ctrt">, contract: Contract): Suggestion {
+  const action = nextContractStep(contract)?.action ?? "show";
+  const name = action === "rule" ? "dispute.rule.contract" : `trade.contract.${action}`;
+  return suggest(name, idToText("ctrt", id));
 }
 
 export interface ContractPage {

@@ -13,6 +13,7 @@ import { onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
+import { canAct } from "../trade/order-checks.ts";
 import { unplannedUnits } from "../trade/orders.ts";
 import { JOB_OPTIONS, type JobTarget } from "./job-plans.ts";
 import { actingMachine } from "./machines.ts";
@@ -128,9 +129,7 @@ type StartTarget = JobTarget | { readonly job: Id<"job"> };
 const LABEL = "Order or design";
 const HINT = "The design's title, or the order's id. For stock or a test, the design's title or id";
 
-const ORDER_TO_MAKE = field.record(orders, {
-  where: (it, { isMe }) => isMe(it.terms.maker) && ["ACCEPTED", "MAKING"].includes(it.status),
-});
+const ORDER_TO_MAKE = field.record(orders, { where: (it, { client }) => canAct(client, it, "make") });
 
 function targetEditor(textOf: (field: string) => string) {
   return (textOf("type") === "" ? ORDER_TO_MAKE : versionField()).kind.control;

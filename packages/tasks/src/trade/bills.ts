@@ -123,11 +123,9 @@ export async function findAssemblies(
   return found;
 }
 
-/** The statuses in which a maker can open sub-orders. */
-const IN_PRODUCTION = ["ACCEPTED", "MAKING", "READY"] as const;
-
+/** Whether the maker can open sub-orders. */
 export function isInProduction({ status }: Order): boolean {
-  return IN_PRODUCTION.some((it) => it === status);
+  return status === "ACCEPTED" || status === "MAKING" || status === "READY";
 }
 
 export interface AssemblyState extends Found<"unit", UnitDetails> {

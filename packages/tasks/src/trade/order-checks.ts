@@ -36,7 +36,7 @@ export function partyIn(order: Order, id: Id<"acct"> | undefined): OrderParty | 
 }
 
 /** A-19: the actions that are possible now, as far as the caller can read. */
-export function readSteps(client: TaskClient, order: Order): Promise<readonly OrderStep[]> {
+function readSteps(client: TaskClient, order: Order): Promise<readonly OrderStep[]> {
   return withProvenState(client, (state) => stepsOf(state, order), { isDenialAbsent: true });
 }
 
@@ -51,14 +51,14 @@ export async function canAct(
 }
 
 /** Like `partyIn` for the caller, which can also be the financier. */
-export async function roleIn(client: TaskClient, order: Order): Promise<Role | undefined> {
+async function roleIn(client: TaskClient, order: Order): Promise<Role | undefined> {
   const me = await client.me();
   const isMine = ({ by }: OrderStep) => by !== "unknown" && equalBytes(by, me);
   return partyIn(order, me) ?? (await readSteps(client, order)).find(isMine)?.role;
 }
 
 /** Each action completes the sentence "You can ...". */
-export const ACTION_TEXTS: Readonly<Record<OrderAction, string>> = {
+const ACTION_TEXTS: Readonly<Record<OrderAction, string>> = {
   accept: "accept the order",
   decline: "reject the order",
   withdraw: "cancel the order",

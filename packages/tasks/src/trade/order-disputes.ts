@@ -53,10 +53,10 @@ import {
   requireOrderFor,
   suggestShowOrder,
 } from "./order-checks.ts";
-import { describeDueDate, describeGoods, payoutLines, plannedLines } from "./order-summary.ts";
+import { describeDueDate, describeGoods, paidOutLines, plannedLines } from "./order-summary.ts";
 import { checkPrice, compensationOf } from "./order-terms.ts";
 import { documentReaders } from "./orders.ts";
-import { cancellationPayouts, payoutTotal, settlementPayouts } from "./payouts.ts";
+import { cancellationPayouts, settlementPayouts } from "./payouts.ts";
 
 const PRIVACY =
   "The text and the files are stored encrypted. The buyer, the maker and the arbiter can read them.";
@@ -119,9 +119,8 @@ async function submitStatement(
     { isLast: false },
   );
   const record = await client.require(orders, order);
-  const { terms } = record;
-  const me = await client.me();
-  if ([terms.buyer, terms.maker].some((it) => equalBytes(it, me)) && (await isSuspended(client)))
+  const party = partyIn(record, await client.me());
+  if ((party === "buyer" || party === "maker") && (await isSuspended(client)))
     return await storeEvidence(client, run, order, all);
   return { files: await storeDocuments(client, run, all, documentReaders(record)) };
 }
@@ -158,19 +157,17 @@ async function disputeSummary(client: TaskClient, order: Order): Promise<Summary
   const party = partyIn(order, await client.me());
   const payer = party === undefined ? "the maker or the buyer" : "you";
   const term = durationInWords(await client.parameter("rulingTerm"));
+  const fee = {
+    label: `The arbiter's fee, which the ruling may charge to ${payer}`,
+    value: money(terms.arbiterFee),
+  };
+  const bond = {
+    label: "Compensation that the ruling may take from your bond",
+    value: money(compensationOf(terms)),
+  };
   return {
     title: `Dispute the order for ${await describeGoods(client, terms)}`,
-    lines: [
-      { label: `The arbiter's fee, which the ruling may charge to ${payer}`, value: money(terms.arbiterFee) },
-      ...(party === "maker"
-        ? [
-            {
-              label: "Compensation that the ruling may take from your bond",
-              value: money(compensationOf(terms)),
-            },
-          ]
-        : []),
-    ],
+    lines: party === "maker" ? [fee, bond] : [fee],
     notes: [
       `${await participantName(client, terms.arbiter)} has ${term} to rule, and then a backup arbiter has as long. The money stays on hold until then. A ruling can leave you worse off.`,
       `Without a dispute: ${outcomeText(pendingOutcome(order))}`,
@@ -259,20 +256,13 @@ function hasOutcome({ voidUnits, buyerBps, bondBps, waivedBps, feeOnBuyerBps }: 
 
 function rulingOf(outcome: Outcome, usual: Partial<Ruling>): Ruling {
   const base = { ...PAY_IN_FULL, ...usual };
-  const {
-    voidUnits = base.voidUnits,
-    buyerBps = base.buyerBps,
-    bondBps = base.bondBps,
-    feeOnBuyerBps = base.feeOnBuyerBps,
-    waivedBps,
-  } = outcome;
-  const distinct = voidUnits.filter((it, at) => voidUnits.findIndex((other) => equalBytes(it, other)) === at);
+  const { voidUnits = base.voidUnits, waivedBps } = outcome;
   return {
     ...base,
-    voidUnits: distinct,
-    buyerBps,
-    bondBps,
-    feeOnBuyerBps,
+    voidUnits: voidUnits.filter((it, at) => voidUnits.findIndex((other) => equalBytes(it, other)) === at),
+    buyerBps: outcome.buyerBps ?? base.buyerBps,
+    bondBps: outcome.bondBps ?? base.bondBps,
+    feeOnBuyerBps: outcome.feeOnBuyerBps ?? base.feeOnBuyerBps,
     ...(waivedBps !== undefined && { waivedBps }),
   };
 }
@@ -369,13 +359,7 @@ export async function describeSettlement(
   if (order.ruling !== undefined)
     notes.push(await describeArbiterFee(client, order.terms, ruling.feeOnBuyerBps));
   notes.push("The rest of the maker's bond and the buyer's deposit is returned.");
-  return {
-    lines: [
-      await moneyLine(client, "Paid out", payoutTotal(payouts), currency),
-      ...(await payoutLines(client, payouts, currency)),
-    ],
-    notes,
-  };
+  return { lines: await paidOutLines(client, payouts, currency), notes };
 }
 
 export async function describeArbiterFee(
@@ -384,10 +368,8 @@ export async function describeArbiterFee(
   feeOnBuyerBps: number,
 ): Promise<string> {
   const part = bpsOf(arbiterFee, feeOnBuyerBps);
-  const [buyer, maker] = [
-    await client.money(part, currency),
-    await client.money(arbiterFee - part, currency),
-  ];
+  const buyer = await client.money(part, currency);
+  const maker = await client.money(arbiterFee - part, currency);
   return `Of the arbiter's fee, the buyer pays ${buyer} and the maker ${maker}.`;
 }
 
@@ -559,14 +541,11 @@ export async function describeProposal(
   }
   const { terms } = order;
   const { currency } = terms;
-  if (proposal.kind === "cancel") {
-    const payouts = cancellationPayouts(terms, order.inspectionEarned);
-    const total = await moneyLine(client, "Paid out", payoutTotal(payouts), currency);
+  if (proposal.kind === "cancel")
     return {
-      lines: [total, ...(await payoutLines(client, payouts, currency))],
+      lines: await paidOutLines(client, cancellationPayouts(terms, order.inspectionEarned), currency),
       notes: ["The maker's bond and the buyer's deposit are returned. Open jobs are aborted."],
     };
-  }
   const after = { ...terms, ...proposal.terms };
   const isReconfigured = !equalBytes(after.configDigest ?? ZERO_DIGEST, terms.configDigest ?? ZERO_DIGEST);
   return {

@@ -1,7 +1,7 @@
 /** Everything that a party needs to know about one order. All of it is proven. */
 
 import { formatMoney, otherwiseText } from "@touchmark/client/text";
-import type { Id, Nanos } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import {
   type Advance,
   type CancellationReason,
@@ -14,10 +14,12 @@ import {
   orderOutcomes,
   orderProposals,
   orders,
+  outcomeWithoutRuling,
   type PublicUnit,
   publicUnits,
   type Settlement,
   type StateView,
+  settlementOf,
 } from "@touchmark/state";
 import { sealsOnUnits } from "../chips/seal-scans.ts";
 import { type ListedDocument, termDocuments } from "../records/listed-documents.ts";
@@ -33,6 +35,7 @@ import { type SuggestedStep, suggestedStep } from "./order-checks.ts";
 import { describeArbiterFee, describeProposal, describeSettlement } from "./order-disputes.ts";
 import { describeTerms } from "./order-summary.ts";
 import { actualPayouts, type OrderPayout, plannedPayouts, settlementPayouts } from "./payouts.ts";
+import { mayLeavePurchase } from "./rate-card-orders.ts";
 
 export interface OrderPage {
   readonly order: Order;
@@ -49,6 +52,10 @@ export interface OrderPage {
    * order pays if every unit is delivered on time.
    */
   readonly payouts: readonly OrderPayout[];
+  /** What the order pays if nobody acts. Present during a notice, a dispute or a ruling. */
+  readonly expected:
+    | { readonly settlement: Settlement; readonly payouts: readonly OrderPayout[] }
+    | undefined;
   /** Explains why an order that has ended did not pay the agreed amounts. */
   readonly payoutNotes: readonly string[];
   /** One sentence for each term. */
@@ -82,13 +89,6 @@ export async function readNextSteps(
   return next && { ...next, otherwiseText: otherwiseText(order, next.otherwise, money) };
 }
 
-/** A-6: the pending outcome, if the order is in its notice. */
-export function noticeOf(next: NextSteps | undefined): Settlement | undefined {
-  return next?.otherwise.kind === "settle" && next.otherwise.cause === "notice"
-    ? next.otherwise.settlement
-    : undefined;
-}
-
 export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = {
   declined: "The maker rejected the order.",
   withdrawn: "The buyer cancelled the order.",
@@ -101,19 +101,16 @@ export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = 
 export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise<OrderPage> {
   const order = await client.require(orders, id);
   const { terms } = order;
-  const now = client.now();
   const outcome = order.until === undefined ? await client.get(orderOutcomes, id) : undefined;
   const upcoming = await readNextSteps(client, id, order);
-  const [units, payouts, payoutNotes, termNotes, ruling, proposal, documents, parts] = await Promise.all([
+  const [units, amounts, payoutNotes, termNotes, ruling, proposal, documents, parts] = await Promise.all([
     unitsOf(client, order),
-    withProvenState(client, (state) =>
-      outcome === undefined ? expectedPayouts(state, order, upcoming) : actualPayouts(state, order, outcome),
-    ),
+    withProvenState(client, (state) => amountsOf(state, order, outcome, upcoming)),
     outcome === undefined ? [] : describeOutcome(client, order, outcome),
     Promise.all([
       describeTerms(client, terms),
       orderBonusNotes(client, id, order),
-      purchaseNotes(order, now),
+      purchaseNotes(client, order),
     ]).then((it) => it.flat()),
     pendingRuling(client, order),
     pendingProposal(client, id, order),
@@ -131,7 +128,7 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
     units,
     parts,
     outcome,
-    payouts,
+    ...amounts,
     payoutNotes,
     termNotes,
     ruling,
@@ -143,26 +140,34 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
   };
 }
 
-function purchaseNotes({ purchase, status }: Order, now: Nanos): readonly string[] {
-  if (purchase === undefined) return [];
-  const { checkUntil } = purchase;
-  const mayLeave = status === "ACCEPTED" && checkUntil !== undefined && now <= checkUntil;
+function purchaseNotes(client: TaskClient, order: Order): readonly string[] {
+  if (order.purchase === undefined) return [];
+  const { checkUntil } = order.purchase;
   return [
     "Shipping and tax are paid to the maker at settlement. A refund reduces them in proportion.",
-    ...(mayLeave
+    ...(checkUntil !== undefined && mayLeavePurchase(order, client)
       ? [`The maker can check the file and leave without penalty until ${formatDeadline(checkUntil)}.`]
       : []),
   ];
 }
 
-function expectedPayouts(
+function expectedSettlement(order: Order, { otherwise, until }: NextSteps): Settlement | undefined {
+  if (otherwise.kind === "settle") return otherwise.settlement;
+  // The deadline only changes the arbiter, but the parties also need to know what happens if none rules.
+  return order.dispute && settlementOf(order, outcomeWithoutRuling(order), until);
+}
+
+function amountsOf(
   state: StateView,
   order: Order,
+  outcome: OrderOutcome | undefined,
   next: NextSteps | undefined,
-): readonly OrderPayout[] {
-  return next?.otherwise.kind === "settle" && next.otherwise.cause !== "noRuling"
-    ? settlementPayouts(state, order, next.otherwise.settlement)
-    : plannedPayouts(state, order.terms);
+) {
+  if (outcome !== undefined) return { payouts: actualPayouts(state, order, outcome), expected: undefined };
+  const settlement = next && expectedSettlement(order, next);
+  const expected = settlement && { settlement, payouts: settlementPayouts(state, order, settlement) };
+  const isAnnounced = expected !== undefined && order.status !== "DISPUTED";
+  return { payouts: isAnnounced ? expected.payouts : plannedPayouts(state, order.terms), expected };
 }
 
 async function unitsOf(client: TaskClient, order: Order): Promise<OrderPage["units"]> {

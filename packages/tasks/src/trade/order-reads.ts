@@ -17,10 +17,10 @@ import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { type OrderPart, unorderedParts } from "./bills.ts";
 import { actionsOf, partyIn, statusNote } from "./order-checks.ts";
-import { noticeOf, type OrderPage, readOrderPage } from "./order-page.ts";
-import { describeDueDate, describeGoods, payoutLines } from "./order-summary.ts";
+import { type OrderPage, readOrderPage } from "./order-page.ts";
+import { describeDueDate, describeGoods, paidOutLines, payoutLines } from "./order-summary.ts";
 import { readOrderTimeline, type Timeline, type TimelineEntry } from "./order-timeline.ts";
-import { type OrderPayout, payoutTotal } from "./payouts.ts";
+import type { OrderPayout } from "./payouts.ts";
 
 const STATUSES: Badges<Order["status"]> = {
   PLACED: ["Placed", "warning"],
@@ -76,17 +76,17 @@ async function moneySections(
   page: OrderPage,
   hasWarnings: boolean,
 ): Promise<readonly Summary[]> {
-  const { order, outcome, payouts, payoutNotes, termNotes, ruling } = page;
+  const { order, outcome, payouts, payoutNotes, termNotes, ruling, expected } = page;
   const { terms } = order;
   const agreed = await moneyLine(client, "Agreed total", orderTotal(terms), terms.currency);
-  const lines = await payoutLines(client, payouts, terms.currency);
   const notes = [describeDueDate(terms), ...termNotes];
   const agreedOnly = { title: "Terms", lines: [agreed], notes };
-  const paid = [await moneyLine(client, "Paid out", payoutTotal(payouts), terms.currency), ...lines];
+  const paid = await paidOutLines(client, payouts, terms.currency);
   if (outcome !== undefined)
     return [{ title: `Ended ${formatDeadline(outcome.at)}`, lines: paid, notes: payoutNotes }, agreedOnly];
   if (ruling !== undefined) return [agreedOnly];
-  if (noticeOf(page.nextSteps) === undefined) return [{ ...agreedOnly, lines: [agreed, ...lines] }];
+  if (expected === undefined || order.dispute !== undefined)
+    return [{ ...agreedOnly, lines: [agreed, ...(await payoutLines(client, payouts, terms.currency))] }];
   const pendingNotes = [
     payouts.some((it) => it.purpose === "early refund") &&
       "The early refund is for the units that were not made. It has already been paid.",

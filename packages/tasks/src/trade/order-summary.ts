@@ -45,6 +45,12 @@ export function payoutLines(
   );
 }
 
+/** The total of these payouts, and then each one. */
+export async function paidOutLines(client: TaskClient, payouts: readonly OrderPayout[], currency: string) {
+  const total = await moneyLine(client, "Paid out", payoutTotal(payouts), currency);
+  return [total, ...(await payoutLines(client, payouts, currency))];
+}
+
 /** Who receives what if every unit is delivered on time. Without `isMakerKnown`, the maker is not named. */
 export async function plannedLines(client: TaskClient, terms: Terms, { isMakerKnown = true } = {}) {
   const payouts = await withProvenState(client, (state) => plannedPayouts(state, terms));

@@ -450,6 +450,7 @@ export const leaveOrder = task({
     run.submitOnly(async () => {
       const order = await requireOrderFor(client, id, "make");
       const { terms } = order;
+      const { arbiterFee, bond, currency } = terms;
       if (!isPurchase(order))
         throw new InputError(
           "this order was not placed on a rate card",
@@ -460,13 +461,8 @@ export const leaveOrder = task({
       await client.confirm({
         title: `Cancel the order for ${await describeGoods(client, terms)}`,
         lines: [
-          await moneyLine(
-            client,
-            "Refund to the buyer",
-            escrowTotal(terms) + terms.arbiterFee,
-            terms.currency,
-          ),
-          await moneyLine(client, "Your bond, returned", terms.bond, terms.currency),
+          await moneyLine(client, "Refund to the buyer", escrowTotal(terms) + arbiterFee, currency),
+          await moneyLine(client, "Your bond, returned", bond, currency),
         ],
         notes: [
           "Anyone can see how many orders you have cancelled in this way. An access fee is not refunded.",

@@ -1,6 +1,7 @@
 /** The sentences of an order's timeline. */
-import { equalBytes, type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import type { EventHandlers, Order, OrderFact } from "@touchmark/state";
+import { partyIn } from "./order-checks.ts";
 
 /** If `who` is present, it is the subject of `text`. */
 export type Sentence = readonly [who: Id<"acct"> | undefined, text: string];
@@ -29,11 +30,9 @@ export function unitCount(count: number): string {
   return `${count} ${count === 1 ? "unit" : "units"}`;
 }
 
-function roleOf({ terms }: Order, id: Id<"acct">): string {
-  const role = (["buyer", "maker", "inspector", "carrier"] as const).find(
-    (it) => terms[it] !== undefined && equalBytes(terms[it], id),
-  );
-  return role === undefined ? "another company" : `the ${role}`;
+function roleOf(order: Order, id: Id<"acct">): string {
+  const party = partyIn(order, id);
+  return party === undefined || party === "arbiter" ? "another company" : `the ${party}`;
 }
 
 /** The events of the order, its jobs and its units. They name no unit, so that repeated ones can be grouped. */

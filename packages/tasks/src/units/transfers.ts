@@ -13,7 +13,7 @@ import { requireLive } from "../records/live-units.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
-import { noticeOf, readNextSteps } from "../trade/order-page.ts";
+import { readNextSteps } from "../trade/order-page.ts";
 
 const whereOwned = (fits: (unit: Unit) => boolean) =>
   wherePrivate((it, { isMe }) => isMe(it.owner) && fits(it));
@@ -114,8 +114,9 @@ export const acceptUnit = task({
 async function mustStillPay(client: TaskClient, id: Id<"ordr">, unit: Id<"unit">): Promise<boolean> {
   const order = await getIfReadable(client, orders, id);
   if (order === undefined || !equalBytes(order.terms.buyer, await client.me())) return false;
-  const payable = noticeOf(await readNextSteps(client, id, order))?.payable ?? [];
-  return payable.some((it) => equalBytes(it, unit));
+  const otherwise = (await readNextSteps(client, id, order))?.otherwise;
+  if (otherwise?.kind !== "settle" || otherwise.cause !== "notice") return false;
+  return otherwise.settlement.payable.some((it) => equalBytes(it, unit));
 }
 
 export const rejectUnit = task({

@@ -42,19 +42,13 @@ const STATUS_HEADINGS: Readonly<Partial<Record<Order["status"], string>>> = {
   READY: "The units are made",
   SHIPPED: "The units are on their way",
   DELIVERED: "The units have been delivered",
+  OVERDUE: "The order was not shipped in time",
   RULED: "The arbiter has ruled",
 };
 
 function Heading({ view: { order, can }, next }: { readonly view: OrderView; readonly next: NextSteps }) {
-  if (order.status === "OVERDUE")
-    return (
-      <h2>
-        {order.shippedAt === undefined
-          ? "The order was not shipped in time"
-          : "The buyer has not confirmed receipt"}
-      </h2>
-    );
-  const heading = STATUS_HEADINGS[order.status];
+  const isUnconfirmed = order.status === "OVERDUE" && order.shippedAt !== undefined;
+  const heading = isUnconfirmed ? "The buyer has not confirmed receipt" : STATUS_HEADINGS[order.status];
   if (heading !== undefined) return <h2>{heading}</h2>;
   const [action, task] =
     order.status === "PLACED"

@@ -13,7 +13,7 @@ import { AmountRow, Notes, PayoutRows, payoutLabel } from "../records/payouts.ts
 import { WarningNotices } from "../records/warnings.tsx";
 import { capitalize, countOf } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
-import type { ExpectedOutcome, OrderView } from "./order-view.ts";
+import type { OrderView } from "./order-view.ts";
 
 /** The participants that can take an action, such as "you or mia". */
 export function WhoCan({ next, action }: { readonly next: NextSteps; readonly action: OrderAction }) {
@@ -37,7 +37,7 @@ export function WhoCan({ next, action }: { readonly next: NextSteps; readonly ac
 interface OutcomeProps {
   readonly view: OrderView;
   readonly next: NextSteps;
-  readonly expected: ExpectedOutcome;
+  readonly expected: NonNullable<OrderView["expected"]>;
   /** Uses the words of the shop's customers. */
   readonly isShop?: boolean;
 }

@@ -13,13 +13,6 @@ import {
 import type { InboxStages } from "../../indexer/inbox-collector.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 
-const ACTIONS: Readonly<Partial<Record<Contract["status"], InboxEntry["action"]>>> = {
-  OFFERED: "contract.accept",
-  SUSPENDED: "contract.fund",
-  ENDED: "contract.return",
-  RETURNED: "contract.close",
-};
-
 function* disputeEntries(ctx: InboxContext, contract: Contract): Iterable<InboxEntry> {
   const { terms, dispute } = contract;
   const otherwise = contractDisputeDefault(contract);
@@ -32,9 +25,10 @@ function* disputeEntries(ctx: InboxContext, contract: Contract): Iterable<InboxE
 
 function* contractEntries(ctx: InboxContext, contract: Contract): Iterable<InboxEntry> {
   const { terms, status, until, account } = contract;
-  const [step, action] = [nextContractStep(contract), ACTIONS[status]];
-  if (step !== undefined && action !== undefined && isMe(ctx, terms[step.by]))
-    yield entry(action, until, step.otherwise);
+  const step = nextContractStep(contract);
+  // The arbiter's entry comes from the dispute, which can be open in any status.
+  if (step !== undefined && step.by !== "arbiter" && isMe(ctx, terms[step.by]))
+    yield entry(`contract.${step.action}`, until, step.otherwise);
   yield* disputeEntries(ctx, contract);
   if (account === undefined || !isContractRunning(contract)) return;
   const { outageSince, terminationBy, settled, periods } = account;

@@ -4,6 +4,7 @@ import { idToText } from "@touchmark/core";
 import type { CancellationReason, NextSteps } from "@touchmark/state";
 import type { AnyTask, Entries, TaskClient, TaskResult } from "@touchmark/tasks";
 import * as shop from "@touchmark/tasks/internal/shop";
+import { payoutTotal } from "@touchmark/tasks/internal/trade";
 import {
   acceptOrder,
   cancelOrder,
@@ -99,9 +100,8 @@ function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
       </Stage>
     );
   if (outcome === undefined) return null;
-  const refund = payouts.reduce(
-    (sum, it) => sum + (it.purpose === "refund" || it.purpose === "early refund" ? it.amount : 0),
-    0,
+  const refund = payoutTotal(
+    payouts.filter((it) => it.purpose === "refund" || it.purpose === "early refund"),
   );
   const isPaid = outcome.units > 0;
   return (
@@ -187,14 +187,9 @@ function outcomeTitle({ order: { status, shippedAt }, party }: PurchaseView): st
 function AfterDeadline({ view, next: { otherwise } }: OpenProps) {
   if (otherwise.kind !== "overdue") return null;
   const isPaid = otherwise.settlement.payable.length > 0;
-  const result =
-    view.party === "buyer"
-      ? isPaid
-        ? "the maker is paid"
-        : "you get your money back"
-      : isPaid
-        ? "you are paid"
-        : "the buyer is refunded";
+  const forBuyer = isPaid ? "the maker is paid" : "you get your money back";
+  const forMaker = isPaid ? "you are paid" : "the buyer is refunded";
+  const result = view.party === "buyer" ? forBuyer : forMaker;
   return <>both sides get a last period to report a problem. If nobody does, {result}.</>;
 }
 
