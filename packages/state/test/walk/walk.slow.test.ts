@@ -56,7 +56,7 @@ test("RT-1 RT-5 RT-7 invariants hold in short walks that return and credit goods
 
 test("A-7 A-10 AR-6 invariants hold in short walks that reach every step of an order's dispute", () => {
   let missing: readonly string[] = DISPUTE_STEPS;
-  for (let seed = 1; missing.length > 0 && seed <= FOCUSED_WALKS_MAX; seed++) {
+  for (let seed = 1; missing.length > 0 && seed <= DISPUTE_WALKS_MAX; seed++) {
     const result = walk(seed, { ops: OPS, focus: "disputes" });
     summary.add(result);
     expect(lines(result)).toEqual([]);
@@ -67,6 +67,8 @@ test("A-7 A-10 AR-6 invariants hold in short walks that reach every step of an o
 
 const FOCUSED_WALKS_MIN = sampleSize({ quick: 1, full: 8 });
 const FOCUSED_WALKS_MAX = 12;
+/** Few walks reach the last steps of a dispute, and every rule change moves them to other seeds. */
+const DISPUTE_WALKS_MAX = 100;
 /** Seeds 6 and 12 come early, because they reach the rarest operations of identity. */
 const FOCUSED_SEEDS = [...new Set([1, 6, 12, ...Array.from({ length: FOCUSED_WALKS_MAX }, (_, i) => i + 1)])];
 /** Walks only send these to be refused. modules/identity/staff.slow.test.ts and cost-cap.story cover the rest. */
