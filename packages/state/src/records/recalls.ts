@@ -207,8 +207,6 @@ const recallMark = tuple({
   decision: trailing(markDecision),
   /** RC-3: every path from the notice's source has a "may contain" link. */
   mayContain: trailing(boolean),
-  /** RC-15: the mark counts in `blocks`. */
-  isBlock: trailing(boolean),
 });
 export type RecallMark = ValueOf<typeof recallMark>;
 /** The last mark takes the index of a removed one. */

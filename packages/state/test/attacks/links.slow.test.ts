@@ -114,16 +114,15 @@ describe("inputs that a reversal returned", () => {
     expect(warningsOn(ofLot(back))).toEqual(["failure"]);
   });
 
-  test("CO-2 RC-15 those of a blocked batch stay blocked until the block ends", () => {
+  test("CO-2 RC-15 those of a blocked batch have a warning until the block ends", () => {
     const [bought, { root, lot }] = [it.giveLot("Mia", 10), it.certifiedLot()];
     const batch = batchOf([...of(bought), ...of(lot)]);
     block(root);
     it.spread();
     const back = restoredBy(it.reverseOp(batch, 10, of(bought)));
-    expect(tryUse("Mia", back)).toBe("LOT_BLOCKED");
+    expect([tryUse("Mia", back, 0), tryUse("Mia", back)]).toEqual(["LOT_RECALLED", "ok"]);
     it.mustSend("Cert", { kind: "lot.unblock", lot: root });
-    it.spread();
-    expect(tryUse("Mia", back)).toBe("ok");
+    expect(warningsOn(ofLot(back))).toEqual([]);
   });
 });
 
@@ -154,18 +153,15 @@ const ROUTES: Readonly<Record<string, (lot: Id<"lot">) => Id<"lot">>> = {
 
 describe.each(Object.entries(ROUTES))("goods that are linked by %s", (_, route) => {
   test.each(["a vote", "unblocking"])(
-    "RC-15 a block stops the author, and warns its buyer until %s",
+    "RC-15 a block only warns the author and its buyer, until %s",
     (end) => {
       const { root, lot } = it.certifiedLot();
       const kept = route(lot);
       const sold = sell(kept);
       block(root);
       expect(warningsOn(ofLot(sold))).toEqual(["correction"]);
-      expect([tryUse("Mia", kept), tryUse("Max", sold, 0), tryUse("Max", sold)]).toEqual([
-        "LOT_BLOCKED",
-        "LOT_RECALLED",
-        "ok",
-      ]);
+      expect([tryUse("Mia", kept, 0), tryUse("Mia", kept)]).toEqual(["LOT_RECALLED", "ok"]);
+      expect([tryUse("Max", sold, 0), tryUse("Max", sold)]).toEqual(["LOT_RECALLED", "ok"]);
       const resold = it.pass(it.split(sold, 1, "Max"), "Max", "Moe");
 
       const { recall } = must(marksOf(it.view, ofLot(sold))[0], "a mark");

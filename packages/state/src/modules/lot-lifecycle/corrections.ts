@@ -111,6 +111,15 @@ export function inheritIncomingFailure(ctx: Context, source: Id<"lot">, into: Id
   if (hasMarks(ctx, { kind: "lot", id: into })) showLotOnLabels(ctx, into, ctx.acting);
 }
 
+/** QU-2: the sender's failures leave out goods that are at a customer, so these get them when they come back. */
+export function inheritMissedFailures(ctx: Context, delivered: Id<"lot">, into: Id<"lot">): void {
+  for (const id of ctx.require(lots, delivered).parents) {
+    const source = { kind: "lot", id } as const;
+    if (hasMarks(ctx, source)) link(ctx, "mayContainNow", source, { kind: "lot", id: into });
+    inheritIncomingFailure(ctx, id, into);
+  }
+}
+
 /** CO-2: the product, and the other records at which a notice about its batch can have started. */
 function warningSourcesOf(ctx: Context, product: Id<"lot">): readonly RecallSubject[] {
   const { batch = product } = ctx.require(lots, product);

@@ -29,7 +29,7 @@ import {
 import { returnedPieces } from "../../records/recalls.ts";
 import { named } from "../../store/visibility.ts";
 import { openObject, requireVerified } from "../identity/guards.ts";
-import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
+import { authorOf, correctionFields, inheritMissedFailures } from "../lot-lifecycle/corrections.ts";
 import { putLot } from "../lot-lifecycle/lot-writer.ts";
 import { movePieces, takePositions } from "../lot-lifecycle/pieces.ts";
 import {
@@ -180,6 +180,7 @@ export function reduceDelivery(
   openObject(ctx, company);
   const into = splitOff(ctx, id, { quantity });
   putLot(ctx, id, lot);
+  if (delivery.token !== undefined) inheritMissedFailures(ctx, id, into);
 
   const items = note.items.map((it) =>
     equalBytes(it.lot, id) ? { ...it, [as]: addQuantities(it[as], quantity) } : it,

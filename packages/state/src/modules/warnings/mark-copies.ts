@@ -122,7 +122,7 @@ export function passRecall(
   ctx: Context,
   recall: Id<"rcll">,
   source: RecallMark | undefined,
-  { to, author }: ForwardLink,
+  { kind, to, author }: ForwardLink,
   by: "copy" | "spread",
 ): boolean {
   const { status, cause } = ctx.require(recalls, recall);
@@ -137,6 +137,8 @@ export function passRecall(
     if (mayContain) setMayContain(ctx, recall, to, true);
     return true;
   }
+  // QU-6: a final copy adds no goods, so a decision about them still holds.
+  if (kind === "mayContainNow") return false;
   // QU-6: without its decision, no job could use a lot of the failed batch, even with an acknowledgement.
   if (mayContain && isOwnFailure(ctx, recall, to)) return false;
   const isConfirmed = !mayContain && markOf(ctx, recall, to)?.mayContain === true;

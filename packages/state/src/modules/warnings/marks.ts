@@ -1,6 +1,6 @@
 /** RC-2, RC-5: adds and removes marks, and reports each change to the holders. */
 
-import { equalBytes, type Id, must } from "@touchmark/core";
+import { type Id, must } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { lots } from "../../records/materials.ts";
@@ -21,7 +21,7 @@ import { holdersOf, installedParts, units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { markAdded, markCleared } from "./events.ts";
 import { type ExcessPayer, releaseMark, reserveMark, stopWaiting } from "./mark-limit.ts";
-import { followLater, originatorOf } from "./spread-queue.ts";
+import { followLater } from "./spread-queue.ts";
 
 export function countsOf(state: StateView, subject: RecallSubject): MarkCounts {
   return state.get(recallCounts, subject) ?? { open: 0, blocks: 0, added: 0, isPending: false };
@@ -60,11 +60,11 @@ function holdersOfSubject(ctx: Context, { kind, id }: RecallSubject) {
 }
 
 /** Returns the length of the list before the change. */
-function changeCounts(ctx: Context, { isBlock }: RecallMark, subject: RecallSubject, by: 1 | -1): number {
+function changeCounts(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, by: 1 | -1): number {
   const { open, blocks, added, ...others } = countsOf(ctx, subject);
   ctx.put(recallCounts, subject, {
     open: open + by,
-    blocks: isBlock ? blocks + by : blocks,
+    blocks: ctx.require(recalls, recall).cause === "block" ? blocks + by : blocks,
     added: by > 0 ? added + 1 : added,
     ...others,
   });
@@ -87,13 +87,6 @@ export function setMayContain(
   if (mark === undefined) return;
   const index = ctx.require(recallMarkIndexes, { recall, subject });
   putMark(ctx, subject, index, { ...mark, mayContain: mayContain || undefined });
-}
-
-/** RC-15: a correction frees none of its author's lots from a block, and blocks nobody else's. */
-function actsAsBlock(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSubject): boolean {
-  const { cause } = ctx.require(recalls, recall);
-  if (cause !== "correction") return cause === "block";
-  return kind === "lot" && equalBytes(ctx.require(lots, id).owner, originatorOf(ctx, recall));
 }
 
 /** QU-3: does nothing unless the subject has the mark. Returns whether the decision changed. */
@@ -137,8 +130,7 @@ function addMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, isInP
   if (markOf(ctx, recall, subject)?.isInPart === isInPart) return false;
   if (ctx.isLimited && !isInPart) reportMark(ctx, recall, subject);
   const existing = ctx.get(recallMarkIndexes, { recall, subject });
-  const mark = { recall, isInPart, isBlock: actsAsBlock(ctx, recall, subject) || undefined };
-  putMark(ctx, subject, existing ?? changeCounts(ctx, mark, subject, 1), mark);
+  putMark(ctx, subject, existing ?? changeCounts(ctx, recall, subject, 1), { recall, isInPart });
   const holders = holdersOfSubject(ctx, subject);
   const { cause } = ctx.require(recalls, recall);
   if (holders !== undefined) ctx.emit(markAdded, { recall, subject, ...holders, isInPart, cause });
@@ -148,8 +140,7 @@ function addMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, isInP
 function removeMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject): boolean {
   const index = ctx.get(recallMarkIndexes, { recall, subject });
   if (index === undefined) return false;
-  const mark = ctx.require(recallMarks, { subject, index });
-  const last = { subject, index: changeCounts(ctx, mark, subject, -1) - 1 };
+  const last = { subject, index: changeCounts(ctx, recall, subject, -1) - 1 };
   if (index < last.index) putMark(ctx, subject, index, ctx.require(recallMarks, last));
   ctx.remove(recallMarks, last);
   ctx.remove(recallMarkIndexes, { recall, subject });

@@ -2,7 +2,6 @@ import { expect, test } from "vitest";
 import { refusing, replaceHandler } from "../fixture.ts";
 import { playHonestly } from "./search.ts";
 
-/** Some later seeds have outcomes that the scope of the guarantee excludes. */
 const SEEDS = Array.from({ length: 13 }, (_, index) => index + 1);
 /** This episode has a discount, a false alarm and a failed inspection. */
 const EVENTFUL_SEED = 4;

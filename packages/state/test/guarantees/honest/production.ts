@@ -199,7 +199,7 @@ export function* nameWrongInput(episode: Episode): Work {
   yield "later";
   const bins = [batch, right, aside];
   const amendment = { kind: "job.amend", job, batch: lot, reason, added: [portionOf(used)] };
-  // The guide says that a replacement needs the same certificates, and must have no warning.
+  // The guide says that a replacement needs at least the same certificates, and must have no warning.
   const isReturned =
     world.view.warningsOn(right.lot).length === 0 &&
     episode.goodsOf(right).claims.length >= claims.length &&

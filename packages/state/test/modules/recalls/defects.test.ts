@@ -22,6 +22,11 @@ const productOf = (lot: Id<"lot">) => it.make(it.declareBatchOp({ version: it.pa
 const block = (lot: Id<"lot">) => it.mustSend("Cert", { kind: "lot.block", lot, reason: digestOf("report") });
 const warnings = (...ids: readonly Id<"lot">[]) => ids.map((id) => countsOf(it.view, ofLot(id)).open);
 
+function tryUse(by: string, lot: Id<"lot">): string {
+  const use = { version: it.part(by), consumed: of(lot, 1), acknowledged: it.marksAdded(lot) };
+  return it.trySend(by, it.declareBatchOp(use));
+}
+
 type Partner = "customer" | "subcontractor";
 
 function deliver(lot: Id<"lot">, to: Partner): Id<"lot"> {
@@ -107,6 +112,24 @@ describe("an owner's failed inspection", () => {
     expect(warnings(...products)).toEqual([0, 0]);
   });
 
+  test("QU-2 OP-5 it reaches goods that come back from a customer afterwards, until it is withdrawn", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const delivered = [receipt, it.split(receipt, 10)].map((lot) => deliver(lot, "customer"));
+    const failed = it.failed(receipt);
+    const returned = delivered.map(takeBack);
+    expect(warnings(...delivered, ...returned)).toEqual([0, 0, 1, 1]);
+    enact(it.ledger, { kind: "recall.withdraw", recall: must(it.failuresOn(failed)[0], "a failure") });
+    it.spread();
+    expect(warnings(...returned)).toEqual([0, 0]);
+  });
+
+  test("QU-6 OP-5 goods that come back from a customer keep the decision with which they left", () => {
+    const failed = it.failed(it.giveLot("Mia", 100));
+    it.mustSend("Mia", it.decideOp(failed), { kind: "lot.release", lot: failed });
+    const returned = takeBack(deliver(failed, "customer"));
+    expect(countsOf(it.view, ofLot(returned))).toMatchObject({ open: 1, resolved: 1 });
+  });
+
   test("QU-2 attack: a sale from an earlier split does not outrun it", () => {
     const receipt = it.giveLot("Mia", 100);
     const line = it.split(receipt, 20);
@@ -170,16 +193,19 @@ describe("a lot that a running job has reserved", () => {
   test.each([
     [false, "ok"],
     [true, "LOT_BLOCKED"],
-  ])("RC-3 RC-15 its block stops the job's buyer only if some was consumed (%s)", (isConsumed, code) => {
-    const { root, lot: spare } = it.certifiedLot();
-    const job = openWith(spare);
-    const product = it.make(it.produceBatchOp(job, isConsumed ? { consumed: of(spare, 1) } : {}));
-    const lot = it.pass(product, "Mia", "Max");
-    block(root);
-    it.spread();
-    const use = { version: it.part("Max"), consumed: of(lot, 1), acknowledged: it.marksAdded(lot) };
-    expect([warnings(lot), it.trySend("Max", it.declareBatchOp(use))]).toEqual([[1], code]);
-  });
+  ])(
+    "RC-3 RC-15 its block stops the maker and its buyer only if some was consumed (%s)",
+    (isConsumed, code) => {
+      const { root, lot: spare } = it.certifiedLot();
+      const job = openWith(spare);
+      const product = it.make(it.produceBatchOp(job, isConsumed ? { consumed: of(spare, 1) } : {}));
+      const sold = it.pass(it.split(product, 1), "Mia", "Max");
+      block(root);
+      it.spread();
+      expect(warnings(product, sold)).toEqual([1, 1]);
+      expect([tryUse("Mia", product), tryUse("Max", sold)]).toEqual([code, code]);
+    },
+  );
 
   test("RC-3 its recall may affect the job's earlier output, and affects the output that consumes it", () => {
     const spare = it.giveLot("Mia", 100);
@@ -191,6 +217,35 @@ describe("a lot that a running job has reserved", () => {
     const later = it.make(it.produceBatchOp(job, { consumed: of(spare) }));
     const marks = [earlier, later].map((id) => must(markOf(it.view, recall, ofLot(id)), "a mark"));
     expect(marks.map((mark) => mark.mayContain === true)).toEqual([true, false]);
+  });
+});
+
+describe("a corrected input", () => {
+  function bought(programme: Id<"prog">, isCertified: boolean) {
+    const root = it.register(10, { programme });
+    if (isCertified) it.issue(root);
+    return { root, lot: it.pass(root, "Sue", "Mia") };
+  }
+
+  test("RC-15 its later block only warns the product, and still blocks the returned input", () => {
+    const programme = it.programme();
+    const [wrong, right] = [bought(programme, true), bought(programme, true)];
+    const batch = productOf(wrong.lot);
+    const amended = it.mustSend("Mia", it.amendOp(batch, of(right.lot), of(wrong.lot)));
+    const returned = idIn(amended, "lot.restored", "lot", "into");
+    block(wrong.root);
+    it.spread();
+    expect(warnings(batch, returned)).toEqual([1, 1]);
+    expect([tryUse("Mia", batch), tryUse("Mia", returned)]).toEqual(["ok", "LOT_BLOCKED"]);
+  });
+
+  test.each([
+    ["more", true, "ok"],
+    ["fewer", false, "LOTS_MISMATCH"],
+  ])("CO-10 a replacement with %s certificates (certified: %s) gives %s", (_, isCertified, code) => {
+    const programme = it.programme();
+    const [wrong, right] = [bought(programme, !isCertified), bought(programme, isCertified)];
+    expect(it.trySend("Mia", it.amendOp(productOf(wrong.lot), of(right.lot), of(wrong.lot)))).toBe(code);
   });
 });
 

@@ -32,29 +32,35 @@ function worthOf(ctx: Context, { madeAt, order }: Original, id: Id<"cert">): str
   ]);
 }
 
-/** Equal for lots of the same kind. */
-function kindOf(ctx: Context, original: Original, id: Id<"lot">): string {
+function worthsOf(ctx: Context, original: Original, id: Id<"lot">): readonly string[] {
+  return ctx.require(lots, id).certificates.map((it) => worthOf(ctx, original, it));
+}
+
+/** Equal for lots of the same kind. Only the `needed` certificates count. */
+function kindOf(ctx: Context, original: Original, id: Id<"lot">, needed: ReadonlySet<string>): string {
   const lot = ctx.require(lots, id);
-  const worth = [...new Set(lot.certificates.map((it) => worthOf(ctx, original, it)))].sort((a, b) =>
-    a < b ? -1 : 1,
-  );
+  const worth = [...new Set(worthsOf(ctx, original, id))]
+    .filter((it) => needed.has(it))
+    .sort((a, b) => (a < b ? -1 : 1));
   const origin = [lot.version, lot.programme].map((it) => it && bytesToKey(it));
   return JSON.stringify([lot.class, lot.unit, lot.recycledBps, origin, worth]);
 }
 
-/** The entries of `these` whose kind has a greater total than in `others`. */
+/** The entries of `these` whose kind has a greater total than in `others`, which can have further certificates. */
 export function surplusOf(
   ctx: Context,
   original: Original,
   these: LotQuantities,
   others: LotQuantities,
 ): LotQuantities {
+  const needed = new Set(these.flatMap((it) => worthsOf(ctx, original, it.lot)));
   const totals = new Map<string, bigint>();
   const add = (kind: string, quantity: number) =>
     totals.set(kind, (totals.get(kind) ?? 0n) + BigInt(quantity));
-  for (const it of these) add(kindOf(ctx, original, it.lot), it.quantity);
-  for (const it of others) add(kindOf(ctx, original, it.lot), -it.quantity);
-  return these.filter((it) => (totals.get(kindOf(ctx, original, it.lot)) ?? 0n) > 0n);
+  const kinds = these.map((it) => ({ input: it, kind: kindOf(ctx, original, it.lot, needed) }));
+  for (const { input, kind } of kinds) add(kind, input.quantity);
+  for (const it of others) add(kindOf(ctx, original, it.lot, needed), -it.quantity);
+  return kinds.filter((it) => (totals.get(it.kind) ?? 0n) > 0n).map((it) => it.input);
 }
 
 export function meetsLotStandards(ctx: Context, { madeAt, order }: Original, id: Id<"lot">): boolean {
