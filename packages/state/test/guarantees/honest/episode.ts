@@ -5,7 +5,7 @@ import { NETWORK } from "../network.ts";
 import type { Goods } from "../observe.ts";
 import type { Violation } from "../oracles/oracle.ts";
 import { OK } from "../world.ts";
-import { ancestorsOf, type Bin, needsWarning, Reality, type Relation } from "./reality.ts";
+import { ancestorsOf, type Bin, needsWarning, type Origin, Reality, type Relation } from "./reality.ts";
 
 /** Yields whenever the companies take their time. After "forgotten", every deadline passes first. */
 export type Work<Result = void> = Generator<"later" | "forgotten", Result>;
@@ -100,7 +100,7 @@ export class Episode {
     this.log.push({ text: `  ${bin.name} ${text}`, bins: [bin] });
   }
 
-  origin(bin: Bin, relation: Relation) {
+  origin(bin: Bin, relation: Relation): Origin {
     return { bin, relation, at: this.world.now };
   }
 

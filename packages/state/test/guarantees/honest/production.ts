@@ -193,7 +193,8 @@ export function* nameWrongInput(episode: Episode): Work {
   const { claims } = episode.goodsOf(wrong);
   enterBatch(episode, right.owner, [named]);
   const { job, lot } = must(world.last("batch.made"), "a batch");
-  const batch = addBatch(episode, right.owner, [consume(episode, used), episode.origin(wrong, "mistaken")]);
+  const mistake = episode.origin(wrong, "mistaken");
+  const batch = addBatch(episode, right.owner, [consume(episode, used), mistake]);
   const aside = setAside(episode, named);
   right.isBusy = true;
   yield "later";
@@ -204,6 +205,7 @@ export function* nameWrongInput(episode: Episode): Work {
     world.view.warningsOn(right.lot).length === 0 &&
     episode.goodsOf(right).claims.length >= claims.length &&
     episode.trySend(right.owner, bins, { ...amendment, returned: [{ lot: aside.lot, quantity }] });
+  mistake.correctedAt = world.now;
   if (isReturned) restore(episode, [aside]);
   else {
     // The record keeps both inputs, so the batch counts as made from both.

@@ -23,6 +23,8 @@ export interface Origin {
   readonly bin: Bin;
   readonly relation: Relation;
   readonly at: bigint;
+  /** When the maker corrected a mistaken entry. */
+  correctedAt?: bigint;
 }
 
 /** Goods with one history and one owner. They get a new bin when they change hands. */
@@ -56,8 +58,11 @@ export function ancestorsOf(bin: Bin, follows: (origin: Origin) => boolean = () 
   return found;
 }
 
-function contains(bin: Bin, { source }: Defect): boolean {
-  return ancestorsOf(bin, isReal).has(source);
+/** A certifier blocks the goods that the records name at that time. Their maker cannot overrule it afterwards. */
+function contains(bin: Bin, { source, kind, at }: Defect): boolean {
+  const wasRecorded = ({ relation, correctedAt = at }: Origin) =>
+    relation === "mistaken" && correctedAt >= at;
+  return ancestorsOf(bin, (it) => isReal(it) || (kind === "block" && wasRecorded(it))).has(source);
 }
 
 /** An owner's inspection does not reach the goods that it had already passed on unchanged. */
@@ -75,6 +80,12 @@ export function mayContain(bin: Bin, { source }: Defect): boolean {
 
 export function hasUnprovenOrigin(bin: Bin): boolean {
   return [...ancestorsOf(bin)].some((it) => !it.origins.every(isReal));
+}
+
+/** Whether the goods have been with their seller again since the sale. */
+export function hasRevisitedSeller(bin: Bin): boolean {
+  const isAfterSale = (it: Bin) => [...ancestorsOf(it)].some(({ sale }) => sale === bin.sale);
+  return [...ancestorsOf(bin)].some((it) => it.owner === bin.sale?.seller && isAfterSale(it));
 }
 
 export class Reality {

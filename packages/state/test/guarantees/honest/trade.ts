@@ -4,7 +4,7 @@ import { currency, DOCUMENT, MATERIAL, TRADERS } from "../network.ts";
 import * as ops from "../operations.ts";
 import { digest } from "../values.ts";
 import type { Episode, Work } from "./episode.ts";
-import type { Bin, Sale } from "./reality.ts";
+import { type Bin, hasRevisitedSeller, type Sale } from "./reality.ts";
 
 const PRICE_MAX = 9;
 /** The many bins of raw material must not displace the products. */
@@ -142,7 +142,7 @@ export function* discount(episode: Episode): Work {
 export function* giveBack(episode: Episode): Work {
   const { world, prng } = episode;
   const priceMin = prng.pick([0, 1, 1]);
-  const bin = episode.pickAny((it) => isOpenToChange(it, priceMin));
+  const bin = episode.pickAny((it) => isOpenToChange(it, priceMin) && !hasRevisitedSeller(it));
   if (bin?.sale === undefined) return;
   const [sale, quantity] = [bin.sale, episode.some(bin)];
   const transit = adjust(episode, sale, prng.pick(["return", "return", "lower"]), bin, quantity);

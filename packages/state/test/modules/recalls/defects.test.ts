@@ -239,6 +239,16 @@ describe("a corrected input", () => {
     expect([tryUse("Mia", batch), tryUse("Mia", returned)]).toEqual(["ok", "LOT_BLOCKED"]);
   });
 
+  test("RC-15 attack: its correction lifts no block that has reached the product", () => {
+    const programme = it.programme();
+    const [wrong, right] = [bought(programme, true), bought(programme, true)];
+    const batch = productOf(wrong.lot);
+    block(wrong.root);
+    it.spread();
+    it.mustSend("Mia", it.amendOp(batch, of(right.lot), of(wrong.lot)));
+    expect(tryUse("Mia", batch)).toBe("LOT_BLOCKED");
+  });
+
   test.each([
     ["more", true, "ok"],
     ["fewer", false, "LOTS_MISMATCH"],
