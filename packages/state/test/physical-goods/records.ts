@@ -149,7 +149,13 @@ export class Records {
   }
 
   /** The company that really has the goods accepts the adjustment. */
-  adjust(by: Holder, shipment: Id<"ship">, purpose: "lower" | "raise", goods: Bin): Id<"lot"> {
+  adjust(
+    by: Holder,
+    shipment: Id<"ship">,
+    purpose: "lower" | "raise",
+    goods: Bin,
+    credit?: number,
+  ): Id<"lot"> {
     const { chain } = this;
     const terms = {
       reference: chain.serial(),
@@ -157,7 +163,7 @@ export class Records {
       reopens: false,
       until: chain.after(DAY),
     };
-    const items = [{ item: 0, ...portionOf(goods) }];
+    const items = [{ item: 0, ...portionOf(goods), credit }];
     const sent = chain.mustSend(by, { kind: "shipment.adjust", shipment, purpose, ...terms, items });
     return this.receive(goods.holder, {
       shipment: idIn(sent, "shipment.despatched", "ship", "shipment"),

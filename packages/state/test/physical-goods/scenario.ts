@@ -335,7 +335,7 @@ export class Scenario {
         count: countOf(kept),
         by: sold.holder,
       });
-      const lot = records.adjust(terms.buyer, sent.shipment, "lower", kept);
+      const lot = records.adjust(terms.buyer, sent.shipment, "lower", kept, kept.pieces.length * terms.price);
       this.chain.mustSend(bin.holder, { kind: "lot.release", lot });
       records.enter(kept, lot, sold);
     });
