@@ -138,13 +138,14 @@ export class Records {
 
   receive(
     by: Holder,
-    { shipment, lot }: ReturnType<Records["despatch"]>,
+    { shipment, lot, credit }: ReturnType<Records["despatch"]> & { readonly credit?: number | undefined },
     ...missing: readonly Bin[]
   ): Id<"lot"> {
     const { quantity, positions } = portionOf(...missing);
     const acknowledged = this.chain.marksAdded(lot) || undefined;
     const differences = [{ ...difference({ missing: quantity }, positions), acknowledged }];
-    const receipt = this.chain.mustSend(by, { kind: "shipment.receive", shipment, differences });
+    const price = credit === undefined ? undefined : { currency: "EUR", amount: credit };
+    const receipt = this.chain.mustSend(by, { kind: "shipment.receive", shipment, differences, price });
     return idIn(receipt, "shipment.itemReceived", "lot", "lot");
   }
 
@@ -168,6 +169,7 @@ export class Records {
     return this.receive(goods.holder, {
       shipment: idIn(sent, "shipment.despatched", "ship", "shipment"),
       lot: idIn(sent, "lot.split", "lot", "part"),
+      credit,
     });
   }
 
