@@ -25,7 +25,7 @@ test("a buyer searches and sorts the catalogue, and follows a remix to its maker
   await page.getByRole("region", { name: "Offers" }).getByText("10.90 EUR").waitFor();
   await settled(page);
   const text = await page.locator("main").innerText();
-  expect(text).toMatch(/To ben\s+1\.35 EUR\s+To ada for Spur gear, 24 teeth\s+0\.15 EUR/);
+  expect(text).toMatch(/To ben\s+1\.10 EUR\s+To ada for Spur gear, 24 teeth\s+0\.40 EUR/);
   expect(text).not.toContain("3D view");
 
   await page.getByRole("region", { name: "Offers" }).getByRole("link", { name: "mia" }).click();
