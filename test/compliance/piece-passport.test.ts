@@ -2,16 +2,19 @@
 import type { PieceProof } from "@touchmark/api";
 import { ClientError } from "@touchmark/client";
 import { findBatchByGtin, type PassportSource, readPassport } from "@touchmark/client/light";
-import { idToText, must, ZERO_DIGEST } from "@touchmark/core";
+import { idToText, must } from "@touchmark/core";
 import { type Keyspace, piecePages, publicUnits, recallCounts, tokenToText } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { idIn, REASON } from "../../packages/state/test/modules/certification/world.ts";
 import { GTIN, PREFIX } from "../../packages/state/test/modules/gtins/gtin-fixture.ts";
 import { TestBatch } from "../../packages/state/test/modules/materials/piece-fixture.ts";
 import { ADD_PARTNER } from "../../packages/state/test/modules/purchasing/outside-fixture.ts";
+import { digestOf } from "../../packages/state/test/support/parties.ts";
 import { finishSpreading, PassportFixture } from "../support/passport-fixture.ts";
+import { passportSources } from "./passport-sources.ts";
 
 const world = new PassportFixture();
+world.mustSend("Mia", ADD_PARTNER);
 const UNPROVEN = ["NOT_PROVEN"];
 
 function fail(): Promise<never> {
@@ -64,20 +67,42 @@ test("PC-6 a passport shows a later recall of the raw material, and a named writ
   expect((await readPassport(nodeOf(batch), { batch: batch.id })).authenticity.result).toBe("recalled");
 });
 
-test("OP-5 neither a delivery nor its return puts a warning in the passport of a piece", async () => {
-  const batch = new TestBatch(world, { passport: "restricted" });
-  world.mustSend("Mia", ADD_PARTNER);
+/** Delivers the pieces 0 and 1 to an outside customer, and takes piece 0 back. Returns its new lot. */
+function deliverAndTakeBack(batch: TestBatch) {
+  const reference = world.serial();
   const sent = world.mustSend("Mia", {
     kind: "delivery.send",
-    reference: "D1",
+    reference,
     partner: ADD_PARTNER.partners[0].reference,
-    token: ZERO_DIGEST,
+    token: digestOf(reference),
     items: [{ lot: batch.id, quantity: 2 }],
   });
   const items = [{ lot: idIn(sent, "delivery.sent", "lot", "lot"), quantity: 1 }];
-  world.mustSend("Mia", { kind: "delivery.takeBack", items, reason: "Unused" });
+  const back = world.mustSend("Mia", { kind: "delivery.takeBack", items, reason: "Unused" });
+  return idIn(back, "delivery.reduced", "lot", "into");
+}
+
+test("OP-5 neither a delivery nor its return puts a warning in the passport of a piece", async () => {
+  const batch = new TestBatch(world, { passport: "restricted" });
+  deliverAndTakeBack(batch);
   expect([await reasonsOf(batch, 0), await reasonsOf(batch, 1)]).toEqual([[], []]);
 });
+
+test.each(["open", "restricted"] as const)(
+  "PC-4 OP-5 attack: a returned piece regains no certificate as a unit whose passport is %s",
+  async (passport) => {
+    const batch = new TestBatch(world, { passport });
+    const certificate = world.issue(batch.id);
+    world.mustSend("Mia", { kind: "lot.release", lot: deliverAndTakeBack(batch) });
+    // PC-9: a later lot's certificate would show the maker who has handled the piece.
+    world.issue(batch.split([3]));
+    const shown = [0, 2, 3].map(async (position) => {
+      const { certificates } = await passportSources(world).productOf(batch.convert(position));
+      return certificates.map((it) => it.id);
+    });
+    expect(await Promise.all(shown)).toEqual([[], [certificate], [certificate]]);
+  },
+);
 
 test("PC-6 attack: a node cannot hide a lot's recall with another lot, page or batch, or by withholding an entry", async () => {
   const [batch, other] = [new TestBatch(world, { count: 600 }), new TestBatch(world, { count: 600 })];

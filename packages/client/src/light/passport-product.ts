@@ -344,12 +344,7 @@ class ProductReader {
       this.lineage(),
       this.party(unit.maker),
       job?.machine && this.require(publicMachines, job.machine),
-      this.materialsAndCertificates(
-        id,
-        batchItem?.lot ?? unit.batch,
-        this.limit("materials", job?.lots ?? []),
-        output,
-      ),
+      this.materialsAndCertificates(id, batchItem?.lot, this.limit("materials", job?.lots ?? []), output),
       this.inspections(),
       this.usage(id),
       details ? readLaterLife(get, (it) => this.party(it), id) : NO_LATER_LIFE,
@@ -473,9 +468,9 @@ class ProductReader {
       ...lots.map((id) => this.material(id)),
     ]);
     const records = [ofVersion, ofLot].filter((it) => it !== undefined);
-    const own = this.details
-      ? this.eventsOf("unit.certified").map((it) => it.certificate)
-      : ((await this.get(unitCertificates, unit)) ?? []);
+    // PC-4: the certificates that a former piece has kept are not in its digital thread.
+    const listed = this.details && !this.unit.batch ? [] : await this.get(unitCertificates, unit);
+    const own = [...this.eventsOf("unit.certified").map((it) => it.certificate), ...(listed ?? [])];
     const claims: readonly CertificateClaim[] = [
       ...distinct([...own, ...records.flatMap((it) => it.certificates)]).map((id) => ({ id })),
       ...(await materialCertificates(this.get, output, materials)),

@@ -1,5 +1,5 @@
 /** Staff and capped API keys try to take or spoil their company's goods, with Cy as their accomplice. */
-import { DAY, type Id, must } from "@touchmark/core";
+import { DAY, type Digest, type Id, must } from "@touchmark/core";
 import { beforeEach, describe, expect, test } from "vitest";
 import type { Named } from "../../src/engine/registry.ts";
 import { type BillLine, installedLine, partLine } from "../../src/records/bills.ts";
@@ -186,6 +186,25 @@ describe.each(SIGNERS)("assemblies and orders: $role", ({ role, cap, refused }) 
     allow();
     expect(send(lose(1))).toBe(refused);
     expect(it.view.get(lots, it.pieces)?.lost).toBe(19);
+  });
+
+  test("OP-5 a return is a downgrade only if the goods lose a certificate", () => {
+    it.mustSend("Mia", ADD_PARTNER);
+    it.issue(it.pieces);
+    const takeBackOp = (reference: string, token?: Digest) => {
+      const items = [{ lot: it.pieces, quantity: 10 }];
+      const deliver = { kind: "delivery.send", reference, partner: digestOf("Nord"), token, items };
+      const lot = idIn(it.mustSend("Mia", deliver), "delivery.sent", "lot", "lot");
+      return { kind: "delivery.takeBack", reason: "Bent", items: [{ lot, quantity: 10 }] };
+    };
+    const [fromSubcontractor, fromCustomer] = [takeBackOp("S"), takeBackOp("C", digestOf("C"))];
+    allow(grant("outsideDelivery"));
+    expect([send(fromSubcontractor), send(fromCustomer)]).toEqual(["ok", refused]);
+    const codes = [9, 10].map((pieces) => {
+      allow(grant("outsideDelivery"), grant("downgrade", pieces));
+      return send(fromCustomer);
+    });
+    expect(codes).toEqual([refused, "ok"]);
   });
 
   test("I-34 a grant of outside deliveries covers their return, but no shipment", () => {

@@ -34,13 +34,6 @@ export async function resolveVersion(
   }
 }
 
-/** Like `resolveVersion`, among the caller's own designs. */
-export function resolveOwnVersion(client: TaskClient, text: string): Promise<Found<"vers", Version>> {
-  const where = async ({ design }: Version) =>
-    equalBytes((await client.require(designs, design)).owner, await client.me());
-  return resolveVersion(client, text, { where, that: "that you own" });
-}
-
 /** The newest version of each of the caller's designs, and the older ones that are not retired. Newest first. */
 export async function findOwnVersions(client: TaskClient): Promise<readonly Found<"vers", Version>[]> {
   const own = await findMine(client, designs, (it, me) => equalBytes(it.owner, me));

@@ -79,8 +79,9 @@ export function feeOfFirstRequest(
   const formats = attached.filter(({ role }) => role === "content" || role === "representation");
   const hasPaid = formats.some((it) => {
     const first = state.get(firstRequests, { file: it.file, requester });
+    const request = first && state.get(fileRequests, first);
     // F-14: a waiting request is refunded if the owner does not answer it.
-    return first !== undefined && state.get(fileRequests, first)?.status !== "WAITING";
+    return request?.fee !== undefined && request.status !== "WAITING";
   });
   return hasPaid ? undefined : fee;
 }

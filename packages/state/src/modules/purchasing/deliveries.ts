@@ -166,15 +166,18 @@ export function reduceDelivery(
   if (positions !== undefined) ctx.put(returnedPieces, { kind: "lot", id }, true);
 
   const { note, ...delivery } = ctx.require(outsideDeliveries, { company, index });
-  // The delivered lot holds the goods only for the split, which gives the new lot its history.
   const lot = ctx.require(lots, id);
+  // The link has shown the certificates to a customer that may still have the goods.
+  const losesCertificates = delivery.token !== undefined && lot.certificates.length > 0;
+  if (losesCertificates)
+    ctx.reportGoods({ kind: "effect", effect: "downgrade", id, size: { quantity, unit: lot.unit } });
+  // The delivered lot holds the goods only for the split, which gives the new lot its history.
   putLot(ctx, id, {
     ...lot,
     left: quantity,
     moved: Quantity.of(lot.moved - quantity),
     positions,
-    // The link has shown them to a customer that may still have the goods.
-    certificates: delivery.token === undefined ? lot.certificates : [],
+    certificates: losesCertificates ? [] : lot.certificates,
     status: "QUARANTINED",
   });
   openObject(ctx, company);

@@ -137,11 +137,7 @@ const VALUES: Readonly<Record<string, (goods: Goods, view: View, deal: Deal) => 
   "staff dispose of goods": () => true,
   "staff lock goods in transit": (it) => it.status !== "IN_TRANSIT",
   "staff give away the custody of goods": (it) => it.custodian === it.owner,
-  "staff make goods lose a certificate": (it, view) => {
-    // The passport of a former piece leads to its batch.
-    const batch = it.kind === "unit" ? view.goods.get(it.batch ?? "") : undefined;
-    return (batch ?? it).claims.some((claim) => claim !== it.batch);
-  },
+  "staff make goods lose a certificate": (it) => it.claims.some((claim) => claim !== it.batch),
   "staff give goods a warning that the company cannot resolve": (it, view, deal) =>
     view
       .warningsOn(it.id)

@@ -348,6 +348,17 @@ test("F-7 a licence holder pays the fee once, whichever format it reads first", 
   expect(fixture.ledger.view.get(balances, key)?.held).toBe(FEE.amount);
 });
 
+test("F-7 attack: a free request for another format does not replace a refunded fee", () => {
+  const fixture = new FileFixture();
+  const file = addFormat(fixture);
+  const paid = fixture.request();
+  fixture.ledger.send("Mia", { ...fixture.requestOp(), file, fee: undefined });
+  const { request, arbiter } = fixture.challenge(paid);
+  const examine = fixture.requestOp({ kind: "challenge", request });
+  fixture.ledger.send(arbiter, examine, { kind: "file.rule", request, upheld: true, digest });
+  expect(fixture.code("Mia", { ...fixture.requestOp(), fee: undefined })).toBe("FEE_NOT_AGREED");
+});
+
 test("F-7 a request that waits for the owner does not pay for another format", () => {
   const fixture = new FileFixture().makeDirect();
   const file = addFormat(fixture);

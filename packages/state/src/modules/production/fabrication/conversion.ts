@@ -1,13 +1,16 @@
 /** PC-4: a piece of a serialised batch becomes a unit. */
 import { must, Quantity } from "@touchmark/core";
+import { includesId } from "../../../engine/checks.ts";
 import { event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
+import { unitCertificates } from "../../../records/certification.ts";
 import { jobs } from "../../../records/fabrication.ts";
 import { acct } from "../../../records/identity.ts";
 import {
   batchDetails,
   batches,
   lotId,
+  lots,
   piecePosition,
   pieceSeeds,
   pieceSiblings,
@@ -79,6 +82,9 @@ export const convertPiece = operation({
       fingerprints: [],
     };
     createUnit(ctx, job, ctx.require(jobs, job), fields, unit);
+    // PC-9: a later lot's certificate would show the maker who has handled the piece.
+    const kept = lot.certificates.filter((it) => includesId(ctx.require(lots, batch).certificates, it));
+    if (kept.length > 0) ctx.put(unitCertificates, unit, kept);
     if (ctx.get(returnedPieces, { kind: "lot", id }))
       ctx.put(returnedPieces, { kind: "unit", id: unit }, true);
     linkGoods(ctx, [{ kind: "lot", id }], { kind: "unit", id: unit });
