@@ -3,6 +3,7 @@ import { DAY, type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { countsOf, markOf } from "../../../src/modules/warnings/marks.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
+import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { QualityFixture } from "../fabrication/quality-fixture.ts";
@@ -177,6 +178,82 @@ describe("an owner's failed inspection", () => {
     it.sell(assembly, "Mia", "Cy");
     it.failed(batch.id);
     expect(countsOf(it.view, { kind: "unit", id: assembly }).open).toBe(1);
+  });
+});
+
+describe("an owner's failed inspection of a part of a receipt", () => {
+  const withdraw = (failed: Id<"lot">) => {
+    enact(it.ledger, { kind: "recall.withdraw", recall: must(it.failuresOn(failed)[0], "a failure") });
+    it.spread();
+  };
+
+  function despatch(lot: Id<"lot">) {
+    const note = { reference: it.serial(), receiver: it.ledger.id("Cy"), ssccs: [], until: it.after(DAY) };
+    const items = [{ kind: "lot", lot, quantity: 10 }];
+    const sent = it.mustSend("Mia", { kind: "shipment.despatch", ...note, items });
+    const shipment = idIn(sent, "shipment.despatched", "ship", "shipment");
+    return {
+      shipped: idIn(sent, "lot.split", "lot", "part"),
+      receive: { kind: "shipment.receive", shipment, differences: [] },
+    };
+  }
+
+  test("QU-2 it reaches the products of the other splits, until it is withdrawn", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const [line, sold] = [it.split(receipt, 10), it.pass(it.split(receipt, 10), "Mia", "Cy")];
+    const products = [productOf(line), productOf(receipt)];
+    const failed = it.failed(it.split(it.split(receipt, 70), 60));
+    expect(warnings(sold, ...products)).toEqual([0, 1, 1]);
+    it.expectInvariants();
+    withdraw(failed);
+    expect(warnings(...products)).toEqual([0, 0]);
+  });
+
+  test("QU-2 it reaches the other splits after the owner has sold the rest of the receipt", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const [product, kept] = [productOf(it.split(receipt, 10)), it.split(receipt, 10)];
+    const sold = it.pass(receipt, "Mia", "Cy");
+    it.failed(kept);
+    expect(warnings(product, sold)).toEqual([1, 0]);
+  });
+
+  test("QU-2 a failure of returned goods does not reach the receipt that they came from", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const product = productOf(it.split(receipt, 10));
+    it.failed(it.pass(it.pass(it.split(receipt, 10), "Mia", "Cy"), "Cy", "Mia"));
+    it.failed(takeBack(deliver(receipt, "customer")));
+    expect(warnings(product)).toEqual([0]);
+  });
+
+  test("QU-2 attack: a receiver that accepts a shipment before the timer runs does not outrun it", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const { shipped, receive } = despatch(receipt);
+    it.mustSend("Mia", it.failOp(receipt));
+    expect(codeOf(it.sendAtOnce("Cy", receive))).toBe("ok");
+    it.spread();
+    expect(warnings(shipped)).toEqual([1]);
+  });
+
+  test("QU-2 attack: a buyer that accepts a unit before the timer runs does not outrun it", () => {
+    const batch = new TestBatch(it, { count: 10 });
+    const unit = batch.convert(0);
+    it.mustSend("Mia", it.offerOp(unit, { to: it.ledger.id("Cy") }), it.failOp(batch.id));
+    expect(codeOf(it.sendAtOnce("Cy", it.acceptOp(unit)))).toBe("ok");
+    it.spread();
+    expect(countsOf(it.view, { kind: "unit", id: unit }).open).toBe(1);
+  });
+
+  test("QU-2 it reaches goods that a member has sent back, but not that member's stock or products", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const sold = it.pass(it.split(receipt, 50), "Mia", "Max");
+    const theirs = it.make(it.declareBatchOp({ version: it.part("Max"), consumed: of(sold) }), "Max");
+    const returned = it.pass(it.split(sold, 20, "Max"), "Max", "Mia");
+    const product = productOf(returned);
+    const failed = it.failed(receipt);
+    expect(warnings(returned, product, sold, theirs)).toEqual([1, 1, 0, 0]);
+    it.expectInvariants();
+    withdraw(failed);
+    expect(warnings(returned, product)).toEqual([0, 0]);
   });
 });
 

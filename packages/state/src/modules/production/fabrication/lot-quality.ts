@@ -31,6 +31,7 @@ import {
   SPLIT_EVENTS,
   splitOff,
 } from "../../lot-lifecycle/stock.ts";
+import { receiptOf } from "../../warnings/inspection-reach.ts";
 import { markOf, setDecision } from "../../warnings/marks.ts";
 import { countOpening, openQualityNotice } from "../../warnings/notices.ts";
 import { showLotOnLabels } from "../../warnings/piece-labels.ts";
@@ -99,7 +100,8 @@ function failLot(
   { left, registered, reserved, batch, status, transferred }: Lot,
 ) {
   countOpening(ctx, ctx.acting);
-  const inspected = { lot: id, links: ctx.get(linkCounts, { kind: "lot", id }) ?? 0 };
+  const links = ctx.get(linkCounts, { kind: "lot", id }) ?? 0;
+  const inspected = { lot: id, links, receipt: receiptOf(ctx, id) };
   if (status === "OPEN") quarantineLot(ctx, id);
   // CO-14: if a write-off was wrong, its goods were on the same shelf.
   const key = { owner: ctx.acting, lot: id };
@@ -155,7 +157,7 @@ export const inspectLot = operation({
   who: "The owner",
   rights: { ...QUALITY_STAFF, essential: "basic" },
   description:
-    "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold, your earlier splits of the lot, and your jobs that used any of them. The goods move to a new lot if others have left this one, if it has had another owner, or if it is a batch's first lot. Jobs then lose their reservations of it. A pass resolves the failures in `reworked`.",
+    "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold, your earlier splits of the same receipt, and your jobs that used any of them. The goods move to a new lot if others have left this one, if it has had another owner, or if it is a batch's first lot. Jobs then lose their reservations of it. A pass resolves the failures in `reworked`.",
   codes: ["RECALL_LIMIT"],
   events: [lotInspected, lotQuarantined, lotReleased, ...SPLIT_EVENTS],
   objects: (fields) => [fields.lot],
