@@ -138,18 +138,25 @@ export class Records {
 
   receive(
     by: Holder,
-    { shipment, lot }: ReturnType<Records["despatch"]>,
+    { shipment, lot, credit }: ReturnType<Records["despatch"]> & { readonly credit?: number | undefined },
     ...missing: readonly Bin[]
   ): Id<"lot"> {
     const { quantity, positions } = portionOf(...missing);
     const acknowledged = this.chain.marksAdded(lot) || undefined;
     const differences = [{ ...difference({ missing: quantity }, positions), acknowledged }];
-    const receipt = this.chain.mustSend(by, { kind: "shipment.receive", shipment, differences });
+    const price = credit === undefined ? undefined : { currency: "EUR", amount: credit };
+    const receipt = this.chain.mustSend(by, { kind: "shipment.receive", shipment, differences, price });
     return idIn(receipt, "shipment.itemReceived", "lot", "lot");
   }
 
   /** The company that really has the goods accepts the adjustment. */
-  adjust(by: Holder, shipment: Id<"ship">, purpose: "lower" | "raise", goods: Bin): Id<"lot"> {
+  adjust(
+    by: Holder,
+    shipment: Id<"ship">,
+    purpose: "lower" | "raise",
+    goods: Bin,
+    credit?: number,
+  ): Id<"lot"> {
     const { chain } = this;
     const terms = {
       reference: chain.serial(),
@@ -157,11 +164,12 @@ export class Records {
       reopens: false,
       until: chain.after(DAY),
     };
-    const items = [{ item: 0, ...portionOf(goods) }];
+    const items = [{ item: 0, ...portionOf(goods), credit }];
     const sent = chain.mustSend(by, { kind: "shipment.adjust", shipment, purpose, ...terms, items });
     return this.receive(goods.holder, {
       shipment: idIn(sent, "shipment.despatched", "ship", "shipment"),
       lot: idIn(sent, "lot.split", "lot", "part"),
+      credit,
     });
   }
 
