@@ -116,7 +116,8 @@ export const inspectLot = task({
     );
     const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
       const notes = [
-        "The failure stays visible on these goods, on your earlier splits of this receipt, and on your products of both.",
+        "The failure stays visible on these goods, on your earlier splits of this lot, and on your products of both.",
+        "If you split them from a lot that is now empty, it also marks the other splits of that lot.",
       ];
       if ((await client.getMany(lots, ids)).some((it) => it?.reserved))
         notes.push("Jobs have reserved some of the lot. You may have to end them, and open new ones.");

@@ -5,7 +5,13 @@ import type { Context } from "../../engine/module.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { foundStock, type Lot, lotAcquisitions, lots } from "../../records/materials.ts";
 import { deliveredLots, outsideDeliveries } from "../../records/partners.ts";
-import { forwardLinks, qualitySources, type RecallSubject, recalls } from "../../records/recalls.ts";
+import {
+  failedSplits,
+  forwardLinks,
+  qualitySources,
+  type RecallSubject,
+  recalls,
+} from "../../records/recalls.ts";
 import { unitDepartures, unitEvents, units } from "../../records/units.ts";
 import { isMarked } from "./marks.ts";
 import { showLotOnLabels } from "./piece-labels.ts";
@@ -30,16 +36,30 @@ function isAtOutsideCustomer(ctx: Context, lot: Id<"lot">, company: Id<"acct">):
   return index !== undefined && ctx.require(outsideDeliveries, { company, index }).token !== undefined;
 }
 
-/** The lot that the acting company received or created, if it split this one from it. A return is a new receipt. */
-export function receiptOf(ctx: Context, id: Id<"lot">, splits = 0): Id<"lot"> | undefined {
+/** The lots from which the acting company split this one, nearest first. A return is a new receipt. */
+function ownAncestors(ctx: Context, id: Id<"lot">, splits = 0): readonly Id<"lot">[] {
   // A preview cannot read a lot that has been sold.
   const { parents: [parent, ...others] = [], transferred } = ctx.get(lots, id) ?? {};
-  if (parent === undefined || others.length > 0 || splits === RECEIPT_SPLITS_MAX) return undefined;
+  if (parent === undefined || others.length > 0 || splits === RECEIPT_SPLITS_MAX) return [];
   const isReceived =
     ctx.get(lotAcquisitions, id) !== undefined ||
     (transferred && !isSameId(ctx.get(lots, parent)?.owner, ctx.acting)) ||
     isAtOutsideCustomer(ctx, parent, ctx.acting);
-  return isReceived ? undefined : (receiptOf(ctx, parent, splits + 1) ?? parent);
+  return isReceived ? [] : [parent, ...ownAncestors(ctx, parent, splits + 1)];
+}
+
+/**
+ * The receipt for which a failure of this lot stands. There is none if the owner can fail an earlier lot instead, or
+ * has done so, because it must be able to fail a few damaged pieces alone.
+ */
+export function receiptOf(ctx: Context, id: Id<"lot">): Id<"lot"> | undefined {
+  const ancestors = ownAncestors(ctx, id);
+  const hasOwnInspection = (lot: Id<"lot">) => {
+    const { owner, left = 0 } = ctx.get(lots, lot) ?? {};
+    const isInStock = left > 0 && isSameId(owner, ctx.acting);
+    return isInStock || ctx.get(failedSplits, { owner: ctx.acting, lot }) !== undefined;
+  };
+  return ancestors.some(hasOwnInspection) ? undefined : ancestors.at(-1);
 }
 
 /** Only a unit's first event has its exact time. */

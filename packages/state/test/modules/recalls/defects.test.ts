@@ -202,11 +202,20 @@ describe("an owner's failed inspection of a part of a receipt", () => {
     const receipt = it.giveLot("Mia", 100);
     const [line, sold] = [it.split(receipt, 10), it.pass(it.split(receipt, 10), "Mia", "Cy")];
     const products = [productOf(line), productOf(receipt)];
-    const failed = it.failed(it.split(it.split(receipt, 70), 60));
+    const failed = it.failed(it.split(it.split(receipt, 70), 70));
     expect(warnings(sold, ...products)).toEqual([0, 1, 1]);
     it.expectInvariants();
     withdraw(failed);
     expect(warnings(...products)).toEqual([0, 0]);
+  });
+
+  test("QU-2 it concerns only that part while the owner can still fail the rest", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const product = productOf(it.split(receipt, 10));
+    it.failed(it.split(receipt, 5));
+    expect(warnings(receipt, product)).toEqual([0, 0]);
+    it.failed(receipt);
+    expect(warnings(product)).toEqual([1]);
   });
 
   test("QU-2 it reaches the other splits after the owner has sold the rest of the receipt", () => {
@@ -220,8 +229,9 @@ describe("an owner's failed inspection of a part of a receipt", () => {
   test("QU-2 a failure of returned goods does not reach the receipt that they came from", () => {
     const receipt = it.giveLot("Mia", 100);
     const product = productOf(it.split(receipt, 10));
-    it.failed(it.pass(it.pass(it.split(receipt, 10), "Mia", "Cy"), "Cy", "Mia"));
-    it.failed(takeBack(deliver(receipt, "customer")));
+    const [sold, delivered] = [it.pass(it.split(receipt, 80), "Mia", "Cy"), deliver(receipt, "customer")];
+    it.failed(it.pass(sold, "Cy", "Mia"));
+    it.failed(takeBack(delivered));
     expect(warnings(product)).toEqual([0]);
   });
 

@@ -157,7 +157,7 @@ export const inspectLot = operation({
   who: "The owner",
   rights: { ...QUALITY_STAFF, essential: "basic" },
   description:
-    "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold, your earlier splits of the same receipt, and your jobs that used any of them. The goods move to a new lot if others have left this one, if it has had another owner, or if it is a batch's first lot. Jobs then lose their reservations of it. A pass resolves the failures in `reworked`.",
+    "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold, your earlier splits of the lot, and your jobs that used any of them. If you split the lot from a receipt that is now empty, it also marks the other splits of that receipt. The goods move to a new lot if others have left this one, if it has had another owner, or if it is a batch's first lot. Jobs then lose their reservations of it. A pass resolves the failures in `reworked`.",
   codes: ["RECALL_LIMIT"],
   events: [lotInspected, lotQuarantined, lotReleased, ...SPLIT_EVENTS],
   objects: (fields) => [fields.lot],
