@@ -298,7 +298,7 @@ taskStories("trade", {
     expect(await changes()).toEqual({ cy: 900, mia: -1_500, ivo: 100, backup: 500 });
   },
 
-  async "a buyer that rejects a unit during the notice is told to dispute, and its confirmation of a late order is a proposal"(
+  async "a buyer that rejects a unit during the notice is advised to dispute, and its confirmation of a late order is a proposal"(
     story,
   ) {
     await createHub(story);

@@ -85,7 +85,7 @@ test("a firm offer with a carrier and seals pays each party what the summary sho
   expect(after.map((it, at) => it - (before[at] ?? 0))).toEqual([1_770, 200]);
 });
 
-test("a buyer is told to dispute a tampered seal, and only the parties can read the evidence", async () => {
+test("a buyer is advised to dispute a tampered seal, and only the parties can read the evidence", async () => {
   const order = await create("order", "order create Gear --maker mia --price 10 --terms sealed --as cy");
   await devnet.run(`order accept ${order} --as mia`);
   await make(order);

@@ -21,9 +21,9 @@ import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { PassportLink } from "../units/labels.tsx";
+import { RemedyStep } from "../units/remedy-step.tsx";
 import { OutsideCustomers } from "./outside-customers.tsx";
 import { OverallProgress } from "./recall-progress.tsx";
-import { RemedyStep } from "./remedy-step.tsx";
 
 export const describe: Describe<"rcll"> = async (client, id, me) => {
   const recall = await recallTasks.readRecall(client, id);

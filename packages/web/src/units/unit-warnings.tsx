@@ -10,9 +10,9 @@ import { type Id, idToText } from "@touchmark/core";
 import type { Unit } from "@touchmark/state";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
-import { RemedyStep } from "../recalls/remedy-step.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
+import { RemedyStep } from "./remedy-step.tsx";
 
 const RECALLS_SHOWN = 3;
 

@@ -62,7 +62,7 @@ const CHANGES: Readonly<Record<string, readonly Edit[]>> = {
   ],
   price: [["state/src/engine/limits/work-meter.ts", "event: 8,", "event: core.versioned(8, { 2: 9 }),"]],
   field: [
-    ["state/src/records/certification.ts", 'failure: trailing(idSchema("rcll")),', `$& ${REMARKS}`],
+    ["state/src/records/certification.ts", "revokedAt: trailing(Nanos.schema),", `$& ${REMARKS}`],
     [CERTIFICATES, "...partChangesField,", `$& ${REMARKS}`],
     [CERTIFICATES, "run(ctx, { subject, standard,", "$& remarks,"],
     [CERTIFICATES, "revokedBy: undefined,", "$& remarks,"],

@@ -184,12 +184,20 @@ function isAfterReturn(ctx: Context, recall: Id<"rcll">, { kind, to }: ForwardLi
   return ctx.require(recalls, recall).openedAt > ctx.require(lots, to.id).registeredAt;
 }
 
+/** SH-5: whether the link leads to goods that the receiver accepted, and the notice concerns only the others. */
+function isAcceptedBeforeNotice(ctx: Context, recall: Id<"rcll">, { to }: ForwardLink): boolean {
+  const { cause, as, openedAt } = ctx.require(recalls, recall);
+  if (cause !== "readings" || as !== "receiver" || to.kind !== "lot") return false;
+  return ctx.require(lots, to.id).registeredAt === openedAt;
+}
+
 function copyStep(ctx: Context, copy: Copy, index: number): void {
   const mark = ctx.get(recallMarks, { subject: copy.from, index });
   if (mark === undefined) return;
   const { status } = ctx.require(recalls, mark.recall);
   // Removing a mark here would stop its withdrawal from following the record's links.
-  if (status === "OPEN" && !isAfterReturn(ctx, mark.recall, copy.link)) copyMark(ctx, copy, mark);
+  if (status !== "OPEN" || isAfterReturn(ctx, mark.recall, copy.link)) return;
+  if (!isAcceptedBeforeNotice(ctx, mark.recall, copy.link)) copyMark(ctx, copy, mark);
 }
 
 /** Takes one turn. An unfinished copy moves to the end of the queue, so that the sender's own recalls can pass it. */

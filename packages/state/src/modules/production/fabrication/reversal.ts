@@ -125,6 +125,7 @@ export const reverseBatch = operation({
   number: 3146,
   fields: { lot: lotId, reason: correctionFields.reason, returned: lotQuantities, ...portionFields },
   who: "The batch's maker",
+  // CO-5: staff also need grants for the write-off and the consumption that the engine derives.
   rights: {
     staff: ["production", "integration"],
     withApproval: ["warehouse"],
