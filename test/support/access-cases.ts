@@ -329,7 +329,7 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     ],
     ["GET /v1/warnings", caseOf(ANYONE, `/v1/warnings?records=${unit}`, { evidence: "items" })],
     // The recall is withdrawn, so it has no marks. The index's recall suite tests who sees which.
-    ...["lots", "units", "progress"].map(
+    ...["lots", "units", "requests", "progress"].map(
       (it) => [`GET /v1/recalls/{id}/${it}`, caseOf([401, 200, 200, 200], `${recall}/${it}`)] as const,
     ),
     [

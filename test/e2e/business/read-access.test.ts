@@ -26,7 +26,8 @@ const UNRELATED = "dave";
 /** Bids 51.50 EUR and loses. */
 const RIVAL = "max";
 
-const CYS_BALANCE = 1_013_803;
+/** After the order, and with the arbiter's fee of a contract on hold. */
+const CYS_BALANCE = 1_013_203;
 /** Private amounts in cents that the rival may not read either. */
 const DEAL_AMOUNTS = {
   "the bids of Mia and Moe, and the order's price": 4_999,
