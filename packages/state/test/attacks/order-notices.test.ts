@@ -363,6 +363,15 @@ describe("AR-6 a buyer that wants no ruling", () => {
     expect(it.order(deal.order).dispute?.backup).toEqual(it.ledger.id("Backup"));
   });
 
+  test("cannot make the carrier the backup, which would judge its own delivery", () => {
+    const it = new RecallFixture();
+    plantRole(it.ledger, "Backup", "carrier");
+    const deal = new Deal(it, { carrier: it.ledger.id("Backup") }).make().ship();
+    it.mustSend("Cy", { kind: "order.dispute", order: deal.order, digest });
+    passDeadline(deal);
+    expect(it.order(deal.order).dispute?.backup).toEqual(it.ledger.id("Arb"));
+  });
+
   test("gains nothing from an idle arbiter, because the ledger draws a backup", () => {
     const deal = carried();
     const { it, order } = deal;

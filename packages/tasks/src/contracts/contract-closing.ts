@@ -173,13 +173,12 @@ export const disputeContract = task({
       const term = durationInWords(await client.parameter("rulingTerm"));
       const side = equalBytes(await client.me(), terms.provider) ? "provider" : "customer";
       const label = `The arbiter's fee, ${fees[side] === undefined ? "which you prepay now" : "already prepaid"}`;
-      const payer = fees[OTHER_SIDE[side]] === undefined ? "even if you win" : "only if you lose";
       await client.confirm({
         title: `Dispute the contract for ${await unitSerial(client, terms.unit)}`,
         lines: [await moneyLine(client, label, terms.arbiterFee, terms.currency)],
         notes: [
           `${await participantName(client, terms.arbiter)} has ${term} to rule, and then a backup arbiter has as long.`,
-          `You pay the fee for a ruling ${payer}.`,
+          "You pay the fee for a ruling only if you lose.",
           ...disputeNotes(contract),
         ],
       });

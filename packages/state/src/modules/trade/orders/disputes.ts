@@ -51,11 +51,12 @@ export function disputeOf(ctx: Context, id: Id<"ordr">): Dispute & { readonly ar
   const order = ctx.require(orders, id);
   const { buyer, maker, inspector, carrier } = order.terms;
   const financier = financierOf(ctx, order);
+  const earningInspector = order.inspectionEarned > 0 ? inspector : undefined;
   return {
     case: { kind: "order", id },
-    sides: [buyer, maker, financier].filter((it) => it !== undefined),
-    // The author of the terms could otherwise exclude the only other arbiter by naming it.
-    interested: [inspector, carrier].filter((it) => it !== undefined),
+    sides: [buyer, maker, carrier, financier, earningInspector].filter((it) => it !== undefined),
+    // An inspector needs no role, so the author of the terms could otherwise exclude the only other arbiter by naming it.
+    interested: inspector === undefined ? [] : [inspector],
     arbiter: currentArbiter(order),
     documents: [
       ...termDocuments(ctx, order),
