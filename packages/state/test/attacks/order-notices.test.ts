@@ -363,7 +363,7 @@ describe("AR-6 a buyer that wants no ruling", () => {
     expect(it.order(deal.order).dispute?.backup).toEqual(it.ledger.id("Backup"));
   });
 
-  test("cannot make the carrier the backup, which would judge its own delivery", () => {
+  test("cannot make the carrier the backup, which would rule on its own delivery", () => {
     const it = new RecallFixture();
     plantRole(it.ledger, "Backup", "carrier");
     const deal = new Deal(it, { carrier: it.ledger.id("Backup") }).make().ship();
