@@ -230,7 +230,7 @@ async function requestOf(
   const offices = { issues: currenciesAs("issuer"), attests: currenciesAs("attestor") };
   const details = { network: terms.name, name, country: "DE", legalId: `devnet ${name}`, roles, ...offices };
   const [account, index] = [nativeSignerOf(secret), operators.indexOf(name)];
-  if (index < 0) return signFounderRequest(details, account);
+  if (index < 0) return signFounderRequest(details, { account });
   const [path, validator, encryption] = [
     join(directory, "validators", `${index}`),
     newKey(),

@@ -149,6 +149,17 @@ async function buyAsNewCustomer(): Promise<void> {
   await run("visitor", `touchmark order buy "Wheel hub" ${address}`, "Placed the order");
 }
 
+/** I-6: a thief replaces a founder's key, and the founder restores its recovery key from the offline copy. */
+async function surviveTheft(name: string): Promise<void> {
+  const rotate = (signer: string, key: string) =>
+    `touchmark participant rotate --as ${signer} --key ${key} --insecure-plain-keys`;
+  await run(name, rotate(name, "thief"));
+  copyFileSync(at(name, ".touchmark/operator/recovery_key.json"), at(name, ".touchmark/keys/recovery.json"));
+  await run(name, rotate("recovery", "fresh"));
+  await run(name, `${rotate("thief", "again")} # fails`);
+  await run(name, rotate("fresh", "later"));
+}
+
 test("N-514 N-516 the guides lead from founding to a verified unit, a shop and a fifth validator, with default parameters", async () => {
   prepareHosts();
   cleanups.push(await startMail({ portBase }));
@@ -169,4 +180,5 @@ test("N-514 N-516 the guides lead from founding to a verified unit, a shop and a
     }
   await start("echo", "touchmark node start");
   await run("acme", "touchmark chain validators", "JOINING");
+  for (const founder of ["fair", "bolt"]) await surviveTheft(founder);
 });

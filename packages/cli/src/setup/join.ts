@@ -50,6 +50,15 @@ async function review(session: Session, network: NetworkFile, request: FounderRe
     await confirm(session, isJoining(request) ? NEWCOMER_QUESTION : FOUNDER_QUESTION);
 }
 
+function backupAdvice({ path, recoveryKeyFile }: OperatorDirectory, request: FounderRequest): string[] {
+  return [
+    `Back up ${path} and your account key offline. Then delete ${recoveryKeyFile} from this host.`,
+    isJoining(request)
+      ? "To survive a theft of your account key, run `touchmark participant set-recovery-key` once you have joined."
+      : "If your account key is stolen, only that recovery key can take your account back.",
+  ];
+}
+
 async function joinWithoutValidator(
   session: Session,
   network: NetworkFile,
@@ -65,7 +74,11 @@ async function joinWithoutValidator(
   await review(session, network, request, flags);
   session.networks.put(request.network, { nodes, genesis: objectOf(network.genesisJson) });
   session.networks.use(request.network);
-  session.out.note("", `Saved the network ${request.network}. Back up your account key.`);
+  session.out.note(
+    "",
+    `Saved the network ${request.network}.`,
+    ...backupAdvice(new OperatorDirectory(session), request),
+  );
 }
 
 async function joinNetwork(session: Session, file: string, flags: JoinFlags): Promise<void> {
@@ -84,7 +97,7 @@ async function joinNetwork(session: Session, file: string, flags: JoinFlags): Pr
   out.note(
     "",
     isNew ? `Created the node's home in ${root}.` : `The node's home in ${root} exists, and was not changed.`,
-    `Back up ${directory.path} and your account key. Then delete ${directory.recoveryKeyFile} from this host.`,
+    ...backupAdvice(directory, request),
     `Next, run: sudo touchmark node service install --home ${root}`,
     "To run the node in the foreground instead: touchmark node start",
   );

@@ -4,7 +4,6 @@ import { peerAddressOf } from "@touchmark/client/native";
 import { bytesToHex, type Signer } from "@touchmark/core";
 import {
   checkOperatorDetails,
-  hasValidator,
   isJoining,
   signFounderRequest,
   signOperatorRequest,
@@ -66,7 +65,7 @@ async function request(session: Session, network: string, flags: RequestFlags): 
       "Use another --home for another network, or for a new request.",
     );
   // A second recovery key would make the copy that is kept offline useless.
-  if (existsSync(requestFile) && !existsSync(recoveryKeyFile) && hasValidator(directory.readRequest()))
+  if (existsSync(requestFile) && !existsSync(recoveryKeyFile))
     throw usageError(`${recoveryKeyFile} is missing`, "Put the file back, and repeat the command.");
   const openOrCreate = async (path: string, label: string): Promise<Signer> => {
     const isPlain = flags.insecurePlainKeys === true;
@@ -75,15 +74,19 @@ async function request(session: Session, network: string, flags: RequestFlags): 
   };
   const stem = fileStemOf(details.name);
   const account = await openOrCreate(keys.path(flags.as ?? stem), "your account key");
+  const recovery = await openOrCreate(recoveryKeyFile, "the recovery key");
+  // One offline key recovers both the account (I-6) and the validator (K-1).
+  // `operator.add` sets none for the account.
+  const accountKeys = { account, accountRecovery: isJoining(details) ? undefined : recovery };
   const nodeKeys = async () => ({
     validator: await openOrCreate(validatorKeyFile, "the validator key"),
-    recovery: await openOrCreate(recoveryKeyFile, "the recovery key"),
+    recovery,
     encryptionKey: (await keys.custodianKey(validatorKeyFile)).publicKey,
   });
   const json =
     address === undefined
-      ? signFounderRequest(details, account)
-      : signOperatorRequest({ ...details, address }, { account, ...(await nodeKeys()) });
+      ? signFounderRequest(details, accountKeys)
+      : signOperatorRequest({ ...details, address }, { ...accountKeys, ...(await nodeKeys()) });
   const file = `${stem}.request.json`;
   writeJson(requestFile, json);
   writeJson(file, json);

@@ -162,6 +162,8 @@ export function draftFromRequests(requests: readonly FounderRequest[], plan: Dra
   for (const request of requests.toSorted((a, b) => compareBytes(a.accountKey, b.accountKey))) {
     draft.putParticipant(participantEntryOf(request), request);
     draft.putSignature(request.accountKey, request.proofs.account);
+    if (request.accountRecoveryKey && request.proofs.accountRecovery)
+      draft.putSignature(request.accountRecoveryKey, request.proofs.accountRecovery);
     if (!hasValidator(request)) continue;
     draft.putValidator(request.validatorKey, request.accountKey, request.encryptionKey);
     draft.putSignature(request.validatorKey, request.proofs.validator);

@@ -9,6 +9,7 @@ import {
   isRejection,
   type Json,
   list,
+  optional,
   portableHasher,
   portableVerifier,
   SIGNATURE_BYTES,
@@ -53,6 +54,8 @@ const founderFields = {
   roles: list(roleSchema, 0, ROLES_MAX),
   issues: currencyCodes,
   attests: currencyCodes,
+  /** I-6: the account's recovery key in the genesis. A request to join a running network has none. */
+  accountRecoveryKey: optional(publicKey),
 } as const;
 const founderBody = tuple({ ...founderFields, accountKey: publicKey });
 type FounderTerms = ValueOf<typeof founderBody>;
@@ -61,7 +64,7 @@ type FounderTerms = ValueOf<typeof founderBody>;
 export const founderFile = tuple({
   version: integer(FORMAT_VERSION, FORMAT_VERSION),
   request: founderBody,
-  proofs: tuple({ account: signature }),
+  proofs: tuple({ account: signature, accountRecovery: optional(signature) }),
   signatures: tuple({ account: signature }),
 });
 /** Every `OperatorRequest` is also one of these. */
@@ -83,7 +86,7 @@ export const requestFile = tuple({
   version: integer(FORMAT_VERSION, FORMAT_VERSION),
   request: requestBody,
   /** The signatures that the ledger verifies: of the genesis entries (L-20), or of `operator.add` (G-7). */
-  proofs: tuple({ account: signature, validator: signature }),
+  proofs: tuple({ account: signature, accountRecovery: optional(signature), validator: signature }),
   /** Each key's signature of the whole request. */
   signatures: tuple({ account: signature, validator: signature, recovery: signature }),
 });
@@ -102,8 +105,8 @@ export function networkNameOf({ network }: Pick<OperatorTerms, "network">): stri
 }
 
 export function participantEntryOf(request: FounderTerms): GenesisParticipant {
-  const { accountKey: key, name, country, roles, legalId } = request;
-  return { key, recoveryKey: undefined, legalDigest: legalDigestOf(country, legalId), name, country, roles };
+  const { accountKey: key, accountRecoveryKey: recoveryKey, name, country, roles, legalId } = request;
+  return { key, recoveryKey, legalDigest: legalDigestOf(country, legalId), name, country, roles };
 }
 
 export function validatorEntryOf({ validatorKey, accountKey, encryptionKey }: OperatorTerms) {
@@ -149,7 +152,7 @@ function founderDigestOf(request: FounderTerms) {
   );
 }
 
-type FounderDetails = Omit<FounderTerms, "accountKey">;
+type FounderDetails = Omit<FounderTerms, `${string}Key`>;
 export type OperatorDetails = Omit<OperatorTerms, `${string}Key`>;
 
 /** Returns the details in their stored form. Call it before any key is created. */
@@ -183,8 +186,12 @@ export function checkOperatorDetails<T extends FounderDetails & { readonly addre
   return { ...input, ...checkProfile(input) };
 }
 
-export interface OperatorKeys {
+interface FounderKeys {
   readonly account: Signer;
+  readonly accountRecovery?: Signer | undefined;
+}
+
+export interface OperatorKeys extends FounderKeys {
   readonly validator: Signer;
   readonly recovery: Signer;
   readonly encryptionKey: Uint8Array;
@@ -192,10 +199,11 @@ export interface OperatorKeys {
 
 /** Returns the contents of the request file. */
 export function signOperatorRequest(details: OperatorDetails, keys: OperatorKeys): Json {
-  const { account, validator, recovery, encryptionKey } = keys;
+  const { account, accountRecovery, validator, recovery, encryptionKey } = keys;
   const request = {
     ...details,
     accountKey: account.publicKey,
+    accountRecoveryKey: accountRecovery?.publicKey,
     validatorKey: validator.publicKey,
     recoveryKey: recovery.publicKey,
     encryptionKey,
@@ -204,7 +212,11 @@ export function signOperatorRequest(details: OperatorDetails, keys: OperatorKeys
   return toJson(requestFile, {
     version: FORMAT_VERSION,
     request,
-    proofs: { account: account.sign(entries.account), validator: validator.sign(entries.validator) },
+    proofs: {
+      account: account.sign(entries.account),
+      accountRecovery: accountRecovery?.sign(entries.account),
+      validator: validator.sign(entries.validator),
+    },
     signatures: {
       account: account.sign(whole),
       validator: validator.sign(whole),
@@ -214,22 +226,33 @@ export function signOperatorRequest(details: OperatorDetails, keys: OperatorKeys
 }
 
 /** Returns the contents of the request file of a founder that operates no validator. */
-export function signFounderRequest(details: FounderDetails, account: Signer): Json {
-  const request = { ...details, accountKey: account.publicKey };
+export function signFounderRequest(details: FounderDetails, { account, accountRecovery }: FounderKeys): Json {
+  const request = {
+    ...details,
+    accountKey: account.publicKey,
+    accountRecoveryKey: accountRecovery?.publicKey,
+  };
+  const entry = participantDigestOf(request);
   return toJson(founderFile, {
     version: FORMAT_VERSION,
     request,
-    proofs: { account: account.sign(participantDigestOf(request)) },
+    proofs: { account: account.sign(entry), accountRecovery: accountRecovery?.sign(entry) },
     signatures: { account: account.sign(founderDigestOf(request)) },
   });
 }
 
-type Signed = readonly [key: Uint8Array, message: Uint8Array, signature: Uint8Array];
+/** An optional key that is absent needs no signature. */
+type Signed = readonly [key: Uint8Array | undefined, message: Uint8Array, signature: Uint8Array | undefined];
 
 function requireSigned(source: string, signed: readonly Signed[]): void {
-  for (const [key, message, proof] of signed)
-    if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof }))
+  for (const [key, message, proof] of signed) {
+    if (key === undefined) continue;
+    if (
+      proof === undefined ||
+      !portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof })
+    )
       throw new InputError(`${source} was changed after it was signed`, ADVICE, "POSSESSION_UNPROVEN");
+  }
 }
 
 /** Like `parseOperatorRequest`, but also accepts a founder that operates no validator. */
@@ -240,6 +263,7 @@ export function parseFounderRequest(json: unknown, source: string): FounderReque
   requireSigned(source, [
     [request.accountKey, founderDigestOf(request), signatures.account],
     [request.accountKey, participantDigestOf(request), proofs.account],
+    [request.accountRecoveryKey, participantDigestOf(request), proofs.accountRecovery],
   ]);
   checkOperatorDetails(request);
   return { ...request, proofs };
@@ -256,6 +280,7 @@ export function parseOperatorRequest(json: unknown, source: string): OperatorReq
     [request.validatorKey, digests.whole, signatures.validator],
     [request.recoveryKey, digests.whole, signatures.recovery],
     [request.accountKey, digests.account, proofs.account],
+    [request.accountRecoveryKey, digests.account, proofs.accountRecovery],
     [request.validatorKey, digests.validator, proofs.validator],
   ]);
   checkOperatorDetails(request);

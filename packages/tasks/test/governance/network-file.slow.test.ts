@@ -26,7 +26,12 @@ const newSigner = () => signerOf(newKey());
 
 function organisation(name: string, changes: Partial<OperatorDetails> = {}) {
   const encryption = newEncryptionKeyPair();
-  const keys = { account: newSigner(), validator: newSigner(), recovery: newSigner() };
+  const keys = {
+    account: newSigner(),
+    accountRecovery: newSigner(),
+    validator: newSigner(),
+    recovery: newSigner(),
+  };
   const details = {
     ...{ network: "mint", name, country: "DE", legalId: `HRB ${name}`, roles: [], issues: [], attests: [] },
     address: `/dns4/${name}.example/tcp/7701`,
@@ -91,9 +96,9 @@ test("N-510 a request with a changed address, key, office or network is rejected
 });
 
 test("N-510 a request that names a key which its author does not hold is rejected", () => {
-  const { details, account, validator, recovery, request } = mallory;
-  for (const kind of ["account", "validator", "recovery"] as const) {
-    const own = { account, validator, recovery, encryptionKey: request.encryptionKey };
+  const { details, account, accountRecovery, validator, recovery, request } = mallory;
+  for (const kind of ["account", "accountRecovery", "validator", "recovery"] as const) {
+    const own = { account, accountRecovery, validator, recovery, encryptionKey: request.encryptionKey };
     const stolen = {
       ...newSigner(),
       publicKey: acme[kind].publicKey,
@@ -165,7 +170,7 @@ test("N-512 a founder refuses a file that changes its address or office, or repl
 test("N-512 a founder refuses a file in which someone else's validator runs in its name", async () => {
   const draft = draftFromRequests([acme.request, bolt.request], PLAN);
   draft.putParticipant(participantEntryOf(cast.request));
-  draft.putSignature(cast.request.accountKey, cast.request.proofs.account);
+  for (const signer of [cast.account, cast.accountRecovery]) draft.sign(signer);
   draft.putValidator(mallory.request.validatorKey, cast.request.accountKey, mallory.request.encryptionKey);
   draft.sign(mallory.validator);
   const file = await combine([acme.request, bolt.request, mallory.request], draft.json);
@@ -175,7 +180,7 @@ test("N-512 a founder refuses a file in which someone else's validator runs in i
 test("N-512 every founder refuses an extra peer or recipient, and a participant without a name", async () => {
   const draft = GenesisDraft.parse(honest.genesisJson);
   draft.putParticipant({ ...participantEntryOf(mallory.request), name: undefined });
-  draft.sign(mallory.account);
+  for (const signer of [mallory.account, mallory.accountRecovery]) draft.sign(signer);
   const all = [...FOUNDERS, mallory.request];
   const cases = [
     [await sealNetworkFile({ ...CONTENTS, peers: peersOf(all) }, FOUNDERS), "peers are not exactly"],
@@ -191,7 +196,7 @@ test.for(["b\u043elt", "bolt\u200b", "bolt "])(
   async (name) => {
     const draft = GenesisDraft.parse(honest.genesisJson);
     draft.putParticipant({ ...participantEntryOf(mallory.request), name, roles: ["registrar"] });
-    draft.sign(mallory.account);
+    for (const signer of [mallory.account, mallory.accountRecovery]) draft.sign(signer);
     const file = await combine(FOUNDERS, draft.json);
     expect(() => checkNetworkFile(file, bolt.request)).toThrow(`the name "${name}"`);
   },
@@ -201,7 +206,7 @@ test("N-512 a founder refuses a file that hides another participant as the commu
   const [fund, own] = [bytesToHex(honest.genesis.body.fund), bytesToHex(mallory.request.accountKey)];
   const draft = GenesisDraft.parse(JSON.parse(JSON.stringify(honest.genesisJson).replaceAll(fund, own)));
   draft.putParticipant(participantEntryOf(mallory.request));
-  draft.sign(mallory.account);
+  for (const signer of [mallory.account, mallory.accountRecovery]) draft.sign(signer);
   const file = await combine(FOUNDERS, draft.json);
   expect(() => checkNetworkFile(file, acme.request)).toThrow("community fund were changed");
 });
@@ -213,7 +218,7 @@ test("N-510 one request cannot both issue and attest a currency", () => {
 
 function withoutValidator(name: string, roles: readonly Role[], legalId = name) {
   const details = { network: "mint", name, country: "DE", legalId, roles, issues: [], attests: [] };
-  const json = signFounderRequest(details, newSigner());
+  const json = signFounderRequest(details, { account: newSigner(), accountRecovery: newSigner() });
   return { json, request: parseFounderRequest(json, name) };
 }
 
