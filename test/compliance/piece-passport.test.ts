@@ -2,7 +2,7 @@
 import type { PieceProof } from "@touchmark/api";
 import { ClientError } from "@touchmark/client";
 import { findBatchByGtin, type PassportSource, readPassport } from "@touchmark/client/light";
-import { idToText, must } from "@touchmark/core";
+import { addNanos, DAY, type Id, idToText, must } from "@touchmark/core";
 import { type Keyspace, piecePages, publicUnits, recallCounts, tokenToText } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { idIn, REASON } from "../../packages/state/test/modules/certification/world.ts";
@@ -67,25 +67,87 @@ test("PC-6 a passport shows a later recall of the raw material, and a named writ
   expect((await readPassport(nodeOf(batch), { batch: batch.id })).authenticity.result).toBe("recalled");
 });
 
-/** Delivers the pieces 0 and 1 to an outside customer, and takes piece 0 back. Returns its new lot. */
-function deliverAndTakeBack(batch: TestBatch) {
+async function certificatesOf(batch: TestBatch, position: number) {
+  const { product } = await readPassport(nodeOf(batch), { piece: batch.token(position) });
+  return must(product, "a product").certificates.map((it) => it.id);
+}
+
+/** Delivers the lowest pieces of a lot to an outside customer. Returns the delivered lot. */
+function deliver(lot: Id<"lot">, quantity = 2) {
   const reference = world.serial();
   const sent = world.mustSend("Mia", {
     kind: "delivery.send",
     reference,
     partner: ADD_PARTNER.partners[0].reference,
     token: digestOf(reference),
-    items: [{ lot: batch.id, quantity: 2 }],
+    items: [{ lot, quantity }],
   });
-  const items = [{ lot: idIn(sent, "delivery.sent", "lot", "lot"), quantity: 1 }];
+  return idIn(sent, "delivery.sent", "lot", "lot");
+}
+
+/** Takes the lowest pieces of a delivered lot back. Returns their new lot. */
+function takeBack(lot: Id<"lot">, quantity = 1) {
+  const items = [{ lot, quantity }];
   const back = world.mustSend("Mia", { kind: "delivery.takeBack", items, reason: "Unused" });
   return idIn(back, "delivery.reduced", "lot", "into");
 }
 
-test("OP-5 neither a delivery nor its return puts a warning in the passport of a piece", async () => {
+/** Offers the lowest piece of a delivered lot to a member. */
+function offer(lot: Id<"lot">) {
+  world.mustSend("Mia", {
+    kind: "shipment.despatch",
+    reference: world.serial(),
+    receiver: world.ledger.id("Sue"),
+    ssccs: [],
+    until: addNanos(world.ledger.now, DAY),
+    items: [{ kind: "lot", lot, quantity: 1 }],
+  });
+}
+
+test("OP-5 PC-9 a delivery and its return change no label if the goods have no certificate", () => {
+  const batch = new TestBatch(world);
+  takeBack(deliver(batch.id));
+  expect(batch.proof(0).label).toBeUndefined();
+});
+
+test.each([
+  ["return", takeBack],
+  ["offer", offer],
+])("OP-5 OP-6 PC-9 attack: after a false %s, a label shows no certificate", async (_, reduce) => {
   const batch = new TestBatch(world, { passport: "restricted" });
-  deliverAndTakeBack(batch);
+  const certificate = world.issue(batch.id);
+  reduce(deliver(batch.id));
+  // Piece 1 stays with the customer, and piece 2 in stock.
+  const shown = await Promise.all([0, 1, 2].map((it) => certificatesOf(batch, it)));
+  expect(shown).toEqual([[], [certificate], [certificate]]);
   expect([await reasonsOf(batch, 0), await reasonsOf(batch, 1)]).toEqual([[], []]);
+});
+
+test.each(["before", "after"])(
+  "OP-5 PC-9 attack: recalling a certified lot %s a return restores no certificate",
+  async (when) => {
+    const batch = new TestBatch(world);
+    const box = batch.split([0, 1]);
+    const certificate = world.issue(box);
+    const delivered = deliver(box);
+    if (when === "after") takeBack(delivered);
+    batch.recall("Mia", box);
+    finishSpreading(world);
+    if (when === "before") takeBack(delivered);
+    finishSpreading(world);
+    expect([await certificatesOf(batch, 0), await certificatesOf(batch, 1)]).toEqual([[], [certificate]]);
+    expect(await reasonsOf(batch, 0)).toEqual(["RECALLED"]);
+  },
+);
+
+test("OP-5 PC-9 the timer completes the labels of a large return", async () => {
+  const batch = new TestBatch(world, { count: 5_000 });
+  const certificate = world.issue(batch.id);
+  takeBack(deliver(batch.id, 5_000), 4_999);
+  expect(batch.proof(0).label).toBeUndefined();
+  finishSpreading(world);
+  const shown = await Promise.all([0, 4_998, 4_999].map((it) => certificatesOf(batch, it)));
+  expect(shown).toEqual([[], [], [certificate]]);
 });
 
 test.each(["open", "restricted"] as const)(
@@ -93,7 +155,7 @@ test.each(["open", "restricted"] as const)(
   async (passport) => {
     const batch = new TestBatch(world, { passport });
     const certificate = world.issue(batch.id);
-    world.mustSend("Mia", { kind: "lot.release", lot: deliverAndTakeBack(batch) });
+    world.mustSend("Mia", { kind: "lot.release", lot: takeBack(deliver(batch.id)) });
     // PC-9: a later lot's certificate would show the maker who has handled the piece.
     world.issue(batch.split([3]));
     const shown = [0, 2, 3].map(async (position) => {

@@ -29,7 +29,7 @@ export interface PieceSource extends Pick<LightClient, "read" | "chain"> {
 export interface BatchItem {
   readonly subject: BatchSubject;
   readonly batch: Batch;
-  /** PC-9: the lot whose warnings the label shows. */
+  /** PC-9: the lot whose warnings and certificates the label shows. */
   readonly lot: Id<"lot">;
   /** The item in the form of a unit, so that one passport shows both. The ledger has no unit with this id. */
   readonly id: Id<"unit">;

@@ -160,7 +160,7 @@ export const piecePlaces = keyspace(
 export const lotDepths = keyspace("lotDepths", 848, lotId, countSchema, "operator", "blinded");
 
 const labelFields = {
-  /** The lot whose warnings the label shows. The piece may have left it. */
+  /** The lot whose warnings and certificates the label shows. The piece may have left it. */
   lot: lotId,
   /** The piece was reversed, or written off by its serial number. */
   isVoid: boolean,

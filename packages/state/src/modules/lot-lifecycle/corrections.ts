@@ -145,7 +145,7 @@ export function inheritPresentMarks(ctx: Context, product: Id<"lot">, restored: 
   if (isSpreading && !hasMarks(ctx, from)) link(ctx, "mayContainNow", from, to);
 }
 
-function hasMarks(ctx: Context, subject: RecallSubject): boolean {
+export function hasMarks(ctx: Context, subject: RecallSubject): boolean {
   const { open, isPending } = countsOf(ctx, subject);
   return open > 0 || isPending;
 }

@@ -29,7 +29,7 @@ import {
 import { returnedPieces } from "../../records/recalls.ts";
 import { named } from "../../store/visibility.ts";
 import { openObject, requireVerified } from "../identity/guards.ts";
-import { authorOf, correctionFields, inheritMissedFailures } from "../lot-lifecycle/corrections.ts";
+import { authorOf, correctionFields, hasMarks, inheritMissedFailures } from "../lot-lifecycle/corrections.ts";
 import { putLot } from "../lot-lifecycle/lot-writer.ts";
 import { movePieces, takePositions } from "../lot-lifecycle/pieces.ts";
 import {
@@ -44,6 +44,7 @@ import {
   ZERO,
 } from "../lot-lifecycle/stock.ts";
 import { countsOf } from "../warnings/marks.ts";
+import { showLotOnLabels } from "../warnings/piece-labels.ts";
 
 const noteFields = { sender: acct, reference: deliveryReference } as const;
 const goodsFields = { lot: lotId, ...portionFields } as const;
@@ -184,6 +185,8 @@ export function reduceDelivery(
   const into = splitOff(ctx, id, { quantity });
   putLot(ctx, id, lot);
   if (delivery.token !== undefined) inheritMissedFailures(ctx, id, into);
+  // PC-9: earlier lots still have the certificates. If the new lot has marks, its labels already move to it.
+  if (losesCertificates && !hasMarks(ctx, { kind: "lot", id: into })) showLotOnLabels(ctx, into, company);
 
   const items = note.items.map((it) =>
     equalBytes(it.lot, id) ? { ...it, [as]: addQuantities(it[as], quantity) } : it,

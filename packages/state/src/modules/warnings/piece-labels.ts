@@ -1,4 +1,4 @@
-/** PC-9: a label changes only with a warning, because the piece's former holders can still read it. */
+/** PC-9: a label changes only with a warning or a lost certificate, because former holders can still read it. */
 import { equalBytes, type Id, must } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import {
@@ -75,8 +75,8 @@ function showLotOnPage(ctx: Context, lot: Id<"lot">, index: number, pieces?: Pos
 }
 
 /**
- * Call this when a warning starts at the lot. By default it covers every piece that was ever in the lot, because the
- * pieces that are left would show the owner's stock. The cause of a new `notice` decides which budget pays.
+ * Call this when a warning or a loss of certificates starts at the lot. By default it covers every piece that was ever
+ * in the lot, because those that are left would show the owner's stock. A new `notice` decides which budget pays.
  */
 export function showLotOnLabels(
   ctx: Context,
