@@ -140,6 +140,14 @@ test.each(["before", "after"])(
   },
 );
 
+test("Q-4 PC-9 attack: a pass for the best piece does not reach the labels of pieces that have left", async () => {
+  const batch = new TestBatch(world);
+  deliver(batch.id);
+  expect(() => world.issue(batch.id)).toThrow(/WRONG_STATUS/);
+  world.issue(batch.split([2]));
+  expect(await certificatesOf(batch, 0)).toEqual([]);
+});
+
 test("OP-5 PC-9 the timer completes the labels of a large return", async () => {
   const batch = new TestBatch(world, { count: 5_000 });
   const certificate = world.issue(batch.id);
