@@ -124,7 +124,6 @@ export const storedCopies = tuple({
   /** f + 1, so that at least one copy is on an honest validator. */
   required: integer(1, VALIDATORS_MAX),
 });
-export type StoredCopies = ValueOf<typeof storedCopies>;
 
 export const storeMessage = post("/v1/messages", {
   visibility: "public",
@@ -169,7 +168,6 @@ export function mailboxQueryDigest(chain: ChainHasher, query: MailboxQuery): Dig
 
 /** Newest first. A page with fewer than `MAILBOX_PAGE_MAX` items is the last. */
 export const mailboxPage = tuple({ items: list(envelope, 0, MAILBOX_PAGE_MAX) });
-export type MailboxPage = ValueOf<typeof mailboxPage>;
 
 export const queryMailbox = post("/v1/messages/query", {
   visibility: "public",

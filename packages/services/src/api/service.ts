@@ -93,34 +93,21 @@ export class Service {
   /** The number of transactions that each address waits for. */
   private readonly awaited = new Map<string, number>();
 
-  constructor({
-    access,
-    chain,
-    link,
-    finality,
-    feed,
-    scheduler,
-    files,
-    messages,
-    index,
-    hasher,
-    salts,
-    limits,
-    encryptionKeys,
-  }: ServiceOptions) {
+  constructor(options: ServiceOptions) {
+    const { access, chain, link, finality, limits, salts, encryptionKeys } = options;
     this.access = access;
     this.authenticator = new Authenticator(access, chain.view);
     this.chain = chain;
     this.link = link;
     this.finality = finality;
-    this.feed = feed;
-    this.scheduler = scheduler;
-    this.index = index;
-    this.files = files;
-    this.messages = messages;
+    this.feed = options.feed;
+    this.scheduler = options.scheduler;
+    this.index = options.index;
+    this.files = options.files;
+    this.messages = options.messages;
     this.requestSlots = new RequestSlots(limits);
     this.downloadSlots = new DownloadSlots(limits);
-    this.hasher = hasher;
+    this.hasher = options.hasher;
     this.salts = salts;
     this.limits = limits;
     this.shares = createShareRelay({ chain, finality, link, chainId: salts.chainId, keys: encryptionKeys });

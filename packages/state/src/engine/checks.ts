@@ -1,6 +1,6 @@
 /** Checks and comparisons that all modules use. */
 
-import { addNanos, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { addNanos, bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { hasOptionalDomain } from "../records/enabled-domains.ts";
 import type { DurationName } from "../records/parameters.ts";
 import type { Context } from "./module.ts";
@@ -34,6 +34,11 @@ export function isSameId(a: Uint8Array | undefined, b: Uint8Array | undefined): 
 
 export function includesId(ids: readonly Uint8Array[], id: Uint8Array): boolean {
   return ids.some((it) => equalBytes(it, id));
+}
+
+/** In the order of `ids`, so the result is deterministic. */
+export function distinctIds<T extends Uint8Array>(ids: readonly T[]): T[] {
+  return [...new Map(ids.map((it) => [bytesToKey(it), it])).values()];
 }
 
 export function withoutId<T extends Uint8Array>(ids: readonly T[], id: T): readonly T[] {

@@ -251,7 +251,6 @@ const outbox = tuple({
   /** The PENDING transfers, oldest first. */
   pending: list(tuple({ seq: countSchema, account: acct }), 0, CHANNEL_ACCOUNTS_MAX * PENDING_TRANSFERS_MAX),
 });
-export type ChannelOutbox = ValueOf<typeof outbox>;
 /** The relayer's work list. Absent until the first transfer. */
 export const channelOutboxes = keyspace("channelOutboxes", 413, channelId, outbox, {
   who: PARTIES,

@@ -26,6 +26,7 @@ import {
 } from "@touchmark/core";
 import {
   type Audience,
+  type Entry,
   type Keyspace,
   keyspace,
   type Member,
@@ -451,16 +452,18 @@ export const partSource = variant({
 });
 export type PartSource = ValueOf<typeof partSource>;
 
+export const PART_OWNER: Parties<Entry<Id<"vers">, unknown>> = {
+  who: "The part's owner",
+  includes: (member, { key }) => isAmong(member, [ownerOfVersion(member.state, key)]),
+};
+
 /** PT-4: where the owner buys a part. */
 export const partSources = keyspace(
   "partSources",
   812,
   versionId,
   list(partSource, 1, PART_SOURCES_MAX),
-  {
-    who: "The part's owner",
-    includes: (member, { key }) => isAmong(member, [ownerOfVersion(member.state, key)]),
-  },
+  PART_OWNER,
   "blinded",
 );
 
@@ -471,10 +474,7 @@ export const partOutputs = keyspace(
   814,
   versionId,
   list(tuple({ maker: acct, quantity: Quantity.schema }), 1, PART_MAKERS_MAX),
-  {
-    who: "The part's owner",
-    includes: (member, { key }) => isAmong(member, [ownerOfVersion(member.state, key)]),
-  },
+  PART_OWNER,
   "blinded",
 );
 

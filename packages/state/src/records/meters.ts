@@ -290,17 +290,6 @@ export function totalsOf(chain: UsageChain): MeterValues {
   });
 }
 
-/** The usage that the unit's own devices have signed. It never decreases, so it is safe to bill. */
-export function signedReadingOf(
-  state: Pick<StateView, "get">,
-  unit: Id<"unit">,
-  meter: Meter,
-): { readonly total: number; readonly at: Nanos } | undefined {
-  const own = state.get(unitUsage, unit)?.device;
-  const entry = own?.meters.find((it) => it.meter === meter);
-  return own && entry && { total: entry.signed, at: own.at };
-}
-
 /** The lowest counter values at which the unit or one of its inheriting parts has a fault. */
 export function limitsOf(
   record: UnitUsage,

@@ -1,5 +1,6 @@
 /** DV-6: lines that accept later revisions of their part. */
 import { bytesToKey, type Id, Nanos } from "@touchmark/core";
+import { distinctIds } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import type { BillLine, BillLines } from "../../records/bills.ts";
 import { designVersions, type Version } from "../../records/designs.ts";
@@ -14,7 +15,7 @@ function familyOf({ part, authors }: Version): string {
 /** The distinct versions that the supplies are, or stand for, in their order. */
 export function versionsOfSupplies(supplies: readonly SupplyKind[]): readonly Id<"vers">[] {
   const ids = supplies.flatMap((it) => [it.version, it.mapped]).filter((it) => it !== undefined);
-  return [...new Map(ids.map((it) => [bytesToKey(it), it])).values()];
+  return distinctIds(ids);
 }
 
 /** Adds to each line's substitutes the candidates that it accepts, if they were registered before `fixedAt`. */

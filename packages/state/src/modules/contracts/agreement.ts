@@ -17,7 +17,7 @@ import {
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
-import { addAmounts, HOLDING_CODES, multiplyAmount } from "../payments/money.ts";
+import { addAmounts, HOLDING_CODES, holdFor, multiplyAmount } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { contractStarted, offerLapsed } from "../unit-lifecycle/events.ts";
 import {
@@ -35,7 +35,6 @@ import {
   contractObject,
   endContract,
   funded,
-  holdFor,
   offered,
   partiesOf,
   requireContract,

@@ -20,7 +20,7 @@ import { choice } from "../../records/fields.ts";
 import { deadlineExtended, drawBackup, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { granted } from "../file-lifecycle/grants.ts";
 import { addDependent, removeDependent } from "../identity/guards.ts";
-import { HOLDING_CODES } from "../payments/money.ts";
+import { HOLDING_CODES, holdFor } from "../payments/money.ts";
 import { clampAmount, unreadCharges } from "./billing.ts";
 import { CLOSING_EVENTS, closeContract, endDispute, refundContract } from "./closing.ts";
 import {
@@ -31,7 +31,6 @@ import {
   contractField,
   contractObject,
   hasOpenDispute,
-  holdFor,
   isRunning,
   partiesOf,
   requireContract,

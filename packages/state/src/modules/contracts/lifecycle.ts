@@ -13,7 +13,7 @@ import { unitId } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { closeObject, removeDependent } from "../identity/guards.ts";
-import { releaseHold, takeHold } from "../payments/money.ts";
+import { releaseHold } from "../payments/money.ts";
 import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import {
   CONTRACT_STATUSES,
@@ -79,17 +79,6 @@ export function isRunning({ status }: Contract): boolean {
 
 export function hasOpenDispute({ dispute }: Contract): boolean {
   return dispute?.until !== undefined;
-}
-
-/** Holds the acting participant's money for the contract. */
-export function holdFor(
-  ctx: Context,
-  id: ContractId,
-  currency: string,
-  amount: Amount,
-): Id<"hold"> | undefined {
-  if (amount === 0) return undefined;
-  return takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id } });
 }
 
 /** An emptied hold is deleted. */

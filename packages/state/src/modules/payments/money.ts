@@ -7,7 +7,7 @@
  * existing holds.
  */
 
-import { Amount, assert, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { Amount, assert, equalBytes, type Id, type IdKind, type Nanos } from "@touchmark/core";
 import { FatalError } from "../../engine/fault.ts";
 import { chainSpace } from "../../engine/genesis.ts";
 import type { Context } from "../../engine/module.ts";
@@ -206,6 +206,17 @@ export function takeHold(ctx: Context, { payer, currency, amount, owner, until }
   const id = ctx.newId("hold");
   ctx.put(holds, id, { payer, currency, left: amount, owner, until });
   return id;
+}
+
+/** Holds the acting participant's money for the record `id`. An amount of zero needs no hold. */
+export function holdFor(
+  ctx: Context,
+  id: Id<IdKind>,
+  currency: string,
+  amount: Amount,
+): Id<"hold"> | undefined {
+  if (amount === 0) return undefined;
+  return takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id } });
 }
 
 /** Moves more of the payer's free money into an existing hold. */

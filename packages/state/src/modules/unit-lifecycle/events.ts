@@ -254,22 +254,22 @@ export const contractEnded = passportEvent("unit.contractEnded", 1521, {
   unit: unitId,
   contract: idSchema("ctrt"),
 });
-/** A machine reported the range of a condition, such as temperature, over the period `from` to `to`. */
+/** The range of a condition, such as temperature, over the period `from` to `to`. Values are integers. */
+export const conditionFields = {
+  measured: text(1, 32),
+  /** The unit of measurement of `min` and `max`, such as `mC` for thousandths of a degree Celsius. */
+  in: text(0, 16),
+  min: measureSchema,
+  max: measureSchema,
+  from: Nanos.schema,
+  to: Nanos.schema,
+  /** Digest of the individual readings. */
+  digest: digestSchema,
+} as const;
 export const conditionReported = event(
   "unit.conditionReported",
   817,
-  {
-    unit: unitId,
-    machine: idSchema("mach"),
-    measured: text(1, 32),
-    /** The unit of measurement of `min` and `max`, such as `mC` for thousandths of a degree Celsius. */
-    in: text(0, 16),
-    min: measureSchema,
-    max: measureSchema,
-    from: Nanos.schema,
-    to: Nanos.schema,
-    digest: digestSchema,
-  },
+  { unit: unitId, machine: idSchema("mach"), ...conditionFields },
   readersOf(units, "unit"),
 );
 export const fingerprinted = event(

@@ -1,6 +1,6 @@
 import { DAY, HOUR, MINUTE, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { METER_TOTAL_MAX, signedReadingOf } from "../../../src/records/meters.ts";
+import { METER_TOTAL_MAX, unitUsage } from "../../../src/records/meters.ts";
 import { HOUR_METER, hours, installOp, MeterFixture, planned } from "./meter-fixture.ts";
 
 test("MT-1 a plan is declared once, by the design's owner", () => {
@@ -75,9 +75,11 @@ test("MT-2 replacing a device carries the totals forward and ends the old key", 
   it.ledger.wait(10n * HOUR);
   expect(it.trySend("Cy", it.readingOp(engine, hours(41)))).toBe("READING_UNSIGNED");
   it.mustSend("Cy", it.readingOp(engine, hours(17), undefined, "replacement"));
-  expect([it.total(engine), it.total(fan), signedReadingOf(it.view, engine, "hours")?.total]).toEqual([
-    50, 50, 50,
-  ]);
+  expect([
+    it.total(engine),
+    it.total(fan),
+    it.view.get(unitUsage, engine)?.device?.meters.find((entry) => entry.meter === "hours")?.signed,
+  ]).toEqual([50, 50, 50]);
   expect(it.faults(engine)).toEqual([]);
   it.expectUsageInvariants();
 });
@@ -118,7 +120,10 @@ test("MT-4 parts inherit an upward correction but not a downward one, and the si
   expect([engine, early, late].map((unit) => it.total(unit))).toEqual([15, 65, 5]);
   it.certify(engine, 50);
   expect([engine, early, late].map((unit) => it.total(unit))).toEqual([50, 100, 40]);
-  expect([it.faults(engine), signedReadingOf(it.view, engine, "hours")?.total]).toEqual([["expired"], 65]);
+  expect([
+    it.faults(engine),
+    it.view.get(unitUsage, engine)?.device?.meters.find((entry) => entry.meter === "hours")?.signed,
+  ]).toEqual([["expired"], 65]);
   it.expectUsageInvariants();
 });
 

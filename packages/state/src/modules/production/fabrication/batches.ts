@@ -2,7 +2,6 @@
 import {
   Amount,
   boolean,
-  bytesToKey,
   DAY,
   type Digest,
   type Id,
@@ -17,7 +16,7 @@ import {
   type ValueOf,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { isSameId, requireActing } from "../../../engine/checks.ts";
+import { distinctIds, isSameId, requireActing } from "../../../engine/checks.ts";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { programmeId, programmes } from "../../../records/certification.ts";
@@ -134,11 +133,6 @@ function drawClass(ctx: Context, { programme, quantity }: NewBatch, unit: string
   return goods.class;
 }
 
-function distinctLots(ids: readonly Id<"lot">[]): readonly Id<"lot">[] {
-  // The order is that of `ids`, so it is deterministic.
-  return [...new Map(ids.map((it) => [bytesToKey(it), it])).values()];
-}
-
 /** CO-6: the reversed lots whose batch number or serial numbers the new batch reuses. */
 function replacedLots(
   ctx: Context,
@@ -147,7 +141,7 @@ function replacedLots(
 ) {
   const byNumber = previous && ctx.get(batchReversals, previous)?.wholeLot;
   const bySerial = pieces ? formerLotsOf(ctx, version, pieces, quantity) : [];
-  return distinctLots(byNumber ? [byNumber, ...bySerial] : bySerial);
+  return distinctIds(byNumber ? [byNumber, ...bySerial] : bySerial);
 }
 
 /** OP-7: returns the first delivery of the same outside batch, unless this lot is the first. */
@@ -194,7 +188,7 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   const previous = ctx.get(batchNumbers, { maker, version, number });
   if (number !== "") ctx.put(batchNumbers, { maker, version, number }, lot);
   const replaced = replacedLots(ctx, batch, previous);
-  const predecessors = distinctLots(previous ? [previous, ...replaced] : replaced);
+  const predecessors = distinctIds(previous ? [previous, ...replaced] : replaced);
   if (predecessors.length > 0) ctx.put(batchPredecessors, lot, predecessors);
   ctx.put(batchDetails, lot, {
     job,

@@ -1,5 +1,6 @@
 /** CO-4, CO-8: records the inputs that a correction can return. */
-import { bytesToKey, type Id, Quantity } from "@touchmark/core";
+import { type Id, Quantity } from "@touchmark/core";
+import { distinctIds } from "../../../engine/checks.ts";
 import type { Context } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { jobCorrections, jobInputs, jobs, type LotQuantities } from "../../../records/fabrication.ts";
@@ -78,7 +79,7 @@ type Returnable = readonly { readonly lot: Id<"lot">; readonly before: Lot }[];
 export function readReturnable(ctx: Context, consumed: LotQuantities): Returnable {
   if (ctx.machine !== undefined) return [];
   // The order is that of `consumed`, so it is deterministic.
-  const ids = [...new Map(consumed.map(({ lot }) => [bytesToKey(lot), lot])).values()];
+  const ids = distinctIds(consumed.map((it) => it.lot));
   return ids.map((lot) => ({ lot, before: ctx.require(lots, lot) }));
 }
 

@@ -42,7 +42,7 @@ import { royaltyPerUnit } from "../../designs/royalty-split.ts";
 import { requireAvailableVersion } from "../../designs/versions.ts";
 import { requireRole, requireVerified } from "../../identity/guards.ts";
 import { reserveLot } from "../../lot-lifecycle/stock.ts";
-import { addAmounts, multiplyAmount, takeHold } from "../../payments/money.ts";
+import { addAmounts, holdFor, multiplyAmount } from "../../payments/money.ts";
 import { jobOpened } from "../../trade/orders/hooks.ts";
 import { type BillUse, requireLotsInBill } from "./mass-balance.ts";
 
@@ -176,7 +176,5 @@ export function holdRoyalties(
   quantity: number,
 ): Id<"hold"> | undefined {
   const { currency, table, fee } = plan;
-  const amount = multiplyAmount(addAmounts(royaltyPerUnit(table), fee), quantity);
-  if (amount === 0) return undefined;
-  return takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id: job } });
+  return holdFor(ctx, job, currency, multiplyAmount(addAmounts(royaltyPerUnit(table), fee), quantity));
 }

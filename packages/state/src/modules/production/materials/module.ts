@@ -13,7 +13,7 @@ import {
   optional,
   Quantity,
 } from "@touchmark/core";
-import { isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
+import { distinctIds, isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
 import { type Context, event, type Module, operation } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
 import {
@@ -307,9 +307,9 @@ function isSameMaterial(a: Lot, b: Lot): boolean {
 
 /** Returns the distinct ids, sorted. Refuses with LIST_FULL if there are more than `max`. */
 function union<T extends Uint8Array>(ids: readonly T[], max: number): readonly T[] {
-  const byKey = new Map(ids.map((id) => [bytesToKey(id), id]));
-  if (byKey.size > max) refuse("LIST_FULL", { max });
-  return [...byKey.values()].sort(compareBytes);
+  const distinct = distinctIds(ids);
+  if (distinct.length > max) refuse("LIST_FULL", { max });
+  return distinct.sort(compareBytes);
 }
 
 function earlier(a: Nanos, b: Nanos): Nanos {

@@ -1,6 +1,7 @@
 /** the inspections, seals, certificates and parts that an order's units need before they can ship. */
 
 import { bytesToKey, type Id } from "@touchmark/core";
+import { distinctIds } from "../../../engine/checks.ts";
 import type { Context } from "../../../engine/module.ts";
 import { certificates } from "../../../records/certificates.ts";
 import { unitCertificates } from "../../../records/certification.ts";
@@ -36,12 +37,12 @@ export function shippingObstacles(ctx: Reader, order: Order): ReadonlySet<Obstac
 /** Whether every unit, and every lot that their jobs used, is certified to the required standards. */
 function areCertified(ctx: Reader, ids: readonly Id<"unit">[], terms: Terms): boolean {
   if (terms.lotStandards.length + terms.unitStandards.length === 0) return true;
-  const jobIds = distinct(ids.map((id) => ctx.require(units, id).job));
+  const jobIds = distinctIds(ids.map((id) => ctx.require(units, id).job));
   const inputs = jobIds.map((job) => ctx.require(jobs, job).lots);
   // A job that consumed nothing would meet every standard.
   if (terms.lotStandards.length > 0 && inputs.some((all) => all.every((it) => it.consumed === undefined)))
     return false;
-  const lotIds = distinct(inputs.flat().map((it) => it.lot));
+  const lotIds = distinctIds(inputs.flat().map((it) => it.lot));
   // Cache the lookups: an order's units can come from thousands of lots that share certificates.
   const cache = new Map<string, string | undefined>();
   const standardOf = (id: Id<"cert">) => {
@@ -59,10 +60,6 @@ function areCertified(ctx: Reader, ids: readonly Id<"unit">[], terms: Terms): bo
     ids.every((id) => covers(ctx.get(unitCertificates, id) ?? [], terms.unitStandards)) &&
     lotIds.every((lot) => covers(ctx.require(lots, lot).certificates, terms.lotStandards))
   );
-}
-
-function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
-  return [...new Map(ids.map((id) => [bytesToKey(id), id])).values()];
 }
 
 function isValid(ctx: Reader, id: Id<"cert">): boolean {
