@@ -135,6 +135,12 @@ taskStories("production", {
     expect(await mia("lot release HEAT-74")).toContain("Released 15pcs");
     await mia("lot write-off HEAT-74 6");
     expect(await mia("stock --batch HEAT-74")).toMatch(/14pcs +OPEN/);
+
+    const { lot } = await story.json("production lot import BAR-72 4 --number HEAT-75 --as mia");
+    await mia("batch create PEG-72 1 --number LOT-2075 --consumed HEAT-75=3");
+    await mia("lot split HEAT-75 1");
+    expect(await mia("lot inspect HEAT-75 --verdict fail")).toContain(`The goods came from ${lot}`);
+    expect(await mia(`lot inspect ${lot} --verdict fail`)).toContain("It is empty");
   },
 
   async "a history shows an outside delivery and its return, but not their splits"(story) {

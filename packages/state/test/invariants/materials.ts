@@ -5,6 +5,7 @@ import { programmes, usedCapacity } from "../../src/records/certification.ts";
 import { participants } from "../../src/records/identity.ts";
 import { type Lot, lotProducers, lots } from "../../src/records/materials.ts";
 import { deliveredLots } from "../../src/records/partners.ts";
+import { failedSplits } from "../../src/records/recalls.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
@@ -20,9 +21,12 @@ export function materialViolations(reader: Reader): readonly Violation[] {
   /** Per class, unit, programme and batch: the quantity moved out of lots minus the quantity moved into new lots. */
   const inTransit = new Map<string, bigint>();
   const used = new Map<string, bigint>();
+  // QU-2: only the failure of an empty lot creates a lot without goods.
+  const failed = new Set([...readAll(reader, failedSplits)].map(([, id]) => bytesToKey(id)));
   for (const [id, lot] of readAll(reader, lots)) {
     const name = `lot ${bytesToHex(id)}`;
     const faults = [...balanceFaults(lot), ...statusFaults(lot), ...referenceFaults(reader, id, lot)];
+    if (lot.registered === 0 && !failed.has(bytesToKey(id))) faults.push("registered quantity is zero");
     violations.push(...faults.map((it) => `${name}: ${it}`));
     const programme = lot.programme === undefined ? "" : bytesToKey(lot.programme);
     const goods = JSON.stringify([lot.class, lot.unit, programme, lot.batch && bytesToKey(lot.batch)]);
@@ -48,7 +52,6 @@ function* balanceFaults(lot: Lot): Iterable<Violation> {
   const sum = BigInt(left) + BigInt(consumed) + BigInt(moved) + BigInt(lost) + BigInt(lot.reversed ?? 0);
   if (sum !== BigInt(registered)) yield `${registered} registered but ${sum} accounted for`;
   if (reserved > left) yield `${reserved} reserved but only ${left} left`;
-  if (registered === 0) yield "registered quantity is zero";
 }
 
 function* statusFaults(lot: Lot): Iterable<Violation> {

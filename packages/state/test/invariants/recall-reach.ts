@@ -77,8 +77,8 @@ function withCorrections(
 }
 
 /**
- * QU-2: skips the lots that the owner had passed on, and cuts the edges to other companies' units and jobs. Returns
- * a function that does so for the children of one lot. The state does not show who held a unit or a shipped lot at the time.
+ * QU-2: cuts the edges to the goods that the owner had passed on. Returns a function that does so for the children of
+ * one lot. The state does not show who held a unit at the time.
  */
 function keptGoods(
   reader: Reader,
@@ -87,39 +87,26 @@ function keptGoods(
   marked: ReadonlyMap<string, boolean>,
 ) {
   const view = viewOf(reader);
-  const { originator: company, inspected } = must(view.get(qualitySources, recall), "a source");
-  const [{ openedAt }, root] = [
-    must(view.get(recalls, recall), "a notice"),
-    must(inspected && view.get(lots, inspected.lot), "a lot"),
-  ];
+  const { originator: company } = must(view.get(qualitySources, recall), "a source");
+  const { openedAt } = must(view.get(recalls, recall), "a notice");
   const allLots = new Map([...readAll(reader, lots)].map(([id, lot]) => [hex(id), { id, ...lot }]));
   const allUnits = new Set([...readAll(reader, units)].map(([id]) => hex(id)));
   const visited = new Set<string>();
-  const makers = new Map([...readAll(reader, jobs)].map(([id, job]) => [hex(id), hex(job.maker)]));
   type Children = readonly { readonly to: string }[];
-  // The state does not show whether a record that came from an unmarked lot existed when the timer passed.
-  const keep = (children: Children, isFromMarked: boolean): Children =>
+  const keep = (children: Children): Children =>
     children.flatMap(({ to }) => {
       const lot = allLots.get(to);
       if (allUnits.has(to)) return marked.get(to) === false ? [{ to }] : [];
-      if (lot === undefined) {
-        const isOwn = makers.get(to) === hex(company);
-        return (isOwn && isFromMarked) || (marked.has(to) && (isOwn || isFromMarked)) ? [{ to }] : [];
-      }
-      if (isSameId(lot.id, inspected?.lot)) return [];
-      const isLater = lot.registeredAt >= openedAt;
-      if (isLater && isFromMarked) return [{ to }];
+      if (lot === undefined || lot.registeredAt >= openedAt) return [{ to }];
       if (lot.parents.length === 0 && !view.get(foundStock, lot.id)) return [];
       const delivered = view.get(deliveredLots, { company, lot: lot.id });
-      const isAtCustomer =
-        delivered && view.get(outsideDeliveries, { company, index: delivered.index })?.token;
-      const hasMoved = isLater || (view.get(lotAcquisitions, lot.id) ?? 0n) >= openedAt;
-      if (hasMoved ? !marked.has(to) : !isSameId(lot.owner, company) || isAtCustomer)
-        return lot.parents.length === 1 ? keep(edges.get(to) ?? [], false) : [];
-      const isSame = root.batch ? isSameId(lot.batch, root.batch) : lot.recycledBps === root.recycledBps;
-      if (isSame && !visited.has(to)) {
+      if (delivered && view.get(outsideDeliveries, { company, index: delivered.index })?.token)
+        return keep(edges.get(to) ?? []);
+      if (!isSameId(lot.owner, company))
+        return (view.get(lotAcquisitions, lot.id) ?? 0n) >= openedAt ? [{ to }] : [];
+      if (!visited.has(to)) {
         visited.add(to);
-        edges.set(to, keep(edges.get(to) ?? [], true));
+        edges.set(to, keep(edges.get(to) ?? []));
       }
       return [{ to }];
     });
@@ -144,7 +131,7 @@ function withInspection(
     // CO-2: a final copy is closed to later notices.
     .filter(({ kind, to }) => kind !== "mayContainNow" || marked.has(hex(to.id)))
     .map((it) => it.to);
-  const { since, receipt } = source.inspected;
+  const { since } = source.inspected;
   const holder = since === undefined ? source.originator : must(view.get(lots, from.id), "a lot").owner;
   const reached = earlier.filter(({ kind, id }) => {
     if (kind === "job") return hex(must(view.get(jobs, id), "a job").maker) === hex(holder);
@@ -155,9 +142,7 @@ function withInspection(
   const later = (edges.get(failed) ?? []).filter(({ to }) => !earlier.some((it) => hex(it.id) === to));
   const [all, children] = [new Map(edges), reached.map((it) => ({ to: hex(it.id) }))];
   if (since !== undefined) return all.set(failed, [...later, ...children]);
-  const keep = keptGoods(reader, all, recall, marked);
-  const siblings = (receipt && edges.get(hex(receipt))) ?? [];
-  return all.set(failed, [...later, ...keep(children, true), ...keep(siblings, false)]);
+  return all.set(failed, [...later, ...keptGoods(reader, all, recall, marked)(children)]);
 }
 
 /** SH-5: pending readings concern only the goods that the receiver did not accept. */

@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { type OpenRecall, openRecallsOn } from "@touchmark/client/light";
-import { type Id, idToText, must } from "@touchmark/core";
+import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import {
   CORRECTION_REASON_BYTES_MAX,
   INHERITED_MARKS_MAX,
@@ -20,6 +20,7 @@ import { fileOutput } from "../files/notes.ts";
 import { task } from "../reads/task.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
 import { isLotMarked } from "./lot-recalls.ts";
 import { describeLot, piecesField } from "./lots.ts";
@@ -84,13 +85,35 @@ async function releaseSuggestions(client: TaskClient, lot: Id<"lot">) {
   return isReady ? [suggest("production.lot.release", idToText("lot", lot), { isSingleLot: "true" })] : [];
 }
 
+/** QU-2: only the owner knows whether related goods have the same defect, so it must learn which get no warning. */
+async function confirmFailure(client: TaskClient, ids: readonly Id<"lot">[]): Promise<void> {
+  const [failed, me] = [await client.getMany(lots, ids), await client.me()];
+  const notes = [
+    "The failure stays visible on these goods, on your earlier splits of this lot, and on your products of both.",
+    "It does not reach goods that you passed on unchanged, even if they come back. Fail returned goods separately.",
+  ];
+  const sources = new Set<string>();
+  for (const id of failed.flatMap((it) => it?.parents ?? [])) {
+    const source = await getIfReadable(client, lots, id);
+    if (source && equalBytes(source.owner, me) && !ids.some((it) => equalBytes(it, id)))
+      sources.add(idToText("lot", id));
+  }
+  if (sources.size > 0)
+    notes.push(
+      `The goods came from ${[...sources].join(", ")}. The other goods and products from there get no warning. If they may have the defect, fail that lot too, by its id. It can be empty.`,
+    );
+  if (failed.some((it) => it?.reserved))
+    notes.push("Jobs have reserved some of the lot. You may have to end them, and open new ones.");
+  await client.confirm({ title: `Fail ${await describeLot(client, ...ids)}`, lines: [], notes });
+}
+
 export const inspectLot = task({
   name: "production.lot.inspect",
   operations: ["lot.inspect", "lot.split"],
   title: "Record an inspection",
   summary: "Record the inspection of a lot that you have received or reworked",
   details:
-    "A failure puts the goods in quarantine, and marks them, what you split off their lot, and your products of both. It never reaches your supplier's other customers. A pass resolves a failure only after rework. A batch number covers all your lots of it, but a pass covers only the reworked ones if there are any.",
+    "A failure puts the goods in quarantine, and marks them, what you split off their lot, and your products of both. It never reaches your supplier's other customers. To fail a lot that is used up, give its id. A pass resolves a failure only after rework. A batch number covers all your lots of it, but a pass covers only the reworked ones if there are any.",
   examples: ["BRG-77 --verdict fail --as mia"],
   input: {
     lot: lotOrBatchField(isHeld).positional(),
@@ -115,14 +138,7 @@ export const inspectLot = task({
       async (it) => sharesLabels(it.record) && (await reworkedOf(it.id)).length > 0,
     );
     const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
-      const notes = [
-        "The failure stays visible on these goods, on your earlier splits of this lot, and on your products of both.",
-        "If you split them from a lot that is now empty, it also marks the other splits of that lot.",
-      ];
-      if ((await client.getMany(lots, ids)).some((it) => it?.reserved))
-        notes.push("Jobs have reserved some of the lot. You may have to end them, and open new ones.");
-      if (verdict === "FAIL")
-        await client.confirm({ title: `Fail ${await describeLot(client, ...ids)}`, lines: [], notes });
+      if (verdict === "FAIL") await confirmFailure(client, ids);
       const inspect = async (lot: Id<"lot">) =>
         op("lot.inspect", { lot, verdict, reworked: await reworkedOf(lot), digest });
       return { readers: [], ops: await Promise.all(ids.map(inspect)) };
@@ -132,6 +148,10 @@ export const inspectLot = task({
   },
   async report({ client, result: { lot, lots: ids, verdict } }) {
     const [goods, id] = [await describeLot(client, ...ids), idToText("lot", lot)];
+    if ((await client.require(lots, lot)).left === 0)
+      return {
+        message: `${goods} failed. It is empty, so only its earlier splits and products get the warning.`,
+      };
     return {
       message: `${goods} ${verdict === "PASS" ? "passed" : "failed, and went into quarantine"}.`,
       next:

@@ -178,8 +178,25 @@ export const SPLIT_EVENTS = [lotSplit, markAdded] as const;
 /** B-2: the new lot has its parent's status and, by default, owner. The caller checks the sender and the status. */
 export function splitOff(ctx: Context, id: Id<"lot">, portion: Portion, owner?: Id<"acct">): Id<"lot"> {
   const lot = ctx.require(lots, id);
-  const { quantity } = portion;
   const positions = removeFromLot(ctx, id, lot, portion, "moved");
+  return addSplit(ctx, id, lot, { quantity: portion.quantity, positions }, owner);
+}
+
+/** QU-2: the new lot has no goods. It holds the marks that the empty lot itself must not show. */
+export function splitEmptyLot(ctx: Context, id: Id<"lot">): Id<"lot"> {
+  const lot = ctx.require(lots, id);
+  const part = addSplit(ctx, id, lot, { quantity: ZERO, positions: lot.positions });
+  closeObject(ctx, lot.owner);
+  return part;
+}
+
+function addSplit(
+  ctx: Context,
+  id: Id<"lot">,
+  lot: Lot,
+  { quantity, positions }: Portion,
+  owner?: Id<"acct">,
+): Id<"lot"> {
   const producers = ctx.require(lotProducers, id);
   const part = addLot(ctx, quantity, {
     ...lot,

@@ -130,7 +130,7 @@ function countWastedNotice(ctx: Context, recall: Id<"rcll">): void {
     changeQueue(ctx, issuer, { wastedInDebt: (queueOf(ctx, issuer).wastedInDebt ?? 0) + 1 });
 }
 
-/** QU-2: the owner's earlier jobs and splits are linked from the inspected lot and its receipt, which may have no mark. */
+/** QU-2: the owner's earlier jobs and splits are linked from the inspected lot, which may have no mark. */
 function followInspectedLot(
   ctx: Context,
   recall: Id<"rcll">,
@@ -138,7 +138,6 @@ function followInspectedLot(
 ): void {
   if (inspected !== undefined && !subjects.some((it) => equalBytes(it.id, inspected.lot)))
     followLater(ctx, recall, { kind: "lot", id: inspected.lot });
-  if (inspected?.receipt !== undefined) followLater(ctx, recall, { kind: "lot", id: inspected.receipt });
 }
 
 const QUALITY_REASONS = {
@@ -247,7 +246,7 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   const { status, cause } = ctx.require(recalls, recall);
   const isOpen = status === "OPEN";
   const reach = cause === "failure" ? reachOfFailure(ctx, recall, from, index) : "target";
-  if (reach === "descendants") followLater(ctx, recall, to, payer);
+  if (reach === "returns") followLater(ctx, recall, to, payer);
   if (isOpen && reach !== "target") return;
   const isFromAmendment = payer !== undefined && !isSameId(payer, blockerOf(ctx, recall));
   if (isOpen && isClosedTo(ctx, recall, link, isFromAmendment)) return;

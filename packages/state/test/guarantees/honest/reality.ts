@@ -74,10 +74,8 @@ export function needsWarning(bin: Bin, defect: Defect): boolean {
 }
 
 /** Nobody can check a job's use of its reserved lots, or a correction. So warnings may follow both. */
-export function mayContain(bin: Bin, { source, kind }: Defect): boolean {
-  // An owner's inspection concerns the whole receipt.
-  const suspects = ancestorsOf(source, ({ relation }) => kind === "inspection" && relation === "split");
-  return [...ancestorsOf(bin)].some((it) => suspects.has(it));
+export function mayContain(bin: Bin, { source }: Defect): boolean {
+  return ancestorsOf(bin).has(source);
 }
 
 export function hasUnprovenOrigin(bin: Bin): boolean {

@@ -5,7 +5,7 @@ import { countsOf, markOf } from "../../../src/modules/warnings/marks.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
-import { idIn } from "../certification/world.ts";
+import { idIn, plantRole } from "../certification/world.ts";
 import { QualityFixture } from "../fabrication/quality-fixture.ts";
 import { enact } from "../governance/support.ts";
 import { TestBatch } from "../materials/piece-fixture.ts";
@@ -26,6 +26,14 @@ const warnings = (...ids: readonly Id<"lot">[]) => ids.map((id) => countsOf(it.v
 function tryUse(by: string, lot: Id<"lot">): string {
   const use = { version: it.part(by), consumed: of(lot, 1), acknowledged: it.marksAdded(lot) };
   return it.trySend(by, it.declareBatchOp(use));
+}
+
+function recycledFrom(lot: Id<"lot">): Id<"lot"> {
+  const job = it.running(it.stock(), { lot, quantity: 1, reserve: 5 });
+  const unit = must(it.produce(job, 1)[0], "a unit");
+  it.mustSend("Mia", { kind: "job.close", job });
+  plantRole(it.ledger, "Mia", "supplier");
+  return idIn(it.mustSend("Mia", it.recycleOp(unit)), "lot.registered", "lot", "lot");
 }
 
 type Partner = "customer" | "subcontractor";
@@ -98,6 +106,21 @@ describe("an owner's failed inspection", () => {
     ]);
     it.failed(receipt);
     expect(warnings(split, merged, ...passedOn)).toEqual([1, 1, 0, 0, 0, 0]);
+  });
+
+  test("QU-2 attack: it reaches no goods that were passed on from a blend with recycled material", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const blend = it.merge(it.split(receipt, 50), recycledFrom(it.giveLot("Mia", 100)));
+    const sold = it.pass(it.split(blend, 5), "Mia", "Cy");
+    it.failed(receipt);
+    expect(warnings(blend, sold)).toEqual([1, 0]);
+  });
+
+  test("QU-2 it reaches sold material that the owner recycled from a product of recycled material", () => {
+    const receipt = it.merge(recycledFrom(it.giveLot("Mia", 100)), recycledFrom(it.giveLot("Mia", 100)));
+    const sold = it.pass(it.split(recycledFrom(receipt), 1), "Mia", "Cy");
+    it.failed(receipt);
+    expect(warnings(sold)).toEqual([1]);
   });
 
   test("QU-2 it reaches goods at a subcontractor, and goods that came back from outside", () => {
@@ -198,32 +221,44 @@ describe("an owner's failed inspection of a part of a receipt", () => {
     };
   }
 
-  test("QU-2 it reaches the products of the other splits, until it is withdrawn", () => {
+  test("QU-2 it reaches no other split, even if the receipt is empty", () => {
     const receipt = it.giveLot("Mia", 100);
-    const [line, sold] = [it.split(receipt, 10), it.pass(it.split(receipt, 10), "Mia", "Cy")];
+    const [product, damaged] = [productOf(it.split(receipt, 90)), it.split(receipt, 10)];
+    it.failed(damaged);
+    expect(warnings(product)).toEqual([0]);
+  });
+
+  test("QU-1 QU-2 a failure of the empty receipt reaches the other splits, until it is withdrawn", () => {
+    const receipt = it.giveLot("Mia", 100);
+    const [line, sold] = [it.split(receipt, 10), it.pass(it.split(receipt, 60), "Mia", "Cy")];
     const products = [productOf(line), productOf(receipt)];
-    const failed = it.failed(it.split(it.split(receipt, 70), 70));
-    expect(warnings(sold, ...products)).toEqual([0, 1, 1]);
+    const delivered = deliver(receipt, "customer");
+    const failed = it.failed(it.lose(receipt, 10));
+    const restored = idIn(it.mustSend("Mia", it.restoreOp(receipt, 10)), "lot.restored", "lot", "into");
+    const reached = [...products, restored, takeBack(delivered)];
+    expect(warnings(receipt, sold, delivered, ...reached)).toEqual([0, 0, 0, 1, 1, 1, 1]);
     it.expectInvariants();
     withdraw(failed);
-    expect(warnings(...products)).toEqual([0, 0]);
+    expect(warnings(...reached)).toEqual([0, 0, 0, 0]);
   });
 
-  test("QU-2 it concerns only that part while the owner can still fail the rest", () => {
-    const receipt = it.giveLot("Mia", 100);
-    const product = productOf(it.split(receipt, 10));
-    it.failed(it.split(receipt, 5));
-    expect(warnings(receipt, product)).toEqual([0, 0]);
-    it.failed(receipt);
-    expect(warnings(product)).toEqual([1]);
+  test("QU-1 attack: an empty lot fails only once, and never passes", () => {
+    const receipt = it.giveLot("Mia", 10);
+    const delivered = deliver(receipt, "customer");
+    const pass = it.trySend("Mia", it.passOp(receipt));
+    const failures = [receipt, it.failed(receipt), delivered].map((id) => it.trySend("Mia", it.failOp(id)));
+    expect([pass, ...failures]).toEqual(Array(4).fill("WRONG_STATUS"));
   });
 
-  test("QU-2 it reaches the other splits after the owner has sold the rest of the receipt", () => {
-    const receipt = it.giveLot("Mia", 100);
-    const [product, kept] = [productOf(it.split(receipt, 10)), it.split(receipt, 10)];
-    const sold = it.pass(receipt, "Mia", "Cy");
-    it.failed(kept);
-    expect(warnings(product, sold)).toEqual([1, 0]);
+  test("QU-2 PC-9 a failure of a batch's empty first lot changes no label of a sold piece", () => {
+    const batch = new TestBatch(it, { count: 2 });
+    const [sold, kept] = [it.pass(batch.split([0]), "Mia", "Cy"), batch.split([1])];
+    it.failed(batch.id);
+    expect(warnings(batch.id, sold, kept)).toEqual([0, 0, 1]);
+    expect(it.view.get(pieceLabels, { batch: batch.id, first: 0 })?.slice(0, 2)).toMatchObject([
+      { first: 0, lot: batch.id },
+      { first: 1, lot: kept },
+    ]);
   });
 
   test("QU-2 a failure of returned goods does not reach the receipt that they came from", () => {
@@ -253,17 +288,17 @@ describe("an owner's failed inspection of a part of a receipt", () => {
     expect(countsOf(it.view, { kind: "unit", id: unit }).open).toBe(1);
   });
 
-  test("QU-2 it reaches goods that a member has sent back, but not that member's stock or products", () => {
+  test("QU-2 goods that a member has merged and sent back need one more inspection, even if they are used up", () => {
     const receipt = it.giveLot("Mia", 100);
-    const sold = it.pass(it.split(receipt, 50), "Mia", "Max");
-    const theirs = it.make(it.declareBatchOp({ version: it.part("Max"), consumed: of(sold) }), "Max");
-    const returned = it.pass(it.split(sold, 20, "Max"), "Max", "Mia");
+    const lots = [20, 30].map((quantity) => it.pass(it.split(receipt, quantity), "Mia", "Max"));
+    const merged = it.mustSend("Max", { kind: "lot.merge", lots, digest: digestOf("merge") });
+    const sold = idIn(merged, "lot.merged", "lot", "lot");
+    const returned = it.pass(it.split(sold, 10, "Max"), "Max", "Mia");
     const product = productOf(returned);
-    const failed = it.failed(receipt);
-    expect(warnings(returned, product, sold, theirs)).toEqual([1, 1, 0, 0]);
-    it.expectInvariants();
-    withdraw(failed);
-    expect(warnings(returned, product)).toEqual([0, 0]);
+    it.failed(receipt);
+    expect(warnings(product)).toEqual([0]);
+    it.failed(returned);
+    expect(warnings(product, sold)).toEqual([1, 0]);
   });
 });
 

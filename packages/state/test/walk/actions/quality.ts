@@ -30,7 +30,7 @@ function inspect(world: World): WalkAction | undefined {
   const due = failedLot(world, (it) => it === "rework");
   if (due !== undefined && world.chance(0.5))
     return world.by(due.owner, { kind, lot: due.lot, verdict: "PASS", reworked: [due.failure], digest });
-  const found = lotWith(world, "OPEN");
+  const found = lotWith(world, world.chance(0.25) ? "EXHAUSTED" : "OPEN");
   const verdict = world.pick(["PASS", "FAIL"] as const);
   return found && world.by(found[1].owner, { kind, lot: found[0], verdict, reworked: [], digest });
 }

@@ -7,6 +7,7 @@ import { verdict as verdictSchema } from "../../../records/certification.ts";
 import { choice } from "../../../records/fields.ts";
 import { acct } from "../../../records/identity.ts";
 import { type Lot, lotId, lots, sharesLabels, writeOffs } from "../../../records/materials.ts";
+import { deliveredLots } from "../../../records/partners.ts";
 import {
   failedSplits,
   INHERITED_MARKS_MAX,
@@ -29,9 +30,9 @@ import {
   releaseLot,
   requireOwnLot,
   SPLIT_EVENTS,
+  splitEmptyLot,
   splitOff,
 } from "../../lot-lifecycle/stock.ts";
-import { receiptOf } from "../../warnings/inspection-reach.ts";
 import { markOf, setDecision } from "../../warnings/marks.ts";
 import { countOpening, openQualityNotice } from "../../warnings/notices.ts";
 import { showLotOnLabels } from "../../warnings/piece-labels.ts";
@@ -75,6 +76,19 @@ function requireHeldLot(ctx: Context, id: Id<"lot">): Lot {
   return lot;
 }
 
+/** QU-1: an empty lot can fail only once, because each failure follows all of its links. */
+function requireLotToFail(ctx: Context, id: Id<"lot">): Lot {
+  const lot = requireOwnLot(ctx, id);
+  if (lot.status !== "EXHAUSTED") return requireHeldLot(ctx, id);
+  const hasFailed =
+    lot.registered === 0 || ctx.get(failedSplits, { owner: ctx.acting, lot: id }) !== undefined;
+  check(!hasFailed, "WRONG_STATUS", { reason: "the lot is empty, and has already failed an inspection" });
+  check(ctx.get(deliveredLots, { company: ctx.acting, lot: id }) === undefined, "WRONG_STATUS", {
+    reason: "the lot was delivered outside, so take it back first",
+  });
+  return lot;
+}
+
 function requireOwnLabels(lot: Lot): void {
   check(!sharesLabels(lot), "WRONG_STATUS", { reason: "the owner must first split the goods off this lot" });
 }
@@ -94,14 +108,10 @@ function requireUnresolved(ctx: Context, id: Id<"lot">, failure: Id<"rcll">): Ma
 }
 
 /** QU-2: returns the lot that now holds the failed goods, and the notice. */
-function failLot(
-  ctx: Context,
-  id: Id<"lot">,
-  { left, registered, reserved, batch, status, transferred }: Lot,
-) {
+function failLot(ctx: Context, id: Id<"lot">) {
+  const { left, registered, reserved, batch, status, transferred } = requireLotToFail(ctx, id);
   countOpening(ctx, ctx.acting);
-  const links = ctx.get(linkCounts, { kind: "lot", id }) ?? 0;
-  const inspected = { lot: id, links, receipt: receiptOf(ctx, id) };
+  const inspected = { lot: id, links: ctx.get(linkCounts, { kind: "lot", id }) ?? 0 };
   if (status === "OPEN") quarantineLot(ctx, id);
   // CO-14: if a write-off was wrong, its goods were on the same shelf.
   const key = { owner: ctx.acting, lot: id };
@@ -112,7 +122,8 @@ function failLot(
   const isShared = transferred || left < registered || isSameId(batch, id);
   // Reserved goods move too, or they would have no mark once their job released them.
   if (isShared) releaseLot(ctx, { lot: id, quantity: reserved });
-  const lot = isShared ? splitOff(ctx, id, { quantity: left }) : id;
+  const moveGoods = () => (left > 0 ? splitOff(ctx, id, { quantity: left }) : splitEmptyLot(ctx, id));
+  const lot = isShared ? moveGoods() : id;
   if (isShared) ctx.put(failedSplits, key, lot);
   return {
     lot,
@@ -157,14 +168,14 @@ export const inspectLot = operation({
   who: "The owner",
   rights: { ...QUALITY_STAFF, essential: "basic" },
   description:
-    "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold, your earlier splits of the lot, and your jobs that used any of them. If you split the lot from a receipt that is now empty, it also marks the other splits of that receipt. The goods move to a new lot if others have left this one, if it has had another owner, or if it is a batch's first lot. Jobs then lose their reservations of it. A pass resolves the failures in `reworked`.",
+    "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold, your earlier splits of the lot, and your jobs that used any of them. It does not mark the lot that you split it from, or goods that a member has sent back. Fail those lots too; an EXHAUSTED lot can fail once. The goods move to a new lot if others have left this one, if it has had another owner, or if it is a batch's first lot. Jobs then lose their reservations of it. A pass resolves the failures in `reworked`.",
   codes: ["RECALL_LIMIT"],
   events: [lotInspected, lotQuarantined, lotReleased, ...SPLIT_EVENTS],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, verdict, reworked, digest }) {
-    const held = requireHeldLot(ctx, id);
+    if (verdict === "PASS") requireHeldLot(ctx, id);
     if (verdict === "PASS" && reworked.length > 0) passRework(ctx, id, reworked);
-    const { lot, failure } = verdict === "FAIL" ? failLot(ctx, id, held) : { lot: id, failure: undefined };
+    const { lot, failure } = verdict === "FAIL" ? failLot(ctx, id) : { lot: id, failure: undefined };
     const { owner, left: quantity } = ctx.require(lots, lot);
     ctx.emit(lotInspected, { lot, owner, by: authorOf(ctx), verdict, quantity, failure, digest });
   },
