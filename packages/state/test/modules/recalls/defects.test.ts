@@ -1,8 +1,9 @@
 /** Defective goods get a warning, and sound goods get none. */
-import { DAY, type Id, must } from "@touchmark/core";
+import { addNanos, DAY, type Id, must, SECOND } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { countsOf, markOf } from "../../../src/modules/warnings/marks.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
+import { ISSUER_MARKS_MAX } from "../../../src/records/recalls.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, plantRole } from "../certification/world.ts";
@@ -399,6 +400,23 @@ describe("an amendment whose replacement got a warning after the output", () => 
     it.mustSend("Mia", it.amendOp(batch, of(bad.lot)));
     it.spread();
     expect(warnings(batch)).toEqual([1]);
+  });
+
+  test.each([
+    [1, "ok"],
+    [ISSUER_MARKS_MAX, "LOTS_MISMATCH"],
+  ])("CO-10 if its marks (%i) remain only from withdrawn recalls, the result is %s", (count, code) => {
+    const root = it.register(10);
+    const [wrong, right] = [it.pass(it.register(10), "Sue", "Mia"), it.pass(root, "Sue", "Mia")];
+    const batch = productOf(wrong);
+    const alarms = Array.from({ length: count }, () => it.recall("Sue", ofLot(root)));
+    it.spread();
+    const time = addNanos(it.ledger.now, SECOND);
+    const { receipts } = it.ledger.block([
+      { by: "Sue", ops: alarms.map((recall) => ({ kind: "recall.withdraw", recall })), time },
+      { by: "Mia", ops: [it.amendOp(batch, of(right), of(wrong))], time },
+    ]);
+    expect(receipts.filter((receipt) => receipt.kind === "transaction").map(codeOf)).toEqual(["ok", code]);
   });
 
   test("CO-10 attack: the owner's decision to use failed stock does not make it a replacement", () => {

@@ -6,9 +6,10 @@ import { certificates } from "../../../records/certificates.ts";
 import type { LotQuantities } from "../../../records/fabrication.ts";
 import { lots } from "../../../records/materials.ts";
 import { orders } from "../../../records/orders.ts";
+import { ISSUER_MARKS_MAX } from "../../../records/recalls.ts";
 import { isFitForEscrow } from "../../bills/strict-output.ts";
 import { certificateStatus } from "../../certification/standing.ts";
-import { countsOf } from "../../warnings/marks.ts";
+import { countsOf, marksOf } from "../../warnings/marks.ts";
 import { isClaimedInput } from "./reversal.ts";
 
 /** The circumstances of the output that is amended. */
@@ -81,8 +82,10 @@ export function suitsOrder(ctx: Context, original: Original, id: Id<"lot">): boo
   return isFitForEscrow(ctx, { kind: "lot", id }) && meetsLotStandards(ctx, original, id);
 }
 
+/** Passports ignore the marks of withdrawn notices. At the limit, an open notice can be waiting for a place (RC-18). */
 function hasWarning(ctx: Context, id: Id<"lot">): boolean {
-  return countsOf(ctx, { kind: "lot", id }).open > 0;
+  const lot = { kind: "lot", id } as const;
+  return countsOf(ctx, lot).open >= ISSUER_MARKS_MAX || marksOf(ctx, lot, ISSUER_MARKS_MAX).length > 0;
 }
 
 /** Whether the job could have used the lot at the time, and the lot has no warning now. */
