@@ -9,6 +9,7 @@ export {
   ignoreDenial,
   inputErrorFrom,
   isOutcomeUnknown,
+  isReadDenied,
   isTrustError,
   type Suggestion,
 } from "./errors.ts";

@@ -1,6 +1,7 @@
 export * from "./chips/seal-scans.ts";
 export * from "./chips/submit-tap.ts";
 export * from "./fields/field.ts";
+export { parseRole } from "./fields/roles.ts";
 export * from "./index.ts";
 export * from "./reads/bulk.ts";
 export * from "./reads/task.ts";

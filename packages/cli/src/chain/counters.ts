@@ -1,9 +1,8 @@
 /** L-38: an offer's sales and a programme's used capacity are separate entries, which only their parties can read. */
-import { withinRateLimit } from "@touchmark/client";
+import { isReadDenied, withinRateLimit } from "@touchmark/client";
 import { describeEntry, formatMeasurement } from "@touchmark/client/text";
 import { idFromText, isRejection } from "@touchmark/core";
 import { offerSales, storeKey, usedCapacity } from "@touchmark/state";
-import { isDenial } from "../session/record-formatter.ts";
 import type { Session } from "../session/session.ts";
 import type { JsonObject } from "../terminal/output.ts";
 
@@ -28,7 +27,7 @@ export async function readCounters({ api, isJson }: Session, id: string, record:
     const used = Number(describeEntry(key, value).record ?? 0);
     return { used: format(used), remaining: format(Number(record[totalField]) - used) };
   } catch (error) {
-    if (isDenial(error)) return undefined;
+    if (isReadDenied(error)) return undefined;
     throw error;
   }
 }

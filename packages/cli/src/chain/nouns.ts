@@ -1,5 +1,5 @@
 import { recordOf } from "@touchmark/api";
-import { eachPage } from "@touchmark/client";
+import { eachPage, isReadDenied } from "@touchmark/client";
 import { parseSubject, verifyAuthenticity } from "@touchmark/client/light";
 import {
   describeEntry,
@@ -36,7 +36,7 @@ import { type Command, Option } from "commander";
 import { type AddCommands, command } from "../session/command.ts";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
 import { provenReader, withInvocation } from "../session/invocation.ts";
-import { isDenial, RecordFormatter } from "../session/record-formatter.ts";
+import { RecordFormatter } from "../session/record-formatter.ts";
 import type { Session, SessionOf } from "../session/session.ts";
 import { withWarnings } from "../session/warnings.ts";
 import { parseLimit } from "../terminal/csv.ts";
@@ -119,7 +119,7 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
     };
   };
   const { height, record, shape, isPublicPart } = await read(key).catch((error: unknown) => {
-    const publicPart = isDenial(error) ? projectionKeyOf(key) : undefined;
+    const publicPart = isReadDenied(error) ? projectionKeyOf(key) : undefined;
     if (publicPart === undefined) throw error;
     return read(publicPart);
   });

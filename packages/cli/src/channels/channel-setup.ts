@@ -7,7 +7,7 @@ import { readPublicKey } from "@touchmark/client/native";
 import { shellQuote } from "@touchmark/client/text";
 import { equalBytes, type Json } from "@touchmark/core";
 import type { Channel } from "@touchmark/state";
-import { performTask, storageName, type TaskResult } from "@touchmark/tasks/internal";
+import { parseRole, performTask, storageName, type TaskResult } from "@touchmark/tasks/internal";
 import {
   type ChannelGenesis,
   type ChannelInvitation,
@@ -31,7 +31,6 @@ import { type Invocation, parsePeriod } from "../session/invocation.ts";
 import { modulesForJoin, saveChannelModules } from "../session/modules.ts";
 import { PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
 import { readNewModules } from "../session/new-modules.ts";
-import { parseRole } from "../session/roles.ts";
 import type { Session } from "../session/session.ts";
 import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";

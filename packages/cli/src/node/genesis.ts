@@ -14,9 +14,9 @@ import {
 } from "@touchmark/core";
 import { chainName, ledgerSecretToText, ROLES } from "@touchmark/state";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
+import { parseRole } from "@touchmark/tasks/internal";
 import { Option } from "commander";
 import { command, commands } from "../session/command.ts";
-import { parseRole } from "../session/roles.ts";
 import type { Session } from "../session/session.ts";
 import { notFoundError, usageError } from "../terminal/errors.ts";
 import { readJson, writeJson } from "../terminal/files.ts";

@@ -1,13 +1,7 @@
 /** Rewrites a record's JSON form for reading, with names, decimal money and units. */
 
-import {
-  entityOfKind,
-  formatMeasurement,
-  isAccessError,
-  shortId,
-  type Units,
-  unitsOf,
-} from "@touchmark/client/text";
+import { isReadDenied } from "@touchmark/client";
+import { entityOfKind, formatMeasurement, shortId, type Units, unitsOf } from "@touchmark/client/text";
 import {
   Amount,
   type Id,
@@ -26,7 +20,6 @@ import {
   recordName,
   type TaskClient,
 } from "@touchmark/tasks/internal";
-import { CliError } from "../terminal/errors.ts";
 import { formatTime, isObject, type JsonObject } from "../terminal/output.ts";
 
 export class RecordFormatter {
@@ -85,7 +78,7 @@ export class RecordFormatter {
       const name = record === undefined ? undefined : await recordName(this.client, kind, id, record);
       return name === undefined ? short : `${short} (${name})`;
     } catch (error) {
-      if (isDenial(error)) return short;
+      if (isReadDenied(error)) return short;
       throw error;
     }
   }
@@ -110,9 +103,4 @@ export class RecordFormatter {
     }
     return formatted;
   }
-}
-
-/** Whether the node refuses to show a record to this caller. */
-export function isDenial(error: unknown): boolean {
-  return isAccessError(error) || (error instanceof CliError && error.code === "SIGN_IN_REQUIRED");
 }

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { newKey } from "@touchmark/client/keys";
 import { peerAddressOf } from "@touchmark/client/native";
 import { bytesToHex, type Signer } from "@touchmark/core";
+import { parseRole } from "@touchmark/tasks/internal";
 import {
   checkOperatorDetails,
   hasValidator,
@@ -12,7 +13,6 @@ import {
 import { command } from "../session/command.ts";
 import type { NewKeyFlags } from "../session/new-keys.ts";
 import { checkHost, PORT_BASE_FLAG, PORTS, parsePortBase } from "../session/node-address.ts";
-import { parseRole } from "../session/roles.ts";
 import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { writeJson } from "../terminal/files.ts";

@@ -4,13 +4,14 @@ import { op } from "@touchmark/client";
 import { NodePassportSource, threadEvents } from "@touchmark/client/light";
 import { equalBytes, type Id } from "@touchmark/core";
 import { acknowledgementOfUnit, finalDeadline, type Op, unitCertificates, units } from "@touchmark/state";
-import type { OrderProduction, SealedUnit } from "../production/order-production.ts";
 import { participantName } from "../records/names.ts";
 import { readProcess, readUnitProcess } from "../records/process.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { counted } from "../runtime/summary.ts";
 import { isInProduction } from "../trade/bills.ts";
+import type { OrderProduction, SealedUnit } from "../trade/order-production.ts";
 import type { Commitment } from "./commitments.ts";
 import { type AgentContext, type FoundOrder, reserveCosts } from "./context.ts";
 import { Waiting } from "./declined.ts";
@@ -56,7 +57,7 @@ async function requestInspection(
     await client.submit("request inspection", batch, () =>
       batch.map(({ unit }) => op("unit.offer", { unit, to: laboratory, ...offer })),
     );
-  ctx.log("inspect", `Asked ${name} to inspect ${unasked.length} ${unasked.length === 1 ? "unit" : "units"}`);
+  ctx.log("inspect", `Asked ${name} to inspect ${counted(unasked.length, "unit")}`);
   throw new Waiting();
 }
 

@@ -2,11 +2,11 @@
 import { InputError } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
 import { orderOutcomes, orders } from "@touchmark/state";
-import { type ProductionStep, productionSteps, readOrderProduction } from "../production/order-production.ts";
 import { participantName } from "../records/names.ts";
 import { assembleOrder, isInProduction, type OrderPart, readOrderParts } from "../trade/bills.ts";
 import { shipOrder } from "../trade/order-delivery.ts";
 import { CANCELLATION_TEXTS } from "../trade/order-page.ts";
+import { type ProductionStep, productionSteps, readOrderProduction } from "../trade/order-production.ts";
 import { describeGoods } from "../trade/order-summary.ts";
 import { bidBehind, considerOrder, planWork, requireAllowed } from "./bidding.ts";
 import type { Commitment } from "./commitments.ts";

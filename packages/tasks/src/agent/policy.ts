@@ -1,6 +1,7 @@
 /** What an agent may make, charge, buy and spend. */
 
 import { ClientError, InputError } from "@touchmark/client";
+import { parseShare } from "@touchmark/client/files";
 import {
   type CurrencyFormat,
   measurementIn,
@@ -16,7 +17,7 @@ import {
   equalBytes,
   type Id,
 } from "@touchmark/core";
-import { assessors, BPS, designVersions, machines, unitOfVersion } from "@touchmark/state";
+import { assessors, designVersions, machines, unitOfVersion } from "@touchmark/state";
 import { requireOwnRole } from "../records/checks.ts";
 import { ownerOf } from "../records/design-lookup.ts";
 import { resolve, resolveParticipant } from "../records/names.ts";
@@ -233,7 +234,7 @@ async function readSourcing(client: TaskClient, values: Values): Promise<Sourcin
   });
   return {
     suppliers: await values.list("sourcing.suppliers", (it) => resolveParticipant(client, it)),
-    premiumBps: await values.one("sourcing.premium", parsePercent, 0),
+    premiumBps: await values.one("sourcing.premium", parseShare, 0),
     ...{ bidding, delivery },
   };
 }
@@ -245,7 +246,7 @@ async function readPricing(values: Values, currency: CurrencyFormat): Promise<Pr
   });
   return {
     perUnit: await values.one("pricing.per-unit", (it) => parseMoney(it, currency)),
-    marginBps: await values.one("pricing.margin", parsePercent),
+    marginBps: await values.one("pricing.margin", parseShare),
     materials: await values.list("pricing.materials", (it) => materialPriceOf(it, currency)),
     services: new Map(services),
   };
@@ -310,17 +311,6 @@ export async function readPolicy(client: TaskClient, fileName: string, text: str
   if ((policy.purchasing ?? policy.inspection) !== undefined)
     await requireKeyLimit(client, policy.limits.perDay, currency);
   return policy;
-}
-
-/** Parses a percentage such as "2.5%" into basis points. */
-function parsePercent(text: string): number {
-  const [, whole, fraction = ""] = /^(\d{1,3})(?:\.(\d{1,2}))?%$/.exec(text) ?? [];
-  const bps = Number(`${whole}${fraction.padEnd(2, "0")}`);
-  if (bps <= BPS) return bps;
-  throw new InputError(
-    `invalid percentage ${JSON.stringify(text)}`,
-    "Write a value from 0% to 100%, such as 2.5%.",
-  );
 }
 
 function oneOf<const Word extends string>(text: string, words: readonly Word[]): Word {

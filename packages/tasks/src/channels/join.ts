@@ -20,6 +20,7 @@ import {
   SINGLETON_KEY,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import type { ResultKinds } from "../reads/output-kinds.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { PeerList } from "../records/node-access.ts";
@@ -67,18 +68,8 @@ export const createChannel = task({
   examples: ["parts --member parts-request-max.json --arbiter arbiter --currency EUR --as mia"],
   input: { genesis: genesisField, validator: validatorField },
   execute: (main, input, run) => join(main, { ...input, registers: true }, run),
-  report: ({ input: { genesis }, result }) => ({
-    message: `Created ${result.name}.`,
-    waitingFor: missingMembers(genesis, result),
-  }),
-  output: (out) => ({
-    channel: out.id("Channel", "chan", (it) => it.input.genesis.id),
-    status: out.text("Status", (it) => it.result.status),
-    waitingFor: out.list(
-      (it) => it.report.waitingFor,
-      (item) => item.participant("Waiting for", (id) => id),
-    ),
-  }),
+  report: ({ result }) => `Created ${result.name}.`,
+  output: (out) => joinOutput(out),
 });
 
 export const joinChannel = task({
@@ -92,19 +83,21 @@ export const joinChannel = task({
   examples: ["parts --invitation parts-invitation.json --as max", "parts --as max"],
   input: { genesis: genesisField, validator: validatorField.optional() },
   execute: join,
-  report: ({ input: { genesis, validator }, result }) => ({
-    message: `Joined ${result.name}${validator === undefined ? " as a guest" : ""}.`,
-    waitingFor: missingMembers(genesis, result),
-  }),
-  output: (out) => ({
+  report: ({ input, result }) =>
+    `Joined ${result.name}${input.validator === undefined ? " as a guest" : ""}.`,
+  output: (out) => joinOutput(out),
+});
+
+function joinOutput<T extends { readonly input: JoinInput; readonly result: Channel }>(out: ResultKinds<T>) {
+  return {
     channel: out.id("Channel", "chan", (it) => it.input.genesis.id),
     status: out.text("Status", (it) => it.result.status),
     waitingFor: out.list(
-      (it) => it.report.waitingFor,
+      (it) => missingMembers(it.input.genesis, it.result),
       (item) => item.participant("Waiting for", (id) => id),
     ),
-  }),
-});
+  };
+}
 
 function missingMembers({ terms }: ChannelGenesis, { status, members }: Channel) {
   const missing = terms.members.filter(

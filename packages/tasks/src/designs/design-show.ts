@@ -2,8 +2,9 @@ import { InputError } from "@touchmark/client";
 import { type DesignMetadata, describeProcessStep, formatRange, formatShare } from "@touchmark/client/files";
 import { formatSize, partLabel, shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
-import { contests, designVersions, standards, versionsOfLine } from "@touchmark/state";
+import { contests, designVersions, versionsOfLine } from "@touchmark/state";
 import { confidentialValues } from "../files/confidential.ts";
+import { restrictionText } from "../files/file-details.ts";
 import { type OutputKinds, tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
@@ -79,13 +80,11 @@ async function loadDesign(client: TaskClient, id: Id<"vers">) {
       fix: suggest("part.show", idToText("vers", id)),
     });
   const page = await readDesignPage(client, id);
-  const restriction = page.access?.restriction;
-  const standard = restriction && (await client.require(standards, restriction.standard)).code;
-  const certified = restriction?.kind === "machine" ? "machines" : "makers with a machine";
+  const certified = await restrictionText(client, page.access?.restriction);
   return {
     ...page,
     id,
-    restriction: standard && `only ${certified} certified to ${standard} get the file`,
+    restriction: certified && `only ${certified} get the file`,
     royaltyTexts: await royaltyLines(client, page),
     contestText: page.contest && (await describeContest(client, page.contest)),
     confidential: await confidentialValues(client, page.files.find((it) => it.role === "listing")?.file),

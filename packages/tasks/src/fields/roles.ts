@@ -4,7 +4,7 @@ import { ROLES, type Role } from "@touchmark/state";
 import type { Field } from "../runtime/field.ts";
 import { parsed } from "./parsed.ts";
 
-function parseRoleName(text: string): Role {
+export function parseRole(text: string): Role {
   const role = ROLES.find((it) => it.toLowerCase() === text.toLowerCase());
   if (role !== undefined) return role;
   const suggestion = closestMatch(text, ROLES);
@@ -21,7 +21,7 @@ export function roleField(label: string, hint: string | undefined, offered: Iter
   return parsed<Role>(label, hint, {
     control: { kind: "options", load: () => options },
     argument: "role",
-    parse: parseRoleName,
+    parse: parseRole,
     display: (it) => it,
   });
 }

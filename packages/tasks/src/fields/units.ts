@@ -2,12 +2,14 @@
 
 import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
-import { assert, type Id, idFromText, idToText, isRejection, utf8ToBytes } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import { type Order, orders, type PublicUnit, type Unit, units } from "@touchmark/state";
 import { participantName, resolve } from "../records/names.ts";
 import { namedUnits, resolveUnit } from "../records/production-names.ts";
+import { rememberIds } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
+import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
@@ -147,20 +149,12 @@ export async function selectedUnits(
 ): Promise<readonly Id<"unit">[]> {
   if ((order === undefined) === (named === undefined))
     throw new InputError("name the units or their order", "Give serial numbers or an order, but not both.");
-  if (order === undefined) return [...new Map(named?.map((it) => [idToText("unit", it), it])).values()];
-  const saved = await run.remember("units", async () => {
+  if (order === undefined) return distinctIds(named ?? []);
+  return await rememberIds(run, "unit", async () => {
     const { units: made } = await client.require(orders, order);
-    if (made.length > 0) return utf8ToBytes(made.map((it) => idToText("unit", it)).join(" "));
+    if (made.length > 0) return made;
     throw new InputError("the order has no units yet", "Its maker must finish a job first.", "WRONG_STATUS", {
       fix: suggest("order.show", idToText("ordr", order)),
     });
   });
-  return new TextDecoder()
-    .decode(saved)
-    .split(" ")
-    .map((text) => {
-      const id = idFromText("unit", text);
-      assert(!isRejection(id), "a saved unit has a valid id");
-      return id;
-    });
 }

@@ -35,7 +35,7 @@ export interface FileDetails extends FileRef {
   readonly stored: CopiesResponse | undefined;
 }
 
-async function restrictionText(client: TaskClient, { restriction }: AccessTerms) {
+export async function restrictionText(client: TaskClient, restriction: AccessTerms["restriction"]) {
   if (restriction === undefined) return undefined;
   const { code } = await client.require(standards, restriction.standard);
   return `${restriction.kind === "machine" ? "machines" : "makers with a machine"} certified to ${code}`;
@@ -48,7 +48,7 @@ export async function readFileDetails(client: TaskClient, id: Id<"file">): Promi
     fileOwnerOf(client, record),
     client.get(fileCustody, id),
     fileGrantsOf(client, { file: id }),
-    restrictionText(client, terms),
+    restrictionText(client, terms.restriction),
     record.status === "LIVE" ? client.api.fileCopies(id) : undefined,
   ]);
   const custodians = custody?.shares.map((it) => it.custodian) ?? [];

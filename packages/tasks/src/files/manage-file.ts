@@ -1,6 +1,6 @@
 /** The owner's tasks for a stored file: access (F-6), the fee (F-7) and removal. */
 
-import { ApiError, InputError, op } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
 import { formatSize, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
@@ -21,6 +21,7 @@ import { participantName } from "../records/names.ts";
 import { linkedRecords } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
+import { ignoreForbidden } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 import { liveFile } from "./fetch-file.ts";
@@ -268,7 +269,6 @@ export async function fileGrantsOf(
     const listed = (await client.get(fileGrantees, file)) ?? [];
     return await withProvenState(client, (state) => listed.filter((it) => hasFileGrant(state, file, it)));
   } catch (error) {
-    if (error instanceof ApiError && error.status === 403) return undefined;
-    throw error;
+    return ignoreForbidden(error);
   }
 }

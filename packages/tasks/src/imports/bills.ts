@@ -22,18 +22,9 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { boundsOf } from "../parts/bill.ts";
-import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Change } from "./changes.ts";
-import {
-  detailsOf,
-  IMPORT_INPUT,
-  importFile,
-  importOutput,
-  importReport,
-  KNOWN_PARTS_ONLY,
-  type Plan,
-} from "./import-file.ts";
+import { IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./import-file.ts";
 import { type FoundPart, follow, nameIn, OwnParts, requireLive } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import type { PartFields } from "./new-parts.ts";
@@ -272,16 +263,13 @@ async function planBills(
   return { changes, newParts, corrections, emptyRows, groups: groupsOf(all, (it) => parts.keyOf(it)) };
 }
 
-export const importBills = task({
+export const importBills = importTask({
   name: "import.bills",
   operations: ["part.setBill", "part.register", "part.correct"],
-  audience: ["designer", "maker", "supplier"],
   title: "Import bills",
   summary: "Set the bills of your parts from a CSV or XLSX file",
-  details: detailsOf(
-    BILLS,
-    "Each row is one line. Missing parts are created. A bill is imported completely or not at all.",
-  ),
+  layout: BILLS,
+  advice: "Each row is one line. Missing parts are created. A bill is imported completely or not at all.",
   examples: ["bills.csv --as mia", "board.csv --default part=PCB-1 --column component=MPN --as mia"],
   input: {
     ...IMPORT_INPUT,
@@ -291,10 +279,7 @@ export const importBills = task({
       "Replace a bill that differs from the file, and approve one that staff wrote",
     ),
   },
-  execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: BILLS }, (rows) => planBills(client, rows, input)),
-  report: ({ client, result }) => importReport(client, result),
-  output: (out) => importOutput(out),
+  plan: planBills,
 });
 
 export const SUBSTITUTES: Layout = {
@@ -340,17 +325,14 @@ async function planSubstitutes(client: TaskClient, rows: readonly Row[]): Promis
   return { changes, groups };
 }
 
-export const importSubstitutes = task({
+export const importSubstitutes = importTask({
   name: "import.substitutes",
   operations: ["part.setBill"],
-  audience: ["designer", "maker", "supplier"],
   title: "Import substitutes",
   summary: "Add substitutes to the lines of your bills from a CSV or XLSX file",
-  details: detailsOf(SUBSTITUTES, "Import the bills first."),
+  layout: SUBSTITUTES,
+  advice: "Import the bills first.",
   examples: ["substitutes.csv --as mia"],
   input: IMPORT_INPUT,
-  execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: SUBSTITUTES }, (rows) => planSubstitutes(client, rows)),
-  report: ({ client, result }) => importReport(client, result),
-  output: (out) => importOutput(out),
+  plan: planSubstitutes,
 });

@@ -8,8 +8,12 @@ import { IMPORT_COLUMN, NAMED_VALUE } from "../fields/structures.ts";
 import type { PartnerList } from "../files/partner-list.ts";
 import { defaultCurrency } from "../parts/registration.ts";
 import type { ResultKinds } from "../reads/output-kinds.ts";
+import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import type { Fields, Values } from "../runtime/field.ts";
 import { jsonDigest, type Run } from "../runtime/run.ts";
+import { counted } from "../runtime/summary.ts";
+import type { AnyTask, Steps, Task } from "../runtime/task.ts";
 import { type Change, type Count, packChanges, submitAll } from "./changes.ts";
 import type { Layout, Source } from "./mapping.ts";
 import {
@@ -249,7 +253,7 @@ function describeCounts(counts: readonly Count[]): string {
 }
 
 /** Unlike other tasks, an import returns its result in a dry run. */
-export async function importFile(
+async function importFile(
   client: TaskClient,
   run: Run,
   input: ImportInput,
@@ -347,16 +351,12 @@ export function groupFindings(findings: readonly Finding[], outcome: string) {
   });
 }
 
-export function importReport(
-  client: TaskClient,
-  { imported, unchanged, skipped, counts }: ImportResult,
-): string {
-  const counted =
-    counts.length === 0 ? "" : `, with ${counts.length} ${counts.length === 1 ? "count" : "counts"}`;
-  return `${client.options.dryRun ? "Dry run: would import" : "Imported"} ${rowCount(imported)} (${unchanged} already on the ledger, ${skipped.length} skipped)${counted}.`;
+function importReport(client: TaskClient, { imported, unchanged, skipped, counts }: ImportResult): string {
+  const withCounts = counts.length === 0 ? "" : `, with ${counted(counts.length, "count")}`;
+  return `${client.options.dryRun ? "Dry run: would import" : "Imported"} ${rowCount(imported)} (${unchanged} already on the ledger, ${skipped.length} skipped)${withCounts}.`;
 }
 
-export function importOutput<T extends { readonly client: TaskClient; readonly result: ImportResult }>(
+function importOutput<T extends { readonly client: TaskClient; readonly result: ImportResult }>(
   out: ResultKinds<T>,
 ) {
   const findings = (name: "skipped" | "notes") =>
@@ -444,7 +444,25 @@ export function importOutput<T extends { readonly client: TaskClient; readonly r
   };
 }
 
-/** The help text of an import. */
-export function detailsOf({ required, optional }: Layout, advice: string): string {
-  return `Required fields: ${required.join(", ")}.\n\nOptional fields: ${optional.join(", ")}.\n\n${advice} The whole file is checked first. A dry run shows what the import needs. Repeat an interrupted import to resume it.`;
+interface ImportKind<F extends Fields>
+  extends Pick<Steps<F, ImportResult>, "name" | "operations" | "title" | "summary" | "examples" | "input"> {
+  readonly layout: Layout;
+  /** Follows the list of fields in the help. */
+  readonly advice: string;
+  plan(client: TaskClient, rows: readonly Row[], input: Values<F>, run: Run): Promise<Plan>;
+}
+
+export function importTask<const F extends Fields & typeof IMPORT_INPUT>(
+  kind: ImportKind<F>,
+): Task<F, ImportResult>;
+export function importTask({ layout, advice, plan, ...kind }: ImportKind<typeof IMPORT_INPUT>): AnyTask {
+  return task({
+    ...kind,
+    audience: ["designer", "maker", "supplier"],
+    details: `Required fields: ${layout.required.join(", ")}.\n\nOptional fields: ${layout.optional.join(", ")}.\n\n${advice} The whole file is checked first. A dry run shows what the import needs. Repeat an interrupted import to resume it.`,
+    execute: (client, input, run) =>
+      importFile(client, run, { ...input, layout }, (rows) => plan(client, rows, input, run)),
+    report: ({ client, result }) => importReport(client, result),
+    output: (out) => importOutput(out),
+  });
 }

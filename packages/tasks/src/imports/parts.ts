@@ -15,10 +15,9 @@ import {
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
 import { defaultCurrency } from "../parts/registration.ts";
-import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Change } from "./changes.ts";
-import { detailsOf, IMPORT_INPUT, importFile, importOutput, importReport, type Plan } from "./import-file.ts";
+import { IMPORT_INPUT, importTask, type Plan } from "./import-file.ts";
 import { type FoundPart, follow, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import { newNumberIn, partNameIn, registrationOf, UNIT_MISSING } from "./new-parts.ts";
@@ -99,22 +98,17 @@ async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan
   return { changes: groupsOf(changes, (it) => it.op.kind).flat() };
 }
 
-export const importParts = task({
+export const importParts = importTask({
   name: "import.parts",
   operations: ["part.register", "part.correct"],
-  audience: ["designer", "maker", "supplier"],
   title: "Import parts",
   summary: "Register the parts in a CSV or XLSX file",
-  details: detailsOf(
-    PARTS,
+  layout: PARTS,
+  advice:
     "List a part's newest revision last. A repeated import corrects names, and the units of unused parts.",
-  ),
   examples: ["parts.csv --as mia", 'items.csv --column "number=Item Code|Item Name" --dry-run --as mia'],
   input: IMPORT_INPUT,
-  execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: PARTS }, (rows) => planParts(client, rows)),
-  report: ({ client, result }) => importReport(client, result),
-  output: (out) => importOutput(out),
+  plan: planParts,
 });
 
 export const SUPPLIER_PARTS: Layout = {
@@ -176,17 +170,14 @@ async function planSources(client: TaskClient, rows: readonly Row[]): Promise<Pl
   return { changes, partners };
 }
 
-export const importSupplierParts = task({
+export const importSupplierParts = importTask({
   name: "import.supplier-parts",
   operations: ["part.map"],
-  audience: ["designer", "maker", "supplier"],
   title: "Import suppliers' parts",
   summary: "Map your parts to suppliers' part numbers from a CSV or XLSX file",
-  details: detailsOf(SUPPLIER_PARTS, "Each row names an outside supplier or a member of the network."),
+  layout: SUPPLIER_PARTS,
+  advice: "Each row names an outside supplier or a member of the network.",
   examples: ["supplier-parts.csv --as mia"],
   input: IMPORT_INPUT,
-  execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: SUPPLIER_PARTS }, (rows) => planSources(client, rows)),
-  report: ({ client, result }) => importReport(client, result),
-  output: (out) => importOutput(out),
+  plan: planSources,
 });

@@ -26,18 +26,9 @@ import {
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
 import { formatUnitPrice, parseUnitPrice, purchaseCurrency, WITH_VAT } from "../purchasing/prices.ts";
-import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Change } from "./changes.ts";
-import {
-  detailsOf,
-  IMPORT_INPUT,
-  importFile,
-  importOutput,
-  importReport,
-  KNOWN_PARTS_ONLY,
-  type Plan,
-} from "./import-file.ts";
+import { IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./import-file.ts";
 import { follow, memberIn, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import { PART_FIELDS } from "./new-parts.ts";
@@ -255,22 +246,15 @@ async function planOrders(client: TaskClient, all: readonly Row[], knownPartsOnl
   return { changes, newParts, emptyRows, groups, partners };
 }
 
-export const importPurchaseOrders = task({
+export const importPurchaseOrders = importTask({
   name: "import.purchase-orders",
   operations: ["purchase.create", "part.register"],
-  audience: ["designer", "maker", "supplier"],
   title: "Import purchase orders",
   summary: "Record your purchase orders from a CSV or XLSX file",
-  details: detailsOf(
-    ORDERS,
+  layout: ORDERS,
+  advice:
     "Each row is one line, and names an outside supplier or a member. The orders are paid outside the ledger, and their prices count as including VAT. Received quantities add no stock.",
-  ),
   examples: ["purchase-orders.csv --as mia"],
   input: { ...IMPORT_INPUT, knownPartsOnly: KNOWN_PARTS_ONLY },
-  execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: ORDERS }, (rows) =>
-      planOrders(client, rows, input.knownPartsOnly),
-    ),
-  report: ({ client, result }) => importReport(client, result),
-  output: (out) => importOutput(out),
+  plan: (client, rows, input) => planOrders(client, rows, input.knownPartsOnly),
 });

@@ -5,18 +5,9 @@ import { utf8Length } from "@touchmark/core";
 import { LOT_REFERENCE_BYTES_MAX } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { PartnerList } from "../files/partner-list.ts";
-import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Run, storageName } from "../runtime/run.ts";
-import {
-  detailsOf,
-  IMPORT_INPUT,
-  importFile,
-  importOutput,
-  importReport,
-  KNOWN_PARTS_ONLY,
-  type Plan,
-} from "./import-file.ts";
+import { IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./import-file.ts";
 import { nameIn, OwnParts } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import { PART_FIELDS } from "./new-parts.ts";
@@ -190,35 +181,27 @@ const STOCK_INPUT = {
   ),
 };
 
-export const importOpeningStock = task({
+export const importOpeningStock = importTask({
   name: "import.stock",
   operations: ["lot.import", "part.register", "part.correct", "lot.count"],
-  audience: ["designer", "maker", "supplier"],
   title: "Import stock",
   summary: "Record your opening stock, or a later count, from a CSV or XLSX file",
-  details: detailsOf(
-    STOCK,
+  layout: STOCK,
+  advice:
     "A row is identified by its serial number, by its reference, or else by its part, batch and location. If a later export differs from the ledger, the import offers the differences as counts.",
-  ),
   examples: ["stock.csv --as mia"],
   input: STOCK_INPUT,
-  execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: STOCK }, (rows) => planStock(client, run, rows, input)),
-  report: ({ client, result }) => importReport(client, result),
-  output: (out) => importOutput(out),
+  plan: (client, rows, input, run) => planStock(client, run, rows, input),
 });
 
-export const importSerials = task({
+export const importSerials = importTask({
   name: "import.serials",
   operations: ["lot.import", "part.register"],
-  audience: ["designer", "maker", "supplier"],
   title: "Import serial numbers",
   summary: "Record serialised stock from a list of serial numbers",
-  details: detailsOf(SERIALS, "Each row adds one piece to your stock."),
+  layout: SERIALS,
+  advice: "Each row adds one piece to your stock.",
   examples: ["serials.csv --default part=BRK-100 --as mia"],
   input: STOCK_INPUT,
-  execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: SERIALS }, (rows) => planStock(client, run, rows, input)),
-  report: ({ client, result }) => importReport(client, result),
-  output: (out) => importOutput(out),
+  plan: (client, rows, input, run) => planStock(client, run, rows, input),
 });

@@ -5,6 +5,7 @@ import { currentArbiter, type Order, orders } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
+import { counted } from "../runtime/summary.ts";
 import { EVIDENCE_BYTES_MAX, EVIDENCE_ITEMS_MAX, type SignedPlaintext } from "./content.ts";
 import { readConversation } from "./conversations.ts";
 import { postMessage, readMessages } from "./mailbox.ts";
@@ -77,5 +78,5 @@ export const showToArbiter = task({
     return { to, count: items.length };
   },
   report: async ({ client, result: { to, count } }) =>
-    `Showed ${count === 1 ? "1 message" : `${count} messages`} to ${await participantName(client, to)}.`,
+    `Showed ${counted(count, "message")} to ${await participantName(client, to)}.`,
 });

@@ -7,7 +7,7 @@ import { field } from "../fields/field.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { isAccessDenied } from "../runtime/ledger-reads.ts";
+import { ignoreForbidden } from "../runtime/ledger-reads.ts";
 import { missingFunds } from "../runtime/refusals.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
@@ -20,10 +20,9 @@ export const MONEY_FIELDS = {
 
 /** What the caller can spend. Undefined for a delegate that cannot read the balance. */
 export async function freeBalance(client: TaskClient, currency: string): Promise<number | undefined> {
-  return await client.get(balances, { account: await client.me(), currency }).then(
-    (balance) => balance?.free ?? 0,
-    (error: unknown) => (isAccessDenied(error) ? undefined : Promise.reject(error)),
-  );
+  return await client
+    .get(balances, { account: await client.me(), currency })
+    .then((balance) => balance?.free ?? 0, ignoreForbidden);
 }
 
 /** Throws unless the caller can spend this much. A delegate may be unable to read the balance, and is not stopped. */

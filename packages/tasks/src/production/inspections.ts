@@ -1,6 +1,6 @@
 /** Inspects units against the tolerances of their design. */
 
-import { ApiError, InputError, ignoreDenial, op } from "@touchmark/client";
+import { InputError, ignoreDenial, op } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
 import { NodePassportSource, threadEvents, unlessRestricted } from "@touchmark/client/light";
 import { formatMeasurement, measurementIn, type NamedMeasurement } from "@touchmark/client/text";
@@ -31,6 +31,7 @@ import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { type Run, storageName } from "../runtime/run.ts";
+import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 
 export const INSPECTOR_FIELDS = {
@@ -127,13 +128,8 @@ export async function chooseInstrument(client: TaskClient, id: Id<"mach"> | unde
 
 /** The terms of the unit's order. Undefined also for a laboratory that may not read the unit's record. */
 async function termsOf(client: TaskClient, unit: Id<"unit">) {
-  try {
-    const { order } = await client.require(units, unit);
-    return order && (await client.require(orders, order)).terms;
-  } catch (error) {
-    if (error instanceof ApiError && error.status === 403) return undefined;
-    throw error;
-  }
+  const order = (await getIfReadable(client, units, unit))?.order;
+  return order && (await getIfReadable(client, orders, order))?.terms;
 }
 
 /** Whether the viewer is the unit's inspector or, if it has none, its maker. A laboratory names the unit itself. */
@@ -250,7 +246,7 @@ async function confirmReport(client: TaskClient, inspections: readonly UnitInspe
     const value = failed.length === 0 ? "PASS, but the report says FAIL" : `FAIL: ${failed.join(", ")}`;
     lines.push({ label: (await readUnit(client, unit)).serial, value });
   }
-  const title = `Record ${inspections.length} ${inspections.length === 1 ? "inspection" : "inspections"}`;
+  const title = `Record ${counted(inspections.length, "inspection")}`;
   if (lines.length > 0) await client.confirm({ title, lines, notes: [FAIL_NOTE] });
 }
 

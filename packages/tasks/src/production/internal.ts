@@ -1,3 +1,4 @@
+export * from "../trade/order-production.ts";
 export * from "./batches.ts";
 export * from "./index.ts";
 export * from "./inspections.ts";
@@ -7,7 +8,6 @@ export { materialKindsOf } from "./job-materials.ts";
 export { requireUsableMaterial, unacknowledgedRecalls } from "./lot-recalls.ts";
 export * from "./lots.ts";
 export * from "./machines.ts";
-export * from "./order-production.ts";
 export * from "./pieces.ts";
 export * from "./reads.ts";
 export * from "./serials.ts";

@@ -15,6 +15,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Input, Values } from "../runtime/field.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import type { Run } from "../runtime/run.ts";
+import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { EXACT_FIELDS, exactConsumption } from "./consumption.ts";
 import { digestField } from "./digest-field.ts";
@@ -237,7 +238,7 @@ export const finishJob = task({
   async report({ client, input, result: { units, consumed, isClosed } }) {
     const material = consumed.length === 0 ? "" : ` from ${consumed.join(" and ")}`;
     return {
-      message: `Made ${units.length} ${units.length === 1 ? "unit" : "units"}${material}. The job is ${isClosed ? "closed" : "still open"}.`,
+      message: `Made ${counted(units.length, "unit")}${material}. The job is ${isClosed ? "closed" : "still open"}.`,
       next: await stepsAfter(client, input.job, units.length === 1 ? units[0]?.serial : undefined),
     };
   },

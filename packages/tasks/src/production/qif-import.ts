@@ -21,6 +21,7 @@ import { participantName, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
+import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import {
   formatFailures,
@@ -154,7 +155,7 @@ export const inspectJob = task({
   report({ result: { inspections } }) {
     const added = inspections.filter((it) => it.isNew);
     const failed = added.filter((it) => verdictOf(it.results) === "FAIL");
-    const count = `${added.length} ${added.length === 1 ? "inspection" : "inspections"}`;
+    const count = counted(added.length, "inspection");
     return {
       message:
         added.length === 0

@@ -9,6 +9,7 @@ import { batchIdentity } from "../records/batch-identity.ts";
 import type { Found } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 /** The batches that one scope includes because stock was found when they were counted. */
@@ -116,10 +117,6 @@ function originsOf(entries: readonly OwnLot[]): readonly Id<"lot">[] {
   return entries.map(({ id, record }) => record.batch ?? id);
 }
 
-function distinct(ids: readonly Id<"lot">[]): readonly Id<"lot">[] {
-  return [...new Map(ids.map((it) => [idToText("lot", it), it])).values()];
-}
-
 /** What a defect in one lot puts in doubt: its whole batch and, for found stock, the batch that was counted. */
 export async function findBatchScope(client: TaskClient, id: Id<"lot">): Promise<BatchScope> {
   const [me, named] = await Promise.all([readerOf(client), getIfReadable(client, lots, id)]);
@@ -153,7 +150,7 @@ export async function findBatchScope(client: TaskClient, id: Id<"lot">): Promise
   const oldestFirst = entries.toSorted((a, b) => Number(a.record.registeredAt - b.record.registeredAt));
   return {
     entries: entries.length > 0 ? oldestFirst.map((it) => it.id) : [id],
-    origins: origins.length > 0 ? distinct(origins) : [id],
+    origins: origins.length > 0 ? distinctIds(origins) : [id],
     isComplete: isComplete && entries.length > 0,
   };
 }

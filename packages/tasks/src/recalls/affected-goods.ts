@@ -45,6 +45,7 @@ import type { Values } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
+import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { withoutProof } from "./proven-contents.ts";
 import { describeRecallSource, recallReasonField, requireRecallReason } from "./recalls.ts";
@@ -150,10 +151,6 @@ function idsOf<Kind extends IdKind>(kind: Kind, { ids }: Plan): readonly Id<Kind
 async function listOf<T>(items: readonly T[], describe: (item: T) => string | Promise<string>) {
   const named = await Promise.all(items.slice(0, NAMED_MAX).map(describe));
   return named.join(", ") + (items.length > NAMED_MAX ? ` and ${items.length - NAMED_MAX} more` : "");
-}
-
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 async function stillOpen(client: TaskClient, ids: readonly Id<"lot">[]): Promise<readonly Id<"lot">[]> {
@@ -266,7 +263,7 @@ async function describeSources(client: TaskClient, sources: readonly RecallSourc
     const first = must(it[0], "a job");
     const title = await versionTitle(client, first.version);
     if (!isImplicitJob(first)) return `${counted(it.length, "job")} for ${title}`;
-    return `${it.length} ${it.length === 1 ? "batch" : "batches"} of ${title}`;
+    return `${counted(it.length, "batch", "batches")} of ${title}`;
   });
 }
 

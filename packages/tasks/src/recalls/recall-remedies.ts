@@ -15,9 +15,9 @@ import { onlyChoice } from "../records/related.ts";
 import { readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
+import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
-import { counted } from "./affected-goods.ts";
 import { OWN_RECALL } from "./recalls.ts";
 import {
   type Review,

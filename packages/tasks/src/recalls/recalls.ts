@@ -34,6 +34,7 @@ import { waitForSpread } from "../records/recall-spread.ts";
 import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
+import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
 import { suggest } from "../runtime/task.ts";
@@ -164,7 +165,7 @@ function sourceOf({
     if (from !== undefined && to !== undefined) return { kind: "machine", id: machine, from, to };
     throw new InputError("the recall of a machine's output needs a period", "Give its start and its end.");
   }
-  const ids = [...new Map(units?.map((it) => [idToText("unit", it), it])).values()];
+  const ids = distinctIds(units ?? []);
   if (ids.length <= RECALL_UNITS_MAX) return { kind: "units", ids };
   throw new InputError(
     `${ids.length} units exceed the limit of ${RECALL_UNITS_MAX}`,

@@ -1,7 +1,7 @@
 /** RC-8: an owner asks for a refund, and the issuer reviews the requests. */
 import { listRecalledUnits, listRefundRequests } from "@touchmark/api";
 import { InputError, op } from "@touchmark/client";
-import { equalBytes, ID_BYTES, type Id, idToText, must, toId } from "@touchmark/core";
+import { equalBytes, type Id, must } from "@touchmark/core";
 import {
   type JobPeriod,
   jobPeriods,
@@ -19,16 +19,16 @@ import {
 import { field } from "../fields/field.ts";
 import { makerField, unitField } from "../fields/units.ts";
 import { task } from "../reads/task.ts";
-import { collectPages } from "../records/pages.ts";
-import { batchesOf } from "../runtime/batches.ts";
+import { collectPages, type PageReader } from "../records/pages.ts";
+import { batchesOf, rememberIds } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
+import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
-import { counted } from "./affected-goods.ts";
 
 const LISTED_UNITS_MAX = 10_000;
-const INCOMPLETE = `Only ${LISTED_UNITS_MAX} units were read. Name any others.`;
 
 interface RemedyKey {
   readonly recall: Id<"rcll">;
@@ -57,11 +57,7 @@ interface UnitSteps {
 export async function submitForUnits(client: TaskClient, run: Run, steps: UnitSteps): Promise<number> {
   // A tab that was closed at the confirmation leaves an outdated list.
   if (client.options.idempotencyKey === undefined) await run.removeIfWithoutEffects();
-  const saved = await run.remember("units", async () => {
-    const distinct = new Map((await steps.find()).map((it) => [idToText("unit", it), it]));
-    return Uint8Array.from([...distinct.values()].flatMap((it) => [...it]));
-  });
-  const all = batchesOf([...saved], ID_BYTES).map((it) => toId("unit", Uint8Array.from(it)));
+  const all = await rememberIds(run, "unit", async () => distinctIds(await steps.find()));
   for (const [at, batch] of batchesOf(all).entries())
     await run.submit(`units ${at}`, async () => {
       if (at === 0) await steps.confirm?.(all);
@@ -70,16 +66,17 @@ export async function submitForUnits(client: TaskClient, run: Run, steps: UnitSt
   return all.length;
 }
 
+async function listUnits<T>(client: TaskClient, read: PageReader<T>): Promise<readonly T[]> {
+  const { items, next } = await collectPages(read, { limit: LISTED_UNITS_MAX });
+  if (next !== undefined) client.warn(`Only ${LISTED_UNITS_MAX} units were read. Name any others.`);
+  return items;
+}
+
 async function unrequestedUnits(client: TaskClient, recall: Id<"rcll">): Promise<readonly Id<"unit">[]> {
   const me = await client.me();
-  const { items, next } = await collectPages(
-    (page) => client.api.call(listRecalledUnits, { id: recall, ...page }),
-    {
-      limit: LISTED_UNITS_MAX,
-      after: undefined,
-    },
+  const items = await listUnits(client, (page) =>
+    client.api.call(listRecalledUnits, { id: recall, ...page }),
   );
-  if (next !== undefined) client.warn(INCOMPLETE);
   const found: Id<"unit">[] = [];
   for (const { id: unit, owner, isInPart, remedy } of items) {
     if (!owner || !equalBytes(owner, me) || isInPart || remedy) continue;
@@ -177,11 +174,6 @@ export async function reviewRefunds(
   return reviews;
 }
 
-export async function requestedUnits(client: TaskClient, id: Id<"rcll">): Promise<readonly Id<"unit">[]> {
-  const { items, next } = await collectPages((page) => client.api.call(listRefundRequests, { id, ...page }), {
-    limit: LISTED_UNITS_MAX,
-    after: undefined,
-  });
-  if (next !== undefined) client.warn(INCOMPLETE);
-  return items;
+export function requestedUnits(client: TaskClient, id: Id<"rcll">): Promise<readonly Id<"unit">[]> {
+  return listUnits(client, (page) => client.api.call(listRefundRequests, { id, ...page }));
 }

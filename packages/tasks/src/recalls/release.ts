@@ -1,15 +1,16 @@
 /** RC-32: ends the quarantine of the lots that a withdrawn recall had marked. */
 import { listRecalledLots } from "@touchmark/api";
 import { InputError, op } from "@touchmark/client";
-import { equalBytes, ID_BYTES, type Id, toId } from "@touchmark/core";
+import { equalBytes, type Id } from "@touchmark/core";
 import { lots, recallCounts, recalls } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { task } from "../reads/task.ts";
 import { collectPages } from "../records/pages.ts";
-import { batchesOf } from "../runtime/batches.ts";
+import { batchesOf, rememberIds } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { counted, describeStock } from "./affected-goods.ts";
+import { counted } from "../runtime/summary.ts";
+import { describeStock } from "./affected-goods.ts";
 
 const LISTED_LOTS_MAX = 2_000;
 
@@ -35,7 +36,6 @@ async function provenReleasable(
 async function findReleasable(client: TaskClient, id: Id<"rcll">): Promise<readonly Id<"lot">[]> {
   const { items, next } = await collectPages((page) => client.api.call(listRecalledLots, { id, ...page }), {
     limit: LISTED_LOTS_MAX,
-    after: undefined,
   });
   if (next !== undefined)
     client.warn(`Only ${LISTED_LOTS_MAX} lots were read. Repeat the request for the rest.`);
@@ -75,10 +75,7 @@ export const releaseRecalled = task({
   async execute(client, { recall }, run) {
     // A tab that was closed at the confirmation leaves an outdated list.
     if (client.options.idempotencyKey === undefined) await run.removeIfWithoutEffects();
-    const saved = await run.remember("lots", async () =>
-      Uint8Array.from((await findReleasable(client, recall)).flatMap((it) => [...it])),
-    );
-    const all = batchesOf([...saved], ID_BYTES).map((it) => toId("lot", Uint8Array.from(it)));
+    const all = await rememberIds(run, "lot", () => findReleasable(client, recall));
     let count = 0;
     for (const [at, batch] of batchesOf(all).entries()) {
       const [step, ready] = [`lots ${at}`, await provenReleasable(client, batch)];

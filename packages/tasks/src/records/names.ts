@@ -1,7 +1,7 @@
 /** Finds records by name or id prefix. The node only suggests candidates, and the client proves them. */
 
 import { NAME_CHARACTERS_MAX, searchNames } from "@touchmark/api";
-import { ApiError, InputError, ignoreDenial } from "@touchmark/client";
+import { InputError, ignoreDenial } from "@touchmark/client";
 import { findLotByGtin, findUnitByGtin, provenName } from "@touchmark/client/light";
 import { formatMeasurement, parseGtinReference, shortId, timeToText } from "@touchmark/client/text";
 import {
@@ -26,6 +26,7 @@ import {
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { nounOf } from "../runtime/ids.ts";
+import { ignoreForbidden } from "../runtime/ledger-reads.ts";
 import { provenBatchesOf } from "./batch-identity.ts";
 import { isNamed, isNamedKind, recordName } from "./record-names.ts";
 
@@ -187,10 +188,7 @@ export async function candidates<Kind extends IdKind, V>(
   for (const idText of new Set(await suggestions(client, kind, text))) {
     const id = idFromText(kind, idText);
     if (isRejection(id) || (isIdPrefix(kind, text) && !idText.startsWith(text))) continue;
-    const record = await client.get(entity, id).catch((error: unknown) => {
-      if (error instanceof ApiError && error.status === 403) return undefined;
-      throw error;
-    });
+    const record = await client.get(entity, id).catch(ignoreForbidden);
     if (record === undefined) continue;
     const isNameChecked = isNamedKind(kind) && !idText.startsWith(text);
     if (!isNameChecked || (await isNamed(client, kind, id, record, text))) found.push({ id, record });

@@ -1,8 +1,9 @@
 import { coreDeposits } from "@touchmark/state";
+import { findConfidential } from "../files/confidential.ts";
 import { entityList } from "../reads/entity-list.ts";
 import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
-import { caseDocument, downloadHints } from "../service/unit-cases.ts";
+import { downloadHints } from "../service/unit-cases.ts";
 import { resolveCoreDeposit } from "./cores.ts";
 
 const BADGES = {
@@ -39,7 +40,7 @@ export const showCoreDeposit = read({
   input: { deposit: subjectField(coreDeposits, "Its id, or its unit's serial number", resolveCoreDeposit) },
   async load(client, { deposit: id }) {
     const record = await client.require(coreDeposits, id);
-    const dispute = record.dispute && (await caseDocument(client, record.seller, record.dispute.digest));
+    const dispute = record.dispute && (await findConfidential(client, record.seller, record.dispute.digest));
     return { id, record, dispute };
   },
   isProven: true,

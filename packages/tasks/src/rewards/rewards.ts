@@ -23,7 +23,7 @@ import { findRelated } from "../records/related.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { FieldContext } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { counted, formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { describeRewardTerms, describeWork, REWARD_ACTIVITY_NAMES, rewardRateLines } from "./reward-page.ts";
 
@@ -179,10 +179,6 @@ async function parseSubject(text: string, context: FieldContext): Promise<Reward
   );
 }
 
-function countOfClaims({ length }: readonly unknown[]): string {
-  return `${length} ${length === 1 ? "claim" : "claims"}`;
-}
-
 function requireOneTransaction(items: readonly unknown[]): void {
   if (items.length > 0 && items.length <= OPS_MAX) return;
   throw new InputError(
@@ -294,7 +290,7 @@ export const claimRewards = task({
     return { claims: receipt.eventsOf("reward.claimed").map((it) => it.claim) };
   },
   report: ({ input, result: { claims } }) => ({
-    message: `Made ${countOfClaims(claims)}. An attestor decides next.`,
+    message: `Made ${counted(claims.length, "claim")}. An attestor decides next.`,
     next: [suggest("finance.reward.show", idToText("rwrd", input.reward))],
   }),
   output: (out) => ({ claims: out.ids("Claims", "rwcl", (it) => it.result.claims) }),
@@ -334,7 +330,7 @@ export const acceptRewardClaims = task({
       return input.claims.map((claim) => op("reward.approve", { claim }));
     }),
   report: ({ input: { claims } }) => ({
-    message: `Accepted and paid ${countOfClaims(claims)}.`,
+    message: `Accepted and paid ${counted(claims.length, "claim")}.`,
     next: [suggest("inbox")],
   }),
   output: (out) => ({ claims: out.ids("Claims", "rwcl", (it) => it.input.claims) }),

@@ -22,7 +22,8 @@ import {
   withdrawn,
 } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
-import { isAccessDenied } from "./ledger-reads.ts";
+import { distinctIds } from "./ids.ts";
+import { ignoreForbidden } from "./ledger-reads.ts";
 
 export interface PreviewOptions extends Pick<PreviewRequest, "sender" | "for"> {
   /** The acting participant, if it is known. */
@@ -73,9 +74,7 @@ export async function preview(
 }
 
 function readProven(client: TaskClient, wanted: readonly Uint8Array[]) {
-  return readProvenEntries(client, wanted).catch((error: unknown) =>
-    isAccessDenied(error) ? undefined : Promise.reject(error),
-  );
+  return readProvenEntries(client, wanted).catch(ignoreForbidden);
 }
 
 /**
@@ -92,7 +91,7 @@ export async function previewByReading(
   let guesses = [...usualKeys(request), ...likelyKeys];
   let wasDenied = false;
   for (let requests = 0; requests < REQUESTS_MAX && needed.length <= EXCERPT_ENTRIES_MAX; requests++) {
-    const batch = distinct([...needed, ...(wasDenied ? guesses.filter(isOpenToAll) : guesses)]);
+    const batch = distinctIds([...needed, ...(wasDenied ? guesses.filter(isOpenToAll) : guesses)]);
     const proven = await read(batch.slice(0, EXCERPT_ENTRIES_MAX));
     if (proven === undefined) {
       if (wasDenied || batch.length === needed.length)
@@ -122,7 +121,7 @@ function runOn(entries: ReadonlyMap<string, ProvenEntry>, request: PreviewReques
     return entries.get(bytesToKey(key))?.value;
   };
   const result = previewOperations({ get }, request);
-  return { result, used: distinct(used) };
+  return { result, used: distinctIds(used) };
 }
 
 function usualKeys({ sender, ops }: PreviewRequest): readonly Uint8Array[] {
@@ -140,9 +139,4 @@ function isOpenToAll(key: Uint8Array): boolean {
   const visibility = KEYSPACE_DEFINITIONS.find((it) => it.number === numberOfKey(key))?.visibility;
   if (typeof visibility === "object") return visibility.shared?.when.label === "";
   return visibility === "public" || visibility === "label";
-}
-
-/** Keeps the order of first occurrence. */
-function distinct(all: readonly Uint8Array[]): readonly Uint8Array[] {
-  return [...new Map(all.map((it) => [bytesToKey(it), it])).values()];
 }

@@ -19,3 +19,8 @@ export function formatDeadline(time: Nanos): string {
 export function formatDay(time: Nanos): string {
   return new Date(Number(time / MILLISECOND)).toLocaleDateString("en-GB", { dateStyle: "medium" });
 }
+
+/** For example "1 unit" or "3 units". */
+export function counted(count: number, noun: string, plural = `${noun}s`): string {
+  return `${count} ${count === 1 ? noun : plural}`;
+}

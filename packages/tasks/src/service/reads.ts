@@ -4,6 +4,7 @@ import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { designVersions, meterTotals, type Service, servicePlans, warrantyClaims } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { makerField } from "../fields/units.ts";
+import { findConfidential } from "../files/confidential.ts";
 import { entityList } from "../reads/entity-list.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
@@ -15,7 +16,7 @@ import { readUnitUsage } from "../records/unit-usage.ts";
 import { suggest } from "../runtime/task.ts";
 import { usageFields } from "./meters.ts";
 import { describePlan, readServiceHistory } from "./servicing.ts";
-import { caseDocument, downloadHints } from "./unit-cases.ts";
+import { downloadHints } from "./unit-cases.ts";
 import { resolveWarrantyClaim } from "./warranties.ts";
 
 const HISTORY_DEFAULT = 50;
@@ -222,8 +223,9 @@ export const showWarrantyClaim = read({
   input: { claim: subjectField(warrantyClaims, "Its id, or its unit's serial number", resolveWarrantyClaim) },
   async load(client, { claim: id }) {
     const record = await client.require(warrantyClaims, id);
-    const defect = await caseDocument(client, record.claimant, record.digest);
-    const explanation = record.answer && (await caseDocument(client, record.warrantor, record.answer.digest));
+    const defect = await findConfidential(client, record.claimant, record.digest);
+    const explanation =
+      record.answer && (await findConfidential(client, record.warrantor, record.answer.digest));
     return { id, record, defect, explanation };
   },
   isProven: true,

@@ -1,14 +1,13 @@
 /** The lookups and fields that core deposits and warranty claims share. */
 
 import { InputError } from "@touchmark/client";
-import { type Digest, equalBytes, type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
-import { fileDigests, type ListedEntity, publicUnits } from "@touchmark/state";
+import { equalBytes, type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
+import { type ListedEntity, publicUnits } from "@touchmark/state";
 import { type Found, resolve } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { keyText } from "../runtime/ids.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
 
 interface UnitCase {
@@ -51,15 +50,6 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
     "Check the serial number, or give an id.",
     "NOT_FOUND",
   );
-}
-
-/** The file that a party stored for a digest. Undefined if there is none, or if the caller may not read it. */
-export function caseDocument(
-  client: TaskClient,
-  registrant: Id<"acct">,
-  digest: Digest,
-): Promise<Id<"file"> | undefined> {
-  return getIfReadable(client, fileDigests, { registrant, digest });
 }
 
 export function downloadHints(...files: readonly (Id<"file"> | undefined)[]) {

@@ -36,8 +36,10 @@ import { task } from "../reads/task.ts";
 import { indexesInPeriod } from "../records/pages.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
+import { counted } from "../runtime/summary.ts";
 
 /** JSON needs up to six characters for one byte, so the file always fits `REVIEW_FILE_BYTES_MAX`. */
 const TEXT_BYTES_MAX = 2_000;
@@ -72,7 +74,7 @@ export function averageStars({ buyers, stars }: Rating): number | undefined {
 export function ratingText(rating: Rating): string {
   const average = averageStars(rating);
   if (average === undefined) return "No rating yet";
-  return `${average.toFixed(1)} of ${STARS_MAX} from ${rating.buyers} ${rating.buyers === 1 ? "buyer" : "buyers"}`;
+  return `${average.toFixed(1)} of ${STARS_MAX} from ${counted(rating.buyers, "buyer")}`;
 }
 
 /** The author controls the file, so a missing or invalid one must not hide the other reviews. */
@@ -127,7 +129,7 @@ const LATEST_REVIEWS_MAX = 6;
  * cannot displace the others. The ledger does not say which design a review is about.
  */
 export async function readLatestReviews(client: TaskClient, makers: readonly Id<"acct">[]) {
-  const distinct = [...new Map(makers.map((it) => [idToText("acct", it), it])).values()];
+  const distinct = distinctIds(makers);
   const rated = await loadRatings(client, distinct);
   const reviewed = distinct
     .map((maker) => ({ maker, count: rated.get(idToText("acct", maker))?.reviews ?? 0 }))

@@ -45,6 +45,7 @@ import { findMine } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { orderField, orderOutput, orderReport, requireOrderFor, suggestShowOrder } from "./order-checks.ts";
 
@@ -399,7 +400,7 @@ export const assembleOrder = task({
     return { installed: installs.length, missing };
   },
   async report({ client, input, result: { installed, missing } }) {
-    const message = `Installed ${installed} ${installed === 1 ? "part" : "parts"}.`;
+    const message = `Installed ${counted(installed, "part")}.`;
     const report = await orderReport(client, input.order, message);
     if (missing.length === 0) return report;
     const parent = shortId("ordr", input.order);

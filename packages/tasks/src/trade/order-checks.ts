@@ -101,7 +101,10 @@ export async function requireOwnOrder(
     `you are not the ${roles.join(" or ")} of order ${shortId("ordr", id)}${role === undefined ? "" : `, but its ${role}`}`,
     names.length === 0 ? "The order names none." : `Only ${names.join(" or ")} can do this.`,
     "NOT_YOURS",
-    { fix: step !== undefined && step.role === role ? suggest(step.task, idToText("ordr", id)) : undefined },
+    {
+      fix:
+        step && equalBytes(step.by, await client.me()) ? suggest(step.task, idToText("ordr", id)) : undefined,
+    },
   );
 }
 
@@ -184,7 +187,6 @@ export async function orderReport(client: TaskClient, id: Id<"ordr">, message: s
 
 /** The task that moves an order forward. */
 export interface SuggestedStep {
-  readonly role: Role;
   readonly by: Id<"acct">;
   /** The name of the task, which takes the order. */
   readonly task: string;
@@ -210,12 +212,12 @@ function taskFor({ jobs, purchase }: Order, action: OrderAction): string | undef
 export async function suggestedStep(client: TaskClient, order: Order): Promise<SuggestedStep | undefined> {
   const [first] = await readSteps(client, order);
   if (first === undefined || first.by === "unknown") return undefined;
-  const { action, role, by } = first;
+  const { action, by } = first;
   // A-6: the buyer's confirmation can be a proposal, which the maker answers.
   if (action === "confirm" && order.proposal !== undefined && equalBytes(order.proposal.by, by))
-    return { role: "maker", by: order.terms.maker, task: "order.approve" };
+    return { by: order.terms.maker, task: "order.approve" };
   const task = taskFor(order, action);
-  return task === undefined ? undefined : { role, by, task };
+  return task === undefined ? undefined : { by, task };
 }
 
 /** Takes an order on which the viewer can take one of the actions now. `where` adds a condition. */

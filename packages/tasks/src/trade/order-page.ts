@@ -21,17 +21,15 @@ import {
   type StateView,
   settlementOf,
 } from "@touchmark/state";
-import { sealsOnUnits } from "../chips/seal-scans.ts";
 import { type ListedDocument, termDocuments } from "../records/listed-documents.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { formatDeadline } from "../runtime/summary.ts";
+import { counted, formatDeadline } from "../runtime/summary.ts";
 import { orderBonusNotes } from "./bid-bonus.ts";
 import { type OrderPart, readOrderParts } from "./bills.ts";
 import { consentNotes, describeAdvance, readAdvanceOf } from "./order-advance.ts";
-import { type SuggestedStep, suggestedStep } from "./order-checks.ts";
 import { describeArbiterFee, describeProposal, describeSettlement } from "./order-disputes.ts";
 import { describeTerms } from "./order-summary.ts";
 import { actualPayouts, type OrderPayout, plannedPayouts, settlementPayouts } from "./payouts.ts";
@@ -68,7 +66,6 @@ export interface OrderPage {
   readonly documents: readonly ListedDocument[];
   /** Undefined once the order has ended. */
   readonly nextSteps: ShownNextSteps | undefined;
-  readonly next: SuggestedStep | undefined;
 }
 
 export interface ShownNextSteps extends NextSteps {
@@ -117,10 +114,6 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
     documentsOf(client, id, order),
     readOrderParts(client, { id, record: order }),
   ]);
-  const next =
-    partsStep(order, parts) ??
-    (await inspectorStep(client, order, units)) ??
-    (await suggestedStep(client, order));
   const found = await readAdvanceOf(client, order);
   const advance = found && { ...found, description: await describeAdvance(client, found.record) };
   return {
@@ -136,7 +129,6 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
     advance,
     documents,
     nextSteps: upcoming,
-    next,
   };
 }
 
@@ -183,30 +175,6 @@ async function unitsOf(client: TaskClient, order: Order): Promise<OrderPage["uni
   return units;
 }
 
-/** Installing a part resets an inspection, so this step comes first. */
-function partsStep({ status, terms }: Order, parts: readonly OrderPart[]): SuggestedStep | undefined {
-  if (status !== "READY" || parts.every((it) => it.installed >= it.needed)) return undefined;
-  return { role: "maker", by: terms.maker, task: "order.assemble" };
-}
-
-/** The order's record does not show that its units wait for the inspector. */
-async function inspectorStep(
-  client: TaskClient,
-  { status, terms }: Order,
-  units: OrderPage["units"],
-): Promise<SuggestedStep | undefined> {
-  const { inspector } = terms;
-  if (status !== "READY" || inspector === undefined) return undefined;
-  const step = (task: string): SuggestedStep => ({ role: "inspector", by: inspector, task });
-  if (terms.requiresInspection && units.some((it) => it.quality === "NONE")) return step("unit.inspect");
-  if (terms.activation !== "inspector") return undefined;
-  const seals = await sealsOnUnits(
-    client,
-    units.map((it) => it.id),
-  );
-  return seals.some(({ record }) => record.status === "BOUND") ? step("unit.seal.activate") : undefined;
-}
-
 async function describeOutcome(
   client: TaskClient,
   order: Order,
@@ -217,7 +185,7 @@ async function describeOutcome(
   const { units, penalty } = outcome;
   return [
     order.shippedAt === undefined && "The maker did not ship the order.",
-    units < quantity && `The buyer paid for ${units} of ${quantity} ${quantity === 1 ? "unit" : "units"}.`,
+    units < quantity && `The buyer paid for ${units} of ${counted(quantity, "unit")}.`,
     penalty > 0 &&
       `${paymentTerms ? "The invoice is net of" : "The refund includes"} a late penalty of ${await client.money(penalty, currency)}.`,
     order.ruling !== undefined && (await describeArbiterFee(client, order.terms, outcome.feeOnBuyerBps)),

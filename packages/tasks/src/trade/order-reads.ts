@@ -1,4 +1,4 @@
-import { InputError } from "@touchmark/client";
+import { InputError, ignoreDenial } from "@touchmark/client";
 import { describeProcessStep } from "@touchmark/client/files";
 import { stepStatusText } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
@@ -16,8 +16,9 @@ import type { Summary, TaskClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { type OrderPart, unorderedParts } from "./bills.ts";
-import { actionsOf, partyIn, statusNote } from "./order-checks.ts";
+import { actionsOf, partyIn, type SuggestedStep, statusNote, suggestedStep } from "./order-checks.ts";
 import { type OrderPage, readOrderPage } from "./order-page.ts";
+import { type ProductionStep, productionSteps, readOrderProduction } from "./order-production.ts";
 import { describeDueDate, describeGoods, paidOutLines, payoutLines } from "./order-summary.ts";
 import { readOrderTimeline, type Timeline, type TimelineEntry } from "./order-timeline.ts";
 import type { OrderPayout } from "./payouts.ts";
@@ -196,6 +197,26 @@ const TIMELINE_COLUMNS = tableColumns<TimelineEntry>((out) => ({
   text: out.text("What", (it) => it.text),
 }));
 
+const UNIT_TASKS: Partial<Readonly<Record<ProductionStep["kind"], string>>> = {
+  assemble: "order.assemble",
+  inspect: "unit.inspect",
+  activateSeals: "unit.seal.activate",
+};
+
+/** The order's record does not show the work that its units still need before shipping. */
+async function nextTask(
+  client: TaskClient,
+  id: Id<"ordr">,
+  order: Order,
+): Promise<SuggestedStep | undefined> {
+  const made = order.status === "READY" && (await readOrderProduction(client, id).catch(ignoreDenial));
+  for (const { kind, by, isOptional } of made ? productionSteps(made) : []) {
+    const task = UNIT_TASKS[kind];
+    if (task !== undefined && !isOptional) return { by, task };
+  }
+  return await suggestedStep(client, order);
+}
+
 export interface ShownOrder extends OrderPage {
   readonly id: Id<"ordr">;
   readonly title: string;
@@ -204,6 +225,7 @@ export interface ShownOrder extends OrderPage {
   readonly warnings?: readonly string[];
   readonly sections?: readonly Summary[];
   readonly canDispute?: boolean;
+  readonly next?: SuggestedStep | undefined;
   /** Only for an order that was disputed. */
   readonly timeline?: Timeline | undefined;
 }
@@ -220,19 +242,19 @@ export const showOrder = read({
   },
   async load(client, { order: id }): Promise<ShownOrder> {
     const page = await readOrderPage(client, id);
-    const [title, warnings, process] = await Promise.all([
+    const [title, warnings, process, next] = await Promise.all([
       describeGoods(client, page.order.terms),
       warningLines(client.api, goodsOfOrder(page.order)),
       readShownProcess(client, page.order),
+      nextTask(client, id, page.order),
     ]);
     // The maker's inbox names the step that must come first.
-    const isPremature =
-      page.next?.task === "order.ship" && process.rows?.some((it) => it.status === "missing");
+    const isPremature = next?.task === "order.ship" && process.rows?.some((it) => it.status === "missing");
     const me = await readerOf(client);
     return {
       ...page,
       canDispute: me !== undefined && canTakeStep(page.nextSteps?.steps ?? [], "dispute", me),
-      next: isPremature ? undefined : page.next,
+      next: isPremature ? undefined : next,
       id,
       title,
       sections: [

@@ -18,7 +18,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { counted, formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { compensationOf, formatPercent } from "./order-terms.ts";
 import { type OrderPayout, payoutTotal, plannedPayouts } from "./payouts.ts";
 
@@ -89,7 +89,7 @@ export async function describeCredit(client: TaskClient, debtor: Id<"acct">): Pr
   const { defaults, overdue } = credit;
   const name = await participantName(client, debtor);
   if (defaults === 0) return `${name} has never defaulted on an invoice.`;
-  return `${name} has defaulted on ${defaults} ${defaults === 1 ? "invoice" : "invoices"}. Still unpaid: ${overdue}.`;
+  return `${name} has defaulted on ${counted(defaults, "invoice")}. Still unpaid: ${overdue}.`;
 }
 
 export function describeDueDate(terms: Pick<Terms, "dueAt" | "lateMax">): string {

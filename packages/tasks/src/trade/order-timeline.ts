@@ -36,9 +36,10 @@ import {
 import { versionTitle } from "../records/design-metadata.ts";
 import { describeWarning, readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { formatDeadline } from "../runtime/summary.ts";
-import { FACT_TEXTS, ORDER_EVENTS, type Sentence, STANDING_EVENTS, unitCount } from "./timeline-text.ts";
+import { counted, formatDeadline } from "../runtime/summary.ts";
+import { FACT_TEXTS, ORDER_EVENTS, type Sentence, STANDING_EVENTS } from "./timeline-text.ts";
 
 /** For each kind of record. Each history needs its own request, but records are read in batches. */
 const HISTORIES_MAX = 32;
@@ -107,7 +108,7 @@ class TimelineReader {
     if (outcome?.kind === "settled")
       this.add(outcome.at, [
         undefined,
-        `The order was settled for ${outcome.units} of ${unitCount(terms.quantity)}`,
+        `The order was settled for ${outcome.units} of ${counted(terms.quantity, "unit")}`,
       ]);
     else this.add(outcome?.at, [undefined, "The order was cancelled"]);
   }
@@ -273,7 +274,7 @@ class TimelineReader {
 
   /** The first `max` distinct ids. */
   private limit<K extends Uint8Array>(ids: readonly K[], max: number, plural: string): readonly K[] {
-    const distinct = [...new Map(ids.map((it) => [bytesToKey(it), it])).values()];
+    const distinct = distinctIds(ids);
     if (distinct.length > max)
       this.notes.add(`The timeline covers only ${max} of the ${distinct.length} ${plural}.`);
     return distinct.slice(0, max);

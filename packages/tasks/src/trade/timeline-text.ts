@@ -1,6 +1,7 @@
 /** The sentences of an order's timeline. */
 import type { Id } from "@touchmark/core";
 import type { EventHandlers, Order, OrderFact } from "@touchmark/state";
+import { counted } from "../runtime/summary.ts";
 import { partyIn } from "./order-checks.ts";
 
 /** If `who` is present, it is the subject of `text`. */
@@ -26,10 +27,6 @@ export const FACT_TEXTS: Readonly<Record<OrderFact["kind"], string>> = {
   partsCancelled: "The maker's order for parts was cancelled",
 };
 
-export function unitCount(count: number): string {
-  return `${count} ${count === 1 ? "unit" : "units"}`;
-}
-
 function roleOf(order: Order, id: Id<"acct">): string {
   const party = partyIn(order, id);
   return party === undefined || party === "arbiter" ? "another company" : `the ${party}`;
@@ -41,10 +38,10 @@ export const ORDER_EVENTS: EventHandlers<Order, Sentence> = {
   "order.amended": () => [undefined, "The buyer and the maker amended the terms"],
   "order.noted": (it) => [it.by, "added a note or a document"],
   "order.reassigned": (it) => [it.backupArbiter, "was drawn as the backup arbiter"],
-  "job.opened": (it) => [it.maker, `opened a job for ${unitCount(it.quantity)}`],
-  "job.declared": (it) => [it.maker, `declared ${unitCount(it.units)} as made`],
-  "job.produced": (it, { terms }) => [terms.maker, `made ${unitCount(it.units)}`],
-  "job.aborted": (it) => [undefined, `A job ended early, after ${unitCount(it.made)}`],
+  "job.opened": (it) => [it.maker, `opened a job for ${counted(it.quantity, "unit")}`],
+  "job.declared": (it) => [it.maker, `declared ${counted(it.units, "unit")} as made`],
+  "job.produced": (it, { terms }) => [terms.maker, `made ${counted(it.units, "unit")}`],
+  "job.aborted": (it) => [undefined, `A job ended early, after ${counted(it.made, "unit")}`],
   "job.inspected": (it) => [
     it.inspector,
     `${it.verdict === "PASS" ? "passed" : "failed"} a unit in an inspection`,

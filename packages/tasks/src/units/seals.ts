@@ -17,6 +17,7 @@ import { task } from "../reads/task.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
 
@@ -24,10 +25,6 @@ const BATCH_NAME_BYTES = 4;
 const CREATE_COUNT_MAX = 1_000;
 /** SE-3: the refusals for a participant that may not activate the seal. */
 const ACTIVATOR_CODES: readonly string[] = ["NOT_YOURS", "NOT_INDEPENDENT", "ROLE_MISSING"];
-
-function countOf(seals: readonly unknown[]): string {
-  return `${seals.length} ${seals.length === 1 ? "seal" : "seals"}`;
-}
 
 /** Existing chips, or a function that creates a chip. It must return the same chip for a name that it has seen. */
 type ChipSource = readonly SealChip[] | ((name: string) => Promise<SealChip>);
@@ -66,7 +63,7 @@ export const createSeals = task({
     }
     return { seals };
   },
-  report: ({ result: { seals } }) => `Issued ${countOf(seals)}.`,
+  report: ({ result: { seals } }) => `Issued ${counted(seals.length, "seal")}.`,
   output: (out) => ({ seals: out.ids("Seals", "seal", (it) => it.result.seals) }),
 });
 
@@ -172,8 +169,8 @@ export const attachSeals = task({
     return {
       message:
         activator === undefined
-          ? `Attached and activated ${countOf(seals)}.`
-          : `Attached ${countOf(seals)}. ${ACTIVATORS[activator]}`,
+          ? `Attached and activated ${counted(seals.length, "seal")}.`
+          : `Attached ${counted(seals.length, "seal")}. ${ACTIVATORS[activator]}`,
       next: [
         ...(isWaiting ? targets.map((it) => ({ ...suggest("unit.seal.activate", it), by })) : []),
         ...(order === undefined ? [] : [suggest("order.ship", order)]),
@@ -221,7 +218,10 @@ export const activateSeals = task({
     return { seals, units: ids };
   },
   report: ({ result: { seals, units: ids } }) => ({
-    message: seals.length === 0 ? "No seal was waiting for activation." : `Activated ${countOf(seals)}.`,
+    message:
+      seals.length === 0
+        ? "No seal was waiting for activation."
+        : `Activated ${counted(seals.length, "seal")}.`,
     next: ids.slice(0, 1).map((it) => suggest("unit.verify", idToText("unit", it))),
   }),
   output: (out) => ({ seals: out.ids("Seals", "seal", (it) => it.result.seals) }),

@@ -1,7 +1,8 @@
 import { DESIGN_SORTS, searchDesigns } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { field, parseAmount } from "../fields/field.ts";
+import { field } from "../fields/field.ts";
+import { priceField } from "../fields/transfer.ts";
 import { readInbox } from "../overview/inbox.ts";
 import { read } from "../reads/read.ts";
 import { pageFields } from "../reads/read-fields.ts";
@@ -82,20 +83,7 @@ export const searchCatalogue = read({
     licence: field.text("Licence", "Only designs under this licence, such as CC-BY-4.0").optional(),
     format: field.text("Format", "Only designs in this file format, such as stl").optional(),
     currency: field.currency("Only designs priced in this currency").optional(),
-    maxPrice: field
-      .parsed<{ readonly amount: number; readonly currency: string }>(
-        "Highest price",
-        "The highest royalty per unit, such as 2.50",
-        {
-          control: { kind: "money" },
-          argument: "amount",
-          parse: async (text, context) => ({
-            amount: await parseAmount(text, context),
-            currency: (await context.currency()).code,
-          }),
-        },
-      )
-      .optional(),
+    maxPrice: priceField("Highest price", "The highest royalty per unit, such as 2.50"),
     sort: field.choice("Order", "The order of the results (default: relevance)", DESIGN_SORTS).optional(),
     ...pageFields("designs", ROWS.default, ROWS.max),
   },

@@ -1,5 +1,5 @@
 /** An order's jobs, units and seals, and who must do what next to make and deliver it. All of it is proven. */
-import { bytesToKey, type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import {
   designVersions,
   type Job,
@@ -16,6 +16,7 @@ import type { Found } from "../records/names.ts";
 import { detailedUnits } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { distinctIds } from "../runtime/ids.ts";
 
 type Reader = Pick<TaskClient, "get" | "require">;
 
@@ -43,10 +44,10 @@ export async function readOrderProduction(client: Reader, id: Id<"ordr">): Promi
   const units: SealedUnit[] = [];
   for (const batch of batchesOf(order.units))
     units.push(...(await Promise.all(batch.map((unit) => readSealedUnit(client, unit)))));
-  const ids = new Map([...units.map((it) => it.record.job), ...order.jobs].map((it) => [bytesToKey(it), it]));
+  const ids = distinctIds([...units.map((it) => it.record.job), ...order.jobs]);
   const [version, found] = await Promise.all([
     client.require(designVersions, order.terms.version),
-    Promise.all([...ids.values()].map(async (job) => ({ id: job, record: await client.require(jobs, job) }))),
+    Promise.all(ids.map(async (job) => ({ id: job, record: await client.require(jobs, job) }))),
   ]);
   const incomplete = units.filter((it) => it.record.matchesBill === false);
   return { order, version, units, incomplete, jobs: found };
