@@ -92,6 +92,7 @@ export async function requireOwnOrder(
   const role = await roleIn(client, order);
   if (roles.some((it) => it === role)) return order;
   const step = await suggestedStep(client, order);
+  const isOwnStep = step !== undefined && equalBytes(step.by, await client.me());
   const names = await Promise.all(
     roles
       .flatMap((it) => (it === "financier" ? [] : (order.terms[it] ?? [])))
@@ -101,10 +102,7 @@ export async function requireOwnOrder(
     `you are not the ${roles.join(" or ")} of order ${shortId("ordr", id)}${role === undefined ? "" : `, but its ${role}`}`,
     names.length === 0 ? "The order names none." : `Only ${names.join(" or ")} can do this.`,
     "NOT_YOURS",
-    {
-      fix:
-        step && equalBytes(step.by, await client.me()) ? suggest(step.task, idToText("ordr", id)) : undefined,
-    },
+    { fix: isOwnStep ? suggest(step.task, idToText("ordr", id)) : undefined },
   );
 }
 

@@ -3,14 +3,8 @@ import { InputError } from "@touchmark/client";
 import { readAttachment } from "@touchmark/client/light";
 import { formatSize } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
-import {
-  type AccessTerms,
-  type Attachment,
-  FILE_BYTES_MAX,
-  type FileRecord,
-  standards,
-} from "@touchmark/state";
-import { mayReadFile } from "@touchmark/tasks/internal/files";
+import { type AccessTerms, type Attachment, FILE_BYTES_MAX, type FileRecord } from "@touchmark/state";
+import { mayReadFile, restrictionText } from "@touchmark/tasks/internal/files";
 import { Download } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";
@@ -79,10 +73,14 @@ export function DesignFile({ page: { version, metadata, files, content, access }
   );
 }
 
-function Restriction({ standard }: NonNullable<AccessTerms["restriction"]>) {
+function Restriction(restriction: NonNullable<AccessTerms["restriction"]>) {
   return (
-    <Read read={(client) => client.require(standards, standard)} inputs={[standard]} inline>
-      {(it) => `Machines certified to ${it.code}`}
+    <Read
+      read={(client) => restrictionText(client, restriction)}
+      inputs={[restriction.kind, restriction.standard]}
+      inline
+    >
+      {(text) => text && capitalize(text)}
     </Read>
   );
 }
