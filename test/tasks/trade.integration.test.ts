@@ -233,6 +233,7 @@ taskStories("trade", {
     await story.run('order accept "Wheel module" --as mia');
     await make(story, "Wheel module");
     expect(await story.failure('order ship "Wheel module" --as mia')).toContain("touchmark order assemble");
+    expect(await story.run('order show "Wheel module" --as cy')).toMatch(/mia: touchmark order assemble/);
     await story.example(trade.assembleOrder);
     await story.run('order ship "Wheel module" --as mia');
     const { err } = await story.attempt('order propose "Wheel module" --refund 10% --as cy --json');

@@ -109,9 +109,11 @@ test("the inbox leads through a bill of process, and the order and the passport 
   const unit = await devnet.labelOf("CAM-1");
   await run(`service record ${unit} --work maintenance --summary anneal --as max`);
   await inboxOf("ivo").toContain("order.inspect");
+  expect(await run("order show Cam --as cy")).toMatch(/next .*touchmark unit inspect/);
   await run("unit inspect --order Cam --as ivo");
   await inboxOf("mia").toContain("order.attachSeals");
   await run("unit seal attach --order Cam --as mia");
+  expect(await run("order show Cam --as ivo")).toMatch(/next .*touchmark unit seal activate/);
   await run("unit seal activate --order Cam --as ivo");
   await inboxOf("mia").toContain("order.ship");
   await run("order ship Cam --as mia");
