@@ -258,6 +258,44 @@ taskStories("production", {
     await story.run("shipment receive SALE-2 --acknowledge-warnings --as max");
   },
 
+  async "a buyer sees which goods its failure reaches, and a vote withdraws a mistaken one"(story) {
+    const max = (line: string) => story.run(`production ${line} --as max`);
+    await story.run("part create ROD --as mia");
+    await story.run("production batch create ROD 50 --number H1 --as mia");
+    await story.run("shipment despatch DN-1 --lot H1=10 --to max --as mia");
+    await story.run("shipment receive DN-1 --as max");
+    expect(await max("lot show H1")).toMatch(/10pcs.*DN-1/s);
+
+    await story.run("part create PIN --as max");
+    await max("batch create PIN 1 --number P3 --consumed H1=5");
+    const rest = await max("lot inspect H1 --verdict fail --quantity 5");
+    expect(rest).toMatch(/already made from lot1\w+/);
+    expect(rest).toContain("recall the affected goods");
+    expect(await max("lot show P3")).toContain("Failed inspection");
+
+    await story.run("shipment despatch DN-2 --lot H1=10 --to max --as mia");
+    await story.run("shipment receive DN-2 --as max");
+    await max("batch create PIN 1 --number P4 --consumed H1=5");
+    const sample = await max("lot inspect H1 --verdict fail --quantity 2");
+    expect(sample).not.toMatch(/already made from lot1/);
+    expect(sample).toMatch(/products.*get no warning.*vote of the validators/s);
+    expect(await max("lot show P4")).not.toContain("Failed inspection");
+
+    const failure = must(/rcll1\w+/.exec(await max("lot inspect P4 --verdict fail"))?.[0], "a failure");
+    const proposal = `governance proposal create cancel-recall ${failure}`;
+    expect(await max("lot inspect P4 --verdict pass")).toContain(`${failure} is still unresolved`);
+    expect(await story.failure(`service recall cancel ${failure} --as max`)).toContain(proposal);
+    await story.run(`${proposal} --wait --as operator-0`);
+    expect(await max("lot show P4")).not.toContain("Failed inspection");
+
+    await story.run("production batch create ROD 50 --number H2 --as mia");
+    await story.run("shipment despatch DN-3 --lot H2=10 --to max --as mia");
+    await story.run("shipment receive DN-3 --as max");
+    await max("batch create PIN 1 --number P5 --consumed H2=10");
+    expect(await max("lot inspect H2 --verdict fail")).toMatch(/recall the affected goods.*It is empty/s);
+    expect(await max("lot show P5")).toContain("Failed inspection");
+  },
+
   async "a certifier agrees to the use of a lot that it failed"(story) {
     const { lot = "" } = await story.json("production lot create PEEK 1kg --as sue");
     await story.run(`certification certificate create lot ${lot} --verdict fail --as certifier`);

@@ -38,6 +38,7 @@ import { dueLines } from "../payments/sales.ts";
 import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { findMine } from "../records/related.ts";
+import { WITHDRAWAL_NOTE } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -346,7 +347,7 @@ export const inspectBatch = task({
   title: "Inspect a sample",
   summary: "Give a batch a verdict from a sample",
   details:
-    "A batch can pass only before you split, use or ship it. A failure is final, and puts the batch's first lot in quarantine for a decision. Every holder of the goods gets a warning.",
+    "A batch can pass only before you split, use or ship it. A failure puts the batch's first lot in quarantine for a decision. Every holder of the goods gets a warning, which only a vote of the validators can withdraw.",
   examples: ["LOT-2031 --sample 50 --defective 1 --accept 2 --as mia"],
   input: {
     batch: batchField((it) => it.verdict !== "FAIL" && !it.isReversed).positional(),
@@ -395,7 +396,7 @@ export const inspectBatch = task({
       const standard = isMaker ? undefined : await accreditedStandard(client, ["lab"], input.standard);
       const sampleLot = isMaker ? undefined : await findSampleLot(client, batch);
       if (verdict === "FAIL")
-        await client.confirm({ title: `Fail batch ${number}`, lines: [], notes: ["This cannot be undone."] });
+        await client.confirm({ title: `Fail batch ${number}`, lines: [], notes: [WITHDRAWAL_NOTE] });
       const result = input.isConfidential
         ? ({ kind: "stated", verdict } as const)
         : ({ kind: "counted", sample: { size, defective, acceptanceNumber } } as const);

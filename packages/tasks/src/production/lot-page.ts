@@ -10,7 +10,7 @@ import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { readerOf, subjectField, unlessUnindexed } from "../reads/read-fields.ts";
 import { withItemNames } from "../records/lot-items.ts";
-import { namedLots, resolveAnyLot } from "../records/production-names.ts";
+import { namedLots, resolveOwnOrAnyLot } from "../records/production-names.ts";
 import { describeWarning, readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -132,7 +132,7 @@ export const showLot = read({
   examples: ["LOT-2040 --as mia"],
   input: {
     lot: subjectField(lots, "The batch number, the material or a lot's id", (client, text) =>
-      resolveAnyLot(client, text, { batchesOf: reportedBatchesOf }),
+      resolveOwnOrAnyLot(client, text, { batchesOf: reportedBatchesOf }),
     ),
   },
   load: (client, { lot }) => readLot(client, lot),

@@ -19,6 +19,7 @@ import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { task } from "../reads/task.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
+import { WITHDRAWAL_NOTE, withdrawalProposal } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
@@ -88,10 +89,17 @@ async function releaseSuggestions(client: TaskClient, lot: Id<"lot">) {
 /** QU-2: only the owner knows whether related goods have the same defect, so it must learn which get no warning. */
 async function confirmFailure(client: TaskClient, ids: readonly Id<"lot">[]): Promise<void> {
   const [failed, me] = [await client.getMany(lots, ids), await client.me()];
-  const notes = [
-    "The failure stays visible on these goods, on your earlier splits of this lot, and on your products of both.",
+  const notes = ["The failure stays visible on these goods, and on all that is made from them later."];
+  // A share that has just been split off has no products.
+  const used = failed.flatMap((it, at) =>
+    it && it.left - it.reserved < it.registered ? [idToText("lot", must(ids[at], "a lot"))] : [],
+  );
+  if (used.length > 0)
+    notes.push(`It also marks what you have split off or already made from ${used.join(", ")}.`);
+  notes.push(
+    "It does not reach any other lot of the batch, or its products. To warn all of them, recall the affected goods.",
     "It does not reach goods that you passed on unchanged, even if they come back. Fail returned goods separately.",
-  ];
+  );
   const sources = new Set<string>();
   for (const id of failed.flatMap((it) => it?.parents ?? [])) {
     const source = await getIfReadable(client, lots, id);
@@ -104,6 +112,7 @@ async function confirmFailure(client: TaskClient, ids: readonly Id<"lot">[]): Pr
     );
   if (failed.some((it) => it?.reserved))
     notes.push("Jobs have reserved some of the lot. You may have to end them, and open new ones.");
+  notes.push(WITHDRAWAL_NOTE);
   await client.confirm({ title: `Fail ${await describeLot(client, ...ids)}`, lines: [], notes });
 }
 
@@ -113,7 +122,7 @@ export const inspectLot = task({
   title: "Record an inspection",
   summary: "Record the inspection of a lot that you have received or reworked",
   details:
-    "A failure puts the goods in quarantine, and marks them, what you split off their lot, and your products of both. It never reaches your supplier's other customers. To fail a lot that is used up, give its id. A pass resolves a failure only after rework. A batch number covers all your lots of it, but a pass covers only the reworked ones if there are any.",
+    "A failure puts the goods in quarantine, and marks them, what you split off their lot, and your products of both. A quantity is first split off its lot, so the earlier products of that lot get no warning. A failure never reaches your supplier's other customers. To fail a lot that is used up, give its id. A pass resolves a failure only after rework. A batch number covers all your lots of it, but a pass covers only the reworked ones if there are any.",
   examples: ["BRG-77 --verdict fail --as mia"],
   input: {
     lot: lotOrBatchField(isHeld).positional(),
@@ -143,25 +152,34 @@ export const inspectLot = task({
         op("lot.inspect", { lot, verdict, reworked: await reworkedOf(lot), digest });
       return { readers: [], ops: await Promise.all(ids.map(inspect)) };
     });
-    const inspected = receipt.eventsOf("lot.inspected").map((it) => it.lot);
-    return { lot: must(inspected[0], "a lot"), lots: inspected, verdict, file };
+    const events = receipt.eventsOf("lot.inspected");
+    const inspected = events.map((it) => it.lot);
+    const failures = events.flatMap((it) => (it.failure ? [it.failure] : []));
+    return { lot: must(inspected[0], "a lot"), lots: inspected, failures, verdict, file };
   },
   async report({ client, result: { lot, lots: ids, verdict } }) {
     const [goods, id] = [await describeLot(client, ...ids), idToText("lot", lot)];
+    const [decide, recall] = [suggest("production.lot.decide", id), suggest("service.recall.affected", id)];
     if ((await client.require(lots, lot)).left === 0)
       return {
         message: `${goods} failed. It is empty, so only its earlier splits and products get the warning.`,
+        next: [recall],
       };
+    if (verdict === "FAIL")
+      return { message: `${goods} failed, and went into quarantine.`, next: [decide, recall] };
+    const [failure] = await unresolvedFailures(client, lot);
+    if (failure === undefined)
+      return { message: `${goods} passed.`, next: await releaseSuggestions(client, lot) };
     return {
-      message: `${goods} ${verdict === "PASS" ? "passed" : "failed, and went into quarantine"}.`,
-      next:
-        verdict === "PASS" ? await releaseSuggestions(client, lot) : [suggest("production.lot.decide", id)],
+      message: `${goods} passed, but the failure ${idToText("rcll", failure.id)} is still unresolved. ${WITHDRAWAL_NOTE}`,
+      next: [decide, withdrawalProposal(failure.id)],
     };
   },
   output: (out) => ({
     lot: out.id("Lot", "lot", (it) => it.result.lot),
     lots: out.ids("Lots", "lot", (it) => it.result.lots).only("json"),
     verdict: out.text("Verdict", (it) => it.result.verdict),
+    failures: out.ids("Failures", "rcll", (it) => it.result.failures),
     ...fileOutput(out),
   }),
 });
@@ -206,7 +224,11 @@ export const decideLot = task({
     const decision = input.decision === "use-as-is" ? "useAsIs" : input.decision;
     const decide = async () => {
       const title = `${DECISION_TITLES[input.decision]} ${await describeLot(client, ...ids)}`;
-      await client.confirm({ title, lines: [], notes: ["The failure stays visible, with this decision."] });
+      const notes = [
+        "The failure stays visible, with this decision. Your earlier products do not get the decision.",
+        WITHDRAWAL_NOTE,
+      ];
+      await client.confirm({ title, lines: [], notes });
       const decideOne = async (lot: Id<"lot">) =>
         op("lot.decide", {
           lot,

@@ -33,8 +33,8 @@ import type { Wanted } from "../fields/production.ts";
 import type { RecordOptions } from "../fields/records.ts";
 import { ofSameBatch } from "../records/batch-identity.ts";
 import { versionTitle } from "../records/design-metadata.ts";
-import { type Found, isIdPrefix, type Preference, preferring, resolve } from "../records/names.ts";
-import { resolveAnyLot } from "../records/production-names.ts";
+import { type Found, isIdPrefix, type Preference, resolve } from "../records/names.ts";
+import { resolveOwnOrAnyLot } from "../records/production-names.ts";
 import { findMine } from "../records/related.ts";
 import { STEP_OPS_MAX } from "../runtime/batches.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
@@ -68,13 +68,7 @@ export function recordedLotField(
   return field.record(lots, {
     hint,
     where,
-    async find(text, { client }) {
-      const findAny = () => resolveAnyLot(client, text);
-      if (isIdPrefix("lot", text)) return await findAny();
-      const me = await client.me();
-      const own = resolve(client, lots, text, { where: (it) => equalBytes(it.owner, me) });
-      return await preferring<{ readonly id: Id<"lot"> }>(own, findAny);
-    },
+    find: (text, { client }) => resolveOwnOrAnyLot(client, text),
   });
 }
 

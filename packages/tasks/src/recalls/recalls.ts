@@ -8,6 +8,7 @@ import {
   batches,
   certificates,
   isImplicitJob,
+  isQualityCause,
   jobs,
   lots,
   publicLots,
@@ -32,6 +33,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
 import { recordName } from "../records/record-names.ts";
+import { WITHDRAWAL_NOTE, withdrawalProposal } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -315,7 +317,11 @@ export const cancelRecall = task({
   input: { recall: OWN_RECALL },
   async execute(client, { recall }, run) {
     await run.submit("cancel", async () => {
-      const { reason } = await client.require(recalls, recall);
+      const { reason, cause } = await client.require(recalls, recall);
+      if (isQualityCause(cause))
+        throw new InputError("this is a quality warning, not a recall", WITHDRAWAL_NOTE, "NOT_YOURS", {
+          fix: withdrawalProposal(recall),
+        });
       const title = `Cancel the recall ${JSON.stringify(reason)}`;
       await client.confirm({
         title,

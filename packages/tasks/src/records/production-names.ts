@@ -10,12 +10,13 @@ import {
   tokenInGs1Data,
   UnitNotLinked,
 } from "@touchmark/client/light";
-import { digitalLinkIn } from "@touchmark/client/text";
+import { digitalLinkIn, parseGtinReference } from "@touchmark/client/text";
 import { equalBytes, type Id, idFromText, idToText, isRejection, utf8Length } from "@touchmark/core";
 import {
   DELIVERY_REFERENCE_BYTES_MAX,
   deliveryIndexes,
   type Entity,
+  lots,
   outsideDeliveries,
   type PublicLot,
   type PublicSeal,
@@ -34,7 +35,14 @@ import {
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
-import { type Found, type Preference, participantName, resolve } from "./names.ts";
+import {
+  type Found,
+  isIdPrefix,
+  type Preference,
+  participantName,
+  resolve,
+  unlessNotFound,
+} from "./names.ts";
 import { findSerials } from "./serial-lookup.ts";
 
 const CODE_BYTES_MAX = 32;
@@ -172,6 +180,18 @@ export async function resolveAnyLot(
   preference?: Preference<"lot", PublicLot>,
 ): Promise<Found<"lot", PublicLot>> {
   return await resolve(client, namedLots, text, preference).catch(needsFullId("lot"));
+}
+
+/** Like `resolveAnyLot`, but a name means the caller's own lots first. Only their private records name their batch. */
+export async function resolveOwnOrAnyLot(
+  client: TaskClient,
+  text: string,
+  preference: Pick<Preference<"lot", PublicLot>, "batchesOf"> = {},
+): Promise<{ readonly id: Id<"lot"> }> {
+  const isName = !isIdPrefix("lot", text) && parseGtinReference(text) === undefined;
+  const me = isName ? await client.me().catch(() => undefined) : undefined;
+  const own = me && resolve(client, lots, text, { ...preference, where: (it) => equalBytes(it.owner, me) });
+  return (await own?.catch(unlessNotFound)) ?? (await resolveAnyLot(client, text, preference));
 }
 
 /** The public records of seals, with the noun that messages use. */

@@ -1,8 +1,8 @@
 /** What every page and command shows beside a design, lot or unit that is recalled or has lost a certificate. */
 import { listWarnings, WARNING_RECORDS_MAX, type Warning } from "@touchmark/api";
-import { type Api, withinRateLimit } from "@touchmark/client";
+import { type Api, type Suggestion, withinRateLimit } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
-import { idFromText, idToText, isRejection } from "@touchmark/core";
+import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { type Order, recallCounts } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 
@@ -19,6 +19,14 @@ export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   certificateRevoked: "Certificate revoked",
   recallsPending: "Recalls pending",
 };
+
+/** RC-19: the author of a quality warning cannot withdraw it, because later buyers would see no trace of it. */
+export const WITHDRAWAL_NOTE = "If the warning is a mistake, only a vote of the validators can withdraw it.";
+
+export function withdrawalProposal(notice: Id<"rcll">): Suggestion {
+  const record = idToText("rcll", notice);
+  return { task: "governance.proposal.create.cancel-recall", record, by: "A validator's operator" };
+}
 
 function canHaveWarnings(id: string): boolean {
   return /^(?:vers|lot|unit)1/.test(id);
