@@ -139,7 +139,9 @@ taskStories("production", {
     const { lot } = await story.json("production lot import BAR-72 4 --number HEAT-75 --as mia");
     await mia("batch create PEG-72 1 --number LOT-2075 --consumed HEAT-75=3");
     await mia("lot split HEAT-75 1");
-    expect(await mia("lot inspect HEAT-75 --verdict fail")).toContain(`The goods came from ${lot}`);
+    expect(await mia("lot inspect HEAT-75 --verdict fail")).toContain(
+      `The goods came from HEAT-75 (${lot?.slice(0, 12)})`,
+    );
     expect(await mia(`lot inspect ${lot} --verdict fail`)).toContain("It is empty");
   },
 
@@ -269,7 +271,7 @@ taskStories("production", {
     await story.run("part create PIN --as max");
     await max("batch create PIN 1 --number P3 --consumed H1=5");
     const rest = await max("lot inspect H1 --verdict fail --quantity 5");
-    expect(rest).toMatch(/already made from lot1\w+/);
+    expect(rest).toContain("already made from H1");
     expect(rest).toContain("recall the affected goods");
     expect(await max("lot show P3")).toContain("Failed inspection");
 
@@ -277,14 +279,14 @@ taskStories("production", {
     await story.run("shipment receive DN-2 --as max");
     await max("batch create PIN 1 --number P4 --consumed H1=5");
     const sample = await max("lot inspect H1 --verdict fail --quantity 2");
-    expect(sample).not.toMatch(/already made from lot1/);
+    expect(sample).not.toContain("already made from");
     expect(sample).toMatch(/products.*get no warning.*vote of the validators/s);
     expect(await max("lot show P4")).not.toContain("Failed inspection");
 
     const failure = must(/rcll1\w+/.exec(await max("lot inspect P4 --verdict fail"))?.[0], "a failure");
-    const proposal = `governance proposal create cancel-recall ${failure}`;
     expect(await max("lot inspect P4 --verdict pass")).toContain(`${failure} is still unresolved`);
-    expect(await story.failure(`service recall cancel ${failure} --as max`)).toContain(proposal);
+    const refusal = await story.failure(`service recall cancel ${failure} --as max`);
+    const proposal = must(/governance proposal create cancel-recall \w+/.exec(refusal)?.[0], "a command");
     await story.run(`${proposal} --wait --as operator-0`);
     expect(await max("lot show P4")).not.toContain("Failed inspection");
 

@@ -19,13 +19,14 @@ import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { task } from "../reads/task.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
+import { waitForSpread } from "../records/recall-spread.ts";
 import { WITHDRAWAL_NOTE, withdrawalProposal } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
 import { isLotMarked } from "./lot-recalls.ts";
 import { describeLot, piecesField } from "./lots.ts";
-import { coveredLots, type LotOrBatch, lotOrBatchField, separateShare } from "./stock-changes.ts";
+import { coveredLots, type LotOrBatch, lotLabel, lotOrBatchField, separateShare } from "./stock-changes.ts";
 
 type Reader = Pick<TaskClient, "get">;
 
@@ -91,9 +92,10 @@ async function confirmFailure(client: TaskClient, ids: readonly Id<"lot">[]): Pr
   const [failed, me] = [await client.getMany(lots, ids), await client.me()];
   const notes = ["The failure stays visible on these goods, and on all that is made from them later."];
   // A share that has just been split off has no products.
-  const used = failed.flatMap((it, at) =>
-    it && it.left - it.reserved < it.registered ? [idToText("lot", must(ids[at], "a lot"))] : [],
-  );
+  const used: string[] = [];
+  for (const [at, it] of failed.entries())
+    if (it && it.left - it.reserved < it.registered)
+      used.push(await lotLabel(client, must(ids[at], "a lot"), it));
   if (used.length > 0)
     notes.push(`It also marks what you have split off or already made from ${used.join(", ")}.`);
   notes.push(
@@ -104,7 +106,7 @@ async function confirmFailure(client: TaskClient, ids: readonly Id<"lot">[]): Pr
   for (const id of failed.flatMap((it) => it?.parents ?? [])) {
     const source = await getIfReadable(client, lots, id);
     if (source && equalBytes(source.owner, me) && !ids.some((it) => equalBytes(it, id)))
-      sources.add(idToText("lot", id));
+      sources.add(await lotLabel(client, id, source));
   }
   if (sources.size > 0)
     notes.push(
@@ -155,6 +157,7 @@ export const inspectLot = task({
     const events = receipt.eventsOf("lot.inspected");
     const inspected = events.map((it) => it.lot);
     const failures = events.flatMap((it) => (it.failure ? [it.failure] : []));
+    for (const failure of failures) if (await waitForSpread(client, failure)) break;
     return { lot: must(inspected[0], "a lot"), lots: inspected, failures, verdict, file };
   },
   async report({ client, result: { lot, lots: ids, verdict } }) {

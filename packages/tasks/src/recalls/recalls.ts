@@ -320,7 +320,7 @@ export const cancelRecall = task({
     await run.submit("cancel", async () => {
       const { reason, cause } = await client.require(recalls, recall);
       if (isQualityCause(cause))
-        throw new InputError("this is a quality warning, not a recall", WITHDRAWAL_NOTE, "NOT_YOURS", {
+        throw new InputError("this is a quality warning, not a recall", WITHDRAWAL_NOTE, "WRONG_STATUS", {
           fix: withdrawalProposal(recall),
         });
       const title = `Cancel the recall ${JSON.stringify(reason)}`;

@@ -24,8 +24,9 @@ export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
 export const WITHDRAWAL_NOTE = "If the warning is a mistake, only a vote of the validators can withdraw it.";
 
 export function withdrawalProposal(notice: Id<"rcll">): Suggestion {
-  const record = idToText("rcll", notice);
-  return { task: "governance.proposal.create.cancel-recall", record, by: "A validator's operator" };
+  // A `record` would be shortened, and nobody can search quality warnings by a prefix (RC-19).
+  const values = { recall: idToText("rcll", notice) };
+  return { task: "governance.proposal.create.cancel-recall", values, by: "A validator's operator" };
 }
 
 function canHaveWarnings(id: string): boolean {
