@@ -155,6 +155,7 @@ taskStories("identity", {
     await story.run("pay transfer mia 60 --as ben --for cy");
     const approved = await request(story, "pay transfer mia 60 --as ben --for cy");
     expect(await story.read(identity.showApprovals)).toContain("Pay 60.00 EUR to mia");
+    expect(await story.read(identity.showApproval, { "aprq1…": approved })).toContain("Pay 60.00 EUR to mia");
     expect(await story.failure(`participant approval approve ${approved} --as ben`)).toContain(
       "OUT_OF_SCOPE",
     );

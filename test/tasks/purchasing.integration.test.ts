@@ -222,6 +222,86 @@ taskStories("purchasing", {
     expect(await story.run("purchase credit list --as mia")).toContain("CN-2");
   },
 
+  async "a return's credit is the price less the earlier credits for the same goods"(story) {
+    await story.run("part create NUT --as max");
+    await story.run("part share NUT --with mia --as max");
+    await story.run("production batch create NUT 200 --number N1 --as max");
+    for (const at of [1, 2]) {
+      await story.run(
+        `purchase create PO${at} --from max --line "max/NUT=100 at 10" --payment invoice --as mia`,
+      );
+      await story.run(`purchase confirm PO${at} --as max`);
+      await story.run(`shipment despatch DN${at} --purchase PO${at} --as max`);
+      await story.run(`shipment receive DN${at} --as mia`);
+    }
+    const sendBack = async (reference: string, line: string) => {
+      const shown = await story.run(`shipment ${line} --reference ${reference} --reason Bent --as mia`);
+      await story.run(`shipment receive ${reference} --as max`);
+      return shown;
+    };
+    const credit = (line: string) => story.run(`purchase credit create ${line} --reason Rust --as max`);
+    await credit("DN1 --goods NUT=100 --amount 20 --reference CN1");
+    expect
+      .soft(await sendBack("R1", "return DN1 --goods NUT=10 --replace"))
+      .toMatch(/Credit note +98\.00 EUR.*CN1: 20\.00 EUR for goods that the buyer kept.*charged/s);
+    expect
+      .soft(await sendBack("R2", "correct-receipt DN1 --goods NUT=10"))
+      .toMatch(/Credit note +98\.00 EUR/);
+
+    await credit("DN2 --amount 100 --reference CN2");
+    await story.run("participant staff appoint clerk --role buyer --role warehouse --limit 10 --as mia");
+    const approve = async (line: string) => {
+      expect(await story.failure(`${line} --as clerk --for mia`)).toContain("APPROVAL_PENDING");
+      const { id } = await story.json("participant approval list --as mia");
+      const shown = await story.run(`participant approval show ${id} --as mia`);
+      await story.run(`participant approval approve ${id} --as mia`);
+      expect(await story.run(`participant approval show ${id} --as mia`)).toContain("APPROVED");
+      return shown;
+    };
+    expect
+      .soft(await approve("shipment return DN2 --goods NUT=10 --credit 0.01 --reference R3 --reason Bent"))
+      .toMatch(/Staff member clerk.*net of earlier credits +90\.00 EUR\. The credit is 89\.99 EUR lower/s);
+    await story.run("shipment receive R3 --as max");
+    expect
+      .soft(await sendBack("R4", "return DN2 --goods NUT=75"))
+      .toMatch(/Credit note +675\.00 EUR.*CN2: 100\.00 EUR as a price reduction.*R3: 0\.01 EUR/s);
+    expect
+      .soft(
+        await approve(
+          'purchase create PO3 --from max --line "max/NUT=100 at 10" --vat 19% --tolerance 10% --payment invoice',
+        ),
+      )
+      .toMatch(
+        /Their spending limit does not.*1,?439\.90 EUR.*1,?190\.00 EUR incl\. VAT \+ 119\.00 EUR for over-delivery \+ 130\.90 EUR of interest/s,
+      );
+  },
+
+  async "a converted piece cannot be returned, and its refund shows an earlier credit"(story) {
+    await story.run("part create NUT --as max");
+    await story.run("part share NUT --with mia --as max");
+    await story.run("production batch create NUT 5 --number N1 --serials N01..N05 --as max");
+    await story.run("shipment despatch DN5 --to mia --part NUT=5 --price 50 --as max");
+    await story.run("shipment receive DN5 --as mia");
+    expect
+      .soft(await story.run("production lot convert N1 --serial N01 --as mia"))
+      .toContain("can no longer be returned");
+    const { id } = await story.json("unit show N01 --as mia");
+    for (const name of ["N01", id])
+      expect
+        .soft(
+          await story.failure(`shipment return DN5 --goods ${name} --reference R1 --reason Bent --as mia`),
+        )
+        .toMatch(/converted to a unit cannot be returned.*credit note/s);
+
+    await story.run("service recall create --lot N1 --reason Cracks --as max");
+    story.advance("1m");
+    await story.run("service recall request Cracks --as mia");
+    await story.run("purchase credit create DN5 --goods N01 --reference CN1 --reason Cracks --as max");
+    expect(await story.run("service recall offer Cracks --refund 10 --as max")).toMatch(
+      /Warning: .*already credited mia.*DN5.*CN1: 10\.00 EUR/,
+    );
+  },
+
   async "pallets are despatched, received in part, breached and taken back"(story) {
     await story.run("part create PIN-8 --as max");
     await story.run("part share PIN-8 --with mia --as max");

@@ -15,7 +15,16 @@ import {
   readModelInNode,
 } from "@touchmark/client/native";
 import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
-import { type Amount, DAY, Duration, hexToBytes, type Id, SECOND, type Signer } from "@touchmark/core";
+import {
+  type Amount,
+  bytesToKey,
+  DAY,
+  Duration,
+  hexToBytes,
+  type Id,
+  SECOND,
+  type Signer,
+} from "@touchmark/core";
 import {
   requireAcceptedTerms,
   resolveParticipant,
@@ -75,6 +84,7 @@ export class Invocation {
   private readonly spoolDirectory: string;
   private readonly finished = new Map<string, RunEntries>();
   private readonly chains: Chains;
+  private keyNames: Promise<ReadonlyMap<string, string>> | undefined;
 
   constructor(
     session: Session,
@@ -123,6 +133,10 @@ export class Invocation {
       onWarning: (message) => this.warn(message),
       alias: async (name) =>
         keys.names().includes(name) ? await this.client.holderOf(await this.publicKey(name)) : undefined,
+      staffName: async (id) => {
+        this.keyNames ??= this.readKeyNames();
+        return (await this.keyNames).get(bytesToKey(id));
+      },
       idempotencyKey: flags.once,
       signal: io.interrupted,
     });
@@ -278,6 +292,18 @@ export class Invocation {
 
   async publicKey(name: string): Promise<Uint8Array> {
     return hexToBytes(await this.session.keys.publicKey(name)) ?? new Uint8Array();
+  }
+
+  /** The names of the local keys, by account. A managed account has no name on the ledger. */
+  private async readKeyNames(): Promise<ReadonlyMap<string, string>> {
+    const names = new Map<string, string>();
+    for (const name of this.session.keys.names()) {
+      // A damaged key file must not fail a command that does not use it.
+      const key = await this.publicKey(name).catch(() => undefined);
+      const holder = key && (await this.client.holderOf(key));
+      if (holder) names.set(bytesToKey(holder), name);
+    }
+    return names;
   }
 
   private async confirm(summary: Summary): Promise<boolean> {

@@ -2,8 +2,18 @@
 
 import { InputError, op } from "@touchmark/client";
 import { looksLikeHandle, operationPurpose, printable } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { type ApprovalRequest, approvalRequests, type Op, orders, useGrants } from "@touchmark/state";
+import { equalBytes, type Id, idToText, valueAt } from "@touchmark/core";
+import {
+  type ApprovalRequest,
+  approvalRequests,
+  type Op,
+  orders,
+  registry,
+  type StaffRole,
+  SUPPORTED_VERSION,
+  staffAccess,
+  useGrants,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { withBatchCounts } from "../operations/counts.ts";
 import { describeOperations, joinLines, operationsOf } from "../operations/describe.ts";
@@ -42,11 +52,17 @@ async function clientFor(client: TaskClient, company: Id<"acct">): Promise<TaskC
     : new TaskClient({ ...client.options, for: company });
 }
 
-/** A request records its effects on goods, but not which limit it exceeds. */
-export function reasonFor({ cost, effects = [] }: ApprovalRequest): string {
+/** A request records only its effects on goods. Other reasons follow from its operations and the requester's roles. */
+export function reasonFor(request: ApprovalRequest, roles?: readonly StaffRole[]): string {
+  const { cost, effects = [] } = request;
   if (effects.length > 0)
     return printable(`No order or approved bill covers: ${effects.map(effectText).join(", ")}`);
-  return cost ? "Their roles or spending limit do not cover this" : "Their roles do not cover this";
+  const mayLackRole = operationsOf(request)?.some(({ kind }) => {
+    const rights = valueAt(registry.operation(kind).rights, SUPPORTED_VERSION);
+    return roles ? staffAccess(roles, rights) !== "alone" : rights.withApproval !== undefined;
+  });
+  if (cost === undefined || (mayLackRole && roles)) return "Their roles do not cover this";
+  return `Their ${mayLackRole ? "roles or spending limit do" : "spending limit does"} not cover this`;
 }
 
 /** For the inbox, which reads no record besides the request. */
@@ -84,7 +100,7 @@ async function requesterLines(client: TaskClient, request: ApprovalRequest): Pro
   const roles = (await unlessUnreadable(staffMember(client, company, requester)))?.staff.roles;
   return [
     { label: "Requested by", value: `Staff member ${name}${roles ? ` (${roles.join(", ")})` : ""}` },
-    { label: "Needs approval", value: reasonFor(request) },
+    { label: "Needs approval", value: reasonFor(request, roles) },
   ];
 }
 
@@ -95,8 +111,10 @@ export async function describeApproval(reader: TaskClient, request: ApprovalRequ
   const steps = await describeOperations(client, await withBatchCounts(client, ops), { checksMarks: true });
   const [first, ...others] = steps;
   const unknown = [{ label: "Outcome", value: "Cannot be shown" }];
+  // An outcome is computed from the current state, which a decided request may have changed.
+  const undecided = request.status === "PENDING" ? ops : [];
   const outcomes = await Promise.all(
-    ops.map(async (it) => (await unlessUnreadable(outcomeLines(client, it))) ?? unknown),
+    undecided.map(async (it) => (await unlessUnreadable(outcomeLines(client, it))) ?? unknown),
   );
   return {
     title: steps.map((it) => it.title).join(". ") || "An invalid request",

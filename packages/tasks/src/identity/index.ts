@@ -17,6 +17,7 @@ export * from "./participants.ts";
 export { erasePersonalData } from "./personal-data.ts";
 export {
   showApplications,
+  showApproval,
   showApprovals,
   showAuditors,
   showDelegations,

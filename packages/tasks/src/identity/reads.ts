@@ -4,6 +4,7 @@ import { formatSize, participantLabel, timeToText } from "@touchmark/client/text
 import { equalBytes, idToText, SECOND } from "@touchmark/core";
 import {
   type ApprovalRequest,
+  approvalRequests,
   delegations,
   type Participant,
   participants,
@@ -14,7 +15,7 @@ import { field } from "../fields/field.ts";
 import { entityList } from "../reads/entity-list.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { pageFields, statusField } from "../reads/read-fields.ts";
+import { pageFields, statusField, subjectField } from "../reads/read-fields.ts";
 import type { Found } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
 import { listEmployers, listStaff } from "../records/staff.ts";
@@ -246,6 +247,33 @@ export const showApprovals = read({
       }),
       "No request is waiting.",
     ),
+  }),
+});
+
+const REQUEST_STATUSES: Badges<ApprovalRequest["status"]> = {
+  PENDING: ["Pending", "warning"],
+  APPROVED: ["Approved", "success"],
+  REJECTED: ["Rejected", "neutral"],
+};
+
+export const showApproval = read({
+  name: "participant.approval.show",
+  summary: "Show a staff member's request as its approver sees it",
+  examples: ["aprq1… --as ada"],
+  // Its summary quotes the private records of other domains.
+  isLocal: true,
+  input: { approval: subjectField(approvalRequests, "The request's id") },
+  async load(client, { approval: id }) {
+    const record = await client.require(approvalRequests, id);
+    return { id, record, summary: await describeApproval(client, record) };
+  },
+  isProven: true,
+  output: (out) => ({
+    ...out.record(approvalRequests, (it) => it),
+    status: out.status(REQUEST_STATUSES, (it) => it.record.status),
+    until: out.time("Expires", (it) => it.record.until),
+    decidedBy: out.participant("Decided by", (it) => it.record.decision?.by),
+    request: out.summaries((it) => [it.summary]),
   }),
 });
 

@@ -21,6 +21,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import {
+  batches,
   type Lot,
   lots,
   type PublicLot,
@@ -568,6 +569,19 @@ function hasFreePieces(lot: Lot): boolean {
 }
 
 /** Returns the units. */
+/** RT-2: a return takes pieces only from their delivered lot. A maker's own pieces need no confirmation. */
+async function confirmConversion(client: TaskClient, lot: Id<"lot">): Promise<void> {
+  const { batch = lot } = await client.require(lots, lot);
+  if (equalBytes(must(await client.get(batches, batch), "the lot's batch").maker, await client.me())) return;
+  await client.confirm({
+    title: "Convert pieces to units",
+    lines: [],
+    notes: [
+      "A converted piece can no longer be returned with its shipment. Its supplier can still credit it.",
+    ],
+  });
+}
+
 export const convertPieces = task({
   name: "production.lot.convert",
   operations: ["piece.convert"],
@@ -598,7 +612,11 @@ export const convertPieces = task({
     };
     const units: Id<"unit">[] = [];
     for (const tokens of batchesOf([...new Set(new TextDecoder().decode(saved).split(" "))])) {
-      const receipt = await run.submit(`convert ${tokens[0]}`, () => Promise.all(tokens.map(conversionOf)));
+      const receipt = await run.submit(`convert ${tokens[0]}`, async () => {
+        const ops = await Promise.all(tokens.map(conversionOf));
+        if (units.length === 0) await confirmConversion(client, must(ops[0], "a conversion").lot);
+        return ops;
+      });
       units.push(...receipt.eventsOf("unit.made").map((it) => it.unit));
     }
     return units;

@@ -15,8 +15,7 @@ import {
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { adjustmentSummary, readAccount, readUncreditedGoods } from "./credit-page.ts";
-import { proposeCredits } from "./credit-proposal.ts";
+import { adjustmentSummary, readAccount, readProposedCredits } from "./credit-page.ts";
 import type { Goods } from "./packing.ts";
 
 /** Divides a price by quantity. With different goods, the receiver could keep only the dearer ones at the average. */
@@ -71,9 +70,7 @@ export async function readReceiptTerms(
   }
   const charge = await readAccount(client, adjusts.shipment);
   const sent = shipment.items.map(({ quantity }, at) => ({ item: adjusts.items[at] ?? at, quantity }));
-  const proposed = charge
-    ? proposeCredits(charge, await readUncreditedGoods(client, adjusts.shipment, charge, sent))
-    : [];
+  const proposed = charge ? await readProposedCredits(client, adjusts.shipment, charge, sent) : [];
   const objections = accepted.flatMap((quantity, at) =>
     [
       adjusts.changedItems.includes(at) &&

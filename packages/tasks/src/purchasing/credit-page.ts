@@ -1,11 +1,13 @@
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, formatMoney } from "@touchmark/client/text";
-import { type Id, must } from "@touchmark/core";
+import { formatMeasurement, formatMoney, printable } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import {
   type Adjustment,
   type CreditLine,
+  type CreditNote,
   chargedTotal,
   creditNotes,
+  isGoingBack,
   lineAmount,
   purchaseOrders,
   type ReceiptCharge,
@@ -14,9 +16,10 @@ import {
   shipments,
 } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
+import { findRelated } from "../records/related.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { uncreditedGoods } from "./credit-proposal.ts";
+import { type EarlierCredit, proposeCredits, uncreditedGoods } from "./credit-proposal.ts";
 import { purchaseCurrency } from "./prices.ts";
 import { readableLines } from "./purchase-page.ts";
 
@@ -74,13 +77,40 @@ export async function readAccount(client: TaskClient, shipment: Id<"ship">) {
     : getIfReadable(client, receiptCharges, shipment));
 }
 
-export async function readUncreditedGoods(
+/** The credit notes of a delivery, oldest first. */
+export async function readEarlierCredits(client: TaskClient, shipment: Id<"ship">) {
+  const of = idToText("ship", shipment);
+  const notes = await findRelated(client, creditNotes, of, (it) => equalBytes(it.shipment, shipment));
+  if (notes.length === 0) return [];
+  const returns = await findRelated(client, shipments, of, isGoingBack);
+  // RT-3: the receipt of a return issues a credit note with the return's reference.
+  const isReturn = ({ reference, issuedAt }: CreditNote) =>
+    returns.some(({ record }) => record.reference === reference && record.endedAt === issuedAt);
+  return notes
+    .map(({ record }) => ({ ...record, isReturn: isReturn(record) }))
+    .sort((a, b) => Number(a.issuedAt - b.issuedAt));
+}
+
+export async function readProposedCredits(
   client: TaskClient,
   shipment: Id<"ship">,
   charge: ReceiptCharge,
   items: readonly CreditLine[],
+  { isReturn = true } = {},
 ) {
-  return uncreditedGoods(charge, await getIfReadable(client, receiptAdjustments, shipment), items);
+  return proposeCredits(charge, await readEarlierCredits(client, shipment), items, { isReturn });
+}
+
+/** For example "CN-1: 3.00 EUR as a price reduction". */
+export async function describeCreditNote(
+  client: TaskClient,
+  note: CreditNote & EarlierCredit,
+): Promise<string> {
+  const { reference, lines, amount, isReturn } = note;
+  const currency = await purchaseCurrency(client, note.currency);
+  const money = note.hiddenPrices ? "the original price" : formatMoney(amount, currency);
+  const goods = isReturn ? "goods that went back" : "goods that the buyer kept";
+  return printable(`${reference}: ${money} ${lines.length === 0 ? "as a price reduction" : `for ${goods}`}`);
 }
 
 /** `reduction` is the amount of a credit without goods. */
@@ -94,6 +124,8 @@ export async function creditSummary(
   const { credited, payment } = charge;
   const money = (amount: number | undefined) =>
     amount === undefined ? "the original price" : formatMoney(amount, currency);
+  const earlier = credited > 0 ? await readEarlierCredits(client, shipment) : [];
+  const notes = await Promise.all(earlier.map((it) => describeCreditNote(client, it)));
   const settlement = "The supplier pays at once what it cannot deduct from its unpaid invoice";
   return [
     ...rows.map((it) => ({
@@ -102,6 +134,7 @@ export async function creditSummary(
     })),
     { label: "Credit note", value: money(reduction ?? total) },
     ...(credited > 0 ? [{ label: "Credited earlier", value: money(credited) }] : []),
+    ...notes.map((value) => ({ label: "Earlier credit note", value })),
     ...(payment.kind === "outside" ? [] : [{ label: "Settlement", value: settlement }]),
   ];
 }
@@ -111,6 +144,22 @@ export const ADJUSTMENT_TITLES: Readonly<Record<Adjustment["purpose"], string>> 
   lower: "Lower the receipt of",
   raise: "Raise the receipt of",
 };
+
+/** Shows the price of returned goods if their stated credit differs from it. */
+async function priceLines(
+  client: TaskClient,
+  shipment: Id<"ship">,
+  charge: ReceiptCharge,
+  items: readonly CreditLine[],
+): Promise<readonly SummaryLine[]> {
+  const price = (await readProposedCredits(client, shipment, charge, items)).reduce((sum, it) => sum + it, 0);
+  const excess = items.reduce((sum, it) => sum + (it.credit ?? 0), 0) - price;
+  if (excess === 0) return [];
+  const currency = await purchaseCurrency(client, charge.currency);
+  const difference = `${formatMoney(Math.abs(excess), currency)} ${excess > 0 ? "higher" : "lower"}`;
+  const value = `${formatMoney(price, currency)}. The credit is ${difference}`;
+  return [{ label: "Price, net of earlier credits", value }];
+}
 
 /** What the other party agrees to. */
 export async function adjustmentSummary(
@@ -126,14 +175,22 @@ export async function adjustmentSummary(
   const charge = purpose === "raise" ? undefined : await readAccount(client, shipment);
   if (charge === undefined) return subject;
   const isStated = items.some((it) => it.credit !== undefined);
-  const credits = isStated ? items : await readUncreditedGoods(client, shipment, charge, items);
-  const lines = [...subject, ...(await creditSummary(client, shipment, credits))];
+  const credits = isStated
+    ? items
+    : uncreditedGoods(charge, await getIfReadable(client, receiptAdjustments, shipment), items);
+  const lines = [
+    ...subject,
+    ...(await creditSummary(client, shipment, credits)),
+    ...(isStated ? await priceLines(client, shipment, charge, items) : []),
+  ];
   if (order === undefined) return lines;
   return [
     ...lines,
     {
       label: "Purchase order",
-      value: reopens ? "The goods are to be delivered again" : "Its quantities are reduced",
+      value: reopens
+        ? "The goods are to be delivered again, and are then charged at the order's price"
+        : "Its quantities are reduced",
     },
   ];
 }

@@ -1,7 +1,7 @@
 /** Finds the caller's lots and units that came from one delivery. */
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, shortId } from "@touchmark/client/text";
-import { bytesToKey, equalBytes, type Id, must, Quantity } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Id, idFromText, isRejection, must, Quantity } from "@touchmark/core";
 import {
   type AdjustedGoods,
   countPositions,
@@ -19,8 +19,14 @@ import { readPacking } from "./shipment-page.ts";
 
 type Stock = Found<"lot", Lot>;
 
+const CONVERTED_PIECE =
+  "A piece that was converted to a unit cannot be returned with its shipment. Ask the supplier for a credit note, and send the unit in a new shipment.";
+
 /** The goods that these texts name. A quantity names no pieces, because the lowest ones may have been used. */
 export async function namedGoods(client: TaskClient, shipment: Shipment, texts: readonly string[]) {
+  const unitId = texts.find((it) => !isRejection(idFromText("unit", it)));
+  if (unitId !== undefined)
+    throw new InputError(`${unitId} is a unit's id`, `Use the serial number. ${CONVERTED_PIECE}`);
   const packing = await readPacking(client, shipment);
   const isQuantity = (text: string) => /^(?!https?:).*=/s.test(text);
   const parse = (rejected: readonly string[]) => differencesOf(packing, { rejected });
@@ -84,6 +90,12 @@ export async function pickAdjustedGoods(
       items.push({ item, lot, quantity: Quantity.of(quantity), positions });
       lines.push({ label, value: `${formatMeasurement(quantity, unit)} from ${shortId("lot", lot)}` });
     }
+    if (missing > 0 && wanted.positions)
+      throw new InputError(
+        `your lots of ${label} from ${shipment.reference} no longer hold ${missing} of the named pieces`,
+        `They were used, passed on or converted. ${CONVERTED_PIECE}`,
+        "QUANTITY_EXCEEDED",
+      );
     if (missing > 0)
       throw new InputError(
         `your unreserved stock of ${label} from ${shipment.reference} is short by ${formatMeasurement(missing, unit)}`,

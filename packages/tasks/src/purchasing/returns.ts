@@ -20,8 +20,8 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
-import { adjustmentSummary, creditSummary, readAccount, readUncreditedGoods } from "./credit-page.ts";
-import { divideCredit, proposeCredits } from "./credit-proposal.ts";
+import { adjustmentSummary, creditSummary, readAccount, readProposedCredits } from "./credit-page.ts";
+import { divideCredit } from "./credit-proposal.ts";
 import { parseUnitPrice, purchaseCurrency } from "./prices.ts";
 import { namedGoods, pickAdjustedGoods } from "./returned-goods.ts";
 import { hasDifferences } from "./shipment-page.ts";
@@ -92,7 +92,7 @@ async function buildAdjustment(
   const credits =
     charge &&
     (total === undefined
-      ? proposeCredits(charge, await readUncreditedGoods(client, shipment, charge, goods))
+      ? await readProposedCredits(client, shipment, charge, goods)
       : divideCredit(charge, goods, total));
   const items = goods.map((it, at) => ({ ...it, credit: credits?.[at] }));
   const terms = { shipment, purpose, reason, reopens: input.replace };
@@ -191,7 +191,10 @@ async function creditBasis(
     return { basis: { kind: "price", amount } as const, lines: await creditSummary(client, id, [], amount) };
   }
   const named = await namedGoods(client, shipment, goods);
-  const credits = amount === undefined ? proposeCredits(charge, named) : divideCredit(charge, named, amount);
+  const credits =
+    amount === undefined
+      ? await readProposedCredits(client, id, charge, named, { isReturn: false })
+      : divideCredit(charge, named, amount);
   const items = named.map(({ item, quantity }, at) => ({ item, quantity, credit: credits[at] }));
   return { basis: { kind: "goods", items } as const, lines: await creditSummary(client, id, items) };
 }

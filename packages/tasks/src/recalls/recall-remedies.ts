@@ -1,6 +1,6 @@
 /** Offering and accepting the remedy for a recalled unit. */
 
-import { InputError, op } from "@touchmark/client";
+import { InputError, ignoreDenial, op } from "@touchmark/client";
 import { type UnitRecall, verifyAuthenticity } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
@@ -18,6 +18,7 @@ import type { Values } from "../runtime/field.ts";
 import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
+import { earlierCreditWarnings } from "./earlier-credits.ts";
 import { OWN_RECALL } from "./recalls.ts";
 import {
   type Review,
@@ -34,6 +35,7 @@ export async function describeRemedy(client: TaskClient, remedy: Remedy): Promis
   return `the replacement ${(await client.get(publicUnits, remedy.unit))?.serial}`;
 }
 
+const CREDITS_UNREADABLE = "You cannot read the credit notes. Check that none covers these units.";
 const NAME_TO_REFUND = "To refund a unit that is not selected, name it by its id.";
 
 async function describeReview(client: TaskClient, { unit, serial, owner, doubt }: Review): Promise<string> {
@@ -78,6 +80,7 @@ async function confirmRefunds(
     notes: ["You cannot take a refund back. It returns to you if its offer expires."],
     warnings: [
       ...(await describeDoubts(client, "Check", reviews)),
+      ...((await earlierCreditWarnings(client, reviews).catch(ignoreDenial)) ?? [CREDITS_UNREADABLE]),
       ...others,
       ...(others.length > 0 ? [NAME_TO_REFUND] : []),
     ],
