@@ -1,7 +1,8 @@
 /** RT-6: a credit note names no pieces, so only the issuer can decide whether a refund would repeat one. */
 import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
-import { creditNotes, lots, shipments, unitDetails } from "@touchmark/state";
+import { creditNotes, shipments, unitDetails } from "@touchmark/state";
 import { describeCreditNote, readEarlierCredits } from "../purchasing/credit-page.ts";
+import { readPacking } from "../purchasing/shipment-page.ts";
 import { participantName } from "../records/names.ts";
 import { findMine } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -9,10 +10,11 @@ import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Review } from "./refund-requests.ts";
 
-/** The keys of these units and of their batches. */
+/** The keys of these units, their batches and their parts. */
 async function originsOf(client: TaskClient, ids: readonly Id<"unit">[]): Promise<ReadonlySet<string>> {
   const details = await Promise.all(ids.map((it) => getIfReadable(client, unitDetails, it)));
-  return new Set([...ids, ...details.flatMap((it) => (it?.batch ? [it.batch] : []))].map(bytesToKey));
+  const origins = [...ids, ...details.flatMap((it) => [it?.batch, it?.version])];
+  return new Set(origins.filter((it) => it !== undefined).map(bytesToKey));
 }
 
 async function warningsFor(
@@ -24,18 +26,18 @@ async function warningsFor(
   const [origins, name] = [await originsOf(client, ids), await participantName(client, owner)];
   const warnings: string[] = [];
   for (const shipment of credited) {
-    const { reference, items } = await client.require(shipments, shipment);
-    const hasUnits = await Promise.all(
-      items.map(async ({ goods }) => {
-        const lot = goods.kind === "lot" ? await getIfReadable(client, lots, goods.id) : undefined;
-        return origins.has(bytesToKey(lot?.batch ?? goods.id));
-      }),
-    );
+    const record = await client.require(shipments, shipment);
+    // The sender can no longer read a delivered lot. Without a packing list, any batch of the part fits.
+    const packing = await readPacking(client, record);
+    const hasUnits = record.items.map(({ goods, version }, at) => {
+      const origin = goods.kind === "unit" ? goods.id : (packing.goods[at]?.batchId ?? version);
+      return origin !== undefined && origins.has(bytesToKey(origin));
+    });
     if (!hasUnits.includes(true)) continue;
     for (const note of await readEarlierCredits(client, shipment))
       if (!note.isReturn && (note.lines.length === 0 || note.lines.some((it) => hasUnits[it.item])))
         warnings.push(
-          `You have already credited ${name} for such goods of ${reference} (${await describeCreditNote(client, note)}). The refund is paid in addition.`,
+          `You have already credited ${name} for such goods of ${record.reference} (${await describeCreditNote(client, note)}). The refund is paid in addition.`,
         );
   }
   return warnings;
