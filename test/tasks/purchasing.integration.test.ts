@@ -63,7 +63,64 @@ taskStories("purchasing", {
 
     expect(
       await story.run('purchase create PO1005 --from sue --line "R100K=40 at 12.50" --vat 19% --as mia'),
-    ).toMatch(/14\.875 EUR incl\. VAT.*Total before 19% VAT +500\.00 EUR\n +Total incl\. VAT +595\.00 EUR/s);
+    ).toMatch(
+      /12\.50 EUR \+ 19% VAT.*Net total +500\.00 EUR\n +19% VAT +95\.00 EUR\n +Total incl\. VAT +595\.00 EUR/s,
+    );
+    expect(await story.run("purchase confirm PO1005 --as sue")).toMatch(
+      /12\.50 EUR \+ 19% VAT.*500\.00 EUR/s,
+    );
+    await story.run('purchase change PO1005 --line "line 1=40 at 8.40" --as sue');
+    expect(await story.run("purchase accept-change PO1005 --as mia")).toMatch(
+      /8\.40 EUR \+ 19% VAT.*Net total +336\.00 EUR.*63\.84 EUR.*399\.84 EUR/s,
+    );
+  },
+
+  async "an outside order keeps its net prices, is printed, and accepts an excess within a limit"(story) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    for (const part of ["BRASS --unit kg", "STEM", "NUT"]) await run(`part create ${part}`);
+    await story.example(purchasing.setPartner);
+    const create = 'purchase create PO1 --from "Acme Metals" --line "BRASS=100kg at 8.40" --vat 19%';
+    await run(create);
+    await run('purchase change PO1 --line "STEM=3 at 0.50"');
+    await run('purchase change PO1 --line "NUT=10 at 1" --vat 7%');
+    const totals =
+      /Net total:? 851\.50 EUR.*19% VAT:? 159\.89 EUR.*7% VAT:? 0\.70 EUR.*VAT:? 1,?012\.09 EUR/s;
+    const page = await run("purchase show PO1");
+    expect(page).toMatch(
+      /8\.40 EUR per kg \+ 19% VAT +840\.00 EUR.*0\.50 EUR \+ 19% VAT.*1\.00 EUR \+ 7% VAT/s,
+    );
+    expect(page).toMatch(totals);
+    await run("shipment packing-slip PO1 --out order.pdf");
+    const printed = pdfText(readFileSync("order.pdf"));
+    expect(printed).toMatch(/Purchase order.*PO1.*Acme Metals.*BRASS.*100 ?kg.*8\.40 EUR.*19%.*840\.00 EUR/);
+    expect(printed).toMatch(totals);
+
+    await run("participant staff invite ben --role buyer --limit 50");
+    await story.run("participant staff accept mia --as ben");
+    const receive = (line: string) => `shipment receive PO1 --line ${line} --as ben --for mia`;
+    expect(await story.run(receive("BRASS=104kg"))).toMatch(
+      /Over-delivery.*4 ?kg of BRASS more than ordered, for 39\.98 EUR incl\. VAT/,
+    );
+    expect(await story.failure(receive("NUT=20"))).toContain("APPROVAL_PENDING");
+    const { id } = await story.json("participant approval list --as mia");
+    expect(await run(`participant approval approve ${id}`)).toMatch(
+      /10pcs of NUT more than ordered, for 10\.70/,
+    );
+    expect(await run("purchase show PO1")).toMatch(/BRASS +100 ?kg.*104 ?kg/);
+
+    const hidden = '--line "STEM=3 at 0.50" --line "NUT=3 at 0.50" --vat 19% --hide-prices';
+    await run(`purchase create PO2 --from sue ${hidden}`);
+    expect(await story.run("purchase show PO2 --as sue")).toMatch(
+      /0\.50 EUR \+ 19% VAT.*Net total: 3\.00 EUR.*0\.57 EUR.*Rounding: 0\.01 EUR.*3\.58 EUR/s,
+    );
+    const rows =
+      "PO number,Supplier,Part number,Quantity,Unit,Net price,VAT rate,Currency\nPO3,Acme Metals,NUT,100,pcs,8.40";
+    const importRate = (rate: string) =>
+      `import purchase-orders ${scratchFile("orders.csv", `${rows},${rate},EUR\n`)} --as mia`;
+    expect(await story.failure(importRate("0.19"))).toContain("percentage");
+    await story.run(importRate("19 %"));
+    expect(await run("purchase show PO3")).toMatch(/8\.40 EUR \+ 19% VAT.*159\.60 EUR.*999\.60 EUR/s);
+    expect(await story.failure(importRate("7"))).toContain("+ 19% VAT");
   },
 
   async "an approver reads a count, and expired goods warn when they are consumed, despatched or received"(

@@ -1,5 +1,5 @@
-import { creditNotes, recalls, shipments } from "@touchmark/state";
-import { findOutsideDelivery, resolve, resolvePreferred } from "@touchmark/tasks/internal";
+import { creditNotes, purchaseOrders, recalls, shipments } from "@touchmark/state";
+import { findOutsideDelivery, preferring, resolve, resolvePreferred } from "@touchmark/tasks/internal";
 import { readCreditCharge, readReceiptCharge } from "@touchmark/tasks/internal/invoices";
 import { findShipment } from "@touchmark/tasks/internal/purchasing";
 import { exportCommand } from "../invoices/invoice-export.ts";
@@ -9,14 +9,17 @@ import { documentCommand } from "../session/document-command.ts";
 const packingSlip = documentCommand(
   "shipment packing-slip <shipment>",
   {
-    summary: "Save a shipment's packing slip or delivery note as PDF",
-    argument: "The shipment's reference or id",
+    summary: "Save a shipment's packing slip or delivery note, or a purchase order, as PDF",
+    argument: "The reference or id of the shipment or the purchase order",
     examples: ["shipment packing-slip DN-1 --as max"],
   },
-  async ({ deliveryNoteDocument, shipmentPackingSlip }, client, name) =>
-    (await findOutsideDelivery(client, name))
-      ? deliveryNoteDocument(client, name)
-      : shipmentPackingSlip(client, (await findShipment(client, name)).id),
+  async ({ deliveryNoteDocument, purchaseOrderDocument, shipmentPackingSlip }, client, name) => {
+    const order = async () => purchaseOrderDocument(client, (await resolve(client, purchaseOrders, name)).id);
+    if (name.startsWith("pord1")) return await order();
+    if (await findOutsideDelivery(client, name)) return await deliveryNoteDocument(client, name);
+    const slip = findShipment(client, name).then(({ id }) => shipmentPackingSlip(client, id));
+    return await preferring(slip, order);
+  },
 );
 
 const notices = documentCommand(

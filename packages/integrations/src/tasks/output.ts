@@ -23,6 +23,7 @@ import {
 import {
   currencyCode,
   designVersions,
+  grossPrice,
   type Keyspace,
   publicLots,
   type UnitPrice,
@@ -96,11 +97,24 @@ const QUANTITY: Output = {
 /** A number of pieces, or a cursor. */
 const DIGITS: Output = { schema: TEXT, write: (json) => `${json}` };
 
+async function decimalPrice(price: UnitPrice, context: Context): Promise<string> {
+  const { amount, per } = grossPrice(price);
+  return quotient(amount * scaleOf(context), per * 10n ** BigInt(await decimalsOf(context)));
+}
+
 const PRICE: Output = {
-  schema: { ...TEXT, description: "The decimal price of one `unit`." },
-  write: async ({ amount, per }: UnitPrice, context) =>
-    quotient(BigInt(amount) * scaleOf(context), BigInt(per) * 10n ** BigInt(await decimalsOf(context))),
+  schema: { ...TEXT, description: "The decimal price of one `unit`, including VAT." },
+  write: decimalPrice,
 };
+
+const NET_PRICE_PROPERTIES = {
+  netPrice: { ...TEXT, description: "`price` without VAT. Absent if the order states no rate." },
+  vatBps: { type: "integer", description: "The VAT rate, in hundredths of a percent." },
+};
+
+async function netPriceOf({ vatBps, ...net }: UnitPrice, context: Context) {
+  return vatBps === undefined ? {} : { netPrice: await decimalPrice(net, context), vatBps };
+}
 
 function present(shape: Shape | undefined): Shape | undefined {
   return shape?.kind === "optional" ? shape.of : shape;
@@ -137,6 +151,7 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
     hasOuterCurrency || limit !== undefined || isCurrency || linksCurrency || namesCurrency(fields);
   const hasQuantity = Object.values(fields).some((it) => isQuantity(present(it)));
   const hasPart = present(fields["version"])?.kind === "id";
+  const hasPrice = hasCurrency && present(fields["price"]) === unitPrice.shape;
   const outputs = Object.entries(fields).map(([name, shape]) => {
     // A payment's amount has a sign, so it is not an `Amount`.
     const isMoney = hasCurrency && name === "amount" && shape.kind === "integer" && shape.min < 0;
@@ -150,6 +165,7 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
   const properties: Record<string, JsonSchema> = {
     ...Object.fromEntries(outputs.map(([, it, shown]) => [shown, it.schema])),
     ...(hasQuantity && { unit: TEXT }),
+    ...(hasPrice && NET_PRICE_PROPERTIES),
     ...(hasPart && { partNumber: TEXT, partRevision: TEXT }),
   };
   assert(
@@ -169,6 +185,8 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
     for (const [name, output, shown] of outputs)
       if (json[name] !== undefined)
         written[shown] = await output.write(json[name], { ...outer, currency, unit });
+    if (hasPrice)
+      Object.assign(written, await netPriceOf(Object(json["price"]), { ...outer, currency, unit }));
     if (hasQuantity) written["unit"] = unit && formatUnit(unit);
     return { ...written, partNumber: version?.part?.number, partRevision: version?.part?.revision };
   };

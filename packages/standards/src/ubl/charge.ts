@@ -16,8 +16,8 @@ export interface ChargeLine {
   readonly unit?: string;
   /** The number of the purchase order's line. */
   readonly orderLine?: number;
-  /** The agreed price of `per` units. */
-  readonly price?: { readonly amount: number; readonly per: number } | undefined;
+  /** The agreed price of `per` units, with VAT. */
+  readonly price?: { readonly amount: number | bigint; readonly per: number | bigint } | undefined;
   /** The last line needs none, because it is the rest of the total and the allowances. */
   readonly amount?: number | undefined;
 }
@@ -46,7 +46,7 @@ export interface Charge {
   readonly total: number;
   readonly paid: number;
   readonly isPaidOutside?: boolean;
-  /** The tax rate that a rate-card order added to its prices. */
+  /** The tax rate that the order added to its prices. */
   readonly taxBps?: number | undefined;
   readonly paymentTerms: string;
   readonly notes: readonly string[];

@@ -40,9 +40,8 @@ function divide(dividend: bigint, divisor: bigint): bigint {
   return (2n * dividend + divisor) / (2n * divisor);
 }
 
-/** A maker whose card adds no tax may have included it in its prices, so any rate fits. */
-function checkRate({ taxBps = 0 }: Charge, rateBps: number): void {
-  if (taxBps === 0 || taxBps === rateBps) return;
+function checkRate({ taxBps }: Charge, rateBps: number): void {
+  if (taxBps === undefined || taxBps === rateBps) return;
   const [charged, given] = [taxBps, rateBps].map((it) => decimalText(BigInt(it), DECIMALS_MAX));
   throw new InputError(
     `the order charged ${charged}% tax, but the parties file has a VAT rate of ${given}%`,

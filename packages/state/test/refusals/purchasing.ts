@@ -99,7 +99,6 @@ export const PURCHASING: readonly Case[] = casesOf((options) => new PurchasingFi
   "purchase.receive": {
     ok: (it) => deliver(it, 1),
     LINE_MISMATCH: (it) => deliver(it, 1, 1),
-    LINE_EXCEEDED: (it) => deliver(it, 101),
     QUANTITY_ZERO: (it) => deliver(it, 0),
     JOB_REQUIRED: (it) => {
       const part = must(it.ledger.view.get(designVersions, it.part), "the part");

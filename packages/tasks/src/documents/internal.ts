@@ -3,3 +3,4 @@ export * from "./contents.ts";
 export * from "./deliveries.ts";
 export { canvasFont, trueTypeFont } from "./fallback-font.ts";
 export { documentToPdf, type PrintedDocument } from "./pdf.ts";
+export { purchaseOrderDocument } from "./purchase-order.ts";

@@ -240,7 +240,7 @@ export async function documentToPdf(
     Object.values(parties).map((it) => it.join("\n")),
     BODY,
   );
-  for (const table of tables.filter((it) => it.rows.length > 0)) {
+  for (const table of tables.filter((it) => it.rows.length > 0 || it.total)) {
     writer.skip(SECTION_GAP);
     writer.table(table);
   }

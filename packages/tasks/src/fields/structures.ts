@@ -20,7 +20,7 @@ export const PURCHASE_LINE: Structure = {
     quantity: QUANTITY,
     price: {
       prefix: " at ",
-      hint: 'For one piece, kg, m or l, such as "0.0042". It includes VAT, unless `vat` is set',
+      hint: 'For one piece, kg, m or l, such as "0.0042". It includes VAT, unless `vat` is set or the changed order has a rate',
       isOptional: true,
     },
     due: { prefix: " by ", hint: "A date such as 2027-02-01", isOptional: true },

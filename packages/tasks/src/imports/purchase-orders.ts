@@ -1,5 +1,6 @@
 /** Imports purchase orders. They are paid outside the ledger, so an import never commits money. */
 import { op } from "@touchmark/client";
+import { parseShare } from "@touchmark/client/files";
 import {
   type CurrencyFormat,
   decimalText,
@@ -25,7 +26,7 @@ import {
   type UnitPrice,
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
-import { formatUnitPrice, parseUnitPrice, purchaseCurrency, WITH_VAT } from "../purchasing/prices.ts";
+import { describePrice, parseUnitPrice, purchaseCurrency } from "../purchasing/prices.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Change } from "./changes.ts";
 import { IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./import-file.ts";
@@ -50,6 +51,7 @@ export const ORDERS: Layout = {
     "received",
     "price",
     "pricePer",
+    "vatRate",
     "due",
   ],
   shared: SHARED,
@@ -64,6 +66,14 @@ function times(row: Row, field: string, { digits, decimals, unit }: Measurement)
   return { digits: digits * factor.digits, decimals: decimals + factor.decimals, unit };
 }
 
+function vatRateIn(row: Row): number | undefined {
+  if (!row.has("vatRate")) return undefined;
+  const text = row.raw("vatRate").replace(",", ".");
+  // A spreadsheet stores 19% as 0.19.
+  if (/^0?\.\d*[1-9]\d*$/.test(text)) row.fail("vatRate", "write the rate as a percentage, such as 19%");
+  return row.parse("vatRate", () => parseShare(text.replace(/\s*%?$/, "%")));
+}
+
 function priceIn(row: Row, unit: string, currency: CurrencyFormat): UnitPrice {
   const one = { ...parseMeasurement(row.amount("quantity")), digits: 1n, decimals: 0 };
   const priced = times(row, "pricePer", times(row, "packSize", one));
@@ -73,7 +83,9 @@ function priceIn(row: Row, unit: string, currency: CurrencyFormat): UnitPrice {
   const text = scale === 1n ? row.decimal("price") : decimalText(digits * scale, decimals);
   const price = parseUnitPrice(text, currency, "pcs");
   const per = price.per * quantityIn(scaled(scale), unit);
-  return Number.isSafeInteger(per) ? { ...price, per } : row.fail("price", "the price has too many digits");
+  return Number.isSafeInteger(per)
+    ? { ...price, per, vatBps: vatRateIn(row) }
+    : row.fail("price", "the price has too many digits");
 }
 
 function lineIn(row: Row, parts: OwnParts, currency: CurrencyFormat) {
@@ -167,8 +179,7 @@ function requireSameOrder(
       row.reject("part", "the row has changed: the ledger has another part or revision on this line");
       continue;
     }
-    const priceText = (it: UnitPrice | undefined) =>
-      it && `${formatUnitPrice(it, currency, unit)} ${WITH_VAT}`;
+    const priceText = (it: UnitPrice | undefined) => it && describePrice(it, currency, unit);
     row.requireUnchanged({
       quantity: [formatMeasurement(stored.quantity, unit), formatMeasurement(line.quantity, unit)],
       // The ledger may have recorded further receipts.
@@ -253,7 +264,7 @@ export const importPurchaseOrders = importTask({
   summary: "Record your purchase orders from a CSV or XLSX file",
   layout: ORDERS,
   advice:
-    "Each row is one line, and names an outside supplier or a member. The orders are paid outside the ledger, and their prices count as including VAT. Received quantities add no stock.",
+    "Each row is one line, and names an outside supplier or a member. The orders are paid outside the ledger. A price is net if its row has a VAT rate, and otherwise includes VAT. Received quantities add no stock.",
   examples: ["purchase-orders.csv --as mia"],
   input: { ...IMPORT_INPUT, knownPartsOnly: KNOWN_PARTS_ONLY },
   plan: (client, rows, input) => planOrders(client, rows, input.knownPartsOnly),

@@ -109,6 +109,7 @@ export const SYNONYMS: Readonly<Record<Kind, Synonyms>> = {
     received: "(qty)?(received|delivered)(qty)? geliefert(emenge)?",
     price: "(unit|purchase|net)(price|cost) priceunit rate (einzel|netto)?preis",
     pricePer: "preiseinheit",
+    vatRate: "(vat|tax)(rate|percent(age)?) (mwst|ust|steuer)satz",
     currency: "(purchaseprice)?currency(code|id)? wahrung",
     due: "(due|delivery|target|expected|required|promised|scheduled?)date requiredby expectedarrival liefer(termin|datum)",
     status: "(order|po)status state",

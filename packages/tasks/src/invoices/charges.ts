@@ -91,6 +91,7 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
     // A payment before the due date waits in the pool, but the debtor has made it.
     paid: Math.min(amount, amount - unpaid + pooled),
     paymentTerms: termsOf(invoice),
+    taxBps: goods?.taxBps,
     notes: notes.filter((it) => it !== false),
   };
 }
@@ -175,7 +176,8 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
     currency: await client.currency(terms.currency),
     paid: amounts.total,
     paymentTerms: "Paid from escrow on the Touchmark ledger.",
-    taxBps: terms.charges?.taxBps,
+    // A maker whose card adds no tax may have included it in its prices.
+    taxBps: terms.charges?.taxBps || undefined,
     notes: notes.filter((it) => it !== false),
   };
 }

@@ -2,7 +2,7 @@
 import { InputError } from "@touchmark/client";
 import { type Id, idToText, must } from "@touchmark/core";
 import type { Charge, LedgerParty } from "@touchmark/standards";
-import { type CreditNote, creditNotes, shipments } from "@touchmark/state";
+import { type CreditNote, creditNotes, grossPrice, shipments } from "@touchmark/state";
 import { readChargedLines } from "../purchasing/credit-page.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -25,6 +25,12 @@ export async function purchaseCharge(
       "If the prices are hidden, export with a key that can open them.",
       "NOTHING_CHARGED",
     );
+  const [taxBps, ...otherRates] = new Set(rows.flatMap((it) => it.price?.vatBps ?? []));
+  if (otherRates.length > 0)
+    throw new InputError(
+      `the goods of ${reference} have different VAT rates, but an export has only one`,
+      "Issue this document in your accounting system.",
+    );
   const isPaidOutside = order?.payment.kind === "outside";
   return {
     id: idToText("ship", shipment),
@@ -42,7 +48,7 @@ export async function purchaseCharge(
       ...(it.line !== undefined && { orderLine: it.line + 1 }),
       quantity: it.quantity,
       unit: it.unit,
-      price: it.price,
+      price: it.price && grossPrice(it.price),
       amount: it.amount,
     })),
     currency,
@@ -50,6 +56,7 @@ export async function purchaseCharge(
     total,
     paid: isPaidOutside ? 0 : total,
     isPaidOutside,
+    taxBps,
     paymentTerms: isPaidOutside ? "Payable as agreed." : "Paid at receipt on the Touchmark ledger.",
     notes: [`Delivery note ${reference}.`],
   };

@@ -2,10 +2,9 @@
 
 import { operationPurpose, printable } from "@touchmark/client/text";
 import { decode, isRejection, must, Quantity, type Shape } from "@touchmark/core";
-import { type Op, purchaseTotal, registry, requestedOperations } from "@touchmark/state";
+import { type Op, registry, requestedOperations } from "@touchmark/state";
 import { readPackingList } from "../purchasing/packing-list.ts";
-import { WITH_VAT } from "../purchasing/prices.ts";
-import { readableLines } from "../purchasing/purchase-page.ts";
+import { readableLines, totalsOf } from "../purchasing/purchase-page.ts";
 import type { Summary, SummaryLine, TaskClient } from "../runtime/client.ts";
 import { withBatchCounts } from "./counts.ts";
 import { type FieldLine, type FieldOptions, FieldWriter } from "./fields.ts";
@@ -121,9 +120,12 @@ async function linesOf(subjects: Subjects, writer: FieldWriter, op: Op): Promise
     // The requester controls the document with hidden prices. If it is damaged, the total is unknown.
     const lines = await readableLines(subjects.client, terms).catch(() => terms.lines);
     const scope = scopeFor(terms === op ? { ...op, lines } : { ...op, change: { ...terms, lines } });
-    const isPriced = lines.every((it) => it.price !== undefined);
-    const total = isPriced ? await writer.money(purchaseTotal(lines), scope) : "unknown";
-    return [...(await writer.lines(scope)), { name: "total", label: `total ${WITH_VAT}`, value: total }];
+    const totals = totalsOf(lines, await writer.currency(scope)).map(({ label, value }) => ({
+      name: "total",
+      label: label.replace(/^./, (it) => it.toLowerCase()),
+      value,
+    }));
+    return [...(await writer.lines(scope)), ...totals];
   }
   const fields = await writer.lines(scopeFor(op));
   if (op.kind === "lot.count" && op.quantity !== op.recorded) {

@@ -13,7 +13,7 @@ import {
   toId,
 } from "@touchmark/core";
 import { designVersions, LOGGER_DECIMALS, unitPrice } from "@touchmark/state";
-import { formatUnitPrice, purchaseCurrency, WITH_VAT } from "../purchasing/prices.ts";
+import { describePrice, purchaseCurrency, WITH_VAT } from "../purchasing/prices.ts";
 import { fieldLabel } from "../records/field-labels.ts";
 import { operationName } from "../records/record-names.ts";
 import type { SummaryLine } from "../runtime/client.ts";
@@ -227,7 +227,7 @@ export class FieldWriter {
     return this.quantity(value, design?.characteristics.find((it) => it.code === code)?.unit);
   }
 
-  private async currency(scope: Scope) {
+  async currency(scope: Scope) {
     const code = await currencyOf(this.subjects, scope);
     const format =
       code === undefined ? undefined : await unlessUnreadable(purchaseCurrency(this.subjects.client, code));
@@ -235,13 +235,13 @@ export class FieldWriter {
     return format ?? { code: "(unknown currency, in minor units)", decimals: 0 };
   }
 
-  async money(value: number, scope: Scope): Promise<string> {
+  private async money(value: number, scope: Scope): Promise<string> {
     return formatMoney(value, await this.currency(scope));
   }
 
   private async unitPrice(value: unknown, scope: Scope): Promise<string> {
     const unit = (await unitOf(this.subjects, scope)) ?? "pcs";
-    return `${formatUnitPrice(Object(value), await this.currency(scope), unit)} ${WITH_VAT}`;
+    return describePrice(Object(value), await this.currency(scope), unit);
   }
 
   private async vat(scope: Scope): Promise<string> {

@@ -3,6 +3,7 @@ import { bpsOf, committedTotal, type Op, purchaseOrders, purchaseTotal, shipment
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { readReceiptTerms } from "./asking-price.ts";
 import { adjustmentSummary, creditSummary, readAccount } from "./credit-page.ts";
+import { excessLines } from "./outside-receipts.ts";
 import { WITH_VAT } from "./prices.ts";
 import { readableLines, summaryOfLines } from "./purchase-page.ts";
 
@@ -28,6 +29,8 @@ async function commitmentLines(
 /** What an approver must see besides the operation's own fields: its payment or credit, and the terms that it agrees to. */
 export async function purchasingLines(client: TaskClient, it: Op): Promise<readonly SummaryLine[]> {
   if (it.kind === "purchase.create") return await commitmentLines(client, it);
+  if (it.kind === "purchase.receive")
+    return await excessLines(client, await client.require(purchaseOrders, it.purchase), it.deliveries);
   if (it.kind === "shipment.adjust") return await adjustmentSummary(client, it, it.items);
   if (it.kind === "credit.issue" && it.basis.kind === "goods" && (await readAccount(client, it.shipment)))
     return await creditSummary(client, it.shipment, it.basis.items);

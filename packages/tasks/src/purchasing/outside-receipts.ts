@@ -1,13 +1,13 @@
 /** PO-6, BA-4: goods from a supplier outside the network, with or without a purchase order. */
 import { type FieldsOf, InputError, op } from "@touchmark/client";
-import { formatMeasurement } from "@touchmark/client/text";
+import { formatMoney } from "@touchmark/client/text";
 import { type Id, must } from "@touchmark/core";
-import { batchNumbers, maxDelivery, purchaseOrders } from "@touchmark/state";
+import { addedAmount, batchNumbers, type PurchaseOrder, purchaseOrders } from "@touchmark/state";
 import { partnerNamed } from "../files/partner-list.ts";
 import { agreeTerms, prepareGoods } from "../production/batches.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
-import type { TaskClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import {
@@ -18,7 +18,8 @@ import {
   expectedOnOrder,
   type ReceiptLine,
 } from "./expected.ts";
-import { supplierName } from "./purchase-page.ts";
+import { purchaseCurrency, WITH_VAT } from "./prices.ts";
+import { readableLines, supplierName } from "./purchase-page.ts";
 
 /** The batch number and the date apply to the lines that have none. */
 interface Delivery extends Pick<ReceiptLine, "batchNumber" | "bestBefore"> {
@@ -42,6 +43,34 @@ async function batchOf(
   return { number, bestBefore: bestBefore === undefined ? undefined : client.after(bestBefore) };
 }
 
+/** PO-6: states each quantity that is more than the order has open. */
+export async function excessLines(
+  client: TaskClient,
+  order: PurchaseOrder,
+  deliveries: readonly { readonly line: number; readonly quantity: number }[],
+): Promise<readonly SummaryLine[]> {
+  const excesses = (await expectedOnOrder(client, order))
+    .map((it) => ({
+      ...it,
+      excess: deliveries.reduce(
+        (sum, { line, quantity }) => sum + (line === it.line ? quantity : 0),
+        -it.open,
+      ),
+    }))
+    .filter((it) => it.excess > 0);
+  if (excesses.length === 0) return [];
+  const [priced, currency] = [
+    await readableLines(client, order),
+    await purchaseCurrency(client, order.currency),
+  ];
+  return excesses.map((it) => {
+    const price = priced[it.line]?.price;
+    const amount = addedAmount(price, must(order.lines[it.line], "the line").received + it.open, it.excess);
+    const cost = price ? `, for ${formatMoney(amount, currency)} ${WITH_VAT}` : "";
+    return { label: "Over-delivery", value: `${describeExpected(it, it.excess)} more than ordered${cost}` };
+  });
+}
+
 export async function buildOrderReceipt(client: TaskClient, purchase: Id<"pord">, delivery: Delivery) {
   const order = await client.require(purchaseOrders, purchase);
   const expected = await expectedOnOrder(client, order);
@@ -50,27 +79,22 @@ export async function buildOrderReceipt(client: TaskClient, purchase: Id<"pord">
     throw new InputError(`these goods of ${order.reference} have all been received`, "", "WRONG_STATUS");
   const notes = delivery.deliveryNote ? [`Delivery note: ${delivery.deliveryNote}.`] : [];
   for (const it of expected) {
-    const [ordered, arrived] = [must(order.lines[it.line], "the line"), arrivedOn(it, arrivals)];
-    if (ordered.received + arrived > maxDelivery(ordered))
-      throw new InputError(
-        `the delivery has ${describeExpected(it, arrived)}, but ${order.reference} has ${formatMeasurement(it.open, it.unit)} open`,
-        "Receive less, or first change the order's quantity or its tolerance for over-delivery.",
-        "LINE_EXCEEDED",
-      );
+    const arrived = arrivedOn(it, arrivals);
     if (arrived < it.open) notes.push(`Still expected: ${describeExpected(it, it.open - arrived)}.`);
   }
   const rows = await Promise.all(
     arrivals.map(async (it) => ({ ...it, batch: await batchOf(client, it.expected, it, delivery) })),
   );
+  const deliveries = rows.map((it) => ({ line: it.expected.line, quantity: it.quantity, ...it.batch }));
+  const lines = rows.map(({ expected: it, quantity, batch }) => ({
+    label: `Line ${it.line + 1}`,
+    value: describeExpected({ ...it, batch: batch.number }, quantity),
+  }));
   await client.confirm({
     title: `Receive ${order.reference} from ${await supplierName(client, order)}`,
-    lines: rows.map(({ expected: it, quantity, batch }) => ({
-      label: `Line ${it.line + 1}`,
-      value: describeExpected({ ...it, batch: batch.number }, quantity),
-    })),
+    lines: [...lines, ...(await excessLines(client, order, deliveries))],
     notes,
   });
-  const deliveries = rows.map((it) => ({ line: it.expected.line, quantity: it.quantity, ...it.batch }));
   return op("purchase.receive", { purchase, deliveries, deliveryNote: delivery.deliveryNote });
 }
 

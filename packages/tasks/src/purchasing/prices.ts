@@ -1,5 +1,6 @@
 /** Unit prices, which can be fractions of a cent, in any currency, and hidden from validators. */
 import { InputError } from "@touchmark/client";
+import { formatShare } from "@touchmark/client/files";
 import {
   baseUnitsOf,
   type CurrencyFormat,
@@ -10,12 +11,12 @@ import {
 } from "@touchmark/client/text";
 import { Amount, type Id } from "@touchmark/core";
 import {
+  BPS,
   currencies,
   isCurrencyCode,
   type LineTerms,
   type PurchaseChange,
   type PurchaseOrder,
-  purchaseTotal,
   type UnitPrice,
 } from "@touchmark/state";
 import { findConfidential, readConfidential, storeConfidential } from "../files/confidential.ts";
@@ -24,9 +25,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 
 const OUTSIDE_DECIMALS = 2;
-const BPS = 10_000n;
 
-/** The ledger has no tax rate for a purchase, so its prices are all that the buyer pays. */
 export const WITH_VAT = "incl. VAT";
 
 /** Also accepts a currency that the ledger does not have, for an order that is paid outside it. */
@@ -52,31 +51,18 @@ export function parseUnitPrice(text: string, { decimals }: CurrencyFormat, unit:
   );
 }
 
-/** Adds VAT to a net price without rounding, so that an invoice can state the net price again. */
-export function withVat({ amount, per }: UnitPrice, vatBps: number): UnitPrice {
-  let [gross, scale] = [BigInt(amount) * (BPS + BigInt(vatBps)), BPS];
-  while (scale > 1n && gross % 10n === 0n) [gross, scale] = [gross / 10n, scale / 10n];
-  const [scaledAmount, scaledPer] = [Number(gross), per * Number(scale)];
-  if (Amount.is(scaledAmount) && Number.isSafeInteger(scaledPer))
-    return { amount: scaledAmount, per: scaledPer };
-  throw new InputError("a price has too many digits to add VAT exactly", "Use fewer decimal places.");
-}
-
-/** The sum of the lines' net amounts, each rounded as on an invoice. Every price must come from `withVat`. */
-export function netTotal(lines: readonly LineTerms[], vatBps: number): number {
-  const netOf = ({ amount, per }: UnitPrice) => ({
-    amount: Amount.of(Number((BigInt(amount) * BPS) / (BPS + BigInt(vatBps)))),
-    per,
-  });
-  return purchaseTotal(lines.map((it) => ({ ...it, price: it.price && netOf(it.price) })));
-}
-
 /** For example "0.0042 EUR" or "12.50 EUR per kg". */
 export function formatUnitPrice({ amount, per }: UnitPrice, currency: CurrencyFormat, unit: string): string {
   const zeros = /^1(0*)$/.exec(`${per / baseUnitsOf(unit)}`)?.[1];
   if (zeros === undefined) return `${formatMoney(amount, currency)} per ${formatMeasurement(per, unit)}`;
   const price = `${formatDecimal(amount, currency.decimals + zeros.length)} ${currency.code}`;
   return formatUnit(unit) === "pcs" ? price : `${price} per ${formatUnit(unit)}`;
+}
+
+/** For example "8.40 EUR + 19% VAT" or "12.50 EUR per kg incl. VAT". */
+export function describePrice(price: UnitPrice, currency: CurrencyFormat, unit: string): string {
+  const vat = price.vatBps === undefined ? WITH_VAT : `+ ${formatShare(price.vatBps)} VAT`;
+  return `${formatUnitPrice(price, currency, unit)} ${vat}`;
 }
 
 function priceName(index: number): string {
@@ -92,7 +78,7 @@ export async function hidePrices(
 ): Promise<PurchaseChange> {
   const entries = lines.map(({ price }, index) => [
     priceName(index),
-    price ? `${price.amount}/${price.per}` : "",
+    price ? [price.amount, price.per, price.vatBps ?? []].flat().join("/") : "",
   ]);
   const { digest } = await storeConfidential(
     client,
@@ -122,10 +108,10 @@ export async function pricedLines(
     );
   const values = await readConfidential(client, file, run);
   return lines.map((line, index) => {
-    const [, amount, per] =
-      /^(\d{1,16})\/([1-9]\d{0,15})$/.exec(values[priceName(index)] ?? "")?.map(Number) ?? [];
-    const isValid = amount !== undefined && per !== undefined && Amount.is(amount);
-    return { ...line, price: isValid ? { amount, per } : undefined };
+    const text = /^\d{1,16}\/[1-9]\d{0,15}(\/\d{1,5})?$/.exec(values[priceName(index)] ?? "")?.[0];
+    const [amount, per, vatBps] = text?.split("/").map(Number) ?? [];
+    const isValid = amount !== undefined && per !== undefined && Amount.is(amount) && (vatBps ?? 0) <= BPS;
+    return { ...line, price: isValid ? { amount, per, vatBps } : undefined };
   });
 }
 

@@ -1,5 +1,5 @@
 /** Placing, confirming, changing and ending purchase orders. */
-import { op } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
 import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
 import {
   isPurchaseOpen,
@@ -22,7 +22,7 @@ import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { describeCredit } from "../trade/order-summary.ts";
 import { DEFAULT_LATE_INTEREST } from "../trade/order-terms.ts";
-import { hidePrices, pricedLines, purchaseCurrency, withVat } from "./prices.ts";
+import { hidePrices, pricedLines, purchaseCurrency } from "./prices.ts";
 import { findLine, type LineInput, linesField, purchaseField } from "./purchase-fields.ts";
 import { describePurchasePayment, readableLines, summaryOfLines } from "./purchase-page.ts";
 
@@ -40,18 +40,16 @@ interface Draft extends Pick<PurchaseOrder, "currency" | "payment"> {
   readonly title: string;
   readonly lines: readonly LineTerms[];
   readonly notes?: readonly string[];
-  /** The rate that was added to the prices of all lines. */
-  readonly vat?: number | undefined;
 }
 
 async function summaryOf(
   client: TaskClient,
-  { title, lines, currency, payment, vat, notes: own = [] }: Draft,
+  { title, lines, currency, payment, notes: own = [] }: Draft,
   ...notes: string[]
 ): Promise<Summary> {
   return {
     title,
-    lines: await summaryOfLines(client, lines, currency, vat),
+    lines: await summaryOfLines(client, lines, currency),
     notes: [describePurchasePayment(payment), ...own, ...notes],
   };
 }
@@ -88,13 +86,6 @@ const toleranceField = field
 const vatField = field
   .percent("Add VAT", "If you enter net prices, the rate to add, such as 19%. Otherwise prices include VAT")
   .optional();
-
-/** The ledger has only prices that include VAT. */
-function grossLines(lines: readonly LineInput[], vatBps: number | undefined): readonly LineInput[] {
-  return vatBps === undefined
-    ? lines
-    : lines.map((it) => ({ ...it, price: it.price && withVat(it.price, vatBps) }));
-}
 
 export const createPurchase = task({
   name: "purchase.create",
@@ -154,10 +145,10 @@ export const createPurchase = task({
     const { code: currency } = await (payment.kind === "outside"
       ? purchaseCurrency(client, input.currency)
       : client.currency(input.currency));
-    const lines = grossLines(input.lines, input.vat).map(({ version, quantity, price, due = input.due }) => ({
+    const lines = input.lines.map(({ version, quantity, price, due = input.due }) => ({
       version,
       quantity,
-      price,
+      price: price && { ...price, vatBps: input.vat },
       dueAt: client.after(due),
       toleranceBps: input.tolerance,
     }));
@@ -168,7 +159,6 @@ export const createPurchase = task({
       lines,
       currency,
       payment,
-      vat: input.vat,
       notes: partner.notes,
     };
     const hiding = input.hidesPrices ? { reader: supplier } : undefined;
@@ -233,7 +223,7 @@ async function changedLines(
   run: Run,
   order: PurchaseOrder,
   changes: readonly LineInput[],
-  tolerance: number | undefined,
+  { vat, tolerance }: { readonly vat: number | undefined; readonly tolerance: number | undefined },
 ): Promise<readonly LineTerms[]> {
   const lines = (await pricedLines(client, order, run)).map(
     ({ version, quantity, dueAt, price, toleranceBps }) => ({
@@ -245,14 +235,20 @@ async function changedLines(
     }),
   );
   const latest = lines.map((it) => it.dueAt).reduce((a, b) => (a > b ? a : b));
+  const rates = new Set(lines.flatMap((it) => (it.price ? [it.price.vatBps] : [])));
   for (const change of changes) {
     const index = findLine(order, change) ?? lines.length;
     const before = lines[index];
     const { version, quantity, price = before?.price, due = { at: before?.dueAt ?? latest } } = change;
+    if (change.price && !before?.price && vat === undefined && rates.size > 1)
+      throw new InputError("the order's lines have different VAT rates", "Give the rate of the new price.");
+    const usualRate = before?.price ? before.price.vatBps : [...rates][0];
+    // A stored price that includes VAT must not get a rate on top.
+    const vatBps = change.price || usualRate !== undefined ? (vat ?? usualRate) : undefined;
     lines[index] = {
       version,
       quantity,
-      price,
+      price: price && { ...price, vatBps },
       dueAt: client.after(due),
       toleranceBps: tolerance ?? before?.toleranceBps,
     };
@@ -268,12 +264,14 @@ export const changePurchase = task({
   title: "Propose a change",
   summary: "Propose other quantities, prices or dates for a purchase order",
   details:
-    'Anything that you leave out stays as it is. A new part adds a line, and a quantity of 0 cancels one. If several lines have the same part, write "line 2=QUANTITY".',
+    'Anything that you leave out stays as it is, so a new price is net if the old one was. A new part adds a line, and a quantity of 0 cancels one. If several lines have the same part, write "line 2=QUANTITY".',
   examples: ['PO1001 --line "R100K=6000 by 45d" --as mia'],
   input: {
     purchase: openPurchase,
     lines: linesOf(openPurchase, 'PART=QUANTITY, then optionally "at PRICE" and "by DATE"'),
-    vat: vatField,
+    vat: field
+      .percent("VAT rate", "For the net prices of these lines. By default, the order's rate")
+      .optional(),
     tolerance: toleranceField,
   },
   async execute(client, { purchase, lines, vat, tolerance }, run) {
@@ -282,7 +280,7 @@ export const changePurchase = task({
     const draft = {
       ...order,
       title: `Change ${reference}`,
-      lines: await changedLines(client, run, order, grossLines(lines, vat), tolerance),
+      lines: await changedLines(client, run, order, lines, { vat, tolerance }),
     };
     const reader = equalBytes(await client.me(), buyer) ? supplier : buyer;
     await submitDraft(client, run, draft, order.hiddenPrices && { reader }, (change) =>

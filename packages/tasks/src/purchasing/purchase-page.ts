@@ -3,8 +3,9 @@
 import { InputError } from "@touchmark/client";
 import { formatShare } from "@touchmark/client/files";
 import { type CurrencyFormat, durationInWords, formatMeasurement, formatMoney } from "@touchmark/client/text";
-import { equalBytes, type Id, must } from "@touchmark/core";
+import { Amount, equalBytes, type Id, must } from "@touchmark/core";
 import {
+  BPS,
   designVersions,
   type LineTerms,
   lineAmount,
@@ -23,9 +24,43 @@ import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { formatDeadline } from "../runtime/summary.ts";
 import { describeLateInterest } from "../trade/order-summary.ts";
-import { formatUnitPrice, netTotal, pricedLines, purchaseCurrency, WITH_VAT } from "./prices.ts";
+import { describePrice, pricedLines, purchaseCurrency, WITH_VAT } from "./prices.ts";
 
-async function describeLines(
+/** Undefined if the price includes VAT. */
+function netAmount({ price, quantity }: LineTerms): number | undefined {
+  return price?.vatBps === undefined ? undefined : lineAmount({ ...price, vatBps: undefined }, quantity);
+}
+
+/**
+ * The net total and the VAT of each rate, as on an invoice. The ledger rounds each line with its VAT instead (PO-5), so
+ * a difference appears as rounding. Empty unless every line has a net price.
+ */
+function subtotalsOf(lines: readonly LineTerms[]): readonly (readonly [label: string, amount: number])[] {
+  const netByRate = new Map<number, number>();
+  for (const line of lines.filter((it) => it.quantity > 0)) {
+    const [rate, net] = [line.price?.vatBps, netAmount(line)];
+    if (rate === undefined || net === undefined) return [];
+    netByRate.set(rate, (netByRate.get(rate) ?? 0) + net);
+  }
+  const net = [...netByRate.values()].reduce((sum, it) => sum + it, 0);
+  const taxes = [...netByRate].map(
+    ([rate, amount]) =>
+      [`${formatShare(rate)} VAT`, lineAmount({ amount: Amount.of(rate), per: BPS }, amount)] as const,
+  );
+  const rounding = taxes.reduce((rest, [, amount]) => rest - amount, purchaseTotal(lines) - net);
+  return [["Net total", net], ...taxes, ...(rounding === 0 ? [] : [["Rounding", rounding] as const])];
+}
+
+/** The last one is all that the buyer pays. */
+export function totalsOf(lines: readonly LineTerms[], currency: CurrencyFormat): readonly SummaryLine[] {
+  const isPriced = lines.every((it) => it.price !== undefined);
+  return [
+    ...subtotalsOf(lines).map(([label, amount]) => ({ label, value: formatMoney(amount, currency) })),
+    { label: `Total ${WITH_VAT}`, value: isPriced ? formatMoney(purchaseTotal(lines), currency) : "unknown" },
+  ];
+}
+
+export async function describeLines(
   client: TaskClient,
   lines: readonly LineTerms[],
   currency: CurrencyFormat,
@@ -45,21 +80,23 @@ async function describeLines(
       inTransit: delivered[index]?.inTransit ?? 0,
       received: delivered[index]?.received ?? 0,
       // A unit price can be a fraction of a minor unit, so it is text.
-      price: price && formatUnitPrice(price, currency, unit),
+      price: price && describePrice(price, currency, unit),
+      netAmount: netAmount(terms),
       amount: price && lineAmount(price, quantity),
       currency,
       dueAt,
     };
   });
   const isPriced = lines.every((it) => it.price !== undefined);
-  return { rows: await Promise.all(rows), currency, total: isPriced ? purchaseTotal(lines) : undefined };
+  const total = isPriced ? purchaseTotal(lines) : undefined;
+  return { rows: await Promise.all(rows), currency, total, totals: totalsOf(lines, currency) };
 }
 
 type PurchaseTable = Awaited<ReturnType<typeof describeLines>>;
 export type PurchaseRow = PurchaseTable["rows"][number];
 
-export function describeTotal({ total, currency }: PurchaseTable): string {
-  return total === undefined ? "unknown" : formatMoney(total, currency);
+export function describeTotals({ totals }: PurchaseTable): string {
+  return totals.map((it) => `${it.label}: ${it.value}.`).join(" ");
 }
 
 /** A node can deny that a part number exists, and suggest another company's part or design of the same name. */
@@ -68,29 +105,19 @@ async function ownerSuffix(client: TaskClient, { version }: LineTerms): Promise<
   return equalBytes(owner, await client.me()) ? "" : ` of ${await participantName(client, owner)}`;
 }
 
-/** With `vatBps`, the rate that was added to every price, it also shows the net total. */
 export async function summaryOfLines(
   client: TaskClient,
   lines: readonly LineTerms[],
   currency: string,
-  vatBps?: number,
 ): Promise<readonly SummaryLine[]> {
   const table = await describeLines(client, lines, await purchaseCurrency(client, currency));
   const owners = await Promise.all(lines.map((it) => ownerSuffix(client, it)));
   return [
     ...table.rows.map((it, index) => ({
       label: `${it.line}. ${it.part}${owners[index]}`,
-      value: `${formatMeasurement(it.quantity, it.unit)}${it.max ? ` (up to ${formatMeasurement(it.max, it.unit)})` : ""}${it.price ? ` at ${it.price} ${WITH_VAT}` : ""} by ${formatDeadline(it.dueAt).slice(0, "YYYY-MM-DD".length)}`,
+      value: `${formatMeasurement(it.quantity, it.unit)}${it.max ? ` (up to ${formatMeasurement(it.max, it.unit)})` : ""}${it.price ? ` at ${it.price}` : ""} by ${formatDeadline(it.dueAt).slice(0, "YYYY-MM-DD".length)}`,
     })),
-    ...(vatBps === undefined || table.total === undefined
-      ? []
-      : [
-          {
-            label: `Total before ${formatShare(vatBps)} VAT`,
-            value: formatMoney(netTotal(lines, vatBps), table.currency),
-          },
-        ]),
-    { label: `Total ${WITH_VAT}`, value: describeTotal(table) },
+    ...table.totals,
   ];
 }
 

@@ -21,8 +21,8 @@ import { ADJUSTMENT_TITLES, readCreditPage } from "./credit-page.ts";
 import { type DeliveryPage, findDelivery, readDeliveryPage } from "./delivery-lookup.ts";
 import { findPackage, type Packing } from "./differences.ts";
 import { describeContent } from "./packing.ts";
-import { formatUnitPrice } from "./prices.ts";
-import { describeTotal, type PurchaseRow, readPurchasePage } from "./purchase-page.ts";
+import { describePrice } from "./prices.ts";
+import { describeTotals, type PurchaseRow, readPurchasePage } from "./purchase-page.ts";
 import {
   differenceBadge,
   findShipment,
@@ -58,7 +58,15 @@ const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
   maxQuantity: out
     .quantity("Up to", (it) => (it.max === undefined ? undefined : [it.max, it.unit]))
     .optional(),
-  price: out.text("Price incl. VAT", (it) => it.price).optional(),
+  price: out.text("Price", (it) => it.price).optional(),
+  netAmount: out
+    .outsideMoney(
+      "Net amount",
+      (it) => it.netAmount,
+      (it) => it.currency,
+    )
+    .optional()
+    .wide(),
   amount: out
     .outsideMoney(
       "Amount incl. VAT",
@@ -126,23 +134,21 @@ export const showPurchase = read({
           ...LINE_COLUMNS,
           // Only four columns fit on a phone.
           price: row
-            .text("Price incl. VAT", (it) => it.price)
+            .text("Price", (it) => it.price)
             .optional()
             .wide(),
           inTransit: row.quantity("In transit", (it) => [it.inTransit, it.unit]).wide(),
           received: row.quantity("Received", (it) => [it.received, it.unit]),
         }),
       )
-      .note((it) => `Total incl. VAT: ${describeTotal(it)}`),
+      .note(describeTotals),
     proposal: out
       .table(
         "Proposed lines",
         (it) => it.proposal?.rows,
         () => LINE_COLUMNS,
       )
-      .note(
-        ({ proposal: it }) => it && `${it.by} proposes a change. New total incl. VAT: ${describeTotal(it)}`,
-      ),
+      .note(({ proposal: it }) => it && `${it.by} proposes a change. ${describeTotals(it)}`),
     warnings: out.warnings(({ differing, hasMoreShipments }) => [
       ...differing.map((it) => `Shipment ${it.reference} was received with differences.`),
       hasMoreShipments &&
@@ -319,10 +325,7 @@ export const showCreditNote = read({
       (row) => ({
         part: row.text("Part", (it) => it.part),
         quantity: row.quantity("Quantity", (it) => [it.quantity, it.unit]),
-        price: row.text(
-          "Price incl. VAT",
-          (it) => it.price && formatUnitPrice(it.price, it.currency, it.unit),
-        ),
+        price: row.text("Price", (it) => it.price && describePrice(it.price, it.currency, it.unit)),
         amount: row.outsideMoney(
           "Amount incl. VAT",
           (it) => it.amount,

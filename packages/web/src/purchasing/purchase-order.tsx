@@ -5,6 +5,7 @@ import { useState } from "preact/hooks";
 import { ActionButton } from "../account/action-button.tsx";
 import type { Describe } from "../declarations/record-view.ts";
 import { outputView, recordView } from "../reads/read-view.tsx";
+import { DocumentButton } from "../records/document-button.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { ReceiveButton, ShipmentList } from "./lists.tsx";
 
@@ -43,7 +44,12 @@ export const describe: Describe<"pord"> = async (client, id, me) => {
   return {
     ...recordView(purchasing.showPurchase, page),
     primaryTasks: [purchasing.confirmPurchase, purchasing.despatchShipment],
-    actions: isExpected && <ReceiveButton href={`/receive?order=${idToText("pord", id)}`} />,
+    actions: (
+      <>
+        {isExpected && <ReceiveButton href={`/receive?order=${idToText("pord", id)}`} />}
+        <DocumentButton title="Printable order" read={(it, reader) => it.purchaseOrderDocument(reader, id)} />
+      </>
+    ),
     top: <Lines id={id} page={page} />,
     main: page.order.supplier && <ShipmentList of={idToText("pord", id)} />,
   };

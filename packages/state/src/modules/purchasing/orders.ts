@@ -18,11 +18,11 @@ import {
   committedTotal,
   hiddenPricesSchema,
   isPurchaseOpen,
+  type LineTerms,
   lineTermsFields,
   maxDelivery,
   PURCHASE_LINES_MAX,
   type PurchaseChange,
-  type PurchaseLine,
   type PurchaseOrder,
   purchaseChange,
   purchaseOrderId,
@@ -35,6 +35,7 @@ import {
 } from "./records.ts";
 
 const ZERO = Quantity.of(0);
+const PRICE_FIELDS = ["amount", "per", "vatBps"] as const;
 
 const eventFields = { purchase: purchaseOrderId, buyer: acct, supplier: optional(acct) } as const;
 const PARTIES = named("buyer", "supplier");
@@ -102,7 +103,7 @@ export function putLoweredPurchase(
   putPurchase(ctx, id, isReopened ? { ...order, status: "CONFIRMED" } : order);
 }
 
-/** PO-4: adds to a line's delivered quantities, which never exceed the ordered quantity and its tolerance. */
+/** PO-4: adds to a line's delivered quantities. A member never exceeds the ordered quantity and its tolerance. */
 export function withDelivery(
   order: PurchaseOrder,
   index: number,
@@ -111,12 +112,13 @@ export function withDelivery(
   const line = order.lines[index] ?? refuse("LINE_MISMATCH");
   const inTransit = line.inTransit + added.inTransit;
   const received = line.received + added.received;
-  requireOrdered(line, inTransit + received);
+  if (order.supplier !== undefined) requireOrdered(line, inTransit + received);
+  check(Quantity.is(received), "OVERFLOW");
   const delivered = { inTransit: Quantity.of(inTransit), received: Quantity.of(received) };
   return { ...order, lines: order.lines.with(index, { ...line, ...delivered }) };
 }
 
-function requireOrdered(line: PurchaseLine, delivered: number): void {
+function requireOrdered(line: LineTerms, delivered: number): void {
   check(delivered <= maxDelivery(line), "LINE_EXCEEDED", { version: line.version, ordered: line.quantity });
 }
 
@@ -133,7 +135,6 @@ function checkLines(ctx: Context, order: PurchaseOrder): void {
     if (line.price === undefined)
       checkTerm(isPaidOutside, "payment on the ledger needs a price on every line");
     else checkTerm(hiddenPrices === undefined, "a line shows a price although prices are hidden");
-    if (isPurchaseOpen(order)) requireOrdered(line, line.inTransit + line.received);
   }
   check(Amount.is(committedTotal(lines)), "OVERFLOW");
 }
@@ -199,6 +200,7 @@ export const create = operation({
     );
     checkSupplier(ctx, order);
     checkLines(ctx, order);
+    if (isPurchaseOpen(order)) for (const line of lines) requireOrdered(line, line.received);
     if (payment.kind !== "outside") ctx.require(currencies, currency);
     if (payment.kind === "invoice") checkPaymentTerms(ctx, payment.terms);
     commitBuyer(ctx, order, committedTotal(lines));
@@ -239,12 +241,13 @@ function withChange(ctx: Context, order: PurchaseOrder, change: PurchaseChange):
     const before = order.lines[index];
     if (before === undefined) return { ...terms, inTransit: ZERO, received: ZERO };
     checkTerm(equalBytes(terms.version, before.version), "a line's part cannot change");
-    const isSamePrice =
-      terms.price?.amount === before.price?.amount && terms.price?.per === before.price?.per;
+    const isSamePrice = PRICE_FIELDS.every((it) => terms.price?.[it] === before.price?.[it]);
     checkTerm(
       isSamePrice || before.inTransit + before.received === 0,
       "a line with deliveries keeps its price",
     );
+    // PO-6: an accepted excess does not block other changes.
+    requireOrdered(terms, Math.min(before.inTransit + before.received, maxDelivery(before)));
     return { ...before, ...terms, toleranceBps: terms.toleranceBps };
   });
   const after: PurchaseOrder = { ...order, ...change, lines, proposal: undefined, status: "CONFIRMED" };

@@ -42,8 +42,10 @@ import { CHARGE_EVENTS } from "./accounts.ts";
 import { chargeReceipt } from "./credits.ts";
 import { markPendingReadings } from "./late-readings.ts";
 import { purchaseEnded, putLoweredPurchase, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
+import { commitBuyer } from "./payment.ts";
 import { payAskingPrice } from "./prices.ts";
 import {
+  excessOf,
   isGoingBack,
   isSuspectShipment,
   itemIndex,
@@ -252,8 +254,8 @@ export const receiveOutside = operation({
   who: "The buyer",
   rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "daily", essential: false },
   description:
-    "Receive goods from a supplier outside the network. Each delivery is imported as a batch with this `number`, as in `lot.import`. The part must be yours, or shared with you for making.",
-  codes: ["LINE_MISMATCH", "LINE_EXCEEDED", "QUANTITY_ZERO", "JOB_REQUIRED"],
+    "Receive goods from a supplier outside the network. Each delivery is imported as a batch with this `number`, as in `lot.import`. The part must be yours, or shared with you for making. An excess over the order counts against staff limits.",
+  codes: ["LINE_MISMATCH", "QUANTITY_ZERO", "JOB_REQUIRED"],
   events: [lineReceived, ...IMPORT_EVENTS, purchaseEnded],
   objects: (fields) => [fields.purchase],
   run(ctx, { purchase: id, deliveries, deliveryNote }) {
@@ -261,8 +263,11 @@ export const receiveOutside = operation({
     const { buyer, outsideSupplier: supplier } = order;
     check(supplier !== undefined, "WRONG_STATUS", { reason: "a member delivers by shipment" });
     for (const { line, quantity, number, bestBefore } of deliveries) {
-      const { version } = order.lines[line] ?? refuse("LINE_MISMATCH");
+      const terms = order.lines[line] ?? refuse("LINE_MISMATCH");
+      const { version } = terms;
       check(mayMakePart(ctx, version, buyer), "NOT_YOURS", { reason: "you may not import this part" });
+      const excess = excessOf(terms, quantity);
+      if (excess.quantity > 0) commitBuyer(ctx, { ...order, lines: [terms] }, excess.cost);
       order = withDelivery(order, line, { inTransit: 0, received: quantity });
       const lot = importLot(ctx, { ...PLAIN_IMPORT, version, quantity, number, supplier, bestBefore });
       ctx.put(outsideReceipts, lot, { purchase: id, line, deliveryNote });

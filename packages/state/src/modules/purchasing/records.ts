@@ -50,22 +50,30 @@ export const tradeReference = text(1, TRADE_REFERENCE_BYTES_MAX);
 export const lineIndex = integer(0, PURCHASE_LINES_MAX - 1);
 export const itemIndex = integer(0, SHIPMENT_ITEMS_MAX - 1);
 
-/** `amount` for each `per` base units, so a unit can cost a fraction of a cent. */
-export const unitPrice = tuple({ amount: Amount.schema, per: integer(1, Number.MAX_SAFE_INTEGER) });
+/** `amount` for each `per` base units, so a unit can cost a fraction of a cent. Without `vatBps`, it includes VAT. */
+export const unitPrice = tuple({
+  amount: Amount.schema,
+  per: integer(1, Number.MAX_SAFE_INTEGER),
+  vatBps: trailing(bps),
+});
 export type UnitPrice = ValueOf<typeof unitPrice>;
+
+/** The price with its VAT, as an exact fraction. */
+export function grossPrice({ amount, per, vatBps = 0 }: UnitPrice) {
+  return { amount: BigInt(amount) * BigInt(BPS + vatBps), per: BigInt(per) * BigInt(BPS) };
+}
+
+/** PO-5: the cost of `quantity`, with VAT, on a line that has been charged for `offset`. */
+export function addedAmount(price: UnitPrice | undefined, offset: number, quantity: number): number {
+  if (price === undefined) return 0;
+  const { amount, per } = grossPrice(price);
+  const rounded = (total: bigint) => (2n * amount * total + per) / (2n * per);
+  return Number(rounded(BigInt(offset) + BigInt(quantity)) - rounded(BigInt(offset)));
+}
 
 /** PO-5: the amount for a quantity, rounded half up. The ledger checks that an order's total is an `Amount`. */
 export function lineAmount(price: UnitPrice | undefined, quantity: number): number {
-  if (price === undefined) return 0;
-  const per = BigInt(price.per);
-  return Number((2n * BigInt(price.amount) * BigInt(quantity) + per) / (2n * per));
-}
-
-/** PO-5: the cost of `quantity` on a line that has been charged for `offset`. */
-export function addedAmount(price: UnitPrice | undefined, offset: number, quantity: number): number {
-  // Multiples of `per` do not affect the rounding, and could cost precision.
-  const start = offset % (price?.per ?? 1);
-  return lineAmount(price, start + quantity) - lineAmount(price, start);
+  return addedAmount(price, 0, quantity);
 }
 
 export function purchaseTotal(lines: readonly LineTerms[]): number {
@@ -93,7 +101,7 @@ export function committedTotal(lines: readonly LineTerms[]): number {
   return lines.reduce((sum, it) => sum + lineAmount(it.price, maxDelivery(it)), 0);
 }
 
-/** PO-4: inTransit + received ≤ `maxDelivery`. */
+/** PO-4: with a member, inTransit + received ≤ `maxDelivery`. */
 const purchaseLine = tuple({
   ...lineTermsFields,
   inTransit: Quantity.schema,
@@ -103,6 +111,13 @@ const purchaseLine = tuple({
   returned: trailing(Quantity.schema),
 });
 export type PurchaseLine = ValueOf<typeof purchaseLine>;
+
+/** PO-6: the part of a further delivery that the buyer has not committed to, and its cost. */
+export function excessOf(line: PurchaseLine, delivered: number) {
+  const committed = Math.max(line.received, maxDelivery(line));
+  const quantity = Math.max(0, line.received + delivered - committed);
+  return { quantity, cost: addedAmount(line.price, committed, quantity) };
+}
 
 export const purchaseTermsFields = {
   reference: tradeReference,

@@ -45,6 +45,7 @@ import {
   type Adjustment,
   adjustmentPurpose,
   adjustmentReason,
+  grossPrice,
   isGoingBack,
   itemIndex,
   lineAmount,
@@ -150,8 +151,8 @@ function totalsWith(
 /** Rounded up, because the replacement's place in the rounding of PO-5 is not known yet. */
 function maxCost(price: UnitPrice | undefined, quantity: number): number {
   if (price === undefined) return 0;
-  const per = BigInt(price.per);
-  return Number((BigInt(price.amount) * BigInt(quantity) + per - 1n) / per);
+  const { amount, per } = grossPrice(price);
+  return Number((amount * BigInt(quantity) + per - 1n) / per);
 }
 
 /** RT-8: a replacement is a new commitment. */

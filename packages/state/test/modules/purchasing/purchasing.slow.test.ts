@@ -335,7 +335,6 @@ test("CO-3 reversing an outside delivery reopens its order, unless that is close
     it.trySend("Mia", { kind: "batch.reverse", lot, reason: "Typo", returned: [], quantity: count });
   expect(reverse(18)).toBe("ok");
   expect(it.purchase(purchase)).toMatchObject({ status: "CONFIRMED", lines: [{ received: 2 }] });
-  expect(it.trySend("Mia", it.deliveryOp(purchase, 19))).toBe("LINE_EXCEEDED");
   expect(it.trySend("Mia", it.deliveryOp(purchase, 10))).toBe("ok");
   expect(it.trySend("Mia", { kind: "purchase.close", purchase })).toBe("ok");
   expect(reverse(2)).toBe("ok");
