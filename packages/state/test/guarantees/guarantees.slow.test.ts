@@ -12,7 +12,9 @@ import { CARRIER, currency } from "./network.ts";
 import { describeFinding } from "./report.ts";
 import type { Scenario } from "./scenario.ts";
 import { Search, shrink } from "./search.ts";
+import { onShelf, tryToCertify } from "./trials.ts";
 import { bytesOf } from "./values.ts";
+import { OK } from "./world.ts";
 
 const DIRECT_SALE = { form: "units", deal: "direct sale" } as const;
 const CREDIT_SALE = { form: "pieces", deal: "credit" } as const;
@@ -117,6 +119,14 @@ describe("the oracles", () => {
   ])("a party loses only if it ignores its notices: %s", (outcome, changes) => {
     expect(lossesInOrder(changes)).toEqual([]);
     expect(lossesInOrder({ ...changes, ignoresNotices: true })).toContain(outcome);
+  });
+
+  test("a buyer that has returned some pieces splits off the rest to have them certified", () => {
+    const { world } = replay({ ...SALE, ...CREDIT_SALE, sequels: ["return"] }, []);
+    const results = () => onShelf(world.view, "Buyer").map((it) => tryToCertify(world, it));
+    expect(results()).toEqual([OK]);
+    replaceHandler("lot.split", () => {});
+    expect(results()).toEqual(["WRONG_STATUS"]);
   });
 
   test.each<[number, string, Fault]>([

@@ -43,19 +43,24 @@ function release(world: World, { id: lot, kind, owner = "", status }: Goods): vo
   if (status === "QUARANTINED") world.send(owner, { kind: "lot.release", lot });
 }
 
+/** Changes the world: the owner moves all that is left of the lot into a new lot. */
+function splitOffRest(world: World, goods: Goods): Goods {
+  const { id: lot, owner = "", quantity } = goods;
+  world.send(owner, { kind: "lot.split", lot, quantities: [quantity] });
+  const part = world.last("lot.split")?.part ?? lot;
+  world.settle();
+  return world.view.goods.get(part) ?? goods;
+}
+
 /** Like `release`. If some goods have left a lot, its owner may have to split off the rest first. */
 export function releaseOrSplit(world: World, goods: Goods): Goods {
-  const { id: lot, owner = "", quantity } = goods;
   const start = world.steps.length;
   release(world, goods);
   const isRefused = world.steps
     .slice(start)
     .some((it) => it.request?.ops[0]?.kind === "lot.decide" && it.accepted.length === 0);
   if (!isRefused) return goods;
-  world.send(owner, { kind: "lot.split", lot, quantities: [quantity] });
-  const part = world.last("lot.split")?.part ?? lot;
-  world.settle();
-  const rest = world.view.goods.get(part) ?? goods;
+  const rest = splitOffRest(world, goods);
   release(world, rest);
   return rest;
 }
@@ -95,11 +100,14 @@ export function tryToService(world: World, { id: unit, owner = "" }: Goods): str
   return world.fork().send(owner, { kind: "service.record", unit, work: "maintenance", ...details });
 }
 
-export function tryToCertify(original: World, { kind, id, owner = "" }: Goods): string {
+/** If some pieces have left a lot, its owner may have to split off the rest first. */
+export function tryToCertify(original: World, goods: Goods): string {
   if (original.view.isSuspended("Lab") || original.view.isStandardWithdrawn) return OK;
   const world = original.fork();
-  world.send(owner, { kind: "assessor.appoint", assessor: "Lab" });
-  const code = world.send("Lab", ops.certify(kind, id, "PASS"));
+  world.send(goods.owner ?? "", { kind: "assessor.appoint", assessor: "Lab" });
+  const certify = ({ kind, id }: Goods) => world.send("Lab", ops.certify(kind, id, "PASS"));
+  let code = certify(goods);
+  if (code !== OK && goods.pieces.length > 0) code = certify(splitOffRest(world, goods));
   // The owner would go to another laboratory, but the search has only one.
   const isAffiliated = world.steps
     .flatMap((it) => it.accepted)
