@@ -72,8 +72,9 @@ function reachOfOwner(ctx: Context, failure: Failure, to: RecallSubject): Reach 
   if (to.kind !== "lot") return "target";
   if (!isLater && isAtOutsideCustomer(ctx, to.id, company)) return "returns";
   if (!isLater && !isOwnLot(ctx, to.id, failure)) return "nothing";
-  // PC-9: the lot's other pieces may have been sold.
-  showLotOnLabels(ctx, to.id, company, recall, ctx.require(lots, to.id).positions ?? []);
+  // PC-9: the lot's other pieces may have been sold. A delivered lot is empty, and its delivery lists its pieces.
+  const { positions = [] } = ctx.get(deliveredLots, { company, lot: to.id }) ?? ctx.require(lots, to.id);
+  showLotOnLabels(ctx, to.id, company, recall, positions);
   return "target";
 }
 

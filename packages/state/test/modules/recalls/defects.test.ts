@@ -194,6 +194,19 @@ describe("an owner's failed inspection", () => {
     expect([sold, kept].map((id) => countsOf(it.view, { kind: "unit", id }).open)).toEqual([0, 1]);
   });
 
+  test("QU-2 PC-9 it shows on the pieces at a subcontractor, and not on those at a customer", () => {
+    const batch = new TestBatch(it, { count: 30 });
+    const atSubcontractor = deliver(batch.id, "subcontractor");
+    deliver(batch.id, "customer");
+    const failed = it.failed(batch.id);
+    expect(warnings(atSubcontractor, batch.id)).toEqual([1, 0]);
+    expect(it.view.get(pieceLabels, { batch: batch.id, first: 0 })?.slice(0, 3)).toMatchObject([
+      { first: 0, lot: atSubcontractor },
+      { first: 10, lot: batch.id },
+      { first: 20, lot: failed },
+    ]);
+  });
+
   test("QU-2 it reaches a sold assembly in which the owner had installed a piece", () => {
     const batch = new TestBatch(it, { count: 10 });
     const [unit, assembly] = [batch.convert(0), it.madeFrom(it.giveLot("Mia", 100)).unit];
