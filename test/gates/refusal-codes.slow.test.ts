@@ -86,11 +86,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "shipment.receive shipment.takeBack",
     "The despatch booked the quantity on its line.",
   ],
-  [
-    "LINE_EXCEEDED",
-    "purchase.receive batch.reverse",
-    "An outside supplier can deliver more than was ordered.",
-  ],
+  ["LINE_EXCEEDED", "purchase.receive", "An outside supplier can deliver more than was ordered."],
   ["QUANTITY_ZERO", "shipment.receive", "It skips zero."],
   ["CREDIT_MISMATCH", "shipment.receive", "The despatch of the return checked its credits."],
   [

@@ -12,6 +12,11 @@ import { checkIntegrations } from "./support/integrations.ts";
 import { checkLabels } from "./support/labels.ts";
 import { taskStories } from "./support/story.ts";
 
+const PARTIES = readFileSync(
+  new URL("../../examples/integrations/invoices/parties.yaml", import.meta.url),
+  "utf8",
+);
+
 taskStories("purchasing", {
   async "purchase orders are confirmed, changed, received from outside and ended"(story) {
     await story.run("part create R100K --as mia");
@@ -22,7 +27,7 @@ taskStories("purchasing", {
     await story.example(purchasing.acceptPurchaseChange);
     await story.run('purchase change PO1001 --line "line 1=6000 at 0.005" --as sue');
     expect(await story.read(purchasing.showPurchase)).toMatch(
-      /0\.0042 EUR +25\.20 EUR.*proposes.*30\.00 EUR/s,
+      /0\.0042 EUR incl\. VAT +25\.20 EUR.*proposes.*30\.00 EUR/s,
     );
     await story.example(purchasing.rejectPurchaseChange);
     await story.example(purchasing.closePurchase);
@@ -73,14 +78,30 @@ taskStories("purchasing", {
     expect(await story.run("purchase accept-change PO1005 --as mia")).toMatch(
       /8\.40 EUR \+ 19% VAT.*Net total +336\.00 EUR.*63\.84 EUR.*399\.84 EUR/s,
     );
+
+    await story.run("production batch create S9 5kg --number S1 --as sue");
+    await story.run(
+      'purchase create PO1006 --from sue --line "RESIN=1kg at 8.40" --vat 19% --payment invoice --as mia',
+    );
+    await story.run("purchase confirm PO1006 --as sue");
+    await story.run("shipment despatch DN6 --purchase PO1006 --part S9=1kg --as sue");
+    expect(await story.run("shipment receive DN6 --as mia")).toMatch(/invoiced, incl\. VAT +10\.00 EUR/);
+    const exportAt = (rate: number) => {
+      const parties = PARTIES.replace("mia:", "sue:")
+        .replace("cy:", "mia:")
+        .replace("rate: 19", `rate: ${rate}`);
+      return `shipment export DN6 --parties ${scratchFile("parties.yaml", parties)} --out invoice.xml --as sue`;
+    };
+    expect(await story.failure(exportAt(7))).toContain("charged 19.00% tax");
+    await story.run(exportAt(19));
+    expect(readFileSync("invoice.xml", "utf8")).toMatch(/PriceAmount currencyID="EUR">8\.40</);
   },
 
   async "an outside order keeps its net prices, is printed, and accepts an excess within a limit"(story) {
     const run = (line: string) => story.run(`${line} --as mia`);
     for (const part of ["BRASS --unit kg", "STEM", "NUT"]) await run(`part create ${part}`);
-    await story.example(purchasing.setPartner);
-    const create = 'purchase create PO1 --from "Acme Metals" --line "BRASS=100kg at 8.40" --vat 19%';
-    await run(create);
+    await run('purchase create PO1 --from "Acme Metals" --line "BRASS=100kg at 8.40" --vat 19%');
+    await run('purchase partner set "Acme Metals" --contact "Dock Road 4"');
     await run('purchase change PO1 --line "STEM=3 at 0.50"');
     await run('purchase change PO1 --line "NUT=10 at 1" --vat 7%');
     const totals =
@@ -92,7 +113,9 @@ taskStories("purchasing", {
     expect(page).toMatch(totals);
     await run("shipment packing-slip PO1 --out order.pdf");
     const printed = pdfText(readFileSync("order.pdf"));
-    expect(printed).toMatch(/Purchase order.*PO1.*Acme Metals.*BRASS.*100 ?kg.*8\.40 EUR.*19%.*840\.00 EUR/);
+    expect(printed).toMatch(
+      /Purchase order.*PO1.*Acme Metals Dock Road 4.*BRASS.*100 ?kg.*8\.40 EUR per kg 840\.00 EUR \+ 19% VAT/,
+    );
     expect(printed).toMatch(totals);
 
     await run("participant staff invite ben --role buyer --limit 50");
@@ -255,7 +278,7 @@ taskStories("purchasing", {
     await story.example(purchasing.returnGoods);
     expect(await story.run("inbox --as max")).toContain("Accept a return");
     await story.run("shipment receive RMA-1 --as max");
-    expect(await story.read(purchasing.showCreditNote)).toMatch(/10pcs +0\.50 EUR +5\.00 EUR/);
+    expect(await story.read(purchasing.showCreditNote)).toMatch(/10pcs +0\.50 EUR incl\. VAT +5\.00 EUR/);
     await story.example(purchasing.correctReceipt);
     await story.run("shipment receive FIX-1 --as max");
     await story.example(purchasing.createCreditNote);

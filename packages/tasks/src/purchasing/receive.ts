@@ -179,8 +179,10 @@ async function receiveFromMember(
 
 async function addedToStock(client: TaskClient, ids: readonly Id<"lot">[]) {
   const [only, ...others] = ids;
-  const goods = only && others.length === 0 ? await describeLot(client, only) : `${ids.length} lines`;
-  return { lots: ids, message: `Received ${goods}. The goods are in your stock.` };
+  // Staff with only the role `buyer` can receive goods, but cannot read lots.
+  const goods =
+    only && others.length === 0 ? await describeLot(client, only).catch(ignoreDenial) : `${ids.length} lines`;
+  return { lots: ids, message: `Received ${goods ?? "the delivery"}. The goods are in your stock.` };
 }
 
 interface Received {

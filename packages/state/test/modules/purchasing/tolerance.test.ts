@@ -24,8 +24,14 @@ test("PO-6 an outside supplier's excess is received, and the order's other lines
   const it = new PurchasingFixture();
   const purchase = it.placed({ ...OUTSIDE, lines: [it.line(), it.line()] }, "Mia");
   expect(it.trySend("Mia", it.deliveryOp(purchase, 104))).toBe("ok");
-  expect(it.trySend("Mia", it.proposeOp(purchase, it.line(), it.line(50)))).toBe("ok");
-  expect(it.trySend("Mia", it.proposeOp(purchase, it.line(99), it.line(50)))).toBe("LINE_EXCEEDED");
+  const propose = (first: number) =>
+    it.trySend("Mia", {
+      kind: "purchase.propose",
+      purchase,
+      revision: 0,
+      change: { lines: [it.line(first), it.line(50)], hiddenPrices: undefined },
+    });
+  expect([99, 100].map(propose)).toEqual(["LINE_EXCEEDED", "ok"]);
   expect(it.purchase(purchase).lines).toMatchObject([{ quantity: 100, received: 104 }, { quantity: 50 }]);
   it.expectInvariants();
 });
