@@ -134,7 +134,7 @@ taskStories("purchasing", {
     const hidden = '--line "STEM=3 at 0.50" --line "NUT=3 at 0.50" --vat 19% --hide-prices';
     await run(`purchase create PO2 --from sue ${hidden}`);
     expect(await story.run("purchase show PO2 --as sue")).toMatch(
-      /0\.50 EUR \+ 19% VAT.*Net total: 3\.00 EUR.*0\.57 EUR.*Rounding: 0\.01 EUR.*3\.58 EUR/s,
+      /Net total: 3\.00 EUR.*0\.57 EUR.*Rounding: 0\.01 EUR.*3\.58 EUR.*0\.50 EUR \+ 19% VAT/s,
     );
     const rows =
       "PO number,Supplier,Part number,Quantity,Unit,Net price,VAT rate,Currency\nPO3,Acme Metals,NUT,100,pcs,8.40";
