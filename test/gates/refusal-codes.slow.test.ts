@@ -87,6 +87,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "The despatch booked the quantity on its line.",
   ],
   ["LINE_EXCEEDED", "purchase.receive", "An outside supplier can deliver more than was ordered."],
+  ["IN_DEFAULT", "purchase.receive", "An outside supplier is paid outside the ledger."],
   ["QUANTITY_ZERO", "shipment.receive", "It skips zero."],
   ["CREDIT_MISMATCH", "shipment.receive", "The despatch of the return checked its credits."],
   [

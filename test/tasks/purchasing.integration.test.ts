@@ -142,7 +142,7 @@ taskStories("purchasing", {
       `import purchase-orders ${scratchFile("orders.csv", `${rows},${rate},EUR\n`)} --as mia`;
     expect(await story.failure(importRate("0.19"))).toContain("percentage");
     await story.run(importRate("19 %"));
-    expect(await run("purchase show PO3")).toMatch(/8\.40 EUR \+ 19% VAT.*159\.60 EUR.*999\.60 EUR/s);
+    expect(await run("purchase show PO3")).toMatch(/159\.60 EUR.*999\.60 EUR.*8\.40 EUR \+ 19% VAT/s);
     expect(await story.failure(importRate("7"))).toContain("+ 19% VAT");
   },
 
