@@ -146,10 +146,10 @@ test("attack: a proposal that replaces the one that the caller saw is not accept
   expect(Number((await max.get(`/v1/records/purchases/${purchase}`)).body.record.lines[0].price)).toBe(65);
 
   const net = { ...order, reference: "T2", vat: "19%", lines: [{ ...lines[0], price: "8.40" }] };
-  const { body } = await max.get(
-    `/v1/records/purchases/${(await max.task("purchase/create", net)).purchase}`,
-  );
-  expect(body.record.lines).toMatchObject([{ netPrice: "8.4", vatBps: 1_900, price: "9.996" }]);
+  const created = await max.task("purchase/create", net);
+  await expectRead(`/v1/records/purchases/${created.purchase}`, {
+    record: { lines: [{ netPrice: "8.4", vatBps: 1_900, price: "9.996" }] },
+  });
 });
 
 test("attack: with --yes, a lot is not bought at another price than that of the dry run", async () => {
