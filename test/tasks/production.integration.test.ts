@@ -70,7 +70,7 @@ taskStories("production", {
   async "a reversed batch returns its input, and frees its number and serial numbers"(story) {
     for (const part of ["BAR-4", "PEG-4"]) await story.run(`part create ${part} --as mia`);
     const { lot } = await story.json("production lot import BAR-4 50 --number HEAT-4 --as mia");
-    const create = `production batch create PEG-4 4 --number LOT-2040 --serials PG-1..PG-4 --consumed ${lot}=20 --as mia`;
+    const create = `production batch create PEG-4 4 --number LOT-2040 --serials PG-1..PG-4 --lot ${lot}=20 --as mia`;
     await story.run(create);
     expect(await story.example(production.reverseBatch)).toMatchObject({
       returnedLots: [expect.any(String)],
@@ -101,7 +101,7 @@ taskStories("production", {
     const { lots: held } = await story.json("production lot quarantine HEAT-71 --reason Rust --as mia");
     expect(held).toHaveLength(2);
     expect(await story.json("production lot release HEAT-71 --as mia")).toMatchObject({ lots: held });
-    await story.run("production batch create PEG-71 4 --number LOT-2071 --consumed HEAT-71=45 --as mia");
+    await story.run("production batch create PEG-71 4 --number LOT-2071 --lot HEAT-71=45 --as mia");
     expect(await story.run(`production trace ${lot} --as mia`)).toMatch(
       /= 20\D+split or merged\D+30\D+consumed/,
     );
@@ -122,7 +122,7 @@ taskStories("production", {
     expect(await mia("lot restore HEAT-72 --serial B10..B11 --reason Found")).toContain("new lots");
     await mia("lot import BAR-72 20 --number HEAT-73");
     await mia("lot split HEAT-73 10");
-    await mia("batch create PEG-72 4 --number LOT-2072 --consumed HEAT-73=15");
+    await mia("batch create PEG-72 4 --number LOT-2072 --lot HEAT-73=15");
     await mia("lot split LOT-2072 1");
     const amend =
       "production batch amend LOT-2072 --add HEAT-72=15 --return HEAT-73=15 --reason Bin --as mia";
@@ -137,7 +137,7 @@ taskStories("production", {
     expect(await mia("stock --batch HEAT-74")).toMatch(/14pcs +OPEN/);
 
     const { lot } = await story.json("production lot import BAR-72 4 --number HEAT-75 --as mia");
-    await mia("batch create PEG-72 1 --number LOT-2075 --consumed HEAT-75=3");
+    await mia("batch create PEG-72 1 --number LOT-2075 --lot HEAT-75=3");
     await mia("lot split HEAT-75 1");
     expect(await mia("lot inspect HEAT-75 --verdict fail")).toContain(`The goods came from ${lot}`);
     expect(await mia(`lot inspect ${lot} --verdict fail`)).toContain("It is empty");
@@ -170,16 +170,35 @@ taskStories("production", {
     await story.example(production.approveDeviation);
     await story.run("production lot import mia/BAR-36 50 --number HEAT-36 --as max");
     await story.run(
-      "production batch create mia/PEG-36 4 --number LOT-3600 --consumed HEAT-36=5 --deviation Offcut --as max",
+      "production batch create mia/PEG-36 4 --number LOT-3600 --lot HEAT-36=5 --deviation Offcut --as max",
     );
     expect(await story.read(production.showDeviation)).toContain("Offcut");
+  },
+
+  async "a batch takes the lots that are named, and its bill decides what is left out"(story) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    for (const part of ["BAR", "NUT", "PEG", "PIN"]) await run(`part create ${part}`);
+    await run("part bill set PEG BAR=2..4 NUT=1");
+    for (const it of ["BAR 50 --number B-1", "BAR 50 --number B-2", "NUT 50 --number N-1"])
+      await run(`production lot import ${it}`);
+    const create = "production batch create PEG 5 --number";
+    await run(`${create} P-1 --lot B-2`);
+    await run(`${create} P-2 --lot B-2=11 --lot N-1=5`);
+    for (const line of [
+      `${create} P-3 --lot B-2=11 --lot N-1`,
+      `${create} P-3 --lot B-2 --deviation Offcut`,
+      "production batch create PIN 5 --number P-3 --lot B-2",
+    ])
+      expect(await story.failure(`${line} --as mia`)).toContain("Name every lot");
+    const stock = await run("production stock");
+    for (const row of [/B-1 +50pcs/, /B-2 +24pcs/, /N-1 +40pcs/]) expect(stock).toMatch(row);
   },
 
   async "an amendment consumes the true lot, and returns the wrong one"(story) {
     for (const part of ["BAR-5", "PEG-5"]) await story.run(`part create ${part} --as mia`);
     await story.run("production lot import BAR-5 50 --number HEAT-5 --as mia");
     const { lot } = await story.json("production lot import BAR-5 50 --number HEAT-6 --as mia");
-    await story.run("production batch create PEG-5 4 --number LOT-2050 --consumed HEAT-5=20 --as mia");
+    await story.run("production batch create PEG-5 4 --number LOT-2050 --lot HEAT-5=20 --as mia");
     expect(await story.example(production.amendBatch)).toMatchObject({ returnedLots: [expect.any(String)] });
     expect(await story.run(`production trace ${lot} --as mia`)).toMatch(/30\D+in stock\D+20\D+consumed/);
     expect(await story.run("production trace HEAT-6 --as mia")).toContain(
@@ -402,7 +421,7 @@ taskStories("production", {
     expect(await where("KSN-011", "max")).toBe(known);
 
     await mia("part create GEARBOX");
-    await mia("production batch create GEARBOX 1 --number G-1 --serials KSN-002 --consumed K-1=1");
+    await mia("production batch create GEARBOX 1 --number G-1 --serials KSN-002 --lot K-1=1");
     expect(await story.failure("production trace KSN-002 --as mia")).toMatch(/2 items.*made by max/s);
     expect(await where("B6204/KSN-002", "mia")).toContain("USED");
 

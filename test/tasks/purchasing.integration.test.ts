@@ -1,11 +1,13 @@
 import { readFileSync } from "node:fs";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { NodePassportSource, readDelivery } from "@touchmark/client/light";
-import { bytesToHex } from "@touchmark/core";
+import { assert, bytesToHex } from "@touchmark/core";
 import { loggerReadingDigest } from "@touchmark/state";
+import { recordOptions } from "@touchmark/tasks/internal/forms";
 import { readSupplyChain } from "@touchmark/tasks/internal/production";
 import * as purchasing from "@touchmark/tasks/internal/purchasing";
 import { expect } from "vitest";
+import { batchStockField, isOpenLot } from "../../packages/tasks/src/production/stock-changes.ts";
 import { scratchFile } from "../support/devnet.ts";
 import { pdfText } from "../support/pdf.ts";
 import { checkIntegrations } from "./support/integrations.ts";
@@ -80,8 +82,7 @@ taskStories("purchasing", {
       /Count 44\.9 kg of RESIN, batch R7\n.*Requested by +Staff member ben \(production\)\n +Needs approval +No order or approved bill covers: write-off of 100\sg.*On record +45 kg\n +Difference +100 g less\n/s,
     );
 
-    const make = (number: string) =>
-      run(`production batch create CAP 10 --number ${number} --consumed R7=1kg`);
+    const make = (number: string) => run(`production batch create CAP 10 --number ${number} --lot R7=1kg`);
     expect(await make("C1")).not.toContain("Expired");
     story.advance("3d");
     const warning = /Warning: Expired on [\d-]+: RESIN/;
@@ -97,8 +98,8 @@ taskStories("purchasing", {
     await run('purchase create PO71 --from "Acme Metals" --line BRASS=20kg');
     for (const heat of [1, 2]) {
       await run(`shipment receive PO71 --line BRASS=10kg --batch HEAT-${heat}`);
-      await run(`production batch create STEM 30 --number ST-${heat} --consumed HEAT-${heat}=3kg`);
-      await run(`production batch create VALVE 30 --number VA-${heat} --consumed ST-${heat}=30`);
+      await run(`production batch create STEM 30 --number ST-${heat} --lot HEAT-${heat}=3kg`);
+      await run(`production batch create VALVE 30 --number VA-${heat} --lot ST-${heat}=30`);
     }
     const { link: replaced } = await story.json<{ link: string }>(
       'shipment despatch DN-71 --to "Nord Pumps" --part VALVE=10 --customer-order 4500017 --as mia',
@@ -180,6 +181,80 @@ taskStories("purchasing", {
     );
     await story.example(purchasing.sharePartners);
     expect(await story.read(purchasing.listPartners)).toContain("quality@nord.example");
+  },
+
+  async "subcontracted goods come back as another part or batch, and keep their history"(story) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    const failure = (line: string) => story.failure(`${line} --as mia`);
+    await run("part create BRASS --unit kg");
+    for (const part of ["VALVE", "VALVE-P", "TAP"]) await run(`part create ${part}`);
+    await run("part bill set VALVE BRASS=100g");
+    await run("part bill set TAP VALVE=2");
+    await run("production lot import BRASS 5kg --number HEAT-1");
+    await run("production batch create VALVE 25 --number V-1");
+    await run("shipment despatch ZN-1 --to Galvano --subcontract Plating --part VALVE=12");
+    await run("shipment despatch DN-1 --to Nord --part VALVE=1");
+
+    await run("participant staff invite cy --role warehouse --allow outside-delivery");
+    await story.run("participant staff accept mia --as cy");
+    expect(await story.failure("shipment receive ZN-1 --new-batch X --as cy --for mia")).toContain(
+      "production staff",
+    );
+    for (const [line, error] of [
+      ["ZN-1 --new-part BRASS", "is counted in"],
+      ["ZN-1 --new-part TAP", "the bill of TAP"],
+      ["ZN-1 --new-batch V-1", "already made batch V-1"],
+      ["DN-1 --reason Dented --new-batch X", "does not apply"],
+      ["--from Acme --line VALVE=1 --new-batch X", "does not apply"],
+    ])
+      expect(await failure(`shipment receive ${line}`)).toContain(error);
+    expect(await run("production stock --part VALVE")).not.toContain("QUARANTINED");
+
+    await story.interrupted("shipment receive ZN-1 --line VALVE=8 --new-part VALVE-P --as mia");
+    expect(await run("production stock --part VALVE-P")).toMatch(/V-1-ZN-1 +8pcs +OPEN/);
+    await run("shipment receive ZN-1 --line VALVE=3 --new-batch V-1-P");
+    expect(await run("production deviation show V-1-P")).toContain("Subcontracted step: Plating");
+    expect(await run("production stock --part VALVE")).toMatch(/V-1 +12pcs +OPEN/);
+    expect(await failure("shipment despatch DN-2 --to Nord --part VALVE=15")).toMatch(
+      /3pcs of batch V-1-P, after Plating/,
+    );
+    await run("shipment despatch DN-2 --to Nord --part VALVE-P=8");
+    await run("shipment despatch DN-3 --to Nord --lot V-1-P=2");
+    expect(await run("production trace V-1-ZN-1 --backward")).toMatch(/Galvano.*HEAT-1/s);
+    expect(await run("production trace HEAT-1")).toMatch(/V-1-ZN-1.*DN-2/s);
+
+    await run("service recall create --lot V-1 --reason Porous");
+    for (const it of ["DN-2", "DN-3"]) expect(await run(`shipment show ${it}`)).toContain("Porous");
+    expect(await failure("shipment receive ZN-1 --new-batch V-1-Q")).toContain("have a warning");
+    expect(await run("shipment receive ZN-1")).toContain("in quarantine");
+  },
+
+  async "a despatch does not choose between goods before and after a subcontracted step"(story) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    for (const part of ["VALVE", "VALVE-P"]) await run(`part create ${part}`);
+    await run("production batch create VALVE 25 --number V-1 --serials V01..V25");
+    await run("shipment despatch ZN-0 --to Galvano --subcontract Plating --part VALVE=2");
+    await run("shipment reverse ZN-0 --reason Early");
+    await run("shipment despatch ZN-1 --to Galvano --subcontract Plating --lot V-1 --serial V03..V12");
+    const receive = "shipment receive ZN-1 --serial V11..V12";
+    expect(await story.failure(`${receive} --new-batch V-1-P --as mia`)).toContain("serial numbers");
+    await run(`${receive} --new-part VALVE-P --new-batch V-1-P`);
+    await run("shipment despatch DN-0 --to Nord --lot V-1-P --serial V12");
+
+    const { lots } = await story.json("shipment receive ZN-1 --as mia");
+    await run(`production lot split ${lots} 3`);
+    for (const goods of ["--part VALVE=20", "--part VALVE=1", "--lot V-1=20"]) {
+      const error = await story.failure(`shipment despatch DN-1 --to Nord ${goods} --as mia`);
+      expect(error).toContain("5pcs of batch V-1, after Plating");
+      expect(error.match(/after Plating/g)).toHaveLength(2);
+    }
+    const { control } = batchStockField(isOpenLot).kind;
+    assert(control.kind === "record", "a lot has a picker");
+    const options = await recordOptions(await story.as("mia"), control, "V-1");
+    expect(options.filter((it) => it.detail?.includes("after Plating"))).toHaveLength(3);
+
+    await run("shipment despatch DN-1 --to Nord --lot V-1 --serial V03..V10");
+    await run("shipment despatch DN-2 --to Nord --part VALVE=15");
   },
 
   async "goods are returned, a receipt is corrected, and credit notes follow"(story) {

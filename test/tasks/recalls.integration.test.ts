@@ -360,7 +360,7 @@ taskStories("recalls", {
     const mia = (line: string) => story.run(`${line} --as mia`);
     for (const part of ["BRASS --unit kg", "VALVE"]) await mia(`part create ${part}`);
     await mia("production lot import BRASS 100kg --number HEAT-1 --supplier Acme");
-    await mia("production batch create VALVE 100 --number V-1 --consumed HEAT-1=25kg");
+    await mia("production batch create VALVE 100 --number V-1 --lot HEAT-1=25kg");
     const { returnedLots } = await story.json<{ returnedLots: string[] }>(
       "production batch reverse V-1 --quantity 10 --reason Miscounted --as mia",
     );
@@ -420,7 +420,7 @@ taskStories("recalls", {
       `${(await story.json(`production lot import ROD 10 --number H-7 --supplier ${supplier} --as mia`))["lot"]}`;
     for (const part of ["ROD", "PIN"]) await run(`part create ${part}`);
     const [first, second] = [await imported("Acme"), await imported("Acme")];
-    await run("production batch create PIN 12 --number P-1 --consumed H-7=12");
+    await run("production batch create PIN 12 --number P-1 --lot H-7=12");
     await run("production lot split P-1 4");
     await run("production batch reverse P-1 --quantity 9 --reason Miscounted");
     await run("shipment despatch DN-1 --to Nord --lot P-1=3");

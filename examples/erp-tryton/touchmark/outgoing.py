@@ -115,7 +115,7 @@ def accepted_royalty(lot):
 def batch(production):
     lot, body = new_lot(production.outputs)
     # The material is already used. If a recall has arrived since, the ledger must extend it to this batch.
-    body.update(consumed=used_lots(production.inputs), acknowledgeWarnings=True)
+    body.update(lots=used_lots(production.inputs), acknowledgeWarnings=True)
     return "production/batch/create", {**body, **accepted_royalty(lot)}, lot
 
 

@@ -89,7 +89,7 @@ export async function makeBatch(
     part: version,
     batchNumber: number,
     quantity: parseMeasurement(`${pieces}`),
-    lots: from && [from],
+    lots: from && [{ id: from }],
     serials: isSerialised ? [`${serial(1)}..${serial(pieces)}`] : undefined,
   });
   return lot;

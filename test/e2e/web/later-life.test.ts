@@ -129,7 +129,7 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
     `part create ${brass} --unit kg`,
     `part create ${valve}`,
     `production lot import ${brass} 100kg --number ${heat}`,
-    `production batch create ${valve} 100 --number ${valve}-1 --consumed ${heat}=25kg`,
+    `production batch create ${valve} 100 --number ${valve}-1 --lot ${heat}=25kg`,
     `production batch reverse ${valve}-1 --quantity 10 --reason Miscounted`,
     `shipment despatch ${valve} --to max --lot ${valve}-1=70`,
   ])

@@ -97,7 +97,7 @@ export class TaskRecords {
         return await this.adopt(label, bin);
       }
       case "make": {
-        const consumed = step.inputs.map((it) => `--consumed ${this.lotOf(it.from)}=${it.count}`).join(" ");
+        const consumed = step.inputs.map((it) => `--lot ${this.lotOf(it.from)}=${it.count}`).join(" ");
         await run(
           `batch create ${bin.part} ${step.count} --number ${reference} ${consumed} --acknowledge-warnings`,
         );

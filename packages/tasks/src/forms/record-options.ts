@@ -34,6 +34,7 @@ import { MEMBER_SUFFIX } from "../files/partner-field.ts";
 import { OUTSIDE_SUFFIX, PartnerList } from "../files/partner-list.ts";
 import { totalsOf } from "../production/lists.ts";
 import { readWholeBatch, reportedBatchesOf } from "../production/whole-batch.ts";
+import { describeSteps } from "../purchasing/subcontracted-steps.ts";
 import { candidates, kindOf, participantName } from "../records/names.ts";
 import { findPart } from "../records/part-lookup.ts";
 import { namedLots, namedUnits } from "../records/production-names.ts";
@@ -194,12 +195,19 @@ export async function recordOptions(
     client.api,
     fitting.map((it) => it.id),
   );
+  const steps = new Map<string, string | undefined>();
+  if (takesBatchNumber)
+    for (const it of fitting)
+      steps.set(it.id, await describeSteps(client, toId("lot", it.key), Object(it.proven)));
   const optionsFor = async (it: (typeof fitting)[number]): Promise<readonly PickerOption[]> => {
     const namesakes =
       entity.idKind === "lot" && it.name ? fitting.filter(({ name }) => name === it.name) : [it];
     const hasNamesakes = namesakes.length > 1;
     const isByNumber =
-      hasNamesakes && takesBatchNumber && areInterchangeable(namesakes.map(({ proven }) => Object(proven)));
+      hasNamesakes &&
+      takesBatchNumber &&
+      areInterchangeable(namesakes.map(({ proven }) => Object(proven))) &&
+      namesakes.every(({ id }) => steps.get(id) === steps.get(it.id));
     if (isByNumber && it !== namesakes[0]) return [];
     const record = isWholeBatch || isByNumber ? await asWholeBatch(client, it.key, it.proven) : it.proven;
     const option = optionOf(
@@ -208,7 +216,7 @@ export async function recordOptions(
     );
     const ids = isByNumber ? namesakes.map(({ id }) => id) : [it.id];
     const labels = new Set(warningsOf(warnings, ids).map(({ kind }) => WARNING_LABELS[kind]));
-    const detail = [...labels, option.detail].filter(Boolean).join(" · ");
+    const detail = [...labels, steps.get(it.id), option.detail].filter(Boolean).join(" · ");
     if (isByNumber) return [{ ...option, detail, value: option.label }];
     return [
       { ...option, detail, label: hasNamesakes ? `${option.label} (${shortIdText(it.id)})` : option.label },

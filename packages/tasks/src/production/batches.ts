@@ -28,8 +28,7 @@ import {
 } from "@touchmark/state";
 import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
 import { field } from "../fields/field.ts";
-import { batchField, machineField, measurementField, measurementsField } from "../fields/production.ts";
-import { ROWS } from "../fields/rows.ts";
+import { batchField, machineField, measurementField } from "../fields/production.ts";
 import { partField } from "../fields/version.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
@@ -44,18 +43,18 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
-import { EXACT_FIELDS, exactConsumption } from "./consumption.ts";
+import { chooseInputs, INPUT_FIELDS, reservationsOf } from "./consumption.ts";
 import { chooseInstrument } from "./inspections.ts";
 import { ownJobField, requireJob } from "./job-fields.ts";
 import { recordMissingSteps } from "./job-finish.ts";
-import { lotsToConsume, lotsToReserve } from "./job-lots.ts";
+import { lotsToConsume } from "./job-lots.ts";
 import { chooseLicence, JOB_OPTIONS } from "./job-plans.ts";
 import { acknowledgeLotField, acknowledgeLots } from "./lot-recalls.ts";
 import { describeLot, LOT_DATE_FIELDS, productionTime } from "./lots.ts";
 import { actingMachine } from "./machines.ts";
 import { preparePieces, serialsField } from "./pieces.ts";
 import { expandSerials, parseSerialLines } from "./serials.ts";
-import { confirmRemoval, openLotsField } from "./stock-changes.ts";
+import { confirmRemoval } from "./stock-changes.ts";
 
 /** A licence that is taken for one batch is used at once. */
 const LICENCE_TERM = Duration.of(DAY);
@@ -117,18 +116,7 @@ const BATCH_FIELDS = {
   scrap: measurementField("Scrap", "The quantity that failed, besides the batch")
     .optional()
     .under("Material"),
-  lots: openLotsField("A batch or lot that was used. Leave it out to choose lots by the bill")
-    .optional()
-    .flag("lot")
-    .under("Material"),
-  used: measurementsField(
-    "Material used",
-    "The total of a material or part, such as PLA=150g. Leave it out to follow the bill",
-  )
-    .inForm(ROWS.material)
-    .flag("used")
-    .under("Material"),
-  ...EXACT_FIELDS,
+  ...INPUT_FIELDS,
   acknowledgeWarnings: acknowledgeLotField.under("Material"),
   programme: field
     .record(programmes, { hint: "A programme of yours whose capacity the batch uses" })
@@ -148,9 +136,19 @@ function scrapIn(scrap: Measurement | undefined, unit: string): Quantity {
 }
 
 /** The material that a batch takes from its job's reservations. `output` includes the scrap. */
-export function consumptionOfBatch(client: TaskClient, job: Job, output: number, used?: BatchInput["used"]) {
-  const reserved = job.lots.map((it) => ({ lot: it.lot, quantity: it.reserved }));
-  return lotsToConsume(client, job.version, output, reserved, used);
+export function consumptionOfBatch(client: TaskClient, job: Job, output: number) {
+  return lotsToConsume(client, job.version, output, reservationsOf(job));
+}
+
+export async function requireNewNumber(client: TaskClient, version: Id<"vers">, number: string) {
+  const previous = await getIfReadable(client, batchNumbers, { maker: await client.me(), version, number });
+  const earlier = previous && (await client.get(batches, previous));
+  if (earlier && earlier.origin !== "imported" && !earlier.isReversed)
+    throw new InputError(
+      `you have already made batch ${number} of this part`,
+      "Choose another batch number.",
+      "DUPLICATE",
+    );
 }
 
 async function confirmBatch(
@@ -177,14 +175,9 @@ async function produceOps(
       `the job makes ${await versionTitle(client, job.version)}`,
       "Choose a job for this part.",
     );
-  if ((input.lots ?? input.passport) !== undefined || input.acknowledgeWarnings)
-    throw new InputError(
-      "the job already has its lots, passport and acknowledged recalls",
-      "Leave them out.",
-    );
-  const consumed =
-    (await exactConsumption(client, input, job)) ??
-    (await consumptionOfBatch(client, job, output.quantity + output.scrap, input.used));
+  if (input.passport !== undefined || input.acknowledgeWarnings)
+    throw new InputError("the job already has its passport and acknowledged recalls", "Leave them out.");
+  const consumed = await chooseInputs(client, input, job.version, output.quantity + output.scrap, job);
   await confirmBatch(client, input.part, output, consumed);
   await recordMissingSteps(client, run, id);
   const closes = job.made + output.quantity === job.quantity && !(await actingMachine(client));
@@ -195,16 +188,9 @@ async function produceOps(
   ];
 }
 
-async function declaredConsumption(client: TaskClient, input: BatchInput, total: number) {
-  const exact = await exactConsumption(client, input);
-  if (exact !== undefined) return exact;
-  const available = await lotsToReserve(client, input.part, total, input.lots);
-  return await lotsToConsume(client, input.part, total, available, input.used);
-}
-
 async function declareOp(client: TaskClient, run: Run, input: BatchInput, output: BatchOutput) {
   const { part: version, passport } = input;
-  const consumed = await declaredConsumption(client, input, output.quantity + output.scrap);
+  const consumed = await chooseInputs(client, input, version, output.quantity + output.scrap);
   const acknowledged = await acknowledgeLots(client, consumed, input.acknowledgeWarnings);
   await confirmBatch(client, input.part, output, consumed);
   const terms = await agreeTerms(client, run, version, output.quantity);
@@ -233,18 +219,7 @@ export const createBatch = task({
     const { part: version, batchNumber: number, programme, job, shelfLife, deviation } = input;
     const { unit, ...goods } = await prepareGoods(client, run, input);
     const receipt = await run.submitOnly(async () => {
-      const previous = await getIfReadable(client, batchNumbers, {
-        maker: await client.me(),
-        version,
-        number,
-      });
-      const earlier = previous && (await client.get(batches, previous));
-      if (earlier && earlier.origin !== "imported" && !earlier.isReversed)
-        throw new InputError(
-          `you have already made batch ${number} of this part`,
-          "Choose another number.",
-          "DUPLICATE",
-        );
+      await requireNewNumber(client, version, number);
       const bestBefore = shelfLife === undefined ? undefined : client.after(shelfLife);
       const output = {
         ...goods,

@@ -1,5 +1,7 @@
-/** Consumption that the maker states lot by lot, which can deviate from the bill (DV-1). */
+/** The lots that a batch or a job's units consume. */
 import { InputError } from "@touchmark/client";
+import type { NamedMeasurement } from "@touchmark/client/text";
+import { equalBytes, type Id } from "@touchmark/core";
 import {
   CORRECTION_REASON_BYTES_MAX,
   type Job,
@@ -11,55 +13,62 @@ import { wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
+import { lotsToConsume, lotsToReserve, readLotLines } from "./job-lots.ts";
 import { batchStockField, isOpenLot, takeWanted } from "./stock-changes.ts";
 
-export const EXACT_FIELDS = {
-  consumed: wantedField(
-    "Exact consumption",
-    "Every lot that was used, with its quantity, as in B200=1.5kg. A lot alone means all of it, or all that the job reserved",
+export const INPUT_FIELDS = {
+  lots: wantedField(
+    "Lots used",
+    "A batch or lot that went in, as in B200 or B200=1.5kg. Without quantities, the bill decides the rest. With quantities, name every lot",
     batchStockField(isOpenLot),
   )
     .structured(LOT_QUANTITY)
-    .flag("consumed")
     .under("Material"),
   deviation: field
-    .text(
-      "Deviation",
-      "Why the exact consumption differs from the part's bill. The goods can never be certified",
-      {
-        bytesMax: CORRECTION_REASON_BYTES_MAX,
-      },
-    )
+    .text("Deviation", "Why the lots used differ from the part's bill. The goods can never be certified", {
+      bytesMax: CORRECTION_REASON_BYTES_MAX,
+    })
     .optional()
     .under("Material"),
 };
 
-type Stated = Values<typeof EXACT_FIELDS> & {
-  readonly lots?: readonly unknown[] | undefined;
-  readonly used?: readonly unknown[] | undefined;
-};
+/** `used` has the totals of a design's materials, which only a job's units can state. */
+type Stated = Values<typeof INPUT_FIELDS> & { readonly used?: readonly NamedMeasurement[] | undefined };
 
-/** Undefined if the bill should decide. */
-export async function exactConsumption(
+export function reservationsOf(job: Job): LotQuantities {
+  return job.lots.map((it) => ({ lot: it.lot, quantity: it.reserved }));
+}
+
+/** The inputs of `output` base units, including scrap. A job draws on its reservations, and first on the named lots. */
+export async function chooseInputs(
   client: TaskClient,
-  input: Stated,
+  { lots = [], deviation, used = [] }: Stated,
+  version: Id<"vers">,
+  output: number,
   job?: Job,
-): Promise<LotQuantities | undefined> {
-  if (input.consumed === undefined) {
-    if (input.deviation === undefined) return undefined;
+): Promise<LotQuantities> {
+  const named: LotQuantity[] = [];
+  for (const it of lots) named.push(...(await takeWanted(client, it, job)));
+  const isExact = lots.length > 0 && lots.every((it) => it.quantity !== undefined);
+  if (isExact && used.length > 0)
     throw new InputError(
-      "a deviation needs the exact consumption",
+      "the material is given twice",
+      "Give quantities of lots, or totals.",
+      "MATERIAL_MISMATCH",
+    );
+  if (isExact) return named;
+  const others = job
+    ? reservationsOf(job).filter((it) => !named.some(({ lot }) => equalBytes(lot, it.lot)))
+    : [];
+  const hasBill = (await readLotLines(client, version)).length > 0;
+  const lacksTotals = !hasBill && used.length === 0 && output > 0 && named.length + others.length > 0;
+  if (deviation !== undefined || lacksTotals || lots.some((it) => it.quantity !== undefined))
+    throw new InputError(
+      hasBill ? "some quantities are missing" : "no bill says how much of each lot was used",
       "Name every lot that was used, with its quantity.",
       "MATERIAL_MISMATCH",
     );
-  }
-  if (input.lots?.length || input.used?.length)
-    throw new InputError(
-      "the material is given twice",
-      "Give the exact consumption, or lots and totals.",
-      "MATERIAL_MISMATCH",
-    );
-  const stated: LotQuantity[] = [];
-  for (const it of input.consumed) stated.push(...(await takeWanted(client, it, job)));
-  return stated;
+  const ids = named.map((it) => it.lot);
+  const available = job ? [...named, ...others] : await lotsToReserve(client, version, output, ids);
+  return await lotsToConsume(client, version, output, available, used);
 }

@@ -17,10 +17,9 @@ import type { StepReceipt } from "../runtime/receipt.ts";
 import type { Run } from "../runtime/run.ts";
 import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
-import { EXACT_FIELDS, exactConsumption } from "./consumption.ts";
+import { chooseInputs, INPUT_FIELDS } from "./consumption.ts";
 import { digestField } from "./digest-field.ts";
 import { jobField, requireJob } from "./job-fields.ts";
-import { lotsToConsume } from "./job-lots.ts";
 import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
 import { nextSerials, serialPrefixOf, usedSerialCheck } from "./serials.ts";
 import { confirmRemoval } from "./stock-changes.ts";
@@ -99,7 +98,7 @@ const FINISH_FIELDS = {
   )
     .inForm(ROWS.material)
     .flag("used"),
-  ...EXACT_FIELDS,
+  ...INPUT_FIELDS,
   prefix: field
     .text(
       "Prefix",
@@ -153,14 +152,11 @@ async function serialsFor(client: TaskClient, input: Output, { maker, version, q
 }
 
 async function planProduction(client: TaskClient, input: Output): Promise<readonly Op[]> {
-  const { job: id, scrap = 0, used = [], shelfLife, deviation } = input;
+  const { job: id, scrap = 0, shelfLife, deviation } = input;
   const job = await requireJob(client, id, ["RUNNING"]);
   const serials = await serialsFor(client, input, job);
-  const reserved = job.lots.map((it) => ({ lot: it.lot, quantity: it.reserved }));
   const pieces = serials.length + scrap;
-  const consumed =
-    (await exactConsumption(client, input, job)) ??
-    (await lotsToConsume(client, job.version, pieces, reserved, used));
+  const consumed = await chooseInputs(client, input, job.version, pieces, job);
   const bestBefore = shelfLife === undefined ? undefined : client.after(shelfLife);
   const units = serials.map((serial) => ({ serial, fingerprints: [], bestBefore }));
   // Closing a test job scraps its units, which must be inspected first.

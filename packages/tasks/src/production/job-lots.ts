@@ -6,6 +6,7 @@ import {
   acceptedBy,
   type BillLines,
   batches,
+  findImbalance,
   isResolved,
   type Lot,
   type LotQuantities,
@@ -136,6 +137,15 @@ export async function lotsToReserve(
   });
 }
 
+async function billAndSupplies(client: TaskClient, version: Id<"vers">, reserved: LotQuantities) {
+  const stocks: Stock[] = [];
+  for (const { lot, quantity } of reserved)
+    if (quantity > 0) stocks.push({ ...(await client.require(lots, lot)), lot, quantity });
+  const supplies = await withMappings(client, version, stocks);
+  const lines = await addRevisions(client, await readLotLines(client, version), () => supplies);
+  return { lines, supplies };
+}
+
 /** How much of the reserved lots `output` base units of a version consume. */
 export async function lotsToConsume(
   client: TaskClient,
@@ -144,10 +154,17 @@ export async function lotsToConsume(
   reserved: LotQuantities,
   used: readonly NamedMeasurement[] = [],
 ): Promise<LotQuantities> {
-  const stocks: Stock[] = [];
-  for (const { lot, quantity } of reserved)
-    if (quantity > 0) stocks.push({ ...(await client.require(lots, lot)), lot, quantity });
-  const supplies = await withMappings(client, version, stocks);
-  const lines = await addRevisions(client, await readLotLines(client, version), () => supplies);
+  const { lines, supplies } = await billAndSupplies(client, version, reserved);
   return planConsumption(lines, output, { reserved: supplies, used });
+}
+
+/** BM-6: whether `output` base units of a version may consume exactly these lots. */
+export async function meetsBill(
+  client: TaskClient,
+  version: Id<"vers">,
+  output: number,
+  consumed: LotQuantities,
+) {
+  const { lines, supplies } = await billAndSupplies(client, version, consumed);
+  return lines.length === 0 || findImbalance(lines, supplies, output) === undefined;
 }

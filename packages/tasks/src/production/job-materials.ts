@@ -140,7 +140,7 @@ function statedTotals(lines: readonly NamedLine[], output: number, used: readonl
     if (total < min || total > max)
       throw new InputError(
         `the bill allows ${text(min)} to ${text(max)} of ${name} for this many pieces, not ${text(total)}`,
-        "Give the total that was used for all pieces, and count the failed pieces as scrap. For a part, you can record a deviation with the exact consumption.",
+        "Give the total that was used for all pieces, and count the failed pieces as scrap. For a part, you can record a deviation with the quantity of each lot.",
         "MASS_OUT_OF_BOUNDS",
       );
     let left = total - min;

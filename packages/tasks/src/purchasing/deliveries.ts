@@ -48,6 +48,7 @@ import {
 import { describeContent } from "./packing.ts";
 import { contentsOf } from "./packing-list.ts";
 import { pickGoods, type Selection } from "./picking.ts";
+import { makeProcessedBatch, type Processing, planProcessedBatch } from "./processed-batch.ts";
 
 const REFERENCE = { bytesMax: DELIVERY_REFERENCE_BYTES_MAX };
 const DELIVERY = field.text("Delivery note", "Your number for the delivery", REFERENCE).positional();
@@ -195,7 +196,7 @@ async function deliveredPieces(
   return toPositions(positions);
 }
 
-interface ReturnInput {
+interface ReturnInput extends Partial<Pick<Processing, "newPart" | "newBatch">> {
   readonly reason: string | undefined;
   readonly lines?: readonly ReceiptLine[] | undefined;
   readonly serials?: readonly string[] | undefined;
@@ -220,6 +221,7 @@ async function buildReturn(
   client: TaskClient,
   { note, partner, token }: OutsideDelivery,
   input: ReturnInput,
+  processing: Processing | undefined,
 ) {
   const step = subcontractOf(note);
   const reason = input.reason ?? (step && `Back from the subcontractor: ${step}`);
@@ -247,6 +249,7 @@ async function buildReturn(
       return { goods, line: { label: `Line ${it.line + 1}`, value: describeExpected(it, goods.quantity) } };
     }),
   );
+  const items = rows.map((it) => it.goods);
   await client.confirm({
     title: input.isReversal
       ? `Reverse ${note.reference} to ${name}`
@@ -255,10 +258,11 @@ async function buildReturn(
     notes: [
       ...(input.isReversal || step ? [] : ["The goods enter quarantine."]),
       ...(token ? [CERTIFICATES_LOST] : []),
+      ...(processing ? (await planProcessedBatch(client, items, processing)).notes : []),
       ...(input.isReversal ? [newReferenceAdvice(note.reference)] : []),
     ],
   });
-  return op("delivery.takeBack", { items: rows.map((it) => it.goods), reason });
+  return op("delivery.takeBack", { items, reason });
 }
 
 /** False if the goods have a warning, or if the caller may not release goods, as a warehouse role may not. */
@@ -273,11 +277,26 @@ async function release(client: TaskClient, run: Run, lots: readonly Id<"lot">[])
   }
 }
 
+function processingOf({ note }: OutsideDelivery, { newPart, newBatch }: ReturnInput): Processing | undefined {
+  if ((newPart ?? newBatch) === undefined) return undefined;
+  const step = subcontractOf(note);
+  if (step !== undefined) return { newPart, newBatch, reference: note.reference, step };
+  throw new InputError(
+    "a new part or batch does not apply to a customer's return",
+    "Leave it out.",
+    "NOT_APPLICABLE",
+  );
+}
+
 /** OP-5 puts all goods that come back in quarantine. Only a customer's return needs to stay there. */
 export async function receiveBack(client: TaskClient, run: Run, reference: string, input: ReturnInput) {
   const delivery = await findDelivery(client, reference);
-  const receipt = await run.submit("take back", () => buildReturn(client, delivery, input));
-  const lots = receipt.eventsOf("delivery.reduced").map((it) => it.into);
+  const processing = processingOf(delivery, input);
+  const receipt = await run.submit("take back", () => buildReturn(client, delivery, input, processing));
+  const goods = receipt.eventsOf("delivery.reduced").map(({ into, quantity }) => ({ lot: into, quantity }));
+  if (processing)
+    return { lots: [await makeProcessedBatch(client, run, goods, processing)], isReleased: true };
+  const lots = goods.map((it) => it.lot);
   const isExpected = input.isReversal === true || subcontractOf(delivery.note) !== undefined;
   return { lots, isReleased: isExpected && (await release(client, run, lots)) };
 }

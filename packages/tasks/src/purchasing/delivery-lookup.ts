@@ -1,7 +1,7 @@
 /** Proven reads of the caller's deliveries to outside customers. */
 
-import { listHistory, type Period, SEARCH_PAGE_MAX } from "@touchmark/api";
-import { InputError, withinRateLimit } from "@touchmark/client";
+import type { Period } from "@touchmark/api";
+import { InputError } from "@touchmark/client";
 import { deliveryUrl, subcontractOf } from "@touchmark/client/light";
 import { bytesToKey, type Id, idToText, must, Quantity } from "@touchmark/core";
 import {
@@ -10,7 +10,6 @@ import {
   type DeliveryNote,
   deliveryCounts,
   ISSUER_MARKS_MAX,
-  isEvent,
   type OutsideDelivery,
   outsideDeliveries,
   publicLots,
@@ -20,13 +19,12 @@ import {
   recalls,
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
-import { unlessUnindexed } from "../reads/read-fields.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { indexesInPeriod } from "../records/pages.ts";
 import { findOutsideDelivery } from "../records/production-names.ts";
 import { checkedWarningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { REVERSAL_PREFIX } from "./despatch-reversal.ts";
+import { reversedInto } from "./subcontracted-steps.ts";
 
 const DELIVERIES_READ_MAX = 100_000;
 /** A user types the whole reference of an older delivery. */
@@ -169,18 +167,11 @@ export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">)
 
 export type DeliveryStatus = "DELIVERED" | "AT_SUBCONTRACTOR" | "CAME_BACK" | "REVERSED";
 
-/** Unproven, because only an event has the reason. */
-async function isReversed({ api, signal }: TaskClient, { items }: DeliveryNote): Promise<boolean> {
-  const query = { id: idToText("lot", must(items[0], "an item").lot), limit: SEARCH_PAGE_MAX, signal };
-  const history = await withinRateLimit(() => api.call(listHistory, query)).catch(unlessUnindexed);
-  return (history?.items ?? []).some(
-    ({ event }) => isEvent(event, "delivery.reduced") && event.reason.startsWith(REVERSAL_PREFIX),
-  );
-}
-
 export async function deliveryStatus(client: TaskClient, note: DeliveryNote): Promise<DeliveryStatus> {
   if (note.items.every((it) => it.returned === it.quantity))
-    return (await isReversed(client, note)) ? "REVERSED" : "CAME_BACK";
+    return (await reversedInto(client, must(note.items[0], "an item").lot)).length > 0
+      ? "REVERSED"
+      : "CAME_BACK";
   return subcontractOf(note) === undefined ? "DELIVERED" : "AT_SUBCONTRACTOR";
 }
 

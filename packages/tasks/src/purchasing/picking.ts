@@ -1,7 +1,7 @@
 /** Chooses the lots and pieces for a shipment, and the order line that each fills. */
 
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, quantityIn } from "@touchmark/client/text";
+import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import { bytesToKey, equalBytes, type Id, idFromText, isRejection, must, Quantity } from "@touchmark/core";
 import {
   batches,
@@ -37,6 +37,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
 import type { Goods } from "./packing.ts";
 import { describeItem } from "./shipment-page.ts";
+import { describeSteps } from "./subcontracted-steps.ts";
 
 export interface Selection {
   readonly parts: readonly Wanted<"vers">[] | undefined;
@@ -61,6 +62,24 @@ async function serialsOf(
   if (own?.serials.kind === "pattern") return own.serials;
   const pieces = (await piecesOfLot(client, id)).filter((it) => hasPosition(positions, it.position));
   return { kind: "list", values: pieces.map((it) => it.serial) };
+}
+
+/** Only the user knows whether the receiver should get the goods from before or after a subcontracted step. */
+async function requireSameSteps(client: TaskClient, stock: readonly Stock[]): Promise<void> {
+  const available = stock.filter((it) => it.free > 0);
+  if (available.length < 2) return;
+  const steps: (string | undefined)[] = [];
+  for (const { id, record } of available) steps.push(await describeSteps(client, id, record));
+  if (new Set(steps).size === 1) return;
+  const choices = available.map(async ({ id, record, free }, at) => {
+    const number = await batchNumberOf(client, record);
+    return `  ${shortId("lot", id)}: ${formatMeasurement(free, record.unit)}${number && ` of batch ${number}`}, ${steps[at] ?? "not processed"}`;
+  });
+  throw new InputError(
+    "only some of these goods have been through a subcontracted step",
+    `Name the lots to send, instead of the part or batch:\n${(await Promise.all(choices)).join("\n")}`,
+    "AMBIGUOUS",
+  );
 }
 
 class Picker {
@@ -107,6 +126,7 @@ class Picker {
     const stock = covered
       .filter((_, at) => !(isMarked[at] && isMarked.includes(false)))
       .map((it) => this.stockOf(it));
+    await requireSameSteps(client, stock);
     const { record } = must(stock[0], "a lot");
     const free = stock.reduce((sum, it) => sum + it.free, 0);
     let missing = named.quantity
@@ -185,11 +205,15 @@ class Picker {
         ({ record: a }, { record: b }) =>
           byExpiryThenAge(a, b) || fits(b) - fits(a) || Number(a.registeredAt - b.registeredAt),
       );
+      const candidates: Stock[] = [];
       for (const lot of usable) {
-        if (missing === 0 || !isOf(lot.record, id) || lot.record.unit !== unit) continue;
-        const wanted = quantity ? missing : this.openQuantity(lot.record.version);
-        if (wanted === 0 || (await isLotMarked(client, lot.id))) continue;
-        const stock = this.stockOf(lot);
+        const isWanted = quantity !== undefined || this.openQuantity(lot.record.version) > 0;
+        if (!isWanted || !isOf(lot.record, id) || lot.record.unit !== unit) continue;
+        if (!(await isLotMarked(client, lot.id))) candidates.push(this.stockOf(lot));
+      }
+      await requireSameSteps(client, candidates);
+      for (const stock of candidates) {
+        const wanted = quantity ? missing : this.openQuantity(stock.record.version);
         const taken = Math.min(stock.free, wanted);
         await this.take(stock, taken);
         missing -= taken;

@@ -27,6 +27,7 @@ import { suggest } from "../runtime/task.ts";
 import { describeReturn, receiveBack } from "./deliveries.ts";
 import { BEST_BEFORE, receiptLinesField, SUPPLIER_BATCH } from "./expected.ts";
 import { buildOrderReceipt, buildUnorderedReceipt } from "./outside-receipts.ts";
+import { PROCESSED_FIELDS } from "./processed-batch.ts";
 import { findShipmentByScan, incomingShipments, isUnderway } from "./shipment-page.ts";
 import { buildReceipt, DIFFERENCE_FIELDS, shipmentField } from "./shipments.ts";
 import { ssccIn } from "./sscc.ts";
@@ -142,6 +143,7 @@ const FIELDS = {
     .optional()
     .under("Outside partners"),
   reason: REASON.under("Outside partners"),
+  ...PROCESSED_FIELDS,
   ...DIFFERENCE_FIELDS,
 };
 type ReceiptInput = Values<typeof FIELDS>;
@@ -198,6 +200,8 @@ async function receive(client: TaskClient, input: ReceiptInput, run: Run): Promi
       "the receipt needs exactly one supplier, shipment or order",
       "Name the shipment or your purchase order. If there is neither, name only the supplier.",
     );
+  if (typeof source !== "string")
+    refuseFields(FIELDS, input, ["newPart", "newBatch"], "goods that are not from an outside subcontractor");
   if (source instanceof Uint8Array) return await receiveFromMember(client, run, input, async () => source);
   if (from instanceof Uint8Array)
     return await receiveFromMember(client, run, input, () => shipmentFrom(client, from));
@@ -211,6 +215,7 @@ async function receive(client: TaskClient, input: ReceiptInput, run: Run): Promi
   if (typeof source === "string") {
     refuseNewBatch(input, "goods that come back");
     const back = await receiveBack(client, run, source, input);
+    if ((input.newPart ?? input.newBatch) !== undefined) return await addedToStock(client, back.lots);
     return { lots: back.lots, message: `Received the goods of ${source}. ${describeReturn(back)}` };
   }
   refuseFields(FIELDS, input, ["reason"], "goods from a supplier");
@@ -238,6 +243,7 @@ export const receiveShipment = task({
     "lot.import",
     "delivery.takeBack",
     "lot.release",
+    "job.declare",
     "licence.take",
   ],
   title: "Receive goods",
@@ -248,6 +254,7 @@ export const receiveShipment = task({
     "DN-1 --damaged PIN-0007 --as mia",
     'PO1002 --line "R100K=300 batch A077" --delivery-note LS-8 --as mia',
     '--from "Acme Ltd" --line R100K=50 --batch A078 --as mia',
+    "ZN-1 --line VALVE=8 --new-part VALVE-PLATED --new-batch V-1-P --as mia",
     'DN-71 --line VALVE=2 --reason "Wrong size" --as mia',
   ],
   input: FIELDS,

@@ -26,7 +26,7 @@ const KINDS = {
     collapsed: ["damaged", "rejected", "missing"],
   },
   order: { shown: ["deliveryNote"], section: "", collapsed: [] },
-  subcontract: { shown: [], section: "Serial numbers", collapsed: ["serials"] },
+  subcontract: { shown: ["newPart", "newBatch"], section: "Serial numbers", collapsed: ["serials"] },
   return: { shown: ["reason"], section: "Serial numbers", collapsed: ["serials"] },
 } as const;
 

@@ -125,7 +125,7 @@ function recordSamples(records: Records, { chosen }: Question): Samples {
   return {
     Case: vers,
     "Eligible designs": vers,
-    "Exact consumption": lot,
+    "Lots used": lot,
     "Inputs that return": lot,
     "Used, but not recorded": `${lot}=2g`,
     "Recorded, but not used": `${lot}=2g`,

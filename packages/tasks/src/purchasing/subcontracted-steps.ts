@@ -1,0 +1,61 @@
+/** Which subcontracted steps goods have had. Goods that keep their part look alike in every other record. */
+import { listHistory, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { withinRateLimit } from "@touchmark/client";
+import { subcontractOf } from "@touchmark/client/light";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import {
+  batchDetails,
+  deliveredLots,
+  isEvent,
+  jobs,
+  type Lot,
+  lots,
+  outsideDeliveries,
+} from "@touchmark/state";
+import { unlessUnindexed } from "../reads/read-fields.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { REVERSAL_PREFIX } from "./despatch-reversal.ts";
+
+/** The earlier lots that are read for one lot. A subcontracted step adds two or three. */
+const SOURCES_MAX = 32;
+
+/** The lots that a reversal took out of a delivered lot. Unproven, because only an event has the reason. */
+export async function reversedInto({ api, signal }: TaskClient, delivered: Id<"lot">) {
+  const query = { id: idToText("lot", delivered), limit: SEARCH_PAGE_MAX, signal };
+  const history = await withinRateLimit(() => api.call(listHistory, query)).catch(unlessUnindexed);
+  return (history?.items ?? []).flatMap(({ event }) =>
+    isEvent(event, "delivery.reduced") && event.reason.startsWith(REVERSAL_PREFIX) ? [event.into] : [],
+  );
+}
+
+async function stepBetween(client: TaskClient, source: Id<"lot">, lot: Id<"lot">) {
+  const company = await client.me();
+  const index = (await getIfReadable(client, deliveredLots, { company, lot: source }))?.index;
+  if (index === undefined) return undefined;
+  const step = subcontractOf((await client.require(outsideDeliveries, { company, index })).note);
+  return step && !(await reversedInto(client, source)).some((it) => equalBytes(it, lot)) ? step : undefined;
+}
+
+/** All inputs of a batch that came back from a subcontractor are of one part, so the first represents them. */
+async function sourcesOf(client: TaskClient, { parents, batch }: Lot): Promise<readonly Id<"lot">[]> {
+  if (parents.length > 0 || batch === undefined) return parents;
+  const job = (await getIfReadable(client, batchDetails, batch))?.job;
+  const inputs = job && (await getIfReadable(client, jobs, job))?.lots;
+  return inputs?.slice(0, 1).map((it) => it.lot) ?? [];
+}
+
+/** For example "after Plating". Undefined if the caller has not had the goods processed as this part. */
+export async function describeSteps(client: TaskClient, id: Id<"lot">, record: Lot) {
+  const steps = new Set<string>();
+  const queue = [{ id, record }];
+  for (const lot of queue)
+    for (const source of (await sourcesOf(client, lot.record)).slice(0, SOURCES_MAX - queue.length)) {
+      const earlier = await getIfReadable(client, lots, source);
+      if (earlier === undefined || earlier.version?.join() !== record.version?.join()) continue;
+      queue.push({ id: source, record: earlier });
+      const step = earlier.status === "EXHAUSTED" && (await stepBetween(client, source, lot.id));
+      if (step) steps.add(step);
+    }
+  return steps.size === 0 ? undefined : `after ${[...steps].sort().join(" and ")}`;
+}
