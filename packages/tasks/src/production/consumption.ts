@@ -36,7 +36,7 @@ export const INPUT_FIELDS = {
 type Stated = Values<typeof INPUT_FIELDS> & { readonly used?: readonly NamedMeasurement[] | undefined };
 
 export function reservationsOf(job: Job): LotQuantities {
-  return job.lots.map((it) => ({ lot: it.lot, quantity: it.reserved }));
+  return job.lots.filter((it) => it.reserved > 0).map((it) => ({ lot: it.lot, quantity: it.reserved }));
 }
 
 /** The inputs of `output` base units, including scrap. A job draws on its reservations, and first on the named lots. */

@@ -30,6 +30,7 @@ import {
 import { field } from "../fields/field.ts";
 import { describePartner, partnerNamed } from "../files/partner-list.ts";
 import { isLotMarked } from "../production/lot-recalls.ts";
+import { expandSerials } from "../production/serials.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { findOutsideDelivery, resolveBatchLabel } from "../records/production-names.ts";
@@ -192,7 +193,8 @@ async function deliveredPieces(
     );
   };
   const positions: number[] = [];
-  for (const serial of serials) positions.push(known.get(serial) ?? (await positionOf(serial)));
+  for (const serial of expandSerials(serials))
+    positions.push(known.get(serial) ?? (await positionOf(serial)));
   return toPositions(positions);
 }
 

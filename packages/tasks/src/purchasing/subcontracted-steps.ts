@@ -32,8 +32,8 @@ export async function reversedInto({ api, signal }: TaskClient, delivered: Id<"l
 async function stepBetween(client: TaskClient, source: Id<"lot">, lot: Id<"lot">) {
   const company = await client.me();
   const index = (await getIfReadable(client, deliveredLots, { company, lot: source }))?.index;
-  if (index === undefined) return undefined;
-  const step = subcontractOf((await client.require(outsideDeliveries, { company, index })).note);
+  const delivery = index === undefined ? undefined : await client.get(outsideDeliveries, { company, index });
+  const step = delivery && subcontractOf(delivery.note);
   return step && !(await reversedInto(client, source)).some((it) => equalBytes(it, lot)) ? step : undefined;
 }
 
