@@ -1,8 +1,9 @@
 /** Defective goods get a warning, and sound goods get none. */
-import { DAY, type Id, must } from "@touchmark/core";
+import { addNanos, DAY, type Id, must, SECOND } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { countsOf, markOf } from "../../../src/modules/warnings/marks.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
+import { ISSUER_MARKS_MAX } from "../../../src/records/recalls.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, plantRole } from "../certification/world.ts";
@@ -192,6 +193,19 @@ describe("an owner's failed inspection", () => {
     ]);
     expect(warnings(batch.id, restored, line)).toEqual([0, 1, 1]);
     expect([sold, kept].map((id) => countsOf(it.view, { kind: "unit", id }).open)).toEqual([0, 1]);
+  });
+
+  test("QU-2 PC-9 it shows on the pieces at a subcontractor, and not on those at a customer", () => {
+    const batch = new TestBatch(it, { count: 30 });
+    const atSubcontractor = deliver(batch.id, "subcontractor");
+    deliver(batch.id, "customer");
+    const failed = it.failed(batch.id);
+    expect(warnings(atSubcontractor, batch.id)).toEqual([1, 0]);
+    expect(it.view.get(pieceLabels, { batch: batch.id, first: 0 })?.slice(0, 3)).toMatchObject([
+      { first: 0, lot: atSubcontractor },
+      { first: 10, lot: batch.id },
+      { first: 20, lot: failed },
+    ]);
   });
 
   test("QU-2 it reaches a sold assembly in which the owner had installed a piece", () => {
@@ -399,6 +413,23 @@ describe("an amendment whose replacement got a warning after the output", () => 
     it.mustSend("Mia", it.amendOp(batch, of(bad.lot)));
     it.spread();
     expect(warnings(batch)).toEqual([1]);
+  });
+
+  test.each([
+    [1, "ok"],
+    [ISSUER_MARKS_MAX, "LOTS_MISMATCH"],
+  ])("CO-10 if its marks (%i) remain only from withdrawn recalls, the result is %s", (count, code) => {
+    const root = it.register(10);
+    const [wrong, right] = [it.pass(it.register(10), "Sue", "Mia"), it.pass(root, "Sue", "Mia")];
+    const batch = productOf(wrong);
+    const alarms = Array.from({ length: count }, () => it.recall("Sue", ofLot(root)));
+    it.spread();
+    const time = addNanos(it.ledger.now, SECOND);
+    const { receipts } = it.ledger.block([
+      { by: "Sue", ops: alarms.map((recall) => ({ kind: "recall.withdraw", recall })), time },
+      { by: "Mia", ops: [it.amendOp(batch, of(right), of(wrong))], time },
+    ]);
+    expect(receipts.filter((receipt) => receipt.kind === "transaction").map(codeOf)).toEqual(["ok", code]);
   });
 
   test("CO-10 attack: the owner's decision to use failed stock does not make it a replacement", () => {
