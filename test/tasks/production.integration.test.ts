@@ -288,7 +288,7 @@ taskStories("production", {
     expect(await max("lot show H1")).toMatch(/10pcs.*DN-1/s);
 
     await story.run("part create PIN --as max");
-    await max("batch create PIN 1 --number P3 --consumed H1=5");
+    await max("batch create PIN 1 --number P3 --lot H1=5");
     const rest = await max("lot inspect H1 --verdict fail --quantity 5");
     expect(rest).toContain("already made from H1");
     expect(rest).toContain("recall the affected goods");
@@ -296,7 +296,7 @@ taskStories("production", {
 
     await story.run("shipment despatch DN-2 --lot H1=10 --to max --as mia");
     await story.run("shipment receive DN-2 --as max");
-    await max("batch create PIN 1 --number P4 --consumed H1=5");
+    await max("batch create PIN 1 --number P4 --lot H1=5");
     const sample = await max("lot inspect H1 --verdict fail --quantity 2");
     expect(sample).not.toContain("already made from");
     expect(sample).toMatch(/products.*get no warning.*vote of the validators/s);
@@ -312,7 +312,7 @@ taskStories("production", {
     await story.run("production batch create ROD 50 --number H2 --as mia");
     await story.run("shipment despatch DN-3 --lot H2=10 --to max --as mia");
     await story.run("shipment receive DN-3 --as max");
-    await max("batch create PIN 1 --number P5 --consumed H2=10");
+    await max("batch create PIN 1 --number P5 --lot H2=10");
     expect(await max("lot inspect H2 --verdict fail")).toMatch(/recall the affected goods.*It is empty/s);
     expect(await max("lot show P5")).toContain("Failed inspection");
   },

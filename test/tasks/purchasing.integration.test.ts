@@ -251,9 +251,10 @@ taskStories("purchasing", {
     const { control } = batchStockField(isOpenLot).kind;
     assert(control.kind === "record", "a lot has a picker");
     const options = await recordOptions(await story.as("mia"), control, "V-1");
-    expect(options.filter((it) => it.detail?.includes("after Plating"))).toHaveLength(3);
+    const plated = options.filter((it) => it.detail?.includes("after Plating"));
+    expect(plated).toHaveLength(2);
 
-    await run("shipment despatch DN-1 --to Nord --lot V-1 --serial V03..V10");
+    await run(`shipment despatch DN-1 --to Nord ${plated.map((it) => `--lot ${it.value}`).join(" ")}`);
     await run("shipment despatch DN-2 --to Nord --part VALVE=15");
   },
 
