@@ -374,3 +374,11 @@ test("a change of staff is returned unsigned, and the company's key signs it in 
   const removal = await post("participant/staff/remove", { member: "cy" });
   expect(removal.body).toMatchObject({ status: "requires_signature", transactions: [] });
 });
+
+test("subcontracted goods are received as another part and batch", async () => {
+  for (const number of ["TAP", "TAP-P"]) await max.task("part/create", { number });
+  await max.task("production/lot/import", { part: "TAP", quantity: "25", batchNumber: "T-1" });
+  await devnet.run("shipment despatch ZN-1 --to Galvano --subcontract Plating --part TAP=8 --as max");
+  await max.task("shipment/receive", { shipment: "ZN-1", newPart: "TAP-P", newBatch: "T-1-P" });
+  await expectRead("/v1/stock?part=TAP-P", { items: [{ batchNumber: "T-1-P", record: { left: "8" } }] });
+});
