@@ -217,6 +217,44 @@ async function checkLaterExports(story: Story): Promise<void> {
   expect(await story.json(`import stock estoque.csv ${flags} --as mia`)).toMatchObject({ imported: 2 });
 }
 
+async function checkOtherQuantities(story: Story): Promise<void> {
+  const command = (rows: readonly string[], flags = "") => {
+    writeFileSync("spread.csv", ["SKU,Batch,Qty,Blocked,Yard,On order,Unit", ...rows].join("\n"));
+    return `import stock spread.csv ${flags}--as mia`;
+  };
+  const rows = ["RIVET,R1,332,199000,668,50,pcs", "STUD,S1,,,40,,pcs", "CLIP,C1,0,0,0,7,pcs"];
+  expect(await story.failure(command(rows))).toMatch(
+    /3 questions.*"Blocked" adds up to 199,000 pcs.*--other-quantity .?Blocked=quarantine/s,
+  );
+  const answers = (blocked: string, yard: string) =>
+    `--other-quantity Blocked=${blocked} --other-quantity Yard=${yard} --other-quantity OnOrder=skip `;
+  expect(await story.run(command(rows, `${answers("skip", "add")}`))).toMatch(
+    /Imported 2 rows \(0 already on the ledger, 1 skipped\).*Blocked +1 +199,000 pcs.*On order +2 +57 pcs/s,
+  );
+  // A second answer adds only the column that was left out.
+  const all = answers("quarantine", "add");
+  expect(await story.json(command(rows, all))).toMatchObject({
+    imported: 1,
+    unchanged: 1,
+    leftOut: [{ column: "On order" }],
+  });
+  expect(await story.run("production stock --as mia")).toMatch(/RIVET.*199,?000\s?pcs.*quarantined/i);
+  expect(await story.json(command(rows, all))).toMatchObject({ imported: 0, unchanged: 2 });
+  expect(
+    await story.json(command(["STUD,S1,30,,,,pcs"], `${all}--default differences=count `)),
+  ).toMatchObject({
+    counts: [{ recordedText: "40\u00a0pcs", countedText: "30\u00a0pcs" }],
+  });
+  // One unreadable quantity refuses its whole row, so that the corrected row can be imported.
+  expect(await story.json(command(["PEG,P1,5,few,6,,pcs"], `${all}--refused refused-pegs `))).toMatchObject({
+    imported: 0,
+    unchanged: 0,
+    skipped: [{ row: 2, column: "Blocked" }],
+    leftOut: [{ totalText: "5 pcs" }, { totalText: "6 pcs" }],
+  });
+  expect(readFileSync("refused-pegs", "utf8")).toContain("column Blocked: expected a number");
+}
+
 taskStories("imports", {
   async "interrupted imports resume, repeated ones change nothing, and changed rows are errors"(story) {
     for (const [kind, text] of Object.entries(FILES)) writeFileSync(`${kind}.csv`, text);
@@ -281,6 +319,7 @@ taskStories("imports", {
     await checkUntidyFiles(story);
     await checkUnitCorrections(story);
     await checkLaterExports(story);
+    await checkOtherQuantities(story);
 
     writeFileSync("many.csv", ["number", ...Array.from({ length: 260 }, (_, at) => `P-${at}`)].join("\n"));
     expect(await story.failure("import parts many.csv --as mia")).toMatch(/--default .?unit=pcs/);

@@ -33,7 +33,7 @@ test.skipIf(!hasOutsideData(DATA, "the InvenTree import"))(
     for (const [kind, file, imported] of IMPORTS) {
       const before = await stateBytes();
       const result = await story.json<{ needs: { stateBytes: number } }>(importLine(kind, file));
-      expect(result).toMatchObject({ imported, skipped: [] });
+      expect(result).toMatchObject({ imported, skipped: [], leftOut: [] });
       const growth = (await stateBytes()) - before;
       expect(Math.abs(result.needs.stateBytes - growth), `the estimate for ${file}`).toBeLessThan(
         growth / 10 + 2_000,

@@ -9,6 +9,7 @@ import { refusedRowsCsv } from "../src/imports/refused-rows.ts";
 import { STOCK } from "../src/imports/stock.ts";
 
 const TOP = { defaults: ["part=TOP"] };
+const VALUES = { defaults: ["valueAsNumber=yes"] };
 
 /** Describes the questions, or else the rows. */
 async function read(
@@ -40,23 +41,27 @@ async function read(
 test.each<[string, string, string, Partial<Source>?]>([
   [
     "KiCad 8",
-    'Reference,Value,Footprint,Qty,DNP\n"R1,R2",10k,R:R_0402,2,\nR3,10k,R:R_0805,1,\nR4,1k,R:R_0402,1,DNP',
-    "lamp:10k R_0402:2 pcs, lamp:10k R_0805:1 pcs",
+    'Reference,Value,Footprint,Qty,DNP\n"R1,R2",10k,R:R_0402,2,\nR3,22k,R:R_0805,1,\nR4,10k,R:R_0805,1,DNP',
+    "lamp:10k:2 pcs, lamp:22k:1 pcs",
+    VALUES,
   ],
   [
     "KiCad with two tables",
     "Source:,a.sch\nIndividual Components:\nItem,Qty,Reference(s),Value,Footprint\n,,R1,1k,F\nCollated Components:\nItem,Qty,Reference(s),Value,Footprint\n1,1,R1,1k,F",
-    "lamp:1k F:1 pcs",
+    "lamp:1k:1 pcs",
+    VALUES,
   ],
   [
     "KiCad's board editor",
     'Id;Designator;Package;Quantity;Designation;Supplier and ref;\n1;"C1,C2";C_0603;2;1u;;;',
-    "lamp:1u C_0603:2 pcs",
+    "lamp:1u:2 pcs",
+    VALUES,
   ],
   [
     "a board without quantities",
     'Comment,Designator,Footprint,LCSC Part #\n100,"R1-R3, R9",0402,TBD\n100,C1,0402,C15\nComponent Count:,5',
-    "lamp:R 100 0402:4 pcs, lamp:C15:1 pcs",
+    "lamp:100:4 pcs, lamp:C15:1 pcs",
+    VALUES,
   ],
   [
     "Odoo",
@@ -99,8 +104,8 @@ test.each<[string, string, string, Partial<Source>?]>([
   ],
   [
     "a hand-made list",
-    "My lamp\n\nItem,Size,Qty,Price\nFasteners\nScrew,M3,4x,1\nScrew,M4,x2\nWire,,2 feet\n,Total,6,9",
-    "TOP:Screw M3:4 pcs, TOP:Screw M4:2 pcs, TOP:Wire:2 ft",
+    "My lamp\n\nItem,Size,Qty,Price\nFasteners\nScrew,M3,4x,1\nNut,M4,x2\nWire,,2 feet\n,Total,6,9",
+    "TOP:Screw:4 pcs, TOP:Nut:2 pcs, TOP:Wire:2 ft",
     TOP,
   ],
   [
@@ -113,7 +118,8 @@ test.each<[string, string, string, Partial<Source>?]>([
   [
     "a board with logos",
     "Designator;Footprint;Quantity;Value\n,,;;3;\nR1;F;1;1k\nR2;F;1;2k",
-    "lamp:1k F:1 pcs, lamp:2k F:1 pcs",
+    "lamp:1k:1 pcs, lamp:2k:1 pcs",
+    VALUES,
   ],
   ["Altium", "Designator,MPN,Quantity,Fitted\nR1,A,1,Fitted\nR2,A,1,Not Fitted", "lamp:A:1 pcs"],
   ["a list with remarks", "Parent,Part No,Qty,Notes\nT,A,1,\nT,B,1,Do not fit", "T:A:1"],
@@ -163,13 +169,21 @@ test.each<[string, string, Partial<Source>?]>([
   ["SKU,Qty,Unit,Expiry\nA,1.250,MT,01/02/2028", "decimal? dates? MT?"],
   ["SKU,Qty,Unit,Expiry\nA,2,MT,3-Mar-28", "A:2 t:2028-03-03", { units: ["MT=tonne"] }],
   ["SKU,Qty (kg)\nA,2", "A:2 kg", { defaults: ["unit=pcs"] }],
-  ["SKU,current_inventory_kg,safety_stock_kg\nA,2,1", "A:2 kg"],
+  [
+    "SKU,current_inventory_kg,safety_stock_kg\nA,2,1",
+    "A:2 kg",
+    { otherQuantities: ["safety_stock_kg=skip"] },
+  ],
   ["SKU,Qty (fl oz)\nA,2", "A:2 floz"],
   ["SKU,qty_sq_ft\nA,2", "A:2 ft2"],
   ["SKU,Stock ($),Qty\nA,90,2", "A:2"],
   ["SKU,Count,Total stock\nA,2,200", "quantity?"],
   ["SKU,Available,Reserved\nA,2,3", "quantity?"],
-  ["SKU,Available,Reserved,On hand\nA,2,3,5", "A:5"],
+  [
+    "SKU,Available,Reserved,On hand\nA,2,3,5",
+    "A:5",
+    { otherQuantities: ["Available=skip", "Reserved=skip"] },
+  ],
   ["SKU,Location,Qty\nA,Shipping,2\nA,Total,2\nA Total,,2\nTotal Oil,,1", "A:2, Total Oil:1"],
   ["Product,Quantity\n[A] Bolt (2),5\n[A] Bolt,2\n[A] Bolt,3", "A:2, A:3"],
   ["SKU,Date,Qty\nA,2026-01-01,2\nA,2026-02-01,3", "A:3", { where: ["Date=2026-02-01"] }],
@@ -183,11 +197,74 @@ test.each<[string, string, Partial<Source>?]>([
   ],
   ["SKU,Qty,Sold by\nA,2,box", "unit?"],
   ["SKU,Qty,Qty,\nA,2,3,", "quantity?"],
-  ["ProductID,ProductName,QuantityPerUnit,UnitsInStock,UnitsOnOrder\n1,Tea,10 boxes,39,5", "1:39"],
+  [
+    "ProductID,ProductName,QuantityPerUnit,UnitsInStock,UnitsOnOrder\n1,Tea,10 boxes,39,5",
+    "1:39",
+    { otherQuantities: ["UnitsOnOrder=skip"] },
+  ],
   ["A-1,5,kg\nA-2,6,pcs", "part? quantity?"],
   ["A-1,5,kg\nA-2,6,pcs", "A-1:5 kg", { columns: ["part=1", "quantity=2"], where: ["2<6"] }],
 ])("the stock list %j is read as %j", async (content, expected, options) => {
   expect(await read(STOCK, content, options)).toBe(expected);
+});
+
+const SPREAD = "SKU,Qty,Blocked,Milano,Unit\nA,332,199000,668,pcs\nB,,2.5,,kg";
+
+test.each<[string, string, Partial<Source>?]>([
+  [SPREAD, "Blocked? Milano?"],
+  [SPREAD, "Milano?", { otherQuantities: ["Blocked=skip"] }],
+  [
+    SPREAD,
+    "A:332 pcs, A:199000 pcs, A:668 pcs, B:0 kg, B:2.5 kg, B:0 kg",
+    { otherQuantities: ["Blocked=quarantine", "Milano=add"] },
+  ],
+  ["SKU,Qty,Blocked\nA,1,0", "A:1"],
+  [`SKU,Qty,Blocked\n${"A,1,0\n".repeat(3_000)}B,1,7`, "Blocked?"],
+  ["SKU,Qty,Blocked qty\nA,1,none\nB,1,none\nC,1,7", "Blocked qty?"],
+  ['SKU,Qty,Blocked\nA,1,"199,668"', "decimal?"],
+  ["SKU,Qty,Fassung\nA,1.250,1.2", "decimal?"],
+  ["SKU,Qty,Warehouse\nA,1,70", "Warehouse?"],
+  ["SKU,Qty,Spare\nA,1,7\nB,,2", "Spare?", { columns: ["quantity=Qty|Spare"] }],
+  ["SKU,Qty,Yard (t)\nA,5 kg,2", "A:5 kg, A:2 t", { otherQuantities: ["Yard (t)=add"] }],
+  ["SKU,Qty,Unit cost,SupplierID,EAN,Bin,Lead time,Gehäuse\nA,1,2.50,7,4006381333931,12,14,0603", "A:1"],
+])(
+  "the other numbers of stock list %# are imported, or lead to a question",
+  async (content, expected, options) => {
+    expect(await read(STOCK, content, options)).toBe(expected);
+  },
+);
+
+test("the totals that are left out cover skipped columns and skipped rows, but no row of totals", async () => {
+  const content = `${SPREAD}\nC,-4,5 or 6,1,pcs\nD,10,,,pcs\nTotal,338,199002.5,669,`;
+  const { leftOut } = await readRows(STOCK, {
+    file: { name: "stock.csv", source: bytesSource(Buffer.from(content)) },
+    columns: ["batch=-"],
+    where: ["SKU=A|B"],
+    otherQuantities: ["Blocked=skip", "Milano=add"],
+  });
+  expect(await leftOut()).toEqual([
+    { column: "Qty", rows: 2, totalText: "-4 pcs, 10 pcs" },
+    { column: "Blocked", rows: 3, totalText: "199,000 pcs, 2.5 kg, 1 unreadable value" },
+    { column: "Milano", rows: 1, totalText: "1 pcs" },
+  ]);
+});
+
+test.each(["Blocked=keep", "Blokced=add", "SKU=add"])("the answer %s is rejected", async (answer) => {
+  await expect(read(STOCK, SPREAD, { otherQuantities: [answer] })).rejects.toThrow(answer.split("=")[0]);
+});
+
+const SCREWS = "Item,Size,Qty\nScrew,M3,4\nScrew,M4,2\nNut,M3,1";
+const BOARD = "Reference,Value,Footprint,MPN\nR1,100,0402,\nC1,100,0402,\nU1,NE555,SO8,NE555D";
+
+test.each<[string, string[], RegExp]>([
+  [SCREWS, [], /^sameName\?$/],
+  [SCREWS, ["sameName=merge"], /^TOP:Screw:4, TOP:Screw:2, TOP:Nut:1$/],
+  [SCREWS, ["sameName=refuse"], /^("Screw" names different parts.*){2}, TOP:Nut:1$/],
+  [BOARD, [], /^valueAsNumber\?$/],
+  [BOARD, ["valueAsNumber=yes"], /^sameName\?$/],
+  [BOARD, ["valueAsNumber=no"], /^(the row has no part number.*){2}, TOP:NE555D:1 pcs$/],
+])("no part number is built for %j with the answers %j", async (content, answers, expected) => {
+  expect(await read(BILLS, content, { defaults: ["part=TOP", ...answers] })).toMatch(expected);
 });
 
 const CUT_LIST = "Part,Qty,Length,Unit\nRail,4,8,ft\nRail,2,3,ft\nNail,9,,ea";
@@ -195,7 +272,7 @@ const CUT_LIST = "Part,Qty,Length,Unit\nRail,4,8,ft\nRail,2,3,ft\nNail,9,,ea";
 test.each<[string, string, Partial<Source>?]>([
   [CUT_LIST, "columns?"],
   [CUT_LIST, "TOP:Rail:32 ft, TOP:Rail:6 ft, TOP:Nail:9 pcs", { columns: ["length=Length"] }],
-  [CUT_LIST, "TOP:Rail 8:4 pcs, TOP:Rail 3:2 pcs, TOP:Nail:9 pcs", { columns: ["size=Length"] }],
+  [CUT_LIST, "sameName?", { columns: ["length=-"] }],
   [CUT_LIST.replace("Length", "Dlugosc"), "columns?"],
   ["Part,Qty,Corte\nA,4,300 mm", "columns?"],
   ["Part,Qty,Corte\nA,4,8'", "TOP:A:32 ft", { columns: ["length=Corte"] }],

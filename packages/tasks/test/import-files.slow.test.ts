@@ -85,7 +85,14 @@ test("a number is read only if it has one meaning", () => {
 });
 
 test("a date is read only if it has one meaning", () => {
-  for (const text of ["2027-01-31 08:00:00", "20270131", "31.01.2027", "1/31/2027"])
+  for (const text of [
+    "2027-01-31 08:00:00",
+    "20270131",
+    "31.01.2027",
+    "1/31/2027",
+    "Jan  31  2027  8:00AM",
+    "2027-01-31  08:00",
+  ])
     expect(plainDate(text, {})).toBe("2027-01-31");
   expect(() => plainDate("01/02/2027", {})).toThrow("can mean 2027-02-01 or 2027-01-02");
   expect(plainDate("01/02/2027", { dates: "month-first" })).toBe("2027-01-02");

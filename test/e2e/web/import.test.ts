@@ -51,14 +51,27 @@ test("the user's answers correct an unused part's unit, name the batches and rec
   await page.getByRole("link", { name: "Open LAMP-3" }).waitFor();
 
   const dropStock = async (name: string, lines: string) => {
-    await page.getByLabel("File to import").setInputFiles(upload(name, `SKU,Lote,Qty,Unit\n${lines}`));
+    await page
+      .getByLabel("File to import")
+      .setInputFiles(upload(name, `SKU,Lote,Qty,Unit,Blocked,Ordered\n${lines}`));
     await page.getByRole("radio", { name: /^Lote/ }).check();
   };
-  await dropStock("stock.csv", "LAMP-PAINT,LP-1,5,kg\nLAMP-PAINT,LP-2,2,kg");
+  await dropStock("stock.csv", "LAMP-PAINT,LP-1,5,kg,,30\nLAMP-PAINT,LP-2,2,kg,7,12");
+  await page
+    .getByRole("group", { name: /"Blocked" adds up to 7 kg/ })
+    .getByLabel("into quarantine")
+    .check();
+  await page
+    .getByRole("group", { name: /"Ordered" adds up to 42 kg/ })
+    .getByLabel("leave it out")
+    .check();
   for (const view of VIEWS) await checkLayout(page, "import questions", view);
   await press(page, "Preview");
+  await button(page, "Import 2 rows").waitFor();
+  expect(await card(page, "Quantities").innerText()).toMatch(/Blocked, in quarantine\s+7\skg/);
   await press(page, "Import 2 rows");
   await page.getByRole("link", { name: "See your stock" }).waitFor();
+  expect(await card(page, "Left out").innerText()).toMatch(/Ordered\s+2\s+42 kg/);
   await dropStock("stock-later.csv", "LAMP-PAINT,LP-1,4.5,kg");
   await press(page, "Preview");
   await page.getByLabel("keep the stock that the file does not list").check();

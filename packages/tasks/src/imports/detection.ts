@@ -165,14 +165,12 @@ export class Detection {
     return this.columns.some((it) => rankIn(list, it.key) >= 0);
   }
 
-  /** The positions of the columns that distinguish parts with the same name. */
-  details(): readonly number[] {
+  /** The columns that distinguish parts with the same name. */
+  details(): readonly Column[] {
     // In a stock list, a value can be money.
     const isMoney = (column: Column) =>
       this.kind === "stock" && column.key === "value" && mostly(column, (it) => !/\p{L}/u.test(it));
-    return this.find("", this.isBoard ? RATINGS : DETAILS)
-      .filter((it) => !isMoney(it))
-      .map((it) => it.at);
+    return this.find("", this.isBoard ? RATINGS : DETAILS).filter((it) => !isMoney(it));
   }
 
   /** Finds a column of InvenTree's database IDs that would be read as part numbers. */

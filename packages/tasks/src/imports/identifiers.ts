@@ -1,9 +1,18 @@
-/** Derives part numbers for files that have none, or that write them together with the name. */
+/** Finds the part number of each row, and asks about the rows that have only a name or a value. */
+import { counted } from "../runtime/summary.ts";
 import { CODE_AND_NAME, type Detection, PLACEHOLDER, subjectOf } from "./detection.ts";
+import type { Question } from "./questions.ts";
 import { groupsOf, type Row } from "./row.ts";
 import { type Kind, keyOf, NAMES, rankIn } from "./synonyms.ts";
 
 const NOT_FITTED = /(^|[\s(/_,-])(dn[pfi]|do not (populate|place|fit)|not (fitted|populated))($|[\s)/_,])/i;
+const DETAIL_LENGTH_MAX = 200;
+
+/** A property in which two parts with the same name can differ. */
+interface Detail {
+  readonly name: string;
+  readonly of: (row: Row) => string;
+}
 
 /** Counts "R1, R2" and "C1-C4". Undefined if the text has anything else. */
 function countDesignators(text: string): number | undefined {
@@ -20,15 +29,6 @@ function countDesignators(text: string): number | undefined {
   return count;
 }
 
-/** A value such as "10k" fits many parts, so the footprint or the kind of component is added. */
-function boardNumber(row: Row, field: string): string {
-  const value = row.raw("value") || row.raw(field);
-  const footprint = row.raw("footprint").replace(/^[^:]*:/, "");
-  const needsKind = /^\d/.test(value) && !/^[A-Z]/i.test(footprint);
-  const kind = needsKind ? /^[A-Z]+/i.exec(row.raw("designators"))?.[0] : "";
-  return [...new Set([kind, value, footprint])].filter(Boolean).join(" ");
-}
-
 export function readBoardLine(row: Row): void {
   // Some generators write this in the value or the quantity.
   if (["value", "quantity"].some((it) => NOT_FITTED.test(row.raw(it))))
@@ -41,19 +41,6 @@ export function readBoardLine(row: Row): void {
   else row.set("quantity", String(count));
 }
 
-/** Two rows named "Screw" with different sizes must not add up. */
-function distinguish(rows: readonly Row[], field: string, details: readonly ((row: Row) => string)[]): void {
-  for (const detailOf of details) {
-    for (const group of groupsOf(rows, (it) => `${it.raw(field)}\n${it.raw("revision")}`)) {
-      if (new Set(group.map(detailOf).filter(Boolean)).size < 2) continue;
-      for (const row of group) {
-        row.set(field, `${row.raw(field)} ${detailOf(row)}`.trim());
-        row.note(field, "different parts have this name, so another column is added to the part number");
-      }
-    }
-  }
-}
-
 function splitCodes(row: Row): void {
   for (const field of ["number", "part", "component"]) {
     const [, code, name = ""] = CODE_AND_NAME.exec(row.raw(field)) ?? [];
@@ -63,13 +50,13 @@ function splitCodes(row: Row): void {
   }
 }
 
-/** With `isChosen`, the user has named the columns of the part number, so nothing is added to it. */
+/** Returns the rows that have only a name or a value. With `isChosen`, the user has named the number's columns. */
 export function identifyParts(
   rows: readonly Row[],
   kind: Kind,
   detection: Detection,
   isChosen: boolean,
-): void {
+): readonly Row[] {
   const field = subjectOf(kind);
   const names = detection.columnsFor(field).filter((it) => it !== field && rankIn(NAMES, keyOf(it)) >= 0);
   const unnumbered = rows.filter(
@@ -78,22 +65,92 @@ export function identifyParts(
   );
   if (detection.system === "Odoo") rows.forEach(splitCodes);
 
-  if (detection.isBoard && !isChosen) for (const row of unnumbered) row.set(field, boardNumber(row, field));
+  if (detection.isBoard && !isChosen)
+    for (const row of unnumbered) row.set(field, row.raw("value") || row.raw(field));
   // One part can have several symbols, each with its own description.
   if (detection.isBoard && kind === "parts")
     for (const [first, ...others] of groupsOf(rows, (it) => it.raw(field)))
       for (const row of others) row.set("name", first.raw("name"));
-  if (detection.has("size"))
-    distinguish(
-      rows.filter((it) => it.has(field)),
-      field,
-      [(row) => row.raw("size")],
-    );
   const isHandMade = detection.system === undefined && ["parts", "bills", "stock"].includes(kind);
-  if (!isChosen && (detection.isBoard || isHandMade))
-    distinguish(
-      unnumbered.filter((it) => it.has(field)),
-      field,
-      detection.details().map((at) => (row) => row.source.cells[at]?.replaceAll(/\s+/g, " ").trim() ?? ""),
-    );
+  return detection.isBoard || isHandMade ? unnumbered : [];
+}
+
+/** A value such as "10k" also fits the resistors of other boards, so one file cannot show that it is unique. */
+function valueQuestions(rows: readonly Row[], field: string): readonly Question[] {
+  const [first] = rows;
+  if (first === undefined || first.raw("valueAsNumber") === "yes") return [];
+  if (first.raw("valueAsNumber") === "no") {
+    for (const row of rows)
+      row.reject(field, "the row has no part number. Add one, in a column such as MPN.");
+    return [];
+  }
+  const text = `There is no part number in ${counted(rows.length, "row")}, starting with ${JSON.stringify(first.raw(field))} in row ${first.number}. Do you want to use each value as the part number? All your boards then share one part for each value.`;
+  const choices = [
+    { value: "no", label: "No, refuse these rows, so that I can add part numbers" },
+    { value: "yes", label: "Yes, use the values" },
+  ];
+  return [{ text, option: "defaults", subject: "valueAsNumber", choices }];
+}
+
+/** Describes how the rows differ, if they may be different parts. */
+function differenceIn(group: readonly Row[], details: readonly Detail[]): string | undefined {
+  for (const { name, of } of details) {
+    const [first, ...others] = group.filter(of);
+    const second = first && others.find((it) => of(it) !== of(first));
+    if (first && second)
+      return `${name} is ${JSON.stringify(of(first))} in row ${first.number}, but ${JSON.stringify(of(second))} in row ${second.number}`;
+  }
+  return undefined;
+}
+
+function detailsOf(detection: Detection): readonly Detail[] {
+  const columns = detection.details().map(({ name, at }) => ({
+    name: `the column ${JSON.stringify(name)}`,
+    of: (row: Row) => row.source.cells[at]?.slice(0, DETAIL_LENGTH_MAX).replaceAll(/\s+/g, " ").trim() ?? "",
+  }));
+  return [
+    // KiCad writes the library before the footprint.
+    { name: "the footprint", of: (row) => row.raw("footprint").replace(/^[^:]*:/, "") },
+    { name: "the kind of component", of: (row) => /^[A-Z]+/i.exec(row.raw("designators"))?.[0] ?? "" },
+    ...columns,
+  ];
+}
+
+/** Two rows named "Screw" with different sizes add up only if the user says that they are one part. */
+function sameNameQuestions(rows: readonly Row[], field: string, detection: Detection): readonly Question[] {
+  const details = detailsOf(detection);
+  const clashes = groupsOf(rows, (it) => `${it.raw(field)}\n${it.raw("revision")}`).flatMap((group) => {
+    const difference = differenceIn(group, details);
+    return difference ? [{ group, difference, name: JSON.stringify(group[0].raw(field)) }] : [];
+  });
+  const [first] = clashes;
+  const answer = rows[0]?.raw("sameName");
+  if (first === undefined || answer === "merge") return [];
+  if (answer === "refuse") {
+    for (const { group, name, difference } of clashes)
+      for (const row of group)
+        row.reject(field, `${name} names different parts: ${difference}. Give each part its own number.`);
+    return [];
+  }
+  const others =
+    clashes.length > 1 ? ` The same applies to ${counted(clashes.length - 1, "other name")}.` : "";
+  const text = `Several rows have the name ${first.name} and no part number, and ${first.difference}.${others} Are rows with the same name the same part?`;
+  const choices = [
+    { value: "refuse", label: "No, refuse these rows, so that I can give each part a number" },
+    { value: "merge", label: "Yes, they are one part" },
+  ];
+  return [{ text, option: "defaults", subject: "sameName", choices }];
+}
+
+/** A part number can never change, so the import does not make one up. */
+export function numberQuestions(
+  unnumbered: readonly Row[],
+  kind: Kind,
+  detection: Detection,
+  isChosen: boolean,
+): readonly Question[] {
+  const field = subjectOf(kind);
+  const remaining = () => unnumbered.filter((it) => it.has(field) && !it.exclusion && !it.problem);
+  const questions = detection.isBoard && !isChosen ? valueQuestions(remaining(), field) : [];
+  return questions.length > 0 ? questions : sameNameQuestions(remaining(), field, detection);
 }

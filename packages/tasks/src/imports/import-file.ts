@@ -26,7 +26,8 @@ import {
 } from "./needs.ts";
 import { type NewPart, registrationOf, UNIT_MISSING } from "./new-parts.ts";
 import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
-import { type PreviewRow, ROUNDED } from "./quantities.ts";
+import { describeLeftOut, type LeftOut } from "./other-quantities.ts";
+import { type PreviewRow, ROUNDED, ZERO_QUANTITY } from "./quantities.ts";
 import { askAll, defaultQuestion, QUESTION_ROUNDS_MAX, type Question, UNIT_CHOICES } from "./questions.ts";
 import { readRows } from "./read-rows.ts";
 import { describeFinding, refusedRowsCsv } from "./refused-rows.ts";
@@ -41,7 +42,7 @@ const GROUPED_ROWS_SHOWN_MAX = 3;
 const CONFIRMED_COUNTS_MAX = 20;
 const HEADER_ROW_MAX = 1_000;
 const TABLE_FILES = ".csv,.tsv,.txt,.xlsx";
-const FORMAT = "Columns and format";
+export const FORMAT = "Columns and format";
 
 export const IMPORT_INPUT = {
   file: field.file("File", "A CSV or XLSX file", TABLE_FILES).positional(),
@@ -139,6 +140,8 @@ export interface ImportResult {
   /** The first part whose bill was written. */
   readonly firstAssembly: Id<"vers"> | undefined;
   readonly unusedColumns: readonly string[];
+  /** The totals of a stock list that are not imported, by column. */
+  readonly leftOut: readonly LeftOut[];
   readonly needs: Needs;
   readonly available: Available;
 }
@@ -147,8 +150,15 @@ function rowCount(count: number): string {
   return `${count.toLocaleString("en-GB")} ${count === 1 ? "row" : "rows"}`;
 }
 
+/** Returns one finding for each row of the file that is left out whole. A row of stock can have several quantities. */
+function problemsOf(rows: readonly Row[]): readonly Finding[] {
+  return groupsOf(rows, (it) => String(it.number))
+    .filter((group) => group.every((it) => it.problem))
+    .flatMap((group) => (group.find((it) => it.problem?.reason !== ZERO_QUANTITY) ?? group[0]).problem ?? []);
+}
+
 function requireNoProblems(name: string, rows: readonly Row[]): void {
-  const problems = rows.flatMap((it) => it.problem ?? []);
+  const problems = problemsOf(rows);
   if (problems.length === 0) return;
   const lines = problems.slice(0, LISTED_PROBLEMS_MAX).map(describeFinding);
   if (problems.length > lines.length) lines.push("To list all of them, skip invalid rows in a dry run.");
@@ -184,7 +194,7 @@ function withoutInvalid(
     changes,
     invalid,
     refused: [...refused],
-    imported: written.size,
+    imported: new Set([...written].map((it) => it.number)).size,
     counts: changes.flatMap((it) => it.count ?? []),
     newParts: newParts.filter(isNeeded),
     corrections: corrections.filter(isNeeded),
@@ -261,16 +271,14 @@ async function importFile(
 ): Promise<ImportResult> {
   if (await run.hasEffects()) client.reportResumed();
   client.progress({ message: `Checking ${input.file.name}` });
-  const { table, heads, rows, excluded, unusedColumns, questions, unreadable, checked } = await checkFile(
-    client,
-    input,
-    plan,
-  );
+  const reading = await checkFile(client, input, plan);
+  const { table, rows, excluded, unusedColumns, questions, unreadable, checked } = reading;
   const { partners, imported, counts } = checked;
   if (!input.skipInvalid) requireNoProblems(input.file.name, checked.invalid);
-  const skipped = [...excluded, ...rows.flatMap((it) => it.problem ?? [])].sort((a, b) => a.row - b.row);
+  const skipped = [...excluded, ...problemsOf([...checked.invalid, ...rows])].sort((a, b) => a.row - b.row);
+  const leftOut = await reading.leftOut();
   const notes = rows.flatMap((it) => (it.problem ? [] : it.notes));
-  const refusedCsv = checked.refused[0] && refusedRowsCsv({ table, heads, rows }, checked.refused);
+  const refusedCsv = checked.refused[0] && refusedRowsCsv(reading, checked.refused);
   const currency = await defaultCurrency(client);
   const registrations = checked.newParts.map((it) => registrationOf(it, currency));
   const changes = [...registrations, ...checked.corrections, ...checked.changes];
@@ -300,6 +308,7 @@ async function importFile(
         "New parts": describeNewParts(newParts),
         Counts: describeCounts(counts),
         "Corrected units": describeCorrections(checked.corrections),
+        "Left out": leftOut.map(describeLeftOut).join("; "),
         "Unused columns": unusedColumns.join(", "),
       }).flatMap(([label, list]) => (list ? [`${label}: ${list}.`] : [])),
     });
@@ -337,6 +346,7 @@ async function importFile(
     refusedCsv,
     firstAssembly,
     unusedColumns,
+    leftOut,
     needs,
     available,
   };
@@ -406,6 +416,17 @@ function importOutput<T extends { readonly client: TaskClient; readonly result: 
           batchNumber: row.text("Batch", (it) => it.batchNumber),
           recordedText: row.text("Recorded", (it) => it.recordedText),
           countedText: row.text("Counted", (it) => it.countedText),
+        }),
+      )
+      .only("text", "json"),
+    leftOut: out
+      .table(
+        "Left out",
+        (it) => it.result.leftOut,
+        (row) => ({
+          column: row.text("Column", (it) => it.column),
+          rows: row.integer("Rows", (it) => it.rows),
+          totalText: row.text("Total not imported", (it) => it.totalText),
         }),
       )
       .only("text", "json"),

@@ -5,15 +5,15 @@ import { EMPTY, PLACEHOLDER } from "./detection.ts";
 import { parseConditions } from "./filters.ts";
 import { type Table, tableOf, widthProblem } from "./header.ts";
 import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
-import type { Answers } from "./questions.ts";
+import { type Answers, QUANTITY_USES, type QuantityUse } from "./questions.ts";
 import { type Cell, type Row, VALUE_BYTES_MAX } from "./row.ts";
 import { KINDS, type Kind } from "./synonyms.ts";
 import { readSheets } from "./table.ts";
 
 /** Fields that have no column. Their defaults are the answers to questions. */
-const ANSWER_FIELDS = ["hiddenRows", "differences", "partUnits"];
-/** The length of each piece in a cut list, as a factor of the quantity or as a size. Only the user names these columns. */
-const CUT_LIST_FIELDS = ["length", "size"];
+const ANSWER_FIELDS = ["hiddenRows", "differences", "partUnits", "valueAsNumber", "sameName"];
+/** The length of each piece in a cut list is a factor of the quantity. Only the user names its column. */
+const CUT_LIST_FIELDS = ["length"];
 const BOARD_FIELDS = ["designators", "value", "footprint"];
 /** Fields that only determine other fields, or whether a row is imported. */
 const READER_FIELDS: Partial<Record<Kind, readonly string[]>> = {
@@ -228,6 +228,16 @@ function unitMeaning(text: string): readonly [string, string] {
   throw new InputError(`${JSON.stringify(text)} names no unit`, "Write SPELLING=UNIT, such as MT=m.");
 }
 
+function quantityUse(text: string): readonly [string, QuantityUse] {
+  const [, column, word] = /^(.+)=(\w+)$/.exec(text) ?? [];
+  const use = QUANTITY_USES.find((it) => it === word);
+  if (column !== undefined && use !== undefined) return [column.trim(), use];
+  throw new InputError(
+    `${JSON.stringify(text)} does not say what to do with a column`,
+    `Write COLUMN=USE, such as Blocked=quarantine. The uses are: ${QUANTITY_USES.join(", ")}.`,
+  );
+}
+
 /** Combines the mapping file with the options, which take precedence. */
 export function readMapping(layout: Layout, source: Source) {
   const { name = "", text = "" } = source.mapping ?? {};
@@ -240,6 +250,7 @@ export function readMapping(layout: Layout, source: Source) {
   const fields = [...fieldsOf(layout), ...(mayBeCutList ? CUT_LIST_FIELDS : []), ...ANSWER_FIELDS];
   const named = assignmentsIn(source.columns ?? [], fields);
   const defaults = assignmentsIn(source.defaults ?? [], fields);
+  const uses = (layout.kind === "stock" && section.texts("otherQuantities")) || [];
   const rules = new Map(
     fields.map((field): [string, Rule] => {
       const rule = ruleOf(section.section("fields"), field);
@@ -257,6 +268,7 @@ export function readMapping(layout: Layout, source: Source) {
     notation: { decimal: source.decimal ?? decimal, dates: source.dates ?? dates },
     conditions: parseConditions([...(section.texts("where") ?? []), ...(source.where ?? [])]),
     units: new Map(source.units?.map(unitMeaning)),
+    otherQuantities: new Map([...uses, ...(source.otherQuantities ?? [])].map(quantityUse)),
   };
 }
 export type Mapping = ReturnType<typeof readMapping>;

@@ -26,7 +26,7 @@ const MONTHS = "jan|jän feb mar|mär|mrz apr may|mai jun jul aug sep oct|okt no
 /** As in POSIX, a year of two digits from 69 on is in the 20th century. */
 const CENTURY_PIVOT = 69;
 
-function numberMeanings(text: string, decimal?: Notation["decimal"]): readonly string[] {
+export function numberMeanings(text: string, decimal?: Notation["decimal"]): readonly string[] {
   if (text.length > VALUE_LENGTH_MAX) return [];
   return (decimal === undefined ? DECIMAL_MARKS : [decimal]).flatMap((mark) => {
     const [match, whole = "", fraction = ""] = NUMBERS[mark].exec(text) ?? [];
@@ -53,7 +53,10 @@ function calendarDates(year = "", month = "", day = ""): readonly string[] {
 }
 
 export function dateMeanings(text: string, dates?: Notation["dates"]): readonly string[] {
-  const date = text.slice(0, VALUE_LENGTH_MAX).replace(/(T|,? )\d{1,2}:\d\d.*$/, "");
+  const date = text
+    .slice(0, VALUE_LENGTH_MAX)
+    .replaceAll(/\s+/g, " ")
+    .replace(/(T|,? )\d{1,2}:\d\d.*$/, "");
   const yearFirst = /^(\d{4})[-/.](\d\d?)[-/.](\d\d?)$/.exec(date) ?? /^(\d{4})(\d\d)(\d\d)$/.exec(date);
   if (yearFirst !== null) return calendarDates(...yearFirst.slice(1));
   const named = /^(\d\d?)[-/. ]*(\p{L}{3})\p{L}*[-/., ]*(\d{4}|\d\d)$/u.exec(

@@ -5,6 +5,9 @@ import { DATE_ORDERS, DECIMAL_MARKS, type Notation } from "./notation.ts";
 
 export const QUESTION_ROUNDS_MAX = 16;
 
+export const QUANTITY_USES = ["skip", "add", "quarantine", "ignore"] as const;
+export type QuantityUse = (typeof QUANTITY_USES)[number];
+
 export interface Answers extends Notation {
   readonly sheet?: string | undefined;
   /** 0 means that the file has no header. */
@@ -15,12 +18,14 @@ export interface Answers extends Notation {
   readonly defaults?: readonly string[] | undefined;
   /** SPELLING=UNIT */
   readonly units?: readonly string[] | undefined;
+  /** COLUMN=USE, for the further columns of a stock list that have numbers. */
+  readonly otherQuantities?: readonly string[] | undefined;
   /** Conditions such as Status=Active. */
   readonly where?: readonly string[] | undefined;
 }
 
 export interface Question extends Omit<Prompt, "flag" | "prefix"> {
-  readonly option: "sheet" | "decimal" | "dates" | "columns" | "defaults" | "units";
+  readonly option: "sheet" | "decimal" | "dates" | "columns" | "defaults" | "units" | "otherQuantities";
   /** The left side of the answer, if the option is a list of assignments and the choices do not include it. */
   readonly subject?: string;
 }
@@ -37,6 +42,7 @@ const OPTION_NAMES: Partial<Record<Question["option"], string>> = {
   columns: "column",
   defaults: "default",
   units: "unit",
+  otherQuantities: "other-quantity",
 };
 export const UNIT_CHOICES = ["pcs", "kg", "g", "t", "m", "mm", "l", "ml"].map((value) => ({
   value,

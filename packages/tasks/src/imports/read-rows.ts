@@ -10,7 +10,7 @@ import {
   rejectHistories,
 } from "./filters.ts";
 import { REASON_COLUMN, type Table, tableOf, widthProblem } from "./header.ts";
-import { identifyParts, readBoardLine } from "./identifiers.ts";
+import { identifyParts, numberQuestions, readBoardLine } from "./identifiers.ts";
 import { resolveLevels } from "./levels.ts";
 import {
   addJoins,
@@ -22,6 +22,7 @@ import {
   readMapping,
   type Source,
 } from "./mapping.ts";
+import { type LeftOut, OtherQuantities } from "./other-quantities.ts";
 import { defaultQuestion, type Question } from "./questions.ts";
 import { checkEach, type Finding, Row, VALUE_BYTES_MAX } from "./row.ts";
 import { readSheets } from "./table.ts";
@@ -49,6 +50,8 @@ export interface Reading {
   readonly heads: ReadonlyMap<Row, Row>;
   readonly excluded: readonly Finding[];
   readonly unusedColumns: readonly string[];
+  /** The quantities of a stock list that are not imported, once its rows have been checked. */
+  readonly leftOut: () => Promise<readonly LeftOut[]>;
 }
 
 function inspectSheet(sheet: Sheet, layout: Layout, source: Source, { given, rules }: Mapping) {
@@ -203,7 +206,15 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   const columns = new Columns(table);
   await addJoins(columns, mapping.joins, source);
   mapping.root.rejectUnknownKeys();
-  const unread = { table, detection, rows: [], heads: new Map(), excluded: [], unusedColumns: [] };
+  const unread = {
+    table,
+    detection,
+    rows: [],
+    heads: new Map(),
+    excluded: [],
+    unusedColumns: [],
+    leftOut: async () => [],
+  };
   if (columnQuestions.length > 0) return { ...unread, questions: columnQuestions };
   const readers = [...mapping.rules]
     .filter(([field, rule]) => detection.has(field) || rule.default !== undefined)
@@ -226,7 +237,8 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   const kept = () => all.filter((it) => it.exclusion === undefined);
 
   const heads = fillDown(all, layout, detection);
-  identifyParts(all, kind, detection, mapping.given.has(subjectOf(kind)));
+  const isNumberChosen = mapping.given.has(subjectOf(kind));
+  const unnumbered = identifyParts(all, kind, detection, isNumberChosen);
   await checkEach(all, (it) => excludeDecoration(it, kind, table));
   if (detection.has("quantity")) excludeSubtotals(all, detection.system === "Odoo");
   const lines = kept();
@@ -243,7 +255,8 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   });
   if (overlooked.length > 0) return { ...unread, questions: overlooked };
   await checkEach(lines, (it) => applyHeaderScale(it, kind));
-  const questions = [...detectNotation(lines, table, mapping.notation)];
+  const others = kind === "stock" ? new OtherQuantities(table, lines, columns, mapping) : undefined;
+  const questions = [...detectNotation(lines, table, mapping.notation, others?.numberTexts() ?? [])];
   await applyConditions(lines, columns, mapping, heads);
   questions.push(...excludeHidden(kept()));
   if (kind === "bills") {
@@ -252,8 +265,12 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
     questions.push(...resolveLevels(lines, detection.system === "InvenTree"));
     questions.push(...nameProduct(kept(), table, detection));
   }
-  const rows = kept();
-  rejectHistories(rows, kind);
+  questions.push(...numberQuestions(unnumbered, kind, detection, isNumberChosen));
+  rejectHistories(kept(), kind);
+  // These questions state totals, which depend on the decimal mark.
+  if (others && !questions.some((it) => it.option === "decimal"))
+    questions.push(...(await others.questions(kept())));
+  const rows = (await others?.split(kept())) ?? kept();
   questions.push(...normalizeUnits(rows, detection, mapping.units));
   if (kind === "stock") await applyPackSizes(rows);
   questions.push(...(await applyLengths(rows, mapping.units)));
@@ -267,5 +284,6 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
     heads,
     excluded: all.flatMap((it) => it.exclusion ?? []),
     unusedColumns,
+    leftOut: async () => (await others?.leftOut()) ?? [],
   };
 }

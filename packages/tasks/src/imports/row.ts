@@ -44,6 +44,8 @@ export class Row {
   isNested = false;
   /** The row is in a file of refused rows. */
   wasRefused = false;
+  /** The row repeats a row of a stock list, with the quantity in this column. */
+  addedColumn: string | undefined;
   notation: Notation = {};
   readonly source: SheetRow;
 

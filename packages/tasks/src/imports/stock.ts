@@ -7,7 +7,7 @@ import { field } from "../fields/field.ts";
 import { PartnerList } from "../files/partner-list.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Run, storageName } from "../runtime/run.ts";
-import { IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./import-file.ts";
+import { FORMAT, IMPORT_INPUT, importTask, KNOWN_PARTS_ONLY, type Plan } from "./import-file.ts";
 import { nameIn, OwnParts } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import { PART_FIELDS } from "./new-parts.ts";
@@ -39,10 +39,11 @@ function keyOf(row: Row): string {
 }
 
 /** Identifies the rows that have no reference. Invalid rows count too, so that correcting one renumbers no other. */
-function derivedReferences(groups: readonly (readonly Row[])[]): ReadonlyMap<Row, string> {
+function derivedReferences(rows: readonly Row[]): ReadonlyMap<Row, string> {
+  const lotKeyOf = (row: Row) => keyOf(row) + (row.addedColumn ? `\n${row.addedColumn}` : "");
   return new Map(
-    groups.flatMap((group) =>
-      group.map((row, at) => [row, `stock-${storageName(keyOf(row))}-${at}`] as const),
+    groupsOf(rows, lotKeyOf).flatMap((group) =>
+      group.map((row, at) => [row, `stock-${storageName(lotKeyOf(row))}-${at}`] as const),
     ),
   );
 }
@@ -105,9 +106,12 @@ async function planLots(
   const added = await checkEach(wanted, (item) => {
     const { row, part, reference, quantity } = item;
     if (!part.isNew && !comparison.added.has(row)) return undefined;
-    const preview = [
-      previewOf(row, part, quantity, row.has("batch") ? `Batch ${row.raw("batch")}` : "No batch number"),
+    const details = [
+      row.has("batch") ? `Batch ${row.raw("batch")}` : "No batch number",
+      row.addedColumn && `from the column ${row.addedColumn}`,
+      item.terms.isQuarantined && "in quarantine",
     ];
+    const preview = [previewOf(row, part, quantity, details.filter(Boolean).join(", "))];
     return {
       rows: [row],
       op: importOf(asNewStock(item, client.now()), reference, quantity),
@@ -140,12 +144,12 @@ async function planStock(
     parts,
   );
   // These rows are identified by their position in the group, which the file of refused rows must preserve.
-  const groups = groupsOf(
-    rows.filter((it) => !it.has("reference") && !it.has("serial")),
-    keyOf,
-  );
+  const isDerived = (row: Row) => !row.has("reference") && !row.has("serial");
+  // The quantities of one row of the file also stay together.
+  const groups = groupsOf(rows, (it) => (isDerived(it) ? keyOf(it) : String(it.number)));
   for (const row of groups.flatMap((it) => it.slice(1)))
-    row.note("part", "an earlier row has the same part, batch and location, and both count");
+    if (!row.addedColumn)
+      row.note("part", "an earlier row has the same part, batch and location, and both count");
   const partners = await PartnerList.read(client);
   const stock = await checkEach(rows, (it) => stockIn(it, parts, partners));
   const isPiece = ({ row }: Stock) => row.has("serial") || !row.cells.has("quantity");
@@ -155,7 +159,7 @@ async function planStock(
   const { added, comparison } = await planLots(
     client,
     { rows, parts, stock: stock.filter((it) => !isPiece(it)) },
-    derivedReferences(groups),
+    derivedReferences(rows.filter(isDerived)),
     wasAccepted,
   );
   return {
@@ -190,7 +194,18 @@ export const importOpeningStock = importTask({
   advice:
     "A row is identified by its serial number, by its reference, or else by its part, batch and location. If a later export differs from the ledger, the import offers the differences as counts.",
   examples: ["stock.csv --as mia"],
-  input: STOCK_INPUT,
+  input: {
+    ...STOCK_INPUT,
+    otherQuantities: field
+      .text(
+        "Other quantities",
+        "What to do with another column of numbers: COLUMN=add, quarantine, skip or ignore",
+      )
+      .list()
+      .optional()
+      .flag("other-quantity")
+      .under(FORMAT),
+  },
   plan: (client, rows, input, run) => planStock(client, run, rows, input),
 });
 

@@ -8,7 +8,7 @@ import { isColumnName } from "./synonyms.ts";
 
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
 /** An empty line or cell takes one byte of a file, but far more memory. */
-const LINES_MAX = 250_000;
+export const LINES_MAX = 250_000;
 const CELLS_MAX = 10_000_000;
 const SEPARATORS = ["\t", ";", ",", "|"];
 const SPLIT = "Split it into several files.";

@@ -17,7 +17,7 @@ const OUTLINE_SHARE_MIN = 0.8;
 const NUMBER = /^\d[\d.,/ ]*$/;
 const LENGTH_NAME = /^(cut|piece|part)?(length|len|la?e?nge)(each|of.*)?$/;
 const OTHER_AMOUNT =
-  /price|cost|preis|value|wert|total|weight|gewicht|qty|stock|bestand|^(min|max)|order|reserved|available|lead|scrap|step|sheet|operation|id$|no$/;
+  /price|cost|preis|value|wert|total|weight|gewicht|qty|stock|bestand|^(min|max)|order|reserved|available|blocked|quarantine|inspection|transit|menge|lead|scrap|step|sheet|operation|id$|no$/;
 const OTHER_DIMENSION = /size|width|height|depth|thick|diam|pitch|gauge|breite|hohe|dicke|durchmesser/;
 
 export interface Inspected {
@@ -167,7 +167,6 @@ function lengthQuestions(inspected: Inspected, unused: readonly Column[]): reado
       value: `length=${it.name}`,
       label: `The total length: ${count} × ${lengthIn(it)}`,
     })),
-    { value: `size=${first.name}`, label: `Pieces: ${count} pcs, with one part for each length` },
     { value: "length=-", label: `Ignore the column: ${`${count} ${unitOf(row)}`.trim()}` },
   ];
   const text = `The column ${JSON.stringify(first.name)} looks like the length of each piece. What do you want to record for row ${row.number} and the rows like it?`;
@@ -221,7 +220,7 @@ export function unusedColumnQuestions(whole: Inspected): readonly Question[] {
   const unused = all.filter((it) => !used.has(it.at));
   return [
     ...(isOpen("level") ? levelQuestions(sample, all, unused) : []),
-    ...(isOpen("length") && isOpen("size") && !isBoard ? lengthQuestions(sample, unused) : []),
+    ...(isOpen("length") && !isBoard ? lengthQuestions(sample, unused) : []),
     ...(isOpen("batch") ? batchQuestions(whole, unused) : []),
     ...(isOpen("bestBefore") ? expiryQuestions(sample, unused) : []),
   ];

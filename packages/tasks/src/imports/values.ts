@@ -112,12 +112,11 @@ export async function applyLengths(
 ): Promise<readonly Question[]> {
   let subject: string | undefined;
   await checkEach(rows, (row) => {
-    const field = ["length", "size"].find((it) => /[1-9]/.test(row.raw(it)));
-    if (field === undefined || !/^[^-−]+$/.test(row.raw("quantity"))) return;
+    const field = "length";
+    if (!/[1-9]/.test(row.raw(field)) || !/^[^-−]+$/.test(row.raw("quantity"))) return;
     const unit = row.raw("unit");
     if (!mayCountPieces(splitAmount(row.raw("quantity"))[1], unit))
       return row.note(field, "the row does not count pieces, so its quantity stays as it is");
-    if (field === "size") return void row.cells.set("unit", { column: "unit", text: "pcs" });
     if (row.has("max")) row.fail("max", "a line of a cut list cannot have a maximum");
     const column = row.cells.get(field)?.column ?? field;
     const [written, spelling] = splitLength(row.raw(field));
@@ -184,6 +183,7 @@ export function detectNotation(
   rows: readonly Row[],
   { header }: Table,
   given: Notation,
+  otherNumbers: readonly string[],
 ): readonly Question[] {
   const textsOf = (fields: readonly string[]) =>
     rows.flatMap((row) =>
@@ -199,7 +199,7 @@ export function detectNotation(
       );
   };
   const decimal = detectDecimalMark(
-    textsOf(NUMBER_FIELDS).map((it) => splitAmount(it)[0]),
+    [...textsOf(NUMBER_FIELDS).map((it) => splitAmount(it)[0]), ...otherNumbers],
     hintsIn(/price|cost|preis/i).map((it) => it.replace(CURRENCY, "")),
   );
   const dates = detectDateOrder(textsOf(DATE_FIELDS), hintsIn(/date|datum/i));

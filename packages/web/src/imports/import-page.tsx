@@ -108,7 +108,9 @@ function Mapping({ file, importer, onKind }: MappingProps) {
   const setColumn = (field: string, column: string) => {
     const others = options.columns?.filter((it) => !it.startsWith(`${field}=`)) ?? [];
     change({ columns: [...others, `${field}=${column}`] });
-    setAnswers(answers.filter(({ question }) => question.option !== "columns" || question.subject !== field));
+    const isReplaced = ({ question: { option, subject } }: Answer) =>
+      (option === "columns" && subject === field) || (option === "otherQuantities" && subject === column);
+    setAnswers(answers.filter((it) => !isReplaced(it)));
   };
   const onAnswer = (answer: Answer) =>
     setAnswers(

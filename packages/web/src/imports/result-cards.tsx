@@ -60,6 +60,21 @@ const PARTS: readonly Column<ImportResult["newParts"][number]>[] = [
   { header: "Unit", cell: (it) => it.unit },
 ];
 
+const LEFT_OUT: readonly Column<ImportResult["leftOut"][number]>[] = [
+  { header: "Column", cell: (it) => it.column },
+  { header: "Rows", number: true, cell: (it) => it.rows },
+  { header: "Total", cell: (it) => it.totalText },
+];
+
+export function LeftOutCard({ result: { leftOut } }: { readonly result: ImportResult }) {
+  if (leftOut.length === 0) return null;
+  return (
+    <Card title="Left out" description="These quantities are in the file, but are not imported.">
+      <ShortTable label="Left out" columns={LEFT_OUT} rows={leftOut} />
+    </Card>
+  );
+}
+
 export function SkippedCard({
   result: { skipped, refusedCsv },
   fileName,

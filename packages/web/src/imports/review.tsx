@@ -16,7 +16,7 @@ import { Disclosure } from "../ui/disclosure.tsx";
 import { countOf } from "../ui/text.ts";
 import { KINDS } from "./kinds.ts";
 import { type ImportInput, QuestionsCard, withAnswers } from "./mapping-cards.tsx";
-import { PreviewCards, SkippedCard } from "./result-cards.tsx";
+import { LeftOutCard, PreviewCards, SkippedCard } from "./result-cards.tsx";
 
 export interface Preview {
   readonly input: ImportInput;
@@ -91,7 +91,12 @@ export function Review({
   const [href, label] = KINDS[layout.kind].list;
   const { imported, counts } = done ?? result;
   const rows = imported === 0 ? countOf(counts.length, "count") : countOf(imported, "row");
-  const skipped = <SkippedCard result={done ?? result} fileName={input.file.name} />;
+  const skipped = (
+    <>
+      <LeftOutCard result={done ?? result} />
+      <SkippedCard result={done ?? result} fileName={input.file.name} />
+    </>
+  );
   if (done)
     return (
       <>
