@@ -238,7 +238,9 @@ async function checkOtherQuantities(story: Story): Promise<void> {
     unchanged: 1,
     leftOut: [{ column: "On order" }],
   });
-  expect(await story.run("production stock --as mia")).toMatch(/RIVET.*199,?000\s?pcs.*quarantined/i);
+  expect(await story.run("production stock --part RIVET --as mia")).toMatch(
+    /200000\s?pcs +MIXED +199000\s?pcs/,
+  );
   expect(await story.json(command(rows, all))).toMatchObject({ imported: 0, unchanged: 2 });
   expect(
     await story.json(command(["STUD,S1,30,,,,pcs"], `${all}--default differences=count `)),

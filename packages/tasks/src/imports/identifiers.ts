@@ -84,7 +84,7 @@ function valueQuestions(rows: readonly Row[], field: string): readonly Question[
       row.reject(field, "the row has no part number. Add one, in a column such as MPN.");
     return [];
   }
-  const text = `There is no part number in ${counted(rows.length, "row")}, starting with ${JSON.stringify(first.raw(field))} in row ${first.number}. Do you want to use each value as the part number? All your boards then share one part for each value.`;
+  const text = `The part number is missing in ${counted(rows.length, "row")}. For example, row ${first.number} has only the value ${JSON.stringify(first.raw(field))}. Do you want to use each value as the part number? All your boards then share one part for each value.`;
   const choices = [
     { value: "no", label: "No, refuse these rows, so that I can add part numbers" },
     { value: "yes", label: "Yes, use the values" },
@@ -134,7 +134,7 @@ function sameNameQuestions(rows: readonly Row[], field: string, detection: Detec
   }
   const others =
     clashes.length > 1 ? ` The same applies to ${counted(clashes.length - 1, "other name")}.` : "";
-  const text = `Several rows have the name ${first.name} and no part number, and ${first.difference}.${others} Are rows with the same name the same part?`;
+  const text = `Several rows have the name ${first.name} and no part number. However, ${first.difference}.${others} Are rows with the same name the same part?`;
   const choices = [
     { value: "refuse", label: "No, refuse these rows, so that I can give each part a number" },
     { value: "merge", label: "Yes, they are one part" },

@@ -18,7 +18,8 @@ const SIGN = /^[-−]\s*|-$/;
 /** A column can be named after any warehouse, so only these names show that its numbers are not quantities. */
 const OTHER_WORDS =
   /[$€£%]|\b(prices?|costs?|value|valuation|rate|usd|eur|gbp|tax|vat|discount|percent|weight|length|width|height|size|date|time|days|year|rev|revision|ean|gtin|upc|barcode)\b|(preis|wert|gewicht|datum|nummer)\b|\b(id|no|nr|number|code|sku)\W*$/;
-const OTHER_KEYS = "no bin shelf aisle rack row line item pos(ition)? location plant werk category build";
+const OTHER_KEYS =
+  "no bin shelf aisle rack row line item pos(ition)? location plant werk category build supplierpart belongsto";
 
 export interface LeftOut {
   readonly column: string;
@@ -173,9 +174,9 @@ export class OtherQuantities {
       const entries = column.use ? [] : this.entriesOf(column, rows);
       const [first] = entries;
       if (first === undefined) return undefined;
-      const example = `${first.cell.text} for ${first.row.raw("part")} in row ${first.row.number}`;
+      const example = `row ${first.row.number} has ${first.cell.text} of the part ${JSON.stringify(first.row.raw("part"))}`;
       return {
-        text: `The column ${JSON.stringify(column.name)} adds up to ${await totalOf(entries)}, starting with ${example}. Is this stock that you hold in addition to ${quantity}?`,
+        text: `The column ${JSON.stringify(column.name)} adds up to ${await totalOf(entries)}. For example, ${example}. Is this stock that you hold in addition to ${quantity}?`,
         option: "otherQuantities",
         subject: column.name,
         choices: [
