@@ -367,7 +367,9 @@ taskStories("purchasing", {
     expect(await story.failure("shipment receive RMA-2 --as max")).toContain("worth less than their credit");
     await story.run("shipment return DN-5 --goods BUSH=17 --reference RMA-3 --reason Bent --as mia");
     await story.run("shipment receive RMA-3 --as max");
-    expect(await story.run("purchase credit show RMA-3 --as mia")).toMatch(/17pcs +0\.50 EUR incl\. VAT +7\.90 EUR/);
+    expect(await story.run("purchase credit show RMA-3 --as mia")).toMatch(
+      /17pcs +0\.50 EUR incl\. VAT +7\.90 EUR/,
+    );
     await story.run("purchase credit create DN-5 --goods BUSH=2 --reference CN-3 --reason Rust --as max");
     await story.run("shipment return DN-5 --goods BUSH=2 --reference RMA-4 --reason Rust --as mia");
     expect(await story.run("shipment show RMA-4 --as max")).toMatch(/credit incl\. vat +0\.00 EUR/);
