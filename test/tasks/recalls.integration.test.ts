@@ -405,7 +405,7 @@ taskStories("recalls", {
     const opened = must((await findMine(issuer, recallRecords, () => true))[0], "the recall");
     expect((await recalls.readRecallProgress(issuer, opened.id)).overall).toEqual({ lots: 70 });
     expect(await mia("production lot count HEAT-1 70.4kg --reason Weighed")).toMatch(
-      /Count 70\.4kg of BRASS, batch HEAT-1\n +On record +77\.5kg.*\n +Written off +7\.1kg\n(?! +You sign)/,
+      /Count 70\.4kg of BRASS, batch HEAT-1\n +On record +77\.5kg.*\n +Written off +7\.1kg\n(?! +Includes)/,
     );
     await mia(`service recall create --lot ${returnedLots} --reason Soft`);
     expect(await mia("shipment delivery recalled Soft")).toContain("DN-1");

@@ -170,6 +170,8 @@ test("an agent that stops after each transaction completes a private, certified 
   await deliver(await agent.lastPurchase(), certified);
   expect(await agent.run()).toContain("wait: ivo must inspect");
   const unit = await firstUnit(id);
+  await inboxAbout("ivo", idToText("unit", unit)).toEqual(["unit.accept"]);
+  await expect(inspect(unit, "20g")).rejects.toThrow("you have not accepted VALVE-1 yet");
   await acceptUnit(ivo, { unit });
   await inboxAbout("ivo", idToText("unit", unit)).toEqual(["unit.inspect"]);
   await inspect(unit, "20g");
@@ -276,7 +278,9 @@ test("a failed inspection is paid and appears in the inbox, and a cancelled orde
   await deliver(await agent.lastPurchase());
   await agent.run();
   const unit = await firstUnit(id);
+  await acceptUnit(ivo, { unit });
   await inspect(unit, "30g");
+  await transferUnit(ivo, { unit, to: actors.account("mia"), only: "custody" });
   expect(await agent.run()).toMatch(
     /verdict FAIL, and paid 2.00 EUR\nwait: a person must scrap or rework PLUG-1/,
   );
@@ -297,7 +301,7 @@ test("a laboratory is asked once despite the maker's own pass or a refusal, and 
   await deliver(await agent.lastPurchase());
   await agent.run();
   for (const it of [1, 2, 3])
-    await devnet.run(`service record DISC-${it} --work maintenance --summary oven --as mia`);
+    await devnet.run(`service record DISC-${it} --work process --summary oven --as mia`);
   await devnet.run("production machine create SCALE --model S1 --type instrument --as mia");
   await devnet.run("production machine calibrate SCALE --as auditor");
   await devnet.run("unit inspect DISC-1 --measure mass=20g --instrument SCALE --as mia");

@@ -107,7 +107,7 @@ test("the inbox leads through a bill of process, and the order and the passport 
   await inboxOf("ivo").not.toContain("order.inspect");
   await run("service authorise CAM-1 --to max --as mia");
   const unit = await devnet.labelOf("CAM-1");
-  await run(`service record ${unit} --work maintenance --summary anneal --as max`);
+  await run(`service record ${unit} --work process --summary anneal --as max`);
   await inboxOf("ivo").toContain("order.inspect");
   expect(await run("order show Cam --as cy")).toMatch(/next .*touchmark unit inspect/);
   await run("unit inspect --order Cam --as ivo");

@@ -527,7 +527,9 @@ class ProductReader {
   private async usage(id: Id<"unit">): Promise<PassportUsage> {
     const serialsOf = (ids: readonly Id<"unit">[]) =>
       Promise.all(ids.map(async (it) => (await this.require(publicUnits, it)).serial));
-    const recorded = this.limit("service records", this.eventsOf("service.recorded"));
+    // A process step is part of making the unit, so it is shown with the process.
+    const serviced = this.eventsOf("service.recorded").filter((it) => it.work !== "process");
+    const recorded = this.limit("service records", serviced);
     const [usage, ...services] = await Promise.all([
       this.details ? readUsage(this.get, id, this.unit.version) : NO_USAGE,
       ...recorded.map(async ({ time, work, summary, totals, ...event }) => ({

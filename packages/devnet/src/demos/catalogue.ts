@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { parseMaterial, parseProcessStep, parseTolerances } from "@touchmark/client/files";
 import { writeDurably } from "@touchmark/client/native";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { createDesign } from "@touchmark/tasks/designs";
@@ -55,6 +55,7 @@ async function publishWithRemixes(
     accessFee: Amount.of(accessFee),
     materials: [parseMaterial(`${MATERIAL}=${mass}`)],
     tolerances: tolerances.flatMap(parseTolerances),
+    steps: [parseProcessStep("seal=seal")],
     parents: parents.map((it) => ({ version: it })),
   });
   const offer = async ({ name: maker, leadTime }: (typeof MAKERS)[number]) => {

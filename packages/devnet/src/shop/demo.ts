@@ -1,6 +1,7 @@
 /** The shop demo. A customer without an account buys a part, and everyone who contributed is paid. */
 
-import { Amount, equalBytes, type Id, must } from "@touchmark/core";
+import type { SealChip } from "@touchmark/client";
+import { Amount, bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import { balances, orders } from "@touchmark/state";
 import { participantName, TaskClient } from "@touchmark/tasks/internal";
 import {
@@ -13,11 +14,13 @@ import { readAddress, readConversation, readTracking, sendMessage } from "@touch
 import { readBankActivity, readPayInInstructions, withdrawMoney } from "@touchmark/tasks/internal/payments";
 import * as shop from "@touchmark/tasks/internal/shop";
 import { acceptOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { attachSeals, createSeals, scanSeal } from "@touchmark/tasks/units";
 import { watchBalances } from "../demos/balances.ts";
-import { type Demo, expectEqual, formatCents, mismatchError, POLL_MS } from "../demos/demo.ts";
+import { type Demo, expectEqual, formatCents, itemOf, mismatchError, POLL_MS } from "../demos/demo.ts";
 import { publishOrRevise } from "../demos/designs.ts";
 import { cornerBracket, modelFiles } from "../demos/models.ts";
 import { CURRENCY } from "../devnet-home.ts";
+import { chipsNamed } from "../equipment.ts";
 import { emailedCode } from "../mail.ts";
 import { publishRateCards } from "../rate-cards.ts";
 import { testIban } from "../test-bank.ts";
@@ -50,12 +53,15 @@ export async function runShopDemo(demo: Demo): Promise<void> {
   const { order } = await shop.buyPart(dana, { version, card: price.cardId, ...CHOICE, ...ADDRESS });
   await sendMessage(dana, { order, text: QUESTION });
   out.note("Dana orders from Mia, and sends her a message.");
-  await fulfil(demo, order);
+  const chips = await fulfil(demo, order);
   expectEqual("the tracking number", (await readTracking(dana, order))?.number, TRACKING.number);
-  await receiveOrder(dana, { order });
+  await receiveOrder(new TaskClient({ ...dana.options, chips: async () => chips }), { order });
+  expectEqual("the seal check", (await scanSeal(dana, { chip: itemOf(chips) })).isPresent, true);
   await shop.createReview(dana, { order, stars: 5, text: "Strong, and they fit perfectly." });
   expectEqual("the review", (await shop.readOrderReview(dana, order)) !== undefined, true);
-  out.note("Dana confirms receipt and gives five stars. The payment is split as her price showed:");
+  out.note(
+    "Dana confirms receipt, checks a seal and gives five stars. The payment is split as her price showed:",
+  );
 
   const { making, shipping, tax, fund } = price.lines;
   const earned = Amount.of(making + shipping + tax);
@@ -138,7 +144,7 @@ async function payIn({ out }: Demo, dana: TaskClient, due: Amount): Promise<void
   out.note(`She transfers ${formatCents(due)}, and the issuer credits it from the bank's statement.`);
 }
 
-async function fulfil({ actors, out }: Demo, order: Id<"ordr">): Promise<void> {
+async function fulfil({ actors, out }: Demo, order: Id<"ordr">): Promise<readonly SealChip[]> {
   const mia = await actors.as("mia");
   expectEqual("the address before acceptance", (await readAddress(mia, order)).status, "withheld");
   await acceptOrder(mia, { order });
@@ -153,10 +159,14 @@ async function fulfil({ actors, out }: Demo, order: Id<"ordr">): Promise<void> {
   const record = await mia.require(orders, order);
   const [stock] = shop.isPurchase(record) ? await shop.lotsForPurchase(mia, record) : [];
   const { units } = await shop.markPurchaseMade(mia, { order, lot: stock?.id });
+  const chips = await chipsNamed(actors, `shop-${bytesToHex(order)}`, units.length);
+  await createSeals(await actors.as("sealer"), { chips });
+  await attachSeals(mia, { order, chips });
   await shipOrder(mia, { order, ...TRACKING });
   out.note(
-    `Mia accepts, which shows her the address. She makes ${units.map((it) => it.serial).join(" and ")}, and ships them.`,
+    `Mia accepts, which shows her the address. She makes ${units.map((it) => it.serial).join(" and ")}, and seals and ships them.`,
   );
+  return chips;
 }
 
 async function withdraw({ actors, out }: Demo, amount: Amount): Promise<void> {

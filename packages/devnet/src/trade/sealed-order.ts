@@ -12,7 +12,7 @@ import { inspectUnits } from "@touchmark/tasks/production";
 import { confirmPurchase, despatchShipment } from "@touchmark/tasks/purchasing";
 import { recordService } from "@touchmark/tasks/service";
 import { receiveOrder } from "@touchmark/tasks/trade";
-import { attachSeals, createSeals } from "@touchmark/tasks/units";
+import { acceptUnit, attachSeals, createSeals, transferUnit } from "@touchmark/tasks/units";
 import { watchBalances } from "../demos/balances.ts";
 import { type Demo, expectEqual, formatCents, itemOf, mismatchError } from "../demos/demo.ts";
 import { PRODUCT_MEASUREMENTS, publishProduct } from "../demos/products.ts";
@@ -95,11 +95,14 @@ async function playPeople(
   const unit = itemOf((await worker.require(orders, order)).units);
   await whenAsked(maker, "unit.performStep", idToText("unit", unit));
   out.note("        A worker sees the next step in the inbox, and anneals the bushing");
-  await recordService(worker, { unit, work: "maintenance", summary: "anneal" });
+  await recordService(worker, { unit, work: "process", summary: "anneal" });
 
   const instrument = await addGauge(actors, "ivo", await setUpStandard(actors));
-  const ivo = await whenAsked("ivo", "unit.inspect", idToText("unit", unit));
+  const ivo = await whenAsked("ivo", "unit.accept", idToText("unit", unit));
+  out.note("  ivo   Accepts the bushing, inspects it, and hands it back");
+  await acceptUnit(ivo, { unit });
   await inspectUnits(ivo, { units: [unit], instrument, measurements: PRODUCT_MEASUREMENTS });
+  await transferUnit(ivo, { unit, to: actors.account(maker), only: "custody" });
   await event("collect");
 
   const chips = await chipsNamed(actors, `factory-${bytesToHex(unit)}`, 1);

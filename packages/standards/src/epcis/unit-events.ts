@@ -87,7 +87,7 @@ export const UNIT_MAPPINGS: Mappings = {
   "unit.remanufactured": observed("repairing", "conformant"),
   "service.recorded": (it, facts) =>
     unitEvent(facts, it.unit, {
-      ...step(it.work === "inspection" ? "inspecting" : "repairing"),
+      ...step(it.work === "inspection" ? "inspecting" : it.work === "process" ? "other" : "repairing"),
       "touchmark:work": it.work,
     }),
   "service.damageReported": observed("inspecting", "damaged"),

@@ -199,7 +199,8 @@ export const NO_UNIT_USAGE: UnitUsage = {
   lastService: undefined,
 };
 
-export const SERVICE_WORK = ["inspection", "maintenance", "repair", "overhaul"] as const;
+/** `process` is a step of making the unit, such as annealing. */
+export const SERVICE_WORK = ["inspection", "maintenance", "repair", "overhaul", "process"] as const;
 export type ServiceWork = (typeof SERVICE_WORK)[number];
 
 export const serviceFields = {

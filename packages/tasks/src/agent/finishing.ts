@@ -88,7 +88,7 @@ async function collectUnit(
   let takeBack: Op | undefined;
   if (isAway && isOfferedTo(me))
     takeBack = op("unit.accept", { unit, what: "custody", price: undefined, partChanges });
-  // The laboratory has inspected the unit at the factory, or the order has ended.
+  // The unit no longer needs a verdict, usually because the order has ended.
   else if (!isWanted && isOfferedTo(laboratory)) takeBack = op("unit.rescind", { unit });
   if (takeBack === undefined) return status === "MADE" && (isWanted || isAway);
   const isOwed = fee > 0 && inspectors.some((it) => equalBytes(it, laboratory));

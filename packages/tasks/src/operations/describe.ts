@@ -2,7 +2,7 @@
 
 import { operationPurpose, printable } from "@touchmark/client/text";
 import { decode, isRejection, must, Quantity, type Shape } from "@touchmark/core";
-import { type Op, purchaseTotal, registry, requestedOperations } from "@touchmark/state";
+import { type Op, type ProofPurpose, purchaseTotal, registry, requestedOperations } from "@touchmark/state";
 import { readPackingList } from "../purchasing/packing-list.ts";
 import { WITH_VAT } from "../purchasing/prices.ts";
 import { readableLines } from "../purchasing/purchase-page.ts";
@@ -137,7 +137,30 @@ async function linesOf(subjects: Subjects, writer: FieldWriter, op: Op): Promise
   return [...(received ?? []), ...fields];
 }
 
+const SCAN_VERBS: Readonly<Record<ProofPurpose["kind"], string>> = {
+  check: "Check",
+  activate: "Activate",
+  receive: "Confirm that you have received",
+};
+
+/** The challenge and the chip's response mean nothing to a person. */
+async function describeScan(subjects: Subjects, { seal, purpose }: Extract<Op, { kind: "seal.prove" }>) {
+  const unit = (await subjects.record("seal", seal))?.["unit"];
+  const name =
+    unit instanceof Uint8Array
+      ? `the seal of ${await subjects.name("unit", unit)}`
+      : await subjects.name("seal", seal);
+  return {
+    title: printable(`${SCAN_VERBS[purpose.kind]} ${name}`),
+    lines: [],
+    notes: ["The ledger verifies the chip's answer, and adds your scan to the product's history."],
+    warnings: [],
+    quantities: [],
+  };
+}
+
 async function describe(subjects: Subjects, op: Op, options: DescribeOptions): Promise<OperationSummary> {
+  if (op.kind === "seal.prove" && !options.isComplete) return await describeScan(subjects, op);
   const writer = new FieldWriter(subjects, options);
   const hasOnlyTitle = !options.isComplete && ["approval.request", "file.register"].includes(op.kind);
   const lines = hasOnlyTitle ? [] : [...(await linesOf(subjects, writer, op))];
@@ -244,6 +267,6 @@ export async function completeSummaries(
   }
   const base = last ?? added.shift();
   if (base === undefined) return [];
-  const lines = [...base.lines, ...joinLines(added, isRequest ? "Request" : "You sign")];
+  const lines = [...base.lines, ...joinLines(added, isRequest ? "Request" : "Includes")];
   return [...summaries.slice(0, -1), { ...base, lines, warnings: [...new Set(warnings)] }];
 }

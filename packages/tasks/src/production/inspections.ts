@@ -175,6 +175,12 @@ async function checkInspector(client: TaskClient, found: readonly InspectedUnit[
         "WRONG_STATUS",
         { fix: { ...suggest("unit.rework", idToText("unit", id)), by: "its maker" } },
       );
+    // Otherwise the maker would have to cancel the offer, and the passport would show a cancelled handover.
+    const offer = (await getIfReadable(client, units, id))?.offer;
+    if (offer?.what === "custody" && equalBytes(offer.to, me))
+      throw new InputError(`you have not accepted ${serial} yet`, "Accept it first.", "WRONG_STATUS", {
+        fix: suggest("unit.accept", idToText("unit", id)),
+      });
     const terms = await termsOf(client, id);
     if (terms?.inspector !== undefined) await requireActingAs(client, [terms.inspector], `inspect ${serial}`);
     else if (!equalBytes(maker, me)) standard ??= await accreditedStandard(client, ["lab"], input.standard);

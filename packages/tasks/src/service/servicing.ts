@@ -302,7 +302,7 @@ export const recordService = task({
   ],
   input: {
     ...unitFields({ where: mayService }),
-    work: field.choice("Work", "The kind of work", SERVICE_WORK),
+    work: field.choice("Work", "The kind of work. A step of making the unit is a process", SERVICE_WORK),
     summary: field
       .text(
         "Summary",

@@ -35,7 +35,7 @@ export const tradeDomain: Domain = {
     },
     "unit.performStep": {
       summary: "Perform a process step, and record it with its name as the summary",
-      values: { work: "maintenance" },
+      values: { work: "process" },
     },
     "unit.getBack": {
       summary: "Ask the holder of an inspected unit to hand it back",

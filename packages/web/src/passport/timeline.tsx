@@ -72,6 +72,7 @@ function describe({ kind, fields = {} }: PassportEvent): readonly [string, Tone]
   if (flag !== undefined)
     return flag === "none" ? ["No longer reported missing", "info"] : [`Reported ${flag}`, "danger"];
   if (isEventName(kind, "unit.refurbished")) return [humanize(fields.work ?? kind), "info"];
+  if (fields.work === "process") return [`Process step: ${fields.summary}`, "info"];
   const title = TITLES[kind] ?? humanize(kind);
   if (verdict === "FAIL") return [`${title}: failed`, "danger"];
   return [verdict === "PASS" ? `${title}: passed` : title, isEventName(kind, ...ALARMS) ? "danger" : "info"];

@@ -12,6 +12,7 @@ import { Read, useRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { parseId } from "../records/ids.ts";
 import { PartnerNamesIfLocked } from "../records/partner-names.tsx";
+import { PartnerText } from "../records/partner-text.tsx";
 import { despatchPath } from "../records/record-link.tsx";
 import { Scanner } from "../scanner/scanner.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
@@ -125,7 +126,7 @@ function ArrivingList({ all }: { readonly all: readonly Arriving[] }) {
         {({ href, title, partner, lines }) => (
           <div class="row-between" key={href}>
             <div>
-              <strong>{title}</strong> from <bdi>{partner}</bdi>
+              <strong>{title}</strong> from <PartnerText text={partner} />
               <Read read={lines}>{(it) => <p class="muted small">{summaryOf(it)}</p>}</Read>
             </div>
             <ButtonLink small href={href}>

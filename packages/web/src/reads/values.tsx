@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { parseId, recordHref } from "../records/ids.ts";
 import { DesignLink, DesignTitle, ParticipantLink, ParticipantName, UnitSerial } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { PartnerText } from "../records/partner-text.tsx";
 import { RecordTitle } from "../records/record-link.tsx";
 import { SuggestedLink } from "../tasks/suggestions.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -20,7 +21,7 @@ function referenceName(id: string, name: string | undefined): ComponentChildren 
 function content(value: Value, hasLinks: boolean): ComponentChildren {
   switch (value.kind) {
     case "text":
-      return <bdi>{value.shown}</bdi>;
+      return <PartnerText text={value.shown} />;
     case "status":
       return <Badge tone={value.badge[1]}>{value.badge[0]}</Badge>;
     case "money":
@@ -50,7 +51,7 @@ function content(value: Value, hasLinks: boolean): ComponentChildren {
 /** `href` replaces the value's own link. */
 export function valueView(value: Value, note: string | undefined, href?: string): ComponentChildren {
   const shown = href === undefined ? content(value, true) : <a href={href}>{content(value, false)}</a>;
-  return note ? <TwoLines first={shown} second={<bdi>{note}</bdi>} /> : shown;
+  return note ? <TwoLines first={shown} second={<PartnerText text={note} />} /> : shown;
 }
 
 /** With `rows`, it omits the optional columns that are empty. `hrefOf` links the first column. */

@@ -102,7 +102,7 @@ function Actions({ view: { id, unit, parts, chain } }: { readonly view: UnitView
           variant="primary"
           task={recordService}
           fixed={{ unit: text, reading: [], ...(parts.length === 0 && { removed: [] }) }}
-          initial={{ work: "maintenance" }}
+          initial={{ work: unit.status === "MADE" ? "process" : "maintenance" }}
           choices={{ removed }}
         />
       )}

@@ -95,7 +95,7 @@ function ReviewStep({
       ))}
       {isVerified && described.map((summary) => <SummaryView summary={summary} />)}
       <SignedDetails label="What you sign" ops={[...ops, ...planned]}>
-        You sign with {SIGNERS[signedBy]}.
+        The signature is made with {SIGNERS[signedBy]}.
       </SignedDetails>
       {unlocking.fields}
       <p class="with-icon muted small">

@@ -12,10 +12,12 @@ interface CardProps {
 }
 
 export function Card({ title, description, actions, details, children }: CardProps) {
+  // A child can render nothing, so the style sheet decides whether the card is empty.
+  const needsContent = !actions && (details ?? children) !== undefined;
   return (
-    <section class="card">
+    <section class={needsContent ? "card needs-content" : "card"}>
       {title !== undefined && (
-        <div class="row-between">
+        <div class="card-heading row-between">
           <div>
             <h2>{title}</h2>
             {description && <p class="muted small">{description}</p>}

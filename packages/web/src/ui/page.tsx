@@ -1,4 +1,4 @@
-import { ArrowLeft } from "lucide-preact";
+import { ArrowLeft, Globe } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { currentChain } from "../network/chains.ts";
@@ -41,6 +41,9 @@ export function Page({ title, badge, description, actions, back, narrow, childre
         {actions && <div class="row">{actions}</div>}
       </div>
       {children}
+      <p class="outside-legend muted small">
+        <Globe size={12} /> Outside the network
+      </p>
     </div>
   );
 }

@@ -42,10 +42,7 @@ export function History({ id }: { readonly id: string }) {
   if (load.status === "loading") return <Loading />;
   const { entries, next, isComplete } = load.value;
   return (
-    <Card
-      title="History"
-      description={entries.length > 0 ? "As the server reports it." : "No events that you may see."}
-    >
+    <Card title="History" description="As the server reports it.">
       <ol class="trail small">
         {entries.map(({ title, details, time, cursor, kind }, at) => (
           <li key={cursor} class="tone-neutral">

@@ -58,7 +58,8 @@ export async function prepareRecords(devnet: TestDevnet) {
   await devnet.run("trade offer create Gear --price 5 --lead-time 7d --machine mia-printer --as mia");
   const purchase = async (last: string) => {
     const order = await create("order", `order buy ${PURCHASE} --as cy`);
-    for (const step of ["accept", "mark-made", "ship"]) await devnet.run(`order ${step} ${order} --as mia`);
+    for (const step of ["order accept", "order mark-made", "unit seal attach --order", "order ship"])
+      await devnet.run(`${step} ${order} --as mia`);
     await devnet.run(`${last} ${order} --as cy`);
     return order;
   };

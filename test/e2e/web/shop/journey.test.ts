@@ -121,6 +121,9 @@ async function makeAndShip(page: Page): Promise<void> {
   await screenshot(page, "maker-accepted");
   await submitForm(page, "Mark as made");
   expect(pdfText(await downloaded(page, () => press(page, "Packing slip")))).toContain(STREET);
+  await page.getByText("The design requires a seal").waitFor();
+  await screenshot(page, "maker-made");
+  await press(page, "Attach seals");
   await submitForm(page, "Mark as shipped", { Carrier: "DHL", "Tracking number": TRACKING_NUMBER });
 }
 
@@ -136,6 +139,19 @@ async function receiveAndReview(page: Page): Promise<void> {
   await card(page, "Review").getByText("A sturdy planter.").waitFor();
 }
 
+async function checkSeal(page: Page): Promise<void> {
+  await page.getByRole("link", { name: "Check the seal" }).click();
+  await button(page, "Check the chip").click();
+  const dialog = page.locator(".action-dialog");
+  await dialog.getByRole("heading", { name: "Check the seal of FACETED-PLANTER-1" }).waitFor();
+  expect(await dialog.innerText()).not.toMatch(/Height|Purpose/);
+  await screenshot(page, "seal-confirmation");
+  await button(dialog, "Sign").click();
+  await page.waitForURL("/p/*");
+  await page.getByRole("heading", { name: "Genuine item" }).waitFor();
+  await screenshot(page, "seal-checked");
+}
+
 async function withdraw(page: Page, { home }: TestDevnet): Promise<void> {
   await goTo(page, "/balances");
   await submitForm(page, "Withdraw", { Amount: "5.00", IBAN: MAKER_IBAN, "Account holder": "Mia Maker" });
@@ -147,7 +163,7 @@ async function withdraw(page: Page, { home }: TestDevnet): Promise<void> {
     expect(await schemaErrors(file, "pain.001.001.09")).toEqual([]);
 }
 
-test("a visitor signs up, pays by bank transfer, orders, receives and reviews, and no node learns who it is", async () => {
+test("a visitor signs up, pays by bank transfer, orders, receives, reviews and checks the seal, and no node learns who it is", async () => {
   const devnet = await privateDevnet("manufacturing");
   onTestFinished(() => devnet.stop());
   await devnet.servers.start();
@@ -167,6 +183,8 @@ test("a visitor signs up, pays by bank transfer, orders, receives and reviews, a
   const makerRequests = recordRequests(maker);
   await makeAndShip(maker);
   await receiveAndReview(buyer);
+  await checkSeal(buyer);
+  await goTo(buyer, order);
   await withdraw(maker, devnet);
   await goTo(maker, `/participants/${devnet.actors.devnet.accounts["mia"]}`, "");
   await card(maker, "Reviews").getByText("A sturdy planter.").waitFor();

@@ -59,13 +59,12 @@ function needsLaboratory(
   return false;
 }
 
-/** a maker requests an inspection by offering a new unit's custody to a laboratory that it has appointed. */
+/** a laboratory that has accepted a new unit from a maker that appointed it inspects the unit and returns it. */
 function* laboratoryEntries(ctx: InboxContext, unit: Unit, id: Id<"unit">): Iterable<InboxEntry> {
   const { maker, custodian, offer } = unit;
-  if (!isMe(ctx, offer?.to ?? custodian) || !isAppointed(ctx, maker, ctx.acting)) return;
-  const otherwise = "The maker waits for the unit.";
-  if (needsLaboratory(ctx, unit, id)) yield entry("unit.inspect", offer?.until, otherwise);
-  else if (offer === undefined) yield entry("unit.handBack", undefined, otherwise);
+  if (offer !== undefined || !isMe(ctx, custodian) || !isAppointed(ctx, maker, ctx.acting)) return;
+  const action = needsLaboratory(ctx, unit, id) ? "unit.inspect" : "unit.handBack";
+  yield entry(action, undefined, "The maker waits for the unit.");
 }
 
 /** For a participant on the list of arbiters. Any of them may rule if it is independent. */
@@ -90,7 +89,7 @@ export const UNIT_INBOX: InboxStages = {
       await inbox.apply(
         "unit",
         units,
-        { party, roles: ["offer", "custodian"], statuses: ["MADE"] },
+        { party, roles: ["custodian"], statuses: ["MADE"] },
         laboratoryEntries,
       );
   },

@@ -63,12 +63,12 @@ test("MT-10 the required certificate must be the organisation's own, and still v
 test("MT-12 only maintenance and an overhaul restart the service interval", () => {
   const it = new MeterFixture();
   const engine = it.engine();
-  const servicedAt = ["maintenance", "repair", "inspection", "overhaul"].map((work) => {
+  const servicedAt = ["maintenance", "repair", "inspection", "process", "overhaul"].map((work) => {
     it.run(engine, 10);
     it.mustSend("Mia", it.serviceOp(engine, { work }));
     return meterUsageOf(usageChainOf(it.view, engine)[0], "hours").servicedAt;
   });
-  expect(servicedAt).toEqual([10, 10, 10, 40]);
+  expect(servicedAt).toEqual([10, 10, 10, 10, 50]);
 });
 
 test("MT-11 a damaged part blocks its assemblies until the part itself is inspected", () => {

@@ -1,10 +1,12 @@
 /** Where an order from the shop stands, and the next action of the viewer. */
 
-import { idToText } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import type { CancellationReason, NextSteps } from "@touchmark/state";
 import type { AnyTask, Entries, TaskClient, TaskResult } from "@touchmark/tasks";
+import { readOrderProduction } from "@touchmark/tasks/internal/production";
 import * as shop from "@touchmark/tasks/internal/shop";
 import { payoutTotal } from "@touchmark/tasks/internal/trade";
+import { findBlankSeals } from "@touchmark/tasks/internal/units";
 import {
   acceptOrder,
   cancelOrder,
@@ -21,6 +23,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../../account/account.ts";
 import { ActionButton } from "../../account/action-button.tsx";
+import { chipsInReach } from "../../account/chips.ts";
 import { Read } from "../../account/reads.tsx";
 import { ProductionPanel } from "../../production/production-panel.tsx";
 import { ParticipantName } from "../../records/links.tsx";
@@ -33,6 +36,7 @@ import { ApproveButton } from "../../trade/order-proposals.tsx";
 import type { ButtonStyle } from "../../ui/button.tsx";
 import { Notice } from "../../ui/notice.tsx";
 import { Time } from "../../ui/time.tsx";
+import { AttachSeals } from "../../units/seal-actions.tsx";
 import { MarkMade } from "./mark-made.tsx";
 import type { Delivery, PurchaseView } from "./purchase-view.ts";
 
@@ -289,9 +293,58 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
   );
 }
 
+/** The units without a seal, and whether the maker has a blank seal for each. */
+async function readUnsealed(client: TaskClient, order: Id<"ordr">) {
+  const units = (await readOrderProduction(client, order)).units.filter((it) => it.seals.length === 0);
+  const blanks = await findBlankSeals(client, await chipsInReach(), units.length);
+  return { units, canSeal: units.length > 0 && blanks.length === units.length };
+}
+
+function Made({ view }: Pick<ActionProps, "view">) {
+  const missing = view.process.rows?.find((it) => it.status === "missing")?.step;
+  if (missing !== undefined && missing.by !== "seal")
+    return (
+      <>
+        <Stage title="Finish the process">
+          The design requires the step <bdi>{missing.name}</bdi> before you ship.
+        </Stage>
+        <ProductionPanel order={view.id} />
+      </>
+    );
+  const ship = (label: string, variant?: "primary") => (
+    <OrderTask view={view} task={shipOrder} variant={variant}>
+      {label}
+    </OrderTask>
+  );
+  return (
+    <Read live read={(client) => readUnsealed(client, view.id)}>
+      {({ units, canSeal }) =>
+        canSeal || (missing !== undefined && units.length > 0) ? (
+          <Stage
+            title="Seal the order"
+            actions={
+              <>
+                <AttachSeals variant="primary" units={units} />
+                {missing === undefined && ship("Ship without a seal")}
+              </>
+            }
+          >
+            {missing !== undefined && "The design requires a seal. "}
+            The seal's chip lets the buyer check that the item is genuine.
+          </Stage>
+        ) : (
+          <Stage title="Ship the order" actions={ship("Mark as shipped", "primary")}>
+            Send the parcel to the delivery address by <Time value={view.order.terms.dueAt} />.
+          </Stage>
+        )
+      }
+    </Read>
+  );
+}
+
 function MakerStage(props: OpenProps) {
   const { view, delivery, next } = props;
-  const { status, terms } = view.order;
+  const { status } = view.order;
   if (status === "PLACED") return <NewOrder {...props} />;
   if (status === "ACCEPTED" || status === "MAKING")
     return (
@@ -302,29 +355,7 @@ function MakerStage(props: OpenProps) {
         {(reason) => <Making {...props} jobReason={reason} />}
       </Read>
     );
-  const missing = view.process.rows?.find((it) => it.status === "missing");
-  if (status === "READY" && missing !== undefined)
-    return (
-      <>
-        <Stage title="Finish the process">
-          The design requires the step <bdi>{missing.step.name}</bdi> before you ship.
-        </Stage>
-        <ProductionPanel order={view.id} />
-      </>
-    );
-  if (status === "READY")
-    return (
-      <Stage
-        title="Ship the order"
-        actions={
-          <OrderTask view={view} task={shipOrder} variant="primary">
-            Mark as shipped
-          </OrderTask>
-        }
-      >
-        Send the parcel to the delivery address by <Time value={terms.dueAt} />.
-      </Stage>
-    );
+  if (status === "READY") return <Made view={view} />;
   const actions = (
     <>
       <OrderTask view={view} task={shipOrder}>

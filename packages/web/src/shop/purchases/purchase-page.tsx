@@ -1,7 +1,8 @@
 /** The page of an order from the shop. It uses a customer's words, and keeps the ledger's under "Details". */
 
-import { idToText } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import { orderTotal } from "@touchmark/state";
+import { sealsOnUnits } from "@touchmark/tasks/internal";
 import type { AddressReading } from "@touchmark/tasks/internal/messages";
 import {
   addressLines,
@@ -13,9 +14,10 @@ import {
   orderPriceLines,
 } from "@touchmark/tasks/internal/shop";
 import { orderBadge } from "@touchmark/tasks/internal/trade";
+import { Nfc } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useHasMessages } from "../../account/account.ts";
-import { useLiveRead } from "../../account/reads.tsx";
+import { useLiveRead, useRead } from "../../account/reads.tsx";
 import type { RecordView } from "../../declarations/record-view.ts";
 import { Conversation } from "../../messages/conversation.tsx";
 import { valueOfLoad } from "../../network/use-load.ts";
@@ -31,11 +33,13 @@ import { PendingProposal } from "../../trade/order-proposals.tsx";
 import { OrderSteps } from "../../trade/order-status.tsx";
 import { isBuyerOrMaker, type OrderView } from "../../trade/order-view.ts";
 import { Badge } from "../../ui/badge.tsx";
+import { ButtonLink } from "../../ui/button.tsx";
 import { Card } from "../../ui/card.tsx";
 import { Details } from "../../ui/details.tsx";
 import { Disclosure } from "../../ui/disclosure.tsx";
 import { Page } from "../../ui/page.tsx";
 import { Loaded } from "../../ui/states.tsx";
+import { ShowMore } from "../../ui/tables/paged.tsx";
 import { capitalize } from "../../ui/text.ts";
 import { Time } from "../../ui/time.tsx";
 import { usePolling } from "../../ui/use-polling.ts";
@@ -121,6 +125,30 @@ function Product({ view, part }: ViewProps & { readonly part: OrderedPart | unde
 }
 
 const OPEN_PASSPORTS_MAX = 4;
+const SEALS_SHOWN = 4;
+
+function Seals({ view: { units } }: ViewProps) {
+  return (
+    <Card title="Is it genuine?">
+      <ShowMore items={units} step={SEALS_SHOWN}>
+        {({ id, serial }) => <SealCheck key={serial} unit={id} />}
+      </ShowMore>
+    </Card>
+  );
+}
+
+function SealCheck({ unit }: { readonly unit: Id<"unit"> }) {
+  const [first] = valueOfLoad(useRead((client) => sealsOnUnits(client, [unit]))) ?? [];
+  if (first === undefined) return null;
+  return (
+    <div class="row-between">
+      <bdi>{first.serial}</bdi>
+      <ButtonLink icon={Nfc} href={`/units/check/${idToText("seal", first.seal)}`}>
+        Check the seal
+      </ButtonLink>
+    </div>
+  );
+}
 
 function Address({ view, reading }: ViewProps & { readonly reading: AddressReading }) {
   const country = countryName(view.order.purchase.country);
@@ -215,6 +243,7 @@ function PurchasePage({ view, details }: ViewProps & { readonly details: Compone
             <NextAction view={view} delivery={delivery} />
           </Card>
           <PendingProposal view={view} />
+          {party === "buyer" && order.shippedAt !== undefined && <Seals view={view} />}
           <OrderProcess view={view} />
           <OrderReview id={id} order={order} />
         </div>

@@ -1,5 +1,7 @@
 import type { ComponentChildren } from "preact";
 
+export const NO_VALUE = "–";
+
 export interface Column<Row> {
   readonly header: string;
   /** Replaces `header` in CSV. */

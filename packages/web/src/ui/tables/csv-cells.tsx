@@ -6,7 +6,7 @@ import { shortIdText } from "@touchmark/client/text";
 import { render } from "preact";
 import { LoadTracker, type TrackedLoad } from "../../network/use-load.ts";
 import { shortHex } from "../hex.tsx";
-import type { Column } from "./column.ts";
+import { type Column, NO_VALUE } from "./column.ts";
 
 export interface CsvCell {
   readonly text: string;
@@ -20,7 +20,6 @@ const SEPARATED = "div, p, li, dd, .badge";
 const FULL_ID = /\b(?:[a-z]{3,5}1[02-9ac-hj-np-z]{32,}|[0-9a-f]{64})\b/g;
 const MONEY = /^([+−-]?)(\d+(?:\.\d+)?) (\S+)$/;
 const GROUPED_NUMBER = /^\d{1,3}(?:,\d{3})+(?:\.\d+)?$/;
-const NO_VALUE = "–";
 /** Marks the edge of a block until the text is joined. */
 const BREAK = "\u2029";
 

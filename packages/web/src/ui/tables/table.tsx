@@ -1,5 +1,5 @@
-import type { ComponentChildren } from "preact";
-import type { Column } from "./column.ts";
+import { type ComponentChildren, toChildArray } from "preact";
+import { type Column, NO_VALUE } from "./column.ts";
 import { type AllRows, DownloadCsv } from "./download-csv.tsx";
 
 export type { Column };
@@ -20,8 +20,17 @@ function classOf<Row>({ number, wideOnly }: Column<Row>): string {
   return [number && "number", wideOnly && "wide-only"].filter(Boolean).join(" ");
 }
 
+function hasContent(cell: ComponentChildren): boolean {
+  return toChildArray(cell).some((it) => it !== "" && it !== NO_VALUE);
+}
+
+/** Leaves out a column that is empty in every row. The CSV file has all columns. */
 export function Table<Row>({ label, columns, rows, allRows = rows, keyOf, empty }: TableProps<Row>) {
-  if (rows.length === 0) return typeof empty === "string" ? <p class="muted small">{empty}</p> : empty;
+  if (rows.length === 0)
+    return typeof empty === "string" ? <p class="no-rows muted small">{empty}</p> : empty;
+  const shown = columns
+    .map((column, key) => ({ key, column, cells: rows.map((row) => column.cell(row)) }))
+    .filter(({ cells }) => cells.some(hasContent));
   return (
     <div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard user must be able to scroll a wide table */}
@@ -29,18 +38,20 @@ export function Table<Row>({ label, columns, rows, allRows = rows, keyOf, empty 
         <table class="table">
           <thead>
             <tr>
-              {columns.map((column) => (
-                <th scope="col" class={classOf(column)}>
+              {shown.map(({ key, column }) => (
+                <th key={key} scope="col" class={classOf(column)}>
                   {column.control ?? column.header}
                 </th>
               ))}
             </tr>
           </thead>
           <tbody>
-            {rows.map((row) => (
+            {rows.map((row, at) => (
               <tr key={keyOf(row)}>
-                {columns.map((column) => (
-                  <td class={classOf(column)}>{column.cell(row)}</td>
+                {shown.map(({ key, column, cells }) => (
+                  <td key={key} class={classOf(column)}>
+                    {cells[at]}
+                  </td>
                 ))}
               </tr>
             ))}
@@ -64,5 +75,9 @@ export function TwoLines({ first, second }: Readonly<Record<"first" | "second", 
 
 /** The column of a row's buttons. The CSV file leaves it out. */
 export function actionsColumn<Row>(buttons: (row: Row) => ComponentChildren): Column<Row> {
-  return { header: "Actions", number: true, cell: (row) => <div class="row">{buttons(row)}</div> };
+  const cell = (row: Row) => {
+    const content = buttons(row);
+    return hasContent(content) && <div class="row">{content}</div>;
+  };
+  return { header: "Actions", number: true, cell };
 }
