@@ -139,7 +139,9 @@ taskStories("production", {
     const { lot } = await story.json("production lot import BAR-72 4 --number HEAT-75 --as mia");
     await mia("batch create PEG-72 1 --number LOT-2075 --consumed HEAT-75=3");
     await mia("lot split HEAT-75 1");
-    expect(await mia("lot inspect HEAT-75 --verdict fail")).toContain(`The goods came from ${lot}`);
+    expect(await mia("lot inspect HEAT-75 --verdict fail")).toContain(
+      `The goods came from HEAT-75 (${lot?.slice(0, 12)})`,
+    );
     expect(await mia(`lot inspect ${lot} --verdict fail`)).toContain("It is empty");
   },
 
@@ -256,6 +258,44 @@ taskStories("production", {
     await story.run("shipment despatch SALE-2 --lot BRG-77 --to max --as mia");
     expect(await story.run("shipment show SALE-2 --as max")).toContain("reworked");
     await story.run("shipment receive SALE-2 --acknowledge-warnings --as max");
+  },
+
+  async "a buyer sees which goods its failure reaches, and a vote withdraws a mistaken one"(story) {
+    const max = (line: string) => story.run(`production ${line} --as max`);
+    await story.run("part create ROD --as mia");
+    await story.run("production batch create ROD 50 --number H1 --as mia");
+    await story.run("shipment despatch DN-1 --lot H1=10 --to max --as mia");
+    await story.run("shipment receive DN-1 --as max");
+    expect(await max("lot show H1")).toMatch(/10pcs.*DN-1/s);
+
+    await story.run("part create PIN --as max");
+    await max("batch create PIN 1 --number P3 --consumed H1=5");
+    const rest = await max("lot inspect H1 --verdict fail --quantity 5");
+    expect(rest).toContain("already made from H1");
+    expect(rest).toContain("recall the affected goods");
+    expect(await max("lot show P3")).toContain("Failed inspection");
+
+    await story.run("shipment despatch DN-2 --lot H1=10 --to max --as mia");
+    await story.run("shipment receive DN-2 --as max");
+    await max("batch create PIN 1 --number P4 --consumed H1=5");
+    const sample = await max("lot inspect H1 --verdict fail --quantity 2");
+    expect(sample).not.toContain("already made from");
+    expect(sample).toMatch(/products.*get no warning.*vote of the validators/s);
+    expect(await max("lot show P4")).not.toContain("Failed inspection");
+
+    const failure = must(/rcll1\w+/.exec(await max("lot inspect P4 --verdict fail"))?.[0], "a failure");
+    expect(await max("lot inspect P4 --verdict pass")).toContain(`${failure} is still unresolved`);
+    const refusal = await story.failure(`service recall cancel ${failure} --as max`);
+    const proposal = must(/governance proposal create cancel-recall \w+/.exec(refusal)?.[0], "a command");
+    await story.run(`${proposal} --wait --as operator-0`);
+    expect(await max("lot show P4")).not.toContain("Failed inspection");
+
+    await story.run("production batch create ROD 50 --number H2 --as mia");
+    await story.run("shipment despatch DN-3 --lot H2=10 --to max --as mia");
+    await story.run("shipment receive DN-3 --as max");
+    await max("batch create PIN 1 --number P5 --consumed H2=10");
+    expect(await max("lot inspect H2 --verdict fail")).toMatch(/recall the affected goods.*It is empty/s);
+    expect(await max("lot show P5")).toContain("Failed inspection");
   },
 
   async "a certifier agrees to the use of a lot that it failed"(story) {
