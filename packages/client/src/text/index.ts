@@ -11,7 +11,7 @@ export * from "./operation-text.ts";
 export { otherwiseText, settlementText } from "./order-text.ts";
 export { formatParameter, parseParameter } from "./parameter-text.ts";
 export { partLabel } from "./part-label.ts";
-export { looksLikeHandle, participantLabel } from "./participant-label.ts";
+export { looksLikeHandle, OUTSIDE_SUFFIX, participantLabel } from "./participant-label.ts";
 export { entityOfId, entityOfKind, isAccessError, type Units, unitsOf } from "./record-fields.ts";
 export { shortId, shortIdText } from "./short-id.ts";
 export * from "./shown-names.ts";

@@ -15,3 +15,6 @@ export function participantLabel(id: Id<"acct">, record: Participant | undefined
   const short = shortId("acct", id);
   return record?.registrar === undefined ? short : short.toUpperCase().replace("ACCT1", HANDLE_PREFIX);
 }
+
+/** OP-1: follows the name of a partner that is not a member. */
+export const OUTSIDE_SUFFIX = " (outside the network)";

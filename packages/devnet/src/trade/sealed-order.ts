@@ -4,7 +4,7 @@ import { getInbox, type InboxAction } from "@touchmark/api";
 import { parseMaterial, parseProcessStep } from "@touchmark/client/files";
 import { NodePassportSource, readPassport } from "@touchmark/client/light";
 import { Amount, bytesToHex, equalBytes, type Id, idToText, must } from "@touchmark/core";
-import { orders, purchaseReferences } from "@touchmark/state";
+import { isEventName, orders, purchaseReferences } from "@touchmark/state";
 import type { AgentEvent } from "@touchmark/tasks/agent";
 import { readUnitProcess, TaskClient, unitProcessLines } from "@touchmark/tasks/internal";
 import { buyPart, designGoods, Market } from "@touchmark/tasks/internal/shop";
@@ -121,8 +121,16 @@ async function playPeople(
 /** A participant that has only the label reads the passport. */
 async function checkPassport({ actors, out }: Demo, unit: Id<"unit">): Promise<void> {
   const reader = await actors.as("bob");
-  const { authenticity } = await readPassport(new NodePassportSource(reader.api, reader.light), { unit });
+  const { authenticity, product } = await readPassport(new NodePassportSource(reader.api, reader.light), {
+    unit,
+  });
   expectEqual("the passport's result", authenticity.result, "genuine");
+  expectEqual("the new product's services", product?.usage.services.length, 0);
+  expectEqual(
+    "a cancelled handover",
+    product?.timeline.some((it) => isEventName(it.kind, "unit.rescinded")),
+    false,
+  );
   expectEqual(
     "the steps",
     (await readUnitProcess(reader, unit)).map((it) => it.status),

@@ -6,6 +6,6 @@ export * from "./file-names.ts";
 export * from "./index.ts";
 export { fileAccessLog, fileGrantsOf, type LoggedRequest } from "./manage-file.ts";
 export { type HashedFile, hashFile, messageOf } from "./order-documents.ts";
-export { keepPartnerKeys, OUTSIDE_SUFFIX, partnerKeyFor } from "./partner-list.ts";
+export { keepPartnerKeys, partnerKeyFor } from "./partner-list.ts";
 export * from "./reads.ts";
 export * from "./store-file.ts";

@@ -1,12 +1,14 @@
 /** The field that names a supplier or a customer, whether or not it is a member. */
+
 import { InputError } from "@touchmark/client";
+import { OUTSIDE_SUFFIX } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { field } from "../fields/field.ts";
 import { lookUpParticipant } from "../fields/records.ts";
 import { participantName, resolveParticipant, unlessNotFound } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Field } from "../runtime/field.ts";
-import { OUTSIDE_SUFFIX, PARTNER_NAME_BYTES_MAX, PartnerList } from "./partner-list.ts";
+import { PARTNER_NAME_BYTES_MAX, PartnerList } from "./partner-list.ts";
 
 /** A member's id, or the name of a partner outside the network. */
 export type TradingPartner = Id<"acct"> | string;

@@ -1,4 +1,5 @@
 /** OP-1, OP-2: reads and extends a company's encrypted list of partners outside the network. */
+
 import { InputError, ignoreDenial } from "@touchmark/client";
 import {
   decryptReleasedKey,
@@ -8,6 +9,7 @@ import {
   newEncryptionKeyPair,
   recipientOfSigningKey,
 } from "@touchmark/client/files";
+import { OUTSIDE_SUFFIX } from "@touchmark/client/text";
 import {
   bytesToHex,
   concatBytes,
@@ -38,7 +40,6 @@ import { decryptionKeyOf, unlockKey } from "./file-key.ts";
 
 export const PARTNER_NAME_BYTES_MAX = 100;
 export const PARTNER_CONTACT_BYTES_MAX = 600;
-export const OUTSIDE_SUFFIX = " (outside the network)";
 /** Validators see the size, which must not reveal the length of a name. */
 const PADDING_BYTES = 128;
 const SPACE = 0x20;

@@ -14,6 +14,7 @@ import {
   decimalQuantity,
   entityOfId,
   entityOfKind,
+  OUTSIDE_SUFFIX,
   partLabel,
   quantityText,
   shortIdText,
@@ -31,7 +32,7 @@ import {
 } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
 import { MEMBER_SUFFIX } from "../files/partner-field.ts";
-import { OUTSIDE_SUFFIX, PartnerList } from "../files/partner-list.ts";
+import { PartnerList } from "../files/partner-list.ts";
 import { totalsOf } from "../production/lists.ts";
 import { readWholeBatch, reportedBatchesOf } from "../production/whole-batch.ts";
 import { candidates, kindOf, participantName } from "../records/names.ts";

@@ -1,6 +1,6 @@
 /** One task receives a member's shipment, goods from an outside supplier, and own goods that come back. */
 import { InputError, ignoreDenial } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
+import { OUTSIDE_SUFFIX, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import {
   CORRECTION_REASON_BYTES_MAX,
@@ -13,7 +13,6 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { partnerField } from "../files/partner-field.ts";
-import { OUTSIDE_SUFFIX } from "../files/partner-list.ts";
 import { describeLot } from "../production/lots.ts";
 import { serialsField } from "../production/pieces.ts";
 import { task } from "../reads/task.ts";

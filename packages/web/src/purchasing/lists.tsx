@@ -21,6 +21,7 @@ import { useIsPermitted } from "../tasks/permission.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { PartnerText } from "../ui/partner-text.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 
 export function shipmentHref(id: Id<"ship">): string {
@@ -71,7 +72,7 @@ export const CreditNotesPage = listPage({
 
 function OutsideSupplier({ reference }: { readonly reference: Digest }) {
   const load = useRead((client) => describePartner(client, reference), [bytesToHex(reference)]);
-  return <bdi>{valueOfLoad(load)}</bdi>;
+  return <PartnerText text={valueOfLoad(load) ?? ""} />;
 }
 
 export const PurchaseOrdersPage = listPage({

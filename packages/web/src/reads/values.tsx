@@ -4,11 +4,11 @@ import type { ComponentChildren } from "preact";
 import { parseId, recordHref } from "../records/ids.ts";
 import { DesignLink, DesignTitle, ParticipantLink, ParticipantName, UnitSerial } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { PartnerText } from "../records/partner-text.tsx";
 import { RecordTitle } from "../records/record-link.tsx";
 import { SuggestedLink } from "../tasks/suggestions.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { lines } from "../ui/details.tsx";
+import { PartnerText } from "../ui/partner-text.tsx";
 import { type Column, TwoLines } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 

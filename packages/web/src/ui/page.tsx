@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { currentChain } from "../network/chains.ts";
 import type { Load } from "../network/use-load.ts";
+import { PartnerText } from "./partner-text.tsx";
 import { Loaded } from "./states.tsx";
 
 export interface PageProps {
@@ -36,7 +37,11 @@ export function Page({ title, badge, description, actions, back, narrow, childre
             <h1>{title}</h1>
             {badge}
           </div>
-          {description && <p class="muted">{description}</p>}
+          {description && (
+            <p class="muted">
+              {typeof description === "string" ? <PartnerText text={description} /> : description}
+            </p>
+          )}
         </div>
         {actions && <div class="row">{actions}</div>}
       </div>

@@ -1,4 +1,4 @@
-import { OUTSIDE_SUFFIX } from "@touchmark/tasks/internal/files";
+import { OUTSIDE_SUFFIX } from "@touchmark/client/text";
 import { Globe } from "lucide-preact";
 
 /** Shows an icon for the suffix of a partner's name, which `Page` explains once. Any other text is unchanged. */
