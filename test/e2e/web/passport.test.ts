@@ -16,7 +16,7 @@ import { expect, test } from "vitest";
 import { scratchDirectory } from "../../support/devnet.ts";
 import { startSuccessorNode } from "../../support/successor-node.ts";
 import { checkLayout } from "./support/accessibility.ts";
-import { alterResponses, expectVisible, openBrowser, openTab, settled } from "./support/browser.ts";
+import { alterResponses, expectVisible, goTo, openBrowser, openTab, settled } from "./support/browser.ts";
 import { button, savedText, upload } from "./support/controls.ts";
 import { clientOf, memoryChip, uniqueName, webDevnet } from "./support/devnet.ts";
 
@@ -242,12 +242,20 @@ test("a visitor sees the passports of a piece and of its batch", async () => {
   expect(await page.locator("main").innerText()).toMatch(/B-Pin.*Declared by the maker/s);
 });
 
-test("a seller sees the name of the outside customer that received a serial number", async () => {
-  await devnet.run("part create OUTSIDE-PUMP --as max");
+test("a seller sees the name of the outside customer that received a serial number, and no empty cards", async () => {
+  const { part } = await devnet.json("part create OUTSIDE-PUMP --as max");
   await devnet.run("production lot import OUTSIDE-PUMP 1 --serials OPU-001 --as max");
   await devnet.run("shipment despatch DN-70 --to Westwerk --serial OPU-001 --as max");
   const page = await openBrowser(devnet.url, "/serials?q=OPU-001", "max");
   await expectVisible(page.getByRole("heading", { name: "Delivered to Westwerk" }));
+  await goTo(page, "/shipments");
+  await expectVisible(page.getByRole("row", { name: /DN-70.*Westwerk.*Outside the network/ }));
+  expect((await page.locator("main").innerText()).match(/outside the network/gi)).toHaveLength(1);
+  await checkLayout(page, "shipments");
+  await goTo(page, `/designs/${part}`);
+  await expectVisible(page.getByRole("heading", { name: "History" }));
+  expect(await page.locator("main").innerText()).not.toMatch(/Open orders|Where used/);
+  await checkLayout(page, "part");
 });
 
 test("an outside customer sees a recall through its delivery link, without an account", async () => {

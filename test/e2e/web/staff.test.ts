@@ -99,8 +99,6 @@ test("after a reload, staff see the expected lines of an order and the outside s
   await page.goto("/receive");
   const expected = page.locator(".row-between", { hasText: `PO-${part} from Rhein Stahl` });
   await expectVisible(expected.getByText(`100kg of ${part}`));
-  await expectVisible(expected.getByRole("img", { name: "Outside the network" }));
-  expect((await page.locator("main").innerText()).match(/outside the network/gi)).toHaveLength(1);
   await checkLayout(page, "expected goods");
   await expected.getByRole("link", { name: "Receive" }).click();
   await fill(page, { Arrived: "60", "Supplier's batch": "HEAT-60" });
