@@ -150,13 +150,7 @@ async function describeScan(subjects: Subjects, { seal, purpose }: Extract<Op, {
     unit instanceof Uint8Array
       ? `the seal of ${await subjects.name("unit", unit)}`
       : await subjects.name("seal", seal);
-  return {
-    title: printable(`${SCAN_VERBS[purpose.kind]} ${name}`),
-    lines: [],
-    notes: ["The ledger verifies the chip's answer, and adds your scan to the product's history."],
-    warnings: [],
-    quantities: [],
-  };
+  return { title: printable(`${SCAN_VERBS[purpose.kind]} ${name}`), lines: [], warnings: [], quantities: [] };
 }
 
 async function describe(subjects: Subjects, op: Op, options: DescribeOptions): Promise<OperationSummary> {

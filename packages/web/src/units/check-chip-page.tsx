@@ -93,13 +93,22 @@ function Product({ seal, unitId, unit }: Subject) {
   );
 }
 
-function Challenge({ id, seal, unitId, chip }: Subject) {
+function Challenge({ id, seal, unitId, unit, chip }: Subject) {
   const start = useAction();
   const check = (present: SealChip) =>
     start({
       title: "Check the chip",
       success: "Opening the result",
-      run: (client) => checkSeal(client, { seal: id, chip: present }),
+      async run(client) {
+        await client.confirm({
+          title: `Check the seal of ${unit.serial}`,
+          lines: [],
+          notes: [
+            "The chip answers a new challenge. The check is free, and appears in the product's history.",
+          ],
+        });
+        return await checkSeal(client, { seal: id, chip: present });
+      },
       onDone(result) {
         saveOwnScan(id, result);
         // The public passport has no viewer, so it cannot recognise a party to the unit's order.
