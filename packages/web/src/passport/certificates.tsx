@@ -16,9 +16,6 @@ const STATUSES: Readonly<Record<PassportCertificate["status"], readonly [string,
 export function Certificates({ product: { certificates } }: { readonly product: Product }) {
   return (
     <Card title="Certificates">
-      {certificates.length === 0 && (
-        <p class="muted small">Neither this unit nor its design has a certificate.</p>
-      )}
       {certificates.map((it) => (
         <Certificate {...it} />
       ))}

@@ -12,13 +12,14 @@ const PASSED_SHOWN_MAX = 8;
 
 export function Inspections({ product: { inspections, unit, maker } }: { readonly product: Product }) {
   const [latest, ...earlier] = inspections;
+  if (latest === undefined) return null;
   const show = (it: PassportInspection) => (
     <Inspection {...it} isByMaker={it.inspector.name === maker.name} />
   );
   return (
     <Card title="Inspection">
-      {latest === undefined ? <p class="muted small">This unit has not been inspected.</p> : show(latest)}
-      {latest !== undefined && unit.quality === "NONE" && (
+      {show(latest)}
+      {unit.quality === "NONE" && (
         <p class="small">The unit has changed since this inspection, so the result no longer counts.</p>
       )}
       {earlier.length > 0 && (
