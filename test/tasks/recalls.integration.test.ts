@@ -65,12 +65,14 @@ async function compareWithModel(story: Story, seed: number): Promise<void> {
   const { shown, expected } = await records.compare();
   expect(shown).toEqual(expected);
   expect(shown.join()).toMatch(/resin.* got \d+ bush/);
+  expect(scenario.steps.map((it) => it.kind)).toEqual(expect.arrayContaining(["split", "takeBack", "return"]));
+  expect(shown.join()).toMatch(/ (\d+) of \1 pieces? recovered/);
 }
 
 taskStories("recalls", {
   ...Object.fromEntries(
     MODEL_SEEDS.map((seed) => [
-      `from any lot, the stock and the customers that the tasks show equal the model's (seed ${seed})`,
+      `from any lot, the stock, batch pages, delivery notes and recalls equal the model's (seed ${seed})`,
       (story: Story) => compareWithModel(story, seed),
     ]),
   ),

@@ -5,15 +5,18 @@
 import { listStock } from "@touchmark/api";
 import { idToText, must } from "@touchmark/core";
 import { collectPages } from "@touchmark/tasks/internal";
+import { deliveryNoteDocument, shipmentPackingSlip } from "@touchmark/tasks/internal/documents";
 import { customersOf, readSupplyChain, showStock } from "@touchmark/tasks/internal/production";
+import { findShipment } from "@touchmark/tasks/internal/purchasing";
 import {
   type Bin,
   COMPANIES,
+  type Delivery,
   type Holder,
   MAKERS,
   PARTS,
 } from "../../../packages/state/test/physical-goods/model.ts";
-import type { Scenario, Step } from "../../../packages/state/test/physical-goods/scenario.ts";
+import { isOutside, type Scenario, type Step } from "../../../packages/state/test/physical-goods/scenario.ts";
 import type { Story } from "./story.ts";
 
 const MEMBERS: Partial<Record<Holder, string>> = { Mia: "mia", Max: "max", Cy: "sue" };
@@ -33,6 +36,19 @@ interface Label {
 }
 
 const nameOf = (holder: Holder) => MEMBERS[holder] ?? holder;
+const sum = <T>(items: readonly T[], count: (item: T) => number) =>
+  items.reduce((total, it) => total + count(it), 0);
+
+/** A correction of an outside delivery note is a return on paper. A member's corrected receipt is not. */
+function onPaper({ goods, count, returned, overstated }: Delivery) {
+  const extra = isOutside(goods) ? overstated : 0;
+  return { sent: count + extra, returned: returned + extra };
+}
+
+interface Comparison {
+  readonly shown: string[];
+  readonly expected: string[];
+}
 
 export class TaskRecords {
   private readonly story: Story;
@@ -115,6 +131,9 @@ export class TaskRecords {
       }
       case "writeOff":
         return await run(`lot write-off ${this.lotOf(bin)} ${step.count}`);
+      case "split":
+        await run(`lot split ${this.lotOf(bin)} ${step.count}`);
+        return await this.adopt(this.labelOf(bin), step.into);
       case "restore":
         await run(`lot restore ${this.lotOf(bin)} --quantity ${step.count} ${REASON}`);
         return await this.adopt(this.labelOf(bin), step.into);
@@ -167,9 +186,11 @@ export class TaskRecords {
         );
         await this.adopt(label, goods);
         return await release();
+      case "return":
       case "correctReceipt": {
         const correction = `--goods ${goods.part}=${count} --reference ${reference} ${REASON}`;
-        await this.run(step.by, `shipment correct-receipt ${earlier(bin)} ${correction}`);
+        const command = step.kind === "return" ? `return --lot ${this.lotOf(bin)}` : "correct-receipt";
+        await this.run(step.by, `shipment ${command} ${earlier(bin)} ${correction}`);
         await this.adopt(label, { ...bin, holder: step.by });
         await receive(reference);
         if (step.by === bin.holder) await release();
@@ -198,12 +219,20 @@ export class TaskRecords {
         const isVisible = from.holder === holder || to.holder === holder || to.holder === from.holder;
         if (isVisible && this.scenario.records.sourcesOf(to).includes(from)) reached.add(to);
       }
-    return this.scenario.model.deliveries.filter((it) => it.from.holder === holder && reached.has(it.from));
+    return this.scenario.model.deliveries.filter((it) => it.from.holder === holder && reached.has(it.from) && it.returned < it.count);
+  }
+
+  async compare(): Promise<Comparison> {
+    const all: Comparison = { shown: [], expected: [] };
+    await this.compareStock(all);
+    await this.compareBatchPages(all);
+    await this.compareDeliveryNotes(all);
+    await this.compareRecalls(all);
+    return { shown: all.shown.toSorted(), expected: all.expected.toSorted() };
   }
 
   /** For each row of each company's stock list: its quantity, and the customers that each of its lots leads to. */
-  async compare() {
-    const [shown, expected]: [string[], string[]] = [[], []];
+  private async compareStock({ shown, expected }: Comparison): Promise<void> {
     for (const company of COMPANIES) {
       const client = await this.story.as(nameOf(company));
       const own = [...this.lots.keys()].filter(
@@ -222,11 +251,85 @@ export class TaskRecords {
           shown.push(`${from} ${it.customer.name.split(" ")[0]} got ${it.quantity} ${it.product}`);
         for (const [key, all] of Map.groupBy(
           this.deliveriesOf(bin),
-          (it) => `${nameOf(it.to)} ${it.from.part}`,
+          (it) => `${nameOf(it.goods.holder)} ${it.from.part}`,
         ))
-          expected.push(`${from} ${key.replace(" ", ` got ${all.reduce((sum, it) => sum + it.count, 0)} `)}`);
+          expected.push(`${from} ${key.replace(" ", ` got ${sum(all, (it) => it.count - it.returned)} `)}`);
       }
     }
-    return { shown: shown.toSorted(), expected: expected.toSorted() };
+  }
+
+  /** What happened to all of a company's goods with the bin's label. */
+  private historyOf(bin: Bin) {
+    const { bins, changes, deliveries } = this.scenario.model;
+    const isOfBatch = (it: Bin) =>
+      it.holder === bin.holder && this.labels.has(it) && this.batchOf(it) === this.batchOf(bin);
+    const changed = (kind: (typeof changes)[number]["kind"]) =>
+      sum(changes, (it) => (it.kind === kind && isOfBatch(it.bin) ? it.count : 0));
+    const bought = deliveries.filter((it) => isOfBatch(it.goods));
+    const sold = deliveries.filter((it) => isOfBatch(it.from)).map(onPaper);
+    return {
+      received: changed("added") + sum(bought, (it) => it.count),
+      consumed: changed("used"),
+      despatched: sum(sold, (it) => it.sent),
+      returned: sum(sold, (it) => it.returned),
+      sentBack: sum(bought, (it) => it.returned),
+      lost: changed("scrapped"),
+      left: sum([...bins].filter(isOfBatch), (it) => it.pieces.length),
+    };
+  }
+
+  /** Each lot leads to the same figures. */
+  private async compareBatchPages({ shown, expected }: Comparison): Promise<void> {
+    for (const [bin, lot] of this.lots) {
+      if (!this.scenario.model.bins.has(bin)) continue;
+      const page = await this.story.json(`production lot show ${lot} --as ${nameOf(bin.holder)}`);
+      for (const [name, count] of Object.entries(this.historyOf(bin))) {
+        const figure = `Page of ${bin.holder}'s ${this.batchOf(bin)} ${lot}: ${name}`;
+        shown.push(`${figure} ${page[name] ?? "0pcs"}`);
+        expected.push(`${figure} ${count}pcs`);
+      }
+    }
+  }
+
+  private async compareDeliveryNotes({ shown, expected }: Comparison): Promise<void> {
+    for (const delivery of this.scenario.model.deliveries) {
+      const { from, goods, count, overstated } = delivery;
+      const client = await this.story.as(nameOf(from.holder));
+      const reference = must(this.references.get(goods), "the goods' shipment");
+      const { tables } = isOutside(goods)
+        ? await deliveryNoteDocument(client, reference)
+        : await shipmentPackingSlip(client, (await findShipment(client, reference)).id);
+      const quantities = tables[0]?.rows.flat().filter((it) => it.endsWith("pcs"));
+      const { returned } = onPaper(delivery);
+      shown.push(`Note ${reference}: ${quantities}`);
+      expected.push(`Note ${reference}: ${count + overstated}pcs${returned > 0 ? `,${returned}pcs` : ""}`);
+    }
+  }
+
+  /** Recalls each batch number of resin. Its marks follow the entered links, also those that were corrected. */
+  private async compareRecalls({ shown, expected }: Comparison): Promise<void> {
+    const { steps, model, records } = this.scenario;
+    const resins = steps.filter((it) => it.kind === "import").map((it) => it.bin);
+    for (const [number, bins] of Map.groupBy(resins, (it) => this.labelOf(it).number)) {
+      const lot = this.lotOf(must(bins[0], "a delivery of resin"));
+      const { recall } = await this.story.json(`service recall create --lot ${lot} ${REASON} --as mia`);
+      this.story.advance("1m");
+      const affected = new Set(bins);
+      for (const source of affected)
+        for (const it of model.bins) if (records.sourcesOf(it).includes(source)) affected.add(it);
+      for (const company of COMPANIES) {
+        const start = `Recall of ${number}, for ${company}:`;
+        const { customers = [] } = await this.story.json<{ customers?: Record<string, string>[] }>(
+          `service recall show ${recall} --as ${nameOf(company)}`,
+        );
+        for (const it of customers)
+          shown.push(`${start} ${it["customer"]?.split(" ")[0]} ${it["item"]} ${it["progress"]}`);
+        const own = model.deliveries.filter((it) => it.from.holder === company && affected.has(it.goods));
+        for (const [key, all] of Map.groupBy(own, (it) => `${nameOf(it.goods.holder)} ${it.goods.part}`)) {
+          const [sent, returned] = [sum(all, (it) => onPaper(it).sent), sum(all, (it) => onPaper(it).returned)];
+          expected.push(`${start} ${key} ${returned} of ${sent} ${sent === 1 ? "piece" : "pieces"} recovered`);
+        }
+      }
+    }
   }
 }

@@ -23,14 +23,32 @@ export interface Bin {
   readonly contains: readonly number[];
 }
 
+/** Goods that really changed hands. */
+export interface Delivery {
+  readonly from: Bin;
+  readonly goods: Bin;
+  readonly count: number;
+  readonly price: number;
+  returned: number;
+  /** The pieces that are on the delivery note, but never left. */
+  overstated: number;
+}
+
+/** What happened to goods within one company. */
+interface Change {
+  readonly kind: "added" | "used" | "scrapped";
+  readonly bin: Bin;
+  readonly count: number;
+}
+
 export function sequence(length: number, first = 0): number[] {
   return Array.from({ length }, (_, at) => first + at);
 }
 
 export class Model {
   readonly bins = new Set<Bin>();
-  /** Each time that goods really changed hands. */
-  readonly deliveries: { from: Bin; to: Holder; count: number }[] = [];
+  readonly deliveries: Delivery[] = [];
+  readonly changes: Change[] = [];
   private readonly payments: { from: Holder; to: Holder; cents: number }[] = [];
   private readonly random: Prng;
 
@@ -50,18 +68,43 @@ export class Model {
     return { ...bin, pieces: pieces.slice(0, count) };
   }
 
+  /** Goods that were bought outside the network, made or found. */
+  create(bin: Bin): Bin {
+    this.changes.push({ kind: "added", bin, count: bin.pieces.length });
+    return this.add(bin);
+  }
+
+  destroy(kind: "used" | "scrapped", bin: Bin, count: number): Bin {
+    this.changes.push({ kind, bin, count });
+    return this.remove(bin, count);
+  }
+
+  /** Goods that were taken for scrap turn up again. */
+  salvage(bin: Bin, count: number): Bin {
+    this.changes.push({ kind: "scrapped", bin, count: -count });
+    return this.add({ ...bin, pieces: sequence(count) });
+  }
+
   move(bin: Bin, count: number, holder = bin.holder): Bin {
-    if (holder !== bin.holder) this.deliveries.push({ from: bin, to: holder, count });
     return this.add({ ...this.remove(bin, count), holder });
   }
 
-  sell(bin: Bin, count: number, buyer: Company, price: number): Bin {
-    this.payments.push({ from: buyer, to: bin.holder, cents: count * price });
-    return this.move(bin, count, buyer);
+  deliver(from: Bin, count: number, to: Holder, price = 0): Delivery {
+    const delivery = { from, goods: this.move(from, count, to), count, price, returned: 0, overstated: 0 };
+    this.deliveries.push(delivery);
+    this.payments.push({ from: to, to: from.holder, cents: count * price });
+    return delivery;
+  }
+
+  giveBack(delivery: Delivery, count: number): Bin {
+    const { from, goods, price } = delivery;
+    delivery.returned += count;
+    this.payments.push({ from: from.holder, to: goods.holder, cents: count * price });
+    return this.move(goods, count, from.holder);
   }
 
   make(part: Part, inputs: readonly Bin[]): Bin {
-    return this.add({
+    return this.create({
       holder: MAKERS[part],
       part,
       isSerialised: this.random.chance(0.5),

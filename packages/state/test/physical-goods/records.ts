@@ -153,7 +153,7 @@ export class Records {
   adjust(
     by: Holder,
     shipment: Id<"ship">,
-    purpose: "lower" | "raise",
+    purpose: "lower" | "raise" | "return",
     goods: Bin,
     credit?: number,
   ): Id<"lot"> {

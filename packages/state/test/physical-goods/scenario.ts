@@ -2,13 +2,14 @@
  * Random activity with recording mistakes. Goods that a mistake has removed from the records wait in their own bin
  * for the correction. All other goods stay in use, including the rest of a wrong lot and its products.
  */
-import { DAY, Prng } from "@touchmark/core";
+import { DAY, type Id, Prng } from "@touchmark/core";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import { idIn } from "../modules/certification/world.ts";
 import {
   type Bin,
   COMPANIES,
   CUSTOMERS,
+  type Delivery,
   type Holder,
   INPUT_PER_PIECE,
   INPUTS,
@@ -45,13 +46,13 @@ export type Step = { readonly bin: Bin; readonly count: number } & (
   | { kind: "make"; inputs: readonly { from: Bin; count: number }[] }
   | { kind: "reverse"; returned: Returned }
   | { kind: "amend"; added: Bin; returned: Returned }
-  | { kind: "restore"; into: Bin }
+  | { kind: "restore" | "split"; into: Bin }
   | { kind: "count"; restored?: Bin | undefined; found?: Bin | undefined }
   | { kind: "despatch"; goods: Bin; to: Holder }
   /** `count` is what the receiver reports as missing. */
   | { kind: "receive"; goods: Bin }
   | { kind: "reverseDespatch" | "takeBack"; goods: Bin }
-  | { kind: "correctReceipt"; goods: Bin; by: Holder }
+  | { kind: "correctReceipt" | "return"; goods: Bin; by: Holder }
 );
 
 const RESIN_DELIVERIES = 5;
@@ -61,12 +62,15 @@ const BIN_MIN = 2 * INPUT_PER_PIECE;
 /** A job names at most 16 ranges of a serialised input. */
 const OUTPUT_MAX = { bush: 30, hinge: 7 } as const;
 const DELAY_STEPS = { min: 2, max: 15 } as const;
+/** One split and one return of each kind happen in this many steps. */
+const REGROUP_STEPS = 4;
 const ALL_INVOICES_DUE = 90n * DAY;
 const reason = "Mistake";
 
 const restoredIn = (receipt: Receipt) => idIn(receipt, "lot.restored", "lot", "into");
 const countOf = (...goods: readonly Bin[]) => goods.flatMap((it) => it.pieces).length;
 const isInput = (bin: Bin) => bin.part !== "hinge" && bin.holder === MAKERS[productOf(bin)];
+export const isOutside = (bin: Bin) => CUSTOMERS.some((it) => it === bin.holder);
 const productOf = (bin: Bin) => (bin.part === INPUTS.bush ? "bush" : "hinge");
 
 export class Scenario {
@@ -81,6 +85,9 @@ export class Scenario {
   /** A bin has one open mistake at a time, because a count would also correct the others. */
   private readonly disputed = new Set<Bin>();
 
+  /** The sales without a mistake, from which the buyer can return goods. */
+  private readonly sales = new Map<Delivery, Id<"ship">>();
+
   constructor(seed: number) {
     this.random = new Prng(seed);
     this.model = new Model(this.random);
@@ -94,6 +101,9 @@ export class Scenario {
     let kinds: Mistake[] = [];
     for (let step = 0; step <= steps + DELAY_STEPS.max; step++) {
       this.work();
+      if (step % REGROUP_STEPS === 0) this.split();
+      if (step % REGROUP_STEPS === 1) this.returnFromOutside();
+      if (step % REGROUP_STEPS === 2) this.returnFromMember();
       // Marks must also follow the corrections that come after a recall.
       if (step === Math.floor(steps / 2)) records.recall(random.pick(resins));
       if (kinds.length === 0) kinds = random.shuffle(MISTAKES);
@@ -115,7 +125,7 @@ export class Scenario {
   }
 
   private importResin(delivery: number): Bin {
-    const bin = this.model.add({
+    const bin = this.model.create({
       holder: MAKERS.resin,
       part: "resin",
       isSerialised: false,
@@ -156,7 +166,7 @@ export class Scenario {
   /** Leaves enough for one more piece. */
   private consume(bin: Bin, available = bin.pieces.length): Bin {
     const max = Math.min(Math.floor(available / INPUT_PER_PIECE) - 1, OUTPUT_MAX[productOf(bin)]);
-    return this.model.remove(bin, this.random.between(Math.ceil(max / 2), max) * INPUT_PER_PIECE);
+    return this.model.destroy("used", bin, this.random.between(Math.ceil(max / 2), max) * INPUT_PER_PIECE);
   }
 
   private terms(bin: Bin) {
@@ -186,14 +196,60 @@ export class Scenario {
       this.steps.push({ kind: "make", bin: product, count: countOf(product), inputs: counts });
     } else if (action === "sell") {
       const terms = this.terms(bin);
-      const sold = model.sell(bin, this.some(bin), terms.buyer, terms.price);
-      records.enter(sold, this.receive(bin, sold, this.send(bin, sold, terms)), bin);
+      const sale = model.deliver(bin, this.some(bin), terms.buyer, terms.price);
+      const sent = this.send(bin, sale.goods, terms);
+      records.enter(sale.goods, this.receive(bin, sale.goods, sent), bin);
+      this.sales.set(sale, sent.shipment);
     } else if (action === "deliver")
-      this.deliver(bin, model.move(bin, this.some(bin), random.pick(CUSTOMERS)));
+      this.deliver(bin, model.deliver(bin, this.some(bin), random.pick(CUSTOMERS)).goods);
     else {
-      this.lose(bin, model.remove(bin, 1));
+      this.lose(bin, model.destroy("scrapped", bin, 1));
       this.addWriteOff(bin, 1);
     }
+  }
+
+  private split(): void {
+    const bin = this.pickUndisputed();
+    if (bin === undefined) return;
+    const into = this.model.move(bin, this.some(bin));
+    this.steps.push({ kind: "split", bin, into, count: countOf(into) });
+    const { lot, quantity, positions } = this.records.item(bin, into);
+    const receipt = this.chain.mustSend(bin.holder, { kind: "lot.split", lot, quantities: [quantity], positions });
+    this.records.enter(into, idIn(receipt, "lot.split", "lot", "part"), bin);
+  }
+
+  private returnFromOutside(): void {
+    const { model, random } = this;
+    const [delivery] = random.shuffle(
+      model.deliveries.filter((it) => isOutside(it.goods) && countOf(it.goods) > 0),
+    );
+    if (delivery === undefined) return;
+    const held = countOf(delivery.goods);
+    const count = random.chance(0.5) ? held : random.between(1, held);
+    this.takeBack(delivery.goods, model.giveBack(delivery, count));
+  }
+
+  private takeBack(sent: Bin, goods: Bin): void {
+    const { records, chain } = this;
+    this.steps.push({ kind: "takeBack", bin: sent, goods, count: countOf(goods) });
+    const op = { kind: "delivery.takeBack", reason, items: [records.item(sent, goods)] };
+    const lot = idIn(chain.mustSend(goods.holder, op), "lot.split", "lot", "part");
+    chain.mustSend(goods.holder, { kind: "lot.release", lot });
+    records.enter(goods, lot, sent);
+  }
+
+  private returnFromMember(): void {
+    const [sale] = this.random.shuffle(
+      [...this.sales].filter(([{ goods }]) => countOf(goods) > 1 && !this.disputed.has(goods)),
+    );
+    if (sale === undefined) return;
+    const [delivery, shipment] = sale;
+    const { goods: bin, price } = delivery;
+    const goods = this.model.giveBack(delivery, this.some(bin));
+    this.steps.push({ kind: "return", bin, goods, count: countOf(goods), by: bin.holder });
+    const lot = this.records.adjust(bin.holder, shipment, "return", goods, countOf(goods) * price);
+    this.chain.mustSend(goods.holder, { kind: "lot.release", lot });
+    this.records.enter(goods, lot, bin);
   }
 
   private send(bin: Bin, goods: Bin, terms: ReturnType<Scenario["terms"]>, ...excess: readonly Bin[]) {
@@ -303,19 +359,14 @@ export class Scenario {
   }
 
   outsideDespatch(): Correction | undefined {
-    const { model, records, chain } = this;
+    const { model } = this;
     const bin = this.pick();
     if (bin === undefined) return undefined;
-    const sent = model.move(bin, this.some(bin), this.random.pick(CUSTOMERS));
+    const delivery = model.deliver(bin, this.some(bin), this.random.pick(CUSTOMERS));
     const kept = model.move(bin, 1);
-    this.deliver(bin, sent, kept);
-    return () => {
-      this.steps.push({ kind: "takeBack", bin: sent, goods: kept, count: countOf(kept) });
-      const op = { kind: "delivery.takeBack", reason, items: [records.item(sent, kept)] };
-      const lot = idIn(chain.mustSend(bin.holder, op), "lot.split", "lot", "part");
-      chain.mustSend(bin.holder, { kind: "lot.release", lot });
-      records.enter(kept, lot, sent);
-    };
+    delivery.overstated = countOf(kept);
+    this.deliver(bin, delivery.goods, kept);
+    return () => this.takeBack(delivery.goods, kept);
   }
 
   highReceipt(): Correction | undefined {
@@ -324,7 +375,9 @@ export class Scenario {
     if (bin === undefined) return undefined;
     const terms = this.terms(bin);
     const kept = model.move(bin, Math.ceil(this.some(bin) / 2));
-    const sold = model.sell(bin, this.some(bin), terms.buyer, terms.price);
+    const sale = model.deliver(bin, this.some(bin), terms.buyer, terms.price);
+    const sold = sale.goods;
+    sale.overstated = countOf(kept);
     const sent = this.send(bin, sold, terms, kept);
     records.enter(sold, this.receive(bin, sold, sent), bin);
     return this.dispute(sold, () => {
@@ -346,7 +399,7 @@ export class Scenario {
     const bin = this.pick();
     if (bin === undefined) return undefined;
     const terms = this.terms(bin);
-    const sold = model.sell(bin, this.some(bin) + 1, terms.buyer, terms.price);
+    const sold = model.deliver(bin, this.some(bin) + 1, terms.buyer, terms.price).goods;
     const sent = this.send(bin, sold, terms);
     const overlooked = model.move(sold, this.some(sold));
     records.enter(sold, this.receive(bin, sold, sent, overlooked), bin);
@@ -360,7 +413,7 @@ export class Scenario {
   loss(): Correction | undefined {
     const bin = this.pickUndisputed();
     if (bin === undefined) return undefined;
-    const lost = this.model.remove(bin, this.some(bin));
+    const lost = this.model.destroy("scrapped", bin, this.some(bin));
     return this.dispute(bin, () => {
       // A count cannot name the missing serial numbers.
       if (bin.isSerialised) this.lose(bin, lost);
@@ -377,13 +430,15 @@ export class Scenario {
     const { model, records } = this;
     const bin = this.pickUndisputed((it) => !it.isSerialised && it.holder === MAKERS[it.part]);
     if (bin === undefined) return undefined;
-    const found = model.add({ ...bin, pieces: sequence(this.some(bin)) });
+    const uncounted = model.add({ ...bin, pieces: sequence(this.some(bin)) });
     return this.dispute(bin, () => {
-      const receipt = this.count(bin, found.pieces.length);
-      const count = countOf(bin, found);
-      const restored = Math.min(found.pieces.length, this.writtenOff.get(bin) ?? 0);
+      const surplus = countOf(model.remove(uncounted, countOf(uncounted)));
+      const receipt = this.count(bin, surplus);
+      const count = countOf(bin) + surplus;
+      const restored = Math.min(surplus, this.writtenOff.get(bin) ?? 0);
       this.addWriteOff(bin, -restored);
-      const back = restored > 0 ? model.move(found, restored) : undefined;
+      const back = restored > 0 ? model.salvage(bin, restored) : undefined;
+      const found = model.create({ ...bin, pieces: sequence(surplus - restored) });
       if (back) records.enter(back, restoredIn(receipt), bin);
       this.steps.push({
         kind: "count",
