@@ -349,6 +349,11 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       }),
     ],
     [
+      "GET /v1/stock/totals",
+      caseOf(PARTY_KEY, `/v1/stock/totals?owner=${cy}&lot=${idsOf(world, "lots")[0]}`),
+    ],
+    ["GET /v1/recalls/{id}/sales", caseOf(PARTY_KEY, `${recall}/sales?seller=${cy}`, { evidence: "items" })],
+    [
       "GET /v1/stock/receipts",
       caseOf(PARTY_KEY, `/v1/stock/receipts?owner=${cy}&lot=${idsOf(world, "lots")[0]}`, {
         evidence: "items",

@@ -65,7 +65,9 @@ async function compareWithModel(story: Story, seed: number): Promise<void> {
   const { shown, expected } = await records.compare();
   expect(shown).toEqual(expected);
   expect(shown.join()).toMatch(/resin.* got \d+ bush/);
-  expect(scenario.steps.map((it) => it.kind)).toEqual(expect.arrayContaining(["split", "takeBack", "return"]));
+  expect(scenario.steps.map((it) => it.kind)).toEqual(
+    expect.arrayContaining(["split", "takeBack", "return"]),
+  );
   expect(shown.join()).toMatch(/ (\d+) of \1 pieces? recovered/);
 }
 
@@ -268,13 +270,10 @@ taskStories("recalls", {
     expect(names.flatMap((it) => it?.split("; ")).toSorted()).toEqual(
       [1, 2, 3, 4, 5].map((it) => `batch S${it} of SHIM`),
     );
-    // S1 is sold, S2 and S3 each have one of two lots in quarantine, and S4 and S5 have their only lot there.
+    // Ben has not received its shipment yet, and Otto's goods are not recalled.
     expect(
-      await recalls.readAverageProgress(
-        mia,
-        opened.map((it) => it.id),
-      ),
-    ).toEqual({ count: 1, overall: { lots: 50 } });
+      (await recalls.readRecovery(mia, must(opened[0], "the recall").id)).map(recalls.describeRecovery),
+    ).toEqual(["0 of 140 pieces recovered"]);
     const quoting = new TaskClient({
       ...options,
       store: memoryStore(),
@@ -350,12 +349,6 @@ taskStories("recalls", {
     const mia = await story.as("mia");
     const { products } = recalls.impactOf(await readSupplyChain(mia, "OUT-1"), await mia.me());
     expect(products.map((it) => it.record?.warnings.length)).toEqual(new Array(17).fill(1));
-    const firstFour = products
-      .filter((it) => /^S[0-3]$/.test(it.name))
-      .map((it) => it.record?.warnings[0]?.source);
-    const ids = (await findMine(mia, recallRecords, () => true)).map((it) => it.id);
-    const averaged = ids.filter((it) => firstFour.includes(idToText("rcll", it)));
-    expect(await recalls.readAverageProgress(mia, averaged)).toEqual({ count: 4, overall: { lots: 25 } });
   },
 
   async "a trace, a quarantine and a recall from a returned input cover its whole batch"(story) {
@@ -369,7 +362,9 @@ taskStories("recalls", {
     await mia("shipment despatch DN-1 --to Nord --lot V-1=70");
 
     expect(await mia("production stock --part BRASS")).toMatch(/HEAT-1 +77\.5kg +OPEN/);
-    expect(await mia("production lot show HEAT-1")).toMatch(/77\.5kg.* 75kg.* 2\.5kg.*Acme/s);
+    expect(await mia("production lot show HEAT-1")).toMatch(
+      /made +100kg.*used +22\.5kg.*left +77\.5kg.* 75kg.* 2\.5kg.*Acme/is,
+    );
     expect(await mia("production lot show V-1")).toMatch(/BRASS +HEAT-1 +22\.5kg/);
     expect(await mia("production trace HEAT-1")).toContain("22.5kg consumed by");
     expect(await mia("production trace V-1 --backward")).toContain("22.5kg consumed from");
@@ -401,11 +396,8 @@ taskStories("recalls", {
     );
     expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs/);
     expect(await optionsOf(recalls.createRecall)).toMatchObject([{ facts: ["77.5\u00a0kg"] }]);
-    // Three lots are in quarantine, but the customer still has the fourth.
     await mia("service recall quarantine HEAT-1");
-    const issuer = await story.as("mia");
-    const opened = must((await findMine(issuer, recallRecords, () => true))[0], "the recall");
-    expect((await recalls.readRecallProgress(issuer, opened.id)).overall).toEqual({ lots: 70 });
+    expect(await mia("service recall show Porous")).toMatch(/Nord.* VALVE +0 of 70 pieces recovered +70pcs/);
     expect(await mia("production lot count HEAT-1 70.4kg --reason Weighed")).toMatch(
       /Count 70\.4kg of BRASS, batch HEAT-1\n +On record +77\.5kg.*\n +Written off +7\.1kg\n(?! +You sign)/,
     );
@@ -413,7 +405,8 @@ taskStories("recalls", {
     expect(await mia("shipment delivery recalled Soft")).toContain("DN-1");
     await mia("shipment receive DN-1 --reason Recalled");
     expect(await arrowQuantities()).toEqual([100_000_000, 22_500_000, 0]);
-    expect((await recalls.readRecallProgress(issuer, opened.id)).overall).toEqual({ lots: 100 });
+    expect(await mia("service recall show Porous")).toMatch(/Nord.* 70 of 70 pieces recovered +0pcs/);
+    expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs +70pcs/);
   },
 
   async "the deliveries of a supplier's batch are one batch, and its namesakes are others"(story) {
@@ -425,7 +418,16 @@ taskStories("recalls", {
     await run("production batch create PIN 12 --number P-1 --consumed H-7=12");
     await run("production lot split P-1 4");
     await run("production batch reverse P-1 --quantity 9 --reason Miscounted");
+    // Neither a reversed despatch nor a subcontractor makes a customer.
+    await run("shipment despatch DN-0 --to Ost --lot P-1=2");
+    await run("shipment reverse DN-0 --reason Mistake");
+    await run("shipment despatch SUB-1 --to Galvano --lot P-1=1 --subcontract Plating");
+    const totalsOf = (batch: string) => story.json(`production lot show ${batch} --as mia`);
+    expect(await totalsOf("P-1")).toMatchObject({ received: "3pcs", subcontracted: "1pcs", left: "2pcs" });
+    await run("shipment receive SUB-1");
     await run("shipment despatch DN-1 --to Nord --lot P-1=3");
+    expect(await totalsOf("P-1")).toMatchObject({ despatched: "3pcs", left: "0pcs" });
+    expect(await totalsOf("P-1")).not.toHaveProperty("returned");
     expect(await story.json("production lot count H-7 16 --reason Count --as mia")).toMatchObject({
       newLots: [],
     });
@@ -467,6 +469,9 @@ taskStories("recalls", {
     expect(await run(`service recall affected ${second} --reason Soft`)).toMatch(
       /Opened 1 recall.*Another batch/s,
     );
+    expect(await story.json("service recall show Soft --as mia")).toMatchObject({
+      customers: [{ item: "PIN", progress: "0 of 3 pieces recovered" }],
+    });
   },
 
   async "raw material that was split, merged, used up or sold is traced from its registered lot"(story) {
@@ -484,6 +489,13 @@ taskStories("recalls", {
     const { lot: sold } = await story.json("production stock --batch WAX --as mia");
     for (const it of [parts[0], merged, sold]) expect(await rootsOf(it)).toEqual([lot]);
     for (const it of [second, mixture]) expect(await rootsOf(it)).toEqual([it]);
+    expect(await sue(`production lot show ${merged}`)).toMatchObject({
+      received: "10kg",
+      consumed: "1kg",
+      despatched: "5kg",
+      left: "4kg",
+    });
+    expect(await sue(`production lot show ${mixture}`)).toMatchObject({ received: "2kg", left: "2kg" });
   },
 
   async "a quarantine includes the goods that came back from a subcontractor"(story) {

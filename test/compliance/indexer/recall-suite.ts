@@ -160,7 +160,7 @@ function reportTests(database: NewDatabase): void {
       await node.get(recallProgress, "/v1/recalls/{id}/progress", { id: idToText("rcll", recall) }),
     ).toEqual({
       ...{ units: 3, repaired: 1, replaced: 0, refunded: 1, outOfService: 1 },
-      overall: expect.objectContaining({ units: 100 }),
+      overall: 100,
     });
   });
 

@@ -107,7 +107,9 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
   await press(page, "Quarantine 1 lot");
   await submitForm(page, "Recall affected goods", { Reason: `${material} melts` });
   await button(page, /3\skg in stock.*Recalled.*In quarantine/).waitFor();
-  await card(page, "1 open recall").getByText("50%").waitFor();
+  await card(page, "1 open recall")
+    .getByText(/0 of 2\skg recovered/)
+    .waitFor();
   await checkLayout(page, "supply chain");
   await page.getByRole("link", { name: "Deliveries" }).click();
   expect(await savedText(button(page, "Download CSV"))).toContain(
@@ -119,7 +121,7 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
   await button(page, "Refresh").click();
   await page.getByText("This node lacks early blocks").waitFor();
   expect(await card(page, "At least 1 customer").innerText()).not.toContain("kg");
-  expect(await page.locator("main").innerText()).not.toContain("%");
+  expect(await page.locator("main").innerText()).not.toContain("recovered");
 
   await page.unroute("**/v1/trace?*");
 
@@ -150,14 +152,12 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
     .getByRole("row", { name: /2\.5\skg/ })
     .getByRole("link")
     .click();
-  await card(page, "This lot")
-    .getByText(/^2\.5\skg/)
-    .waitFor();
+  await page.getByText(/Received or made\s*100\skg\s*Used\s*22\.5\skg\s*Left\s*77\.5\skg/).waitFor();
   await checkLayout(page, "batch with two lots");
   await page.getByRole("link", { name: "Supply chain" }).click();
   expect(await card(page, "1 customer").innerText()).toMatch(/max\s+70\spcs/);
   await submitForm(page, "Recall affected goods", { Reason: `${heat} is porous` });
-  await card(page, "1 open recall").getByText("0%", { exact: true }).waitFor();
+  await card(page, "1 open recall").getByText("0 of 70 pieces recovered").waitFor();
   await checkLayout(page, "recalled batch");
   expect(await devnet.run(`production stock --batch ${valve}-1 --as max`)).toMatch(/70pcs.*Recalled/);
 });

@@ -219,7 +219,9 @@ export class TaskRecords {
         const isVisible = from.holder === holder || to.holder === holder || to.holder === from.holder;
         if (isVisible && this.scenario.records.sourcesOf(to).includes(from)) reached.add(to);
       }
-    return this.scenario.model.deliveries.filter((it) => it.from.holder === holder && reached.has(it.from) && it.returned < it.count);
+    return this.scenario.model.deliveries.filter(
+      (it) => it.from.holder === holder && reached.has(it.from) && it.returned < it.count,
+    );
   }
 
   async compare(): Promise<Comparison> {
@@ -326,8 +328,13 @@ export class TaskRecords {
           shown.push(`${start} ${it["customer"]?.split(" ")[0]} ${it["item"]} ${it["progress"]}`);
         const own = model.deliveries.filter((it) => it.from.holder === company && affected.has(it.goods));
         for (const [key, all] of Map.groupBy(own, (it) => `${nameOf(it.goods.holder)} ${it.goods.part}`)) {
-          const [sent, returned] = [sum(all, (it) => onPaper(it).sent), sum(all, (it) => onPaper(it).returned)];
-          expected.push(`${start} ${key} ${returned} of ${sent} ${sent === 1 ? "piece" : "pieces"} recovered`);
+          const [sent, returned] = [
+            sum(all, (it) => onPaper(it).sent),
+            sum(all, (it) => onPaper(it).returned),
+          ];
+          expected.push(
+            `${start} ${key} ${returned} of ${sent} ${sent === 1 ? "piece" : "pieces"} recovered`,
+          );
         }
       }
     }

@@ -64,6 +64,9 @@ export const tracedLot = tuple({
 });
 export type TracedLot = ValueOf<typeof tracedLot>;
 
+/** OP-5: the ledger records a reversed outside despatch as a return. Only the start of its reason differs. */
+export const REVERSAL_PREFIX = "Reversed: ";
+
 export const TRACE_EDGE_KINDS = [
   "registered",
   "imported",
@@ -94,6 +97,7 @@ export const TRACE_EDGE_KINDS = [
   "recovered",
   "found",
   "offeredToMember",
+  "despatchReversed",
 ] as const;
 export const TRACE_DIRECTIONS = ["forward", "backward"] as const;
 export type TraceDirection = (typeof TRACE_DIRECTIONS)[number];
@@ -264,6 +268,37 @@ export const listStockBatches = get("/v1/stock/batches", {
     ),
   },
   response: jsonResponse("The batches.", tuple({ items: list(stockBatch, 0, BATCH_QUERY_LOTS_MAX) })),
+  problems: INDEX_PROBLEMS,
+});
+
+/** What has happened to all of a company's goods of one batch, net of corrections. */
+const batchTotals = tuple({
+  /** Includes goods that the company made, registered or found. */
+  received: tracedQuantity,
+  /** Already deducted from `received`. */
+  reversed: tracedQuantity,
+  /** By jobs, and in mixtures with other batches. */
+  consumed: tracedQuantity,
+  /** The pieces that became units. */
+  converted: tracedQuantity,
+  /** To customers. Goods for a member are stock until it receives them. */
+  despatched: tracedQuantity,
+  /** By customers. */
+  returned: tracedQuantity,
+  /** To suppliers. */
+  sentBack: tracedQuantity,
+  /** At subcontractors outside the network. */
+  subcontracted: tracedQuantity,
+  lost: tracedQuantity,
+});
+export type BatchTotals = ValueOf<typeof batchTotals>;
+
+export const getBatchTotals = get("/v1/stock/totals", {
+  visibility: visibilityOf(lots),
+  description:
+    "Adds up the movements of the company's whole batch to which a lot belongs. `totals` is absent if the company has no such batch, if the batch has too many lots, or if the node lacks early blocks.",
+  query: { owner: idParameter("acct"), lot: idParameter("lot") },
+  response: jsonResponse("The totals.", tuple({ totals: optional(batchTotals) })),
   problems: INDEX_PROBLEMS,
 });
 

@@ -2,6 +2,7 @@
 
 import {
   boolean,
+  digestSchema,
   idSchema,
   integer,
   list,
@@ -14,12 +15,14 @@ import {
 import {
   ASSEMBLY_DEPTH_MAX,
   choice,
+  className,
   countSchema,
   lots,
   recallReason,
   refundRequests,
   remedyKind,
   serialText,
+  unitName,
   units,
 } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
@@ -33,7 +36,7 @@ import {
   searchLimit,
 } from "../declaration/pages.ts";
 import { idParameter, requiredText } from "../declaration/parameters.ts";
-import { tracedLot } from "../production/endpoints.ts";
+import { tracedLot, tracedQuantity } from "../production/endpoints.ts";
 
 export const WARNING_RECORDS_MAX = 50;
 export const RECORD_WARNINGS_MAX = 16;
@@ -94,6 +97,29 @@ export const listRecalledLots = get("/v1/recalls/{id}/lots", {
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
 });
 
+const recalledSale = tuple({
+  /** Either a member, or the reference of a partner outside the network. */
+  customer: optional(idSchema("acct")),
+  outsideCustomer: optional(digestSchema),
+  material: className,
+  version: optional(idSchema("vers")),
+  unit: unitName,
+  /** Net of corrections, but not of returns. */
+  sent: tracedQuantity,
+  returned: tracedQuantity,
+});
+export type RecalledSale = ValueOf<typeof recalledSale>;
+
+export const listRecalledSales = get("/v1/recalls/{id}/sales", {
+  visibility: visibilityOf(lots),
+  description:
+    "Lists the recalled lots that a company has delivered to its direct customers, with the quantities that have come back. A page can be empty and still have a `next`.",
+  parameters: { id: idParameter("rcll") },
+  query: { seller: idParameter("acct"), after: afterUnit, limit: searchLimit },
+  response: pageResponse(tuple({ items: list(recalledSale, 0, SEARCH_PAGE_MAX), next: cursor })),
+  problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
+});
+
 const namedUnit = tuple({ id: unitId, serial: serialText });
 const recalledUnit = tuple({
   id: unitId,
@@ -133,8 +159,6 @@ export const listRefundRequests = get("/v1/recalls/{id}/requests", {
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
 });
 
-const percent = optional(integer(0, 100));
-
 export const recallProgress = tuple({
   /** The units that the recall has reached, without the assemblies that contain them. */
   units: countSchema,
@@ -143,8 +167,8 @@ export const recallProgress = tuple({
   refunded: countSchema,
   /** Scrapped or retired without a remedy. */
   outOfService: countSchema,
-  /** RC-16: the shares of the lots that cannot be used, and of the units that are remedied or out of service. */
-  overall: optional(tuple({ lots: percent, units: percent })),
+  /** RC-16: the percentage of all holders' units that are remedied or out of service. */
+  overall: optional(integer(0, 100)),
   next: cursor,
 });
 export type RecallProgress = ValueOf<typeof recallProgress>;
@@ -163,7 +187,7 @@ export function completionOf({
 export const getRecallProgress = get("/v1/recalls/{id}/progress", {
   visibility: visibilityOf(units),
   description:
-    "Counts the units that a recall has reached, by remedy. In members mode, it counts those that the caller made or holds. A page counts up to 10,000 units, so add up the counts of all pages. For the issuer, the first page has `overall`: the percentages of lots in quarantine and of completed units among all holders, rounded down to tens.",
+    "Counts the units that a recall has reached, by remedy. In members mode, it counts those that the caller made or holds. A page counts up to 10,000 units, so add up the counts of all pages. For the issuer, the first page has `overall`: the percentage of completed units among all holders, rounded down to tens.",
   parameters: { id: idParameter("rcll") },
   query: { after: afterUnit },
   response: jsonResponse("The counts.", recallProgress),

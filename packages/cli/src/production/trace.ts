@@ -64,6 +64,7 @@ const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>
   received: ["received from"],
   deliveredOutside: ["delivered outside the network"],
   returnedFromOutside: ["deducted from the delivery"],
+  despatchReversed: ["reversed in the delivery"],
   offeredToMember: ["offered to the customer, who has joined the network"],
   despatched: ["despatched as"],
   accepted: ["accepted as"],

@@ -176,6 +176,14 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       `/v1/stock/batches?owner=${ada}&lots=${idToText("lot", toId("lot", new Uint8Array(20)))}`,
     ),
     get(
+      "/v1/stock/totals",
+      `/v1/stock/totals?owner=${ada}&lot=${idToText("lot", toId("lot", new Uint8Array(20)))}`,
+    ),
+    get(
+      "/v1/recalls/{id}/sales",
+      `/v1/recalls/${idToText("rcll", toId("rcll", new Uint8Array(20)))}/sales?seller=${ada}`,
+    ),
+    get(
       "/v1/stock/receipts",
       `/v1/stock/receipts?owner=${ada}&lot=${idToText("lot", toId("lot", new Uint8Array(20)))}`,
     ),

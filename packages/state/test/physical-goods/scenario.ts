@@ -214,7 +214,12 @@ export class Scenario {
     const into = this.model.move(bin, this.some(bin));
     this.steps.push({ kind: "split", bin, into, count: countOf(into) });
     const { lot, quantity, positions } = this.records.item(bin, into);
-    const receipt = this.chain.mustSend(bin.holder, { kind: "lot.split", lot, quantities: [quantity], positions });
+    const receipt = this.chain.mustSend(bin.holder, {
+      kind: "lot.split",
+      lot,
+      quantities: [quantity],
+      positions,
+    });
     this.records.enter(into, idIn(receipt, "lot.split", "lot", "part"), bin);
   }
 

@@ -1,8 +1,8 @@
 /** What each document says. Amounts and quantities come from proven records. */
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, shortId } from "@touchmark/client/text";
+import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, type Nanos } from "@touchmark/core";
-import { bpsOf, orderTotal, purchaseOrders, rateCards } from "@touchmark/state";
+import { bpsOf, orderTotal, purchaseOrders, rateCards, receiptAdjustments } from "@touchmark/state";
 import { readAddress, readTracking } from "../messages/order-details.ts";
 import { isPurchase, orderPriceLines, readOrderedPart } from "../pricing/price-check.ts";
 import { describeContent } from "../purchasing/packing.ts";
@@ -17,6 +17,7 @@ import { readOrderPage } from "../trade/order-page.ts";
 import { orderBadge } from "../trade/order-reads.ts";
 import { payoutTotal } from "../trade/payouts.ts";
 import type { PrintedDocument } from "./pdf.ts";
+import { sentGoodsTable } from "./sent-goods.ts";
 
 const BPS_PER_PERCENT = 100;
 const QUANTITY = { label: "Quantity", width: 0.2, isNumber: true };
@@ -125,6 +126,7 @@ export async function shipmentPackingSlip(client: TaskClient, id: Id<"ship">): P
   const { shipment, sender, receiver, limits, warnings } = await readShipmentPage(client, id);
   const packing = await readPacking(client, shipment);
   const order = shipment.order && (await getIfReadable(client, purchaseOrders, shipment.order));
+  const adjusted = (await getIfReadable(client, receiptAdjustments, id))?.items;
   return {
     title: "Packing slip",
     fileName: `packing-slip-${shortId("ship", id)}.pdf`,
@@ -136,20 +138,18 @@ export async function shipmentPackingSlip(client: TaskClient, id: Id<"ship">): P
     },
     parties: { From: [sender], "Deliver to": [receiver] },
     tables: [
-      {
-        columns: [
+      sentGoodsTable(
+        [
           { label: "Item", width: 0.08 },
           { label: "Part", width: 0.47 },
           { label: "Batch", width: 0.25 },
-          QUANTITY,
         ],
-        rows: itemRows(shipment, packing).map((it) => [
-          `${it.item}`,
-          it.part,
-          it.batch,
-          formatMeasurement(it.sent, it.unit),
-        ]),
-      },
+        itemRows(shipment, packing).map((it, at) => ({
+          ...it,
+          cells: [`${it.item}`, it.part, it.batch],
+          returned: adjusted?.[at]?.return ?? 0,
+        })),
+      ),
       {
         columns: [
           { label: "Pallet (SSCC)", width: 0.27 },

@@ -1,18 +1,20 @@
 /** The documents for customers outside the network. */
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, shortId, timeToText } from "@touchmark/client/text";
+import { shortId, timeToText } from "@touchmark/client/text";
 import { bytesToKey, type Id, must } from "@touchmark/core";
 import { PartnerList } from "../files/partner-list.ts";
 import {
   type DeliveryRow,
   deliveryRows,
   findDelivery,
+  isOutstanding,
   recalledDeliveries,
 } from "../purchasing/delivery-lookup.ts";
 import { participantName } from "../records/names.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { PrintedDocument } from "./pdf.ts";
+import { sentGoodsTable } from "./sent-goods.ts";
 
 /** The rows must have one customer. */
 async function contentsFor(client: TaskClient, partners: PartnerList, rows: readonly DeliveryRow[]) {
@@ -23,20 +25,17 @@ async function contentsFor(client: TaskClient, partners: PartnerList, rows: read
     { label: "Your order", width: 0.18 },
     { label: "Part", width: 0.3 },
     { label: "Batch", width: 0.18 },
-    { label: "Quantity", width: 0.16, isNumber: true },
   ];
-  const cells = rows.map((it) => [
-    it.note.reference,
-    it.note.customerOrder ?? "",
-    it.part,
-    it.number,
-    formatMeasurement(it.quantity - it.returned, it.unit),
-  ]);
+  const goods = rows.map((it) => ({
+    ...it,
+    cells: [it.note.reference, it.note.customerOrder ?? "", it.part, it.number],
+    sent: it.quantity,
+  }));
   return {
     // Different names can give the same file name, so the number stays.
     customer: `${name.replaceAll(/[^\p{L}\d]+/gu, "-")}-${number}`,
     parties: { From: [await participantName(client, note.sender)], To: [name, ...contact.split("\n")] },
-    tables: [{ columns, rows: cells }],
+    tables: [sentGoodsTable(columns, goods)],
     notes: [
       ...new Set(
         rows.flatMap((it) =>
@@ -57,23 +56,26 @@ export async function deliveryNoteDocument(client: TaskClient, reference: string
   };
 }
 
-/** One notice for each outside customer, with only that customer's deliveries. */
+/** One notice for each outside customer that still has recalled goods, with only that customer's deliveries. */
 export async function recallNotices(
   client: TaskClient,
   recall: Id<"rcll">,
 ): Promise<readonly PrintedDocument[]> {
   const { record, rows, gap } = await recalledDeliveries(client, recall);
   if (gap !== undefined) client.warn(gap);
-  if (record.status !== "OPEN" || rows.length === 0)
+  const customers = [...Map.groupBy(rows, (it) => bytesToKey(it.partner)).values()].filter((own) =>
+    own.some(isOutstanding),
+  );
+  if (record.status !== "OPEN" || customers.length === 0)
     throw new InputError(
-      "the recall applies to none of your outside deliveries",
+      "none of your outside customers has goods of this recall",
       "No notice is needed unless it is still spreading.",
       "NOT_FOUND",
     );
   if (record.isSpreading) client.warn(STILL_SPREADING);
   const partners = await PartnerList.read(client);
   const notices: PrintedDocument[] = [];
-  for (const own of Map.groupBy(rows, (it) => bytesToKey(it.partner)).values()) {
+  for (const own of customers) {
     const { customer, ...contents } = await contentsFor(client, partners, own);
     notices.push({
       ...contents,

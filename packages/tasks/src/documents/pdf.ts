@@ -21,7 +21,7 @@ interface Column {
 
 type Row = readonly string[];
 
-interface Table {
+export interface Table {
   readonly columns: readonly (Column & { readonly label: string })[];
   readonly rows: readonly Row[];
   readonly total?: Row;

@@ -14,8 +14,7 @@ async function lotTitle(client: TaskClient, id: Id<"lot">): Promise<string | und
     stock?.status === "EXHAUSTED" &&
     (await client.get(deliveredLots, { company: stock.owner, lot: id }).catch(ignoreDenial));
   if (isDelivered) return `Outside delivery of ${size} of ${number ? `batch ${number}` : stock.class}`;
-  if (number)
-    return stock?.parents.length ? `Lot of batch ${number} (originally ${size})` : `Batch ${number}`;
+  if (number) return stock?.parents.length ? `Lot of batch ${number}` : `Batch ${number}`;
   const lot = stock ?? (await client.get(publicLots, id));
   return lot && `Lot of ${size ? `${size} ` : ""}${lot.class}`;
 }

@@ -1,10 +1,10 @@
-import { listLotReceipts } from "@touchmark/api";
+import { type BatchTotals, getBatchTotals, listLotReceipts } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { formatShare } from "@touchmark/client/files";
 import { lotGtin } from "@touchmark/client/light";
-import { shortId } from "@touchmark/client/text";
+import { quantityText, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, must } from "@touchmark/core";
-import { batchDetails, batches, isImplicitJob, jobs, type Lot, lots } from "@touchmark/state";
+import { batchDetails, batches, isImplicitJob, jobs, lots } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
@@ -14,7 +14,7 @@ import { namedLots, resolveOwnOrAnyLot } from "../records/production-names.ts";
 import { describeWarning, readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { LOT_STATUSES, lotCaution, shownLotStatus, totalsOf } from "./lists.ts";
+import { BATCH_STATUSES, LOT_STATUSES, lotCaution, shownLotStatus, totalsOf } from "./lists.ts";
 import { batchNumberOf } from "./stock-changes.ts";
 import { readBatches, readWholeBatch, reportedBatchesOf, type WholeBatch } from "./whole-batch.ts";
 
@@ -72,13 +72,17 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
   const stock = await getIfReadable(client, lots, id);
   const whole: WholeBatch | undefined = stock && (await readWholeBatch(client, stock.owner, id));
   const received = whole?.entries.map((it) => it.id) ?? [id];
-  const [lot, batch, label, warnings, receipts, inputs] = await Promise.all([
+  const [lot, batch, label, warnings, receipts, inputs, reported] = await Promise.all([
     stock ?? client.require(namedLots, id),
     client.get(batches, stock?.batch ?? id),
     lotGtin(client, id).catch(ignoreDenial),
     readWarnings(client.api, [idToText("lot", id)]),
     stock && readReceipts(client, received, stock.owner).catch(unlessUnindexed),
     stock?.batch && readInputs(client, stock.batch).catch(ignoreDenial),
+    stock &&
+      client.api
+        .call(getBatchTotals, { owner: stock.owner, lot: id, signal: client.signal })
+        .catch(unlessUnindexed),
   ]);
   const hasOtherLots = whole?.stock.some((it) => !equalBytes(it.id, id));
   return {
@@ -90,10 +94,24 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
     warnings,
     receipts,
     inputs,
+    totals: reported?.totals,
+    /** Absent unless the node has listed all of the batch's lots. */
+    inStock: whole?.isComplete ? totalsOf(whole.stock.map((it) => it.record)) : undefined,
     /** Absent if this lot has all of the batch's stock. */
     whole: hasOtherLots ? whole : undefined,
     caution: lotCaution(lot, warnings, client.now()),
   };
+}
+
+function describeLeft({ stock, inStock, totals }: Awaited<ReturnType<typeof readLot>>): string | undefined {
+  if (stock === undefined) return undefined;
+  if (inStock === undefined) return "in this lot alone, because the node cannot list the whole batch";
+  const notes = [
+    inStock.inTransit > 0 && `including ${quantityText(inStock.inTransit, stock.unit)} in transit`,
+    inStock.status === "MIXED" && `including ${quantityText(inStock.held, stock.unit)} on hold`,
+    totals === undefined && "the node cannot add up this batch's history",
+  ];
+  return notes.filter(Boolean).join("; ") || undefined;
 }
 
 const RECEIPT_COLUMNS = tableColumns<Awaited<ReturnType<typeof readReceipts>>["rows"][number]>((row) => ({
@@ -128,7 +146,7 @@ const RECEIPT_COLUMNS = tableColumns<Awaited<ReturnType<typeof readReceipts>>["r
 
 export const showLot = read({
   name: "production.lot.show",
-  summary: "Show a batch or lot, with its stock, its inputs and where you bought it",
+  summary: "Show a whole batch, with its totals, its inputs and where you bought it",
   examples: ["LOT-2040 --as mia"],
   input: {
     lot: subjectField(lots, "The batch number, the material or a lot's id", (client, text) =>
@@ -137,35 +155,39 @@ export const showLot = read({
   },
   load: (client, { lot }) => readLot(client, lot),
   isProven: true,
-  proofNote: "Deliveries, warnings and the list of lots come from the node.",
+  proofNote: "Totals, deliveries, warnings and the list of lots come from the node.",
   output(out) {
-    const ifAny = (label: string, select: (lot: Lot) => number | undefined) =>
-      out
-        .quantity(label, ({ stock }) => {
-          const value = stock && select(stock);
-          return stock && value ? [value, stock.unit] : undefined;
-        })
-        .only("text", "web");
+    const total = (label: string, name: keyof BatchTotals) =>
+      out.quantity(label, ({ stock, totals }) =>
+        stock && totals?.[name] ? [totals[name], stock.unit] : undefined,
+      );
     return {
       id: out.text("Lot", (it) => idToText("lot", it.id)).only("text", "json"),
       record: out.raw(lots.value, (it) => it.stock),
-      status: out.status(LOT_STATUSES, (it) => it.stock && shownLotStatus(it.stock)).note((it) => it.caution),
+      status: out
+        .status(BATCH_STATUSES, ({ stock, whole, inStock }) =>
+          whole && inStock ? inStock.status : stock && shownLotStatus(stock),
+        )
+        .note((it) => it.caution),
       part: out.reference("Part", "vers", (it) => it.batch?.version),
       material: out.text("Material", (it) => (it.batch ? undefined : it.lot.class)),
       gtin: out.text("GTIN", (it) => it.label?.gtin),
       batchNumber: out.text("Batch", (it) => it.batch?.number || it.label?.batch),
-      batchQuantity: out.quantity("In all lots", ({ stock, whole }) =>
-        stock && whole?.isComplete
-          ? [totalsOf(whole.stock.map((it) => it.record)).left, stock.unit]
-          : undefined,
+      received: total("Received or made", "received"),
+      reversed: total("Reversed", "reversed").note(() => "already deducted"),
+      consumed: total("Used", "consumed"),
+      converted: total("Turned into units", "converted"),
+      despatched: total("Despatched", "despatched"),
+      returned: total("Returned by customers", "returned"),
+      sentBack: total("Returned to suppliers", "sentBack"),
+      subcontracted: total("At subcontractors", "subcontracted"),
+      lost: total("Written off", "lost"),
+      left: out
+        .quantity("Left", ({ stock, inStock }) => stock && [(inStock ?? stock).left, stock.unit])
+        .note(describeLeft),
+      reserved: out.quantity("Reserved for jobs", ({ stock, inStock }) =>
+        stock && inStock?.reserved ? [inStock.reserved, stock.unit] : undefined,
       ),
-      left: out.quantity("Quantity", ({ stock }) => stock && [stock.left, stock.unit]),
-      registered: ifAny("Originally", (it) => (it.left === it.registered ? undefined : it.registered)),
-      reserved: ifAny("Reserved for jobs", (it) => it.reserved),
-      consumed: ifAny("Used", (it) => it.consumed),
-      moved: ifAny("Moved to other lots", (it) => it.moved),
-      lost: ifAny("Written off", (it) => it.lost),
-      reversed: ifAny("Reversed", (it) => it.reversed),
       owner: out.participant("Owner", (it) => it.stock?.owner),
       programme: out.reference("Programme", "prog", (it) => it.stock?.programme),
       maker: out.participant("Maker", ({ batch }) =>

@@ -1,6 +1,6 @@
 /** Proven reads of the caller's deliveries to outside customers. */
 
-import { listHistory, type Period, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { listHistory, type Period, REVERSAL_PREFIX, SEARCH_PAGE_MAX } from "@touchmark/api";
 import { InputError, withinRateLimit } from "@touchmark/client";
 import { deliveryUrl, subcontractOf } from "@touchmark/client/light";
 import { bytesToKey, type Id, idToText, must, Quantity } from "@touchmark/core";
@@ -26,7 +26,6 @@ import { indexesInPeriod } from "../records/pages.ts";
 import { findOutsideDelivery } from "../records/production-names.ts";
 import { checkedWarningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { REVERSAL_PREFIX } from "./despatch-reversal.ts";
 
 const DELIVERIES_READ_MAX = 100_000;
 /** A user types the whole reference of an older delivery. */
@@ -141,14 +140,19 @@ export interface DeliveryRow extends NamedItem, Pick<OutsideDelivery, "partner" 
   readonly link: string | undefined;
 }
 
-/** OP-4: goods that were offered to a member stay in the list, because the member may not have accepted them. */
+/** OP-4: goods that were offered to a member count, because the member may not have accepted them. */
+export function isOutstanding({ quantity, returned }: DeliveryItem): boolean {
+  return returned < quantity;
+}
+
+/** A customer stays in the list after it has returned everything. A subcontractor does not. */
 export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">) {
   // If the recall has finished spreading here, the later reads miss no mark.
   const record = await client.require(recalls, recall);
   const { deliveries, gap } = await latestDeliveries(client, DELIVERIES_READ_MAX);
-  const items = deliveries
-    .flatMap((it) => it.note.items)
-    .filter((it) => quantityOutside(it) + it.offered > 0);
+  const items = deliveries.flatMap(({ note }) =>
+    note.items.filter((it) => isOutstanding(it) || subcontractOf(note) === undefined),
+  );
   const subjects = items.map((it) => ({ kind: "lot", id: it.lot }) as const);
   // RC-13: a new delivery can wait for its marks after the recall has finished spreading.
   const counts = await client.getMany(recallCounts, subjects);

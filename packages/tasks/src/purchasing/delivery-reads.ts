@@ -54,7 +54,7 @@ const GOODS_COLUMNS = tableColumns<DeliveryRow>((out) => ({
 
 export const listRecalledDeliveries = read({
   name: "shipment.delivery.recalled",
-  summary: "List the outside customers that have recalled goods from you",
+  summary: "List the outside customers that got recalled goods from you",
   examples: ['"Cracks under load" --as mia'],
   input: { recall: subjectField(recalls, "The recall's reason or id") },
   load: (client, { recall }) => recalledDeliveries(client, recall),

@@ -1,10 +1,10 @@
+import { REVERSAL_PREFIX } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { subcontractOf } from "@touchmark/client/light";
 import { type Id, idToText } from "@touchmark/core";
 import { deliveredLots, isEvent, type Named, outsideDeliveries } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
-import { REVERSAL_PREFIX } from "./despatch-reversal.ts";
 
 const DELIVERED = "Delivered outside the network";
 

@@ -1,5 +1,5 @@
 export { describePartner, PartnerList } from "../files/partner-list.ts";
-export { findDelivery, readDeliveryPage } from "./delivery-lookup.ts";
+export { findDelivery, isOutstanding, readDeliveryPage } from "./delivery-lookup.ts";
 export * from "./differences.ts";
 export {
   describeExpected,

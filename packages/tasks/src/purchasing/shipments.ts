@@ -1,5 +1,6 @@
 /** The tasks for a shipment after its despatch. */
 
+import { REVERSAL_PREFIX } from "@touchmark/api";
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement } from "@touchmark/client/text";
 import {
@@ -41,7 +42,6 @@ import { termsDigest } from "../runtime/terms.ts";
 import { readReceiptTerms } from "./asking-price.ts";
 import { describeReturn, receiveBack } from "./deliveries.ts";
 import { deliveryOptions } from "./delivery-lookup.ts";
-import { REVERSAL_PREFIX } from "./despatch-reversal.ts";
 import { differencesOf, type Packing } from "./differences.ts";
 import {
   arrivalsOf,

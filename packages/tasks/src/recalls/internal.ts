@@ -3,4 +3,5 @@ export * from "./index.ts";
 export * from "./reads.ts";
 export * from "./recall-remedies.ts";
 export * from "./recalls.ts";
+export * from "./recovery.ts";
 export * from "./refund-requests.ts";

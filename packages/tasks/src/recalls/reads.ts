@@ -6,6 +6,7 @@ import {
   recallProgress,
   type TracedLot,
 } from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { describeMark, isQualityCause, type Recall, recalls, units } from "@touchmark/state";
@@ -13,13 +14,14 @@ import { entityList, statusesOf } from "../reads/entity-list.ts";
 import type { Badge, Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { pageFields, statusField, subjectField } from "../reads/read-fields.ts";
+import { pageFields, readerOf, statusField, subjectField } from "../reads/read-fields.ts";
 import { withItemNames } from "../records/lot-items.ts";
 import { collectPages } from "../records/pages.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { describeRecalled, readRecallProgress } from "./recalls.ts";
+import { RECOVERY_COLUMNS, readRecovery } from "./recovery.ts";
 
 const EXAMPLES = ['"May crack in frost" --as sue'] as const;
 const RECALL = subjectField(recalls, "The recall's reason or id");
@@ -146,7 +148,7 @@ export async function readRecall(client: TaskClient, id: Id<"rcll">) {
 
 export const showRecall = read({
   name: "service.recall.show",
-  summary: "Show a recall, your affected lots and its completion rate",
+  summary: "Show a recall, your affected lots and what your customers have returned",
   examples: EXAMPLES,
   input: { recall: RECALL },
   async load(client, { recall }) {
@@ -159,10 +161,14 @@ export const showRecall = read({
       return undefined;
     });
     const lots = progress && (await showRecalledLots(client, { recall, limit: LOTS_SHOWN }));
-    return { ...proven, progress, lots };
+    const isSignedIn = (await readerOf(client)) !== undefined;
+    const customers =
+      progress && isSignedIn ? await readRecovery(client, recall).catch(ignoreDenial) : undefined;
+    return { ...proven, progress, lots, customers };
   },
   isProven: true,
-  proofNote: "The affected lots and units come from the node's index, and are not verified.",
+  proofNote:
+    "The customers and the affected lots and units come from the node's index, and are not verified.",
   title: ({ record: { cause }, source }) =>
     cause === "recall" && source ? `Recall of ${source}` : TITLES[cause],
   hints: ({ id }) =>
@@ -186,6 +192,13 @@ export const showRecall = read({
       .note((it) => it.record.as),
     openedAt: out.time("Opened", (it) => it.record.openedAt),
     warnings: out.warnings((it) => [it.record.isSpreading && STILL_SPREADING]),
+    customers: out
+      .table(
+        "Your customers",
+        (it) => it.customers,
+        () => RECOVERY_COLUMNS,
+      )
+      .note(() => "Goods count as recovered once you have received them back."),
     lots: out
       .table(
         "Affected lots",
@@ -206,10 +219,7 @@ export const showRecall = read({
         ({ progress: it, record }) =>
           it && [
             it.units > 0 && !record.isSpreading && describeCompletion(it),
-            it.overall?.lots !== undefined &&
-              `Among all holders, ${it.overall.lots}% of the lots are in quarantine.`,
-            it.overall?.units !== undefined &&
-              `Among all holders, ${it.overall.units}% of the units are complete.`,
+            it.overall !== undefined && `Among all holders, ${it.overall}% of the units are complete.`,
           ],
       )
       .only("text"),

@@ -1,7 +1,7 @@
 /** Creating and cancelling recalls. */
 
 import { getRecallProgress, type RecallProgress } from "@touchmark/api";
-import { allItems, InputError, op, withinRateLimit } from "@touchmark/client";
+import { allItems, InputError, op } from "@touchmark/client";
 import { shortId, timeFromText, timeToText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, must, Nanos, utf8Length } from "@touchmark/core";
 import {
@@ -283,23 +283,6 @@ export async function readRecallProgress(
     overall: pages[0]?.overall,
     next: undefined,
   };
-}
-
-const AVERAGED_RECALLS_MAX = 16;
-
-/** RC-16: the issuer gets no counts, so each recall has the same weight. Undefined unless each has a rate. */
-export async function readAverageProgress({ api, signal }: TaskClient, ids: readonly Id<"rcll">[]) {
-  const rates: NonNullable<RecallProgress["overall"]>[] = [];
-  for (const id of ids.length > AVERAGED_RECALLS_MAX ? [] : ids) {
-    const { overall } = await withinRateLimit(() => api.call(getRecallProgress, { id, signal }));
-    if (overall !== undefined) rates.push(overall);
-  }
-  const average = (kind: "lots" | "units") => {
-    const known = rates.flatMap((it) => it[kind] ?? []);
-    return known.length === 0 ? undefined : known.reduce((sum, it) => sum + it) / known.length;
-  };
-  if (rates.length < ids.length) return undefined;
-  return { count: rates.length, overall: { lots: average("lots"), units: average("units") } };
 }
 
 export const OWN_RECALL = field

@@ -1,4 +1,3 @@
-import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import * as tasks from "@touchmark/tasks/production";
 import { createRecall, recallAffected } from "@touchmark/tasks/recalls";
@@ -14,12 +13,10 @@ import { isMe } from "../records/own-records.tsx";
 import { LockedPartnerNames } from "../records/partner-names.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
-import { Card } from "../ui/card.tsx";
 import { Time } from "../ui/time.tsx";
 import { QualityBadge } from "../units/labels.tsx";
 import { BatchStatus, LotStatus } from "./lot-status.tsx";
 
-const LOT_FACTS = ["left", "registered", "reserved", "consumed", "moved", "lost", "reversed"];
 const BATCH_TASKS = [
   [tasks.quarantineLot, "OPEN"],
   [tasks.releaseLot, "QUARANTINED"],
@@ -50,11 +47,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
   const page = await tasks.showLot(client, { lot: id });
   const { stock, lot, batch } = page;
   const firstLot = stock?.batch ?? id;
-  const ofBatch = Object.keys(tasks.showLot.outputs).filter((it) => !LOT_FACTS.includes(it));
   const isMine = isMe(me, stock?.owner);
-  // The figures of a lot that has been divided are not those of its batch.
-  const isDivided = page.whole !== undefined || (batch !== undefined && Boolean(stock?.moved));
-  const ofLot = LOT_FACTS.filter((it) => isDivided && (it !== "left" || page.whole));
   const others = page.whole?.stock ?? [];
   // The page's own buttons act on the whole batch, but appear only if they apply to this lot.
   const batchTasks = BATCH_TASKS.flatMap(([task, status]) => {
@@ -62,7 +55,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     return other && isMine ? [<TaskButton task={task} fixed={{ lot: idToText("lot", other.id) }} />] : [];
   });
   return {
-    ...(batch?.number && stock && stock.left > 0 && { name: `Batch ${batch.number}` }),
+    ...(batch?.number && stock && (page.inStock ?? stock).left > 0 && { name: `Batch ${batch.number}` }),
     status: page.whole ? (
       <BatchStatus stock={others} />
     ) : stock ? (
@@ -86,7 +79,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     hasOwnNumber: Boolean(batch?.number),
     hasFactsFirst: true,
     facts: [
-      ...factsOf(tasks.showLot.outputs, page, ["status", ...ofLot]),
+      ...factsOf(tasks.showLot.outputs, page, ["status"]),
       ["Inspection", batch && <QualityBadge status={batch.verdict} />],
       ["Produced", <Time value={lot.producedAt} isDate />],
       ["Best before", lot.bestBefore !== undefined && <Time value={lot.bestBefore} isDate />],
@@ -96,13 +89,6 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
         {outputView(tasks.showLot, page, "madeFrom")}
         <BoughtFrom page={page} />
         {outputView(tasks.showLot, page, "lotsInStock")}
-        {isDivided && (
-          <Card
-            title="This lot"
-            description={`Despatches and corrections divide a batch into lots. These figures cover only ${shortId("lot", id)}.`}
-            details={factsOf(tasks.showLot.outputs, page, ofBatch)}
-          />
-        )}
         <Certificates ids={lot.certificates} />
       </>
     ),

@@ -1,7 +1,6 @@
 import { ignoreDenial } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
-import { listRecalledDeliveries } from "@touchmark/tasks/internal/purchasing";
-import { useState } from "preact/hooks";
+import { isOutstanding, listRecalledDeliveries } from "@touchmark/tasks/internal/purchasing";
 import { Read } from "../account/reads.tsx";
 import { outputView } from "../reads/read-view.tsx";
 import { DocumentButton } from "../records/document-button.tsx";
@@ -11,11 +10,14 @@ import { LockedPartnerNames } from "../records/partner-names.tsx";
 export function OutsideCustomers({
   recall,
   isSpreading,
+  unlocks,
+  onUnlock,
 }: {
   readonly recall: Id<"rcll">;
   readonly isSpreading: boolean;
+  readonly unlocks: number;
+  readonly onUnlock: () => void;
 }) {
-  const [unlocks, setUnlocks] = useState(0);
   const notices = (
     <DocumentButton title="Recall notices" read={(it, client) => it.recallNotices(client, recall)} />
   );
@@ -28,10 +30,9 @@ export function OutsideCustomers({
         data && (
           <>
             {data.gap !== undefined && outputView(listRecalledDeliveries, data, "warnings")}
-            {data.rows.some((it) => it.isNameLocked) && (
-              <LockedPartnerNames onUnlock={() => setUnlocks(unlocks + 1)} />
-            )}
-            {data.rows.length > 0 && outputView(listRecalledDeliveries, data, "items", notices)}
+            {data.rows.some((it) => it.isNameLocked) && <LockedPartnerNames onUnlock={onUnlock} />}
+            {data.rows.length > 0 &&
+              outputView(listRecalledDeliveries, data, "items", data.rows.some(isOutstanding) && notices)}
           </>
         )
       }

@@ -5,10 +5,11 @@ import { lots as lotRecords, type Recall } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
 import { CHAIN_MOVEMENTS, reportedBatchesOf } from "@touchmark/tasks/internal/production";
 import * as recallTasks from "@touchmark/tasks/internal/recalls";
+import { useState } from "preact/hooks";
 import { useMe } from "../account/account.ts";
-import { useRead } from "../account/reads.tsx";
+import { Read, useRead } from "../account/reads.tsx";
 import type { Describe } from "../declarations/record-view.ts";
-import { recordView } from "../reads/read-view.tsx";
+import { outputView, recordView } from "../reads/read-view.tsx";
 import { webColumns } from "../reads/values.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { INCOMPLETE, isMe } from "../records/own-records.tsx";
@@ -28,17 +29,39 @@ import { OverallProgress } from "./recall-progress.tsx";
 export const describe: Describe<"rcll"> = async (client, id, me) => {
   const recall = await recallTasks.readRecall(client, id);
   const { record } = recall;
+  const page = { ...recall, progress: undefined, lots: undefined, customers: undefined };
   return {
-    ...recordView(recallTasks.showRecall, { ...recall, progress: undefined, lots: undefined }),
+    ...recordView(recallTasks.showRecall, page),
     ...(record.cause !== "recall" && { description: "Notice" }),
     bottom: me && record.status === "OPEN" && (
       <>
-        <OutsideCustomers recall={id} isSpreading={record.isSpreading} />
+        <Customers page={page} />
         <Reach id={id} record={record} />
       </>
     ),
   };
 };
+
+function Customers({ page }: { readonly page: Awaited<ReturnType<typeof recallTasks.showRecall>> }) {
+  const [unlocks, setUnlocks] = useState(0);
+  const [{ id }, { isSpreading }] = [page, page.record];
+  return (
+    <>
+      <Read
+        read={(client) => recallTasks.readRecovery(client, id).catch(ignoreDenial)}
+        inputs={[idToText("rcll", id), isSpreading, unlocks]}
+      >
+        {(customers) => outputView(recallTasks.showRecall, { ...page, customers }, "customers")}
+      </Read>
+      <OutsideCustomers
+        recall={id}
+        isSpreading={isSpreading}
+        unlocks={unlocks}
+        onUnlock={() => setUnlocks(unlocks + 1)}
+      />
+    </>
+  );
+}
 
 const COLUMNS: readonly Column<RecalledUnit>[] = [
   { header: "Unit", cell: (it) => <PassportLink unit={it.id} serial={it.serial} /> },
@@ -140,10 +163,10 @@ function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
     <Loaded load={load}>
       {([progress, lots, units]) => (
         <>
-          {progress.overall && (
+          {progress.overall !== undefined && (
             <Card
               title="Overall progress"
-              description="Among all holders, rounded down to 10% to keep their quantities private. Goods at outside customers count as open until they come back."
+              description="Among all holders, rounded down to 10% to keep their quantities private."
             >
               <OverallProgress {...progress} />
             </Card>

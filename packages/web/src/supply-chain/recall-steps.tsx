@@ -7,17 +7,19 @@ import {
   type SupplyChain,
 } from "@touchmark/tasks/internal/production";
 import {
+  describeRecovery,
   type Impact,
   quarantineAffected,
-  readAverageProgress,
   readRecallProgress,
+  readRecovery,
   recallAffected,
 } from "@touchmark/tasks/internal/recalls";
 import { ShieldAlert, TriangleAlert } from "lucide-preact";
 import { activeVersion, useWorkplace } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
-import { OverallProgress, Rate } from "../recalls/recall-progress.tsx";
+import { OverallProgress } from "../recalls/recall-progress.tsx";
 import { parseId } from "../records/ids.ts";
+import { ParticipantLink } from "../records/links.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { lines } from "../ui/details.tsx";
@@ -53,7 +55,9 @@ export function Customers({ chain }: StepProps) {
   return (
     <Card
       title={chain.gaps.length > 0 ? partial : count}
-      description={customers.length > 0 && "These goods, or products made from them, went to:"}
+      description={
+        customers.length > 0 && "They got these goods, or products made from them, and have not returned:"
+      }
     >
       <ShowMore items={customers} step={CUSTOMERS_SHOWN}>
         {([customer, goods]) => (
@@ -69,7 +73,7 @@ export function Customers({ chain }: StepProps) {
 
 export function OwnStock({ chain, impact: { stock }, fixed, onDone }: StepProps) {
   const canSend = useCanSend("lot.quarantine");
-  // A percentage of the stock that was found would hide the stock that was not.
+  // A total of the stock that was found would hide the stock that was not.
   const isComplete = chain.gaps.length === 0;
   const having = (...statuses: string[]) => stock.filter((it) => statuses.includes(it.record?.status ?? ""));
   const [open, held, others] = [
@@ -80,13 +84,7 @@ export function OwnStock({ chain, impact: { stock }, fixed, onDone }: StepProps)
   const total = isComplete ? stockText(stock) : "The trace is incomplete, so more stock may be affected.";
   return (
     <Card title="Your stock" description={stock.length === 0 && isComplete ? "None was found." : total}>
-      {held.length > 0 && !isComplete && <p class="small">{countOf(held.length, "lot")} in quarantine.</p>}
-      {held.length > 0 && isComplete && (
-        <Rate
-          label={`${held.length} of ${stock.length} in quarantine`}
-          percent={(100 * held.length) / stock.length}
-        />
-      )}
+      {held.length > 0 && <p class="small">{stockText(held)} in quarantine.</p>}
       {others.length > 0 && (
         <p class="small">
           Set aside {countsText(others)} yourself. Units and offered lots cannot be put in quarantine.
@@ -115,15 +113,39 @@ function recallsOf({ record }: ChainNode) {
   return record?.warnings.filter((it) => it.kind === "recalled" || it.kind === "blocked") ?? [];
 }
 
+function Progress({ recall, chain }: { readonly recall: string; readonly chain: SupplyChain }) {
+  const id = parseId("rcll", recall);
+  return (
+    <Read
+      inline
+      read={(client) => Promise.all([readRecovery(client, id), readRecallProgress(client, id)])}
+      inputs={[chain]}
+    >
+      {([customers, progress]) => (
+        <>
+          <ShowMore items={customers} step={CUSTOMERS_SHOWN}>
+            {({ customer, ...goods }) => (
+              <p>
+                {typeof customer === "object" ? <ParticipantLink id={customer} /> : <bdi>{customer}</bdi>},{" "}
+                <bdi>{goods.item}</bdi>: {describeRecovery(goods)}
+              </p>
+            )}
+          </ShowMore>
+          <OverallProgress {...progress} />
+        </>
+      )}
+    </Read>
+  );
+}
+
 export function Recall({ chain, impact: { affected, sources, products, resold }, fixed, onDone }: StepProps) {
   const [canSend, isStaff] = [useCanSend("recall.open"), useWorkplace() !== undefined];
   const marks = affected.flatMap(recallsOf);
   const remaining = products.filter((it) => recallsOf(it).length === 0);
   const isRecalled = marks.length > 0 && remaining.length === 0;
   const recalls = [...Map.groupBy(marks, (it) => it.source).values()].flatMap((it) => it.slice(0, 1));
-  const ids = recalls.map((it) => parseId("rcll", it.source));
-  // A rate of the goods that are recalled so far would hide those that are not.
-  const hasRates = isRecalled && chain.gaps.length === 0;
+  // The progress of the goods that are recalled so far would hide those that are not.
+  const hasProgress = isRecalled && chain.gaps.length === 0;
   const scope = scopeText(chain, sources);
   const isBought = chain.root.kind !== "shipment" && !sources.includes(chain.root);
   const suppliers = [...chain.nodes.values()].filter((it) => isBought && it.kind === "supplier");
@@ -141,18 +163,6 @@ export function Recall({ chain, impact: { affected, sources, products, resold },
           {isStaff && ". Staff cannot send this message here in the company's name."}
         </p>
       ))}
-      {hasRates && ids.length > 1 && (
-        <Read inline read={(client) => readAverageProgress(client, ids)} inputs={[chain]}>
-          {(average) =>
-            average && (
-              <div class="stack-tight small">
-                <strong>Average of {average.count} recalls</strong>
-                <OverallProgress overall={average.overall} />
-              </div>
-            )
-          }
-        </Read>
-      )}
       <ShowMore items={recalls} step={RECALLS_SHOWN}>
         {({ source, record, detail }) => (
           <div key={source} class="stack-tight small">
@@ -160,15 +170,7 @@ export function Recall({ chain, impact: { affected, sources, products, resold },
               <bdi>{chain.nodes.get(record)?.name}</bdi>: <bdi>{detail}</bdi>
             </a>
             <span class="muted">Open it for the notices to outside customers.</span>
-            {hasRates && (
-              <Read
-                inline
-                read={(client) => readRecallProgress(client, parseId("rcll", source))}
-                inputs={[chain]}
-              >
-                {(progress) => <OverallProgress {...progress} />}
-              </Read>
-            )}
+            {hasProgress && <Progress recall={source} chain={chain} />}
           </div>
         )}
       </ShowMore>

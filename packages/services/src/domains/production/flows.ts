@@ -2,7 +2,7 @@
  * The rows of `flows`: each movement of goods, recorded for one company. A sale has a row for each side, so a trace
  * that reads only a company's own rows ends at its direct suppliers and customers.
  */
-import type { TraceEdge } from "@touchmark/api";
+import { REVERSAL_PREFIX, type TraceEdge } from "@touchmark/api";
 import { type Id, must } from "@touchmark/core";
 import { isEvent, type Named, type Positions, type Receipt } from "@touchmark/state";
 import type { ReceiptContext } from "../../indexer/event-rule.ts";
@@ -37,11 +37,9 @@ function tradeFlows(event: Named, { shipped }: Relations): readonly Flow[] {
       lotText(event.lot),
       { company: event.sender, quantity: event.quantity, positions: event.positions },
     ];
-    return [
-      event.kind === "delivery.sent"
-        ? { ...goods, kind: "deliveredOutside", source: lot }
-        : { ...goods, kind: event.isOffered ? "offeredToMember" : "returnedFromOutside", target: lot },
-    ];
+    if (event.kind === "delivery.sent") return [{ ...goods, kind: "deliveredOutside", source: lot }];
+    const kind = event.reason.startsWith(REVERSAL_PREFIX) ? "despatchReversed" : "returnedFromOutside";
+    return [{ ...goods, kind: event.isOffered ? "offeredToMember" : kind, target: lot }];
   }
   if (isEvent(event, "unit.accepted") && event.what !== "custody" && !shipped.has(unitText(event.unit)))
     return sale(unitText(event.unit), 1, event.from, event.to);

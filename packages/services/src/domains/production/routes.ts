@@ -1,4 +1,11 @@
-import { getTrace, listLotReceipts, listStock, listStockBatches, type TraceNode } from "@touchmark/api";
+import {
+  getBatchTotals,
+  getTrace,
+  listLotReceipts,
+  listStock,
+  listStockBatches,
+  type TraceNode,
+} from "@touchmark/api";
 import { idFromText, isRejection, MILLISECOND, Nanos } from "@touchmark/core";
 import { batches, lots } from "@touchmark/state";
 import { currentIndex } from "../../api/index-access.ts";
@@ -6,6 +13,7 @@ import { type Route, route } from "../../api/router.ts";
 import { eventRange } from "../../indexer/event-range.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
 import { findBatches } from "./batch-lots.ts";
+import { findBatchTotals } from "./batch-totals.ts";
 import { findReceipts } from "./receipts.ts";
 import { SERIAL_ROUTES } from "./serial-routes.ts";
 import { findRevisions, findStock } from "./stock.ts";
@@ -37,6 +45,11 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     });
     const reader = { sql: await currentIndex(service), state: service.chain.view, viewer };
     return { items: await findBatches(reader, query.owner, ids) };
+  }),
+  route(getBatchTotals, async (service, { query: { owner, lot }, viewer }) => {
+    viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
+    const reader = { sql: await currentIndex(service), state: service.chain.view, viewer };
+    return { totals: service.chain.first <= 1 ? await findBatchTotals(reader, owner, lot) : undefined };
   }),
   route(listLotReceipts, async (service, { query: { owner, lot }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));

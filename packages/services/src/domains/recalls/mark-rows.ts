@@ -2,7 +2,6 @@
 import { type Id, idToText, must } from "@touchmark/core";
 import {
   decodeStored,
-  deliveredLots,
   holdersOf,
   isEvent,
   isResolved,
@@ -55,9 +54,7 @@ function partyRows(
 
 export function lotMarkRows(state: StateView, id: Id<"lot">, { owner, left, status }: Lot) {
   const rows = openMarks(state, { kind: "lot", id })?.flatMap(({ recall, decision }) => {
-    // OP-3: a delivered lot is exhausted, but its goods are at risk until the customer returns them.
-    const outcome = state.get(deliveredLots, { company: owner, lot: id })?.quantity ? "OUTSIDE" : status;
-    const row = { subject: idToText("lot", id), recall: idToText("rcll", recall), outcome };
+    const row = { subject: idToText("lot", id), recall: idToText("rcll", recall), outcome: status };
     // RC-32: the inbox already asks for a decision about a failed lot in quarantine.
     const hasOwnItem = status === "QUARANTINED" && state.get(recalls, recall)?.cause === "failure";
     return partyRows(

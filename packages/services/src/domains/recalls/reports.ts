@@ -3,27 +3,40 @@ import {
   type Diversion,
   LOCATION_SOURCES,
   type Page,
+  type RecalledSale,
   type RecalledUnit,
   type RecallProgress,
   type TracedLot,
 } from "@touchmark/api";
-import { type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
+import { equalBytes, type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
 import {
   holdersOf,
+  isGoingBack,
   lots,
   recalls,
+  receiptAdjustments,
   refundRequests,
   remedies,
   type StateView,
+  shipments,
   type Unit,
   units,
 } from "@touchmark/state";
 import { categoryOf, NUMBER_OF } from "../../indexer/compact-rows.ts";
-import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "../../indexer/database.ts";
+import {
+  type Condition,
+  numberIn,
+  queryEach,
+  type Row,
+  type Sql,
+  textIn,
+  unionOf,
+} from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { toMilliseconds } from "../../indexer/row-rule.ts";
 import { describeLots, type Reader, scopeOf, withCustomers } from "../../indexer/trading-partners.ts";
 import type { UnitRange } from "../../indexer/unit-pages.ts";
+import { outsideDeliveryOf } from "../production/batch-totals.ts";
 import { countriesOf } from "../trade/makers.ts";
 import { EVERY_PARTY, IN_PART } from "./mark-rows.ts";
 import { releasableLots } from "./withdrawals.ts";
@@ -53,8 +66,8 @@ async function markedPage(
   recall: Id<"rcll">,
   kind: "lot" | "unit",
   { after, limit }: UnitRange,
+  parties = scopeOf(viewer, kind === "lot" ? lots : units) ?? [EVERY_PARTY],
 ): Promise<Page<Row>> {
-  const parties = scopeOf(viewer, kind === "lot" ? lots : units) ?? [EVERY_PARTY];
   if (parties.length === 0) return { items: [], next: undefined };
   const range = [idToText("rcll", recall), after?.startsWith(kind) ? after : kind, `${kind}2`, limit + 1];
   const selects = kind === "lot" ? lotQueries(state, recall, parties) : [MARKED];
@@ -74,6 +87,59 @@ export async function findRecalledLots(
   const { items, next } = await markedPage(reader, recall, "lot", range);
   const ids = items.map((it) => textIn(it, "subject"));
   return { items: await describeLots(reader, ids), next };
+}
+
+const SHIPPED = "SELECT source, target, company FROM flows WHERE source IN (?) AND kind = 'shipped'";
+const REVERSED = "SELECT target, quantity FROM flows WHERE target IN (?) AND kind = 'despatchReversed'";
+
+/** RT-2: undefined if the lot went back to its supplier. */
+function saleToMember(state: StateView, id: Id<"ship">, lot: Id<"lot">) {
+  const shipment = must(state.get(shipments, id), "an indexed shipment");
+  if (isGoingBack(shipment)) return undefined;
+  const at = shipment.items.findIndex(({ receipt }) => receipt?.lot && equalBytes(receipt.lot, lot));
+  const { accepted } = must(shipment.items[at]?.receipt, "the lot's receipt");
+  const { return: returned = 0, lower = 0 } = state.get(receiptAdjustments, id)?.items[at] ?? {};
+  return { customer: shipment.receiver, outsideCustomer: undefined, sent: accepted - lower, returned };
+}
+
+/** OP-6: goods that were offered to a member count for that member, once it has received them. */
+function saleOutside(state: StateView, seller: Id<"acct">, lot: Id<"lot">, reversals: readonly Row[] = []) {
+  const delivery = outsideDeliveryOf(state, seller, lot);
+  if (delivery === undefined || delivery.isSubcontract) return undefined;
+  const { quantity, offered, returned } = delivery.item;
+  const reversed = reversals.reduce((sum, it) => sum + numberIn(it, "quantity"), 0);
+  return {
+    customer: undefined,
+    outsideCustomer: delivery.partner,
+    sent: quantity - offered - reversed,
+    returned: returned - reversed,
+  };
+}
+
+/** Each despatch splits off a lot, so a lot has at most one sale. */
+export async function findRecalledSales(
+  reader: Reader,
+  recall: Id<"rcll">,
+  seller: Id<"acct">,
+  range: UnitRange,
+): Promise<Page<RecalledSale>> {
+  const [{ sql, state }, company] = [reader, accountText(seller)];
+  const page = await markedPage(reader, recall, "lot", range, [company]);
+  const texts = page.items.map((it) => textIn(it, "subject"));
+  const shipped = (await queryEach(sql, SHIPPED, texts)).filter((it) => it["company"] === company);
+  const shipmentOf = new Map(
+    shipped.map((it) => [textIn(it, "source"), storedId("ship", textIn(it, "target"))]),
+  );
+  const reversals = Map.groupBy(await queryEach(sql, REVERSED, texts), (it) => textIn(it, "target"));
+  const items = texts.flatMap((text) => {
+    const [id, shipment] = [storedId("lot", text), shipmentOf.get(text)];
+    const sale = shipment
+      ? saleToMember(state, shipment, id)
+      : saleOutside(state, seller, id, reversals.get(text));
+    const { class: material, version, unit } = must(state.get(lots, id), "an indexed lot");
+    return sale && sale.sent > 0 ? [{ ...sale, material, version, unit }] : [];
+  });
+  return { items, next: page.next };
 }
 
 function assembliesOf(reader: Reader, { parent }: Unit): RecalledUnit["assemblies"] {
@@ -133,33 +199,24 @@ export async function findRefundRequests(
 /** RC-16: an exact rate would reveal how many records the other companies have. */
 const RATE_STEP = 10;
 const OUT_OF_SERVICE = ["SCRAPPED", "RETIRED"];
-const OUTCOMES = {
-  lot: { done: ["QUARANTINED", "BLOCKED"], ignored: ["EXHAUSTED", "WITHDRAWN"] },
-  unit: { done: ["repair", "replacement", "refund", ...OUT_OF_SERVICE], ignored: [IN_PART] },
-};
+const COMPLETED = ["repair", "replacement", "refund", ...OUT_OF_SERVICE];
 
-/** Undefined if there are too many to count. */
-async function outcomesOf(sql: Sql, recall: Id<"rcll">, kind: "lot" | "unit") {
-  const range = [idToText("rcll", recall), kind, `${kind}2`, COUNTED_MAX + 1];
-  const rows = await sql.query(MARKED, [EVERY_PARTY, ...range]);
-  return rows.length > COUNTED_MAX ? undefined : rows.map((it) => textIn(it, "outcome"));
-}
-
-function rateOf(all: readonly string[], kind: "lot" | "unit"): number | undefined {
-  const { done, ignored } = OUTCOMES[kind];
-  const outcomes = all.filter((it) => !ignored.includes(it));
-  if (outcomes.length === 0) return undefined;
-  const percent = (100 * outcomes.filter((it) => done.includes(it)).length) / outcomes.length;
-  return RATE_STEP * Math.floor(percent / RATE_STEP);
-}
-
-/** A rate of only some of the goods would mislead, so there is none while the recall spreads. */
-async function overallRates({ sql, state, viewer }: Reader, recall: Id<"rcll">) {
+/** A rate of only some of the units would mislead, so there is none while the recall spreads, or above the limit. */
+async function overallRate({ sql, state, viewer }: Reader, recall: Id<"rcll">): Promise<number | undefined> {
   const [scope, record] = [scopeOf(viewer, lots), state.get(recalls, recall)];
   if (record?.isSpreading) return undefined;
   if (scope !== undefined && !(record && scope.includes(accountText(record.issuer)))) return undefined;
-  const [ofLots, ofUnits] = [await outcomesOf(sql, recall, "lot"), await outcomesOf(sql, recall, "unit")];
-  return ofLots && ofUnits && { lots: rateOf(ofLots, "lot"), units: rateOf(ofUnits, "unit") };
+  const rows = await sql.query(MARKED, [
+    EVERY_PARTY,
+    idToText("rcll", recall),
+    "unit",
+    "unit2",
+    COUNTED_MAX + 1,
+  ]);
+  const outcomes = rows.map((it) => textIn(it, "outcome")).filter((it) => it !== IN_PART);
+  if (rows.length > COUNTED_MAX || outcomes.length === 0) return undefined;
+  const percent = (100 * outcomes.filter((it) => COMPLETED.includes(it)).length) / outcomes.length;
+  return RATE_STEP * Math.floor(percent / RATE_STEP);
 }
 
 export async function findProgress(
@@ -176,7 +233,7 @@ export async function findProgress(
     replaced: sum("replacement"),
     refunded: sum("refund"),
     outOfService: sum(...OUT_OF_SERVICE),
-    overall: after === undefined ? await overallRates(reader, recall) : undefined,
+    overall: after === undefined ? await overallRate(reader, recall) : undefined,
     next,
   };
 }

@@ -2,13 +2,14 @@ import {
   getRecallProgress,
   listDiversions,
   listRecalledLots,
+  listRecalledSales,
   listRecalledUnits,
   listRefundRequests,
   listWarnings,
   Problem,
 } from "@touchmark/api";
 import type { Id } from "@touchmark/core";
-import { recalls, units } from "@touchmark/state";
+import { lots, recalls, units } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { currentIndex, presentOf } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
@@ -18,6 +19,7 @@ import {
   findDiversions,
   findProgress,
   findRecalledLots,
+  findRecalledSales,
   findRecalledUnits,
   findRefundRequests,
 } from "./reports.ts";
@@ -36,6 +38,10 @@ export const RECALL_ROUTES: readonly Route[] = [
   route(listRecalledLots, async (service, { path: { id }, query, viewer }) =>
     findRecalledLots(await readerOf(service, viewer, id), id, query),
   ),
+  route(listRecalledSales, async (service, { path: { id }, query: { seller, ...range }, viewer }) => {
+    viewer.requireSelf(seller, (it) => it.reads.includes(lots.name));
+    return await findRecalledSales(await readerOf(service, viewer, id), id, seller, range);
+  }),
   route(listRecalledUnits, async (service, { path: { id }, query, viewer }) =>
     findRecalledUnits(await readerOf(service, viewer, id), id, query),
   ),

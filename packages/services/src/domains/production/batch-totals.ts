@@ -1,0 +1,150 @@
+/** Adds up a company's rows of `flows` for all its lots of one batch. */
+import type { BatchTotals, TraceEdge } from "@touchmark/api";
+import { equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { deliveredLots, outsideDeliveries, type StateView, shipments } from "@touchmark/state";
+import { marks, numberIn, type Row, textIn } from "../../indexer/database.ts";
+import { accountText, storedId } from "../../indexer/ids.ts";
+import type { Reader } from "../../indexer/trading-partners.ts";
+import { batchKeyOf, findBatches } from "./batch-lots.ts";
+
+/** Each despatch and each return adds a lot. */
+const TOTALLED_LOTS_MAX = 2_000;
+const FLOW_ROWS_MAX = 100_000;
+const QUERY_LOTS_MAX = 200;
+/** These lead to another lot of the same batch. */
+const WITHIN_BATCH: readonly string[] = ["split", "restored", "recovered"];
+
+type Effects = Partial<Record<keyof BatchTotals, 1 | -1>>;
+type EffectsByKind = Readonly<Partial<Record<TraceEdge["kind"], Effects>>>;
+
+const LEAVING: EffectsByKind = {
+  reversed: { received: -1, reversed: 1 },
+  consumed: { consumed: 1 },
+  merged: { consumed: 1 },
+  restored: { consumed: -1 },
+  converted: { converted: 1 },
+  lost: { lost: 1 },
+  recovered: { lost: -1 },
+  shipped: { despatched: 1 },
+  deliveredOutside: { despatched: 1 },
+};
+const ARRIVING: EffectsByKind = {
+  registered: { received: 1 },
+  recycled: { received: 1 },
+  imported: { received: 1 },
+  made: { received: 1 },
+  merged: { received: 1 },
+  received: { received: 1 },
+  returnedFromOutside: { returned: 1 },
+  despatchReversed: { despatched: -1 },
+  offeredToMember: { despatched: -1 },
+};
+/** RT-1: these shipments go back to the supplier. A lower receipt only corrects the original one. */
+const GOING_BACK: Readonly<Record<string, EffectsByKind>> = {
+  return: { shipped: { sentBack: 1 }, received: { returned: 1 } },
+  lower: { shipped: { received: -1 }, received: { despatched: -1 } },
+};
+const SUBCONTRACTED: EffectsByKind = {
+  deliveredOutside: { subcontracted: 1 },
+  returnedFromOutside: { subcontracted: -1 },
+  despatchReversed: { subcontracted: -1 },
+  offeredToMember: { subcontracted: -1 },
+};
+
+/** OP-3: the delivery of a lot to an outside partner. Only one to a subcontractor has no link. */
+export function outsideDeliveryOf(state: StateView, company: Id<"acct">, lot: Id<"lot">) {
+  const index = state.get(deliveredLots, { company, lot })?.index;
+  if (index === undefined) return undefined;
+  const { partner, token, note } = must(state.get(outsideDeliveries, { company, index }), "a lot's delivery");
+  const item = must(
+    note.items.find((it) => equalBytes(it.lot, lot)),
+    "a delivered lot's item",
+  );
+  return { partner, item, isSubcontract: token === undefined };
+}
+
+function effectsOf(state: StateView, company: Id<"acct">, row: Row, side: "source" | "target"): Effects {
+  const [kind, other] = [textIn(row, "kind"), textIn(row, side === "source" ? "target" : "source")];
+  const among = (all: Readonly<Record<string, Effects | undefined>> | undefined) => all?.[kind];
+  const usual = among(side === "source" ? LEAVING : ARRIVING) ?? {};
+  if (other.startsWith("ship1")) {
+    const purpose = state.get(shipments, storedId("ship", other))?.adjusts?.purpose;
+    return among(purpose && GOING_BACK[purpose]) ?? usual;
+  }
+  const lot = storedId("lot", textIn(row, side));
+  const isSubcontract = kind in SUBCONTRACTED && outsideDeliveryOf(state, company, lot)?.isSubcontract;
+  return (isSubcontract && among(SUBCONTRACTED)) || usual;
+}
+
+/** The movements out of and into the batch's lots, which it finds from `entries`. Undefined at a limit. */
+async function readFlows(
+  { sql, state }: Reader,
+  company: Id<"acct">,
+  key: string,
+  entries: readonly string[],
+) {
+  const [lots, queue] = [new Set(entries), [...entries]];
+  const flows: Record<"source" | "target", Row[]> = { source: [], target: [] };
+  let rowsLeft = FLOW_ROWS_MAX;
+  while (queue.length > 0) {
+    const some = queue.splice(0, QUERY_LOTS_MAX);
+    for (const side of ["source", "target"] as const) {
+      const rows = await sql.query(
+        `SELECT kind, source, target, SUM(CAST(quantity AS DOUBLE PRECISION)) AS quantity, COUNT(*) AS total
+          FROM (SELECT kind, source, target, quantity FROM flows WHERE ${side} IN (${marks(some)}) AND company = ?
+          LIMIT ?) part GROUP BY kind, source, target`,
+        [...some, accountText(company), rowsLeft + 1],
+      );
+      for (const row of rows) {
+        rowsLeft -= numberIn(row, "total");
+        flows[side].push(row);
+        const [kind, target] = [textIn(row, "kind"), textIn(row, "target")];
+        if (lots.has(target)) continue;
+        const isOfBatch =
+          WITHIN_BATCH.includes(kind) ||
+          (kind === "merged" && batchKeyOf(state, company, storedId("lot", target)) === key);
+        if (isOfBatch && lots.add(target)) queue.push(target);
+      }
+      if (rowsLeft < 0 || lots.size > TOTALLED_LOTS_MAX) return undefined;
+    }
+  }
+  const isInternalMerge = (it: Row) =>
+    it["kind"] === "merged" && lots.has(textIn(it, "source")) && lots.has(textIn(it, "target"));
+  return {
+    source: flows.source.filter((it) => !isInternalMerge(it)),
+    target: flows.target.filter((it) => !isInternalMerge(it)),
+  };
+}
+
+/** Undefined unless they cover the whole batch. */
+export async function findBatchTotals(
+  reader: Reader,
+  company: Id<"acct">,
+  lot: Id<"lot">,
+): Promise<BatchTotals | undefined> {
+  const [batch] = await findBatches(reader, company, [lot]);
+  if (!batch?.isComplete) return undefined;
+  const entries = batch.entries.map((it) => idToText("lot", it));
+  const flows = await readFlows(reader, company, batch.key, entries);
+  if (flows === undefined) return undefined;
+  const movements = (["source", "target"] as const).flatMap((side) =>
+    flows[side].map((row) => ({
+      effects: effectsOf(reader.state, company, row, side),
+      quantity: numberIn(row, "quantity"),
+    })),
+  );
+  const total = (name: keyof BatchTotals) =>
+    movements.reduce((sum, it) => sum + (it.effects[name] ?? 0) * it.quantity, 0);
+  const totals = {
+    received: total("received"),
+    reversed: total("reversed"),
+    consumed: total("consumed"),
+    converted: total("converted"),
+    despatched: total("despatched"),
+    returned: total("returned"),
+    sentBack: total("sentBack"),
+    subcontracted: total("subcontracted"),
+    lost: total("lost"),
+  };
+  return Object.values(totals).every((it) => Number.isSafeInteger(it) && it >= 0) ? totals : undefined;
+}
