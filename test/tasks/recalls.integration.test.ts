@@ -363,7 +363,7 @@ taskStories("recalls", {
 
     expect(await mia("production stock --part BRASS")).toMatch(/HEAT-1 +77\.5kg +OPEN/);
     expect(await mia("production lot show HEAT-1")).toMatch(
-      /made +100kg.*used +22\.5kg.*left +77\.5kg.* 75kg.* 2\.5kg.*Acme/is,
+      /made +100kg.*used +22\.5kg.*left +77\.5kg.*Acme.* 75kg.* 2\.5kg/s,
     );
     expect(await mia("production lot show V-1")).toMatch(/BRASS +HEAT-1 +22\.5kg/);
     expect(await mia("production trace HEAT-1")).toContain("22.5kg consumed by");

@@ -311,6 +311,9 @@ export class TaskRecords {
   /** Recalls each batch number of resin. Its marks follow the entered links, also those that were corrected. */
   private async compareRecalls({ shown, expected }: Comparison): Promise<void> {
     const { steps, model, records } = this.scenario;
+    const names = new Map<string | undefined, string>();
+    for (const name of COMPANIES.map(nameOf))
+      names.set(idToText("acct", await (await this.story.as(name)).me()), name);
     const resins = steps.filter((it) => it.kind === "import").map((it) => it.bin);
     for (const [number, bins] of Map.groupBy(resins, (it) => this.labelOf(it).number)) {
       const lot = this.lotOf(must(bins[0], "a delivery of resin"));
@@ -325,7 +328,7 @@ export class TaskRecords {
           `service recall show ${recall} --as ${nameOf(company)}`,
         );
         for (const it of customers)
-          shown.push(`${start} ${it["customer"]?.split(" ")[0]} ${it["item"]} ${it["progress"]}`);
+          shown.push(`${start} ${names.get(it["customer"]) ?? it["customer"]?.split(" ")[0]} ${it["item"]} ${it["progress"]}`);
         const own = model.deliveries.filter((it) => it.from.holder === company && affected.has(it.goods));
         for (const [key, all] of Map.groupBy(own, (it) => `${nameOf(it.goods.holder)} ${it.goods.part}`)) {
           const [sent, returned] = [
