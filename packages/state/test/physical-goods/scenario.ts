@@ -106,6 +106,8 @@ export class Scenario {
       if (step % REGROUP_STEPS === 2) this.returnFromMember();
       // Marks must also follow the corrections that come after a recall.
       if (step === Math.floor(steps / 2)) records.recall(random.pick(resins));
+      // A warning that arrived with the next entry would make its acknowledgement too low.
+      this.chain.spread();
       if (kinds.length === 0) kinds = random.shuffle(MISTAKES);
       const kind = step < steps ? kinds.pop() : undefined;
       const correct = kind && this[kind]();
