@@ -328,7 +328,9 @@ export class TaskRecords {
           `service recall show ${recall} --as ${nameOf(company)}`,
         );
         for (const it of customers)
-          shown.push(`${start} ${names.get(it["customer"]) ?? it["customer"]?.split(" ")[0]} ${it["item"]} ${it["progress"]}`);
+          shown.push(
+            `${start} ${names.get(it["customer"]) ?? it["customer"]?.split(" ")[0]} ${it["item"]} ${it["progress"]}`,
+          );
         const own = model.deliveries.filter((it) => it.from.holder === company && affected.has(it.goods));
         for (const [key, all] of Map.groupBy(own, (it) => `${nameOf(it.goods.holder)} ${it.goods.part}`)) {
           const [sent, returned] = [

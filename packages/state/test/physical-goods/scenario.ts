@@ -247,7 +247,7 @@ export class Scenario {
 
   private returnFromMember(): void {
     const [sale] = this.random.shuffle(
-      [...this.sales].filter(([{ goods }]) => countOf(goods) > 1 && !this.disputed.has(goods)),
+      [...this.sales].filter(([it]) => countOf(it.goods) > 1 && !this.disputed.has(it.goods)),
     );
     if (sale === undefined) return;
     const [delivery, shipment] = sale;
