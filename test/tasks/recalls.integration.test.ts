@@ -421,9 +421,9 @@ taskStories("recalls", {
     // Neither a reversed despatch nor a subcontractor makes a customer.
     await run("shipment despatch DN-0 --to Ost --lot P-1=2");
     await run("shipment reverse DN-0 --reason Mistake");
-    await run("shipment despatch SUB-1 --to Galvano --lot P-1=1 --subcontract Plating");
+    await run("shipment despatch SUB-1 --to Galvano --lot P-1=3 --subcontract Plating");
     const totalsOf = (batch: string) => story.json(`production lot show ${batch} --as mia`);
-    expect(await totalsOf("P-1")).toMatchObject({ received: "3pcs", subcontracted: "1pcs", left: "2pcs" });
+    expect(await totalsOf("P-1")).toMatchObject({ received: "3pcs", subcontracted: "3pcs", left: "0pcs" });
     await run("shipment receive SUB-1");
     await run("shipment despatch DN-1 --to Nord --lot P-1=3");
     expect(await totalsOf("P-1")).toMatchObject({ despatched: "3pcs", left: "0pcs" });

@@ -182,6 +182,7 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     get(
       "/v1/recalls/{id}/sales",
       `/v1/recalls/${idToText("rcll", toId("rcll", new Uint8Array(20)))}/sales?seller=${ada}`,
+      404,
     ),
     get(
       "/v1/stock/receipts",
