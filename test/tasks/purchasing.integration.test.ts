@@ -14,6 +14,11 @@ import { checkIntegrations } from "./support/integrations.ts";
 import { checkLabels } from "./support/labels.ts";
 import { taskStories } from "./support/story.ts";
 
+const PARTIES = readFileSync(
+  new URL("../../examples/integrations/invoices/parties.yaml", import.meta.url),
+  "utf8",
+);
+
 taskStories("purchasing", {
   async "purchase orders are confirmed, changed, received from outside and ended"(story) {
     await story.run("part create R100K --as mia");
@@ -24,7 +29,7 @@ taskStories("purchasing", {
     await story.example(purchasing.acceptPurchaseChange);
     await story.run('purchase change PO1001 --line "line 1=6000 at 0.005" --as sue');
     expect(await story.read(purchasing.showPurchase)).toMatch(
-      /0\.0042 EUR +25\.20 EUR.*proposes.*30\.00 EUR/s,
+      /0\.0042 EUR incl\. VAT +25\.20 EUR.*proposes.*30\.00 EUR/s,
     );
     await story.example(purchasing.rejectPurchaseChange);
     await story.example(purchasing.closePurchase);
@@ -65,7 +70,82 @@ taskStories("purchasing", {
 
     expect(
       await story.run('purchase create PO1005 --from sue --line "R100K=40 at 12.50" --vat 19% --as mia'),
-    ).toMatch(/14\.875 EUR incl\. VAT.*Total before 19% VAT +500\.00 EUR\n +Total incl\. VAT +595\.00 EUR/s);
+    ).toMatch(
+      /12\.50 EUR \+ 19% VAT.*Net total +500\.00 EUR\n +19% VAT +95\.00 EUR\n +Total incl\. VAT +595\.00 EUR/s,
+    );
+    expect(await story.run("purchase confirm PO1005 --as sue")).toMatch(
+      /12\.50 EUR \+ 19% VAT.*500\.00 EUR/s,
+    );
+    await story.run('purchase change PO1005 --line "line 1=40 at 8.40" --as sue');
+    expect(await story.run("purchase accept-change PO1005 --as mia")).toMatch(
+      /8\.40 EUR \+ 19% VAT.*Net total +336\.00 EUR.*63\.84 EUR.*399\.84 EUR/s,
+    );
+
+    await story.run("production batch create S9 5kg --number S1 --as sue");
+    await story.run(
+      'purchase create PO1006 --from sue --line "RESIN=1kg at 8.40" --vat 19% --payment invoice --as mia',
+    );
+    await story.run("purchase confirm PO1006 --as sue");
+    await story.run("shipment despatch DN6 --purchase PO1006 --part S9=1kg --as sue");
+    expect(await story.run("shipment receive DN6 --as mia")).toMatch(/invoiced, incl\. VAT +10\.00 EUR/);
+    const exportAt = (rate: number) => {
+      const parties = PARTIES.replace("mia:", "sue:")
+        .replace("cy:", "mia:")
+        .replace("rate: 19", `rate: ${rate}`);
+      return `shipment export DN6 --parties ${scratchFile("parties.yaml", parties)} --out invoice.xml --as sue`;
+    };
+    expect(await story.failure(exportAt(7))).toContain("charged 19.00% tax");
+    await story.run(exportAt(19));
+    expect(readFileSync("invoice.xml", "utf8")).toMatch(/PriceAmount currencyID="EUR">8\.40</);
+  },
+
+  async "an outside order keeps its net prices, is printed, and accepts an excess within a limit"(story) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    for (const part of ["BRASS --unit kg", "STEM", "NUT"]) await run(`part create ${part}`);
+    await run('purchase create PO1 --from "Acme Metals" --line "BRASS=100kg at 8.40" --vat 19%');
+    await run('purchase partner set "Acme Metals" --contact "Dock Road 4"');
+    await run('purchase change PO1 --line "STEM=3 at 0.50"');
+    await run('purchase change PO1 --line "NUT=10 at 1" --vat 7%');
+    const totals =
+      /Net total:? 851\.50 EUR.*19% VAT:? 159\.89 EUR.*7% VAT:? 0\.70 EUR.*VAT:? 1,?012\.09 EUR/s;
+    const page = await run("purchase show PO1");
+    expect(page).toMatch(
+      /8\.40 EUR per kg \+ 19% VAT +840\.00 EUR.*0\.50 EUR \+ 19% VAT.*1\.00 EUR \+ 7% VAT/s,
+    );
+    expect(page).toMatch(totals);
+    await run("shipment packing-slip PO1 --out order.pdf");
+    const printed = pdfText(readFileSync("order.pdf"));
+    expect(printed).toMatch(
+      /Purchase order.*PO1.*Acme Metals Dock Road 4.*BRASS.*100 ?kg.*8\.40 EUR per kg 840\.00 EUR \+ 19% VAT/,
+    );
+    expect(printed).toMatch(totals);
+
+    await run("participant staff invite ben --role buyer --limit 50");
+    await story.run("participant staff accept mia --as ben");
+    const receive = (line: string) => `shipment receive PO1 --line ${line} --as ben --for mia`;
+    expect(await story.run(receive("BRASS=104kg"))).toMatch(
+      /Over-delivery.*4 ?kg of BRASS more than ordered, for 39\.98 EUR incl\. VAT/,
+    );
+    expect(await story.failure(receive("NUT=20"))).toContain("APPROVAL_PENDING");
+    const { id } = await story.json("participant approval list --as mia");
+    expect(await run(`participant approval approve ${id}`)).toMatch(
+      /10pcs of NUT more than ordered, for 10\.70/,
+    );
+    expect(await run("purchase show PO1")).toMatch(/BRASS +100 ?kg.*104 ?kg/);
+
+    const hidden = '--line "STEM=3 at 0.50" --line "NUT=3 at 0.50" --vat 19% --hide-prices';
+    await run(`purchase create PO2 --from sue ${hidden}`);
+    expect(await story.run("purchase show PO2 --as sue")).toMatch(
+      /Net total: 3\.00 EUR.*0\.57 EUR.*Rounding: 0\.01 EUR.*3\.58 EUR.*0\.50 EUR \+ 19% VAT/s,
+    );
+    const rows =
+      "PO number,Supplier,Part number,Quantity,Unit,Net price,VAT rate,Currency\nPO3,Acme Metals,NUT,100,pcs,8.40";
+    const importRate = (rate: string) =>
+      `import purchase-orders ${scratchFile("orders.csv", `${rows},${rate},EUR\n`)} --as mia`;
+    expect(await story.failure(importRate("0.19"))).toContain("percentage");
+    await story.run(importRate("19 %"));
+    expect(await run("purchase show PO3")).toMatch(/159\.60 EUR.*999\.60 EUR.*8\.40 EUR \+ 19% VAT/s);
+    expect(await story.failure(importRate("7"))).toContain("+ 19% VAT");
   },
 
   async "an approver reads a count, and expired goods warn when they are consumed, despatched or received"(
@@ -274,7 +354,7 @@ taskStories("purchasing", {
     await story.example(purchasing.returnGoods);
     expect(await story.run("inbox --as max")).toContain("Accept a return");
     await story.run("shipment receive RMA-1 --as max");
-    expect(await story.read(purchasing.showCreditNote)).toMatch(/10pcs +0\.50 EUR +5\.00 EUR/);
+    expect(await story.read(purchasing.showCreditNote)).toMatch(/10pcs +0\.50 EUR incl\. VAT +5\.00 EUR/);
     await story.example(purchasing.correctReceipt);
     await story.run("shipment receive FIX-1 --as max");
     await story.example(purchasing.createCreditNote);
@@ -287,7 +367,9 @@ taskStories("purchasing", {
     expect(await story.failure("shipment receive RMA-2 --as max")).toContain("worth less than their credit");
     await story.run("shipment return DN-5 --goods BUSH=17 --reference RMA-3 --reason Bent --as mia");
     await story.run("shipment receive RMA-3 --as max");
-    expect(await story.run("purchase credit show RMA-3 --as mia")).toMatch(/17pcs +0\.50 EUR +7\.90 EUR/);
+    expect(await story.run("purchase credit show RMA-3 --as mia")).toMatch(
+      /17pcs +0\.50 EUR incl\. VAT +7\.90 EUR/,
+    );
     await story.run("purchase credit create DN-5 --goods BUSH=2 --reference CN-3 --reason Rust --as max");
     await story.run("shipment return DN-5 --goods BUSH=2 --reference RMA-4 --reason Rust --as mia");
     expect(await story.run("shipment show RMA-4 --as max")).toMatch(/credit incl\. vat +0\.00 EUR/);
