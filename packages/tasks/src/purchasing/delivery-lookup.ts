@@ -139,14 +139,19 @@ export interface DeliveryRow extends NamedItem, Pick<OutsideDelivery, "partner" 
   readonly link: string | undefined;
 }
 
-/** OP-4: goods that were offered to a member stay in the list, because the member may not have accepted them. */
+/** OP-4: goods that were offered to a member count, because the member may not have accepted them. */
+export function isOutstanding({ quantity, returned }: DeliveryItem): boolean {
+  return returned < quantity;
+}
+
+/** A customer stays in the list after it has returned everything. A subcontractor does not. */
 export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">) {
   // If the recall has finished spreading here, the later reads miss no mark.
   const record = await client.require(recalls, recall);
   const { deliveries, gap } = await latestDeliveries(client, DELIVERIES_READ_MAX);
-  const items = deliveries
-    .flatMap((it) => it.note.items)
-    .filter((it) => quantityOutside(it) + it.offered > 0);
+  const items = deliveries.flatMap(({ note }) =>
+    note.items.filter((it) => isOutstanding(it) || subcontractOf(note) === undefined),
+  );
   const subjects = items.map((it) => ({ kind: "lot", id: it.lot }) as const);
   // RC-13: a new delivery can wait for its marks after the recall has finished spreading.
   const counts = await client.getMany(recallCounts, subjects);

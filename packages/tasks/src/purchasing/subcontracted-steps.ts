@@ -1,5 +1,5 @@
 /** Which subcontracted steps goods have had. Goods that keep their part look alike in every other record. */
-import { listHistory, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { listHistory, REVERSAL_PREFIX, SEARCH_PAGE_MAX } from "@touchmark/api";
 import { withinRateLimit } from "@touchmark/client";
 import { subcontractOf } from "@touchmark/client/light";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
@@ -15,7 +15,6 @@ import {
 import { unlessUnindexed } from "../reads/read-fields.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { REVERSAL_PREFIX } from "./despatch-reversal.ts";
 
 /** The earlier lots that are read for one lot. A subcontracted step adds two or three. */
 const SOURCES_MAX = 32;
