@@ -33,7 +33,8 @@ async function stepBetween(client: TaskClient, source: Id<"lot">, lot: Id<"lot">
   const index = (await getIfReadable(client, deliveredLots, { company, lot: source }))?.index;
   const delivery = index === undefined ? undefined : await client.get(outsideDeliveries, { company, index });
   const step = delivery && subcontractOf(delivery.note);
-  return step && !(await reversedInto(client, source)).some((it) => equalBytes(it, lot)) ? step : undefined;
+  if (step === undefined) return undefined;
+  return (await reversedInto(client, source)).some((it) => equalBytes(it, lot)) ? undefined : step;
 }
 
 /** All inputs of a batch that came back from a subcontractor are of one part, so the first represents them. */
@@ -53,8 +54,8 @@ export async function describeSteps(client: TaskClient, id: Id<"lot">, record: L
       const earlier = await getIfReadable(client, lots, source);
       if (earlier === undefined || earlier.version?.join() !== record.version?.join()) continue;
       queue.push({ id: source, record: earlier });
-      const step = earlier.status === "EXHAUSTED" && (await stepBetween(client, source, lot.id));
-      if (step) steps.add(step);
+      const step = earlier.status === "EXHAUSTED" ? await stepBetween(client, source, lot.id) : undefined;
+      if (step !== undefined) steps.add(step);
     }
   return steps.size === 0 ? undefined : `after ${[...steps].sort().join(" and ")}`;
 }
