@@ -3,8 +3,13 @@ import { InputError, ignoreDenial } from "@touchmark/client";
 import { entityOfKind, shortIdText } from "@touchmark/client/text";
 import { type Id, type IdKind, idToText, Quantity, type Shape, toId } from "@touchmark/core";
 import { BATCH_CLASS, type Op, participants, registry } from "@touchmark/state";
-import { recordName, type Summary, summaryLines, type TaskClient } from "@touchmark/tasks/internal";
-import { operationsOf } from "@touchmark/tasks/internal/operations";
+import {
+  operationsOf,
+  recordName,
+  type Summary,
+  summaryLines,
+  type TaskClient,
+} from "@touchmark/tasks/internal";
 
 interface Leaf {
   readonly name: string;

@@ -81,12 +81,14 @@ taskStories("purchasing", {
     );
 
     const make = (number: string) =>
-      run(`production batch create CAP 10 --number ${number} --consumed R7=1kg`);
+      run(`production batch create CAP 10 --number ${number} --consumed R7=1kg --acknowledge-warnings`);
     expect(await make("C1")).not.toContain("Expired");
     story.advance("3d");
     const warning = /Warning: Expired on [\d-]+: RESIN/;
     expect(await make("C2")).toMatch(/10pcs of CAP, batch C2.*RESIN, batch R7 +1kg.*Warning: Expired/s);
-    expect(await run("shipment despatch DN-9 --to max --lot R7=2kg")).toMatch(warning);
+    const despatch = "shipment despatch DN-9 --to max --lot R7=2kg";
+    expect(await story.failure(`${despatch} --as mia`)).toMatch(warning);
+    expect(await run(`${despatch} --acknowledge-warnings`)).toMatch(warning);
     expect(await story.run("shipment receive DN-9 --as max")).toMatch(warning);
   },
 

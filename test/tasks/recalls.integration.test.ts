@@ -29,6 +29,7 @@ import { expect } from "vitest";
 import { MISTAKES, Scenario } from "../../packages/state/test/physical-goods/scenario.ts";
 import { sampleSize } from "../support/sample-size.ts";
 import { TaskRecords } from "./support/physical-goods.ts";
+import { STOPPED_GOODS_STORIES } from "./support/recall-stories.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
 /** Whether forms and pages offer the task for a lot or unit. */
@@ -75,6 +76,8 @@ taskStories("recalls", {
     ]),
   ),
 
+  ...STOPPED_GOODS_STORIES,
+
   async "a supplier recalls a lot, pays one refund, repairs one unit and cancels the recall"(story) {
     const { lot } = await story.json("production lot create PVDF 1kg --as sue");
     for (const line of [
@@ -102,7 +105,7 @@ taskStories("recalls", {
     // In members mode, a supplier names a lot that it has sold by its id.
     await story.example(recalls.createRecall, { PVDF: `${lot}` });
 
-    await story.run("unit transfer HOSE-CLAMP-3 --to ben --as mia");
+    await story.run("unit transfer HOSE-CLAMP-3 --to ben --acknowledge-warnings --as mia");
     const refusal = await story.attempt("unit accept HOSE-CLAMP-3 --yes --as ben");
     expect(refusal.err).toMatch(/May crack in frost.*unit accept unit1\w+ --acknowledge-warnings/s);
     await story.interrupted("unit accept HOSE-CLAMP-3 --acknowledge-warnings --as ben");
@@ -160,7 +163,7 @@ taskStories("recalls", {
       ...["accept", "mark-made", "ship"].map((it) => `order ${it} "Hose clamp" --as mia`),
       'order receive "Hose clamp" --as cy',
       `service recall create --lot ${lot} --reason Brittle --as sue`,
-      "shipment despatch SALE-4 --lot PVDF=100g --to otto --as max",
+      "shipment despatch SALE-4 --lot PVDF=100g --to otto --acknowledge-warnings --as max",
       "shipment receive SALE-4 --acknowledge-warnings --as otto",
     ])
       await story.run(line);
@@ -185,7 +188,7 @@ taskStories("recalls", {
 
     const start = 'production job start "Hose clamp" --stock --machine mia-printer --as mia';
     expect(await story.failure(start)).toContain("the job needs at least");
-    expect(await story.failure(`${start} --lot PVDF`)).toContain("is recalled (Brittle)");
+    expect(await story.failure(`${start} --lot PVDF`)).toContain("Recalled: Brittle");
     await story.run(`${start} --lot PVDF --acknowledge-warnings`);
 
     // The lot fails after the split and the job.
@@ -302,7 +305,7 @@ taskStories("recalls", {
       recalls.quarantineAffected(new TaskClient({ ...options, confirm }), input).catch(onError);
     });
     for (const name of ["S4", "S5"]) await release(name);
-    await story.run("shipment despatch SALE-6 --lot S5 --to otto --as mia");
+    await story.run("shipment despatch SALE-6 --lot S5 --to otto --acknowledge-warnings --as mia");
     expect(await recalls.quarantineAffected(new TaskClient(options), input)).toEqual({
       count: 2,
       notes: [],
@@ -400,7 +403,6 @@ taskStories("recalls", {
     expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs/);
     expect(await optionsOf(recalls.createRecall)).toMatchObject([{ facts: ["77.5\u00a0kg"] }]);
     // Three lots are in quarantine, but the customer still has the fourth.
-    await mia("service recall quarantine HEAT-1");
     const issuer = await story.as("mia");
     const opened = must((await findMine(issuer, recallRecords, () => true))[0], "the recall");
     expect((await recalls.readRecallProgress(issuer, opened.id)).overall).toEqual({ lots: 70 });

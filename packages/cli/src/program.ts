@@ -15,7 +15,7 @@ import { findCommand } from "./terminal/groups.ts";
 import { hideDomains, isOffered, missingDomainOf } from "./terminal/hidden.ts";
 import type { Io } from "./terminal/io.ts";
 import { printable } from "./terminal/output.ts";
-import { paint } from "./terminal/terminal.ts";
+import { paint, WARNING_STYLE } from "./terminal/terminal.ts";
 import { TOP_LEVEL_NAMES } from "./top-level.ts";
 
 interface ProgramHooks {
@@ -209,6 +209,8 @@ function fromCommanderError({ code, message }: CommanderError, commanderOutput: 
 
 function printError(io: Io, { code, message, advice }: CliError, isJson: boolean): void {
   if (isJson) return io.err(`${JSON.stringify({ error: code, message, advice })}\n`);
-  const adviceLines = advice === "" ? [] : advice.split("\n").map((it) => `  ${printable(it)}`.trimEnd());
+  const styled = (line: string) => (line.startsWith("Warning: ") ? paint(io, WARNING_STYLE, line) : line);
+  const adviceLines =
+    advice === "" ? [] : advice.split("\n").map((it) => `  ${styled(printable(it))}`.trimEnd());
   io.err(`${[`${paint(io, "red", code)}: ${printable(message)}`, ...adviceLines].join("\n")}\n`);
 }

@@ -2,13 +2,13 @@ import { idToText, must, toId } from "@touchmark/core";
 import { type Keyspace, outsideDeliveries, recallCounts, recallMarks } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
 import { PartnerList } from "../src/files/partner-list.ts";
-import { acknowledgeLots } from "../src/production/lot-recalls.ts";
+import { acknowledgeReceivedLots } from "../src/production/lot-recalls.ts";
 import { recalledDeliveries } from "../src/purchasing/delivery-lookup.ts";
 import { checkedWarningLines } from "../src/records/warnings.ts";
 
 const bytesOf = (n: number) => new Uint8Array(20).fill(n);
 
-test("RC-14 one issuer's junk does not hide the reason of another issuer's recall", async () => {
+test("RC-6 one issuer's junk does not hide the reason of another issuer's recall", async () => {
   const entryOf = (name: string, key: unknown): unknown => {
     if (name === recallCounts.name) return { open: 48, blocks: 0, added: 50 };
     if (name === recallMarks.name) return { recall: bytesOf((key as { index: number }).index) };
@@ -16,10 +16,12 @@ test("RC-14 one issuer's junk does not hide the reason of another issuer's recal
     return { status: "OPEN", reason: `Defect ${index}`, issuer: bytesOf(Number(index === 20)) };
   };
   const get = <K, V>(space: Keyspace<K, V>, key: K) => Promise.resolve(entryOf(space.name, key) as V);
-  const client = { get, confirm: () => Promise.resolve() };
-  const used = [{ lot: toId("lot", bytesOf(0)) }];
-  await expect(acknowledgeLots(client, used, false)).rejects.toThrow("39 more by that issuer; Defect 20");
-  expect(await acknowledgeLots(client, used, true)).toBe(50);
+  const getMany = <K, V>(space: Keyspace<K, V>, keys: readonly K[]) =>
+    Promise.all(keys.map((it) => get(space, it)));
+  const receive = (isAcknowledged: boolean) =>
+    acknowledgeReceivedLots({ get, getMany }, [toId("lot", bytesOf(0))], isAcknowledged, { task: "" });
+  await expect(receive(false)).rejects.toThrow("39 more by that issuer; Defect 20");
+  expect(await receive(true)).toEqual([50]);
 });
 
 test.each([

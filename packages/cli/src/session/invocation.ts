@@ -30,7 +30,7 @@ import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, parseDuration } from "../terminal/flags.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";
 import { askPrompts } from "../terminal/prompts.ts";
-import { ProgressLine, paint } from "../terminal/terminal.ts";
+import { ProgressLine, paint, WARNING_STYLE } from "../terminal/terminal.ts";
 import { type ChipFlags, loadChips } from "./chips.ts";
 import { savedChannelName } from "./find-channel.ts";
 import type { Session } from "./session.ts";
@@ -314,7 +314,7 @@ function formatSummary(io: Session["io"], { title, lines, notes = [], warnings =
   return [
     paint(io, "bold", printable(title)),
     ...[...rows, ...notes].map(printable),
-    ...warnings.map((it) => `${paint(io, "yellow", "Warning:")} ${printable(it)}`),
+    ...warnings.map((it) => paint(io, WARNING_STYLE, `Warning: ${printable(it)}`)),
     "",
     "",
   ].join("\n");

@@ -6,6 +6,8 @@ import { printable } from "./output.ts";
 
 type Terminal = Pick<Io, "isTerminal" | "env">;
 
+export const WARNING_STYLE: Parameters<typeof styleText>[0] = ["bold", "yellow"];
+
 export function paint(
   { isTerminal, env }: Terminal,
   style: Parameters<typeof styleText>[0],

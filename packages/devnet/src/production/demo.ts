@@ -52,6 +52,7 @@ async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): P
     reference: `Resale of ${shortId("lot", lot)}`,
     lots: [{ id: lot }],
     to: actors.account("cy"),
+    acknowledgeWarnings: true,
   });
   out.note("Mia rejects it. Max releases it from quarantine, and sends it to Cy.");
   const attempt = sendUnchecked(

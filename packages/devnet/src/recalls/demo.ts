@@ -132,7 +132,12 @@ async function expectRecalled(
 }
 
 async function sellRecalled(actors: Actors, unit: Id<"unit">): Promise<void> {
-  await transferUnit(await actors.as("mia"), { unit, to: actors.account("bob"), expires: DAY });
+  await transferUnit(await actors.as("mia"), {
+    unit,
+    to: actors.account("bob"),
+    expires: DAY,
+    acknowledgeWarnings: true,
+  });
   const bob = await actors.as("bob");
   const refusal = await acceptUnit(bob, { unit }).catch((it: unknown) =>
     it instanceof InputError ? it.code : Promise.reject(it),

@@ -57,6 +57,7 @@ export function resultOfError(
     code === APPROVAL_ENDED ||
     code === "TERMS_REQUIRED" ||
     code === "TERMS_CHANGED" ||
+    code === "WARNING_UNACKNOWLEDGED" ||
     code === KEY_PENDING;
   if (isRefusal || !hasEffects) return { status: "failed", response: describe(error) };
   // The task may have done all its work, and then read from a node or an index that lags.

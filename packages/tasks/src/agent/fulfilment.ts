@@ -81,7 +81,7 @@ async function produce(
   await requireShippable(ctx, production);
   await shipOrder(client, { order: id }).catch((error: unknown) => {
     // A person may have attached a seal since the units were read, and not activated it yet.
-    throw error instanceof InputError && error.code === "NOT_READY_TO_SHIP"
+    throw error instanceof InputError && ["NOT_READY_TO_SHIP", "WARNING_UNACKNOWLEDGED"].includes(error.code)
       ? new Waiting(error.message)
       : error;
   });

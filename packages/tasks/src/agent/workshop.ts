@@ -10,6 +10,7 @@ import { planJob } from "../production/job-plans.ts";
 import { cancelJob, closeJob, startJob } from "../production/jobs.ts";
 import { unacknowledgedRecalls } from "../production/lot-recalls.ts";
 import type { Found } from "../records/names.ts";
+import { guardGoods } from "../records/used-goods.ts";
 import { describeGoods } from "../trade/order-summary.ts";
 import { licenseOrder } from "../trade/orders.ts";
 import type { AgentContext, FoundOrder } from "./context.ts";
@@ -47,14 +48,15 @@ export async function bookOrder(
     ctx,
     recipe.machines.filter((it) => equalBytes(it, only ?? it)),
   );
-  const receipt = await client.run("book order", [id, reserved], (run) =>
-    run.submit("open", async () => {
+  const receipt = await client.run("book order", [id, reserved], (run) => {
+    guardGoods(client, run, false);
+    return run.submit("open", async () => {
       await licenseOrder(client, run, id);
       const options = { machine, quantity, lots: reserved.map((it) => it.lot) };
       const { takesLicence: _, ...fields } = await planJob(client, { order: id }, options);
       return op("job.open", { ...fields, lots: reserved });
-    }),
-  );
+    });
+  });
   const goods = await describeGoods(client, { ...record.terms, quantity });
   const choice = record.purchase ? ` in ${record.purchase.colour} ${record.purchase.material}` : "";
   await logBooking(ctx, receipt.event("job.opened").job, machine, goods + choice);

@@ -14,7 +14,19 @@ export const acknowledgeWarningsField = field.flag(
   "Proceed even if the goods have a recall, a failed inspection or a transport breach",
 );
 
-/** RC-6: the `acknowledged` field for buying or installing a unit. Throws if the caller must acknowledge a warning. */
+/** For each task that sends or consumes goods. A form omits it, because the web app asks in its confirmation. */
+export const despiteWarningsField = field.flag(
+  "Acknowledge warnings",
+  "Send or use the goods even if they are recalled, have expired or have another warning",
+);
+
+/** RC-6: the `acknowledged` field for installing a unit. Its step is refused unless the caller acknowledges. */
+export async function marksOfUnit(client: TaskClient, unit: Id<"unit">): Promise<number | undefined> {
+  const record = await client.require(namedUnits, unit);
+  return await withProvenState(client, (state) => acknowledgementOfUnit(state, unit, record));
+}
+
+/** RC-6: the `acknowledged` field for buying a unit. Throws if the caller must acknowledge a warning. */
 export async function acknowledgementFor(
   client: TaskClient,
   unit: Id<"unit">,

@@ -5,14 +5,16 @@ import { looksLikeHandle, operationPurpose, printable } from "@touchmark/client/
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type ApprovalRequest, approvalRequests, type Op, orders, useGrants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { despiteWarningsField } from "../fields/warnings.ts";
 import { withBatchCounts } from "../operations/counts.ts";
-import { describeOperations, joinLines, operationsOf } from "../operations/describe.ts";
+import { describeOperations, joinLines } from "../operations/describe.ts";
 import { unlessUnreadable } from "../operations/subjects.ts";
 import { purchasingLines } from "../purchasing/approval-lines.ts";
 import { task } from "../reads/task.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
 import { staffMember } from "../records/staff.ts";
+import { operationsOf } from "../records/used-goods.ts";
 import { type Summary, TaskClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
@@ -133,7 +135,7 @@ export const approveRequest = task({
   title: "Approve",
   summary: "Approve a staff member's request, which takes effect at once",
   examples: ["aprq1… --as ada"],
-  input: APPROVAL_INPUT,
+  input: { ...APPROVAL_INPUT, acknowledgeWarnings: despiteWarningsField },
   inbox: ["approval.decide"],
   signsOn: companyClient,
   execute: (client, { approval }, run) =>

@@ -1,17 +1,18 @@
 /** The words come from the operations and from proven records, never from a form, a requester or a node's index. */
 
 import { operationPurpose, printable } from "@touchmark/client/text";
-import { decode, isRejection, must, Quantity, type Shape } from "@touchmark/core";
-import { type Op, purchaseTotal, registry, requestedOperations } from "@touchmark/state";
+import { must, Quantity, type Shape } from "@touchmark/core";
+import { type Op, purchaseTotal, registry } from "@touchmark/state";
 import { readPackingList } from "../purchasing/packing-list.ts";
 import { WITH_VAT } from "../purchasing/prices.ts";
 import { readableLines } from "../purchasing/purchase-page.ts";
+import { withRequested } from "../records/used-goods.ts";
 import type { Summary, SummaryLine, TaskClient } from "../runtime/client.ts";
 import { withBatchCounts } from "./counts.ts";
 import { type FieldLine, type FieldOptions, FieldWriter } from "./fields.ts";
 import { idsIn, itemGoods, scopeOf, unitOf } from "./scope.ts";
 import { quoted, Subjects, unlessUnreadable, withBatch } from "./subjects.ts";
-import { acceptedItems, expiryWarnings, markWarnings } from "./warnings.ts";
+import { acceptedItems, allWarnings, expiryWarnings } from "./warnings.ts";
 
 export interface OperationSummary extends Summary {
   readonly warnings: readonly string[];
@@ -73,18 +74,6 @@ const DECISIVE_FIELDS: Readonly<Record<string, string>> = {
 
 const SHORT_ID = /\b[a-z]{3,4}1[a-z\d]{8}\b/;
 const INCOMPLETE = "A record could not be read, so a unit or a currency is unknown.";
-
-/** Undefined if the requester has stored something else than a list of operations. */
-export function operationsOf({ operations }: { readonly operations: Uint8Array }): readonly Op[] | undefined {
-  const decoded = decode(requestedOperations(registry), operations);
-  // biome-ignore lint/nursery/noUnsafeTypeAssertion: the registry's schema decodes only its own operations
-  return isRejection(decoded) || decoded.length === 0 ? undefined : (decoded as readonly Op[]);
-}
-
-/** A request for approval is followed by the operations that it asks for. */
-function withRequested(ops: readonly Op[]): readonly Op[] {
-  return ops.flatMap((it) => [it, ...((it.kind === "approval.request" && operationsOf(it)) || [])]);
-}
 
 function titleOf(op: Op, { notes }: FieldOptions): string {
   if (op.kind === "approval.request") return "Send this request to an approver";
@@ -151,8 +140,7 @@ async function describe(subjects: Subjects, op: Op, options: DescribeOptions): P
   });
   const warnings = [
     ...(writer.hasGaps ? [INCOMPLETE] : []),
-    ...(await expiryWarnings(subjects, op)),
-    ...(options.checksMarks ? await markWarnings(subjects.client, op) : []),
+    ...(await (options.checksMarks ? allWarnings : expiryWarnings)(subjects, op)),
   ];
   return {
     title: printable(title),

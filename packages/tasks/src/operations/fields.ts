@@ -17,7 +17,7 @@ import { formatUnitPrice, purchaseCurrency, WITH_VAT } from "../purchasing/price
 import { fieldLabel } from "../records/field-labels.ts";
 import { operationName } from "../records/record-names.ts";
 import type { SummaryLine } from "../runtime/client.ts";
-import { formatDeadline } from "../runtime/summary.ts";
+import { formatDate, formatDeadline } from "../runtime/summary.ts";
 import { currencyOf, goodsOf, nearestRecord, required, type Scope, scopeOf, unitOf } from "./scope.ts";
 import { quoted, type Subjects, unlessUnreadable, withBatch } from "./subjects.ts";
 
@@ -79,11 +79,6 @@ function words(name: string): string {
 
 function rootOf(scope: Scope): Scope {
   return scope.outer === undefined ? scope : rootOf(scope.outer);
-}
-
-/** A time of day matters for a deadline, but not for the date of goods. */
-export function formatDate(time: Nanos): string {
-  return formatDeadline(time).slice(0, "YYYY-MM-DD".length);
 }
 
 function timeText(name: string, shape: Shape, value: bigint): string {

@@ -1,4 +1,5 @@
 /** Correcting the inputs of a batch or a job. */
+
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import { type Id, idToText, Quantity } from "@touchmark/core";
@@ -22,6 +23,7 @@ import {
 import { field } from "../fields/field.ts";
 import { correctionReasonField, type Wanted, wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
+import { despiteWarningsField } from "../fields/warnings.ts";
 import { task } from "../reads/task.ts";
 import type { Found } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
@@ -47,6 +49,7 @@ const FIELDS = {
   reason: correctionReasonField,
   added: lotsField("Used, but not recorded", "add"),
   returned: lotsField("Recorded, but not used", "return"),
+  acknowledgeWarnings: despiteWarningsField,
 };
 type Input = Values<typeof FIELDS>;
 

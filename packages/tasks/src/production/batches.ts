@@ -31,6 +31,7 @@ import { field } from "../fields/field.ts";
 import { batchField, machineField, measurementField, measurementsField } from "../fields/production.ts";
 import { ROWS } from "../fields/rows.ts";
 import { partField } from "../fields/version.ts";
+import { despiteWarningsField } from "../fields/warnings.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { PARTNER_NAME_BYTES_MAX, partnerNamed } from "../files/partner-list.ts";
@@ -51,7 +52,7 @@ import { ownJobField, requireJob } from "./job-fields.ts";
 import { recordMissingSteps } from "./job-finish.ts";
 import { lotsToConsume, lotsToReserve } from "./job-lots.ts";
 import { chooseLicence, JOB_OPTIONS } from "./job-plans.ts";
-import { acknowledgeLotField, acknowledgeLots } from "./lot-recalls.ts";
+import { acknowledgeLots } from "./lot-recalls.ts";
 import { describeLot, LOT_DATE_FIELDS, productionTime } from "./lots.ts";
 import { actingMachine } from "./machines.ts";
 import { preparePieces, serialsField } from "./pieces.ts";
@@ -130,7 +131,7 @@ const BATCH_FIELDS = {
     .flag("used")
     .under("Material"),
   ...EXACT_FIELDS,
-  acknowledgeWarnings: acknowledgeLotField.under("Material"),
+  acknowledgeWarnings: despiteWarningsField.under("Material"),
   programme: field
     .record(programmes, { hint: "A programme of yours whose capacity the batch uses" })
     .optional()

@@ -34,6 +34,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField, measurementField } from "../fields/production.ts";
+import { despiteWarningsField } from "../fields/warnings.ts";
 import { dueLines } from "../payments/sales.ts";
 import { readBillLines } from "../records/bill-lines.ts";
 import { requireOwnRole } from "../records/checks.ts";
@@ -48,7 +49,7 @@ import { requireOrderFor } from "../trade/order-checks.ts";
 import { unplannedUnits } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
 import { lotsToReserve } from "./job-lots.ts";
-import { acknowledgeLotField, acknowledgeLots } from "./lot-recalls.ts";
+import { acknowledgeLots } from "./lot-recalls.ts";
 import { openLotsField } from "./stock-changes.ts";
 
 export const JOB_OPTIONS = {
@@ -87,7 +88,7 @@ export const JOB_OPTIONS = {
     .optional()
     .flag("lot")
     .under("Machine and material"),
-  acknowledgeWarnings: acknowledgeLotField.under("Machine and material"),
+  acknowledgeWarnings: despiteWarningsField.under("Machine and material"),
   settings: digestField(
     "Machine settings",
     "Only the digest is recorded. Leave it out for those of the order's kit",

@@ -14,6 +14,7 @@ import {
 } from "@touchmark/state";
 import { task } from "../reads/task.ts";
 import { versionFiles, versionTitle } from "../records/design-metadata.ts";
+import { readGoodsWarnings, usedLots } from "../records/used-goods.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
@@ -184,8 +185,15 @@ export const acknowledgeJobRecalls = task({
   },
   execute: (client, { job }, run) =>
     run.submitOnly(async () => {
-      const marks = await acknowledgeLots(client, (await requireJob(client, job, UNFINISHED)).lots, true);
+      const used = (await requireJob(client, job, UNFINISHED)).lots;
+      const marks = await acknowledgeLots(client, used, true);
       if (marks === undefined) throw new InputError("no lot of the job is recalled", "", "NOT_RECALLED");
+      await client.confirm({
+        title: "Use material despite a warning",
+        lines: [],
+        notes: ["Each unit's passport will show the warning."],
+        ...(await readGoodsWarnings(client, usedLots(used))),
+      });
       return op("job.acknowledgeRecalls", { job, marks });
     }),
   report: "Acknowledged the recall. The job can continue.",

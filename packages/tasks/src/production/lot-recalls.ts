@@ -12,7 +12,7 @@ import {
   recallCounts,
   refusalOfMarks,
 } from "@touchmark/state";
-import { field } from "../fields/field.ts";
+import { readGoodsWarnings, requireAcknowledged, usedLots } from "../records/used-goods.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
@@ -30,7 +30,6 @@ const ISSUER_REASONS_MAX = 8;
 const ADVICE = {
   LOT_BLOCKED: "Use another lot. A block cannot be acknowledged.",
   RECALLS_PENDING: "Use another lot, or try again shortly.",
-  LOT_RECALLED: "Use another lot, or repeat the request and acknowledge the warnings.",
 } as const;
 
 /** The lots that the job, or else a new job, cannot use. `marks` is the number that acknowledges their recalls. */
@@ -60,11 +59,6 @@ export async function unacknowledgedRecalls(
   return (await readMarks(client, lots, id)).found;
 }
 
-export const acknowledgeLotField = field.flag(
-  "Acknowledge warnings",
-  "Use a lot that you name even if it has a recall or a quality warning. The products then have it too",
-);
-
 async function describe(client: Reader, { lot, code }: MarkedLot): Promise<string> {
   const name = `lot ${shortId("lot", lot)}`;
   if (code === "LOT_BLOCKED") return `${name} contains blocked material`;
@@ -83,21 +77,17 @@ async function describe(client: Reader, { lot, code }: MarkedLot): Promise<strin
 
 /** RC-14: the acknowledgement that a job with these lots needs. Throws unless the maker gives it. */
 export async function acknowledgeLots(
-  client: Pick<TaskClient, "get" | "confirm">,
+  client: TaskClient,
   used: Lots,
   isAcknowledged: boolean,
 ): Promise<number | undefined> {
   const { found, marks } = await readMarks(client, used);
   if (found.length === 0) return undefined;
-  const unusable = found.find((it) => it.code !== "LOT_RECALLED");
-  if (unusable !== undefined)
-    throw new InputError(await describe(client, unusable), ADVICE[unusable.code], unusable.code);
-  const descriptions: string[] = [];
-  for (const it of found) descriptions.push(await describe(client, it));
-  const reasons = descriptions.join(", and ");
-  if (!isAcknowledged) throw new InputError(reasons, ADVICE.LOT_RECALLED, "LOT_RECALLED");
-  const notes = [`Each unit's passport will show the warning, because ${reasons}.`];
-  await client.confirm({ title: "Use material despite a warning", lines: [], notes });
+  for (const it of found)
+    if (it.code !== "LOT_RECALLED")
+      throw new InputError(await describe(client, it), ADVICE[it.code], it.code);
+  // The step checks this too, but a job may take a licence before it is opened.
+  requireAcknowledged(client, await readGoodsWarnings(client, usedLots(found)), isAcknowledged);
   return marks;
 }
 

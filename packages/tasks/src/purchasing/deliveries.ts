@@ -1,4 +1,5 @@
 /** OP-3 to OP-6: deliveries to customers outside the network. */
+
 import { InputError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
 import { deliveryUrl, SUBCONTRACT_PREFIX, subcontractOf } from "@touchmark/client/light";
 import { formatMeasurement } from "@touchmark/client/text";
@@ -28,12 +29,12 @@ import {
   toPositions,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { despiteWarningsField } from "../fields/warnings.ts";
 import { describePartner, partnerNamed } from "../files/partner-list.ts";
 import { isLotMarked } from "../production/lot-recalls.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { findOutsideDelivery, resolveBatchLabel } from "../records/production-names.ts";
-import { warningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
@@ -107,10 +108,6 @@ export async function despatchOutside(client: TaskClient, run: Run, to: string, 
       notes: [
         ...(subcontract === undefined ? [] : [`You expect the goods back after this step: ${subcontract}.`]),
         ...partner.notes,
-        ...(await warningLines(
-          client.api,
-          items.map((it) => idToText("lot", it.lot)),
-        )),
       ],
     });
     const delivery = { reference, partner: must(partner.reference, "the partner"), customerOrder, items };
@@ -305,6 +302,7 @@ export const offerDelivery = task({
     until: field
       .deadline("Deadline", "If nobody has received it by then, you can take it back")
       .default("30d"),
+    acknowledgeWarnings: despiteWarningsField,
   },
   async execute(client, { delivery, to, reference = delivery, until }, run) {
     const receipt = await run.submitOnly(async () => {

@@ -34,6 +34,7 @@ import { LOT_QUANTITY, NAMED_VALUE, PART_QUANTITY } from "../fields/structures.t
 import { priceField } from "../fields/transfer.ts";
 import { unitField } from "../fields/units.ts";
 import { partField } from "../fields/version.ts";
+import { despiteWarningsField } from "../fields/warnings.ts";
 import { storeDocument } from "../files/documents.ts";
 import { partnerField } from "../files/partner-field.ts";
 import { serialsField } from "../production/pieces.ts";
@@ -41,7 +42,6 @@ import { batchStockField, isOpenLot } from "../production/stock-changes.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { findOutsideDelivery } from "../records/production-names.ts";
-import { warningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { refuseFields, type Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
@@ -165,6 +165,7 @@ const FIELDS = {
     .optional()
     .flag("limit")
     .under("Data logger"),
+  acknowledgeWarnings: despiteWarningsField,
 };
 type DespatchInput = Values<typeof FIELDS>;
 
@@ -234,13 +235,7 @@ async function planDespatch(
       label: `Item ${it.item + 1}`,
       value: describeContent(goods, it),
     })),
-    notes: [
-      ...(order === undefined ? [payment] : []),
-      ...(await warningLines(
-        client.api,
-        items.map((it) => (it.kind === "lot" ? idToText("lot", it.lot) : idToText("unit", it.unit))),
-      )),
-    ],
+    notes: order === undefined ? [payment] : [],
   });
   return {
     key: toDigest(crypto.getRandomValues(new Uint8Array(DIGEST_BYTES))),

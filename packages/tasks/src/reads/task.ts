@@ -3,6 +3,7 @@
  * the buttons in the web app, and the choices in the inbox.
  */
 import { must } from "@touchmark/core";
+import { guardGoods } from "../records/used-goods.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Field, Fields, Values } from "../runtime/field.ts";
 import { TaskInput } from "../runtime/input.ts";
@@ -38,7 +39,14 @@ const declarations = new WeakMap<object, Untyped>();
 export function task<const F extends Fields, Result, Report extends TaskReport | string>(
   declaration: Declaration<F, Result, Report>,
 ): Task<F, Result>;
-export function task(declaration: Untyped): object {
+export function task(declared: Untyped): object {
+  const declaration: Untyped = {
+    ...declared,
+    execute(client, input, run) {
+      guardGoods(client, run, input["acknowledgeWarnings"] === true);
+      return declared.execute(client, input, run);
+    },
+  };
   const call = (client: TaskClient, given: object) =>
     runTask(declaration, new TaskInput(client, declaration.input, { given }), async (result) => result);
   declarations.set(call, declaration);

@@ -1,4 +1,5 @@
 /** Quarantining and recalling everything of the caller's that contains defective goods. */
+
 import { InputError, op } from "@touchmark/client";
 import {
   assert,
@@ -19,6 +20,7 @@ import {
   RECALL_UNITS_MAX,
   type RecallSource,
   recallCounts,
+  recalls,
   subjectsOfSource,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -39,15 +41,20 @@ import { singleLotField } from "../production/whole-batch.ts";
 import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
-import { batchesOf } from "../runtime/batches.ts";
+import { batchesOf, rememberIds } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
-import { viewerOf } from "../runtime/input.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { withoutProof } from "./proven-contents.ts";
+import {
+  findRecalledStock,
+  OWN_STOCK_NOTE,
+  quarantineLots,
+  quarantineOwnStock,
+  quarantineReport,
+} from "./quarantine.ts";
 import { describeRecallSource, recallReasonField, requireRecallReason } from "./recalls.ts";
 
 /** Well below the number of recalls that one issuer can have spreading (RC-12). */
@@ -55,7 +62,7 @@ const STEP_RECALLS_MAX = 16;
 const NAMED_MAX = 8;
 const UNPROVEN = "This list comes from the node without proof. Check it against your own records.";
 const ONLY_SHIPMENT = "This covers the shipped goods, and not the rest of their batches.";
-const NOT_BLOCKED = "A recall does not block your own stock. Put it in quarantine too.";
+const NOT_LOTS = "Units, and lots that are in transit, cannot be put in quarantine.";
 const NAMESAKE =
   "Another batch has the same part and number, and was not traced. If you imported it later, the recall marks it too.";
 const MAY_BE_INCOMPLETE =
@@ -107,7 +114,10 @@ const TRACE_FIELDS = {
 };
 
 interface Plan {
+  /** The records to recall. */
   readonly ids: readonly string[];
+  /** The lots to put in quarantine. */
+  readonly stock: readonly string[];
   readonly notes: readonly string[];
 }
 
@@ -132,13 +142,13 @@ async function rememberPlan(
         ? plan
         : new InputError("nothing was found, but goods may be missing", gaps.join(" "));
     await check?.(client, chain, plan);
-    return utf8ToBytes([plan.ids.join(), ...plan.notes, ...gaps].join("\n"));
+    return utf8ToBytes([plan.ids.join(), plan.stock.join(), ...plan.notes, ...gaps].join("\n"));
   });
-  const [ids = "", ...notes] = new TextDecoder().decode(saved).split("\n");
-  return { ids: ids.split(","), notes };
+  const [ids = "", stock = "", ...notes] = new TextDecoder().decode(saved).split("\n");
+  return { ids: ids.split(","), stock: stock.split(","), notes };
 }
 
-function idsOf<Kind extends IdKind>(kind: Kind, { ids }: Plan): readonly Id<Kind>[] {
+function idsOf<Kind extends IdKind>(kind: Kind, ids: readonly string[]): readonly Id<Kind>[] {
   return ids
     .filter((it) => it.startsWith(`${kind}1`))
     .map((text) => {
@@ -153,56 +163,80 @@ async function listOf<T>(items: readonly T[], describe: (item: T) => string | Pr
   return named.join(", ") + (items.length > NAMED_MAX ? ` and ${items.length - NAMED_MAX} more` : "");
 }
 
-async function stillOpen(client: TaskClient, ids: readonly Id<"lot">[]): Promise<readonly Id<"lot">[]> {
-  const { isMe } = await viewerOf(client);
-  const records = await Promise.all(ids.map((it) => getIfReadable(client, lots, it)));
-  return ids.filter((_, at) => records[at]?.status === "OPEN" && isMe(records[at].owner));
-}
-
 export async function describeStock(client: TaskClient, id: Id<"lot">): Promise<string> {
   const { batch } = await client.require(lots, id);
   const number = batch && (await client.get(batches, batch))?.number;
   return `${await describeLot(client, id)}${number ? ` (batch ${number})` : ""}`;
 }
 
-function planQuarantine({ stock }: Impact): Plan | InputError {
-  const ids = stock.filter((it) => it.record?.status === "OPEN").map((it) => it.key);
-  const advice = "Units, and lots that are in transit, cannot be put in quarantine.";
-  if (ids.length === 0)
-    return new InputError("none of your usable lots contains these goods", advice, "NOT_FOUND");
-  const others = stock.filter((it) => it.kind === "unit").length;
-  return { ids, notes: others > 0 ? [`Set aside ${counted(others, "more item")} yourself. ${advice}`] : [] };
+function usableLots({ stock }: Impact): readonly string[] {
+  return stock.filter((it) => it.record?.status === "OPEN").map((it) => it.key);
+}
+
+function nothingToQuarantine(): InputError {
+  return new InputError("none of your usable lots contains these goods", NOT_LOTS, "NOT_FOUND");
+}
+
+function planQuarantine(impact: Impact): Plan | InputError {
+  const stock = usableLots(impact);
+  if (stock.length === 0) return nothingToQuarantine();
+  const others = impact.stock.filter((it) => it.kind === "unit").length;
+  const notes = others > 0 ? [`Set aside ${counted(others, "more item")} yourself. ${NOT_LOTS}`] : [];
+  return { ids: [], stock, notes };
+}
+
+const QUARANTINE_FIELDS = {
+  goods: TRACE_FIELDS.goods.optional().hiddenBy("recall"),
+  recall: field
+    .record(recalls, {
+      hint: "Instead of goods, an open recall that has reached your lots",
+      where: (it) => it.status === "OPEN",
+    })
+    .optional()
+    .hiddenBy("goods"),
+  isSingleLot: TRACE_FIELDS.isSingleLot.hiddenBy("recall"),
+  limit: TRACE_FIELDS.limit.hiddenBy("recall"),
+};
+
+async function stockToQuarantine(client: TaskClient, input: Values<typeof QUARANTINE_FIELDS>, run: Run) {
+  const { goods, recall } = input;
+  if (goods !== undefined && recall === undefined) {
+    const { stock, notes } = await rememberPlan(client, { ...input, goods }, run, planQuarantine);
+    return { all: idsOf("lot", stock), notes };
+  }
+  if (goods !== undefined || recall === undefined)
+    throw new InputError("name either goods or a recall", "Give exactly one of them.");
+  // A tab that was closed at the confirmation leaves an outdated list.
+  if (client.options.idempotencyKey === undefined) await run.removeIfWithoutEffects();
+  const all = await rememberIds(run, "lot", async () => {
+    await waitForSpread(client, recall);
+    const found = await findRecalledStock(client, recall);
+    if (found.length === 0) throw nothingToQuarantine();
+    return found;
+  });
+  return { all, notes: [] };
 }
 
 export const quarantineAffected = task({
   name: "service.recall.quarantine",
   operations: ["lot.quarantine"],
-  audience: ["certifier", "designer", "maker", "supplier"],
   title: "Quarantine affected stock",
-  summary: "Put all your lots that contain defective goods in quarantine",
-  examples: ["HEAT-88 --as mia"],
-  input: TRACE_FIELDS,
+  summary: "Put all your lots that contain defective or recalled goods in quarantine",
+  examples: ["HEAT-88 --as mia", '--recall "May crack in frost" --as mia'],
+  input: QUARANTINE_FIELDS,
+  inbox: ["recall.read"],
   async execute(client, input, run) {
-    const plan = await rememberPlan(client, input, run, planQuarantine);
-    const all = idsOf("lot", plan);
-    let count = 0;
-    for (const [at, batch] of batchesOf(all).entries()) {
-      const [step, open] = [`lots ${at}`, await stillOpen(client, batch)];
-      if (open.length === 0 && !(await run.isSigned(step))) continue;
-      const isFirst = count === 0;
-      const receipt = await run.submit(step, async () => {
-        if (isFirst)
-          await client.confirm({
-            title: `Put ${counted(all.length, "lot")} in quarantine`,
-            lines: [{ label: "Stock", value: await listOf(all, (it) => describeStock(client, it)) }],
-            notes: ["Nobody can use or ship a lot until you release it.", ...plan.notes, UNPROVEN],
-          });
-        return open.map((lot) => op("lot.quarantine", { lot }));
-      });
-      count += receipt.eventsOf("lot.quarantined").length;
-    }
-    if (count < all.length) client.warn("Some lots have changed since the trace. Trace the goods again.");
-    return { count, notes: plan.notes };
+    const { all, notes } = await stockToQuarantine(client, input, run);
+    const count = await quarantineLots(client, run, all, async () => ({
+      title: `Put ${counted(all.length, "lot")} in quarantine`,
+      lines: [{ label: "Stock", value: await listOf(all, (it) => describeStock(client, it)) }],
+      notes: [
+        "Nobody can use or ship a lot until you release it. You can still return or scrap it.",
+        ...notes,
+        UNPROVEN,
+      ],
+    }));
+    return { count, notes };
   },
   report: ({ result }) => [`Put ${counted(result.count, "lot")} in quarantine.`, ...result.notes].join(" "),
 });
@@ -221,9 +255,10 @@ async function describeCustomers(chain: SupplyChain): Promise<string> {
 
 async function planRecalls(
   client: TaskClient,
-  { sources, resold, stock }: Impact,
+  impact: Impact,
   chain: SupplyChain,
 ): Promise<Plan | InputError> {
+  const { sources, resold } = impact;
   if (sources.length === 0)
     return new InputError(
       "you did not make these goods, or anything from them",
@@ -235,12 +270,12 @@ async function planRecalls(
     notes.push(
       `Your recall does not reach the goods that you resold to ${await listOf([...new Set(resold.map((it) => it.customer))], (it) => it.name)}. Ask your supplier to recall them.`,
     );
-  if (stock.some((it) => it.record?.status === "OPEN")) notes.push(NOT_BLOCKED);
   if ((await findNamesakes(client, chain)).length > 0) notes.push(NAMESAKE);
   const others = sources.filter((it) => !chain.roots.includes(it));
   // One recall of a batch's origin reaches all its deliveries. One for each would mark the goods several times.
   const origins = others.length < sources.length ? chain.origins : undefined;
-  return { ids: [...(origins ?? []), ...(origins ? others : sources).map((it) => it.key)], notes };
+  const ids = [...(origins ?? []), ...(origins ? others : sources).map((it) => it.key)];
+  return { ids, stock: usableLots(impact), notes };
 }
 
 /** Unlike a quarantine, a wrong recall is public and reaches customers. */
@@ -282,7 +317,7 @@ async function duplicateNotes(
 
 export const recallAffected = task({
   name: "service.recall.affected",
-  operations: ["recall.open"],
+  operations: ["recall.open", "lot.quarantine"],
   audience: ["certifier", "designer", "maker", "supplier"],
   title: "Recall affected goods",
   summary: "Recall all your products that are defective or contain defective goods",
@@ -306,11 +341,11 @@ export const recallAffected = task({
       (impact, chain) => planRecalls(client, impact, chain),
       input.unproven ? undefined : requireProof,
     );
-    const single = idsOf("lot", plan).map((id) => ({ kind: "lot", id }) as const);
+    const single = idsOf("lot", plan.ids).map((id) => ({ kind: "lot", id }) as const);
     const steps: readonly (readonly RecallSource[])[] = [
       ...batchesOf(single, STEP_RECALLS_MAX),
-      ...batchesOf(idsOf("job", plan), RECALL_JOBS_MAX).map((ids) => [{ kind: "jobs", ids } as const]),
-      ...batchesOf(idsOf("unit", plan), RECALL_UNITS_MAX).map((ids) => [{ kind: "units", ids } as const]),
+      ...batchesOf(idsOf("job", plan.ids), RECALL_JOBS_MAX).map((ids) => [{ kind: "jobs", ids } as const]),
+      ...batchesOf(idsOf("unit", plan.ids), RECALL_UNITS_MAX).map((ids) => [{ kind: "units", ids } as const]),
     ];
     const all = steps.flat();
     const opened: Id<"rcll">[] = [];
@@ -323,6 +358,7 @@ export const recallAffected = task({
             notes: [
               ...(await duplicateNotes(client, all)),
               ...plan.notes,
+              OWN_STOCK_NOTE,
               input.unproven ? UNPROVEN : MAY_BE_INCOMPLETE,
               `Your name and the reason are public. Every affected passport will say: ${reason}`,
             ],
@@ -344,16 +380,14 @@ export const recallAffected = task({
           `Only ${opened.length} of ${all.length} recalls are confirmed. To open the rest, repeat the same request on this device.`,
         );
     }
-    return { recalls: opened, notes: plan.notes };
+    const quarantined = await quarantineOwnStock(client, run, opened, idsOf("lot", plan.stock));
+    return { recalls: opened, notes: [...quarantineReport(quarantined), ...plan.notes] };
   },
-  report({ input, result }) {
+  report({ result }) {
     const ids = result.recalls.map((it) => idToText("rcll", it));
     return {
       message: [`Opened ${counted(ids.length, "recall")}.`, ...result.notes].join(" "),
-      next: [
-        ...ids.slice(0, 1).map((it) => suggest("service.recall.show", it)),
-        ...(result.notes.includes(NOT_BLOCKED) ? [suggest("service.recall.quarantine", input.goods)] : []),
-      ],
+      next: ids.slice(0, 1).map((it) => suggest("service.recall.show", it)),
     };
   },
   output: (out) => ({ recalls: out.ids("Recalls", "rcll", (it) => it.result.recalls) }),

@@ -40,6 +40,7 @@ import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
 import { suggest } from "../runtime/task.ts";
+import { OWN_STOCK_NOTE, quarantineOwnStock, quarantineReport } from "./quarantine.ts";
 
 const NAMED_BATCHES_MAX = 4;
 const NAMED_JOBS_MAX = 5;
@@ -205,13 +206,13 @@ export function requireRecallReason(reason: string): void {
 
 export const createRecall = task({
   name: "service.recall.create",
-  operations: ["recall.open"],
+  operations: ["recall.open", "lot.quarantine"],
   audience: ["certifier", "designer", "maker", "supplier"],
   title: "Open a recall",
   summary:
     "Recall what you made, certified or bought outside the network, and everything that was made from it",
   details:
-    "The ledger spreads the recall through splits, merges, jobs and assemblies, to every holder's inbox.",
+    "The ledger spreads the recall through splits, merges, jobs and assemblies, to every holder's inbox. Your own affected lots are put in quarantine.",
   examples: [
     `--lot PVDF --reason ${EXAMPLE} --as sue`,
     '--design "Wheel hub" --reason "Spokes fail" --as ada',
@@ -240,7 +241,7 @@ export const createRecall = task({
       : [named];
     const source = must(sources[0], "a source");
     const receipt = await run.submit("create", async () => {
-      const notes = [`The passport of every affected unit will say: ${reason}`];
+      const notes = [`The passport of every affected unit will say: ${reason}`, OWN_STOCK_NOTE];
       if (input.isSingleLot) notes.push("This covers only one lot, and not the rest of its batch.");
       await client.confirm({
         title: `Recall ${await describeRecallSource(client, source)}`,
@@ -250,13 +251,19 @@ export const createRecall = task({
       const notice = input.notice && (await documentDigest(input.notice));
       return sources.map((it) => op("recall.open", { source: it, reason, notice, certificates: own }));
     });
-    const { recall } = must(receipt.eventsOf("recall.opened")[0], "an opened recall");
-    return { recall, source, isSpreading: await waitForSpread(client, recall) };
+    const opened = receipt.eventsOf("recall.opened").map((it) => it.recall);
+    let isSpreading = false;
+    for (const it of opened) isSpreading ||= await waitForSpread(client, it);
+    const quarantined = await quarantineOwnStock(client, run, opened);
+    return { recall: must(opened[0], "an opened recall"), source, isSpreading, quarantined };
   },
   async report({ client, result }) {
     const recall = idToText("rcll", result.recall);
     return {
-      message: `Recalled ${await describeRecallSource(client, result.source)}.`,
+      message: [
+        `Recalled ${await describeRecallSource(client, result.source)}.`,
+        ...quarantineReport(result.quarantined),
+      ].join(" "),
       next: [suggest("service.recall.show", recall)],
     };
   },

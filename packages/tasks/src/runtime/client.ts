@@ -103,6 +103,8 @@ export interface Summary {
   readonly notes?: readonly string[];
   /** For example "Expired on 2027-01-31: RESIN, batch R7." */
   readonly warnings?: readonly string[];
+  /** The step sends or consumes goods despite `warnings`. See the option `asksForAcknowledgement`. */
+  readonly needsAcknowledgement?: boolean;
   /** From `termsDigest`, if the step accepts terms that another party sets. */
   readonly terms?: string | undefined;
 }
@@ -174,6 +176,11 @@ export interface TaskClientOptions {
   readonly readModel?: ModelReader | undefined;
   /** Resolves to false to cancel. The default refuses another party's terms, except those in `acceptTerms`. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
+  /**
+   * The host asks for a separate answer if a summary has `needsAcknowledgement`. By default, such a step needs the
+   * task's field `acknowledgeWarnings`.
+   */
+  readonly asksForAcknowledgement?: boolean | undefined;
   /** Returns the summaries that `confirm` gets for a step, from the task's own and the step's operations. */
   readonly completeSummaries?:
     | ((client: TaskClient, summaries: readonly Summary[], ops: readonly Op[]) => Promise<readonly Summary[]>)
@@ -705,20 +712,20 @@ export class TaskClient {
 
   /** Builds the step, previews it, and then shows its summaries. */
   private async prepareStep(step: StepRequest): Promise<BuiltStep> {
-    const { outbox, key, signer, skipsPreview, build } = step;
+    const { outbox, key, signer, skipsPreview, build, checkGoods } = step;
     // The `build` of another step may have started this one, after a summary that covers both.
     await this.questions.flush();
     if (this.options.dryRun === true) {
-      const { ops } = await this.questions.during(() => buildStep(build));
+      const { ops } = await this.questions.during(() => buildStep(build), checkGoods);
       throw await DryRunStop.after(this, ops, await this.preview(ops, signer, step.isLast));
     }
     if (this.options.preview === false || skipsPreview)
-      return await this.questions.during(() => buildStep(build));
+      return await this.questions.during(() => buildStep(build), checkGoods);
     return await this.questions.after(async () => {
       const built = await buildStep(build);
       await this.requireNotRefused(built.ops, async () => (await outbox.get(key)) !== undefined, signer);
       return built;
-    });
+    }, checkGoods);
   }
 
   private async preview(

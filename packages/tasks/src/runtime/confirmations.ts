@@ -7,7 +7,11 @@ interface Hooks<Summary, Operations> {
   complete(waiting: readonly Summary[], ops: Operations): Promise<readonly Summary[]>;
 }
 
-interface OpenStep<Summary> {
+type Complete<Summary, Operations> = Hooks<Summary, Operations>["complete"];
+
+interface OpenStep<Summary, Operations> {
+  /** Runs after the hook `complete`, and throws to refuse the step. */
+  readonly check: Complete<Summary, Operations> | undefined;
   readonly holdsBack: boolean;
   readonly waiting: Summary[];
   isCompleted: boolean;
@@ -18,7 +22,7 @@ interface OpenStep<Summary> {
 type Prepare<T> = () => Promise<T>;
 
 export class Confirmations<Summary, Operations> {
-  private readonly open = new Set<OpenStep<Summary>>();
+  private readonly open = new Set<OpenStep<Summary, Operations>>();
   private readonly hooks: Hooks<Summary, Operations>;
 
   constructor(hooks: Hooks<Summary, Operations>) {
@@ -38,20 +42,28 @@ export class Confirmations<Summary, Operations> {
   }
 
   /** Runs `prepare`, and shows its summaries only if it succeeds. */
-  after<T extends { readonly ops: Operations }>(prepare: Prepare<T>): Promise<T> {
-    return this.run(prepare, true);
+  after<T extends { readonly ops: Operations }>(
+    prepare: Prepare<T>,
+    check?: Complete<Summary, Operations>,
+  ): Promise<T> {
+    return this.run(prepare, true, check);
   }
 
   /** Runs `prepare`, and shows its summaries at once. */
-  during<T extends { readonly ops: Operations }>(prepare: Prepare<T>): Promise<T> {
-    return this.run(prepare, false);
+  during<T extends { readonly ops: Operations }>(
+    prepare: Prepare<T>,
+    check?: Complete<Summary, Operations>,
+  ): Promise<T> {
+    return this.run(prepare, false, check);
   }
 
   private async run<T extends { readonly ops: Operations }>(
     prepare: Prepare<T>,
     holdsBack: boolean,
+    check: Complete<Summary, Operations> | undefined,
   ): Promise<T> {
-    const step: OpenStep<Summary> = {
+    const step: OpenStep<Summary, Operations> = {
+      check,
       holdsBack,
       waiting: [],
       isCompleted: false,
@@ -63,12 +75,13 @@ export class Confirmations<Summary, Operations> {
     return result;
   }
 
-  private answer(step: OpenStep<Summary>, ops: Operations | undefined): Promise<void> {
+  private answer(step: OpenStep<Summary, Operations>, ops: Operations | undefined): Promise<void> {
     const waiting = step.waiting.splice(0);
     const completes = ops !== undefined && !step.isCompleted;
     step.isCompleted ||= completes;
     step.answered = step.answered.then(async () => {
-      for (const it of completes ? await this.hooks.complete(waiting, ops) : waiting)
+      const completed = completes ? await this.hooks.complete(waiting, ops) : waiting;
+      for (const it of completes && step.check ? await step.check(completed, ops) : completed)
         await this.hooks.show(it);
     });
     return step.answered;

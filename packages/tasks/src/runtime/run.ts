@@ -16,6 +16,7 @@ import {
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { assert, bytesToHex, equalBytes, portableHasher } from "@touchmark/core";
 import type { Op, Outflow } from "@touchmark/state";
+import type { Summary } from "./client.ts";
 import type { StepReceipt } from "./receipt.ts";
 import { getOrCreate } from "./store.ts";
 
@@ -30,6 +31,9 @@ type FinishStep = () => Operations | Promise<Operations>;
 /** Checks the preconditions, asks for confirmation and returns the operations of one transaction. */
 export type BuildStep = () => Operations | FinishStep | Promise<Operations | FinishStep>;
 
+/** Refuses a step because of its goods, or returns its summaries with their warnings. */
+type CheckGoods = (summaries: readonly Summary[], ops: readonly Op[]) => Promise<readonly Summary[]>;
+
 export interface StepOptions {
   /** Signs with another key than the client's, such as a machine's. */
   readonly signer?: AsyncSigner | undefined;
@@ -43,6 +47,7 @@ export interface StepRequest extends StepOptions {
   readonly outbox: Outbox;
   readonly key: string;
   readonly build: BuildStep;
+  readonly checkGoods: CheckGoods | undefined;
   /** Whether the task has no other step. */
   readonly isOnly: boolean;
   /** With the client option `capsCost`, the most that the step may cost. The default is nothing. */
@@ -81,6 +86,7 @@ export class Run {
   isEnded = false;
   /** Runs after each step has been built, before it is signed. */
   afterBuild: (() => Promise<void>) | undefined;
+  checkGoods: CheckGoods | undefined;
   private readonly store: RunStore;
   private readonly outbox: RunOutbox;
   private readonly submitStep: (request: StepRequest) => Promise<StepReceipt>;
@@ -162,6 +168,7 @@ export class Run {
           outbox: { get: (it) => this.outbox.get(it), replace: (...change) => this.storeStep(...change) },
           key,
           build: buildAgain,
+          checkGoods: this.checkGoods,
           isOnly: step === ONLY_STEP,
           isLast: step === ONLY_STEP,
           onOutcome: (stored, bytes, outcome) => {

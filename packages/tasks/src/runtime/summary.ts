@@ -24,3 +24,8 @@ export function formatDay(time: Nanos): string {
 export function counted(count: number, noun: string, plural = `${noun}s`): string {
   return `${count} ${count === 1 ? noun : plural}`;
 }
+
+/** A time of day matters for a deadline, but not for the date of goods. */
+export function formatDate(time: Nanos): string {
+  return formatDeadline(time).slice(0, "YYYY-MM-DD".length);
+}

@@ -37,6 +37,7 @@ import {
   wherePrivate,
 } from "../fields/units.ts";
 import { versionField } from "../fields/version.ts";
+import { despiteWarningsField } from "../fields/warnings.ts";
 import { documentDigest, storeDocument, submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { task } from "../reads/task.ts";
@@ -331,6 +332,7 @@ export const recordService = task({
     ).optional(),
     // A repeated request has a newer reading, and must still resume the first one.
     signedReading: field.provided<SignedReading>("Signed reading", (it) => it.values).optional(),
+    acknowledgeWarnings: despiteWarningsField,
   },
   inbox: ["unit.service", "unit.inspectDamage", "unit.performStep"],
   async execute(client, input, run) {

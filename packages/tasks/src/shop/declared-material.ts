@@ -1,13 +1,14 @@
 /** J-7: the lot that a maker records when it marks an order as made. */
+
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import { Quantity } from "@touchmark/core";
 import { designVersions, type Lot, lots, materialLine } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
+import { despiteWarningsField } from "../fields/warnings.ts";
 import { type PurchaseOrder, readOrderedPart } from "../pricing/price-check.ts";
 import { type StockLot, stockLots } from "../production/job-lots.ts";
-import { acknowledgeLotField } from "../production/lot-recalls.ts";
 import { ownLotField } from "../production/lots.ts";
 import type { Found } from "../records/names.ts";
 import { onlyChoice } from "../records/related.ts";
@@ -23,7 +24,7 @@ export const MATERIAL_FIELDS = {
   }).optional(),
   used: measurementField("Material used", "The total, such as 150g. Leave it out for an estimate").optional(),
   withoutLot: field.flag("Without a lot", "Record no lot. A recall of the material then misses the units"),
-  acknowledgeWarnings: acknowledgeLotField,
+  acknowledgeWarnings: despiteWarningsField,
 };
 
 type Material = Values<typeof MATERIAL_FIELDS>;

@@ -36,6 +36,7 @@ import {
   versionsOfLine,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { despiteWarningsField, marksOfUnit } from "../fields/warnings.ts";
 import { task } from "../reads/task.ts";
 import { addRevisions, type NamedLine, nameLines, readBillLines } from "../records/bill-lines.ts";
 import { versionTitle } from "../records/design-metadata.ts";
@@ -370,6 +371,7 @@ export const assembleOrder = task({
       .list()
       .flag("part")
       .optional(),
+    acknowledgeWarnings: despiteWarningsField,
   },
   async execute(client, input, run) {
     if (await run.hasEffects()) client.reportResumed();
@@ -395,7 +397,11 @@ export const assembleOrder = task({
     // A step is named after its parts, because a resumed run has other parts left.
     for (const batch of batchesOf(installs))
       await run.submit(`install ${batch.map((it) => bytesToHex(it.unit))}`, () =>
-        batch.map((it) => op("unit.install", it)),
+        Promise.all(
+          batch.map(async (it) =>
+            op("unit.install", { ...it, acknowledged: await marksOfUnit(client, it.unit) }),
+          ),
+        ),
       );
     return { installed: installs.length, missing };
   },

@@ -19,7 +19,7 @@ import {
 } from "@touchmark/state";
 import { chipOf, scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
-import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
+import { acknowledgementFor, acknowledgeWarningsField, despiteWarningsField } from "../fields/warnings.ts";
 import { refuseManagedAccount } from "../messages/keys.ts";
 import { sendTracking, trackingBody } from "../messages/order-details.ts";
 import { task } from "../reads/task.ts";
@@ -71,6 +71,7 @@ export const shipOrder = task({
     carrier: trackingField("Carrier", "Such as DHL", { bytesMax: 64 }),
     number: trackingField("Tracking number", undefined, { bytesMax: 64 }).flag("tracking"),
     link: trackingField("Tracking link", "It starts with https://"),
+    acknowledgeWarnings: despiteWarningsField,
   },
   async execute(client, { order: id, carrier, number = "", link }, run) {
     if (carrier === undefined && (number !== "" || link !== undefined))

@@ -6,7 +6,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { isAtRest, isLoose, isSellable, unitField, unitFields, wherePrivate } from "../fields/units.ts";
-import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
+import { despiteWarningsField, marksOfUnit } from "../fields/warnings.ts";
 import { task } from "../reads/task.ts";
 import { requireLive } from "../records/live-units.ts";
 import { confirmRemoval } from "../records/unit-usage.ts";
@@ -36,17 +36,12 @@ export const installUnit = task({
     ...unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner) && isSellable(it) && !it.offer) }),
     into: unitField({ label: "Assembly", hint: "The assembly's serial number or id" }),
     slot: field.text("Slot", "The position in the assembly"),
-    acknowledgeWarnings: acknowledgeWarningsField,
+    acknowledgeWarnings: despiteWarningsField,
   },
-  execute: (client, { unit, into, slot, acknowledgeWarnings }, run) =>
+  execute: (client, { unit, into, slot }, run) =>
     run.submitOnly(async () => {
-      const { isUnserviceable } = await requireLive(client, unit);
-      const retry = suggest("unit.install", idToText("unit", unit), { into: idToText("unit", into), slot });
-      // The ledger refuses such a part, and an acknowledgement would not help.
-      const acknowledged = isUnserviceable
-        ? undefined
-        : await acknowledgementFor(client, unit, acknowledgeWarnings, retry);
-      return op("unit.install", { unit, into, slot, acknowledged });
+      await requireLive(client, unit);
+      return op("unit.install", { unit, into, slot, acknowledged: await marksOfUnit(client, unit) });
     }),
   report: ({ input, shown }) => ({
     message: `Installed ${shown.unit} in ${shown.into}.`,

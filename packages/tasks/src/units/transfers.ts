@@ -6,7 +6,7 @@ import { jobs, orders, type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { priceField, TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
 import { isAtRest, isLoose, isSellable, unitFields, wherePrivate } from "../fields/units.ts";
-import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
+import { acknowledgementFor, acknowledgeWarningsField, despiteWarningsField } from "../fields/warnings.ts";
 import { confirmPurchase, dueLines } from "../payments/sales.ts";
 import { task } from "../reads/task.ts";
 import { requireLive } from "../records/live-units.ts";
@@ -51,6 +51,7 @@ export const transferUnit = task({
       .default("90d")
       .under("Ask for a used unit in return")
       .inDomain("remanufacture"),
+    acknowledgeWarnings: despiteWarningsField,
   },
   inbox: ["unit.handBack"],
   execute: (client, input, run) =>

@@ -194,6 +194,7 @@ class Task {
       localKey: async (key) => (await import("./machine-keys.ts")).machineKeys(key),
       signal: this.stopped.signal,
       confirm: (summary) => signer.confirm(summary),
+      asksForAcknowledgement: true,
       completeSummaries: async (...step) => (await loadOperations()).completeSummaries(...step),
       onPlanned: (ops, notes) => signer.plan(ops, notes),
       review: async (step) => {

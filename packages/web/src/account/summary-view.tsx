@@ -14,7 +14,7 @@ interface SummaryProps {
 }
 
 export function SummaryView({
-  summary: { title, lines, notes = [], warnings = [] },
+  summary: { title, lines, notes = [], warnings = [], needsAcknowledgement },
   items = [],
 }: SummaryProps) {
   const all: DetailItems = [...lines.map((it) => [capitalize(it.label), it.value] as const), ...items];
@@ -22,7 +22,7 @@ export function SummaryView({
     <div class="stack-tight">
       <h3>{title}</h3>
       {warnings.map((it) => (
-        <Notice tone="warning">{it}</Notice>
+        <Notice tone={needsAcknowledgement ? "danger" : "warning"}>{it}</Notice>
       ))}
       {all.length > 0 && <Details items={all} />}
       {notes.map((note) => (

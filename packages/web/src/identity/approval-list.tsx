@@ -1,7 +1,7 @@
 import { idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
+import { operationsOf } from "@touchmark/tasks/internal";
 import { approveRequest, rejectRequest, showApprovals } from "@touchmark/tasks/internal/identity";
-import { operationsOf } from "@touchmark/tasks/internal/operations";
 import { Read } from "../account/reads.tsx";
 import { SignedOperations, SummaryView } from "../account/summary-view.tsx";
 import { ParticipantName } from "../records/links.tsx";

@@ -109,7 +109,6 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
     type: "",
     machine: idToText("mach", machine.id),
     lots: lots.filter(isChosen).map((it) => idToText("lot", it.id)),
-    ...(!lots.some((it) => it.isRecalled && isChosen(it)) && { acknowledgeWarnings: [] }),
   };
   const controls = (
     <>

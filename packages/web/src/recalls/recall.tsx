@@ -3,7 +3,7 @@ import { ignoreDenial } from "@touchmark/client";
 import { type Id, idToText, must, Quantity } from "@touchmark/core";
 import { lots as lotRecords, type Recall } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { CHAIN_MOVEMENTS, reportedBatchesOf } from "@touchmark/tasks/internal/production";
+import { reportedBatchesOf } from "@touchmark/tasks/internal/production";
 import * as recallTasks from "@touchmark/tasks/internal/recalls";
 import { useMe } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
@@ -31,6 +31,7 @@ export const describe: Describe<"rcll"> = async (client, id, me) => {
   return {
     ...recordView(recallTasks.showRecall, { ...recall, progress: undefined, lots: undefined }),
     ...(record.cause !== "recall" && { description: "Notice" }),
+    hiddenTasks: [recallTasks.quarantineAffected],
     bottom: me && record.status === "OPEN" && (
       <>
         <OutsideCustomers recall={id} isSpreading={record.isSpreading} />
@@ -84,16 +85,15 @@ async function readBatches(client: TaskClient, recall: Id<"rcll">) {
 
 type Batches = Awaited<ReturnType<typeof readBatches>>;
 
-function AffectedBatches({ items, next, onDone }: Batches & { readonly onDone: () => void }) {
+function AffectedBatches({
+  items,
+  next,
+  recall,
+  onDone,
+}: Batches & { readonly recall: string; readonly onDone: () => void }) {
   const me = useMe();
-  const quarantineCell = ({ id, stock }: Batches["items"][number]) => {
-    const fixed = { goods: idToText("lot", id), limit: `${CHAIN_MOVEMENTS.default}`, isSingleLot: "" };
-    if (stock.some((it) => it.status === "OPEN" && isMe(me, it.owner)))
-      return (
-        <TaskButton small task={recallTasks.quarantineAffected} fixed={fixed} onDone={onDone}>
-          Put in quarantine
-        </TaskButton>
-      );
+  const isUsable = items.some(({ stock }) => stock.some((it) => it.status === "OPEN" && isMe(me, it.owner)));
+  const quarantineCell = ({ stock }: Batches["items"][number]) => {
     const isHeld = next === undefined && stock.length > 0 && stock.every((it) => it.status === "QUARANTINED");
     return isHeld && <Badge tone="warning">In quarantine</Badge>;
   };
@@ -106,6 +106,16 @@ function AffectedBatches({ items, next, onDone }: Batches & { readonly onDone: (
     <Card
       title="Affected lots"
       description="A recall warns, and a quarantine blocks your stock. Open an item to see where it went."
+      actions={
+        (isUsable || next !== undefined) && (
+          <TaskButton
+            variant="danger"
+            task={recallTasks.quarantineAffected}
+            fixed={{ recall }}
+            onDone={onDone}
+          />
+        )
+      }
     >
       <PagedTable
         label="Affected lots"
@@ -148,7 +158,7 @@ function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
               <OverallProgress {...progress} />
             </Card>
           )}
-          {lots.items.length > 0 && <AffectedBatches {...lots} onDone={load.reload} />}
+          {lots.items.length > 0 && <AffectedBatches {...lots} recall={recall} onDone={load.reload} />}
           {units.items.length > 0 && (
             <Card title="Affected units">
               {!isSpreading && <p>{recallTasks.describeCompletion(progress)}</p>}

@@ -5,7 +5,7 @@ import type { Op } from "@touchmark/state";
 import type { Progress } from "@touchmark/tasks";
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { useMe, useWorkplace } from "../account/account.ts";
 import { type ActionStep, closeAction, reportInterruptedAction, shownAction } from "../account/action.tsx";
 import { SignedOperations, SummaryView } from "../account/summary-view.tsx";
@@ -16,6 +16,7 @@ import { FixButton } from "../tasks/suggestions.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
+import { Checkbox } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Spinner } from "../ui/states.tsx";
@@ -79,6 +80,8 @@ function ReviewStep({
   const isVerified = useMe()?.isVerified ?? false;
   const isStaff = useWorkplace()?.company.record.name === actor;
   const unlocking = useUnlockFields(passphrase?.methods, passphrase && PASSPHRASE_REASONS[passphrase.reason]);
+  const hasWarnings = summaries.some((it) => it.needsAcknowledgement);
+  const [isAcknowledged, setIsAcknowledged] = useState(false);
   const sign = async () => {
     await passphrase?.unlock(unlocking.passphrase);
     answer(true);
@@ -87,6 +90,7 @@ function ReviewStep({
     <Form
       submitLabel="Sign"
       busyLabel={passphrase ? "Unlocking…" : "Sign"}
+      variant={hasWarnings ? "danger" : undefined}
       onSubmit={sign}
       onCancel={() => answer(false)}
     >
@@ -94,6 +98,14 @@ function ReviewStep({
         <SummaryView summary={summary} />
       ))}
       {isVerified && described.map((summary) => <SummaryView summary={summary} />)}
+      {hasWarnings && (
+        <Checkbox
+          required
+          label="Use these goods despite the warnings"
+          value={isAcknowledged}
+          onChange={setIsAcknowledged}
+        />
+      )}
       <SignedDetails label="What you sign" ops={[...ops, ...planned]}>
         You sign with {SIGNERS[signedBy]}.
       </SignedDetails>

@@ -6,6 +6,7 @@ import {
   applies,
   type Control,
   type ControlOption,
+  despiteWarningsField,
   type Entries,
   type Entry,
   recordFieldOf,
@@ -142,6 +143,7 @@ export interface TaskFields {
 /** Whether a form shows the field, given the entries that its page has fixed. */
 export function isShown(task: AnyTask, name: string, fixed: Entries): boolean {
   const { domain, hiddenBy = [] } = task.input[name]?.options ?? {};
+  if (task.input[name]?.kind === despiteWarningsField.kind) return false;
   return isEnabled(domain) && ![name, ...hiddenBy].some((it) => it in fixed);
 }
 

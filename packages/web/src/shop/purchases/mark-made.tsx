@@ -27,7 +27,6 @@ export function MarkMade({ view: { id, order } }: { readonly view: PurchaseView 
           lot: chosen?.value ?? [],
           withoutLot: value === NO_LOT.value ? "true" : [],
           ...(chosen === undefined && { used: [] }),
-          ...(chosen?.isRecalled !== true && { acknowledgeWarnings: [] }),
         };
         const options = [...(value === "" ? [{ value, label: "Choose a lot" }] : []), ...lots, NO_LOT];
         const hint = "If this lot is ever recalled, the buyer is notified.";

@@ -1,0 +1,214 @@
+/** The goods that operations send or consume, their warnings, and the acknowledgement that those need. */
+
+import { InputError, ignoreDenial } from "@touchmark/client";
+import { printable, shortId } from "@touchmark/client/text";
+import { decode, equalBytes, type Id, idToText, isRejection, must } from "@touchmark/core";
+import {
+  acknowledgementOfUnit,
+  batches,
+  lots,
+  type Op,
+  orders,
+  publicLots,
+  publicUnits,
+  recallCounts,
+  refusalOfMarks,
+  registry,
+  requestedOperations,
+  type ShipmentItem,
+  units,
+} from "@touchmark/state";
+import type { Summary, TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
+import type { Run } from "../runtime/run.ts";
+import { formatDate } from "../runtime/summary.ts";
+import { versionTitle } from "./design-metadata.ts";
+import { describeWarning, readWarnings, warningsOf } from "./warnings.ts";
+
+/** `name` is for goods whose record the caller may not read, such as those that it receives. */
+export type UsedGoods = ShipmentItem["goods"] & { readonly name?: string };
+
+export const UNCHECKED =
+  "The node did not show the records of the goods, so their warnings could not be checked.";
+
+/** Undefined if the requester has stored something else than a list of operations. */
+export function operationsOf({ operations }: { readonly operations: Uint8Array }): readonly Op[] | undefined {
+  const decoded = decode(requestedOperations(registry), operations);
+  // biome-ignore lint/nursery/noUnsafeTypeAssertion: the registry's schema decodes only its own operations
+  return isRejection(decoded) || decoded.length === 0 ? undefined : (decoded as readonly Op[]);
+}
+
+/** A request for approval is followed by the operations that it asks for. */
+export function withRequested(ops: readonly Op[]): readonly Op[] {
+  return ops.flatMap((it) => [it, ...((it.kind === "approval.request" && operationsOf(it)) || [])]);
+}
+
+export function usedLots(portions: readonly { readonly lot: Id<"lot"> }[]): readonly UsedGoods[] {
+  return portions.map((it) => ({ kind: "lot", id: it.lot }));
+}
+
+function usedUnits(ids: readonly Id<"unit">[]): readonly UsedGoods[] {
+  return ids.map((id) => ({ kind: "unit", id }));
+}
+
+/** A return to the maker must stay easy. A carrier or a workshop only passes on what the owner has sent. */
+async function isOwnersDespatch(client: TaskClient, id: Id<"unit">, to: Id<"acct">): Promise<boolean> {
+  const { owner, maker } = await client.require(units, id);
+  return !equalBytes(to, maker) && owner !== undefined && equalBytes(owner, await client.me());
+}
+
+/** A return to a supplier and a write-off have none. */
+export async function usedGoods(client: TaskClient, op: Op): Promise<readonly UsedGoods[]> {
+  switch (op.kind) {
+    case "job.open":
+      return usedLots(op.lots);
+    case "job.produce":
+    case "job.declare":
+      return usedLots(op.consumed);
+    case "job.amend":
+      return usedLots(op.added);
+    case "delivery.send":
+      return usedLots(op.items);
+    case "shipment.despatch":
+      return op.items.flatMap((it) => (it.kind === "lot" ? usedLots([it]) : usedUnits([it.unit])));
+    case "order.ship":
+      return usedUnits((await client.require(orders, op.order)).units);
+    case "unit.offer":
+      return (await isOwnersDespatch(client, op.unit, op.to)) ? usedUnits([op.unit]) : [];
+    case "unit.install":
+      return usedUnits([op.unit]);
+    case "service.record":
+      return usedUnits(op.installed.map((it) => it.unit));
+    default:
+      return [];
+  }
+}
+
+async function nameOf(client: TaskClient, goods: UsedGoods): Promise<string> {
+  if (goods.name !== undefined) return goods.name;
+  if (goods.kind === "unit") return (await client.require(publicUnits, goods.id)).serial;
+  const lot = await getIfReadable(client, lots, goods.id);
+  const batch = await client.get(batches, lot?.batch ?? goods.id);
+  if (batch?.number) return `${await versionTitle(client, batch.version)}, batch ${batch.number}`;
+  const name = batch ? await versionTitle(client, batch.version) : (lot?.class ?? "Lot");
+  return `${name} (${shortId("lot", goods.id)})`;
+}
+
+function idsOf(used: readonly UsedGoods[]) {
+  return {
+    lot: used.flatMap((it) => (it.kind === "lot" ? [it.id] : [])),
+    unit: used.flatMap((it) => (it.kind === "unit" ? [it.id] : [])),
+  };
+}
+
+/** The dates are in the public records, so a node can hide one only by denying the read, which is a warning too. */
+export async function expiryLines(
+  client: TaskClient,
+  used: readonly UsedGoods[],
+): Promise<readonly string[]> {
+  const ids = idsOf(used);
+  const records = {
+    lot: (await client.getMany(publicLots, ids.lot)).values(),
+    unit: (await client.getMany(publicUnits, ids.unit)).values(),
+  };
+  const lines: string[] = [];
+  for (const goods of used) {
+    const bestBefore = records[goods.kind].next().value?.bestBefore;
+    if (bestBefore !== undefined && bestBefore <= client.now())
+      lines.push(printable(`Expired on ${formatDate(bestBefore)}: ${await nameOf(client, goods)}.`));
+  }
+  return lines;
+}
+
+/** The ids, as text, of the goods whose warning a proof shows. */
+async function provenWarned(client: TaskClient, used: readonly UsedGoods[]): Promise<ReadonlySet<string>> {
+  const ids = idsOf(used);
+  const counts = await client.getMany(
+    recallCounts,
+    ids.lot.map((id) => ({ kind: "lot", id }) as const),
+  );
+  const marked = ids.lot.filter((_, at) => refusalOfMarks(counts[at], undefined) !== undefined);
+  const warned = new Set(marked.map((it) => idToText("lot", it)));
+  const entries = new Map<string, Uint8Array | undefined>();
+  for (const [at, unit] of (await client.getMany(publicUnits, ids.unit)).entries()) {
+    const id = must(ids.unit[at], "a unit");
+    // MT-8: the ledger refuses to install an unserviceable unit, and its refusal says why.
+    if (unit === undefined || unit.isUnserviceable) continue;
+    const marks = await withProvenState(client, (it) => acknowledgementOfUnit(it, id, unit), { entries });
+    if (marks !== undefined) warned.add(idToText("unit", id));
+  }
+  return warned;
+}
+
+/** Recalls, failed inspections and the like. The node supplies the reasons, but cannot hide a mark. */
+async function markLines(client: TaskClient, used: readonly UsedGoods[]) {
+  const textOf = (it: UsedGoods) => idToText<string>(it.kind, it.id);
+  const warned = await provenWarned(client, used);
+  const warnings = await readWarnings(client.api, used.map(textOf));
+  const lines: { readonly text: string; readonly isResolved: boolean }[] = [];
+  for (const goods of used) {
+    const found = warningsOf(warnings, [textOf(goods)]);
+    const isHidden = warned.has(textOf(goods)) && found.every((it) => it.kind === "failureResolved");
+    if (found.length === 0 && !isHidden) continue;
+    const name = await nameOf(client, goods);
+    for (const it of found)
+      lines.push({ text: `${name}. ${describeWarning(it)}`, isResolved: it.kind === "failureResolved" });
+    if (isHidden)
+      lines.push({
+        text: `${name}. The ledger has a warning, but the node reports no reason.`,
+        isResolved: false,
+      });
+  }
+  return lines;
+}
+
+export interface GoodsWarnings {
+  /** Each names its goods. */
+  readonly warnings: readonly string[];
+  /** False if there are only resolved failures, about which a person has decided already (QU-4). */
+  readonly needsAcknowledgement: boolean;
+}
+
+export async function readGoodsWarnings(
+  client: TaskClient,
+  used: readonly UsedGoods[],
+): Promise<GoodsWarnings> {
+  const [marks, expired] = [await markLines(client, used), await expiryLines(client, used)];
+  return {
+    warnings: [...new Set([...marks.map((it) => printable(it.text)), ...expired])],
+    needsAcknowledgement: expired.length > 0 || marks.some((it) => !it.isResolved),
+  };
+}
+
+/** Throws unless the caller has acknowledged the warnings, or its confirmation will ask for that. */
+export function requireAcknowledged(client: TaskClient, found: GoodsWarnings, isAcknowledged: boolean): void {
+  if (!found.needsAcknowledgement || isAcknowledged || client.options.asksForAcknowledgement) return;
+  const fix =
+    'To use these goods anyway, add --acknowledge-warnings. Over HTTP or in the SDK, set "acknowledgeWarnings" to true.';
+  const advice = [...found.warnings.map((it) => `Warning: ${it}`), fix].join("\n");
+  const error = new InputError("the goods have a warning", advice, "WARNING_UNACKNOWLEDGED");
+  error.field = "acknowledgeWarnings";
+  throw error;
+}
+
+async function warningsOfStep(client: TaskClient, ops: readonly Op[]): Promise<GoodsWarnings> {
+  const used: UsedGoods[] = [];
+  // RC-14: the output of a job uses the lots that were checked when it was opened, and the ledger checks them again.
+  for (const op of withRequested(ops))
+    if (op.kind !== "job.produce") used.push(...(await usedGoods(client, op)));
+  return await readGoodsWarnings(client, used);
+}
+
+/** Checks the goods of each of the run's steps, and adds their warnings to the step's last summary. */
+export function guardGoods(client: TaskClient, run: Run, isAcknowledged: boolean): void {
+  run.checkGoods = async (summaries, ops): Promise<readonly Summary[]> => {
+    const unchecked = { warnings: [UNCHECKED], needsAcknowledgement: true };
+    const found = (await warningsOfStep(client, ops).catch(ignoreDenial)) ?? unchecked;
+    if (found.warnings.length === 0) return summaries;
+    requireAcknowledged(client, found, isAcknowledged);
+    const last = summaries.at(-1) ?? { title: "These goods have a warning", lines: [] };
+    const warnings = [...new Set([...found.warnings, ...(last.warnings ?? [])])];
+    return [...summaries.slice(0, -1), { ...last, ...found, warnings }];
+  };
+}
