@@ -91,6 +91,21 @@ test("a maker's recalled lot is not shown as in stock, and its inbox leads to th
   await goTo(page, "/inbox", "max");
   await page.getByRole("link", { name: "cures too slowly" }).click();
   await card(page, "Affected lots").getByRole("link", { name: "sue" }).waitFor();
+
+  const recallPage = new URL(page.url()).pathname;
+  const despatch = { reference: material, to: "mia", lots: `${idToText("lot", lot)}=1g` };
+  await goTo(page, `/tasks/shipment.despatch?${new URLSearchParams(despatch)}`, "max");
+  await button(page, "Despatch goods").click();
+  const dialog = page.locator(".action-dialog");
+  expect(await dialog.getByRole("alert").innerText()).toMatch(/Recalled: .*cures too slowly/);
+  await button(dialog, "Sign").click();
+  await page.screenshot({ path: "/work/w/scratch/stop/shot.png" });
+  await dialog.getByLabel("Use these goods despite the warnings").check();
+  await button(dialog, "Sign").click();
+  await dialog.waitFor({ state: "detached" });
+  await goTo(page, recallPage, "max");
+  await press(card(page, "Affected lots"), "Quarantine affected stock");
+  await card(page, "Affected lots").getByText("In quarantine").waitFor();
 });
 
 test("the supply chain of a lot leads to its customer, a quarantine and a recall of its whole batch, and admits a pruned node", async () => {

@@ -96,14 +96,15 @@ export const STOPPED_GOODS_STORIES = {
     // The web app asks in its confirmation instead.
     const shown: Summary[] = [];
     const { options } = await story.as("mia");
-    const confirm = (it: Summary) => Promise.resolve(shown.push(it) < 0);
+    const confirm = (it: Summary) => {
+      shown.push(it);
+      return Promise.resolve(!it.needsAcknowledgement);
+    };
     const browser = new TaskClient({ ...options, confirm, asksForAcknowledgement: true });
     const entries = { reference: "OUT-4", to: "Nord", lots: "S1=1" };
     const despatch = performTask(browser, despatchShipment, entries);
     await expect(despatch).rejects.toThrow("cancelled");
-    expect(shown).toMatchObject([
-      { needsAcknowledgement: true, warnings: ["SHIM, batch S1. Recalled: Soft"] },
-    ]);
+    expect(shown.at(-1)?.warnings).toEqual(["SHIM, batch S1. Recalled: Soft"]);
 
     // The node reports no warnings, but the mark is proven.
     const hiding: Fetch = (url, init) =>

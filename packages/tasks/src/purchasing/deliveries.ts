@@ -8,7 +8,6 @@ import {
   type Digest,
   equalBytes,
   type Id,
-  idToText,
   must,
   Quantity,
   toDigest,

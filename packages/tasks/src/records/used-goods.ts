@@ -24,6 +24,7 @@ import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDate } from "../runtime/summary.ts";
 import { versionTitle } from "./design-metadata.ts";
+import { namedUnits } from "./production-names.ts";
 import { describeWarning, readWarnings, warningsOf } from "./warnings.ts";
 
 /** `name` is for goods whose record the caller may not read, such as those that it receives. */
@@ -87,7 +88,7 @@ export async function usedGoods(client: TaskClient, op: Op): Promise<readonly Us
 
 async function nameOf(client: TaskClient, goods: UsedGoods): Promise<string> {
   if (goods.name !== undefined) return goods.name;
-  if (goods.kind === "unit") return (await client.require(publicUnits, goods.id)).serial;
+  if (goods.kind === "unit") return (await client.require(namedUnits, goods.id)).serial;
   const lot = await getIfReadable(client, lots, goods.id);
   const batch = await client.get(batches, lot?.batch ?? goods.id);
   if (batch?.number) return `${await versionTitle(client, batch.version)}, batch ${batch.number}`;
