@@ -147,7 +147,8 @@ def confirmation(sale):
 def despatch(shipment):
     moves = part_moves(shipment.outgoing_moves)
     purchase = only({it.sale and it.sale.touchmark_id for it in moves}, "purchase order")
-    body = {"reference": shipment.number, "lots": used_lots(moves)}
+    # Tryton ships no recalled lot. If a recall has arrived since, the ledger must extend it to this customer.
+    body = {"reference": shipment.number, "lots": used_lots(moves), "acknowledgeWarnings": True}
     if purchase:
         body["purchase"] = purchase
     elif shipment.customer.touchmark_id:
