@@ -149,7 +149,7 @@ taskStories("purchasing", {
     expect(
       Object.fromEntries(deliveries.map((it) => [it.goods.record?.delivery?.reference, it.quantity])),
     ).toEqual({ "DN-71": 8, "DN-73": 8 });
-    await story.example(purchasing.offerDelivery);
+    await story.example(purchasing.offerDelivery, { "--to max": "--to max --acknowledge-warnings" });
     expect(await run("shipment show DN-71")).toMatch(/10pcs +2pcs +8pcs/);
     const listed: string[] = [];
     for (let cursor: string | undefined = ""; cursor !== undefined; ) {

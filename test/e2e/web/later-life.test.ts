@@ -93,13 +93,13 @@ test("a maker's recalled lot is not shown as in stock, and its inbox leads to th
   await card(page, "Affected lots").getByRole("link", { name: "sue" }).waitFor();
 
   const recallPage = new URL(page.url()).pathname;
-  const despatch = { reference: material, to: "mia", lots: `${idToText("lot", lot)}=1g` };
+  const despatch = { reference: material, to: "mia", lots: `${material}=1g` };
   await goTo(page, `/tasks/shipment.despatch?${new URLSearchParams(despatch)}`, "max");
   await button(page, "Despatch goods").click();
   const dialog = page.locator(".action-dialog");
   expect(await dialog.getByRole("alert").innerText()).toMatch(/Recalled: .*cures too slowly/);
   await button(dialog, "Sign").click();
-  await page.screenshot({ path: "/work/w/scratch/stop/shot.png" });
+  // The dialog stays open until the box is ticked.
   await dialog.getByLabel("Use these goods despite the warnings").check();
   await button(dialog, "Sign").click();
   await dialog.waitFor({ state: "detached" });
@@ -172,7 +172,8 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
   await page.getByRole("link", { name: "Supply chain" }).click();
   expect(await card(page, "1 customer").innerText()).toMatch(/max\s+70\spcs/);
   await submitForm(page, "Recall affected goods", { Reason: `${heat} is porous` });
-  await card(page, "1 open recall").getByText("0%", { exact: true }).waitFor();
+  await card(page, "1 open recall").waitFor();
+  await card(page, "Your stock").getByText("3 of 3 in quarantine").waitFor();
   await checkLayout(page, "recalled batch");
   expect(await devnet.run(`production stock --batch ${valve}-1 --as max`)).toMatch(/70pcs.*Recalled/);
 });
@@ -182,9 +183,8 @@ test("a recall includes unproven goods only on request, and the page names the g
   const splitOff = async (quantity: string) =>
     must((await splitLot(max, { lot, quantities: [parseMeasurement(quantity)] })).lots[0], "a lot");
   const [used, unused] = [await splitOff("50g"), await splitOff("1g")];
-  // Otherwise the jobs of other tests could choose these small lots.
-  for (const it of [used, unused])
-    onTestFinished(async () => void (await quarantineLot(max, { lot: it, isSingleLot: true })));
+  // Otherwise the jobs of other tests could choose this small lot. The recall puts the other one in quarantine.
+  onTestFinished(async () => void (await quarantineLot(max, { lot: used, isSingleLot: true })));
   const design = await publishProduct(actors, { title: uniqueName("Cam") });
   await makeStock(actors, design, { maker: "max", lots: [used] });
   const [asked, other] = [idToText("lot", unused), idToText("lot", used)];

@@ -118,7 +118,7 @@ export const STOPPED_GOODS_STORIES = {
     const server = await TestServer.create(story, "mia");
     try {
       const headers = {
-        ...(await server.apiKey("erp", "read", "write")),
+        ...(await server.apiKey("erp", "tasks:write")),
         "content-type": "application/json",
       };
       await server.start();

@@ -3,15 +3,7 @@
 import { InputError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
 import { deliveryUrl, SUBCONTRACT_PREFIX, subcontractOf } from "@touchmark/client/light";
 import { formatMeasurement } from "@touchmark/client/text";
-import {
-  DIGEST_BYTES,
-  type Digest,
-  equalBytes,
-  type Id,
-  must,
-  Quantity,
-  toDigest,
-} from "@touchmark/core";
+import { DIGEST_BYTES, type Digest, equalBytes, type Id, must, Quantity, toDigest } from "@touchmark/core";
 import {
   countPositions,
   DELIVERY_ITEMS_MAX,
