@@ -105,7 +105,8 @@ test("a maker's recalled lot is not shown as in stock, and its inbox leads to th
   await dialog.waitFor({ state: "detached" });
   await goTo(page, recallPage, "max");
   await press(card(page, "Affected lots"), "Quarantine affected stock");
-  await card(page, "Affected lots").getByText("In quarantine").waitFor();
+  await button(page, "Quarantine affected stock").waitFor({ state: "detached" });
+  expect(await devnet.run("production stock --status QUARANTINED --as max")).toContain(material);
 });
 
 test("the supply chain of a lot leads to its customer, a quarantine and a recall of its whole batch, and admits a pruned node", async () => {
