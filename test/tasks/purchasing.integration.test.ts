@@ -1,16 +1,23 @@
 import { readFileSync } from "node:fs";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { NodePassportSource, readDelivery } from "@touchmark/client/light";
-import { bytesToHex } from "@touchmark/core";
+import { assert, bytesToHex } from "@touchmark/core";
 import { loggerReadingDigest } from "@touchmark/state";
+import { recordOptions } from "@touchmark/tasks/internal/forms";
 import { readSupplyChain } from "@touchmark/tasks/internal/production";
 import * as purchasing from "@touchmark/tasks/internal/purchasing";
 import { expect } from "vitest";
+import { batchStockField, isOpenLot } from "../../packages/tasks/src/production/stock-changes.ts";
 import { scratchFile } from "../support/devnet.ts";
 import { pdfText } from "../support/pdf.ts";
 import { checkIntegrations } from "./support/integrations.ts";
 import { checkLabels } from "./support/labels.ts";
 import { taskStories } from "./support/story.ts";
+
+const PARTIES = readFileSync(
+  new URL("../../examples/integrations/invoices/parties.yaml", import.meta.url),
+  "utf8",
+);
 
 taskStories("purchasing", {
   async "purchase orders are confirmed, changed, received from outside and ended"(story) {
@@ -22,7 +29,7 @@ taskStories("purchasing", {
     await story.example(purchasing.acceptPurchaseChange);
     await story.run('purchase change PO1001 --line "line 1=6000 at 0.005" --as sue');
     expect(await story.read(purchasing.showPurchase)).toMatch(
-      /0\.0042 EUR +25\.20 EUR.*proposes.*30\.00 EUR/s,
+      /0\.0042 EUR incl\. VAT +25\.20 EUR.*proposes.*30\.00 EUR/s,
     );
     await story.example(purchasing.rejectPurchaseChange);
     await story.example(purchasing.closePurchase);
@@ -63,7 +70,82 @@ taskStories("purchasing", {
 
     expect(
       await story.run('purchase create PO1005 --from sue --line "R100K=40 at 12.50" --vat 19% --as mia'),
-    ).toMatch(/14\.875 EUR incl\. VAT.*Total before 19% VAT +500\.00 EUR\n +Total incl\. VAT +595\.00 EUR/s);
+    ).toMatch(
+      /12\.50 EUR \+ 19% VAT.*Net total +500\.00 EUR\n +19% VAT +95\.00 EUR\n +Total incl\. VAT +595\.00 EUR/s,
+    );
+    expect(await story.run("purchase confirm PO1005 --as sue")).toMatch(
+      /12\.50 EUR \+ 19% VAT.*500\.00 EUR/s,
+    );
+    await story.run('purchase change PO1005 --line "line 1=40 at 8.40" --as sue');
+    expect(await story.run("purchase accept-change PO1005 --as mia")).toMatch(
+      /8\.40 EUR \+ 19% VAT.*Net total +336\.00 EUR.*63\.84 EUR.*399\.84 EUR/s,
+    );
+
+    await story.run("production batch create S9 5kg --number S1 --as sue");
+    await story.run(
+      'purchase create PO1006 --from sue --line "RESIN=1kg at 8.40" --vat 19% --payment invoice --as mia',
+    );
+    await story.run("purchase confirm PO1006 --as sue");
+    await story.run("shipment despatch DN6 --purchase PO1006 --part S9=1kg --as sue");
+    expect(await story.run("shipment receive DN6 --as mia")).toMatch(/invoiced, incl\. VAT +10\.00 EUR/);
+    const exportAt = (rate: number) => {
+      const parties = PARTIES.replace("mia:", "sue:")
+        .replace("cy:", "mia:")
+        .replace("rate: 19", `rate: ${rate}`);
+      return `shipment export DN6 --parties ${scratchFile("parties.yaml", parties)} --out invoice.xml --as sue`;
+    };
+    expect(await story.failure(exportAt(7))).toContain("charged 19.00% tax");
+    await story.run(exportAt(19));
+    expect(readFileSync("invoice.xml", "utf8")).toMatch(/PriceAmount currencyID="EUR">8\.40</);
+  },
+
+  async "an outside order keeps its net prices, is printed, and accepts an excess within a limit"(story) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    for (const part of ["BRASS --unit kg", "STEM", "NUT"]) await run(`part create ${part}`);
+    await run('purchase create PO1 --from "Acme Metals" --line "BRASS=100kg at 8.40" --vat 19%');
+    await run('purchase partner set "Acme Metals" --contact "Dock Road 4"');
+    await run('purchase change PO1 --line "STEM=3 at 0.50"');
+    await run('purchase change PO1 --line "NUT=10 at 1" --vat 7%');
+    const totals =
+      /Net total:? 851\.50 EUR.*19% VAT:? 159\.89 EUR.*7% VAT:? 0\.70 EUR.*VAT:? 1,?012\.09 EUR/s;
+    const page = await run("purchase show PO1");
+    expect(page).toMatch(
+      /8\.40 EUR per kg \+ 19% VAT +840\.00 EUR.*0\.50 EUR \+ 19% VAT.*1\.00 EUR \+ 7% VAT/s,
+    );
+    expect(page).toMatch(totals);
+    await run("shipment packing-slip PO1 --out order.pdf");
+    const printed = pdfText(readFileSync("order.pdf"));
+    expect(printed).toMatch(
+      /Purchase order.*PO1.*Acme Metals Dock Road 4.*BRASS.*100 ?kg.*8\.40 EUR per kg 840\.00 EUR \+ 19% VAT/,
+    );
+    expect(printed).toMatch(totals);
+
+    await run("participant staff invite ben --role buyer --limit 50");
+    await story.run("participant staff accept mia --as ben");
+    const receive = (line: string) => `shipment receive PO1 --line ${line} --as ben --for mia`;
+    expect(await story.run(receive("BRASS=104kg"))).toMatch(
+      /Over-delivery.*4 ?kg of BRASS more than ordered, for 39\.98 EUR incl\. VAT/,
+    );
+    expect(await story.failure(receive("NUT=20"))).toContain("APPROVAL_PENDING");
+    const { id } = await story.json("participant approval list --as mia");
+    expect(await run(`participant approval approve ${id}`)).toMatch(
+      /10pcs of NUT more than ordered, for 10\.70/,
+    );
+    expect(await run("purchase show PO1")).toMatch(/BRASS +100 ?kg.*104 ?kg/);
+
+    const hidden = '--line "STEM=3 at 0.50" --line "NUT=3 at 0.50" --vat 19% --hide-prices';
+    await run(`purchase create PO2 --from sue ${hidden}`);
+    expect(await story.run("purchase show PO2 --as sue")).toMatch(
+      /Net total: 3\.00 EUR.*0\.57 EUR.*Rounding: 0\.01 EUR.*3\.58 EUR.*0\.50 EUR \+ 19% VAT/s,
+    );
+    const rows =
+      "PO number,Supplier,Part number,Quantity,Unit,Net price,VAT rate,Currency\nPO3,Acme Metals,NUT,100,pcs,8.40";
+    const importRate = (rate: string) =>
+      `import purchase-orders ${scratchFile("orders.csv", `${rows},${rate},EUR\n`)} --as mia`;
+    expect(await story.failure(importRate("0.19"))).toContain("percentage");
+    await story.run(importRate("19 %"));
+    expect(await run("purchase show PO3")).toMatch(/159\.60 EUR.*999\.60 EUR.*8\.40 EUR \+ 19% VAT/s);
+    expect(await story.failure(importRate("7"))).toContain("+ 19% VAT");
   },
 
   async "an approver reads a count, and expired goods warn when they are consumed, despatched or received"(
@@ -81,7 +163,7 @@ taskStories("purchasing", {
     );
 
     const make = (number: string) =>
-      run(`production batch create CAP 10 --number ${number} --consumed R7=1kg --acknowledge-warnings`);
+      run(`production batch create CAP 10 --number ${number} --lot R7=1kg --acknowledge-warnings`);
     expect(await make("C1")).not.toContain("Expired");
     story.advance("3d");
     const warning = /Warning: Expired on [\d-]+: RESIN/;
@@ -99,8 +181,8 @@ taskStories("purchasing", {
     await run('purchase create PO71 --from "Acme Metals" --line BRASS=20kg');
     for (const heat of [1, 2]) {
       await run(`shipment receive PO71 --line BRASS=10kg --batch HEAT-${heat}`);
-      await run(`production batch create STEM 30 --number ST-${heat} --consumed HEAT-${heat}=3kg`);
-      await run(`production batch create VALVE 30 --number VA-${heat} --consumed ST-${heat}=30`);
+      await run(`production batch create STEM 30 --number ST-${heat} --lot HEAT-${heat}=3kg`);
+      await run(`production batch create VALVE 30 --number VA-${heat} --lot ST-${heat}=30`);
     }
     const { link: replaced } = await story.json<{ link: string }>(
       'shipment despatch DN-71 --to "Nord Pumps" --part VALVE=10 --customer-order 4500017 --as mia',
@@ -184,6 +266,81 @@ taskStories("purchasing", {
     expect(await story.read(purchasing.listPartners)).toContain("quality@nord.example");
   },
 
+  async "subcontracted goods come back as another part or batch, and keep their history"(story) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    const failure = (line: string) => story.failure(`${line} --as mia`);
+    await run("part create BRASS --unit kg");
+    for (const part of ["VALVE", "VALVE-P", "TAP"]) await run(`part create ${part}`);
+    await run("part bill set VALVE BRASS=100g");
+    await run("part bill set TAP VALVE=2");
+    await run("production lot import BRASS 5kg --number HEAT-1");
+    await run("production batch create VALVE 25 --number V-1");
+    await run("shipment despatch ZN-1 --to Galvano --subcontract Plating --part VALVE=12");
+    await run("shipment despatch DN-1 --to Nord --part VALVE=1");
+
+    await run("participant staff invite cy --role warehouse --allow outside-delivery");
+    await story.run("participant staff accept mia --as cy");
+    expect(await story.failure("shipment receive ZN-1 --new-batch X --as cy --for mia")).toContain(
+      "production staff",
+    );
+    for (const [line, error] of [
+      ["ZN-1 --new-part BRASS", "is counted in"],
+      ["ZN-1 --new-part TAP", "the bill of TAP"],
+      ["ZN-1 --new-batch V-1", "already made batch V-1"],
+      ["DN-1 --reason Dented --new-batch X", "does not apply"],
+      ["--from Acme --line VALVE=1 --new-batch X", "does not apply"],
+    ])
+      expect(await failure(`shipment receive ${line}`)).toContain(error);
+    expect(await run("production stock --part VALVE")).not.toContain("QUARANTINED");
+
+    await story.interrupted("shipment receive ZN-1 --line VALVE=8 --new-part VALVE-P --as mia");
+    expect(await run("production stock --part VALVE-P")).toMatch(/V-1-ZN-1 +8pcs +OPEN/);
+    await run("shipment receive ZN-1 --line VALVE=3 --new-batch V-1-P");
+    expect(await run("production deviation show V-1-P")).toContain("Subcontracted step: Plating");
+    expect(await run("production stock --part VALVE")).toMatch(/V-1 +12pcs +OPEN/);
+    expect(await failure("shipment despatch DN-2 --to Nord --part VALVE=15")).toMatch(
+      /3pcs of batch V-1-P, after Plating/,
+    );
+    await run("shipment despatch DN-2 --to Nord --part VALVE-P=8");
+    await run("shipment despatch DN-3 --to Nord --lot V-1-P=2");
+    expect(await run("production trace V-1-ZN-1 --backward")).toMatch(/Galvano.*HEAT-1/s);
+    expect(await run("production trace HEAT-1")).toMatch(/V-1-ZN-1.*DN-2/s);
+
+    await run("service recall create --lot V-1 --reason Porous");
+    for (const it of ["DN-2", "DN-3"]) expect(await run(`shipment show ${it}`)).toContain("Porous");
+    expect(await failure("shipment receive ZN-1 --new-batch V-1-Q")).toContain("have a warning");
+    expect(await run("shipment receive ZN-1")).toContain("in quarantine");
+  },
+
+  async "a despatch does not choose between goods before and after a subcontracted step"(story) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    for (const part of ["VALVE", "VALVE-P"]) await run(`part create ${part}`);
+    await run("production batch create VALVE 25 --number V-1 --serials V01..V25");
+    await run("shipment despatch ZN-0 --to Galvano --subcontract Plating --part VALVE=2");
+    await run("shipment reverse ZN-0 --reason Early");
+    await run("shipment despatch ZN-1 --to Galvano --subcontract Plating --lot V-1 --serial V03..V12");
+    const receive = "shipment receive ZN-1 --serial V11..V12";
+    expect(await story.failure(`${receive} --new-batch V-1-P --as mia`)).toContain("serial numbers");
+    await run(`${receive} --new-part VALVE-P --new-batch V-1-P`);
+    await run("shipment despatch DN-0 --to Nord --lot V-1-P --serial V12");
+
+    const { lots } = await story.json("shipment receive ZN-1 --as mia");
+    await run(`production lot split ${lots} 3`);
+    for (const goods of ["--part VALVE=20", "--part VALVE=1", "--lot V-1=20"]) {
+      const error = await story.failure(`shipment despatch DN-1 --to Nord ${goods} --as mia`);
+      expect(error).toContain("5pcs of batch V-1, after Plating");
+      expect(error.match(/after Plating/g)).toHaveLength(2);
+    }
+    const { control } = batchStockField(isOpenLot).kind;
+    assert(control.kind === "record", "a lot has a picker");
+    const options = await recordOptions(await story.as("mia"), control, "V-1");
+    const plated = options.filter((it) => it.detail?.includes("after Plating"));
+    expect(plated).toHaveLength(2);
+
+    await run(`shipment despatch DN-1 --to Nord ${plated.map((it) => `--lot ${it.value}`).join(" ")}`);
+    await run("shipment despatch DN-2 --to Nord --part VALVE=15");
+  },
+
   async "goods are returned, a receipt is corrected, and credit notes follow"(story) {
     await story.run("part create BUSH --as max");
     await story.run("part share BUSH --with mia --as max");
@@ -200,7 +357,7 @@ taskStories("purchasing", {
     await story.example(purchasing.returnGoods);
     expect(await story.run("inbox --as max")).toContain("Accept a return");
     await story.run("shipment receive RMA-1 --as max");
-    expect(await story.read(purchasing.showCreditNote)).toMatch(/10pcs +0\.50 EUR +5\.00 EUR/);
+    expect(await story.read(purchasing.showCreditNote)).toMatch(/10pcs +0\.50 EUR incl\. VAT +5\.00 EUR/);
     await story.example(purchasing.correctReceipt);
     await story.run("shipment receive FIX-1 --as max");
     await story.example(purchasing.createCreditNote);
@@ -213,7 +370,9 @@ taskStories("purchasing", {
     expect(await story.failure("shipment receive RMA-2 --as max")).toContain("worth less than their credit");
     await story.run("shipment return DN-5 --goods BUSH=17 --reference RMA-3 --reason Bent --as mia");
     await story.run("shipment receive RMA-3 --as max");
-    expect(await story.run("purchase credit show RMA-3 --as mia")).toMatch(/17pcs +0\.50 EUR +7\.90 EUR/);
+    expect(await story.run("purchase credit show RMA-3 --as mia")).toMatch(
+      /17pcs +0\.50 EUR incl\. VAT +7\.90 EUR/,
+    );
     await story.run("purchase credit create DN-5 --goods BUSH=2 --reference CN-3 --reason Rust --as max");
     await story.run("shipment return DN-5 --goods BUSH=2 --reference RMA-4 --reason Rust --as mia");
     expect(await story.run("shipment show RMA-4 --as max")).toMatch(/credit incl\. vat +0\.00 EUR/);

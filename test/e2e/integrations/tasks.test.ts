@@ -144,6 +144,12 @@ test("attack: a proposal that replaces the one that the caller saw is not accept
   expect((await post("purchase/accept-change", await propose(4_750))).body.status).toBe("awaiting_approval");
   await max.task("purchase/accept-change", await propose(65));
   expect(Number((await max.get(`/v1/records/purchases/${purchase}`)).body.record.lines[0].price)).toBe(65);
+
+  const net = { ...order, reference: "T2", vat: "19%", lines: [{ ...lines[0], price: "8.40" }] };
+  const created = await max.task("purchase/create", net);
+  await expectRead(`/v1/records/purchases/${created.purchase}`, {
+    record: { lines: [{ netPrice: "8.4", vatBps: 1_900, price: "9.996" }] },
+  });
 });
 
 test("attack: with --yes, a lot is not bought at another price than that of the dry run", async () => {
@@ -373,4 +379,12 @@ test("a change of staff is returned unsigned, and the company's key signs it in 
   // The server is an administrator too, and that role can send this operation.
   const removal = await post("participant/staff/remove", { member: "cy" });
   expect(removal.body).toMatchObject({ status: "requires_signature", transactions: [] });
+});
+
+test("subcontracted goods are received as another part and batch", async () => {
+  for (const number of ["TAP", "TAP-P"]) await max.task("part/create", { number });
+  await max.task("production/lot/import", { part: "TAP", quantity: "25", batchNumber: "T-1" });
+  await devnet.run("shipment despatch ZN-1 --to Galvano --subcontract Plating --part TAP=8 --as max");
+  await max.task("shipment/receive", { shipment: "ZN-1", newPart: "TAP-P", newBatch: "T-1-P" });
+  await expectRead("/v1/stock?part=TAP-P", { items: [{ batchNumber: "T-1-P", record: { left: "8" } }] });
 });

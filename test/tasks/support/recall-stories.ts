@@ -21,12 +21,12 @@ function supplyStrips(story: Story): Promise<void> {
     "production batch create STRIP 900 --number HEAT-88 --as max",
     "production batch create STRIP 50 --number HEAT-89 --as max",
     "part create CLIP --as max",
-    "production batch create CLIP 10 --number C1 --consumed HEAT-88=10 --as max",
+    "production batch create CLIP 10 --number C1 --lot HEAT-88=10 --as max",
     "part share STRIP --with mia --as max",
     "shipment despatch IN-1 --to mia --lot HEAT-88=600 --as max",
     "shipment receive IN-1 --as mia",
     "part create SHIM --as mia",
-    "production batch create SHIM 100 --number S1 --consumed HEAT-88=100 --as mia",
+    "production batch create SHIM 100 --number S1 --lot HEAT-88=100 --as mia",
     "production batch create SHIM 100 --number S2 --as mia",
   ]);
 }
@@ -76,14 +76,14 @@ export const STOPPED_GOODS_STORIES = {
       "participant staff invite ben --role production --as mia",
       "participant staff accept mia --as ben",
     ]);
-    const asStaff = "production batch create SHIM 1 --number S4 --consumed HEAT-88=1 --as ben --for mia";
+    const asStaff = "production batch create SHIM 1 --number S4 --lot HEAT-88=1 --as ben --for mia";
     await story.run("service recall create --lot HEAT-88 --reason Soft --as max");
     const warning = /Warning: STRIP, batch HEAT-88\. Recalled: Soft/;
     for (const line of [
       "shipment despatch OUT-1 --to cy --lot HEAT-88=1",
       "shipment despatch OUT-2 --to Nord --lot HEAT-88=1",
       "shipment despatch OUT-3 --to Plater --subcontract Plating --lot HEAT-88=1",
-      "production batch create SHIM 1 --number S3 --consumed HEAT-88=1",
+      "production batch create SHIM 1 --number S3 --lot HEAT-88=1",
       "production batch amend S2 --add HEAT-88=1 --reason Forgotten",
     ])
       await expectStopped(story, `${line} --as mia`, warning);
