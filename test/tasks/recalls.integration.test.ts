@@ -12,6 +12,7 @@ import {
   TaskClient,
   viewerOf,
 } from "@touchmark/tasks/internal";
+import { deliveryNoteDocument } from "@touchmark/tasks/internal/documents";
 import { recordOptions } from "@touchmark/tasks/internal/forms";
 import {
   customersOf,
@@ -423,6 +424,9 @@ taskStories("recalls", {
     // Neither a reversed despatch nor a subcontractor makes a customer.
     await run("shipment despatch DN-0 --to Ost --lot P-1=2");
     await run("shipment reverse DN-0 --reason Mistake");
+    const { tables } = await deliveryNoteDocument(await story.as("mia"), "DN-0");
+    expect(tables[0]?.columns.slice(-2).map((it) => it.label)).toEqual(["Sent", "Reversed"]);
+    expect(tables[0]?.rows[0]?.slice(-2)).toEqual(["2pcs", "2pcs"]);
     await run("shipment despatch SUB-1 --to Galvano --lot P-1=3 --subcontract Plating");
     const totalsOf = (batch: string) => story.json(`production lot show ${batch} --as mia`);
     expect(await totalsOf("P-1")).toMatchObject({ received: "3pcs", subcontracted: "3pcs", left: "0pcs" });
@@ -474,6 +478,9 @@ taskStories("recalls", {
     expect(await story.json("service recall show Soft --as mia")).toMatchObject({
       customers: [{ item: "PIN", progress: "0 of 3 pieces recovered" }],
     });
+    const outside = await run("shipment delivery recalled Soft");
+    expect(outside).toContain("DN-1");
+    expect(outside).not.toContain("DN-0");
   },
 
   async "raw material that was split, merged, used up or sold is traced from its registered lot"(story) {

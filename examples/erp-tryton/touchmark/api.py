@@ -51,7 +51,7 @@ def run_task(task, body, key):
         raise Unavailable(f"{task} is still running")
     if request["status"] != "succeeded":
         raise RuntimeError(f"The request {request['url']} has the status {request['status']}.")
-    return request.get("result", {})
+    return request.get("result", {}), request.get("warnings", [])
 
 
 def subscribe(url, events):

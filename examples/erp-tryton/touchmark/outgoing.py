@@ -147,7 +147,7 @@ def confirmation(sale):
 def despatch(shipment):
     moves = part_moves(shipment.outgoing_moves)
     purchase = only({it.sale and it.sale.touchmark_id for it in moves}, "purchase order")
-    # Tryton ships no recalled lot. If a recall has arrived since, the ledger must extend it to this customer.
+    # Only a finished shipment is sent, so the goods have left. A refusal would hide this customer from a recall.
     body = {"reference": shipment.number, "lots": used_lots(moves), "acknowledgeWarnings": True}
     if purchase:
         body["purchase"] = purchase

@@ -63,10 +63,12 @@ def process(reference, me, locks):
             # The request is committed before it is sent, so that a restart repeats it exactly.
             update(message, body=json.dumps(getattr(outgoing, message.kind)(load(message.subject)), default=str))
         key, (task, body, target) = message.key, json.loads(message.body)
-    result = api.run_task(task, body, key)
+    result, warnings = api.run_task(task, body, key)
     with transaction(**locks):
         if target:
             store_result(load(target), result, me)
+        if warnings:
+            notify(message, f"Touchmark: {message.kind} {message.title} has a warning", " ".join(warnings))
         update(message, state="done")
 
 

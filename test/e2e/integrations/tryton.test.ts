@@ -285,7 +285,7 @@ test("a sale follows a changed order, a reversed despatch, a return and the orde
   await expectToShip();
 });
 
-test("an outside customer gets a delivery link, and returns some of the goods", async () => {
+test("an outside customer gets a delivery link despite a late recall, and returns some of the goods", async () => {
   const customer = await tryton.create("party.party", { name: "Nord Pumps" });
   const address = await tryton.create("party.address", { party: customer });
   const zone = (code: string) => tryton.idOf("stock.location", { code });
@@ -298,7 +298,17 @@ test("an outside customer gets a delivery link, and returns some of the goods", 
     moves: [["create", [sent]]],
   });
   await tryton.press("stock.shipment.out", id, "wait");
-  const number = await ship("P1");
+  // The recall opens after the goods have left, and before the connector's request arrives.
+  const recallMeanwhile = async () => {
+    await link.cutAt("POST /v1/tasks/shipment/despatch HTTP", { isDelivered: false });
+    await devnet.run("service recall create --lot P1 --reason Discoloured --as sue");
+    link.restore();
+  };
+  const [, number] = await Promise.all([recallMeanwhile(), ship("P1")]);
+  const label = `Touchmark: despatch ${number} has a warning`;
+  expect(await tryton.read("res.notification", { label }, ["description"])).toMatchObject([
+    { description: expect.stringContaining("Discoloured") },
+  ]);
   const delivery = await devnet.json<{ receiver: string; link: string }>(`shipment show ${number} --as mia`);
   expect(delivery.receiver).toContain("Nord Pumps");
   expect(await tryton.read("stock.shipment.out", { id }, ["touchmark_link"])).toMatchObject([

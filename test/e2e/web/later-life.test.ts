@@ -6,9 +6,10 @@ import { despatchShipment, receiveShipment } from "@touchmark/tasks/purchasing";
 import { createRecall } from "@touchmark/tasks/recalls";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { expect, onTestFinished, test } from "vitest";
+import { pdfText } from "../../support/pdf.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { alterResponses, goTo, openTab, visit } from "./support/browser.ts";
-import { button, card, fill, press, savedText, submitForm } from "./support/controls.ts";
+import { button, card, downloaded, fill, press, savedText, submitForm } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 
 const devnet = await webDevnet();
@@ -109,7 +110,7 @@ test("a maker's recalled lot is not shown as in stock, and its inbox leads to th
   expect(await devnet.run("production stock --status QUARANTINED --as max")).toContain(material);
 });
 
-test("the supply chain of a lot leads to its customer, a quarantine and a recall of its whole batch, and admits a pruned node", async () => {
+test("the supply chain of a lot leads to its customer, a quarantine and a recall, and admits a pruned node", async () => {
   const [sue, material] = [await clientOf("sue"), uniqueName("Wax")];
   const { lot } = await createLot(sue, { material, quantity: parseMeasurement("5kg") });
   const sale = {
@@ -138,45 +139,90 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
   await page.getByText("This node lacks early blocks").waitFor();
   expect(await card(page, "At least 1 customer").innerText()).not.toContain("kg");
   expect(await page.locator("main").innerText()).not.toContain("recovered");
+});
 
-  await page.unroute("**/v1/trace?*");
+test("every page and document has the right quantities, from a purchase to the return of recalled goods", async () => {
+  const [brass, raw, plated] = [uniqueName("BRASS"), uniqueName("RAW"), uniqueName("PLATED")];
+  const [heat, turned, finished] = [uniqueName("HEAT"), uniqueName("T"), uniqueName("F")];
+  const [plating, toNord, toMax] = [uniqueName("SUB"), uniqueName("DN"), uniqueName("DN")];
+  for (const part of [`${brass} --unit kg`, raw, plated]) await devnet.run(`part create ${part} --as mia`);
+  const page = await visit("/purchase-orders", "mia");
+  const shows = (text: RegExp) => page.locator("main", { hasText: text }).waitFor();
+  const printed = async (title: string) => pdfText(await downloaded(page, () => press(page, title)));
+  const despatch = async (fields: Record<string, string>) => {
+    await goTo(page, "/shipments");
+    await submitForm(page, "Despatch goods", fields);
+  };
+  const openBatch = async (number: string) => {
+    await goTo(page, `/lists/lots?q=${number}`);
+    await page.getByRole("link", { name: number, exact: true }).click();
+  };
 
-  // A correction returns some of an input as a second lot, which must not hide the batch's customers.
-  const [brass, valve, heat] = [uniqueName("BRASS"), uniqueName("VALVE"), uniqueName("HEAT")];
-  for (const line of [
-    `part create ${brass} --unit kg`,
-    `part create ${valve}`,
-    `production lot import ${brass} 100kg --number ${heat}`,
-    `production batch create ${valve} 100 --number ${valve}-1 --lot ${heat}=25kg`,
-    `production batch reverse ${valve}-1 --quantity 10 --reason Miscounted`,
-    `shipment despatch ${valve} --to max --lot ${valve}-1=70`,
-  ])
-    await devnet.run(`${line} --as mia`);
-  await devnet.run(`shipment receive ${valve} --as max`);
-  await goTo(page, `/lists/lots?q=${valve}`, "mia");
-  await page.getByRole("link", { name: `${valve}-1`, exact: true }).click();
+  await submitForm(page, "Place a purchase order", {
+    Reference: `PO-${heat}`,
+    Supplier: "Rhein Metall",
+    Lines: `${brass}=100 at 8.40`,
+    "Add VAT": "19",
+  });
+  await goTo(page, `/purchase-orders?q=PO-${heat}`);
+  await page.getByRole("link", { name: `PO-${heat}` }).click();
+  expect(await printed("Printable order")).toMatch(/100 ?kg 8\.40.* 840\.00.* 19 ?%.* 159\.60.* 999\.60/);
+  for (const Arrived of ["40", "65"]) {
+    await page.getByRole("link", { name: "Receive goods" }).click();
+    await fill(page, { Arrived, "Supplier's batch": heat });
+    await press(page, "Receive goods");
+  }
+  await shows(/8\.40.*105\skg/s);
+
+  await goTo(page, "/tasks/production.batch.create");
+  await page.getByText("Material", { exact: true }).click();
+  await fill(page, { Part: raw, Quantity: "125", "Batch number": turned, "Lots used": `${heat}=50kg` });
+  await press(page, "Record a batch");
+  // The correction returns 2 kg in further lots, which must not hide the batch's customers.
+  await devnet.run(`production batch reverse ${turned} --quantity 5 --reason Miscounted --as mia`);
+  await despatch({ Reference: plating, Receiver: "Galvano", Parts: `${raw}=110`, Subcontracted: "Plating" });
+  await goTo(page, `/receive?despatch=${plating}`);
+  await fill(page, { "Comes back as part": plated, "Comes back as batch": finished });
+  await press(page, "Receive goods");
+  await despatch({ Reference: toNord, Receiver: "Nord Pumpen", Parts: `${plated}=97` });
+  await despatch({ Reference: toMax, Receiver: "max", Parts: `${plated}=8` });
+  await devnet.run(`shipment receive ${toMax} --as max`);
+
+  await openBatch(turned);
   await card(page, "Made from")
-    .getByRole("cell", { name: /22\.5\skg/ })
+    .getByRole("cell", { name: /48\skg/ })
     .waitFor();
   await checkLayout(page, "batch with inputs");
   await goTo(page, `/lists/lots?q=${heat}`);
-  await page.getByRole("row", { name: /77\.5\skg/ }).waitFor();
+  await page.getByRole("row", { name: /57\skg/ }).waitFor();
   expect(await page.getByRole("row", { name: heat }).count()).toBe(1);
   await checkLayout(page, "list of batches");
-  await page.getByRole("link", { name: heat, exact: true }).click();
-  await card(page, "Lots of this batch")
-    .getByRole("row", { name: /2\.5\skg/ })
-    .getByRole("link")
-    .click();
-  await page.getByText(/Received or made\s*100\skg\s*Used\s*22\.5\skg\s*Left\s*77\.5\skg/).waitFor();
-  await checkLayout(page, "batch with two lots");
+  await openBatch(heat);
+  await card(page, "Lots of this batch").getByRole("link").last().click();
+  await shows(/Received or made\s*105\skg\s*Used\s*48\skg\s*Left\s*57\skg/);
+  await checkLayout(page, "batch with several lots");
+
   await page.getByRole("link", { name: "Supply chain" }).click();
-  expect(await card(page, "1 customer").innerText()).toMatch(/max\s+70\spcs/);
+  await card(page, "2 customers").waitFor();
   await submitForm(page, "Recall affected goods", { Reason: `${heat} is porous` });
-  await card(page, "1 open recall").getByText("0 of 70 pieces recovered").waitFor();
-  await card(page, "Your stock").getByText("3 of 3 in quarantine").waitFor();
+  await shows(/0 of 97 pieces recovered/);
   await checkLayout(page, "recalled batch");
-  expect(await devnet.run(`production stock --batch ${valve}-1 --as max`)).toMatch(/70pcs.*Recalled/);
+  await goTo(page, `/despatch?reference=${toNord}`);
+  await page.getByRole("link", { name: "Receive a return" }).click();
+  await fill(page, { Arrived: "30", Reason: "Recalled" });
+  await press(page, "Receive goods");
+  expect(await printed("Delivery note")).toMatch(new RegExp(`Sent Returned .*${finished} 97 ?pcs 30 ?pcs`));
+  await openBatch(finished);
+  await shows(/made\s*110\spcs\s*Despatched\s*105\spcs\s*Returned by customers\s*30\spcs\s*Left\s*35\spcs/);
+  await goTo(page, "/inbox");
+  await page.getByRole("link", { name: `${heat} is porous` }).click();
+  const customers = await card(page, "Your customers").innerText();
+  expect(customers).toMatch(/Nord Pumpen.*30 of 97 pieces recovered\s+67\spcs/);
+  expect(customers).toMatch(/max.*0 of 8 pieces recovered/);
+  await goTo(page, "/lists/lots?status=QUARANTINED");
+  for (const row of [`${heat}.*57.kg`, `${turned}.*10.pcs`, `${finished}.*35.pcs`])
+    await page.getByRole("row", { name: new RegExp(row) }).waitFor();
+  expect(await devnet.run(`production stock --batch ${finished} --as max`)).toMatch(/8pcs.*Recalled/);
 });
 
 test("a recall includes unproven goods only on request, and the page names the goods that no recall covers", async () => {

@@ -53,6 +53,9 @@ export const STOPPED_GOODS_STORIES = {
     expect(await story.run("inbox --as mia")).toMatch(/service recall quarantine --recall rcll1/);
     await story.interrupted("service recall quarantine --recall Soft --as mia");
     expect(await quarantinedBatches(story, "mia")).toEqual(["HEAT-88", "S1"]);
+    const inbox = await story.run("inbox --as mia");
+    expect(inbox).toContain("service recall show");
+    expect(inbox).not.toContain("service recall quarantine");
     expect(await story.failure("service recall quarantine --recall Soft --as mia")).toContain("NOT_FOUND");
     expect(await story.failure("service recall quarantine --as mia")).toContain("goods or a recall");
 

@@ -1,6 +1,6 @@
 import type { Domain } from "../declaration/domain.ts";
 
-const WARNINGS = ["recall.read", "recall.readBlock", "recall.readWarning"] as const;
+const WARNINGS = ["recall.quarantine", "recall.read", "recall.readBlock", "recall.readWarning"] as const;
 
 export const recallsDomain = {
   name: "recalls",

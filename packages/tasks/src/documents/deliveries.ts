@@ -1,6 +1,6 @@
 /** The documents for customers outside the network. */
 import { InputError } from "@touchmark/client";
-import { shortId, timeToText } from "@touchmark/client/text";
+import { shortId } from "@touchmark/client/text";
 import { bytesToKey, type Id, must } from "@touchmark/core";
 import { PartnerList } from "../files/partner-list.ts";
 import {
@@ -13,6 +13,7 @@ import {
 import { participantName } from "../records/names.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { formatDay } from "../runtime/summary.ts";
 import type { PrintedDocument } from "./pdf.ts";
 import { sentGoodsTable } from "./sent-goods.ts";
 
@@ -30,6 +31,7 @@ async function contentsFor(client: TaskClient, partners: PartnerList, rows: read
     ...it,
     cells: [it.note.reference, it.note.customerOrder ?? "", it.part, it.number],
     sent: it.quantity,
+    returned: it.returned - it.reversed,
   }));
   return {
     // Different names can give the same file name, so the number stays.
@@ -52,7 +54,7 @@ export async function deliveryNoteDocument(client: TaskClient, reference: string
     ...(await contentsFor(client, await PartnerList.read(client), await deliveryRows(client, [delivery]))),
     title: "Delivery note",
     fileName: `delivery-note-${reference.replace(/[^\w-]/g, "_")}.pdf`,
-    facts: { Number: reference, Sent: timeToText(delivery.note.sentAt) },
+    facts: { Number: reference, Sent: formatDay(delivery.note.sentAt) },
   };
 }
 
@@ -81,7 +83,7 @@ export async function recallNotices(
       ...contents,
       title: "Recall notice",
       fileName: `recall-${shortId("rcll", recall)}-${customer}.pdf`,
-      facts: { Reason: record.reason, Opened: timeToText(record.openedAt) },
+      facts: { Reason: record.reason, Opened: formatDay(record.openedAt) },
     });
   }
   return notices;

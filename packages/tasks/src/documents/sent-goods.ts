@@ -7,23 +7,29 @@ interface SentGoods {
   readonly cells: readonly string[];
   readonly sent: number;
   readonly returned: number;
+  readonly reversed?: number;
   readonly unit: string;
 }
 
-/** A document that is printed again still says what was sent. Any returns are beside it. */
+const LATER_CHANGES = [
+  { name: "returned", label: "Returned" },
+  { name: "reversed", label: "Reversed" },
+] as const;
+
+/** A document that is printed again still says what was sent. Any later changes are beside it. */
 export function sentGoodsTable(columns: Table["columns"], goods: readonly SentGoods[]): Table {
-  const hasReturns = goods.some((it) => it.returned > 0);
-  const labels = hasReturns ? ["Sent", "Returned"] : ["Quantity"];
+  const changes = LATER_CHANGES.filter(({ name }) => goods.some((it) => it[name]));
+  const labels = changes.length > 0 ? ["Sent", ...changes.map((it) => it.label)] : ["Quantity"];
   const scale = (1 - labels.length * QUANTITY_WIDTH) / columns.reduce((sum, it) => sum + it.width, 0);
   return {
     columns: [
       ...columns.map((it) => ({ ...it, width: it.width * scale })),
       ...labels.map((label) => ({ label, width: QUANTITY_WIDTH, isNumber: true })),
     ],
-    rows: goods.map(({ cells, sent, returned, unit }) => [
-      ...cells,
-      formatMeasurement(sent, unit),
-      ...(hasReturns ? [returned > 0 ? formatMeasurement(returned, unit) : ""] : []),
+    rows: goods.map((it) => [
+      ...it.cells,
+      formatMeasurement(it.sent, it.unit),
+      ...changes.map(({ name }) => (it[name] ? formatMeasurement(it[name], it.unit) : "")),
     ]),
   };
 }

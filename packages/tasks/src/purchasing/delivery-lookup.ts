@@ -24,7 +24,7 @@ import { indexesInPeriod } from "../records/pages.ts";
 import { findOutsideDelivery } from "../records/production-names.ts";
 import { checkedWarningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { reversedInto } from "./subcontracted-steps.ts";
+import { reversalsOf } from "./subcontracted-steps.ts";
 
 const DELIVERIES_READ_MAX = 100_000;
 /** A user types the whole reference of an older delivery. */
@@ -80,7 +80,7 @@ export async function deliveryOptions(client: TaskClient, text: string) {
     .filter((it) => it.label.toLowerCase().includes(text.trim().toLowerCase()));
 }
 
-export async function nameItem(client: TaskClient, item: DeliveryItem) {
+export async function nameItem<Item extends DeliveryItem>(client: TaskClient, item: Item) {
   const { version, batch, lot } = item;
   return {
     ...item,
@@ -89,15 +89,27 @@ export async function nameItem(client: TaskClient, item: DeliveryItem) {
   };
 }
 
+interface SentItem extends DeliveryItem {
+  /** The part of `returned` that never left, because the despatch was reversed. */
+  readonly reversed: Quantity;
+}
+
+async function withReversed(client: TaskClient, item: DeliveryItem): Promise<SentItem> {
+  const reversals = item.returned > 0 ? await reversalsOf(client, item.lot) : [];
+  const reported = reversals.reduce((total, it) => total + it.quantity, 0);
+  return { ...item, reversed: Quantity.of(Math.min(reported, item.returned)) };
+}
+
 /** Adds up the items of each batch, under its first lot. */
-function byBatch(items: readonly DeliveryItem[]): readonly DeliveryItem[] {
+function byBatch(items: readonly SentItem[]): readonly SentItem[] {
   return Array.from(Map.groupBy(items, (it) => bytesToKey(it.batch ?? it.lot)).values(), (all) => {
-    const sum = (name: "quantity" | "returned" | "offered") =>
+    const sum = (name: "quantity" | "returned" | "reversed" | "offered") =>
       Quantity.of(all.reduce((total, it) => total + it[name], 0));
     return {
       ...must(all[0], "an item"),
       quantity: sum("quantity"),
       returned: sum("returned"),
+      reversed: sum("reversed"),
       offered: sum("offered"),
     };
   });
@@ -119,7 +131,8 @@ export async function deliveryRows(
       isNameLocked: partners.isLocked,
       contact: partners.get(partner)?.contact,
     };
-    for (const item of byBatch(note.items.filter(where)))
+    const items = await Promise.all(note.items.filter(where).map((it) => withReversed(client, it)));
+    for (const item of byBatch(items))
       rows.push({
         ...(await nameItem(client, item)),
         ...customer,
@@ -130,7 +143,7 @@ export async function deliveryRows(
   return rows;
 }
 
-type NamedItem = Awaited<ReturnType<typeof nameItem>>;
+type NamedItem = Awaited<ReturnType<typeof nameItem<SentItem>>>;
 
 export interface DeliveryRow extends NamedItem, Pick<OutsideDelivery, "partner" | "note"> {
   readonly customer: string;
@@ -144,7 +157,7 @@ export function isOutstanding({ quantity, returned }: DeliveryItem): boolean {
   return returned < quantity;
 }
 
-/** A customer stays in the list after it has returned everything. A subcontractor does not. */
+/** A customer stays in the list after it has returned everything. A subcontractor or a reversed despatch does not. */
 export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">) {
   // If the recall has finished spreading here, the later reads miss no mark.
   const record = await client.require(recalls, recall);
@@ -163,10 +176,11 @@ export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">)
   // RC-18: a lot also has the marks of any source at which the recall waits.
   const mayWait = counts.some((it, at) => marks[at] === undefined && (it?.open ?? 0) >= ISSUER_MARKS_MAX);
   const pending = counts.some((it) => it?.isPending) ? MARKS_PENDING : undefined;
+  const rows = await deliveryRows(client, deliveries, (it) => marked.has(bytesToKey(it.lot)));
   return {
     record,
     gap: gap ?? pending ?? (mayWait ? RECALL_MAY_WAIT : undefined),
-    rows: await deliveryRows(client, deliveries, (it) => marked.has(bytesToKey(it.lot))),
+    rows: rows.filter((it) => it.reversed < it.quantity),
   };
 }
 
@@ -174,7 +188,7 @@ export type DeliveryStatus = "DELIVERED" | "AT_SUBCONTRACTOR" | "CAME_BACK" | "R
 
 export async function deliveryStatus(client: TaskClient, note: DeliveryNote): Promise<DeliveryStatus> {
   if (note.items.every((it) => it.returned === it.quantity))
-    return (await reversedInto(client, must(note.items[0], "an item").lot)).length > 0
+    return (await reversalsOf(client, must(note.items[0], "an item").lot)).length > 0
       ? "REVERSED"
       : "CAME_BACK";
   return subcontractOf(note) === undefined ? "DELIVERED" : "AT_SUBCONTRACTOR";

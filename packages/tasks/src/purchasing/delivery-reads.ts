@@ -46,7 +46,12 @@ const GOODS_COLUMNS = tableColumns<DeliveryRow>((out) => ({
   batchNumber: out.text("Batch", (it) => it.number).wide(),
   sent: out.quantity("Sent", (it) => [it.quantity, it.unit]),
   returned: out
-    .quantity("Returned", (it) => (it.returned > 0 ? [it.returned, it.unit] : undefined))
+    .quantity("Returned", (it) =>
+      it.returned > it.reversed ? [it.returned - it.reversed, it.unit] : undefined,
+    )
+    .optional(),
+  reversed: out
+    .quantity("Reversed", (it) => (it.reversed > 0 ? [it.reversed, it.unit] : undefined))
     .optional(),
   offered: out.quantity("Offered", (it) => (it.offered > 0 ? [it.offered, it.unit] : undefined)).optional(),
   lot: out.reference("Lot", "lot", (it) => it.lot).only("csv", "json"),
@@ -59,6 +64,7 @@ export const listRecalledDeliveries = read({
   input: { recall: subjectField(recalls, "The recall's reason or id") },
   load: (client, { recall }) => recalledDeliveries(client, recall),
   isProven: true,
+  proofNote: "The node reports which despatches were reversed.",
   output: (out) => ({
     items: out.table(
       "Outside customers",

@@ -137,7 +137,10 @@ export const showPurchase = read({
             .text("Price", (it) => it.price)
             .optional()
             .wide(),
-          inTransit: row.quantity("In transit", (it) => [it.inTransit, it.unit]).wide(),
+          inTransit: row
+            .quantity("In transit", (it) => (it.inTransit > 0 ? [it.inTransit, it.unit] : undefined))
+            .optional()
+            .wide(),
           received: row.quantity("Received", (it) => [it.received, it.unit]),
         }),
       )

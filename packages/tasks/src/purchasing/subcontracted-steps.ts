@@ -19,12 +19,12 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 /** The earlier lots that are read for one lot. A subcontracted step adds two or three. */
 const SOURCES_MAX = 32;
 
-/** The lots that a reversal took out of a delivered lot. Unproven, because only an event has the reason. */
-export async function reversedInto({ api, signal }: TaskClient, delivered: Id<"lot">) {
+/** The reversals of a delivered lot. Unproven, because only an event has the reason. */
+export async function reversalsOf({ api, signal }: TaskClient, delivered: Id<"lot">) {
   const query = { id: idToText("lot", delivered), limit: SEARCH_PAGE_MAX, signal };
   const history = await withinRateLimit(() => api.call(listHistory, query)).catch(unlessUnindexed);
   return (history?.items ?? []).flatMap(({ event }) =>
-    isEvent(event, "delivery.reduced") && event.reason.startsWith(REVERSAL_PREFIX) ? [event.into] : [],
+    isEvent(event, "delivery.reduced") && event.reason.startsWith(REVERSAL_PREFIX) ? [event] : [],
   );
 }
 
@@ -34,7 +34,7 @@ async function stepBetween(client: TaskClient, source: Id<"lot">, lot: Id<"lot">
   const delivery = index === undefined ? undefined : await client.get(outsideDeliveries, { company, index });
   const step = delivery && subcontractOf(delivery.note);
   if (step === undefined) return undefined;
-  return (await reversedInto(client, source)).some((it) => equalBytes(it, lot)) ? undefined : step;
+  return (await reversalsOf(client, source)).some((it) => equalBytes(it.into, lot)) ? undefined : step;
 }
 
 /** All inputs of a batch that came back from a subcontractor are of one part, so the first represents them. */

@@ -224,7 +224,7 @@ export const quarantineAffected = task({
   summary: "Put all your lots that contain defective or recalled goods in quarantine",
   examples: ["HEAT-88 --as mia", '--recall "May crack in frost" --as mia'],
   input: QUARANTINE_FIELDS,
-  inbox: ["recall.read"],
+  inbox: ["recall.quarantine"],
   async execute(client, input, run) {
     const { all, notes } = await stockToQuarantine(client, input, run);
     const count = await quarantineLots(client, run, all, async () => ({

@@ -10,6 +10,11 @@ export const recallsDomain: Domain = {
   records: { rcll: { isSearched: true } },
   events: { "recall.marked": "Affected by a recall or a warning" },
   inbox: {
+    "recall.quarantine": {
+      summary: "Put your recalled lots in quarantine",
+      commands: ["service.recall.show"],
+      departments: ["warehouse", "quality"],
+    },
     "recall.read": {
       summary: "Stop using recalled lots or units that you hold",
       commands: ["service.recall.show"],

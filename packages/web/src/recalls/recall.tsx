@@ -195,7 +195,8 @@ function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
           )}
           <p class="muted small">
             This page lists the affected lots and units that you may see, as the server reports them. Every
-            other holder has the recall in its own inbox. {(lots.next ?? units.next) && INCOMPLETE}
+            other member that holds some has the recall in its own inbox.{" "}
+            {(lots.next ?? units.next) && INCOMPLETE}
           </p>
         </>
       )}

@@ -28,7 +28,9 @@ function textsOf({ first, members, records }: ChainBox, chain: SupplyChain) {
   const stock = isComplete && downstreamOf(chain, chain.roots).includes(first) ? stockText(records) : "";
   const hasNone =
     isComplete && first.kind === "customer" && !chain.deliveries.some((it) => members.includes(it.customer));
-  const about = [!isGroup && humanize(first.kind), ...products].filter(Boolean).join(" · ");
+  // A subcontractor that has sent everything back is no customer.
+  const kind = hasNone ? "Partner" : humanize(first.kind);
+  const about = [!isGroup && kind, ...products].filter(Boolean).join(" · ");
   return {
     title,
     lines: [about || "Select to list them", hasNone ? "Kept nothing" : stock && `${stock} in stock`].filter(

@@ -17,7 +17,10 @@ export const recallsDomain: Domain = {
       name: "recall_marks",
       columns: `subject TEXT NOT NULL, recall TEXT NOT NULL, party TEXT NOT NULL, outcome TEXT NOT NULL,
       is_waiting INTEGER NOT NULL, PRIMARY KEY (subject, recall, party)`,
-      indexes: { marks_by_party: "(party, recall, subject)", waiting_marks: "(party, is_waiting, recall)" },
+      indexes: {
+        marks_by_party: "(party, recall, subject)",
+        waiting_marks: "(party, is_waiting, recall, outcome)",
+      },
       recordColumn: "subject",
     },
     {

@@ -11,9 +11,11 @@ import { withdrawalEntries } from "./withdrawals.ts";
 /** Many recalls must not push a holder's other entries out of its inbox. */
 const RECALLS_MAX = 250;
 
-const NEXT_RECALL = `SELECT recall FROM recall_marks WHERE party = ? AND is_waiting = 1 AND recall > ?
-  ORDER BY recall LIMIT 1`;
+const NEXT_RECALL = `SELECT m.recall, (SELECT 1 FROM recall_marks o
+    WHERE o.party = m.party AND o.is_waiting = 1 AND o.recall = m.recall AND o.outcome = 'OPEN' LIMIT 1) AS has_open_lot
+  FROM recall_marks m WHERE m.party = ? AND m.is_waiting = 1 AND m.recall > ? ORDER BY m.recall LIMIT 1`;
 
+const QUARANTINE = entry("recall.quarantine", undefined, "Your staff can still use and ship the lots.");
 const RECALLED = entry(
   "recall.read",
   undefined,
@@ -52,7 +54,8 @@ export async function recallEntries(
     const { status, cause, issuer } = ctx.require(recalls, id);
     const rank = countsByIssuer.get(accountText(issuer)) ?? 0;
     countsByIssuer.set(accountText(issuer), rank + 1);
-    if (status === "OPEN") found.push({ entry: about("rcll", id, ENTRIES[cause]), rank });
+    const next = cause === "recall" && row["has_open_lot"] ? QUARANTINE : ENTRIES[cause];
+    if (status === "OPEN") found.push({ entry: about("rcll", id, next), rank });
     [row] = await sql.query(NEXT_RECALL, [accountText(ctx.acting), textIn(row, "recall")]);
   }
   // RC-32: issuers take turns, so that one issuer's recalls do not hide another's.
