@@ -218,8 +218,8 @@ async function checkLaterExports(story: Story): Promise<void> {
 }
 
 async function checkOtherQuantities(story: Story): Promise<void> {
-  const command = (rows: readonly string[], flags = "") => {
-    writeFileSync("spread.csv", ["SKU,Batch,Qty,Blocked,Yard,On order,Unit", ...rows].join("\n"));
+  const command = (lines: readonly string[], flags = "") => {
+    writeFileSync("spread.csv", ["SKU,Batch,Qty,Blocked,Yard,On order,Unit", ...lines].join("\n"));
     return `import stock spread.csv ${flags}--as mia`;
   };
   const rows = ["RIVET,R1,332,199000,668,50,pcs", "STUD,S1,,,40,,pcs", "CLIP,C1,0,0,0,7,pcs"];

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { NodePassportSource, readDelivery } from "@touchmark/client/light";
 import { assert, bytesToHex } from "@touchmark/core";
 import { loggerReadingDigest } from "@touchmark/state";
 import { recordOptions } from "@touchmark/tasks/internal/forms";
-import { readSupplyChain } from "@touchmark/tasks/internal/production";
+import { batchStockField, isOpenLot, readSupplyChain } from "@touchmark/tasks/internal/production";
 import * as purchasing from "@touchmark/tasks/internal/purchasing";
 import { expect } from "vitest";
-import { batchStockField, isOpenLot } from "../../packages/tasks/src/production/stock-changes.ts";
 import { scratchFile } from "../support/devnet.ts";
 import { pdfText } from "../support/pdf.ts";
 import { checkIntegrations } from "./support/integrations.ts";
@@ -15,7 +15,7 @@ import { checkLabels } from "./support/labels.ts";
 import { taskStories } from "./support/story.ts";
 
 const PARTIES = readFileSync(
-  new URL("../../examples/integrations/invoices/parties.yaml", import.meta.url),
+  join(import.meta.dirname, "../../examples/integrations/invoices/parties.yaml"),
   "utf8",
 );
 

@@ -11,6 +11,7 @@ export * from "./machines.ts";
 export * from "./pieces.ts";
 export * from "./reads.ts";
 export * from "./serials.ts";
+export { batchStockField, isOpenLot } from "./stock-changes.ts";
 export * from "./supply-chain.ts";
 export * from "./supply-chain-groups.ts";
 export { TRACE_EDGES_DEFAULT, type Trace, type TraceOptions } from "./trace.ts";

@@ -52,7 +52,7 @@ export function parseUnitPrice(text: string, { decimals }: CurrencyFormat, unit:
 }
 
 /** For example "0.0042 EUR" or "12.50 EUR per kg". */
-export function formatUnitPrice({ amount, per }: UnitPrice, currency: CurrencyFormat, unit: string): string {
+function formatUnitPrice({ amount, per }: UnitPrice, currency: CurrencyFormat, unit: string): string {
   const zeros = /^1(0*)$/.exec(`${per / baseUnitsOf(unit)}`)?.[1];
   if (zeros === undefined) return `${formatMoney(amount, currency)} per ${formatMeasurement(per, unit)}`;
   const price = `${formatDecimal(amount, currency.decimals + zeros.length)} ${currency.code}`;

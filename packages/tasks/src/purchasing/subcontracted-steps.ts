@@ -57,5 +57,7 @@ export async function describeSteps(client: TaskClient, id: Id<"lot">, record: L
       const step = earlier.status === "EXHAUSTED" ? await stepBetween(client, source, lot.id) : undefined;
       if (step !== undefined) steps.add(step);
     }
-  return steps.size === 0 ? undefined : `after ${[...steps].sort().join(" and ")}`;
+  return steps.size === 0
+    ? undefined
+    : `after ${[...steps].sort((a, b) => a.localeCompare(b)).join(" and ")}`;
 }
