@@ -99,7 +99,7 @@ function scaleTest(database: NewDatabase, units: number): void {
       world.namesOf((it) => world.isMadeFromSource(it)),
     );
     expect([await node.inbox("Mia"), await node.units(recall, node.as("Sue"))]).toEqual([
-      ["recall.read"],
+      ["recall.quarantine"],
       [],
     ]);
     fixture.mustSend("Sue", { kind: "recall.withdraw", recall });
