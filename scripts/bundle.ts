@@ -10,7 +10,10 @@ import { build, type Plugin } from "rolldown";
 import { writeLicences } from "./licences.ts";
 
 const ROOT = join(import.meta.dirname, "..");
-const CLI_WORKERS = "packages/{cli/src,client/native}/**/*-worker.ts";
+const CLI_WORKERS = [
+  "packages/{cli/src,client/native}/**/*-worker.ts",
+  "packages/integrations/src/**/*-pool-worker.ts",
+];
 const NODE_WORKERS = "packages/{node,services,operator}/src/**/*-worker.ts";
 /** These packages load native code or data files from their own directories. */
 export const NATIVE_PACKAGES = [
@@ -121,7 +124,7 @@ function rewriteSourceUrls(location: string): Plugin {
 export async function bundle({ programs, directory, publishedAs, sources }: BundleOptions): Promise<void> {
   const isCliOnly = Object.keys(programs).join() === "touchmark";
   const isNodeOnly = !("touchmark" in programs);
-  const patterns = [...(isNodeOnly ? [] : [CLI_WORKERS]), ...(isCliOnly ? [] : [NODE_WORKERS])];
+  const patterns = [...(isNodeOnly ? [] : CLI_WORKERS), ...(isCliOnly ? [] : [NODE_WORKERS])];
   const workers = globSync(patterns, { cwd: ROOT })
     .sort((a, b) => a.localeCompare(b, "en"))
     .map((it) => [basename(it, ".ts"), it]);

@@ -3,10 +3,13 @@ import { hash } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { Sqlite } from "@touchmark/client/native";
 import { idToText } from "@touchmark/core";
 import { EPCIS_CONTEXT, epcisEventHash, type JsonObject } from "@touchmark/standards";
 import { FILE_CHARGE_BYTES_MIN } from "@touchmark/state";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { Measurer } from "../../../packages/client/src/files/catalogue/geometry.ts";
+import { CAPTURE_MEDIA_TYPE, captureContent } from "../../../packages/integrations/src/epcis/capture-file.ts";
 import { documentOf, observation } from "../../../packages/integrations/test/epcis/support.ts";
 import { examples, isAbsent, schemaErrors } from "../../../packages/standards/test/epcis/conformance-data.ts";
 import { inProcessDevnet, type TestDevnet } from "../../support/devnet.ts";
@@ -87,6 +90,46 @@ test("a capture survives an outage of the node and a restart after its 202, and 
   ]);
   expect(job.captureID).toBe(hash("sha256", `{"capturedBy":"acme","document":${text}}`));
   expect(await countFiles()).toBe(filesBefore + 1);
+});
+
+test("a key for files cannot forge, read, share or remove a capture", async () => {
+  const document = documentOf([observation({ eventID: "urn:example:forged" })]);
+  const file = (await acme.call("/capture")).json[0]["touchmark:file"];
+  const drawings = new Caller(server.url, await server.apiKey("drawings", "files:write"));
+  const forged = { name: "a.json", text: captureContent("acme", document) };
+  for (const [task, input] of [
+    ["create", { file: forged, mediaType: CAPTURE_MEDIA_TYPE }],
+    ["download", { file }],
+    ["grant", { file, readers: ["sue"] }],
+    ["remove", { file }],
+  ] as const) {
+    const request = { body: JSON.stringify(input), headers: { "idempotency-key": task } };
+    const { json } = await drawings.call(`${server.url}/v1/tasks/file/${task}?wait=60`, request);
+    expect(json, task).toMatchObject({ status: 403, code: "FILE_RESERVED" });
+  }
+});
+
+test("the server's own process searches no events and parses no model", async () => {
+  const statements = vi.spyOn(Sqlite.prototype, "all");
+  const triangles = vi.spyOn(Measurer.prototype, "add");
+  onTestFinished(() => void vi.restoreAllMocks());
+  expect(await erp.events("/events?EQ_bizStep=shipping")).not.toEqual([]);
+  expect((await erp.call("/epcs")).json.member).not.toEqual([]);
+  const cad = new Caller(server.url, await server.apiKey("cad", "tasks:write"));
+  const vertices = "vertex 0 0 0\nvertex 9 0 0\nvertex 0 9 9";
+  const text = `solid a\nfacet normal 0 0 0\nouter loop\n${vertices}\nendloop\nendfacet\nendsolid a\n`;
+  const publish = async (file: JsonObject) => {
+    const body = JSON.stringify({ file, title: "Pin", price: "1.00" });
+    return (await cad.call(`${server.url}/v1/tasks/design/create?dryRun=true`, { body })).json;
+  };
+  // Mia is no designer, which the task finds out after it has measured and drawn the model.
+  expect(await publish({ name: "a.stl", text })).toMatchObject({ code: "ROLE_MISSING" });
+  expect(await publish({ name: "a.3mf", text })).toMatchObject({
+    status: 400,
+    detail: expect.stringContaining("invalid design file: a.3mf"),
+  });
+  const searches = statements.mock.calls.filter(([sql]) => sql.includes("FROM epcis_terms"));
+  expect([searches.length, triangles.mock.calls.length]).toEqual([0, 0]);
 });
 
 test("the guide's example captures a document, and finds whole histories by GTIN", async () => {

@@ -107,6 +107,7 @@ test.each([
   ["a billion components", nested(9, 10), "more than 200000 copies"],
   ["100,000 copies of a large mesh", nested(5, 10, MANY_VERTICES), "more than 100000000 vertices"],
   ["100,000 copies of many triangles", nested(5, 10, MANY_TRIANGLES), "more than 20000000 triangles"],
+  ["10,000 copies from a file of 2 kB", nested(2, 100, MANY_TRIANGLES), "expand to 5120000 triangles"],
   [
     "a component cycle",
     nested(1, 1).replace('<component objectid="1"', '<component objectid="2"'),

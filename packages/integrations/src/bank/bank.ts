@@ -1,4 +1,5 @@
 import type { Id } from "@touchmark/core";
+import type { BankFile } from "@touchmark/standards/bank";
 import type { Logger } from "../server/integration.ts";
 import type { ImportAccount } from "./import.ts";
 import type { IssuerLedger } from "./ledger.ts";
@@ -18,4 +19,5 @@ export interface Bank {
   /** BK-2: the key of the digests of payers' accounts. Without it, anyone could test a guessed IBAN. */
   readonly secret: Uint8Array;
   readonly log: Logger;
+  readonly readFile: (path: string) => Promise<BankFile>;
 }

@@ -4,10 +4,9 @@ import { join } from "node:path";
 import { InputError } from "@touchmark/client";
 import { createDirectory } from "@touchmark/client/native";
 import type { BankFile } from "@touchmark/standards/bank";
-import type { Logger } from "../server/integration.ts";
-import { type ImportAccount, importBankFile, readBankPath } from "./import.ts";
-import type { BankSettings } from "./settings.ts";
-import type { BankStore } from "./store.ts";
+import { isTooComplex } from "../workers/protocol.ts";
+import type { Bank } from "./bank.ts";
+import { importBankFile } from "./import.ts";
 
 const REJECTED = "rejected";
 /** A malformed file that has changed this recently may still be arriving. */
@@ -21,27 +20,34 @@ function moveInto(directory: string, path: string, name: string): void {
   rmSync(path);
 }
 
-function readOrReject(inbox: string, name: string, log: Logger): BankFile | undefined {
+async function readOrReject(
+  { account: { inbox }, log, readFile }: Bank,
+  name: string,
+): Promise<BankFile | undefined> {
   const path = join(inbox, name);
   try {
-    return readBankPath(path);
+    return await readFile(path);
   } catch (error) {
-    if (!(error instanceof InputError) || error.code !== "MALFORMED_INPUT") throw error;
+    const isMalformed = error instanceof InputError && error.code === "MALFORMED_INPUT";
+    if (!isMalformed && !isTooComplex(error)) throw error;
     if (Math.abs(Date.now() - statSync(path).mtimeMs) < ARRIVING_MS) return undefined;
     moveInto(join(inbox, REJECTED), path, name);
-    log.warn(`Rejected ${error.message}. The file is now in ${join(inbox, REJECTED)}.`);
+    log.warn(
+      `Rejected ${isMalformed ? error.message : `${name}, which exceeds the limit on time or memory`}. The file is now in ${join(inbox, REJECTED)}.`,
+    );
     return undefined;
   }
 }
 
 /** A file leaves the inbox only after its entries are durable. After a crash it is imported again, with no effect. */
-export function importInbox(store: BankStore, account: BankSettings & ImportAccount, log: Logger): void {
+export async function importInbox(bank: Bank): Promise<void> {
+  const { store, account, log } = bank;
   const { inbox, archive } = account;
   const names = readdirSync(inbox, { withFileTypes: true })
     .filter((it) => it.isFile() && /^[^.].*\.xml$/i.test(it.name))
     .map((it) => it.name);
   for (const name of names.toSorted((a, b) => (a < b ? -1 : 1))) {
-    const [path, file] = [join(inbox, name), readOrReject(inbox, name, log)];
+    const [path, file] = [join(inbox, name), await readOrReject(bank, name)];
     if (file === undefined) continue;
     const { added, known, otherAccounts } = importBankFile(store, account, file);
     log.info(`Imported ${name} (${file.kind}): ${added} new entries, ${known} known.`);

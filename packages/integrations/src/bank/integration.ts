@@ -8,7 +8,9 @@ import { memoryStore } from "@touchmark/tasks";
 import type { EventLog } from "../server/event-log.ts";
 import type { Integration, ServerContext } from "../server/integration.ts";
 import { requireSessionFor } from "../server/signing-key.ts";
+import { type JobLimits, SERVER_CALLER, WorkerPool } from "../workers/worker-pool.ts";
 import type { Bank } from "./bank.ts";
+import type { BankJobs } from "./bank-pool-worker.ts";
 import { issuerLedger } from "./ledger.ts";
 import { Outbox } from "./outbox.ts";
 import { loadPayerSecret } from "./payer-secret.ts";
@@ -20,6 +22,7 @@ import { applyEvent } from "./withdrawals.ts";
 import { BankWorker } from "./worker.ts";
 
 const EVENTS_PER_TRANSACTION = 1_000;
+const BANK_FILE_LIMITS: JobLimits = { secondsMax: 120, memoryMiBMax: 1_024 };
 
 async function openBank(server: ServerContext, settings: BankSettings): Promise<Bank> {
   const { client, db, log, organisation } = server;
@@ -31,6 +34,8 @@ async function openBank(server: ServerContext, settings: BankSettings): Promise<
     throw new InputError(`${code} has ${decimals} decimals, but banks accept at most ${BANK_DECIMALS}`, "");
   createDirectory(settings.inbox);
   const store = new BankStore(db, code);
+  const entry = new URL("./bank-pool-worker.ts", import.meta.url);
+  const pool = new WorkerPool<BankJobs>(entry, BANK_FILE_LIMITS, client.signal);
   return {
     account: { ...settings, code, decimals },
     issuer,
@@ -40,6 +45,7 @@ async function openBank(server: ServerContext, settings: BankSettings): Promise<
     outbox: new Outbox(settings.outbox),
     secret: loadPayerSecret(settings.secretFile, store),
     log,
+    readFile: (path) => pool.run(SERVER_CALLER, "readBankPath", path),
   };
 }
 

@@ -37,7 +37,7 @@ export class BankWorker {
   async runOnce(): Promise<void> {
     const { bank } = this;
     const { store, withdrawals, ledger } = bank;
-    importInbox(store, bank.account, bank.log);
+    await importInbox(bank);
     if (withdrawals.removeUnusedPayouts() > 0) store.db.eraseDeleted();
     const { lastRow } = store;
     const [requested, entries] = [withdrawals.unprocessed(ledger.now()), store.entries("new")];
@@ -57,7 +57,7 @@ export class BankWorker {
       if (!(await hasSpareBudget(bank))) break;
       await process(it).catch(keepRefusal);
       // A new entry may be a deposit, which the next pass handles first.
-      importInbox(store, bank.account, bank.log);
+      await importInbox(bank);
       if (store.lastRow > lastRow) break;
     }
     store.db.eraseDeleted();

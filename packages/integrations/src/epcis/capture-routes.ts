@@ -4,13 +4,14 @@ import type { Json } from "@touchmark/core";
 import { EPCIS_CONTEXT, isJsonObject, timeAt } from "@touchmark/standards";
 import type { ApiKey } from "../server/api-keys.ts";
 import { HttpError } from "../server/http-error.ts";
-import type { Call, ServerContext } from "../server/integration.ts";
-import { type Capture, captureContent, parseCapture } from "./capture-file.ts";
+import type { Call } from "../server/integration.ts";
+import { type Capture, captureContent } from "./capture-file.ts";
 import type { CaptureJob } from "./capture-jobs.ts";
 import { conflictsOf } from "./capture-worker.ts";
 import { CAPTURE_SCOPE, type Endpoint, jsonBodyOf, problemTypeOf } from "./http.ts";
 import type { Repository } from "./indexer.ts";
 import { Paging } from "./paging.ts";
+import type { EpcisContext } from "./pool.ts";
 
 const RUNNING_JOBS_PER_KEY_MAX = 100;
 /** How long POST /epcis/events waits for its job before it answers like POST /epcis/capture. */
@@ -42,21 +43,21 @@ function documentOfEvent({ text, json }: { readonly text: string; readonly json:
 }
 
 class CaptureApi {
-  private readonly server: ServerContext;
+  private readonly server: EpcisContext;
   private readonly repository: Repository;
 
-  constructor(server: ServerContext, repository: Repository) {
+  constructor(server: EpcisContext, repository: Repository) {
     this.server = server;
     this.repository = repository;
   }
 
-  captureDocument(call: Call, caller: ApiKey) {
-    const capture = this.accept(caller, jsonBodyOf(call).text);
+  async captureDocument(call: Call, caller: ApiKey) {
+    const capture = await this.accept(caller, jsonBodyOf(call).text);
     return this.acknowledge(call, this.requireJob(capture.id, caller));
   }
 
   async captureEvent(call: Call, caller: ApiKey) {
-    const { id, events } = this.accept(caller, documentOfEvent(jsonBodyOf(call)));
+    const { id, events } = await this.accept(caller, documentOfEvent(jsonBodyOf(call)));
     const { client, settings } = this.server;
     const deadline = Date.now() + EVENT_WAIT_MS;
     while (this.requireJob(id, caller).finishedAt === undefined && Date.now() < deadline)
@@ -88,9 +89,13 @@ class CaptureApi {
   }
 
   /** The job is durable when this returns. Repeating a capture changes nothing, unless it has failed. */
-  private accept(caller: ApiKey, document: string): Capture {
+  private async accept(caller: ApiKey, document: string): Promise<Capture> {
     const { jobs } = this.repository;
-    const capture = parseCapture(captureContent(caller.name, document));
+    const capture = await this.server.pool.run(
+      caller.name,
+      "parseCapture",
+      captureContent(caller.name, document),
+    );
     if (jobs.find(capture.id)?.errors.length === 0) return capture;
     jobs.checkQuota(caller, capture);
     if (jobs.countRunning(caller.name) >= RUNNING_JOBS_PER_KEY_MAX) {
@@ -112,7 +117,7 @@ class CaptureApi {
   }
 }
 
-export function captureEndpoints(server: ServerContext, repository: Repository): readonly Endpoint[] {
+export function captureEndpoints(server: EpcisContext, repository: Repository): readonly Endpoint[] {
   const api = new CaptureApi(server, repository);
   const scope = CAPTURE_SCOPE;
   return [

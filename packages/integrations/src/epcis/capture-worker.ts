@@ -9,10 +9,12 @@ import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
 import { fetchFile, storeFile } from "@touchmark/tasks/files";
 import { reasonOf } from "../server/background.ts";
 import { HttpError } from "../server/http-error.ts";
-import type { ServerContext } from "../server/integration.ts";
-import { CAPTURE_FILE_BYTES_MAX, CAPTURE_MEDIA_TYPE, type Capture, parseCapture } from "./capture-file.ts";
+import { isTooComplex } from "../workers/protocol.ts";
+import { SERVER_CALLER } from "../workers/worker-pool.ts";
+import { CAPTURE_FILE_BYTES_MAX, CAPTURE_MEDIA_TYPE, type Capture } from "./capture-file.ts";
 import type { Anchor, CaptureError, CaptureJob } from "./capture-jobs.ts";
 import type { Repository } from "./indexer.ts";
+import type { EpcisContext } from "./pool.ts";
 
 const IDLE_MS = 100;
 /** After this many failures, a file that cannot be fetched stops holding up later captures. */
@@ -34,11 +36,11 @@ export function conflictsOf({ store }: Repository, { partner, events }: Capture)
 }
 
 export class CaptureWorker {
-  private readonly server: ServerContext;
+  private readonly server: EpcisContext;
   private readonly repository: Repository;
   private readonly isEncrypted: boolean;
 
-  constructor(server: ServerContext, repository: Repository, isEncrypted: boolean) {
+  constructor(server: EpcisContext, repository: Repository, isEncrypted: boolean) {
     this.server = server;
     this.repository = repository;
     this.isEncrypted = isEncrypted;
@@ -67,7 +69,7 @@ export class CaptureWorker {
       // The document was acknowledged, so it stays queued until the operator has fixed the cause.
       if (!(error instanceof InputError || error instanceof TransactionError)) throw error;
       if (error.code === "UPLOAD_LOST")
-        return jobs.add(parseCapture(jobs.contentOf(job)), new Date().toISOString());
+        return jobs.add(await this.parse(jobs.contentOf(job)), new Date().toISOString());
       throw new Error(
         `cannot store a captured document: ${error.message}. ${error.advice.replace(/\.$/, "")}`,
         { cause: error },
@@ -83,7 +85,7 @@ export class CaptureWorker {
     else if (job === undefined || job.finishedAt !== undefined) jobs.removeAnchor(anchor);
     // The next round commits the job, once its file is replicated.
     else if (job.file === undefined) await this.store(job);
-    else this.commit(anchor, parseCapture(jobs.contentOf(job)), job.file);
+    else this.commit(anchor, await this.parse(jobs.contentOf(job)), job.file);
   }
 
   private async restore(anchor: Anchor, record: FileRecord): Promise<void> {
@@ -96,7 +98,7 @@ export class CaptureWorker {
         for await (const chunk of bytes) chunks.push(chunk);
       };
       await fetchFile(client, { file: anchor.file, save });
-      const capture = parseCapture(Buffer.concat(chunks).toString());
+      const capture = await this.parse(Buffer.concat(chunks).toString());
       db.transaction(() => {
         jobs.add(capture, new Date(Number(record.registeredAt / MILLISECOND)).toISOString());
         jobs.setFile(capture.id, file);
@@ -105,13 +107,19 @@ export class CaptureWorker {
     } catch (error) {
       client.checkAborted();
       const problem = `cannot restore the EPCIS capture ${file}: ${reasonOf(error)}`;
-      const isInvalid = error instanceof HttpError || error instanceof SyntaxError;
+      // A valid document can exceed the time limit on a busy host.
+      const isRefused = error instanceof HttpError && error.status !== 503 && !isTooComplex(error);
+      const isInvalid = isRefused || error instanceof SyntaxError;
       const isBlocking = !isInvalid && anchor.failures < BLOCKING_FAILURES_MAX;
       if (isInvalid) jobs.removeAnchor(anchor);
       else jobs.retryAnchor(anchor, isBlocking ? 0 : RESTORE_RETRY_MS);
       if (isBlocking) throw new Error(problem, { cause: error });
       log.warn(`${problem} (${isInvalid ? "skipped" : "will be retried later"})`);
     }
+  }
+
+  private parse(content: string): Promise<Capture> {
+    return this.server.pool.run(SERVER_CALLER, "parseCapture", content);
   }
 
   private commit(anchor: Anchor, capture: Capture, file: string): void {

@@ -43,6 +43,7 @@ export interface Endpoint {
 }
 
 export function problemTypeOf(status: number, scope: Endpoint["scope"]): string {
+  if (status === 413 && scope === READ_SCOPE) return "epcisException:QueryTooComplexException";
   const invalid = scope === CAPTURE_SCOPE ? "ValidationException" : "QueryParameterException";
   return `epcisException:${status === 400 ? invalid : (EXCEPTIONS.get(status) ?? "ImplementationException")}`;
 }

@@ -10,6 +10,7 @@ import { addMappedEvent, indexLedger, retainUnindexedEvents } from "./indexer.ts
 import { StoredFacts } from "./ledger-facts.ts";
 import { namedQueryEndpoints } from "./named-queries.ts";
 import { PackingQueue } from "./packing-queue.ts";
+import { withPool } from "./pool.ts";
 import { queryEndpoints } from "./query-routes.ts";
 
 export const epcis: Integration = {
@@ -40,11 +41,12 @@ export const epcis: Integration = {
         jobs: new CaptureJobs(db),
         packing: new PackingQueue(db),
       };
-      const worker = new CaptureWorker(server, repository, isEncrypted);
+      const context = withPool(server);
+      const worker = new CaptureWorker(context, repository, isEncrypted);
       addEndpoints(server, [
-        ...queryEndpoints(server),
-        ...namedQueryEndpoints(server),
-        ...captureEndpoints(server, repository),
+        ...queryEndpoints(context),
+        ...namedQueryEndpoints(context),
+        ...captureEndpoints(context, repository),
       ]);
       server.background("EPCIS index", (signal) => indexLedger(server, repository, signal));
       server.background("EPCIS packing", (signal) =>

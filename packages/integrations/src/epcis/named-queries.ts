@@ -13,7 +13,8 @@ import { HttpError } from "../server/http-error.ts";
 import type { Call } from "../server/integration.ts";
 import { type Endpoint, jsonBodyOf, READ_SCOPE } from "./http.ts";
 import { Paging } from "./paging.ts";
-import { answerQuery, type QueryContext } from "./query-routes.ts";
+import type { EpcisContext } from "./pool.ts";
+import { answerQuery } from "./query-routes.ts";
 
 const QUERIES_PER_KEY_MAX = 100;
 const NAME = /^\w[\w.-]{0,63}$/;
@@ -41,7 +42,7 @@ function definitionOf({ name, query }: Row): Definition {
   return { name: String(name), query: JSON.parse(String(query)) };
 }
 
-function create({ db, settings }: QueryContext, call: Call, caller: ApiKey): Definition {
+function create({ db, settings }: EpcisContext, call: Call, caller: ApiKey): Definition {
   const { json } = jsonBodyOf(call);
   const { name, query }: JsonObject = isJsonObject(json) ? json : {};
   if (typeof name !== "string" || !NAME.test(name) || !isJsonObject(query)) throw invalidDefinition();
@@ -74,7 +75,7 @@ function find(db: Database, call: Call, caller: ApiKey): Definition {
   throw new HttpError(404, "NOT_FOUND", detail, "epcisException:NoSuchNameException");
 }
 
-export function namedQueryEndpoints(context: QueryContext): readonly Endpoint[] {
+export function namedQueryEndpoints(context: EpcisContext): readonly Endpoint[] {
   const { db, settings } = context;
   db.define(`CREATE TABLE IF NOT EXISTS epcis_queries (
     owner TEXT NOT NULL, name TEXT NOT NULL, query TEXT NOT NULL, PRIMARY KEY (owner, name))`);
@@ -105,7 +106,7 @@ export function namedQueryEndpoints(context: QueryContext): readonly Endpoint[] 
     }),
     endpoint("GET", "/:name/events", (call, caller) => {
       const { name, query } = find(db, call, caller);
-      return answerQuery(context, call, parametersOf(query), name);
+      return answerQuery(context, call, caller, parametersOf(query), name);
     }),
   ];
 }

@@ -8,13 +8,13 @@ import {
   parseEpcisQuery,
   TOUCHMARK_EPCIS_CONTEXT,
 } from "@touchmark/standards";
+import type { ApiKey } from "../server/api-keys.ts";
 import { HttpError } from "../server/http-error.ts";
-import type { Call, ServerContext } from "../server/integration.ts";
+import type { Call } from "../server/integration.ts";
 import { type Endpoint, READ_SCOPE } from "./http.ts";
 import { invalidToken, Paging } from "./paging.ts";
-import { type FoundEvent, listValues, type Position, searchEvents } from "./search.ts";
-
-export type QueryContext = Pick<ServerContext, "db" | "settings">;
+import type { EpcisContext } from "./pool.ts";
+import type { FoundEvent, Position } from "./search.ts";
 
 /** Each collection lists the values of `fields`, and `parameter` selects the events with one of them. */
 const COLLECTIONS = [
@@ -58,22 +58,25 @@ function positionOf(text: string): Position {
 }
 
 /** Answers with one page of the events that match both `fixed` and the request's own parameters. */
-export function answerQuery(
-  { db, settings }: QueryContext,
+export async function answerQuery(
+  { db, pool, settings }: EpcisContext,
   call: Call,
+  caller: ApiKey,
   fixed: EpcisParameters,
   queryName = "SimpleEventQuery",
-): JsonObject {
+): Promise<JsonObject> {
   const paging = new Paging(call, settings.publicUrl);
   const query = parseEpcisQuery([...fixed, ...paging.parameters]);
   const after = paging.position === undefined ? undefined : positionOf(paging.position);
-  const { events, next } = searchEvents(db, query, paging.perPage, after);
+  const { events, next } = await pool.run(caller.name, "searchEvents", db.path, query, paging.perPage, after);
   if (next !== undefined) paging.linkNext([next.snapshot, next.sortKey, next.seq, next.returned].join(" "));
   return queryDocument(queryName, events);
 }
 
-function requireEvents({ db }: QueryContext, parameter: string, value: string): void {
-  if (searchEvents(db, parseEpcisQuery([[parameter, [value]]]), 1).events.length === 0)
+async function requireEvents({ db, pool }: EpcisContext, caller: ApiKey, parameter: string, value: string) {
+  const query = parseEpcisQuery([[parameter, [value]]]);
+  const { events } = await pool.run(caller.name, "searchEvents", db.path, query, 1);
+  if (events.length === 0)
     throw new HttpError(404, "NOT_FOUND", `No event has ${value}. Check that it is percent-encoded once.`);
 }
 
@@ -82,15 +85,16 @@ function get(path: string, handle: Endpoint["handle"]): Endpoint {
 }
 
 function collectionEndpoints(
-  context: QueryContext,
+  context: EpcisContext,
   { name, fields, parameter, builtIn = [] }: (typeof COLLECTIONS)[number],
 ): readonly Endpoint[] {
-  const pagingOf = (call: Call) => new Paging(call, context.settings.publicUrl).rejectParameters();
+  const { db, pool, settings } = context;
+  const pagingOf = (call: Call) => new Paging(call, settings.publicUrl).rejectParameters();
   return [
-    get(`/${name}`, (call) => {
+    get(`/${name}`, async (call, caller) => {
       const paging = pagingOf(call);
       const after = paging.position ?? "";
-      const stored = listValues(context.db, fields, after, paging.perPage + 1);
+      const stored = await pool.run(caller.name, "listValues", db.path, fields, after, paging.perPage + 1);
       const values = [...new Set([...builtIn.filter((it) => it > after), ...stored])];
       return collection(
         paging.cut(
@@ -99,22 +103,25 @@ function collectionEndpoints(
         ),
       );
     }),
-    get(`/${name}/:value`, (call) => {
+    get(`/${name}/:value`, async (call, caller) => {
       pagingOf(call);
-      if (!builtIn.includes(call.param("value"))) requireEvents(context, parameter, call.param("value"));
+      if (!builtIn.includes(call.param("value")))
+        await requireEvents(context, caller, parameter, call.param("value"));
       return collection(["events"]);
     }),
-    get(`/${name}/:value/events`, (call) => answerQuery(context, call, [[parameter, [call.param("value")]]])),
+    get(`/${name}/:value/events`, (call, caller) =>
+      answerQuery(context, call, caller, [[parameter, [call.param("value")]]]),
+    ),
   ];
 }
 
-export function queryEndpoints(context: QueryContext): readonly Endpoint[] {
+export function queryEndpoints(context: EpcisContext): readonly Endpoint[] {
   return [
     get("", () => collection(["events", ...COLLECTIONS.map((it) => it.name), "capture", "queries"])),
-    get("/events", (call) => answerQuery(context, call, [])),
-    get("/events/:id", (call) => {
-      requireEvents(context, "EQ_eventID", call.param("id"));
-      return answerQuery(context, call, [["EQ_eventID", [call.param("id")]]]);
+    get("/events", (call, caller) => answerQuery(context, call, caller, [])),
+    get("/events/:id", async (call, caller) => {
+      await requireEvents(context, caller, "EQ_eventID", call.param("id"));
+      return await answerQuery(context, call, caller, [["EQ_eventID", [call.param("id")]]]);
     }),
     ...COLLECTIONS.flatMap((it) => collectionEndpoints(context, it)),
   ];

@@ -1,6 +1,7 @@
 /** Runs EPCIS queries on the search index. */
+import type { Sqlite } from "@touchmark/client/native";
 import type { EpcisFilter, EpcisQuery, JsonObject } from "@touchmark/standards";
-import type { Database, Parameters } from "../server/database.ts";
+import type { Parameters } from "../server/database.ts";
 import { HttpError } from "../server/http-error.ts";
 
 /** A page ends early once it has this much JSON. */
@@ -85,14 +86,14 @@ export function selectionOf(query: EpcisQuery, snapshot: number, after: Position
   return [sql, conditions.flatMap((it) => it[1])];
 }
 
-function checkEventCount(db: Database, [sql, parameters]: Condition, max: number): void {
+function checkEventCount(db: Sqlite, [sql, parameters]: Condition, max: number): void {
   if (Number(db.get(`SELECT count(*) AS count FROM (${sql})`, [...parameters, max + 1])?.["count"]) <= max)
     return;
   const detail = `More than ${max} events match. Add filters, or raise maxEventCount.`;
   throw new HttpError(413, "QUERY_TOO_LARGE", detail, "epcisException:QueryTooLargeException");
 }
 
-export function searchEvents(db: Database, query: EpcisQuery, perPage: number, after?: Position): Page {
+export function searchEvents(db: Sqlite, query: EpcisQuery, perPage: number, after?: Position): Page {
   const snapshot = after?.snapshot ?? Number(db.get("SELECT max(seq) AS seq FROM epcis_events")?.["seq"]);
   const selection = selectionOf(query, snapshot, after);
   if (after === undefined && query.maxEventCount !== undefined)
@@ -116,7 +117,7 @@ export function searchEvents(db: Database, query: EpcisQuery, perPage: number, a
 
 /** The distinct values of some fields, in order. A unit with a GTIN is listed only under its GS1 identifier. */
 export function listValues(
-  db: Database,
+  db: Sqlite,
   fields: readonly string[],
   after: string,
   limit: number,

@@ -13,10 +13,14 @@ const SETUP = `PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}; PRAGMA journal_mode = W
 
 /** Changes are durable once they are committed. */
 export class Database extends Sqlite {
+  readonly path: string;
+
   constructor(directory: string, fileName = "integrations.sqlite") {
     // The database holds private events and webhook secrets, so only the owner may enter the directory.
     createDirectory(directory);
-    super(join(directory, fileName), { setup: SETUP });
+    const path = join(directory, fileName);
+    super(path, { setup: SETUP });
+    this.path = path;
   }
 
   /** Deleted personal data stays in the write-ahead log until this is called, outside a transaction. */

@@ -14,6 +14,7 @@ import { ConcurrencyLimit } from "../server/rate-limit.ts";
 import { readOperation } from "./declared-reads.ts";
 import { DisabledDomains } from "./disabled-domains.ts";
 import { DOMAINS_WITH_READS } from "./domains.ts";
+import { workerParsers } from "./file-parsers.ts";
 import { LOCAL_REASONS } from "./local-tasks.ts";
 import { openApiDocument } from "./openapi.ts";
 import { BYTES, type Operation, PATH_PARAMETERS, readParameters } from "./operation.ts";
@@ -85,10 +86,11 @@ async function refuseTask({ param }: Call): Promise<never> {
 
 async function start(server: ServerContext): Promise<void> {
   const uploads = await Uploads.open(server.shared);
+  const files = { uploads, parsersOf: workerParsers(server.client.signal) };
   const requests = await Requests.start(server, {
     async perform(client, request) {
       const task = must(await findTask(request.task), "the request's task");
-      const response = await perform(client, uploads, { ...request, task });
+      const response = await perform(client, files, { ...request, task });
       return { status: "unsigned" in response ? "requires_signature" : "succeeded", response };
     },
     describe(error, { id, body, transactions }) {
@@ -113,7 +115,7 @@ async function start(server: ServerContext): Promise<void> {
   for (const [domain, declaration] of Object.entries(DOMAINS))
     for (const task of await loadTasks(declaration))
       if (task.localReason === undefined)
-        operations.push(taskOperation({ server, requests, uploads, dryRuns }, domain, task));
+        operations.push(taskOperation({ server, requests, files, dryRuns }, domain, task));
   const domains = new DisabledDomains(server.client);
   for (const it of operations) server.route(routeOf(it, domains));
   server.route({ method: "POST", path: "/v1/tasks/*", access: "public", handle: refuseTask });

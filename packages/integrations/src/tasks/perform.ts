@@ -19,13 +19,20 @@ import {
 import { withTaskNames } from "@touchmark/tasks/internal/domains";
 import { completeSummaries } from "@touchmark/tasks/internal/operations";
 import { outputsOf, schemaOf } from "@touchmark/tasks/internal/reads";
+import { CAPTURE_MEDIA_TYPE } from "../epcis/capture-file.ts";
 import { HttpError } from "../server/http-error.ts";
+import type { ParsersOf } from "./file-parsers.ts";
 import { ACCEPT_TERMS, inputOf } from "./input.ts";
 import { OUTPUT_SCHEMAS, writeOutputs } from "./output.ts";
 import { requireUploadSize, UPLOAD, type Uploads } from "./uploads.ts";
 
 /** The only provided field for which the server has a value. It receives a file. */
 const DESTINATION = "destination";
+
+export interface TaskFiles {
+  readonly uploads: Uploads;
+  readonly parsersOf: ParsersOf;
+}
 
 interface TaskCall {
   readonly task: AnyTask;
@@ -65,11 +72,19 @@ function cannotFinish(): HttpError {
   return new HttpError(403, "TASK_NOT_SERVED", detail);
 }
 
+/** The server trusts its captures to name their partner, so only the EPCIS routes may create, read or remove one. */
+function checkFileType(mediaType: string): void {
+  if (mediaType !== CAPTURE_MEDIA_TYPE) return;
+  const detail = `Tasks cannot use files of the type ${mediaType}. Use the routes below /epcis, with an EPCIS scope.`;
+  throw new HttpError(403, "FILE_RESERVED", detail);
+}
+
 function restricted(client: TaskClient): TaskClientOptions {
   return {
     ...client.options,
     // The computer that runs the server may have other keys, including the company's.
     ...{ localKey: undefined, clientOn: undefined, chips: undefined, alias: undefined },
+    checkFileType,
     async externalSender(ops, isLast) {
       if (!(await needsCompanyKey(client, ops))) return undefined;
       // A dry run stops before `review`.
@@ -78,6 +93,7 @@ function restricted(client: TaskClient): TaskClientOptions {
     },
     async review(step) {
       if (step.isAuthorization) throw notServed();
+      for (const it of step.ops) if ("mediaType" in it) checkFileType(it.mediaType);
       if (await needsCompanyKey(client, step.ops))
         throw step.isLast ? new SignatureRequired(step) : cannotFinish();
       return await client.options.review?.(step);
@@ -150,7 +166,7 @@ export function resultSchema(task: AnyTask): JsonSchema {
 }
 
 /** The response has `unsigned` if the task stopped at a step for the company's key. */
-export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall) {
+export async function perform(base: TaskClient, { uploads, parsersOf }: TaskFiles, call: TaskCall) {
   const { [ACCEPT_TERMS]: digests, ...entries } = await entriesOf(uploads, call);
   const accepted = digests?.find((it) => typeof it === "string");
   let terms: string | undefined;
@@ -158,6 +174,7 @@ export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall
   const warnings: string[] = [];
   const client = new TaskClient({
     ...restricted(base),
+    ...parsersOf(call.caller),
     onWarning: (it) => warnings.push(it),
     completeSummaries,
     confirm(it) {

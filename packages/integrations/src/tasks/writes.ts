@@ -18,9 +18,8 @@ import {
   TEXT,
   TIME,
 } from "./operation.ts";
-import { perform, resultSchema } from "./perform.ts";
+import { perform, resultSchema, type TaskFiles } from "./perform.ts";
 import { taskProblem } from "./problems.ts";
-import type { Uploads } from "./uploads.ts";
 
 const WAIT_SECONDS_MAX = 60;
 /** Generated Java clients stop waiting for a response after 10 seconds. */
@@ -123,13 +122,13 @@ export function taskRoute(domain: string, task: AnyTask, schema = inputOf(task).
 interface Services {
   readonly server: ServerContext;
   readonly requests: Requests;
-  readonly uploads: Uploads;
+  readonly files: TaskFiles;
   /** The journal's limits do not apply to dry runs. */
   readonly dryRuns: ConcurrencyLimit;
 }
 
 export function taskOperation(
-  { server, requests, uploads, dryRuns }: Services,
+  { server, requests, files, dryRuns }: Services,
   domain: string,
   task: AnyTask,
 ): Operation {
@@ -149,7 +148,7 @@ export function taskOperation(
       if (dryRun) {
         const leave = dryRuns.enter(caller.name);
         // A dry run never removes its encrypted files, so they must not reach the spool on disk.
-        const result = await perform(server.clientWith({ dryRun, spool: undefined }), uploads, {
+        const result = await perform(server.clientWith({ dryRun, spool: undefined }), files, {
           task,
           caller: caller.name,
           body,

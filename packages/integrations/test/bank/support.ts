@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type Id, ZERO_DIGEST } from "@touchmark/core";
 import { ISSUER_IBAN } from "../../../../test/support/bank-files.ts";
 import type { Bank } from "../../src/bank/bank.ts";
+import { readBankPath } from "../../src/bank/import.ts";
 import type { IssuerLedger } from "../../src/bank/ledger.ts";
 import { Outbox } from "../../src/bank/outbox.ts";
 import { BankStore } from "../../src/bank/store.ts";
@@ -44,5 +45,6 @@ export function openBank(
     outbox: new Outbox(outbox),
     secret: ZERO_DIGEST,
     log: { info: log, warn: log },
+    readFile: (path) => Promise.resolve(path).then(readBankPath),
   };
 }

@@ -157,6 +157,13 @@ test.each([
   expect(scans).toEqual([]);
 });
 
+test("a GTIN that is repeated in any notation is searched once", () => {
+  const selection = (values: readonly string[]) =>
+    selectionOf(queryOf(`MATCH_anyEPC=${values.join("|")}`), 1, undefined);
+  const repeated = Array.from({ length: 200 }, (_, at) => `http://host${at}/01/9506000134352`);
+  expect(selection(repeated)).toEqual(selection(["https://id.gs1.org/01/09506000134352"]));
+});
+
 test.each([
   "",
   "orderBy=eventTime",

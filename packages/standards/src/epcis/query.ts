@@ -106,7 +106,8 @@ function filtersOf(name: string, values: readonly string[]): readonly EpcisFilte
   const [, prefix = "", field = ""] = /^([A-Z]+)_(.+)$/.exec(name) ?? [];
   const [operator, fields] = [OPERATORS.get(prefix), MATCHED_FIELDS.get(field)];
   if (prefix === "MATCH" && fields !== undefined) {
-    const identifiers = values.map((it) => matchValue(name, it));
+    // A search reads all serial numbers of a GTIN each time that it is listed.
+    const identifiers = [...new Set(values.map((it) => matchValue(name, it)))];
     return [{ kind: "match", fields, values: identifiers, classes: identifiers.filter(isGtinClass) }];
   }
   const isTimeBound = TIME_FIELDS.includes(field) && (prefix === "GE" || prefix === "LT");

@@ -100,11 +100,16 @@ async function measureDesign(client: TaskClient, { file, unit: confirmed }: Draf
   return { stated: { format, ...(unit !== "mm" && { unit }) }, geometry, mesh };
 }
 
-async function picturesOf(input: DraftInput, mesh: Mesh | undefined): Promise<readonly FileInput[]> {
+async function picturesOf(
+  client: TaskClient,
+  input: DraftInput,
+  mesh: Mesh | undefined,
+): Promise<readonly FileInput[]> {
   const { images = [], withoutPicture, policy } = input;
   if (images.length > 0 || withoutPicture || policy === "private" || mesh === undefined) return images;
+  const render = client.options.parsers?.renderThumbnail ?? renderThumbnail;
   // A valid model can be too complex to draw.
-  const png = await renderThumbnail(mesh).catch(() => undefined);
+  const png = await render(mesh).catch(() => undefined);
   return png === undefined ? [] : [{ name: "the rendered picture", source: bytesSource(png) }];
 }
 
@@ -125,7 +130,7 @@ export async function draftVersion(client: TaskClient, input: DraftInput): Promi
   const { stated, geometry, mesh } = await measureDesign(client, input);
   const content = { ...(await withDigest(file, "content")), isPublic: policy === "open", isDirect };
   const images = new Map<string, DraftFile & DesignImage>();
-  for (const image of await picturesOf(input, mesh)) {
+  for (const image of await picturesOf(client, input, mesh)) {
     const mediaType = await imageMediaType(image.name, image.source);
     const draft = { ...(await withDigest(image, "image")), mediaType };
     images.set(bytesToKey(draft.digest), draft);

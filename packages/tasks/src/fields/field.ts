@@ -7,7 +7,7 @@ import {
   parseShare,
   readAllBytes,
 } from "@touchmark/client/files";
-import { durationInWords, formatMoney, parseMoney, timeFromText } from "@touchmark/client/text";
+import { durationInWords, formatMoney, formatSize, parseMoney, timeFromText } from "@touchmark/client/text";
 import {
   type Amount,
   DAY,
@@ -26,6 +26,8 @@ import { participant, record } from "./records.ts";
 
 const DURATION_MAX = 3_650n * DAY;
 const FILE_TEXT_BYTES_MAX = 1_048_576;
+/** YAML is slow to parse, and a server parses it on its only thread. */
+export const YAML_BYTES_MAX = 65_536;
 
 function invalid(label: string, entry: string, advice: string): InputError {
   return new InputError(`invalid ${label.toLowerCase()} ${JSON.stringify(entry)}`, advice);
@@ -196,12 +198,16 @@ function textFile<V extends object | string>(
   label: string,
   hint: string | undefined,
   parse: (text: string, name: string, context: FieldContext) => V | Promise<V>,
+  bytesMax = FILE_TEXT_BYTES_MAX,
 ): Field<V> {
   const { kind, options } = file(label, hint);
   const read = async (entries: readonly Entry[], context: FieldContext) => {
     const { source, name } = await kind.parse(entries, context);
-    if (source.size > FILE_TEXT_BYTES_MAX)
-      throw new InputError(`${name} is larger than 1 MiB`, "Check that it is the right file.");
+    if (source.size > bytesMax)
+      throw new InputError(
+        `${name} is larger than ${formatSize(bytesMax)}`,
+        "Check that it is the right file.",
+      );
     return await parse(new TextDecoder().decode(await readAllBytes(source.stream(0))), name, context);
   };
   return new Field<V>({ control: kind.control, argument: kind.argument, parse: read }, options);

@@ -50,6 +50,7 @@ const DOWNLOAD_ATTEMPTS = 3;
 export async function liveFile(client: TaskClient, id: Id<"file">): Promise<FileRef> {
   const record = await client.require(files, id);
   if (record.status !== "LIVE") throw removedError(id);
+  client.options.checkFileType?.(record.mediaType);
   return { id, record };
 }
 

@@ -3,7 +3,7 @@
 import { InputError } from "@touchmark/client";
 import { formatUnit, partLabel } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
-import { field } from "../fields/field.ts";
+import { field, YAML_BYTES_MAX } from "../fields/field.ts";
 import { IMPORT_COLUMN, NAMED_VALUE } from "../fields/structures.ts";
 import type { PartnerList } from "../files/partner-list.ts";
 import { defaultCurrency } from "../parts/registration.ts";
@@ -81,6 +81,7 @@ export const IMPORT_INPUT = {
       "Mapping",
       "A YAML file that maps columns and values, and joins related files",
       (text, name) => ({ name, text }),
+      YAML_BYTES_MAX,
     )
     .optional()
     .under(FORMAT),
@@ -242,7 +243,7 @@ async function checkOnce(input: ImportInput, plan: Planner) {
 /** Reads and plans again after each round of questions. */
 async function checkFile(client: TaskClient, input: ImportInput, plan: Planner) {
   const isPreview = client.options.dryRun && input.skipInvalid && client.options.ask === undefined;
-  let answers = input;
+  let answers: ImportInput = { ...input, read: client.options.parsers?.readSheets };
   for (let round = 0; round < QUESTION_ROUNDS_MAX; round++) {
     const { planned, ...reading } = await checkOnce(answers, plan);
     if (planned && (reading.questions.length === 0 || isPreview)) return { ...reading, ...planned };

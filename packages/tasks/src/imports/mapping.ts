@@ -52,6 +52,8 @@ export interface Source extends Answers {
   readonly file: FileInput;
   readonly mapping?: { readonly name: string; readonly text: string } | undefined;
   readonly related?: readonly FileInput[] | undefined;
+  /** Replaces `readSheets`. */
+  readonly read?: typeof readSheets | undefined;
 }
 
 interface Rule {
@@ -139,7 +141,7 @@ export class Columns {
 export async function addJoins(
   columns: Columns,
   joins: ConfigSection,
-  { file, related = [] }: Source,
+  { file, related = [], read = readSheets }: Source,
 ): Promise<void> {
   const tables = new Map<FileInput, Table>();
   for (const [at, name] of joins.keys().entries()) {
@@ -150,7 +152,7 @@ export async function addJoins(
       [...related, file].find((it) => it.name.split(/[/\\]/).at(-1) === fileName) ??
       join.fail("file", `${fileName} was not given`, 'Add it with the option "related".');
     const to = join.text("to") ?? "id";
-    const table = tables.get(found) ?? tableOf(found.name, (await readSheets(found))[0], undefined, [to]);
+    const table = tables.get(found) ?? tableOf(found.name, (await read(found))[0], undefined, [to]);
     tables.set(found, table);
     columns.join(name, table, join.text("from") ?? join.missing("from"), to);
   }

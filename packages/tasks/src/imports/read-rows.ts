@@ -75,7 +75,8 @@ function inspectSheet(sheet: Sheet, layout: Layout, source: Source, { given, rul
 }
 
 async function chooseSheet(layout: Layout, source: Source, mapping: Mapping) {
-  const sheets = await readSheets(source.file);
+  const { file, read = readSheets } = source;
+  const sheets = await read(file);
   const inspected = sheets
     .filter((it) => it.name === (source.sheet ?? it.name))
     .map((it) => inspectSheet(it, layout, source, mapping));

@@ -21,7 +21,15 @@ import {
   systemTimer,
   TransactionError,
 } from "@touchmark/client";
-import { type ModelReader, memorySpool, readModel, type Spool } from "@touchmark/client/files";
+import {
+  type FileInput,
+  type Mesh,
+  type ModelReader,
+  memorySpool,
+  readModel,
+  type Sheet,
+  type Spool,
+} from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import {
   LightClient,
@@ -44,6 +52,7 @@ import {
   type StreamHasher,
   validate,
 } from "@touchmark/core";
+import type { QifDocument } from "@touchmark/standards/qif";
 import {
   type BusinessTime,
   currencies,
@@ -147,6 +156,13 @@ export interface Progress {
   readonly total?: number;
 }
 
+/** The costly work on a file, other than measuring a model. A server runs it in a worker. */
+export interface FileParsers {
+  readonly readQif: (file: FileInput, units?: readonly string[]) => Promise<QifDocument>;
+  readonly readSheets: (file: FileInput) => Promise<readonly [Sheet, ...Sheet[]]>;
+  readonly renderThumbnail: (mesh: Mesh) => Promise<Uint8Array>;
+}
+
 export interface TaskClientOptions {
   /** The nodes in order of preference. The first one serves reads. */
   readonly apis: readonly Api[];
@@ -172,6 +188,10 @@ export interface TaskClientOptions {
   readonly spool?: Spool | undefined;
   /** The default cannot measure STEP files. In Node, `readModelInNode` can. */
   readonly readModel?: ModelReader | undefined;
+  /** By default, these run on the calling thread. */
+  readonly parsers?: FileParsers | undefined;
+  /** Called before a task reads or manages a stored file. It throws to refuse. */
+  readonly checkFileType?: ((mediaType: string) => void) | undefined;
   /** Resolves to false to cancel. The default refuses another party's terms, except those in `acceptTerms`. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
   /** Returns the summaries that `confirm` gets for a step, from the task's own and the step's operations. */

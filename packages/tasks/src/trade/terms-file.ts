@@ -3,7 +3,7 @@
 import { InputError } from "@touchmark/client";
 import { closestMatch } from "@touchmark/core";
 import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
-import { field } from "../fields/field.ts";
+import { field, YAML_BYTES_MAX } from "../fields/field.ts";
 import { Field, type FieldContext } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
 import { checkLimits } from "./order-terms.ts";
@@ -164,6 +164,7 @@ const termsFile = field.textFile(
   "Terms file",
   `A preset (${presets.join(", ")}) or a YAML file. A term that you set separately overrides it`,
   (text, name, context) => readTerms(parseTermsFile(name, text), context),
+  YAML_BYTES_MAX,
 );
 
 /** The fields that every task with terms has. Read them with `chosenTerms`. */

@@ -23,6 +23,9 @@ const NESTING_MAX = 32;
 /** A few nested components can multiply into billions of copies. These limits bound the work. */
 const COPIES_MAX = 200_000;
 const PLACED_VERTICES_MAX = 100_000_000;
+/** Beyond the allowance, the work must be in proportion to the size of the file. */
+const PLACED_ALLOWANCE = 500_000;
+const PLACED_PER_BYTE_MAX = 100;
 
 /** Returns undefined for a well-formed file that requires an extension that this reader cannot measure. */
 export async function readThreeMf(source: FileSource): Promise<MeasuredModel | undefined> {
@@ -46,7 +49,7 @@ export async function readThreeMf(source: FileSource): Promise<MeasuredModel | u
   }
   await archive.checkUnread();
   if (![...parts.values()].every((it) => it.isMeasurable)) return undefined;
-  return measureBuild(parts, root.items).finish(root.unit);
+  return measureBuild(parts, root.items, source.size).finish(root.unit);
 }
 
 function relationshipsKeyOf(key: string): string {
@@ -106,18 +109,24 @@ function visitCopies(
   for (const item of items) place(item, IDENTITY, 0);
 }
 
-function measureBuild(parts: Parts, items: readonly Placement[]): Measurer {
+function measureBuild(parts: Parts, items: readonly Placement[], fileBytes: number): Measurer {
   // Count first, so that an oversized build is rejected before any vertex is transformed.
-  let [vertices, triangles] = [0, 0];
+  let [vertices, triangles, beamPoints] = [0, 0, 0];
   visitCopies(parts, items, (object) => {
     vertices += object.vertexCount;
     triangles += object.corners.length / 3;
+    if (object.hasBeams) beamPoints += object.vertexCount;
     if (vertices > PLACED_VERTICES_MAX)
       throw new ModelDefect(`components expand to more than ${PLACED_VERTICES_MAX} vertices`);
     if (triangles > TRIANGLES_MAX)
       throw new ModelDefect(`components expand to more than ${TRIANGLES_MAX} triangles`);
   });
   if (vertices === 0) throw new ModelDefect("the build has no triangles");
+  const [placed, placedMax] = [triangles + beamPoints, PLACED_ALLOWANCE + PLACED_PER_BYTE_MAX * fileBytes];
+  if (placed > placedMax)
+    throw new ModelDefect(
+      `components expand to ${placed} triangles and points, but a file of this size may have ${placedMax}. Use fewer copies`,
+    );
   const measurer = new Measurer();
   visitCopies(parts, items, (object, transform) => {
     const vertex = (index = 0) => apply(transform, object.vertex(index), 1);

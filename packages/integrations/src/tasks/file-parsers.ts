@@ -1,0 +1,27 @@
+/** Makes the tasks of a caller parse their files in a worker. */
+import { type FileInput, readAllBytes } from "@touchmark/client/files";
+import type { TaskClientOptions } from "@touchmark/tasks";
+import { type JobLimits, WorkerPool } from "../workers/worker-pool.ts";
+import type { FileJobs } from "./file-pool-worker.ts";
+
+/** A STEP file needs about 30 times its size, and an upload has up to 32 MiB. */
+const FILE_LIMITS: JobLimits = { secondsMax: 60, memoryMiBMax: 1_280 };
+
+export type ParsersOf = (caller: string) => Pick<TaskClientOptions, "readModel" | "parsers">;
+
+async function bytesOf({ name, source }: FileInput) {
+  return { name, bytes: await readAllBytes(source.stream(0)) };
+}
+
+export function workerParsers(signal: AbortSignal): ParsersOf {
+  const entry = new URL("./file-pool-worker.ts", import.meta.url);
+  const pool = new WorkerPool<FileJobs>(entry, FILE_LIMITS, signal);
+  return (caller) => ({
+    readModel: async (file) => pool.run(caller, "readModel", await bytesOf(file)),
+    parsers: {
+      readQif: async (file, units) => pool.run(caller, "readQif", await bytesOf(file), units),
+      readSheets: async (file) => pool.run(caller, "readSheets", await bytesOf(file)),
+      renderThumbnail: (mesh) => pool.run(caller, "renderThumbnail", mesh),
+    },
+  });
+}

@@ -1,0 +1,29 @@
+/** Parses the files of tasks, outside the server's process. */
+import { bytesSource, type FileInput, renderThumbnail } from "@touchmark/client/files";
+import { readModelInNode } from "@touchmark/client/native";
+import { readQif } from "@touchmark/standards/qif";
+import { serveJobs } from "../workers/serve-jobs.ts";
+
+interface FileBytes {
+  readonly name: string;
+  readonly bytes: Uint8Array;
+}
+
+function inputOf({ name, bytes }: FileBytes): FileInput {
+  return { name, source: bytesSource(bytes) };
+}
+
+const jobs = {
+  readModel: (file: FileBytes) => readModelInNode(inputOf(file)),
+  readQif: (file: FileBytes, units?: readonly string[]) => readQif(inputOf(file), units),
+  async readSheets(file: FileBytes) {
+    // Imported on demand, because it loads the ledger's modules.
+    const { readSheets } = await import("@touchmark/tasks/internal/imports");
+    return await readSheets(inputOf(file));
+  },
+  renderThumbnail,
+};
+
+export type FileJobs = typeof jobs;
+
+serveJobs(jobs);
