@@ -29,6 +29,7 @@ import { expect } from "vitest";
 import { MISTAKES, Scenario } from "../../packages/state/test/physical-goods/scenario.ts";
 import { sampleSize } from "../support/sample-size.ts";
 import { TaskRecords } from "./support/physical-goods.ts";
+import { STOPPED_GOODS_STORIES } from "./support/recall-stories.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
 /** Whether forms and pages offer the task for a lot or unit. */
@@ -65,15 +66,21 @@ async function compareWithModel(story: Story, seed: number): Promise<void> {
   const { shown, expected } = await records.compare();
   expect(shown).toEqual(expected);
   expect(shown.join()).toMatch(/resin.* got \d+ bush/);
+  expect(scenario.steps.map((it) => it.kind)).toEqual(
+    expect.arrayContaining(["split", "takeBack", "return"]),
+  );
+  expect(shown.join()).toMatch(/ (\d+) of \1 pieces? recovered/);
 }
 
 taskStories("recalls", {
   ...Object.fromEntries(
     MODEL_SEEDS.map((seed) => [
-      `from any lot, the stock and the customers that the tasks show equal the model's (seed ${seed})`,
+      `from any lot, the stock, batch pages, delivery notes and recalls equal the model's (seed ${seed})`,
       (story: Story) => compareWithModel(story, seed),
     ]),
   ),
+
+  ...STOPPED_GOODS_STORIES,
 
   async "a supplier recalls a lot, pays one refund, repairs one unit and cancels the recall"(story) {
     const { lot } = await story.json("production lot create PVDF 1kg --as sue");
@@ -102,7 +109,7 @@ taskStories("recalls", {
     // In members mode, a supplier names a lot that it has sold by its id.
     await story.example(recalls.createRecall, { PVDF: `${lot}` });
 
-    await story.run("unit transfer HOSE-CLAMP-3 --to ben --as mia");
+    await story.run("unit transfer HOSE-CLAMP-3 --to ben --acknowledge-warnings --as mia");
     const refusal = await story.attempt("unit accept HOSE-CLAMP-3 --yes --as ben");
     expect(refusal.err).toMatch(/May crack in frost.*unit accept unit1\w+ --acknowledge-warnings/s);
     await story.interrupted("unit accept HOSE-CLAMP-3 --acknowledge-warnings --as ben");
@@ -160,7 +167,7 @@ taskStories("recalls", {
       ...["accept", "mark-made", "ship"].map((it) => `order ${it} "Hose clamp" --as mia`),
       'order receive "Hose clamp" --as cy',
       `service recall create --lot ${lot} --reason Brittle --as sue`,
-      "shipment despatch SALE-4 --lot PVDF=100g --to otto --as max",
+      "shipment despatch SALE-4 --lot PVDF=100g --to otto --acknowledge-warnings --as max",
       "shipment receive SALE-4 --acknowledge-warnings --as otto",
     ])
       await story.run(line);
@@ -185,7 +192,7 @@ taskStories("recalls", {
 
     const start = 'production job start "Hose clamp" --stock --machine mia-printer --as mia';
     expect(await story.failure(start)).toContain("the job needs at least");
-    expect(await story.failure(`${start} --lot PVDF`)).toContain("is recalled (Brittle)");
+    expect(await story.failure(`${start} --lot PVDF`)).toContain("Recalled: Brittle");
     await story.run(`${start} --lot PVDF --acknowledge-warnings`);
 
     // The lot fails after the split and the job.
@@ -266,13 +273,10 @@ taskStories("recalls", {
     expect(names.flatMap((it) => it?.split("; ")).toSorted()).toEqual(
       [1, 2, 3, 4, 5].map((it) => `batch S${it} of SHIM`),
     );
-    // S1 is sold, S2 and S3 each have one of two lots in quarantine, and S4 and S5 have their only lot there.
+    // Ben has not received its shipment yet, and Otto's goods are not recalled.
     expect(
-      await recalls.readAverageProgress(
-        mia,
-        opened.map((it) => it.id),
-      ),
-    ).toEqual({ count: 1, overall: { lots: 50 } });
+      (await recalls.readRecovery(mia, must(opened[0], "the recall").id)).map(recalls.describeRecovery),
+    ).toEqual(["0 of 140 pieces recovered"]);
     const quoting = new TaskClient({
       ...options,
       store: memoryStore(),
@@ -302,7 +306,7 @@ taskStories("recalls", {
       recalls.quarantineAffected(new TaskClient({ ...options, confirm }), input).catch(onError);
     });
     for (const name of ["S4", "S5"]) await release(name);
-    await story.run("shipment despatch SALE-6 --lot S5 --to otto --as mia");
+    await story.run("shipment despatch SALE-6 --lot S5 --to otto --acknowledge-warnings --as mia");
     expect(await recalls.quarantineAffected(new TaskClient(options), input)).toEqual({
       count: 2,
       notes: [],
@@ -348,12 +352,6 @@ taskStories("recalls", {
     const mia = await story.as("mia");
     const { products } = recalls.impactOf(await readSupplyChain(mia, "OUT-1"), await mia.me());
     expect(products.map((it) => it.record?.warnings.length)).toEqual(new Array(17).fill(1));
-    const firstFour = products
-      .filter((it) => /^S[0-3]$/.test(it.name))
-      .map((it) => it.record?.warnings[0]?.source);
-    const ids = (await findMine(mia, recallRecords, () => true)).map((it) => it.id);
-    const averaged = ids.filter((it) => firstFour.includes(idToText("rcll", it)));
-    expect(await recalls.readAverageProgress(mia, averaged)).toEqual({ count: 4, overall: { lots: 25 } });
   },
 
   async "a trace, a quarantine and a recall from a returned input cover its whole batch"(story) {
@@ -367,7 +365,9 @@ taskStories("recalls", {
     await mia("shipment despatch DN-1 --to Nord --lot V-1=70");
 
     expect(await mia("production stock --part BRASS")).toMatch(/HEAT-1 +77\.5kg +OPEN/);
-    expect(await mia("production lot show HEAT-1")).toMatch(/77\.5kg.* 75kg.* 2\.5kg.*Acme/s);
+    expect(await mia("production lot show HEAT-1")).toMatch(
+      /made +100kg.*used +22\.5kg.*left +77\.5kg.*Acme.* 75kg.* 2\.5kg/s,
+    );
     expect(await mia("production lot show V-1")).toMatch(/BRASS +HEAT-1 +22\.5kg/);
     expect(await mia("production trace HEAT-1")).toContain("22.5kg consumed by");
     expect(await mia("production trace V-1 --backward")).toContain("22.5kg consumed from");
@@ -399,19 +399,16 @@ taskStories("recalls", {
     );
     expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs/);
     expect(await optionsOf(recalls.createRecall)).toMatchObject([{ facts: ["77.5\u00a0kg"] }]);
-    // Three lots are in quarantine, but the customer still has the fourth.
-    await mia("service recall quarantine HEAT-1");
-    const issuer = await story.as("mia");
-    const opened = must((await findMine(issuer, recallRecords, () => true))[0], "the recall");
-    expect((await recalls.readRecallProgress(issuer, opened.id)).overall).toEqual({ lots: 70 });
+    expect(await mia("service recall show Porous")).toMatch(/Nord.* VALVE +0 of 70 pieces recovered +70pcs/);
     expect(await mia("production lot count HEAT-1 70.4kg --reason Weighed")).toMatch(
-      /Count 70\.4kg of BRASS, batch HEAT-1\n +On record +77\.5kg.*\n +Written off +7\.1kg\n(?! +You sign)/,
+      /Count 70\.4kg of BRASS, batch HEAT-1\n +On record +77\.5kg.*\n +Written off +7\.1kg\n(?! +Includes)/,
     );
     await mia(`service recall create --lot ${returnedLots} --reason Soft`);
     expect(await mia("shipment delivery recalled Soft")).toContain("DN-1");
     await mia("shipment receive DN-1 --reason Recalled");
     expect(await arrowQuantities()).toEqual([100_000_000, 22_500_000, 0]);
-    expect((await recalls.readRecallProgress(issuer, opened.id)).overall).toEqual({ lots: 100 });
+    expect(await mia("service recall show Porous")).toMatch(/Nord.* 70 of 70 pieces recovered +0pcs/);
+    expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs +70pcs/);
   },
 
   async "the deliveries of a supplier's batch are one batch, and its namesakes are others"(story) {
@@ -423,7 +420,16 @@ taskStories("recalls", {
     await run("production batch create PIN 12 --number P-1 --lot H-7=12");
     await run("production lot split P-1 4");
     await run("production batch reverse P-1 --quantity 9 --reason Miscounted");
+    // Neither a reversed despatch nor a subcontractor makes a customer.
+    await run("shipment despatch DN-0 --to Ost --lot P-1=2");
+    await run("shipment reverse DN-0 --reason Mistake");
+    await run("shipment despatch SUB-1 --to Galvano --lot P-1=3 --subcontract Plating");
+    const totalsOf = (batch: string) => story.json(`production lot show ${batch} --as mia`);
+    expect(await totalsOf("P-1")).toMatchObject({ received: "3pcs", subcontracted: "3pcs", left: "0pcs" });
+    await run("shipment receive SUB-1");
     await run("shipment despatch DN-1 --to Nord --lot P-1=3");
+    expect(await totalsOf("P-1")).toMatchObject({ despatched: "3pcs", left: "0pcs" });
+    expect(await totalsOf("P-1")).not.toHaveProperty("returned");
     expect(await story.json("production lot count H-7 16 --reason Count --as mia")).toMatchObject({
       newLots: [],
     });
@@ -465,6 +471,9 @@ taskStories("recalls", {
     expect(await run(`service recall affected ${second} --reason Soft`)).toMatch(
       /Opened 1 recall.*Another batch/s,
     );
+    expect(await story.json("service recall show Soft --as mia")).toMatchObject({
+      customers: [{ item: "PIN", progress: "0 of 3 pieces recovered" }],
+    });
   },
 
   async "raw material that was split, merged, used up or sold is traced from its registered lot"(story) {
@@ -482,6 +491,13 @@ taskStories("recalls", {
     const { lot: sold } = await story.json("production stock --batch WAX --as mia");
     for (const it of [parts[0], merged, sold]) expect(await rootsOf(it)).toEqual([lot]);
     for (const it of [second, mixture]) expect(await rootsOf(it)).toEqual([it]);
+    expect(await sue(`production lot show ${merged}`)).toMatchObject({
+      received: "10kg",
+      consumed: "1kg",
+      despatched: "5kg",
+      left: "4kg",
+    });
+    expect(await sue(`production lot show ${mixture}`)).toMatchObject({ received: "2kg", left: "2kg" });
   },
 
   async "a quarantine includes the goods that came back from a subcontractor"(story) {

@@ -30,6 +30,7 @@ import { accreditedStandard, accreditedStandardField } from "../certification/ac
 import { field } from "../fields/field.ts";
 import { batchField, machineField, measurementField } from "../fields/production.ts";
 import { partField } from "../fields/version.ts";
+import { despiteWarningsField } from "../fields/warnings.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { PARTNER_NAME_BYTES_MAX, partnerNamed } from "../files/partner-list.ts";
@@ -50,7 +51,7 @@ import { ownJobField, requireJob } from "./job-fields.ts";
 import { recordMissingSteps } from "./job-finish.ts";
 import { lotsToConsume } from "./job-lots.ts";
 import { chooseLicence, JOB_OPTIONS } from "./job-plans.ts";
-import { acknowledgeLotField, acknowledgeLots } from "./lot-recalls.ts";
+import { acknowledgeLots } from "./lot-recalls.ts";
 import { describeLot, LOT_DATE_FIELDS, productionTime } from "./lots.ts";
 import { actingMachine } from "./machines.ts";
 import { preparePieces, serialsField } from "./pieces.ts";
@@ -118,7 +119,7 @@ const BATCH_FIELDS = {
     .optional()
     .under("Material"),
   ...INPUT_FIELDS,
-  acknowledgeWarnings: acknowledgeLotField.under("Material"),
+  acknowledgeWarnings: despiteWarningsField.under("Material"),
   programme: field
     .record(programmes, { hint: "A programme of yours whose capacity the batch uses" })
     .optional()
