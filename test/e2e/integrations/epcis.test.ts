@@ -8,8 +8,7 @@ import { idToText } from "@touchmark/core";
 import { EPCIS_CONTEXT, epcisEventHash, type JsonObject } from "@touchmark/standards";
 import { FILE_CHARGE_BYTES_MIN } from "@touchmark/state";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { Measurer } from "../../../packages/client/src/files/catalogue/geometry.ts";
-import { CAPTURE_MEDIA_TYPE, captureContent } from "../../../packages/integrations/src/epcis/capture-file.ts";
+import { countTriangles } from "../../../packages/client/test/catalogue/count-triangles.ts";
 import { documentOf, observation } from "../../../packages/integrations/test/epcis/support.ts";
 import { examples, isAbsent, schemaErrors } from "../../../packages/standards/test/epcis/conformance-data.ts";
 import { inProcessDevnet, type TestDevnet } from "../../support/devnet.ts";
@@ -96,9 +95,9 @@ test("a key for files cannot forge, read, share or remove a capture", async () =
   const document = documentOf([observation({ eventID: "urn:example:forged" })]);
   const file = (await acme.call("/capture")).json[0]["touchmark:file"];
   const drawings = new Caller(server.url, await server.apiKey("drawings", "files:write"));
-  const forged = { name: "a.json", text: captureContent("acme", document) };
+  const forged = { name: "a.json", text: `{"capturedBy":"acme","document":${document}}` };
   for (const [task, input] of [
-    ["create", { file: forged, mediaType: CAPTURE_MEDIA_TYPE }],
+    ["create", { file: forged, mediaType: "application/vnd.touchmark.epcis-capture+json" }],
     ["download", { file }],
     ["grant", { file, readers: ["sue"] }],
     ["remove", { file }],
@@ -111,8 +110,8 @@ test("a key for files cannot forge, read, share or remove a capture", async () =
 
 test("the server's own process searches no events and parses no model", async () => {
   const statements = vi.spyOn(Sqlite.prototype, "all");
-  const triangles = vi.spyOn(Measurer.prototype, "add");
-  onTestFinished(() => void vi.restoreAllMocks());
+  const triangles = countTriangles();
+  onTestFinished(() => statements.mockRestore());
   expect(await erp.events("/events?EQ_bizStep=shipping")).not.toEqual([]);
   expect((await erp.call("/epcs")).json.member).not.toEqual([]);
   const cad = new Caller(server.url, await server.apiKey("cad", "tasks:write"));
@@ -129,7 +128,7 @@ test("the server's own process searches no events and parses no model", async ()
     detail: expect.stringContaining("invalid design file: a.3mf"),
   });
   const searches = statements.mock.calls.filter(([sql]) => sql.includes("FROM epcis_terms"));
-  expect([searches.length, triangles.mock.calls.length]).toEqual([0, 0]);
+  expect([searches.length, triangles()]).toEqual([0, 0]);
 });
 
 test("the guide's example captures a document, and finds whole histories by GTIN", async () => {
