@@ -185,8 +185,7 @@ export async function readGoodsWarnings(
 /** Throws unless the caller has acknowledged the warnings, or its confirmation will ask for that. */
 export function requireAcknowledged(client: TaskClient, found: GoodsWarnings, isAcknowledged: boolean): void {
   if (!found.needsAcknowledgement || isAcknowledged || client.options.asksForAcknowledgement) return;
-  const fix =
-    'To use these goods anyway, add --acknowledge-warnings. Over HTTP or in the SDK, set "acknowledgeWarnings" to true.';
+  const fix = "To use these goods anyway, repeat the request and acknowledge the warnings.";
   const advice = [...found.warnings.map((it) => `Warning: ${it}`), fix].join("\n");
   const error = new InputError("the goods have a warning", advice, "WARNING_UNACKNOWLEDGED");
   error.field = "acknowledgeWarnings";

@@ -24,12 +24,16 @@ test("PO-6 an outside supplier's excess is received, and the order's other lines
   const it = new PurchasingFixture();
   const purchase = it.placed({ ...OUTSIDE, lines: [it.line(), it.line()] }, "Mia");
   expect(it.trySend("Mia", it.deliveryOp(purchase, 104))).toBe("ok");
+  const terms = (count: number) => {
+    const { version, quantity, dueAt, price } = it.line(count);
+    return { version, quantity, dueAt, price };
+  };
   const propose = (first: number) =>
     it.trySend("Mia", {
       kind: "purchase.propose",
       purchase,
       revision: 0,
-      change: { lines: [it.line(first), it.line(50)], hiddenPrices: undefined },
+      change: { lines: [terms(first), terms(50)], hiddenPrices: undefined },
     });
   expect([99, 100].map(propose)).toEqual(["LINE_EXCEEDED", "ok"]);
   expect(it.purchase(purchase).lines).toMatchObject([{ quantity: 100, received: 104 }, { quantity: 50 }]);
