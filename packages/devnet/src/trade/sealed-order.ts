@@ -4,7 +4,7 @@ import { getInbox, type InboxAction } from "@touchmark/api";
 import { parseMaterial, parseProcessStep } from "@touchmark/client/files";
 import { NodePassportSource, readPassport } from "@touchmark/client/light";
 import { Amount, bytesToHex, equalBytes, type Id, idToText, must } from "@touchmark/core";
-import { orders, purchaseReferences } from "@touchmark/state";
+import { isEventName, orders, purchaseReferences } from "@touchmark/state";
 import type { AgentEvent } from "@touchmark/tasks/agent";
 import { readUnitProcess, TaskClient, unitProcessLines } from "@touchmark/tasks/internal";
 import { buyPart, designGoods, Market } from "@touchmark/tasks/internal/shop";
@@ -12,7 +12,7 @@ import { inspectUnits } from "@touchmark/tasks/production";
 import { confirmPurchase, despatchShipment } from "@touchmark/tasks/purchasing";
 import { recordService } from "@touchmark/tasks/service";
 import { receiveOrder } from "@touchmark/tasks/trade";
-import { attachSeals, createSeals } from "@touchmark/tasks/units";
+import { acceptUnit, attachSeals, createSeals, transferUnit } from "@touchmark/tasks/units";
 import { watchBalances } from "../demos/balances.ts";
 import { type Demo, expectEqual, formatCents, itemOf, mismatchError } from "../demos/demo.ts";
 import { PRODUCT_MEASUREMENTS, publishProduct } from "../demos/products.ts";
@@ -95,11 +95,14 @@ async function playPeople(
   const unit = itemOf((await worker.require(orders, order)).units);
   await whenAsked(maker, "unit.performStep", idToText("unit", unit));
   out.note("        A worker sees the next step in the inbox, and anneals the bushing");
-  await recordService(worker, { unit, work: "maintenance", summary: "anneal" });
+  await recordService(worker, { unit, work: "process", summary: "anneal" });
 
   const instrument = await addGauge(actors, "ivo", await setUpStandard(actors));
-  const ivo = await whenAsked("ivo", "unit.inspect", idToText("unit", unit));
+  const ivo = await whenAsked("ivo", "unit.accept", idToText("unit", unit));
+  out.note("  ivo   Accepts the bushing, inspects it, and hands it back");
+  await acceptUnit(ivo, { unit });
   await inspectUnits(ivo, { units: [unit], instrument, measurements: PRODUCT_MEASUREMENTS });
+  await transferUnit(ivo, { unit, to: actors.account(maker), only: "custody" });
   await event("collect");
 
   const chips = await chipsNamed(actors, `factory-${bytesToHex(unit)}`, 1);
@@ -118,8 +121,16 @@ async function playPeople(
 /** A participant that has only the label reads the passport. */
 async function checkPassport({ actors, out }: Demo, unit: Id<"unit">): Promise<void> {
   const reader = await actors.as("bob");
-  const { authenticity } = await readPassport(new NodePassportSource(reader.api, reader.light), { unit });
+  const { authenticity, product } = await readPassport(new NodePassportSource(reader.api, reader.light), {
+    unit,
+  });
   expectEqual("the passport's result", authenticity.result, "genuine");
+  expectEqual("the new product's services", product?.usage.services.length, 0);
+  expectEqual(
+    "a cancelled handover",
+    product?.timeline.some((it) => isEventName(it.kind, "unit.rescinded")),
+    false,
+  );
   expectEqual(
     "the steps",
     (await readUnitProcess(reader, unit)).map((it) => it.status),

@@ -1,16 +1,17 @@
 /** The words come from the operations and from proven records, never from a form, a requester or a node's index. */
 
 import { operationPurpose, printable } from "@touchmark/client/text";
-import { decode, isRejection, must, Quantity, type Shape } from "@touchmark/core";
-import { type Op, registry, requestedOperations } from "@touchmark/state";
+import { must, Quantity, type Shape } from "@touchmark/core";
+import { type Op, type ProofPurpose, registry } from "@touchmark/state";
 import { readPackingList } from "../purchasing/packing-list.ts";
 import { readableLines, totalsOf } from "../purchasing/purchase-page.ts";
+import { withRequested } from "../records/used-goods.ts";
 import type { Summary, SummaryLine, TaskClient } from "../runtime/client.ts";
 import { withBatchCounts } from "./counts.ts";
 import { type FieldLine, type FieldOptions, FieldWriter } from "./fields.ts";
 import { idsIn, itemGoods, scopeOf, unitOf } from "./scope.ts";
 import { quoted, Subjects, unlessUnreadable, withBatch } from "./subjects.ts";
-import { acceptedItems, expiryWarnings, markWarnings } from "./warnings.ts";
+import { acceptedItems, allWarnings, expiryWarnings } from "./warnings.ts";
 
 export interface OperationSummary extends Summary {
   readonly warnings: readonly string[];
@@ -73,18 +74,6 @@ const DECISIVE_FIELDS: Readonly<Record<string, string>> = {
 const SHORT_ID = /\b[a-z]{3,4}1[a-z\d]{8}\b/;
 const INCOMPLETE = "A record could not be read, so a unit or a currency is unknown.";
 
-/** Undefined if the requester has stored something else than a list of operations. */
-export function operationsOf({ operations }: { readonly operations: Uint8Array }): readonly Op[] | undefined {
-  const decoded = decode(requestedOperations(registry), operations);
-  // biome-ignore lint/nursery/noUnsafeTypeAssertion: the registry's schema decodes only its own operations
-  return isRejection(decoded) || decoded.length === 0 ? undefined : (decoded as readonly Op[]);
-}
-
-/** A request for approval is followed by the operations that it asks for. */
-function withRequested(ops: readonly Op[]): readonly Op[] {
-  return ops.flatMap((it) => [it, ...((it.kind === "approval.request" && operationsOf(it)) || [])]);
-}
-
 function titleOf(op: Op, { notes }: FieldOptions): string {
   if (op.kind === "approval.request") return "Send this request to an approver";
   if (op.kind === "file.register")
@@ -139,7 +128,24 @@ async function linesOf(subjects: Subjects, writer: FieldWriter, op: Op): Promise
   return [...(received ?? []), ...fields];
 }
 
+const SCAN_VERBS: Readonly<Record<ProofPurpose["kind"], string>> = {
+  check: "Check",
+  activate: "Activate",
+  receive: "Confirm that you have received",
+};
+
+/** The challenge and the chip's response mean nothing to a person. */
+async function describeScan(subjects: Subjects, { seal, purpose }: Extract<Op, { kind: "seal.prove" }>) {
+  const unit = (await subjects.record("seal", seal))?.["unit"];
+  const name =
+    unit instanceof Uint8Array
+      ? `the seal of ${await subjects.name("unit", unit)}`
+      : await subjects.name("seal", seal);
+  return { title: printable(`${SCAN_VERBS[purpose.kind]} ${name}`), lines: [], warnings: [], quantities: [] };
+}
+
 async function describe(subjects: Subjects, op: Op, options: DescribeOptions): Promise<OperationSummary> {
+  if (op.kind === "seal.prove" && !options.isComplete) return await describeScan(subjects, op);
   const writer = new FieldWriter(subjects, options);
   const hasOnlyTitle = !options.isComplete && ["approval.request", "file.register"].includes(op.kind);
   const lines = hasOnlyTitle ? [] : [...(await linesOf(subjects, writer, op))];
@@ -153,8 +159,7 @@ async function describe(subjects: Subjects, op: Op, options: DescribeOptions): P
   });
   const warnings = [
     ...(writer.hasGaps ? [INCOMPLETE] : []),
-    ...(await expiryWarnings(subjects, op)),
-    ...(options.checksMarks ? await markWarnings(subjects.client, op) : []),
+    ...(await (options.checksMarks ? allWarnings : expiryWarnings)(subjects, op)),
   ];
   return {
     title: printable(title),
@@ -246,6 +251,6 @@ export async function completeSummaries(
   }
   const base = last ?? added.shift();
   if (base === undefined) return [];
-  const lines = [...base.lines, ...joinLines(added, isRequest ? "Request" : "You sign")];
+  const lines = [...base.lines, ...joinLines(added, isRequest ? "Request" : "Includes")];
   return [...summaries.slice(0, -1), { ...base, lines, warnings: [...new Set(warnings)] }];
 }

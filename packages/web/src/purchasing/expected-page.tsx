@@ -22,6 +22,7 @@ import { Disclosure } from "../ui/disclosure.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
+import { PartnerText } from "../ui/partner-text.tsx";
 import { Redirect } from "../ui/redirect.ts";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { shipmentHref } from "./lists.tsx";
@@ -125,7 +126,7 @@ function ArrivingList({ all }: { readonly all: readonly Arriving[] }) {
         {({ href, title, partner, lines }) => (
           <div class="row-between" key={href}>
             <div>
-              <strong>{title}</strong> from <bdi>{partner}</bdi>
+              <strong>{title}</strong> from <PartnerText text={partner} />
               <Read read={lines}>{(it) => <p class="muted small">{summaryOf(it)}</p>}</Read>
             </div>
             <ButtonLink small href={href}>
