@@ -15,6 +15,9 @@ test("N-1005 the integration server adopts a renewed certificate, and keeps it i
   const settings = {
     host: "127.0.0.1",
     port,
+    privateHost: "127.0.0.1",
+    privatePort: port + 1,
+    privateUrl: `https://127.0.0.1:${port + 1}`,
     trustedProxies: [],
     tls: { certificateFile: cert, keyFile: key },
   };
@@ -27,5 +30,5 @@ test("N-1005 the integration server adopts a renewed certificate, and keeps it i
   writeFileSync(cert, "");
   server.reloadCertificate();
   expect(log.warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining("keeps its previous certificate"));
-  expect(await statusOf(`https://127.0.0.1:${port}/`, { ca: readFileSync(ca) })).toBe(404);
+  for (const it of [port, port + 1]) expect(await statusOf(`https://127.0.0.1:${it}/`, { ca: readFileSync(ca) })).toBe(404);
 });

@@ -8,7 +8,7 @@ interface EpcisEvent {
 }
 
 const [uri = ""] = process.argv.slice(2);
-const server = process.env["SERVER"] ?? "http://127.0.0.1:7800";
+const server = process.env["SERVER"] ?? "http://127.0.0.1:7801";
 const headers = { authorization: `Bearer ${process.env["API_KEY"]}` };
 // EPCIS treats a lot as a class, and a unit as an instance.
 const parameter = /\/10\/|:lgtin:|:lot1/.test(uri) ? "MATCH_anyEPCClass" : "MATCH_anyEPC";

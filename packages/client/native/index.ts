@@ -16,6 +16,8 @@ export { type HsmKeyOrigin, probeSigner } from "./hsm-key.ts";
 export { Journal } from "./journal.ts";
 export * from "./key-file.ts";
 export { NATIVE_CRYPTO } from "./light-crypto.ts";
+export { LISTENER_LIMITS, type ListenerLimits } from "./listener/limits.ts";
+export { Listener } from "./listener/listener.ts";
 export {
   isModuleSaved,
   moduleLabel,

@@ -100,7 +100,10 @@ const SERVICE_PORT_OFFSETS = {
   mailViewer: 7,
   testBank: 8,
   service: 9,
-  maker: 14,
+  makerPrivate: 14,
+  maker: 15,
+  registrarPrivate: 16,
+  issuerPrivate: 17,
 } as const;
 
 export type ServiceName = keyof typeof SERVICE_PORT_OFFSETS;

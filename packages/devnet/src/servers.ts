@@ -39,7 +39,8 @@ export interface MakerServer {
 interface ServerOptions {
   /** Names the data directory and the log. */
   readonly name: string;
-  readonly port: number;
+  /** Selects the two ports. */
+  readonly service: "registrar" | "issuer" | "maker";
   /** The features' sections of the configuration file. */
   readonly sections: object;
   /** The name of the key that the server signs with. The default is `name`. */
@@ -91,18 +92,13 @@ export class DevnetServers {
     const request = await requestAppointment(client, await actors.signer(MAKER_KEY), actors.account(MAKER));
     const { endorsement } = await appointServer(client, { request, limit: MAKER_LIMIT, currency: CURRENCY });
     const sections = { endorsement, webhooks: { "allowed-origins": [WEBHOOK_ORIGIN] } };
-    const settings = await this.serve({
-      name: MAKER_KEY,
-      port: servicePort(actors.devnet, "maker"),
-      sections,
-    });
+    const settings = await this.serve({ name: MAKER_KEY, service: "maker", sections });
     const file = join(actors.devnet.directory, "api-key");
     if (!existsSync(file)) writeDurably(file, await createApiKey(settings));
-    return { url: settings.publicUrl, apiKey: readFileSync(file, "utf8") };
+    return { url: settings.privateUrl, apiKey: readFileSync(file, "utf8") };
   }
 
   private async startRegistrar(): Promise<void> {
-    const port = servicePort(this.actors.devnet, "registrar");
     const { devnet } = this.actors;
     this.cleanups.push(await startMail(devnet));
     await this.renewSession("registrar", ADMISSION_KEY, ["participant.admit"]);
@@ -113,7 +109,12 @@ export class DevnetServers {
       "app-origins": Array.from({ length: devnet.validators }, (_, index) => webUrl(devnet, index)),
       "codes-per-client-per-hour": CODES_PER_HOUR,
     };
-    await this.publish({ name: "registrar", port, sections: { registrar }, key: ADMISSION_KEY });
+    await this.publish({
+      name: "registrar",
+      service: "registrar",
+      sections: { registrar },
+      key: ADMISSION_KEY,
+    });
   }
 
   /** A key can have only one session, so a session that ends soon is replaced together with its key. */
@@ -130,14 +131,18 @@ export class DevnetServers {
   }
 
   private async startIssuer(): Promise<void> {
-    const port = servicePort(this.actors.devnet, "issuer");
     const { TestBank } = await import("./test-bank.ts");
     const { serveTestBank } = await import("./test-bank-http.ts");
     const bank = new TestBank(this.actors);
     this.cleanups.push(() => bank.stop());
     this.cleanups.push(await serveTestBank(bank, servicePort(this.actors.devnet, "testBank")));
     await this.renewSession("bank", BANK_KEY, sessionOperations("bank", SUPPORTED_VERSION));
-    await this.publish({ name: "bank", port, sections: { bank: bank.issuerSettings() }, key: BANK_KEY });
+    await this.publish({
+      name: "bank",
+      service: "issuer",
+      sections: { bank: bank.issuerSettings() },
+      key: BANK_KEY,
+    });
   }
 
   /** Starts the server of the participant `name`, and lists its address on the ledger. */
@@ -148,14 +153,23 @@ export class DevnetServers {
   }
 
   /** The data directory is the default of `touchmark integrations --as NAME`, so those commands work on it. */
-  private async serve({ name, port, sections, key = name }: ServerOptions): Promise<ServerPlan["settings"]> {
+  private async serve({
+    name,
+    service,
+    sections,
+    key = name,
+  }: ServerOptions): Promise<ServerPlan["settings"]> {
     // Imported only now, so that other commands start quickly.
     const { INTEGRATIONS, planServer, startServer } = await import("@touchmark/integrations");
     const { actors } = this;
     const { directory } = actors.devnet;
+    const ports = {
+      port: servicePort(actors.devnet, service),
+      "private-port": servicePort(actors.devnet, `${service}Private`),
+    };
     const config = ConfigSection.parse(
       `${name}.yaml`,
-      JSON.stringify({ port, history: "none", ...sections }),
+      JSON.stringify({ ...ports, history: "none", ...sections }),
       "",
     );
     const dataDirectory = join(directory, "integrations", name);

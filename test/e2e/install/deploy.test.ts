@@ -12,6 +12,8 @@ import {
 } from "node:fs";
 import { basename, join } from "node:path";
 import { checkTransport, readConfig } from "@touchmark/node";
+import { ConfigSection } from "@touchmark/client";
+import { readSettings } from "@touchmark/integrations";
 import { describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { scratchDirectory, scratchFile } from "../../support/devnet.ts";
@@ -72,6 +74,30 @@ test("the Compose file is valid, and its Prometheus loads the alerts and scrapes
     expect(basename(services[host].environment.TOUCHMARK_HOME)).toBe(host);
     expect(readFileSync(config, "utf8")).toContain(`"${host}:7703"`);
   }
+});
+
+test("the integration server's examples publish only its public port", async () => {
+  const directory = join(ROOT, "deploy/integrations");
+  const proxy = readFileSync(join(directory, "nginx.conf"), "utf8");
+  expect(proxy.match(/proxy_pass .*/g)).toEqual(["proxy_pass http://127.0.0.1:7800;"]);
+  const env = { ...process.env, TOUCHMARK_NODE: "https://node.example" };
+  await run("docker-compose", ["--file", join(directory, "compose.yaml"), "config"], { env });
+  const values = "image=a,node=b,secret=c,ingress.host=id.example,ingress.proxies={10.0.0.0/8}";
+  const deployed = async (...flags: readonly string[]) => {
+    const args = ["template", "acme", `${CHART}-integrations`, "--set", values, ...flags];
+    const objects = parseAllDocuments((await run("helm", args)).stdout).map((it) => it.toJS());
+    const find = (kind: string) => objects.find((it) => it?.kind === kind && it.metadata.name === "acme");
+    expect(find("Ingress").spec.rules[0].http.paths).toMatchObject([{ backend: { service: { name: "acme" } } }]);
+    const config = ConfigSection.parse("a.yaml", find("ConfigMap").data["integrations.yaml"], "");
+    const { port, privateUrl } = readSettings(config, { nodeUrl: "", dataDirectory: "" });
+    expect(find("Service").spec.ports).toMatchObject([{ port }]);
+    return { privateUrl, rule: find("NetworkPolicy")?.spec.ingress[1] };
+  };
+  expect(await deployed()).toEqual({ privateUrl: "http://127.0.0.1:7801" });
+  expect(await deployed("--set", "privateFrom[0].podSelector.matchLabels.app=erp")).toEqual({
+    privateUrl: "http://0.0.0.0:7801",
+    rule: { ports: [{ port: 7801 }], from: [{ podSelector: { matchLabels: { app: "erp" } } }] },
+  });
 });
 
 describe("the Helm chart", () => {

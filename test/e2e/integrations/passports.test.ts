@@ -47,7 +47,7 @@ afterAll(async () => {
 });
 
 function urlOf(name = "mia"): string {
-  return must(servers.get(name), name).url;
+  return must(servers.get(name), name).publicUrl;
 }
 
 function get(path: string, headers: Record<string, string> = {}, method = "GET") {

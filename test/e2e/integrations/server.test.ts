@@ -6,7 +6,9 @@ import { publishProduct } from "@touchmark/devnet";
 import { managedAccounts } from "@touchmark/state";
 import { acceptOrder, createOrder } from "@touchmark/tasks/internal/trade";
 import { transferMoney } from "@touchmark/tasks/payments";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { HttpServer } from "../../../packages/integrations/src/server/http.ts";
+import type { Route } from "../../../packages/integrations/src/server/integration.ts";
 import { inProcessDevnet, scratchDirectory, scratchFile, type TestDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { eventually, RunningCommand } from "./support/command.ts";
@@ -20,15 +22,20 @@ const EXAMPLE = join(import.meta.dirname, "../../../examples/integrations/webhoo
 let devnet: TestDevnet;
 let server: TestServer;
 let receiverPort: number;
+/** Every route that the features have added to `server`. */
+let routes: readonly Route[];
 let erp: { authorization: string };
 
 beforeAll(async () => {
   devnet = await inProcessDevnet();
   receiverPort = (await claimPorts()) + 1;
   const example = readFileSync(join(EXAMPLE, "integrations.yaml"), "utf8").replace("9000", `${receiverPort}`);
+  const add = vi.spyOn(HttpServer.prototype, "add");
   server = await (
     await TestServer.create(devnet, "mia", `requests-per-minute: 2\ntrusted-proxies: [127.0.0.1]\n${example}`)
   ).start();
+  routes = add.mock.calls.map(([route]) => route);
+  add.mockRestore();
   erp = await server.apiKey("erp", "webhooks");
 });
 
@@ -106,6 +113,33 @@ test("a route needs a key with its scope, and a key sees only its own webhooks",
   expect(await call("DELETE", `/webhooks/${id}`, erp)).toMatchObject({ http: 204 });
   await server.run("key revoke partner");
   expect(await call("GET", "/webhooks", partner)).toMatchObject({ http: 401 });
+});
+
+test("the public port serves the listed routes, and no private route even with a valid key", async () => {
+  const isPublic = ({ listener }: Route) => listener === "public";
+  const published = routes.filter((it) => isPublic(it) && it.method !== "OPTIONS");
+  expect(published.map((it) => `${it.method} ${it.path}`).toSorted()).toEqual([
+    "GET /.well-known/did.json",
+    "GET /.well-known/gs1resolver",
+    "GET /00/*",
+    "GET /01/*",
+    "GET /epcis/capture",
+    "GET /epcis/capture/:id",
+    "GET /health",
+    "GET /p/:id",
+    "GET /passports/:unit/aas",
+    "GET /passports/:unit/untp",
+    "POST /epcis/capture",
+    "POST /epcis/events",
+  ]);
+  const scopes = routes.flatMap(({ access }) => (access === "anonymous" ? [] : [access.scope]));
+  const headers = await server.apiKey("everything", ...new Set(scopes));
+  const hidden = routes.filter((it) => !isPublic(it));
+  expect(hidden.map((it) => it.path)).toContain("/v1/tasks/pay/transfer");
+  for (const { method, path } of hidden) {
+    const response = await fetch(server.publicUrl + path.replaceAll(/:\w+|\*/g, "a"), { method, headers });
+    expect(await response.text(), `${method} ${path}`).toContain("own routes are on its private port");
+  }
 });
 
 test("an invalid request gets problem details, and a webhook cannot target the node", async () => {

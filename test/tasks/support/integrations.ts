@@ -14,7 +14,7 @@ const BATCH = `${PRODUCT}/10/B200`;
 const UNUSED_SSCC = "106141412345678908";
 
 async function checkResolver(server: TestServer, sscc: string, batch: string, piece: string): Promise<void> {
-  const get = (path: string) => fetch(server.url + path, { redirect: "manual" });
+  const get = (path: string) => fetch(server.publicUrl + path, { redirect: "manual" });
   for (const [path, target] of [
     [`${BATCH}?token=${batch}`, `/p/${batch}`],
     [`${BATCH}/21/PIN-0008?token=${piece}`, `/p/${piece}`],

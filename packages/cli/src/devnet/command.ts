@@ -149,8 +149,17 @@ function checkDemoNames(demo: DevnetOptions["demo"]): void {
 
 function servicesOf({ demo, exit, servers }: DevnetOptions): readonly ServiceName[] {
   if (servers !== true || exit === true) return ["service"];
-  const services = ["service", "registrar", "issuer", "smtp", "mailViewer", "testBank"] as const;
-  return demo === undefined ? services : [...services, "maker"];
+  const services = [
+    "service",
+    "registrar",
+    "registrarPrivate",
+    "issuer",
+    "issuerPrivate",
+    "smtp",
+    "mailViewer",
+    "testBank",
+  ] as const;
+  return demo === undefined ? services : [...services, "maker", "makerPrivate"];
 }
 
 async function runDevnet(session: Session, directory: string, options: DevnetOptions): Promise<void> {

@@ -21,7 +21,7 @@ interface InitFlags extends NewKeyFlags {
 
 const FLAGS = [
   ["--config <file>", `The configuration file to create or update (default: ${DEFAULT_CONFIG})`],
-  ["--port <port>", "The port on which the server listens (default: 7800)"],
+  ["--port <port>", "The public port. The private port is the next one (default: 7800)"],
   PLAIN_KEYS_FLAG,
 ] as const;
 

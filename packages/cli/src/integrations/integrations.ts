@@ -42,7 +42,10 @@ const serveCommand = command("integrations serve", {
       ),
   );
   const server = await starting;
-  log.info(`The integration server is running at ${plan.settings.publicUrl}. Press Ctrl-C to stop it.`);
+  const { publicUrl, privateUrl } = plan.settings;
+  log.info(
+    `The integration server is running at ${publicUrl}, and for your own systems at ${privateUrl}. Press Ctrl-C to stop it.`,
+  );
   if (!session.io.interrupted.aborted) await once(session.io.interrupted, "abort");
   await server.stop();
 });

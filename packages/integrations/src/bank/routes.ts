@@ -140,7 +140,8 @@ export function addBankRoutes(server: ServerContext, bank: Bank): void {
     server.route({
       method: "POST",
       path,
-      access: "public",
+      listener: "public",
+      access: "anonymous",
       cors: true,
       bodyBytesMax: BODY_BYTES_MAX,
       // Only members may read keys and sessions, so the handlers read as the issuer.

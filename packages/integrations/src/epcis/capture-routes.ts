@@ -57,7 +57,7 @@ class CaptureApi {
 
   async captureEvent(call: Call, caller: ApiKey) {
     const { id, events } = this.accept(caller, documentOfEvent(jsonBodyOf(call)));
-    const { client, settings } = this.server;
+    const { client } = this.server;
     const deadline = Date.now() + EVENT_WAIT_MS;
     while (this.requireJob(id, caller).finishedAt === undefined && Date.now() < deadline)
       await client.sleep(POLL_MS);
@@ -65,14 +65,12 @@ class CaptureApi {
     const [[error], [event]] = [job.errors, events];
     if (job.finishedAt === undefined || event === undefined) return this.acknowledge(call, job);
     if (error !== undefined) throw new HttpError(error.status, "EVENT_CONFLICT", error.detail);
-    call.reply
-      .code(201)
-      .header("location", `${settings.publicUrl}/epcis/events/${encodeURIComponent(event.id)}`);
+    call.reply.code(201).header("location", `${call.baseUrl}/epcis/events/${encodeURIComponent(event.id)}`);
     return { ...event.event, eventID: event.id };
   }
 
   listJobs(call: Call, caller: ApiKey) {
-    const paging = new Paging(call, this.server.settings.publicUrl).rejectParameters();
+    const paging = new Paging(call).rejectParameters();
     const jobs = this.repository.jobs.list(caller.name, Number(paging.position ?? 0), paging.perPage + 1);
     return paging.cut(jobs, (it) => `${it.rowid}`).map(jobJson);
   }
@@ -106,8 +104,8 @@ class CaptureApi {
     return capture;
   }
 
-  private acknowledge({ reply }: Call, job: CaptureJob) {
-    reply.code(202).header("location", `${this.server.settings.publicUrl}/epcis/capture/${job.id}`);
+  private acknowledge({ reply, baseUrl }: Call, job: CaptureJob) {
+    reply.code(202).header("location", `${baseUrl}/epcis/capture/${job.id}`);
     return jobJson(job);
   }
 }

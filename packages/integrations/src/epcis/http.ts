@@ -74,19 +74,24 @@ function negotiate({ request, reply }: Call): void {
   }
 }
 
+/** Partners capture events. Queries show the organisation's business with all of them. */
+const listenerOf = (scope: Endpoint["scope"]) => (scope === CAPTURE_SCOPE ? "public" : "private");
+
 export function addEndpoints(server: ServerContext, endpoints: readonly Endpoint[]): void {
   for (const [path, group] of Map.groupBy(endpoints, (it) => `/epcis${it.path}`)) {
     const allow = ["OPTIONS", ...group.map((it) => it.method)].join(", ");
     server.route({
       method: "OPTIONS",
       path,
-      access: "public",
+      listener: group.some((it) => listenerOf(it.scope) === "public") ? "public" : "private",
+      access: "anonymous",
       handle: ({ reply }) => void reply.code(204).headers({ allow, ...DISCOVERY_HEADERS }),
     });
     for (const { method, scope, handle } of group)
       server.route({
         method,
         path,
+        listener: listenerOf(scope),
         access: { scope },
         ...(scope === CAPTURE_SCOPE && { bodyBytesMax: CAPTURE_BYTES_MAX }),
         problemType: (status) => problemTypeOf(status, scope),

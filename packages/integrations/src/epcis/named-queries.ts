@@ -41,7 +41,7 @@ function definitionOf({ name, query }: Row): Definition {
   return { name: String(name), query: JSON.parse(String(query)) };
 }
 
-function create({ db, settings }: QueryContext, call: Call, caller: ApiKey): Definition {
+function create({ db }: QueryContext, call: Call, caller: ApiKey): Definition {
   const { json } = jsonBodyOf(call);
   const { name, query }: JsonObject = isJsonObject(json) ? json : {};
   if (typeof name !== "string" || !NAME.test(name) || !isJsonObject(query)) throw invalidDefinition();
@@ -60,7 +60,7 @@ function create({ db, settings }: QueryContext, call: Call, caller: ApiKey): Def
     ]) === 0
   )
     throw new HttpError(409, "QUERY_EXISTS", `The query ${name} exists. Delete it, or choose another name.`);
-  call.reply.code(201).header("location", `${settings.publicUrl}/epcis/queries/${name}`);
+  call.reply.code(201).header("location", `${call.baseUrl}/epcis/queries/${name}`);
   return { name, query };
 }
 
@@ -75,7 +75,7 @@ function find(db: Database, call: Call, caller: ApiKey): Definition {
 }
 
 export function namedQueryEndpoints(context: QueryContext): readonly Endpoint[] {
-  const { db, settings } = context;
+  const { db } = context;
   db.define(`CREATE TABLE IF NOT EXISTS epcis_queries (
     owner TEXT NOT NULL, name TEXT NOT NULL, query TEXT NOT NULL, PRIMARY KEY (owner, name))`);
   const endpoint = (method: Endpoint["method"], path: string, handle: Endpoint["handle"]): Endpoint => ({
@@ -87,7 +87,7 @@ export function namedQueryEndpoints(context: QueryContext): readonly Endpoint[] 
   return [
     endpoint("POST", "", (call, caller) => create(context, call, caller)),
     endpoint("GET", "", (call, caller) => {
-      const paging = new Paging(call, settings.publicUrl).rejectParameters();
+      const paging = new Paging(call).rejectParameters();
       const statement = "SELECT * FROM epcis_queries WHERE owner = ? AND name > ? ORDER BY name";
       return paging.cut(
         db.all(statement, [caller.name, paging.position ?? ""]).map(definitionOf),

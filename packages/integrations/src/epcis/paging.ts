@@ -17,15 +17,15 @@ export class Paging {
   private readonly call: Call;
   private readonly url: string;
 
-  constructor(call: Call, publicUrl: string) {
-    const { query, request } = call;
+  constructor(call: Call) {
+    const { query, request, baseUrl } = call;
     if (new Set(query.keys()).size < query.size)
       throw new HttpError(400, "QUERY_INVALID", "A query parameter is repeated. Separate its values with |.");
     const perPage = query.get("perPage") ?? `${PER_PAGE_DEFAULT}`;
     if (!/^[1-9]\d*$/.test(perPage))
       throw new HttpError(400, "QUERY_INVALID", "perPage must be a positive integer.");
     this.call = call;
-    this.url = `${publicUrl}${new URL(request.url, publicUrl).pathname}`;
+    this.url = `${baseUrl}${new URL(request.url, baseUrl).pathname}`;
     this.perPage = Math.min(Number(perPage), PER_PAGE_MAX);
     this.parameters = [...query]
       .filter(([name]) => name !== "perPage" && name !== "nextPageToken")

@@ -14,7 +14,7 @@ import { type Endpoint, READ_SCOPE } from "./http.ts";
 import { invalidToken, Paging } from "./paging.ts";
 import { type FoundEvent, listValues, type Position, searchEvents } from "./search.ts";
 
-export type QueryContext = Pick<ServerContext, "db" | "settings">;
+export type QueryContext = Pick<ServerContext, "db">;
 
 /** Each collection lists the values of `fields`, and `parameter` selects the events with one of them. */
 const COLLECTIONS = [
@@ -59,12 +59,12 @@ function positionOf(text: string): Position {
 
 /** Answers with one page of the events that match both `fixed` and the request's own parameters. */
 export function answerQuery(
-  { db, settings }: QueryContext,
+  { db }: QueryContext,
   call: Call,
   fixed: EpcisParameters,
   queryName = "SimpleEventQuery",
 ): JsonObject {
-  const paging = new Paging(call, settings.publicUrl);
+  const paging = new Paging(call);
   const query = parseEpcisQuery([...fixed, ...paging.parameters]);
   const after = paging.position === undefined ? undefined : positionOf(paging.position);
   const { events, next } = searchEvents(db, query, paging.perPage, after);
@@ -85,7 +85,7 @@ function collectionEndpoints(
   context: QueryContext,
   { name, fields, parameter, builtIn = [] }: (typeof COLLECTIONS)[number],
 ): readonly Endpoint[] {
-  const pagingOf = (call: Call) => new Paging(call, context.settings.publicUrl).rejectParameters();
+  const pagingOf = (call: Call) => new Paging(call).rejectParameters();
   return [
     get(`/${name}`, (call) => {
       const paging = pagingOf(call);

@@ -74,7 +74,8 @@ function addPost<T>(
   server.route({
     method: "POST",
     path: `${TAP_PATH}/${name}`,
-    access: "public",
+    listener: "public",
+    access: "anonymous",
     cors: true,
     bodyBytesMax: BODY_BYTES_MAX,
     handle: async ({ body }: Call) => toJson(tapResponse, await handle(parseBody(schema, body))),
@@ -95,7 +96,8 @@ export const ntag: Integration = {
       server.route({
         method: "GET",
         path: TAP_PATH,
-        access: "public",
+        listener: "public",
+        access: "anonymous",
         cors: true,
         handle: (it) => openTap(server, verifier, it),
       });

@@ -14,7 +14,8 @@ export function addPublicRoute(server: ServerContext, path: string, handle: (cal
   server.route({
     method: "GET",
     path,
-    access: "public",
+    listener: "public",
+    access: "anonymous",
     handle(call) {
       call.reply.headers(HEADERS);
       return handle(call);
@@ -23,7 +24,8 @@ export function addPublicRoute(server: ServerContext, path: string, handle: (cal
   server.route({
     method: "OPTIONS",
     path,
-    access: "public",
+    listener: "public",
+    access: "anonymous",
     handle({ reply }) {
       reply.code(204).headers({ ...HEADERS, allow: HEADERS["access-control-allow-methods"] });
     },

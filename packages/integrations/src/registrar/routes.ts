@@ -22,7 +22,8 @@ export function addOpenRoute<Request, Response>(
   server.route({
     method: "POST",
     path,
-    access: "public",
+    listener: "public",
+    access: "anonymous",
     cors: true,
     handle: async (call: Call) => toJson(response, await handle(parseBody(request, call.body), call)),
   });

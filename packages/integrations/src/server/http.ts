@@ -1,25 +1,28 @@
-/** The HTTP listener. It checks a route's access before it reads the body. */
+/** The public and the private port. Both check a route's access before they read the body. */
 import { readFileSync } from "node:fs";
 import { finished } from "node:stream";
-import { Server as TlsServer } from "node:tls";
 import { InputError, inputErrorFrom } from "@touchmark/client";
-import { type TlsFiles, tlsProblem, type WebApp, webFileOf } from "@touchmark/client/native";
+import {
+  LISTENER_LIMITS,
+  Listener,
+  type TlsFiles,
+  tlsProblem,
+  type WebApp,
+  webFileOf,
+} from "@touchmark/client/native";
 import type { TaskClient } from "@touchmark/tasks";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
 import { reasonOf } from "./background.ts";
 import { HttpError, problemOf, toHttpError } from "./http-error.ts";
 import type { Call, Logger, Route, ScopedAccess } from "./integration.ts";
-import { ConcurrencyLimit, RATE_WINDOW_MS, RateLimit } from "./rate-limit.ts";
-import { isLoopback, type ServerSettings } from "./settings.ts";
+import { ConcurrencyLimit, networkOf, RATE_WINDOW_MS, RateLimit } from "./rate-limit.ts";
+import { isLoopback, proxyMatcher, type ServerSettings } from "./settings.ts";
 
 const BODY_BYTES_MAX = 64 * 1_024;
-const REQUEST_TIMEOUT_MS = 30_000;
-const IDLE_TIMEOUT_MS = 120_000;
-const CONNECTIONS_MAX = 2_048;
 const PATH_PARAMETER_MAX = 2_048;
-/** Above this, public requests get 503, so that they cannot use up the server's rate limit at the node. */
-const PUBLIC_REQUESTS_MAX = 64;
+/** Above this, anonymous requests get 503, so that they cannot use up the server's rate limit at the node. */
+const ANONYMOUS_REQUESTS_MAX = 64;
 /** Responses contain text from the ledger. It must never run on this origin, where the web app keeps its keys. */
 const SECURITY_HEADERS = {
   "x-content-type-options": "nosniff",
@@ -64,92 +67,46 @@ function readTlsFiles({ tls }: ServerSettings, current?: TlsFiles): TlsFiles | u
   return files;
 }
 
-function callOf(
-  request: FastifyRequest,
-  reply: FastifyReply,
-  client: TaskClient,
-  liftLimits = (): void => undefined,
-): Call {
-  const params = new Map(Object.entries(request.params ?? {}));
-  const start = request.url.indexOf("?");
-  return {
-    request,
-    reply,
-    client,
-    liftLimits,
-    param: (name) => String(params.get(name) ?? ""),
-    query: new URLSearchParams(start < 0 ? "" : request.url.slice(start)),
-    body: request.body instanceof Uint8Array ? request.body : new Uint8Array(),
-  };
+/** Each port has its own router, so the public port cannot reach a private route. */
+interface Port {
+  readonly app: FastifyInstance;
+  readonly listener: Listener;
+}
+
+async function listenOn({ app }: Port, host: string, port: number, prefix: string): Promise<void> {
+  try {
+    await app.listen({ host, port });
+  } catch (error) {
+    if (!(error instanceof Error && "syscall" in error)) throw error;
+    const advice = `Set another \`${prefix}port\` or \`${prefix}host\` in the configuration file.`;
+    throw inputErrorFrom(error, error.message, advice);
+  }
 }
 
 export class HttpServer {
   private readonly options: HttpOptions;
-  private readonly app: FastifyInstance;
+  private readonly publicPort: Port;
+  private readonly privatePort: Port;
   private readonly rateLimit: RateLimit;
-  private readonly publicRequests = new Set<FastifyRequest>();
-  private readonly publicPaths = new Set<string | undefined>();
+  private readonly anonymousRequests = new Set<FastifyRequest>();
+  private readonly anonymousPaths = new Set<string | undefined>();
   private readonly transfers = new ConcurrencyLimit("uploads and downloads");
   private tls: TlsFiles | undefined;
   private webApp: WebApp | undefined;
 
   constructor(options: HttpOptions) {
-    const { trustedProxies, requestsPerMinute } = options.settings;
+    const { requestsPerMinute, privateUrl } = options.settings;
     this.options = options;
     this.rateLimit = new RateLimit(requestsPerMinute);
     this.tls = readTlsFiles(options.settings);
-    this.app = Fastify({
-      https: this.tls ?? null,
-      trustProxy: [...trustedProxies],
-      requestTimeout: REQUEST_TIMEOUT_MS,
-      connectionTimeout: IDLE_TIMEOUT_MS,
-      forceCloseConnections: true,
-      // Hooks do not run for a URL that the router rejects.
-      frameworkErrors: (error, _, reply) => this.sendError(reply.headers(SECURITY_HEADERS), error),
-      routerOptions: { maxParamLength: PATH_PARAMETER_MAX, ignoreTrailingSlash: true },
-    });
-    this.app.server.maxConnections = CONNECTIONS_MAX;
-    this.app.removeAllContentTypeParsers();
-    this.app.addContentTypeParser("*", { parseAs: "buffer" }, (_, body, done) => done(null, body));
-    this.app.addHook("onRequest", async (request, reply) => {
-      reply.headers(SECURITY_HEADERS);
-      const file = this.webFileOf(request);
-      const response = file === undefined ? undefined : await this.webApp?.respond(file, request);
-      return response && reply.headers(response.headers).send(response.body);
-    });
-    this.app.setNotFoundHandler(({ method }, reply) =>
-      this.sendError(
-        reply,
-        options.settings.isSecondary
-          ? new HttpError(
-              421,
-              "PRIMARY_ONLY",
-              `This secondary replica has no such ${method} route. Check the path, or send the request to the primary replica.`,
-            )
-          : new HttpError(404, "NOT_FOUND", `This server has no such ${method} route.`),
-      ),
-    );
+    this.publicPort = this.createPort(this.tls, " The organisation's own routes are on its private port.");
+    this.privatePort = this.createPort(privateUrl.startsWith("https:") ? this.tls : undefined);
   }
 
   add(route: Route): void {
-    const { access, path: url } = route;
-    const headers = route.access === "public" && route.cors ? CORS : {};
-    if (headers === CORS && !this.app.hasRoute({ method: "OPTIONS", url }))
-      this.app.options(url, (_, reply) => reply.code(204).headers(CORS).send());
-    if (access === "public") this.publicPaths.add(url);
-    this.app.route({
-      method: route.method,
-      url,
-      bodyLimit: route.bodyBytesMax ?? BODY_BYTES_MAX,
-      onRequest: async (request, reply) => {
-        reply.headers(headers);
-        if (access === "public") return this.limitRate(request, reply);
-        const { name } = await this.authorise(request, reply, access);
-        if (route.holdsFile) finished(reply.raw, this.transfers.enter(name));
-      },
-      errorHandler: (error, _, reply) => this.sendError(reply, error, route.problemType),
-      handler: async (request, reply) => (await this.handle(route, request, reply)) ?? reply.send(),
-    });
+    if (route.access === "anonymous") this.anonymousPaths.add(route.path);
+    this.addTo(this.privatePort, route);
+    if (route.listener === "public") this.addTo(this.publicPort, route);
   }
 
   host(app: WebApp): void {
@@ -163,22 +120,18 @@ export class HttpServer {
   }
 
   async listen(): Promise<void> {
-    const { host, port } = this.options.settings;
-    try {
-      await this.app.listen({ host, port });
-    } catch (error) {
-      if (!(error instanceof Error && "syscall" in error)) throw error;
-      throw inputErrorFrom(error, error.message, "Set another `port` or `host` in the configuration file.");
-    }
+    const { host, port, privateHost, privatePort } = this.options.settings;
+    await listenOn(this.publicPort, host, port, "");
+    await listenOn(this.privatePort, privateHost, privatePort, "private-");
   }
 
   /** N-1005: open connections keep the certificate with which they started. */
   reloadCertificate(): void {
     const { settings, log } = this.options;
-    const { server } = this.app;
     try {
       this.tls = readTlsFiles(settings, this.tls);
-      if (server instanceof TlsServer && this.tls !== undefined) server.setSecureContext(this.tls);
+      if (this.tls !== undefined)
+        for (const { listener } of [this.publicPort, this.privatePort]) listener.setCertificate(this.tls);
       log.info(
         `${this.tls ? "Reloaded the TLS certificate" : "There is no TLS certificate to reload"}. Other settings need a restart.`,
       );
@@ -187,34 +140,121 @@ export class HttpServer {
     }
   }
 
-  close(): Promise<void> {
-    return this.app.close();
+  async close(): Promise<void> {
+    await Promise.all([this.publicPort.app.close(), this.privatePort.app.close()]);
+  }
+
+  private createPort(tls: TlsFiles | undefined, notFoundHint = ""): Port {
+    const { settings } = this.options;
+    const isProxy = proxyMatcher(settings);
+    const listener = new Listener({ limits: LISTENER_LIMITS, sourceOf: networkOf, isProxy, tls });
+    const app = Fastify({
+      serverFactory: (handler) => listener.serve(handler),
+      trustProxy: isProxy,
+      bodyLimit: BODY_BYTES_MAX,
+      // Hooks do not run for a URL that the router rejects.
+      frameworkErrors: (error, _, reply) => this.sendError(reply.headers(SECURITY_HEADERS), error),
+      routerOptions: { maxParamLength: PATH_PARAMETER_MAX, ignoreTrailingSlash: true },
+    });
+    app.removeAllContentTypeParsers();
+    app.addContentTypeParser("*", { parseAs: "buffer" }, (_, body, done) => done(null, body));
+    app.addHook("onRequest", async (request, reply) => {
+      reply.headers(SECURITY_HEADERS);
+      const file = this.webFileOf(request);
+      const response = file === undefined ? undefined : await this.webApp?.respond(file, request);
+      return response && reply.headers(response.headers).send(response.body);
+    });
+    app.addHook("onSend", (request, reply, payload, done) => {
+      listener.onSend(reply.raw, networkOf(request.ip), payload);
+      done();
+    });
+    app.addHook("preClose", async () => listener.connections.closeAll());
+    app.setNotFoundHandler(({ method }, reply) =>
+      this.sendError(
+        reply,
+        settings.isSecondary
+          ? new HttpError(
+              421,
+              "PRIMARY_ONLY",
+              `This secondary replica has no such ${method} route. Check the path, or send the request to the primary replica.${notFoundHint}`,
+            )
+          : new HttpError(404, "NOT_FOUND", `This server has no such ${method} route.${notFoundHint}`),
+      ),
+    );
+    return { app, listener };
+  }
+
+  private addTo({ app }: Port, route: Route): void {
+    const { access, path: url } = route;
+    const headers = route.access === "anonymous" && route.cors ? CORS : {};
+    if (headers === CORS && !app.hasRoute({ method: "OPTIONS", url }))
+      app.options(url, (_, reply) => reply.code(204).headers(CORS).send());
+    app.route({
+      method: route.method,
+      url,
+      bodyLimit: route.bodyBytesMax ?? BODY_BYTES_MAX,
+      onRequest: async (request, reply) => {
+        reply.headers(headers);
+        if (access === "anonymous") return this.limitRate(request, reply);
+        const { name } = await this.authorise(request, reply, access);
+        if (route.holdsFile) finished(reply.raw, this.transfers.enter(name));
+      },
+      errorHandler: (error, _, reply) => this.sendError(reply, error, route.problemType),
+      handler: async (request, reply) => (await this.handle(route, request, reply)) ?? reply.send(),
+    });
+  }
+
+  /** The private port has no configured name, so its links repeat the name that the caller used. */
+  private baseUrlOf({ server, protocol, host }: FastifyRequest): string {
+    const { publicUrl, privateUrl } = this.options.settings;
+    if (server === this.publicPort.app) return publicUrl;
+    return URL.parse(`${protocol === "https" ? "https" : "http"}://${host}`)?.origin ?? privateUrl;
+  }
+
+  private callOf(
+    request: FastifyRequest,
+    reply: FastifyReply,
+    client: TaskClient,
+    liftLimits = (): void => undefined,
+  ): Call {
+    const params = new Map(Object.entries(request.params ?? {}));
+    const start = request.url.indexOf("?");
+    return {
+      request,
+      reply,
+      client,
+      liftLimits,
+      baseUrl: this.baseUrlOf(request),
+      param: (name) => String(params.get(name) ?? ""),
+      query: new URLSearchParams(start < 0 ? "" : request.url.slice(start)),
+      body: request.body instanceof Uint8Array ? request.body : new Uint8Array(),
+    };
   }
 
   /** Some pages have the path of a route that needs an API key. The app also replaces the redirect to a node's passport. */
   private webFileOf(request: FastifyRequest): string | undefined {
     const isPage = request.url.startsWith("/p/") || request.url.includes(APP_QUERY);
-    const isPublicRoute = this.publicPaths.has(request.routeOptions.url) && !isPage;
-    return isPublicRoute || request.headers.authorization !== undefined ? undefined : webFileOf(request);
+    const isAnonymousRoute = this.anonymousPaths.has(request.routeOptions.url) && !isPage;
+    return isAnonymousRoute || request.headers.authorization !== undefined ? undefined : webFileOf(request);
   }
 
   private async handle(route: Route, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
-    if (route.access !== "public") {
+    if (route.access !== "anonymous") {
       // The key may have been revoked while the body arrived.
       const caller = await this.authorise(request, reply, route.access);
       reply.header("cache-control", "no-store");
-      return await route.handle(callOf(request, reply, this.options.organisation), caller);
+      return await route.handle(this.callOf(request, reply, this.options.organisation), caller);
     }
-    if (this.publicRequests.size >= PUBLIC_REQUESTS_MAX)
+    if (this.anonymousRequests.size >= ANONYMOUS_REQUESTS_MAX)
       throw new HttpError(503, "BUSY", "The server is busy. Try again later.");
-    this.publicRequests.add(request);
+    this.anonymousRequests.add(request);
     const liftLimits = (): void => {
-      if (this.publicRequests.delete(request)) this.rateLimit.refund(request.ip);
+      if (this.anonymousRequests.delete(request)) this.rateLimit.refund(request.ip);
     };
     try {
-      return await route.handle(callOf(request, reply, this.options.anonymous, liftLimits));
+      return await route.handle(this.callOf(request, reply, this.options.anonymous, liftLimits));
     } finally {
-      this.publicRequests.delete(request);
+      this.anonymousRequests.delete(request);
     }
   }
 

@@ -18,9 +18,11 @@ export interface Call {
   readonly query: URLSearchParams;
   /** The raw body, of any content type. */
   readonly body: Uint8Array;
-  /** Anonymous on a public route, and the organisation's on any other. */
+  /** The address at which this caller reaches the server, for links in the response. */
+  readonly baseUrl: string;
+  /** The organisation's client if the route needs an API key. Otherwise it is anonymous. */
   readonly client: TaskClient;
-  /** Stops counting a public request whose caller has been identified, because a whole office can share one address. */
+  /** Stops counting an anonymous request whose caller has been identified, because a whole office can share one address. */
   liftLimits(): void;
 }
 
@@ -29,6 +31,8 @@ interface RouteBase {
   readonly method: "GET" | "POST" | "DELETE" | "OPTIONS";
   /** In Fastify's syntax, such as `/webhooks/:id`. */
   readonly path: string;
+  /** The default is `private`. The public port serves only public routes, and the private port serves all. */
+  readonly listener?: "public" | "private";
   /** The default is 64 KiB. */
   readonly bodyBytesMax?: number;
   /** Each request holds a whole file in memory, so an API key can have only a few open. */
@@ -47,7 +51,7 @@ export interface ScopedAccess {
 export type Route = RouteBase &
   (
     | {
-        readonly access: "public";
+        readonly access: "anonymous";
         /** Lets pages of any origin call the route. Its responses are not cached. */
         readonly cors?: true;
         handle(call: Call): unknown;
@@ -77,7 +81,7 @@ export interface ServerContext {
   host(app: WebApp): void;
   /** The address of a page in this server's web app or, without one, in the node's. */
   pageUrl(path: string): string;
-  /** Releases a resource after the listener and the background tasks have stopped. */
+  /** Releases a resource after the listeners and the background tasks have stopped. */
   onStop(release: () => void): void;
   /** Runs a task until the signal is aborted. A task that throws is logged, shown by `/health` and restarted. */
   background(name: string, task: (signal: AbortSignal) => Promise<void>): void;

@@ -93,7 +93,8 @@ async function addCore(context: ServerContext, background: Background, head: num
   context.route({
     method: "GET",
     path: "/health",
-    access: "public",
+    listener: "public",
+    access: "anonymous",
     handle({ reply }) {
       const { failing } = background;
       reply.code(failing.length === 0 ? 200 : 503);

@@ -1,13 +1,18 @@
 /** The top-level keys of the configuration file. */
 import { readFileSync } from "node:fs";
-import { isIP } from "node:net";
+import { BlockList, isIP } from "node:net";
 import type { ConfigSection } from "@touchmark/client";
 import { DAY, Duration, MILLISECOND, SECOND } from "@touchmark/core";
 import ipaddr from "ipaddr.js";
 
 export interface ServerSettings {
+  /** Where the public routes are served. */
   readonly host: string;
   readonly port: number;
+  /** Where the organisation's own systems reach all routes. */
+  readonly privateHost: string;
+  readonly privatePort: number;
+  readonly privateUrl: string;
   /** The address at which other people reach this server, without a final slash. */
   readonly publicUrl: string;
   /** The public address of a node that serves the web passport, without a final slash. */
@@ -55,6 +60,16 @@ export function isSecureUrl(text: string): boolean {
   );
 }
 
+/** Whether an address is in `trusted-proxies`. */
+export function proxyMatcher({ trustedProxies }: ServerSettings): (address: string) => boolean {
+  const list = new BlockList();
+  const familyOf = (address: string) => (isIP(address) === 6 ? "ipv6" : "ipv4");
+  for (const [address = "", bits] of trustedProxies.map((it) => it.split("/")))
+    if (bits === undefined) list.addAddress(address, familyOf(address));
+    else list.addSubnet(address, Number(bits), familyOf(address));
+  return (address) => isIP(address) !== 0 && list.check(address, familyOf(address));
+}
+
 export function readSecretFile(config: ConfigSection, key: string): string {
   const path = config.path(key) ?? config.missing(key);
   try {
@@ -74,7 +89,9 @@ function readTls(config: ConfigSection): ServerSettings["tls"] {
 
 function readProxies(config: ConfigSection): readonly string[] {
   const proxies = config.texts("trusted-proxies") ?? [];
-  const invalid = proxies.find((it) => isIP(it) === 0 && !ipaddr.isValidCIDR(it));
+  const invalid = proxies.find(
+    (it) => isIP(it.replace(/\/.*/, "")) === 0 || (it.includes("/") && !ipaddr.isValidCIDR(it)),
+  );
   if (invalid !== undefined)
     config.fail("trusted-proxies", `${invalid} is not an IP address or a CIDR range`);
   return proxies;
@@ -106,26 +123,41 @@ function readReplication(config: ConfigSection): Pick<ServerSettings, "databaseU
   return { databaseUrl, isSecondary };
 }
 
+function readHost(config: ConfigSection, key: string, isEncrypted: boolean): string {
+  const host = config.parsed(key, "an IP address", (it) => (isIP(it) === 0 ? undefined : it)) ?? DEFAULT_HOST;
+  if (isLoopback(host) || isEncrypted) return host;
+  return config.fail(
+    key,
+    "API keys would cross the network unencrypted",
+    "Set tls-cert and tls-key, or list the proxy that terminates TLS in trusted-proxies.",
+  );
+}
+
+function urlOf(host: string, port: number, isTls: boolean): string {
+  return `${isTls ? "https" : "http"}://${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
+}
+
 export function readSettings(config: ConfigSection, defaults: SettingDefaults): ServerSettings {
-  const host =
-    config.parsed("host", "an IP address", (it) => (isIP(it) === 0 ? undefined : it)) ?? DEFAULT_HOST;
-  const port = config.integer("port", 1, PORT_MAX) ?? DEFAULT_PORT;
   const tls = readTls(config);
   const trustedProxies = readProxies(config);
+  const isEncrypted = tls !== undefined || trustedProxies.length > 0;
+  const host = readHost(config, "host", isEncrypted);
+  const privateHost = readHost(config, "private-host", isEncrypted);
+  const port = config.integer("port", 1, PORT_MAX - 1) ?? DEFAULT_PORT;
+  const privatePort = config.integer("private-port", 1, PORT_MAX) ?? port + 1;
+  if (privatePort === port)
+    config.fail("private-port", `${port} is also the public port`, "Choose another port.");
   const publicUrl = readOrigin(config, "public-url");
-  if (!isLoopback(host) && tls === undefined && trustedProxies.length === 0)
-    config.fail(
-      "host",
-      "API keys would cross the network unencrypted",
-      "Set tls-cert and tls-key, or list the proxy that terminates TLS in trusted-proxies.",
-    );
   if (!isLoopback(host) && publicUrl === undefined)
     config.missing("public-url", "Set it to the address at which other people reach this server.");
-  const scheme = tls === undefined ? "http" : "https";
   return {
     host,
     port,
-    publicUrl: publicUrl ?? `${scheme}://${isIP(host) === 6 ? `[${host}]` : host}:${port}`,
+    privateHost,
+    privatePort,
+    // The certificate has the server's public name, so a client on loopback could not verify it.
+    privateUrl: urlOf(privateHost, privatePort, tls !== undefined && !isLoopback(privateHost)),
+    publicUrl: publicUrl ?? urlOf(host, port, tls !== undefined),
     nodeUrl: readOrigin(config, "public-node-url") ?? defaults.nodeUrl,
     dataDirectory: config.path("data") ?? defaults.dataDirectory,
     ...readReplication(config),

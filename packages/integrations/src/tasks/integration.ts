@@ -116,21 +116,21 @@ async function start(server: ServerContext): Promise<void> {
         operations.push(taskOperation({ server, requests, uploads, dryRuns }, domain, task));
   const domains = new DisabledDomains(server.client);
   for (const it of operations) server.route(routeOf(it, domains));
-  server.route({ method: "POST", path: "/v1/tasks/*", access: "public", handle: refuseTask });
-  server.route({ method: "GET", path: "/v1/reads/*", access: "public", handle: refuseRead });
+  server.route({ method: "POST", path: "/v1/tasks/*", access: "anonymous", handle: refuseTask });
+  server.route({ method: "GET", path: "/v1/reads/*", access: "anonymous", handle: refuseRead });
   let document: { readonly key: string; readonly text: string } | undefined;
   server.route({
     method: "GET",
     path: "/v1/openapi.json",
-    access: "public",
+    access: "anonymous",
     cors: true,
-    async handle({ reply }) {
+    async handle({ reply, baseUrl }) {
       const disabled = await domains.read();
-      const key = disabled.join();
+      const key = [baseUrl, ...disabled].join();
       if (document?.key !== key)
         document = {
           key,
-          text: JSON.stringify(openApiDocument(operations, server.settings.publicUrl, disabled)),
+          text: JSON.stringify(openApiDocument(operations, baseUrl, disabled)),
         };
       reply.type(JSON_TYPE);
       return document.text;

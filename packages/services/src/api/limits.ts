@@ -1,25 +1,14 @@
 import { BATCH_BYTES_MAX, BATCH_MAX, COMBINED_BYTES_MAX, jsonBytesMax } from "@touchmark/api";
+import { LISTENER_LIMITS, type ListenerLimits } from "@touchmark/client/native";
 import { assert } from "@touchmark/core";
 import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
 
 /** N-73: Size, time and concurrency limits of the API. `bodyBytes`, `subscribers` and `downloads` are per group (N-100). */
-export interface ApiLimits {
-  readonly connections: number;
-  /** N-141: Above `requestsPerClient` plus `subscribersPerClient`, so that a client at those limits gets a 429. */
-  readonly connectionsPerClient: number;
+export interface ApiLimits extends ListenerLimits {
   /** Above this many requests in progress, each address may have only a few. */
   readonly requests: number;
   /** Concurrent requests from one address. */
   readonly requestsPerClient: number;
-  readonly headerBytes: number;
-  /** Time allowed to receive the headers and body of a request. */
-  readonly receiveMs: number;
-  /** N-141: The time for handshakes and parsing that an idle address may use at once. */
-  readonly receiveBurstMs: number;
-  /** N-141: Total size of the responses above `smallBodyBytes` that clients have not read yet. */
-  readonly unsentBytes: number;
-  /** A connection that transfers nothing for this long is closed. */
-  readonly idleMs: number;
   /** Longest wait for `wait=final`. After that the current status is returned. */
   readonly waitMs: number;
   /** Timeout for calls to the consensus thread. */
@@ -27,7 +16,6 @@ export interface ApiLimits {
   /** Total size of the request bodies above `smallBodyBytes` that are being read or processed. */
   readonly bodyBytes: number;
   readonly bodyBytesPerClient: number;
-  readonly smallBodyBytes: number;
   /** Above this many awaited transactions, each address may await only `BATCH_MAX`. */
   readonly waiting: number;
   readonly subscribers: number;
@@ -42,20 +30,13 @@ export interface ApiLimits {
 const MIB = 1024 * 1024;
 
 export const API_LIMITS: ApiLimits = {
-  connections: 2_048,
-  connectionsPerClient: 640,
+  ...LISTENER_LIMITS,
   requests: 4_096,
   requestsPerClient: 512,
-  headerBytes: 16 * 1024,
-  receiveMs: 30_000,
-  receiveBurstMs: 1_500,
-  unsentBytes: 64 * MIB,
-  idleMs: 65_000,
   waitMs: 30_000,
   linkMs: 5_000,
   bodyBytes: 32 * MIB,
   bodyBytesPerClient: 8 * MIB,
-  smallBodyBytes: 16 * 1024,
   waiting: 50_000,
   subscribers: 256,
   subscribersPerClient: 32,
@@ -65,6 +46,10 @@ export const API_LIMITS: ApiLimits = {
   slowSubscriberMs: 30_000,
 };
 
+assert(
+  API_LIMITS.connectionsPerClient > API_LIMITS.requestsPerClient + API_LIMITS.subscribersPerClient,
+  "a client at its limits must get a 429, and keep its connections",
+);
 assert(COMBINED_BYTES_MAX <= API_LIMITS.smallBodyBytes, "a combined submission must need no body budget");
 assert(BATCH_BYTES_MAX > TRANSACTION_BYTES_MAX, "a batch must fit the largest transaction");
 assert(

@@ -19,7 +19,11 @@ export class Caller {
   }
 
   static async create(at: TestServer, name: string, ...scopes: readonly string[]): Promise<Caller> {
-    return new Caller(at.url, await at.apiKey(name, ...scopes.map((it) => `epcis:${it}`)));
+    const isPartner = scopes.every((it) => it === "capture");
+    return new Caller(
+      isPartner ? at.publicUrl : at.url,
+      await at.apiKey(name, ...scopes.map((it) => `epcis:${it}`)),
+    );
   }
 
   async call(

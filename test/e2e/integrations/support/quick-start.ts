@@ -30,7 +30,7 @@ export async function startQuickStart(devnet: TestDevnet) {
   await max.logged("Press Ctrl-C");
   const exports = variables
     .replace(":7714", `:${new URL(mia.url).port}`)
-    .replace(":7800", `:${port}`)
+    .replace(":7801", `:${port + 1}`)
     .replace("~/.touchmark/devnet", devnet.home);
   const shell = async (script: string) =>
     (

@@ -6,7 +6,9 @@ import { type Ending, RunningCommand } from "./command.ts";
 import { TcpProxy } from "./tcp-proxy.ts";
 
 export class TestServer {
+  /** The private port, which serves every route. */
   readonly url: string;
+  readonly publicUrl: string;
   /** The file `integrations.yaml`. Relative paths in it start from its directory. */
   readonly configFile: string;
   readonly dataDirectory: string;
@@ -19,7 +21,8 @@ export class TestServer {
   private constructor(devnet: TestDevnet, network: TcpProxy, as: string, port: number, config: string) {
     this.devnet = devnet;
     this.network = network;
-    this.url = `http://127.0.0.1:${port}`;
+    this.url = `http://127.0.0.1:${port + 1}`;
+    this.publicUrl = `http://127.0.0.1:${port}`;
     this.configFile = scratchFile("integrations.yaml", `port: ${port}\ndata: data\n${config}`);
     this.dataDirectory = join(dirname(this.configFile), "data");
     this.flags = `--home ${devnet.home} --as ${as} --config ${this.configFile}`;

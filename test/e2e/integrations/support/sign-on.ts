@@ -49,7 +49,8 @@ export async function companyWithDirectory() {
     ...{ url, devnet, company, directory, logged },
     /** Starts a replica, and returns its address. The first one listens on `url`. */
     async serve({ config = "", groups = GROUPS } = {}): Promise<string> {
-      const port = base + servers.length - 1;
+      // Each replica also takes the next port, for its private routes.
+      const port = base + 1 + 2 * (servers.length - 2);
       const yaml = `port: ${port}
 public-url: ${url}
 history: none

@@ -1,12 +1,9 @@
 /** The Fastify setup that the API port and the metrics port share. */
 
-import { constants } from "node:crypto";
-import type { RequestListener, Server } from "node:http";
-import { Server as TlsServer } from "node:https";
 import { isIP, type Socket } from "node:net";
 import cors from "@fastify/cors";
 import { Problem, problemText, SubmitRejection, submitTransaction } from "@touchmark/api";
-import type { TlsFiles } from "@touchmark/client/native";
+import { Listener, type TlsFiles } from "@touchmark/client/native";
 import { isLoopback, normalizeAddress, sourceOf } from "@touchmark/node/p2p/addresses";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
@@ -14,10 +11,8 @@ import { errorCodes, type FastifyInstance, type FastifyReply, type FastifyReques
 import type { SchedulerSettings } from "../../scheduling/scheduler.ts";
 import type { ApiLimits } from "../limits.ts";
 import type { ListenAddress, ReloadableSettings } from "../node-link.ts";
-import { ConnectionLimiter } from "./connections.ts";
 import { INCOMPLETE_HEADER } from "./csv.ts";
 import { hostNameOf, OwnHosts } from "./hosts.ts";
-import { UnsentResponses } from "./unsent-responses.ts";
 
 export interface HttpSettings extends Pick<SchedulerSettings, "clientTimePercent"> {
   /** N-140: The names of this node. */
@@ -54,17 +49,11 @@ declare module "fastify" {
   }
 }
 
-// An `import` would read every export of the module, and so load Node's WebSocket client and `fetch`.
-const { createServer } = process.getBuiltinModule("node:http");
-
 /** Routes have their own parsers. Without a replacement, Fastify would load its JSON Schema compilers. */
 function refuseJsonSchema(): never {
   throw new Error("routes must not declare a JSON Schema");
 }
 
-const TLS_OPTIONS = { secureOptions: constants.SSL_OP_NO_RENEGOTIATION };
-const TIMEOUT_CHECK_MS = 1_000;
-const HEADERS_COUNT_MAX = 100;
 const PREFLIGHT_MAX_AGE_SECONDS = 86_400;
 const METHODS = ["GET", "POST"] as const;
 const PROBLEM_TYPE = "application/problem+json";
@@ -74,9 +63,10 @@ export const SECURITY_HEADERS = { "cache-control": "no-store", "x-content-type-o
 /** A Fastify server with connection limits, the Host check, CORS and problem documents. Add routes to `app`. */
 export class HttpServer {
   readonly app: FastifyInstance;
-  readonly connections: ConnectionLimiter;
+  readonly connections: Listener["connections"];
   /** Reports damaged data and bugs, and returns the problem for the client. */
   readonly reportError: (error: unknown) => Problem;
+  private readonly listener: Listener;
   private hosts: OwnHosts;
   private proxies: ReadonlySet<string>;
   private readonly isProxy: (address: string) => boolean;
@@ -86,7 +76,8 @@ export class HttpServer {
     this.proxies = new Set(options.proxies?.map(normalizeAddress));
     this.isProxy = (address) => this.proxies.has(normalizeAddress(address));
     this.hosts = new OwnHosts(options.hosts ?? []);
-    this.connections = new ConnectionLimiter(limits, this.isProxy, options.clientTimePercent);
+    this.listener = new Listener({ ...options, sourceOf, isProxy: this.isProxy });
+    this.connections = this.listener.connections;
     this.reportError = (error) => {
       if (isDamage(error)) reportDamage(error);
       const problem = problemOf(error);
@@ -96,7 +87,7 @@ export class HttpServer {
     const onError = (error: unknown, _: FastifyRequest, reply: FastifyReply): void =>
       sendProblem(reply, this.reportError(error));
     this.app = fastify({
-      serverFactory: (handler) => this.createNodeServer(options, handler),
+      serverFactory: (handler) => this.listener.serve(handler),
       trustProxy: this.isProxy,
       // Each parameter has its own parser, which reports the expected length.
       routerOptions: { maxParamLength: limits.headerBytes },
@@ -112,11 +103,9 @@ export class HttpServer {
     });
     this.app.setErrorHandler(onError);
     this.app.decorateRequest("origin");
-    const unsent = new UnsentResponses(limits.unsentBytes);
     this.app.addHook("onSend", (request, reply, payload, done) => {
-      // The only buffers are the web app's files, which all responses share.
-      if (typeof payload === "string" && payload.length > limits.smallBodyBytes)
-        unsent.add(reply.raw, request.origin.source, payload.length);
+      // A request for an unknown host name has no origin.
+      this.listener.onSend(reply.raw, request.origin?.source ?? "", payload);
       done();
     });
     this.app.addHook("preClose", (done) => {
@@ -160,8 +149,7 @@ export class HttpServer {
 
   /** N-1004: open connections keep the certificate with which they started. */
   reconfigure({ hosts, proxies, clientTimePercent, tls }: ReloadableSettings): void {
-    const { server } = this.app;
-    if (server instanceof TlsServer && tls !== undefined) server.setSecureContext({ ...tls, ...TLS_OPTIONS });
+    if (tls !== undefined) this.listener.setCertificate(tls);
     this.hosts = new OwnHosts(hosts);
     this.proxies = new Set(proxies.map(normalizeAddress));
     this.connections.budgets.setShare(clientTimePercent / 100);
@@ -198,38 +186,6 @@ export class HttpServer {
     return allowed.length === 0
       ? new Problem("ROUTE_NOT_FOUND", url.split("?")[0])
       : new Problem("METHOD_NOT_ALLOWED", used, { allow: allowed.join(", ") });
-  }
-
-  /** N-73, N-141: Every phase of a connection has a timeout. */
-  private createNodeServer({ limits, tls }: HttpServerOptions, handler: RequestListener): Server {
-    const options = {
-      requireHostHeader: false,
-      maxHeaderSize: limits.headerBytes,
-      headersTimeout: limits.receiveMs,
-      requestTimeout: limits.receiveMs,
-      keepAliveTimeout: limits.idleMs,
-      connectionsCheckingInterval: Math.min(TIMEOUT_CHECK_MS, limits.receiveMs),
-    };
-    const server =
-      tls === undefined
-        ? createServer(options)
-        : new TlsServer({
-            ...options,
-            ...tls,
-            handshakeTimeout: limits.receiveMs,
-            ...TLS_OPTIONS,
-          });
-    server.maxHeadersCount = HEADERS_COUNT_MAX;
-    // Closes the connection of a client that stops reading a response.
-    server.timeout = limits.idleMs;
-    server.on("connection", (socket: Socket) => this.connections.add(socket, tls !== undefined));
-    server.on(tls ? "secureConnection" : "connection", (socket: Socket) => this.connections.onReady(socket));
-    const onRequest: RequestListener = (request, response) => {
-      if (this.connections.admit(response)) handler(request, response);
-    };
-    // Node's own responses to an unknown Expect header or a missing Host header would bypass the limits.
-    server.on("request", onRequest).on("checkExpectation", onRequest);
-    return server;
   }
 }
 

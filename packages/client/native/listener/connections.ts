@@ -1,12 +1,19 @@
 /** Limits the open connections of one port, so that no client can lock out the others. */
 import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { sourceOf } from "@touchmark/node/p2p/addresses";
-import type { ApiLimits } from "../limits.ts";
+import type { ListenerLimits } from "./limits.ts";
 import { ReceiveBudgets } from "./receive-budgets.ts";
 
 /** The requests of one connection that may await a response. One read can hold thousands. */
 const PIPELINE_MAX = 4;
+
+export interface ConnectionOptions {
+  readonly limits: ListenerLimits;
+  /** Groups the addresses that share one limit, such as those of an IPv6 /64 network. */
+  readonly sourceOf: (address: string) => string;
+  readonly isProxy: (address: string) => boolean;
+  readonly clientTimePercent?: number | undefined;
+}
 
 interface Connection {
   /** The TCP socket. Destroying it also ends a TLS session or handshake. */
@@ -29,7 +36,7 @@ function endpointsOf({ localAddress, remoteAddress, remotePort }: Socket): strin
   return `${localAddress} ${remoteAddress} ${remotePort}`;
 }
 
-/** True if the client waits for the node. Otherwise the connection is idle, or the client is still sending or reading. */
+/** True if the client waits for the server. Otherwise the connection is idle, or the client is still sending or reading. */
 function isBusy({ response }: Connection): boolean {
   return response?.req.complete === true && !response.writableEnded;
 }
@@ -39,19 +46,18 @@ function isBusy({ response }: Connection): boolean {
  * the address with the most connections, so an attacker loses its own connections first.
  */
 export class ConnectionLimiter {
-  private readonly limits: ApiLimits;
+  private readonly options: ConnectionOptions;
   readonly budgets: ReceiveBudgets;
-  private readonly isProxy: (address: string) => boolean;
   private readonly byEndpoints = new Map<string, Connection>();
   private readonly bySource = new Map<string, Set<Connection>>();
   /** Keyed by the socket that requests arrive on, which is the TLS socket if there is one. */
   private readonly bySocket = new WeakMap<Socket, Connection>();
   private uses = 0;
 
-  constructor(limits: ApiLimits, isProxy: (address: string) => boolean, clientTimePercent = 100) {
+  constructor(options: ConnectionOptions) {
+    const { limits, clientTimePercent = 100 } = options;
     this.budgets = new ReceiveBudgets(clientTimePercent / 100, limits.receiveBurstMs);
-    this.limits = limits;
-    this.isProxy = isProxy;
+    this.options = options;
   }
 
   get size(): number {
@@ -60,6 +66,7 @@ export class ConnectionLimiter {
 
   /** Call this for each TCP connection, before any TLS handshake. */
   add(socket: Socket, isTls: boolean): void {
+    const { limits, sourceOf } = this.options;
     const { remoteAddress } = socket;
     if (remoteAddress === undefined) {
       // The client has already reset the connection.
@@ -71,7 +78,7 @@ export class ConnectionLimiter {
     const previous = this.byEndpoints.get(endpoints);
     if (previous !== undefined) this.close(previous);
     const source = sourceOf(remoteAddress);
-    const isProxy = this.isProxy(remoteAddress);
+    const isProxy = this.options.isProxy(remoteAddress);
     const isCharged = !isProxy && remoteAddress !== socket.localAddress;
     if (isCharged && !this.budgets.admit(source, isTls)) {
       socket.destroy();
@@ -91,8 +98,8 @@ export class ConnectionLimiter {
     this.bySource.set(source, ofSource.add(connection));
     this.byEndpoints.set(endpoints, connection);
     socket.once("close", () => this.close(connection));
-    if (!isProxy && ofSource.size > this.limits.connectionsPerClient) this.evictOneOf(ofSource);
-    else if (this.size > this.limits.connections) this.evictOneOf(this.byEndpoints.values());
+    if (!isProxy && ofSource.size > limits.connectionsPerClient) this.evictOneOf(ofSource);
+    else if (this.size > limits.connections) this.evictOneOf(this.byEndpoints.values());
   }
 
   /** Call this with the socket that requests will arrive on, after any TLS handshake. */

@@ -1,4 +1,4 @@
-/** N-141: limits the time that each address takes before the scheduler sees a request. */
+/** N-141: limits the time that each address takes before a route sees its request. */
 import type { Socket } from "node:net";
 
 /** The work inside Node that cannot be measured. */
