@@ -30,5 +30,6 @@ test("N-1005 the integration server adopts a renewed certificate, and keeps it i
   writeFileSync(cert, "");
   server.reloadCertificate();
   expect(log.warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining("keeps its previous certificate"));
-  for (const it of [port, port + 1]) expect(await statusOf(`https://127.0.0.1:${it}/`, { ca: readFileSync(ca) })).toBe(404);
+  for (const it of [port, port + 1])
+    expect(await statusOf(`https://127.0.0.1:${it}/`, { ca: readFileSync(ca) })).toBe(404);
 });

@@ -11,9 +11,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join } from "node:path";
-import { checkTransport, readConfig } from "@touchmark/node";
 import { ConfigSection } from "@touchmark/client";
 import { readSettings } from "@touchmark/integrations";
+import { checkTransport, readConfig } from "@touchmark/node";
 import { describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { scratchDirectory, scratchFile } from "../../support/devnet.ts";
@@ -87,7 +87,9 @@ test("the integration server's examples publish only its public port", async () 
     const args = ["template", "acme", `${CHART}-integrations`, "--set", values, ...flags];
     const objects = parseAllDocuments((await run("helm", args)).stdout).map((it) => it.toJS());
     const find = (kind: string) => objects.find((it) => it?.kind === kind && it.metadata.name === "acme");
-    expect(find("Ingress").spec.rules[0].http.paths).toMatchObject([{ backend: { service: { name: "acme" } } }]);
+    expect(find("Ingress").spec.rules[0].http.paths).toMatchObject([
+      { backend: { service: { name: "acme" } } },
+    ]);
     const config = ConfigSection.parse("a.yaml", find("ConfigMap").data["integrations.yaml"], "");
     const { port, privateUrl } = readSettings(config, { nodeUrl: "", dataDirectory: "" });
     expect(find("Service").spec.ports).toMatchObject([{ port }]);

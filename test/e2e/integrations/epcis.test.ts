@@ -249,7 +249,7 @@ test("the demo's events are valid, and have distinct hashes as ids", async () =>
 test("a key that has used its capture quota gets 413 until the operator raises the quota", async () => {
   const quota = `${FILE_CHARGE_BYTES_MIN / 1_024}KiB`;
   const key = await server.run(`key create small --scope epcis:capture --capture-quota ${quota}`);
-  const small = new Caller(server.url, { authorization: `Bearer ${key}` });
+  const small = new Caller(server.publicUrl, { authorization: `Bearer ${key}` });
   const documentWith = (id: string) => documentOf([observation({ eventID: `urn:example:quota-${id}` })]);
   await small.capture(documentWith("first"));
   const body = documentWith("second");

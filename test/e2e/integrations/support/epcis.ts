@@ -19,11 +19,7 @@ export class Caller {
   }
 
   static async create(at: TestServer, name: string, ...scopes: readonly string[]): Promise<Caller> {
-    const isPartner = scopes.every((it) => it === "capture");
-    return new Caller(
-      isPartner ? at.publicUrl : at.url,
-      await at.apiKey(name, ...scopes.map((it) => `epcis:${it}`)),
-    );
+    return new Caller(at.url, await at.apiKey(name, ...scopes.map((it) => `epcis:${it}`)));
   }
 
   async call(
