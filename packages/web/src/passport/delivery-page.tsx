@@ -48,7 +48,7 @@ function Item({ item }: { readonly item: ProvenDeliveryItem }) {
         <Warnings {...item} />
         {left < quantity && (
           <Notice tone="warning" title={`This page now covers ${amount(left)} of the ${amount(quantity)}`}>
-            {returned > 0 && `The sender states that ${amount(returned)} came back. `}
+            {returned > 0 && `The sender states that ${amount(returned)} came back or never left. `}
             {offered > 0 && `The sender has offered ${amount(offered)} to a member of the network. `}
             If you did not agree to this, contact the sender.
           </Notice>
