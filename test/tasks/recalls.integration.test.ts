@@ -21,6 +21,7 @@ import {
   piecesOfLot,
   readSupplyChain,
   releaseLot,
+  reverseBatch,
   showStock,
   writeOffLot,
 } from "@touchmark/tasks/internal/production";
@@ -409,6 +410,47 @@ taskStories("recalls", {
     expect(await arrowQuantities()).toEqual([100_000_000, 22_500_000, 0]);
     expect(await mia("service recall show Porous")).toMatch(/Nord.* 70 of 70 pieces recovered +0pcs/);
     expect(await mia("shipment delivery recalled Porous")).toMatch(/DN-1 +Nord.* 70pcs +70pcs/);
+  },
+
+  async "miscounted, scrapped and recalled goods are accounted for, also at a subcontractor"(story) {
+    const mia = (line: string) => story.run(`${line} --as mia`);
+    const failure = (line: string) => story.failure(`${line} --as mia`);
+    for (const part of ["BRASS --unit kg", "VALVE"]) await mia(`part create ${part}`);
+    await mia("production lot import BRASS 100kg --number HEAT-1");
+    await mia("production batch create VALVE 102 --number V-1 --serials V001..V102 --lot HEAT-1=25.5kg");
+    const reverse = "production batch reverse V-1 --serial V101..V102 --reason Miscounted";
+    expect(await story.failure(`${reverse} --as mia`, { typed: ["n"] })).toContain(
+      "500g of 25.5kg was not used",
+    );
+    expect(await mia(`${reverse} --keep-inputs`)).toContain("All 25.5kg was used anyway");
+    expect(reverseBatch.input.keepInputs.options.section).toBeUndefined();
+
+    await mia("shipment despatch ZN-1 --to Galvano --subcontract Plating --lot V-1=40");
+    await mia("shipment despatch ZN-2 --to Galvano --subcontract Plating --lot V-1 --serial V041..V045");
+    await mia("shipment despatch DN-1 --to Nord --lot V-1=20");
+    expect(await failure("shipment receive ZN-2 --scrap-rest")).toContain("no goods are left");
+    for (const line of ["DN-1", "ZN-2 --reason Bent", "--from Acme --line VALVE=1"])
+      expect(await failure(`shipment receive ${line} --scrap-rest`)).toContain("NOT_APPLICABLE");
+    await story.interrupted("shipment receive ZN-2 --serial V041..V042 --scrap-rest --as mia");
+    await mia("shipment receive ZN-1 --serial V001..V038");
+    const totals = () => story.json("production lot show V-1 --as mia");
+    expect(await totals()).toMatchObject({ subcontracted: "2pcs", lost: "3pcs", left: "75pcs" });
+
+    await mia("service recall create --lot V-1 --reason Porous");
+    expect(await mia("service recall show Porous")).toMatch(
+      /Galvano.* 2\spcs still at this subcontractor +2pcs/,
+    );
+    for (const goods of ["VALVE=5", "VALVE"])
+      expect(await failure(`shipment despatch DN-2 --to Nord --part ${goods}`)).toMatch(
+        /you have 75pcs in quarantine.*Recalled: Porous/is,
+      );
+
+    const nothing = 'shipment receive ZN-1 --line "line 1=0"';
+    expect(await failure(nothing)).toMatch(/scrapped the rest.*--scrap-rest/s);
+    expect(await mia(`${nothing} --scrap-rest`)).toMatch(/Written off +2pcs of VALVE/);
+    expect(await totals()).toMatchObject({ lost: "5pcs", left: "75pcs" });
+    expect(await mia("shipment list --status AT_SUBCONTRACTOR")).not.toContain("ZN-");
+    expect(await mia("service recall show Porous")).not.toContain("subcontractor");
   },
 
   async "the deliveries of a supplier's batch are one batch, and its namesakes are others"(story) {

@@ -101,6 +101,8 @@ const recalledSale = tuple({
   /** Either a member, or the reference of a partner outside the network. */
   customer: optional(idSchema("acct")),
   outsideCustomer: optional(digestSchema),
+  /** If set, `sent` is only what the subcontractor still has, because the rest may since have gone to a customer. */
+  isAtSubcontractor: boolean,
   material: className,
   version: optional(idSchema("vers")),
   unit: unitName,
@@ -113,7 +115,7 @@ export type RecalledSale = ValueOf<typeof recalledSale>;
 export const listRecalledSales = get("/v1/recalls/{id}/sales", {
   visibility: visibilityOf(lots),
   description:
-    "Lists the recalled lots that a company has delivered to its direct customers, with the quantities that have come back. A page can be empty and still have a `next`.",
+    "Lists the recalled lots that a company has delivered to its direct customers, with the quantities that have come back, and those that are still at an outside subcontractor. A page can be empty and still have a `next`.",
   parameters: { id: idParameter("rcll") },
   query: { seller: idParameter("acct"), after: afterUnit, limit: searchLimit },
   response: pageResponse(tuple({ items: list(recalledSale, 0, SEARCH_PAGE_MAX), next: cursor })),

@@ -63,6 +63,10 @@ const FIELDS = {
     "If you recorded 50 instead of 45, enter 5. Leave it out for all that is in stock. 0 only returns inputs",
   ).optional(),
   serials: serialsField("The pieces to reverse. Leave it out for the lowest").optional(),
+  keepInputs: field.flag(
+    "The material was used anyway",
+    "Choose this if you only miscounted the output. Otherwise the material counts as not used, and returns to stock",
+  ),
   returned: wantedField(
     "Inputs that return",
     "Each lot with its quantity, as in B200=1.5kg. Leave it out to return every input in proportion",
@@ -71,7 +75,6 @@ const FIELDS = {
     .structured(LOT_QUANTITY)
     .flag("return")
     .under("Material"),
-  keepInputs: field.flag("Return no inputs", "They are written off").under("Material"),
 };
 type Input = Values<typeof FIELDS>;
 
@@ -102,7 +105,7 @@ async function statedReturns(
 ) {
   if (returned === undefined) return keepInputs ? new Map<string, Quantity>() : undefined;
   if (keepInputs)
-    throw new InputError("inputs cannot both return and stay consumed", "Choose one of the two.");
+    throw new InputError("the material cannot both be used and return to stock", "Choose one of the two.");
   const stated = new Map<string, Quantity>();
   for (const wanted of returned) {
     const covered = await coveredInputs(client, wanted, inputs.values());
@@ -146,7 +149,11 @@ async function planReturns(client: TaskClient, input: Input, batch: Id<"lot">, p
       : sharesOf(consumed, portions, remaining);
     for (const [at, share] of shares.entries()) if (share > 0) returned[at]?.push({ lot, quantity: share });
     const quantity = shares.reduce((sum: number, it) => sum + it, 0);
-    const value = `${formatMeasurement(quantity, unit)} back in stock, of ${formatMeasurement(consumed, unit)} used`;
+    const [unused, recorded] = [quantity, consumed].map((it) => formatMeasurement(it, unit));
+    const value =
+      quantity > 0
+        ? `${unused} of ${recorded} was not used, and returns to stock`
+        : `All ${recorded} was used anyway`;
     lines.push({ label: name, value });
   }
   return { returned, lines, remaining };
@@ -170,7 +177,7 @@ export const reverseBatch = task({
   name: "production.batch.reverse",
   operations: ["batch.reverse"],
   title: "Reduce or reverse a batch",
-  summary: "Lower the quantity that you made or received, or undo it all. Its inputs return to stock",
+  summary: "Lower the quantity that you made or received, or undo it all",
   details:
     "The goods must be unused, and never have had another owner. Staff need an approval if the reversal writes anything off.",
   examples: ['LOT-2040 --reason "Recorded twice" --as mia'],

@@ -9,7 +9,9 @@ import {
   DELIVERY_ITEMS_MAX,
   DELIVERY_REFERENCE_BYTES_MAX,
   type DeliveryItem,
+  type DeliveryNote,
   deliveredLots,
+  type LotQuantities,
   listPositions,
   type OutsideDelivery,
   type Positions,
@@ -24,12 +26,14 @@ import { despiteWarningsField } from "../fields/warnings.ts";
 import { describePartner, partnerNamed } from "../files/partner-list.ts";
 import { isLotMarked } from "../production/lot-recalls.ts";
 import { expandSerials } from "../production/serials.ts";
+import { totalOf } from "../production/stock-changes.ts";
 import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { findOutsideDelivery, resolveBatchLabel } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
+import { suggest } from "../runtime/task.ts";
 import { findDelivery, nameItem } from "./delivery-lookup.ts";
 import {
   arrivalsOf,
@@ -191,6 +195,23 @@ interface ReturnInput extends Partial<Pick<Processing, "newPart" | "newBatch">> 
   readonly lines?: readonly ReceiptLine[] | undefined;
   readonly serials?: readonly string[] | undefined;
   readonly isReversal?: boolean;
+  readonly scrapRest?: boolean;
+}
+
+export const SCRAP_REST = field.flag(
+  "The subcontractor scrapped the rest",
+  "All goods of the despatch that have not come back are written off",
+);
+const SCRAPPED = "Scrapped by the subcontractor";
+
+/** The goods that are still outside after the arrival of `arrived`. */
+function scrappedRest({ items }: DeliveryNote, arrived: LotQuantities) {
+  const rest = items.flatMap((item) => {
+    const quantity = quantityOutside(item) - totalOf(arrived.filter((it) => equalBytes(it.lot, item.lot)));
+    return quantity > 0 ? [{ item, goods: { lot: item.lot, quantity: Quantity.of(quantity) } }] : [];
+  });
+  if (rest.length > 0) return rest;
+  throw new InputError("no goods are left to write off", "Enter only the quantity that has arrived, or 0.");
 }
 
 async function returnedGoods(client: TaskClient, item: DeliveryItem, stated: Quantity, input: ReturnInput) {
@@ -214,6 +235,12 @@ async function buildReturn(
   processing: Processing | undefined,
 ) {
   const step = subcontractOf(note);
+  if (input.scrapRest && (step === undefined || input.reason !== undefined))
+    throw new InputError(
+      `"${SCRAP_REST.options.label}" applies only to a subcontracted step, and takes no reason`,
+      "Leave one of them out.",
+      "NOT_APPLICABLE",
+    );
   const reason = input.reason ?? (step && `Back from the subcontractor: ${step}`);
   const name = await describePartner(client, partner);
   // A supplier's delivery note can have the number of an own despatch, which must not come back by mistake.
@@ -225,7 +252,24 @@ async function buildReturn(
     );
   requireOutside(note.items);
   const expected = await expectedBack(client, note);
-  const arrivals = await arrivalsOf(client, expected, input.lines);
+  const stated = input.lines?.filter((it) => it.quantity?.digits !== 0n);
+  const arrivals = await arrivalsOf(client, expected, stated);
+  if (arrivals.length === 0 && !input.scrapRest)
+    throw new InputError(
+      "every quantity is zero",
+      `Enter what has arrived${step ? `, or choose "${SCRAP_REST.options.label}"` : ""}.`,
+      "QUANTITY_ZERO",
+      {
+        fix: step
+          ? suggest("shipment.receive", note.reference, { lines: "line 1=0", scrapRest: "true" })
+          : undefined,
+      },
+    );
+  if (arrivals.length === 0 && (processing ?? input.serials) !== undefined)
+    throw new InputError(
+      "no goods have arrived",
+      "Leave out the new part, the new batch and the serial numbers.",
+    );
   requireAtMostSent(expected, arrivals);
   if (arrivals.length > 1 && input.serials !== undefined)
     throw new InputError(
@@ -240,11 +284,16 @@ async function buildReturn(
     }),
   );
   const items = rows.map((it) => it.goods);
+  const rest = input.scrapRest ? scrappedRest(note, items) : [];
+  const writeOffs = rest.map(async ({ item, goods }) => {
+    const { label, value } = await lineOf(client, item, goods.quantity);
+    return { label: "Written off", value: `${value} of ${label}` };
+  });
   await client.confirm({
     title: input.isReversal
       ? `Reverse ${note.reference} to ${name}`
       : `Receive ${note.reference} back from ${name}`,
-    lines: rows.map((it) => it.line),
+    lines: [...rows.map((it) => it.line), ...(await Promise.all(writeOffs))],
     notes: [
       ...(input.isReversal || step ? [] : ["The goods enter quarantine."]),
       ...(token ? [CERTIFICATES_LOST] : []),
@@ -252,7 +301,11 @@ async function buildReturn(
       ...(input.isReversal ? [newReferenceAdvice(note.reference)] : []),
     ],
   });
-  return op("delivery.takeBack", { items, reason });
+  const parts = [
+    { items, reason },
+    { items: rest.map((it) => it.goods), reason: SCRAPPED },
+  ];
+  return parts.filter((it) => it.items.length > 0).map((it) => op("delivery.takeBack", it));
 }
 
 /** False if the goods have a warning, or if the caller may not release goods, as a warehouse role may not. */
@@ -283,12 +336,34 @@ export async function receiveBack(client: TaskClient, run: Run, reference: strin
   const delivery = await findDelivery(client, reference);
   const processing = processingOf(delivery, input);
   const receipt = await run.submit("take back", () => buildReturn(client, delivery, input, processing));
-  const goods = receipt.eventsOf("delivery.reduced").map(({ into, quantity }) => ({ lot: into, quantity }));
-  if (processing)
-    return { lots: [await makeProcessedBatch(client, run, goods, processing)], isReleased: true };
-  const lots = goods.map((it) => it.lot);
+  const events = receipt.eventsOf("delivery.reduced");
+  const scrapped = events.filter((it) => input.scrapRest && it.reason === SCRAPPED);
+  const goods = events
+    .filter((it) => !scrapped.includes(it))
+    .map(({ into, quantity }) => ({ lot: into, quantity }));
+  const lots = processing
+    ? [await makeProcessedBatch(client, run, goods, processing)]
+    : goods.map((it) => it.lot);
   const isExpected = input.isReversal === true || subcontractOf(delivery.note) !== undefined;
-  return { lots, isReleased: isExpected && (await release(client, run, lots)) };
+  const isReleased =
+    processing !== undefined || (isExpected && lots.length > 0 && (await release(client, run, lots)));
+  // This step is the last, because staff may need an approval for it.
+  if (scrapped.length > 0)
+    await writeOffScrap(
+      client,
+      run,
+      scrapped.map(({ into, quantity, positions }) => ({ lot: into, quantity, positions })),
+    );
+  return { lots, isReleased };
+}
+
+async function writeOffScrap(client: TaskClient, run: Run, goods: LotQuantities): Promise<void> {
+  try {
+    await run.submit("write off", () => goods.map((it) => op("lot.lose", { ...it, reason: SCRAPPED })));
+  } catch (error) {
+    client.warn("The receipt is recorded. The scrapped goods stay in quarantine until they are written off.");
+    throw error;
+  }
 }
 
 export function describeReturn({ isReleased }: { readonly isReleased: boolean }): string {

@@ -2,7 +2,16 @@
 
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
-import { bytesToKey, equalBytes, type Id, idFromText, isRejection, must, Quantity } from "@touchmark/core";
+import {
+  bytesToKey,
+  equalBytes,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  must,
+  Quantity,
+} from "@touchmark/core";
 import {
   batches,
   type DespatchItem,
@@ -27,11 +36,18 @@ import { byExpiryThenAge } from "../production/job-materials.ts";
 import { isLotMarked } from "../production/lot-recalls.ts";
 import { piecesOfLot } from "../production/pieces.ts";
 import { expandSerials } from "../production/serials.ts";
-import { batchNumberOf, coveredLots, isOpenLot, takeShare } from "../production/stock-changes.ts";
+import {
+  batchNumberOf,
+  coveredLots,
+  findOwnLots,
+  isOpenLot,
+  takeShare,
+} from "../production/stock-changes.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import { findSerials } from "../records/serial-lookup.ts";
+import { checkedWarningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
@@ -79,6 +95,40 @@ async function requireSameSteps(client: TaskClient, stock: readonly Stock[]): Pr
     "only some of these goods have been through a subcontracted step",
     `Name the lots to send, instead of the part or batch:\n${(await Promise.all(choices)).join("\n")}`,
     "AMBIGUOUS",
+  );
+}
+
+async function whyStopped(client: TaskClient, { id, record }: Found<"lot", Lot>) {
+  if (record.status === "QUARANTINED") return "in quarantine";
+  if (record.status === "BLOCKED") return "blocked";
+  return isOpenLot(record) && (await isLotMarked(client, id)) ? "with a warning" : undefined;
+}
+
+/** States how much of the wanted stock a quarantine or a warning stops, and lists those warnings. */
+async function shortageError(client: TaskClient, problem: string, isWanted: (lot: Lot) => boolean) {
+  const stopped: (Found<"lot", Lot> & { readonly why: string })[] = [];
+  for (const lot of await findOwnLots(client, (it) => it.left > 0 && isWanted(it))) {
+    const why = await whyStopped(client, lot);
+    if (why !== undefined) stopped.push({ ...lot, why });
+  }
+  if (stopped.length === 0)
+    return new InputError(
+      problem,
+      "Reserved or expired lots, failed batches and other revisions do not count. An order takes only the parts of its open lines.",
+      "QUANTITY_EXCEEDED",
+    );
+  const amounts = Array.from(Map.groupBy(stopped, (it) => `${it.why} ${it.record.unit}`).values(), (all) => {
+    const { why, record } = must(all[0], "a lot");
+    const total = all.reduce((sum, it) => sum + it.record.left, 0);
+    return `${formatMeasurement(total, record.unit)} ${why}`;
+  });
+  const ids = stopped.map((it) => idToText("lot", it.id));
+  const advice =
+    "To send such goods anyway, release any quarantine, and name their batch instead of the part.";
+  return new InputError(
+    `${problem}: you have ${amounts.join(" and ")}`,
+    [...new Set(await checkedWarningLines(client, ids)), advice].join("\n"),
+    "QUANTITY_EXCEEDED",
   );
 }
 
@@ -195,7 +245,8 @@ class Picker {
     for (const { id } of parts) versions.set(id, await this.versionsOf(id));
     const isOf = ({ version }: Lot, id: Id<"vers">) =>
       version !== undefined && versions.get(id)?.some((it) => equalBytes(it, version)) === true;
-    const found = await findOpenLots(client, (it) => parts.some(({ id }) => isOf(it, id)));
+    const isRequested = (lot: Lot) => parts.some(({ id }) => isOf(lot, id));
+    const found = await findOpenLots(client, isRequested);
     for (const { id, quantity } of parts) {
       const unit = unitOfVersion(await client.require(designVersions, id));
       let missing = quantity ? quantityIn(quantity, unit) : Number.POSITIVE_INFINITY;
@@ -218,13 +269,12 @@ class Picker {
         await this.take(stock, taken);
         missing -= taken;
       }
-      if (quantity !== undefined && missing > 0)
-        throw new InputError(
-          `your stock of ${await versionTitle(client, id)} is short by ${formatMeasurement(missing, unit)}`,
-          USABLE_STOCK,
-          "QUANTITY_EXCEEDED",
-        );
+      if (quantity === undefined || missing === 0) continue;
+      const problem = `your usable stock of ${await versionTitle(client, id)} is short by ${formatMeasurement(missing, unit)}`;
+      throw await shortageError(client, problem, (it) => isOf(it, id));
     }
+    if (this.items.length === 0)
+      throw await shortageError(client, "there is nothing to despatch", isRequested);
   }
 
   private stockOf({ id, record }: Found<"lot", Lot>): Stock {
@@ -302,9 +352,6 @@ class Picker {
   }
 }
 
-const USABLE_STOCK =
-  "Lots that are reserved, expired, recalled, in quarantine or from a failed batch do not count. Other revisions do not count either, and an order takes only the parts that it names.";
-
 /** With an order and no selection, picks everything that the order still needs and that is in stock. */
 export async function pickGoods(
   client: TaskClient,
@@ -327,6 +374,6 @@ export async function pickGoods(
   if (picker.items.length > 0) return picker;
   throw new InputError(
     "there is nothing to despatch",
-    `Name parts, lots or units that you have, or an order with open lines. ${USABLE_STOCK}`,
+    "Name parts, lots or units that you have, or an order with open lines.",
   );
 }

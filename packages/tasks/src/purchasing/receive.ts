@@ -23,7 +23,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { Field, type FieldContext, refuseFields, type Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
-import { describeReturn, receiveBack } from "./deliveries.ts";
+import { describeReturn, receiveBack, SCRAP_REST } from "./deliveries.ts";
 import { BEST_BEFORE, receiptLinesField, SUPPLIER_BATCH } from "./expected.ts";
 import { buildOrderReceipt, buildUnorderedReceipt } from "./outside-receipts.ts";
 import { PROCESSED_FIELDS } from "./processed-batch.ts";
@@ -143,6 +143,7 @@ const FIELDS = {
     .under("Outside partners"),
   reason: REASON.under("Outside partners"),
   ...PROCESSED_FIELDS,
+  scrapRest: SCRAP_REST.under("Subcontracted goods"),
   ...DIFFERENCE_FIELDS,
 };
 type ReceiptInput = Values<typeof FIELDS>;
@@ -202,7 +203,12 @@ async function receive(client: TaskClient, input: ReceiptInput, run: Run): Promi
       "Name the shipment or your purchase order. If there is neither, name only the supplier.",
     );
   if (typeof source !== "string")
-    refuseFields(FIELDS, input, ["newPart", "newBatch"], "goods that are not from an outside subcontractor");
+    refuseFields(
+      FIELDS,
+      input,
+      ["newPart", "newBatch", ...(input.scrapRest ? (["scrapRest"] as const) : [])],
+      "goods that are not from an outside subcontractor",
+    );
   if (source instanceof Uint8Array) return await receiveFromMember(client, run, input, async () => source);
   if (from instanceof Uint8Array)
     return await receiveFromMember(client, run, input, () => shipmentFrom(client, from));
@@ -216,8 +222,12 @@ async function receive(client: TaskClient, input: ReceiptInput, run: Run): Promi
   if (typeof source === "string") {
     refuseNewBatch(input, "goods that come back");
     const back = await receiveBack(client, run, source, input);
-    if ((input.newPart ?? input.newBatch) !== undefined) return await addedToStock(client, back.lots);
-    return { lots: back.lots, message: `Received the goods of ${source}. ${describeReturn(back)}` };
+    if (back.lots.length === 0) return { lots: [], message: `Wrote off the rest of ${source}.` };
+    const { lots, message } =
+      (input.newPart ?? input.newBatch) === undefined
+        ? { lots: back.lots, message: `Received the goods of ${source}. ${describeReturn(back)}` }
+        : await addedToStock(client, back.lots);
+    return { lots, message: input.scrapRest ? `${message} The rest is written off.` : message };
   }
   refuseFields(FIELDS, input, ["reason"], "goods from a supplier");
   if (source === undefined) {
@@ -244,6 +254,7 @@ export const receiveShipment = task({
     "lot.import",
     "delivery.takeBack",
     "lot.release",
+    "lot.lose",
     "job.declare",
     "licence.take",
   ],

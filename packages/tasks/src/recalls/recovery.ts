@@ -18,7 +18,12 @@ export async function readRecovery(client: TaskClient, id: Id<"rcll">) {
   );
   const partners = items.some((it) => it.outsideCustomer) ? await PartnerList.read(client) : undefined;
   const groups = Map.groupBy(items, (it) =>
-    JSON.stringify([(it.customer ?? it.outsideCustomer)?.join(), it.version?.join() ?? it.material, it.unit]),
+    JSON.stringify([
+      (it.customer ?? it.outsideCustomer)?.join(),
+      it.isAtSubcontractor,
+      it.version?.join() ?? it.material,
+      it.unit,
+    ]),
   );
   const rows = Array.from(groups.values(), (all) => {
     const { customer, outsideCustomer, ...goods } = must(all[0], "a sale");
@@ -40,7 +45,9 @@ export function describeRecovery({
   sent,
   returned,
   unit,
-}: Pick<Recovery, "sent" | "returned" | "unit">): string {
+  isAtSubcontractor,
+}: Omit<Recovery, "customer">): string {
+  if (isAtSubcontractor) return `${quantityText(sent, unit)} still at this subcontractor`;
   if (unit === "pcs") return `${returned} of ${counted(sent, "piece")} recovered`;
   return `${returned === 0 ? 0 : quantityText(returned, unit)} of ${quantityText(sent, unit)} recovered`;
 }

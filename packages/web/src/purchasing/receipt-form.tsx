@@ -26,7 +26,11 @@ const KINDS = {
     collapsed: ["damaged", "rejected", "missing"],
   },
   order: { shown: ["deliveryNote"], section: "", collapsed: [] },
-  subcontract: { shown: ["newPart", "newBatch"], section: "Serial numbers", collapsed: ["serials"] },
+  subcontract: {
+    shown: ["scrapRest", "newPart", "newBatch"],
+    section: "Serial numbers",
+    collapsed: ["serials"],
+  },
   return: { shown: ["reason"], section: "Serial numbers", collapsed: ["serials"] },
 } as const;
 
@@ -58,14 +62,17 @@ export function ReceiptForm({ kind, source, reference, partner, expected, warnin
   const open = expected.filter((it) => it.open > 0);
   const submit = () => {
     const arrived = open.filter((it) => !/^[0.,\s]*[a-z]*$/i.test(quantityOf(it).value));
-    if (arrived.length === 0) throw new InputError("every quantity is zero", "Enter what has arrived.");
+    if (arrived.length === 0 && kind !== "subcontract")
+      throw new InputError("every quantity is zero", "Enter what has arrived.");
     const rows = arrived.map((it) =>
       joinRow(ROWS.receiptLine.columns, [
         `line ${it.line + 1}`,
         ...[quantityOf(it), cell(it, "batch"), cell(it, "date")].map(({ value }) => value),
       ]),
     );
-    const entries = { ...fields.entries, lines: Object.keys(cells).length > 0 ? rows : [] };
+    // No lines would mean that everything has arrived.
+    const stated = rows.length > 0 ? rows : ["line 1=0"];
+    const entries = { ...fields.entries, lines: Object.keys(cells).length > 0 ? stated : [] };
     return start(receiveShipment, entries, { onDone: () => route(next), onError: fields.showError });
   };
   const { shown, section, collapsed } = KINDS[kind];

@@ -13,6 +13,7 @@ import {
   holdersOf,
   isGoingBack,
   lots,
+  quantityOutside,
   recalls,
   receiptAdjustments,
   refundRequests,
@@ -99,21 +100,19 @@ function saleToMember(state: StateView, id: Id<"ship">, lot: Id<"lot">) {
   const at = shipment.items.findIndex(({ receipt }) => receipt?.lot && equalBytes(receipt.lot, lot));
   const { accepted } = must(shipment.items[at]?.receipt, "the lot's receipt");
   const { return: returned = 0, lower = 0 } = state.get(receiptAdjustments, id)?.items[at] ?? {};
-  return { customer: shipment.receiver, outsideCustomer: undefined, sent: accepted - lower, returned };
+  const holder = { customer: shipment.receiver, outsideCustomer: undefined, isAtSubcontractor: false };
+  return { ...holder, sent: accepted - lower, returned };
 }
 
 /** OP-6: goods that were offered to a member count for that member, once it has received them. */
 function saleOutside(state: StateView, seller: Id<"acct">, lot: Id<"lot">, reversals: readonly Row[] = []) {
   const delivery = outsideDeliveryOf(state, seller, lot);
-  if (delivery === undefined || delivery.isSubcontract) return undefined;
-  const { quantity, offered, returned } = delivery.item;
+  if (delivery === undefined) return undefined;
+  const { partner, item, isSubcontract } = delivery;
+  const holder = { customer: undefined, outsideCustomer: partner, isAtSubcontractor: isSubcontract };
+  if (isSubcontract) return { ...holder, sent: quantityOutside(item), returned: 0 };
   const reversed = reversals.reduce((sum, it) => sum + numberIn(it, "quantity"), 0);
-  return {
-    customer: undefined,
-    outsideCustomer: delivery.partner,
-    sent: quantity - offered - reversed,
-    returned: returned - reversed,
-  };
+  return { ...holder, sent: item.quantity - item.offered - reversed, returned: item.returned - reversed };
 }
 
 /** Each despatch splits off a lot, so a lot has at most one sale. */
