@@ -124,7 +124,7 @@ async function shortageError(client: TaskClient, problem: string, isWanted: (lot
   });
   const ids = stopped.map((it) => idToText("lot", it.id));
   const advice =
-    "To send such goods anyway, release any quarantine, and name their batch instead of the part.";
+    "Only released goods can be sent. To send goods despite a warning, name their batch instead of the part.";
   return new InputError(
     `${problem}: you have ${amounts.join(" and ")}`,
     [...new Set(await checkedWarningLines(client, ids)), advice].join("\n"),
@@ -274,7 +274,11 @@ class Picker {
       throw await shortageError(client, problem, (it) => isOf(it, id));
     }
     if (this.items.length === 0)
-      throw await shortageError(client, "there is nothing to despatch", isRequested);
+      throw await shortageError(
+        client,
+        "there is nothing to despatch",
+        (it) => isRequested(it) && this.openQuantity(it.version) > 0,
+      );
   }
 
   private stockOf({ id, record }: Found<"lot", Lot>): Stock {
