@@ -1,11 +1,18 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { NodePassportSource, readDelivery } from "@touchmark/client/light";
 import { assert, bytesToHex } from "@touchmark/core";
 import { loggerReadingDigest } from "@touchmark/state";
 import { recordOptions } from "@touchmark/tasks/internal/forms";
-import { batchStockField, isOpenLot, readSupplyChain } from "@touchmark/tasks/internal/production";
+import { describeOperations } from "@touchmark/tasks/internal/operations";
+import {
+  batchStockField,
+  groupSupplyChain,
+  isOpenLot,
+  readSupplyChain,
+} from "@touchmark/tasks/internal/production";
 import * as purchasing from "@touchmark/tasks/internal/purchasing";
 import { expect } from "vitest";
 import { scratchFile } from "../support/devnet.ts";
@@ -146,6 +153,39 @@ taskStories("purchasing", {
     await story.run(importRate("19 %"));
     expect(await run("purchase show PO3")).toMatch(/159\.60 EUR.*999\.60 EUR.*8\.40 EUR \+ 19% VAT/s);
     expect(await story.failure(importRate("7"))).toContain("+ 19% VAT");
+  },
+
+  async "a batch in two deliveries or two lots is shown whole, in the user's unit"(story) {
+    const [mia, run] = [await story.as("mia"), (line: string) => story.run(`${line} --as mia`)];
+    const parts = [{ number: "BRASS", revision: "", name: "Brass bar", unit: "mg" }];
+    const [registration] = await describeOperations(mia, [op("part.register", { parts, currency: "EUR" })]);
+    expect.soft(registration?.lines[0]?.value).toMatch(/unit "?kg/);
+
+    for (const part of ["BRASS --unit kg", "VALVE"]) await run(`part create ${part}`);
+    await run('purchase create PO1 --from Acme --line "BRASS=50kg at 8.40" --vat 19%');
+    expect(await run("purchase show PO1")).not.toContain("Value received");
+    for (const amount of ["30kg", "20.6kg"])
+      await run(`shipment receive PO1 --line BRASS=${amount} --batch B77`);
+    expect.soft(await run("purchase show PO1")).toMatch(/499\.80 EUR.*Value received.*505\.80 EUR/s);
+
+    await run("production batch create VALVE 25 --number V-1 --lot B77=20kg");
+    const { arrows } = groupSupplyChain(await readSupplyChain(mia, "V-1"));
+    expect
+      .soft(arrows.map((it) => [it.to.first.name, ...it.movements.map(({ quantity }) => quantity)]))
+      .toEqual([
+        ["V-1", 20_000_000],
+        ["B77", 30_000_000, 20_600_000],
+      ]);
+
+    await run("production lot split V-1 8");
+    const { link } = await story.json<{ link: string }>(
+      "shipment despatch DN-1 --to Nord --part VALVE=25 --as mia",
+    );
+    expect.soft((await purchasing.listShipments(mia, {})).items[0]?.goods).toBe("25pcs of VALVE");
+    expect(await readDelivery(new NodePassportSource(mia.api, mia.light), link)).toMatchObject({
+      note: { items: { length: 2 } },
+      items: [{ number: "V-1", quantity: 25 }],
+    });
   },
 
   async "an approver reads a count, and expired goods warn when they are consumed, despatched or received"(

@@ -1,5 +1,5 @@
 /** OP-4: what an outside customer reads with the link on its delivery note. All of it is proven. */
-import { bytesToHex, type Digest, hexToBytes, isRejection, toDigest } from "@touchmark/core";
+import { bytesToHex, type Digest, hexToBytes, isRejection, must, Quantity, toDigest } from "@touchmark/core";
 import {
   attachments,
   batches,
@@ -80,6 +80,21 @@ async function readGoods(source: PassportSource, item: DeliveredGoods) {
 export type ProvenDeliveredGoods = Awaited<ReturnType<typeof readGoods>>;
 export type ProvenDeliveryItem = DeliveryItem & ProvenDeliveredGoods;
 
+/** Adds up the lots of a batch, unless their warnings or certificates differ. */
+function byBatch(items: readonly ProvenDeliveryItem[]): readonly ProvenDeliveryItem[] {
+  const groups = Map.groupBy(items, ({ batch, lot, recalls, warnings, certificates }) =>
+    JSON.stringify([batch ?? lot, recalls, warnings, certificates], (_, it) =>
+      typeof it === "bigint" ? `${it}` : it,
+    ),
+  );
+  return Array.from(groups.values(), (all) => {
+    const sum = (name: "quantity" | "returned" | "offered") =>
+      Quantity.of(all.reduce((total, it) => total + it[name], 0));
+    const totals = { quantity: sum("quantity"), returned: sum("returned"), offered: sum("offered") };
+    return { ...must(all[0], "an item"), ...totals };
+  });
+}
+
 /** `link` is the address on the delivery note, or its last part. Throws if the node cannot prove a record. */
 export async function readDelivery(source: PassportSource, link: string) {
   const hex = new RegExp(`${DELIVERY_PREFIX}([0-9a-f]{64})$`).exec(link)?.[1];
@@ -99,7 +114,7 @@ export async function readDelivery(source: PassportSource, link: string) {
   return {
     status: "found",
     note,
-    items,
+    items: byBatch(items),
     hasBacklog,
     sender: await readParty(source, note.sender),
     time: proven.time,

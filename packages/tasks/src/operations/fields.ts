@@ -1,7 +1,14 @@
 /** Writes the fields of any operation from its schema, with names, units and money. */
 
 import { formatShare } from "@touchmark/client/files";
-import { durationInWords, formatMoney, quantityText, shownField, shownKind } from "@touchmark/client/text";
+import {
+  durationInWords,
+  formatMoney,
+  formatUnit,
+  quantityText,
+  shownField,
+  shownKind,
+} from "@touchmark/client/text";
 import {
   Amount,
   bytesToHex,
@@ -177,6 +184,8 @@ export class FieldWriter {
     if (typeof value === "number") return await this.number(name, shape, value, scope);
     if (typeof value === "boolean") return value ? "yes" : "no";
     if (typeof value === "bigint") return timeText(name, shape, value);
+    if (name === "unit" && typeof value === "string" && !this.options.isComplete)
+      return quoted(formatUnit(value));
     if (!(value instanceof Uint8Array))
       return shape.kind === "choice" ? words(`${value}`) : isInline ? quoted(`${value}`) : `${value}`;
     if (shape.kind === "id") return await this.subjects.name(shape.of, value);

@@ -53,6 +53,14 @@ function withoutIntermediates({ roots, nodes, movements }: SupplyChain): readonl
 /** By the key of a lot: the first lot of its batch in the chain, in whose box it is drawn. */
 function firstLotsOf({ root, roots, nodes }: SupplyChain, movements: readonly Movement[]) {
   const sources = new Map(roots.slice(1).map((it) => [it.key, root.key]));
+  // BA-4: the deliveries of one supplier with the same part and number are one batch.
+  const deliveries = Map.groupBy(nodes.values(), ({ key, record }) =>
+    record?.outsideSupplier && record.name
+      ? JSON.stringify([record.outsideSupplier, record.version?.join(), record.name])
+      : key,
+  );
+  for (const [first, ...later] of deliveries.values())
+    for (const it of later) if (first && !roots.includes(it)) sources.set(it.key, first.key);
   for (const { from, to, kind } of movements) {
     const isOneBatch =
       ["split", "restored", "recovered"].includes(kind) ||

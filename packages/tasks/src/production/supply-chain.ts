@@ -1,8 +1,9 @@
 /** Both directions of a trace as one graph, in which companies are nodes too. It is not proven. */
 import type { TraceDirection, TraceEdge, TraceNode, Warning } from "@touchmark/api";
-import { InputError } from "@touchmark/client";
+import { InputError, ignoreDenial } from "@touchmark/client";
 import { quantityText } from "@touchmark/client/text";
-import { type Id, type IdKind, idToText, must } from "@touchmark/core";
+import { type Id, type IdKind, idFromText, idToText, isRejection, must } from "@touchmark/core";
+import { readerOf } from "../reads/read-fields.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
@@ -15,6 +16,7 @@ import {
   traceRecords,
   withoutImplicitJobs,
 } from "./trace.ts";
+import { readBatches } from "./whole-batch.ts";
 
 /** The movements that are read in each direction. */
 export const CHAIN_MOVEMENTS = { default: 2_000, max: 20_000 } as const;
@@ -235,6 +237,24 @@ async function describeMatch(client: TaskClient, id: string): Promise<string> {
   return `  ${id}  ${parts.filter(Boolean).join(", ")}`;
 }
 
+/** A trace reaches only the deliveries of a bought batch that were used. This adds the others. */
+async function traceSources(client: TaskClient, roots: readonly string[], limit: number): Promise<Trace> {
+  const trace = (from: readonly string[]) =>
+    traceFrom(client, { roots: from }, { limit, direction: "backward" });
+  const [used, me] = [await trace(roots), await readerOf(client)];
+  const bought = [...used.nodes.values()]
+    .filter((it) => it.outsideSupplier !== undefined && !roots.includes(it.id))
+    .map((it) => idFromText("lot", it.id))
+    .filter((it) => !isRejection(it));
+  const batches = me && (await readBatches(client, me, bought).catch(ignoreDenial));
+  const entries = [...new Set(batches?.values())].flatMap((it) =>
+    it.entries.map((id) => idToText("lot", id)),
+  );
+  const others = await trace(entries.filter((it) => !used.nodes.has(it)).slice(0, limit));
+  const deliveries = [...others.nodes].filter(([, it]) => it.outsideSupplier !== undefined);
+  return { ...used, nodes: new Map([...used.nodes, ...deliveries]) };
+}
+
 /** `goods` must name one batch or other record, as for `traceRecords`. */
 export async function readSupplyChain(
   client: TaskClient,
@@ -254,7 +274,7 @@ export async function readSupplyChain(
       "AMBIGUOUS",
     );
   }
-  return await chainOf(client, forward, await traceFrom(client, { roots }, { limit, direction: "backward" }));
+  return await chainOf(client, forward, await traceSources(client, roots, limit));
 }
 
 /** Who has the traced goods, or products that contain them. */

@@ -89,14 +89,18 @@ export async function describeLines(
   });
   const isPriced = lines.every((it) => it.price !== undefined);
   const total = isPriced ? purchaseTotal(lines) : undefined;
-  return { rows: await Promise.all(rows), currency, total, totals: totalsOf(lines, currency) };
+  const received = lines.reduce((sum, it, at) => sum + lineAmount(it.price, delivered[at]?.received ?? 0), 0);
+  return { rows: await Promise.all(rows), currency, total, received, totals: totalsOf(lines, currency) };
 }
 
 type PurchaseTable = Awaited<ReturnType<typeof describeLines>>;
 export type PurchaseRow = PurchaseTable["rows"][number];
 
-export function describeTotals({ totals }: PurchaseTable): string {
-  return totals.map((it) => `${it.label}: ${it.value}.`).join(" ");
+export function describeTotals({ totals, total, received, currency }: PurchaseTable): string {
+  const sentences = totals.map((it) => `${it.label}: ${it.value}.`);
+  if (total !== undefined && received > 0 && received !== total)
+    sentences.push(`Value received at these prices, ${WITH_VAT}: ${formatMoney(received, currency)}.`);
+  return sentences.join(" ");
 }
 
 /** A node can deny that a part number exists, and suggest another company's part or design of the same name. */

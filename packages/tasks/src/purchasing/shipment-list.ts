@@ -166,10 +166,14 @@ async function merge(sources: readonly Source[], limit: number, cursor: string |
   }
 }
 
+/** Adds up the lots of each part. */
 async function describeGoods(client: TaskClient, items: readonly Goods[]): Promise<string> {
-  const { version, quantity, unit } = must(items[0], "an item");
+  const parts = Map.groupBy(items, (it, at) => it.version?.join() ?? at);
+  const [first = []] = parts.values();
+  const { version, unit } = must(first[0], "an item");
+  const quantity = first.reduce((sum, it) => sum + it.quantity, 0);
   const title = version && (await findVersionTitle(client, version).catch(ignoreDenial));
-  const more = items.length > 1 ? `, and ${items.length - 1} more` : "";
+  const more = parts.size > 1 ? `, and ${parts.size - 1} more` : "";
   return `${formatMeasurement(quantity, unit)}${title ? ` of ${title}` : ""}${more}`;
 }
 

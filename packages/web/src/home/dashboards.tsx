@@ -56,10 +56,10 @@ export const DASHBOARDS: readonly DashboardView[] = [
     label: "Production and sales",
     roles: ["maker"],
     staff: ["production", "finance"],
-    stats: [ordersDueStat, totalStat("Output", "made"), yieldStat, totalStat("Sales", "sales")],
+    stats: [ordersDueStat, totalStat("Output of all stages", "made"), yieldStat, totalStat("Sales", "sales")],
     cards: [
       ordersDue,
-      dailyChart("Output", "made", "Units and batches made each day"),
+      dailyChart("Output", "made", "Made each day. Goods count again when they become another part or batch"),
       yieldChart,
       salesChart,
     ],

@@ -35,8 +35,16 @@ export function optionsOf(words: readonly string[]): readonly ControlOption[] {
 
 function GoodsQuantity({ goods, ...props }: ValueProps<string> & { readonly goods: string }) {
   const paused = useAfterPause(goods);
-  const unit = valueOfLoad(useRead((client) => usualUnitOf(client, paused), [paused]));
-  return <QuantityField {...props} isMeasured={false} usualUnit={unit} />;
+  const unit = useRead((client) => usualUnitOf(client, paused), [paused]);
+  const isReadingUnit = paused !== goods || unit.status === "loading";
+  return (
+    <QuantityField
+      {...props}
+      isMeasured={false}
+      usualUnit={valueOfLoad(unit)}
+      isReadingUnit={isReadingUnit}
+    />
+  );
 }
 
 export function ValueControl({ editor, currency, goods = "", ...props }: EditorProps<Editor>) {

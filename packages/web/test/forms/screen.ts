@@ -61,6 +61,7 @@ export class Screen {
       await setImmediate();
       if (this.effects.length > 0) for (const effect of this.effects.splice(0)) effect();
       else if ([...this.loads].some((it) => it.state.status === "loading")) await sleep(2);
+      else if (this.body.querySelector("input[aria-busy=true]")) await sleep(2);
       else return;
     }
   }

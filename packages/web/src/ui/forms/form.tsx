@@ -1,7 +1,10 @@
 import type { ComponentChildren } from "preact";
+import { useRef } from "preact/hooks";
 import { Button } from "../button.tsx";
 import { ErrorNotice } from "../states.tsx";
 import { useSubmit } from "./use-submit.ts";
+
+const BUSY_POLL_MS = 20;
 
 export interface FormProps {
   /** The form shows what this function throws. */
@@ -26,13 +29,20 @@ export function Form(props: FormProps) {
     onCancel,
     cancelLabel = "Cancel",
   } = props;
-  const { submit, isBusy, error } = useSubmit(async () => await props.onSubmit());
+  const [form, latest] = [useRef<HTMLFormElement>(null), useRef(props)];
+  latest.current = props;
+  const { submit, isBusy, error } = useSubmit(async () => {
+    // A quantity is incomplete until the unit of its goods has been read.
+    while (form.current?.querySelector("input[aria-busy=true]"))
+      await new Promise((resolve) => setTimeout(resolve, BUSY_POLL_MS));
+    if (form.current) await latest.current.onSubmit();
+  });
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     void submit();
   };
   return (
-    <form class="stack" onSubmit={onSubmit}>
+    <form ref={form} class="stack" onSubmit={onSubmit}>
       {props.children}
       {error !== undefined && <ErrorNotice error={error} />}
       {submitLabel !== undefined && (

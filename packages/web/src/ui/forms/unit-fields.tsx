@@ -1,5 +1,5 @@
 /** Controls for a number with its unit, and for a time. Their values are texts such as "25kg" and "14d". */
-import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Field, TextField, type ValueProps } from "./fields.tsx";
 import "./controls.css";
 
@@ -43,14 +43,18 @@ function splitQuantity(text: string): Parts {
   return [number, unit];
 }
 
+interface QuantityProps extends ValueProps<string> {
+  readonly isMeasured: boolean;
+  readonly usualUnit?: string | undefined;
+  readonly isReadingUnit?: boolean;
+}
+
 /** A measured value can be negative, and a phone's decimal keypad has no minus sign. */
-export function QuantityField(
-  props: ValueProps<string> & { readonly isMeasured: boolean; readonly usualUnit?: string | undefined },
-) {
+export function QuantityField(props: QuantityProps) {
   const [{ number, unit, change, input }, list] = [useUnit(props, splitQuantity), useId()];
   const proposed = useRef("");
   // The unit follows the chosen goods, unless the user has entered another.
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (props.usualUnit === undefined) return;
     if (unit === "" || unit === proposed.current) change(number, props.usualUnit);
     proposed.current = props.usualUnit;
@@ -63,6 +67,7 @@ export function QuantityField(
           <input
             class="input unit-input"
             aria-label="Measured in"
+            aria-busy={props.isReadingUnit === true && number !== "" && unit === ""}
             placeholder="unit"
             autocapitalize="none"
             list={list}
