@@ -59,13 +59,13 @@ function positionOf(text: string): Position {
 
 /** Answers with one page of the events that match both `fixed` and the request's own parameters. */
 export async function answerQuery(
-  { db, pool, settings }: EpcisContext,
+  { db, pool }: EpcisContext,
   call: Call,
   caller: ApiKey,
   fixed: EpcisParameters,
   queryName = "SimpleEventQuery",
 ): Promise<JsonObject> {
-  const paging = new Paging(call, settings.publicUrl);
+  const paging = new Paging(call);
   const query = parseEpcisQuery([...fixed, ...paging.parameters]);
   const after = paging.position === undefined ? undefined : positionOf(paging.position);
   const { events, next } = await pool.run(caller.name, "searchEvents", db.path, query, paging.perPage, after);
@@ -88,8 +88,8 @@ function collectionEndpoints(
   context: EpcisContext,
   { name, fields, parameter, builtIn = [] }: (typeof COLLECTIONS)[number],
 ): readonly Endpoint[] {
-  const { db, pool, settings } = context;
-  const pagingOf = (call: Call) => new Paging(call, settings.publicUrl).rejectParameters();
+  const { db, pool } = context;
+  const pagingOf = (call: Call) => new Paging(call).rejectParameters();
   return [
     get(`/${name}`, async (call, caller) => {
       const paging = pagingOf(call);
