@@ -245,7 +245,7 @@ async function traceSources(client: TaskClient, roots: readonly string[], limit:
   const bought = [...used.nodes.values()]
     .filter((it) => it.outsideSupplier !== undefined && !roots.includes(it.id))
     .map((it) => idFromText("lot", it.id))
-    .filter((it) => !isRejection(it));
+    .flatMap((it) => (isRejection(it) ? [] : [it]));
   const batches = me && (await readBatches(client, me, bought).catch(ignoreDenial));
   const entries = [...new Set(batches?.values())].flatMap((it) =>
     it.entries.map((id) => idToText("lot", id)),
