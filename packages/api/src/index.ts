@@ -45,6 +45,7 @@ export {
   type MovementReason,
 } from "./domains.ts";
 export * from "./endpoints/blocks.ts";
+export * from "./endpoints/consensus-text.ts";
 export * from "./endpoints/dashboards.ts";
 export * from "./endpoints/deal.ts";
 export { withoutDomains } from "./endpoints/disabled-domains.ts";

@@ -42,6 +42,13 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
     networkHeight: undefined,
     consensus: { view: View.of(5), leader: keyOf(1) },
     mempool: 7,
+    viewChanges: [
+      {
+        ...{ time: Nanos.of(0n), epoch: Epoch.of(2), height: Height.of(1_200), view: View.of(5) },
+        previousLeader: { key: keyOf(0), name: names[0] },
+        reason: "P-5 TIMER",
+      },
+    ],
     ledger: { active: 1, scheduled: undefined, supported: 1, secret: undefined },
     activity: { step: Duration.of(5n * SECOND), items: [interval, { ...interval, transactions: 1 }] },
     validators: names.map((name, at) => ({
@@ -68,6 +75,7 @@ test("N-535 the picture has the rates of the last complete interval, the leader 
   expect(text).toMatch(/^Throughput +1,000 tx\/s, 2 blocks\/s/m);
   expect(text).toMatch(/^Finality +25 ms mean, 80 ms max/m);
   expect(text).toContain("epoch 2, view 5, leader Bolt");
+  expect(text).toContain("View change 0 ms ago, replaced Acme. No block arrived in time");
   expect(text).toMatch(/^01010101\* active +up +3 +-2.5 ms +1 ms +1.2.3 \(1\) +Bolt$/m);
   expect(text).toMatch(/^02020202 +active +down /m);
 });

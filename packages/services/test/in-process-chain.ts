@@ -220,6 +220,7 @@ export class InProcessChain {
           consensus: undefined,
           mempool: 0,
           members: [],
+          viewChanges: [],
         },
       }),
       metrics: async () => "",

@@ -42,7 +42,7 @@ test("a devnet whose nodes halt at startup reports the diagnosis, and names --pr
   expect(err).toContain("Use the same --protocol");
 });
 
-test("P-20 P-21 nodes follow a fork's election, replace a killed leader, and refuse it without the fork", async () => {
+test("P-20 P-21 N-536 nodes follow a fork's election, replace a killed leader, and refuse it without the fork", async () => {
   const network = await TestNetwork.create({ flags: ["--index-enabled", "false"] });
   onTestFinished(() => TestNetwork.stopAll());
   await network.startNodes(network.validators, "--consensus-protocol", SHUFFLED);
@@ -64,6 +64,12 @@ test("P-20 P-21 nodes follow a fork's election, replace a killed leader, and ref
   await network.kill(first);
   await network.pay(other);
   await network.until("the next leader", async () => (await checkedLeader(other)) !== first);
+  const { viewChanges = [], status } = await network.api(other).call(getOverview, {});
+  expect(viewChanges.map((it) => it.previousLeader.name)).toContain(`Registrar ${first}`);
+  // N-537: the standard election would name the wrong leader.
+  const block = await network.api(other).block(status.finalHeight);
+  expect(block.leader).toBeUndefined();
+  expect(block.signers?.map((it) => it.name)).toContain(`Registrar ${other}`);
 
   network.start(first);
   for (const node of [first, other]) await network.untilLogged(node, "different consensus protocols");

@@ -1,7 +1,9 @@
+import { listValidators } from "@touchmark/api";
 import { op } from "@touchmark/client";
 import { Amount, bytesToHex, idToText } from "@touchmark/core";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
+import { checkLayout } from "./support/accessibility.ts";
 import { alterResponses, goTo, settled, visit } from "./support/browser.ts";
 import { button, card, fill } from "./support/controls.ts";
 import { clientOf, webDevnet } from "./support/devnet.ts";
@@ -24,6 +26,9 @@ test("a new transaction appears live with its operation and block, and is not sh
   await card(page, "Summary").getByRole("link", { name: /^#/ }).click();
   await page.getByRole("heading", { name: `Block ${height.toLocaleString("en-GB")}` }).waitFor();
   await card(page, "Summary").getByText("Verified in this browser").waitFor();
+  const validator = (await (await clientOf("cy")).api.call(listValidators)).items[0]?.name;
+  const consensus = await card(page, "Consensus and state").innerText();
+  expect(consensus).toMatch(new RegExp(`View\\s+0\\s+Leader\\s+${validator}\\s.*Signers\\s+${validator}`, "s"));
 
   await alterResponses(page, "**/v1/transactions/*", (it) => it.replaceAll('"amount":123', '"amount":999'));
   await goTo(page, "/explorer");
@@ -32,10 +37,21 @@ test("a new transaction appears live with its operation and block, and is not sh
   expect(await page.locator("main").innerText()).not.toContain("9.99");
 });
 
-test("a search opens a record by the start of its id, and the API reference sends a request", async () => {
+test("the validators page shows view changes, a search opens a record by the start of its id, and the API reference sends a request", async () => {
   const bob = idToText("acct", actors.account("bob"));
   const page = await visit("/explorer/validators");
   await page.getByText("This node", { exact: true }).waitFor();
+  // The test chain has no consensus, so it has no leader and never changes its view.
+  await alterResponses(page, "**/v1/overview", (body) => {
+    const overview = JSON.parse(body);
+    const [{ key, name }] = overview.validators;
+    const change = { time: overview.time, epoch: 0, height: 1, view: 1, previousLeader: { key, name } };
+    const viewChanges = [{ ...change, reason: "P-5 TIMER" }];
+    return JSON.stringify({ ...overview, consensus: { view: 1, leader: key }, viewChanges });
+  });
+  await card(page, "Latest view changes").getByText("No block arrived in time").waitFor();
+  await card(page, "Validator set").getByText("Leader", { exact: true }).waitFor();
+  await checkLayout(page, "validators after a view change");
   await search(page, bob.slice(0, 14));
   await page.getByRole("heading", { level: 1, name: /bob/i }).waitFor();
   const [saved] = await Promise.all([page.waitForEvent("download"), button(page, "Download proof").click()]);

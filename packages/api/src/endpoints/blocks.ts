@@ -1,6 +1,6 @@
 /** Blocks and their events. */
 
-import { finalityCertificate } from "@touchmark/consensus";
+import { finalityCertificate, VALIDATORS_MAX } from "@touchmark/consensus";
 import {
   boolean,
   digestSchema,
@@ -13,11 +13,13 @@ import {
   tuple,
   txidSchema,
   type ValueOf,
+  View,
 } from "@touchmark/core";
 import { countSchema, registry } from "@touchmark/state";
 import { get, jsonResponse, STREAM_TYPE } from "../declaration/endpoint.ts";
 import { CURSOR_PATTERN, PAGE_MAX, pageLimit, pageOf } from "../declaration/pages.ts";
 import { heightParameter, integerParameter, textParameter } from "../declaration/parameters.ts";
+import { namedValidator } from "./node.ts";
 import { hasCustomKinds } from "./transactions.ts";
 
 const blockFields = {
@@ -53,12 +55,19 @@ export const blockResponse = tuple({
   next: optional(countSchema),
   /** The finality certificate of this height, or of a later one, which makes this block final too. */
   finality: optional(finalityCertificate),
+  /** N-537: the validators that signed `finality`. */
+  signers: optional(list(namedValidator, 1, VALIDATORS_MAX)),
+  /** N-537: the view in which the block became final. Absent unless the block's own certificate names it. */
+  view: optional(View.schema),
+  /** The leader of `view`. Absent on a chain that runs a consensus fork. */
+  leader: optional(namedValidator),
 });
 export type BlockResponse = ValueOf<typeof blockResponse>;
 
 export const getBlock = get("/v1/blocks/{height}", {
   visibility: "public",
-  description: "Returns a block, its finality certificate and a page of its transactions.",
+  description:
+    "Returns a block, its finality certificate, its signers, view and leader, and a page of its transactions.",
   parameters: { height: heightParameter },
   query: {
     from: integerParameter("Index of the first transaction to return.", { defaultValue: 0 }),

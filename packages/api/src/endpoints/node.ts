@@ -34,8 +34,14 @@ const MEMBERS_MAX = 64;
 const PEERS_MAX = 1_024;
 const BANS_MAX = 4_096;
 const ACTIVITY_INTERVALS_MAX = 100;
+/** N-536: how many of its latest view changes a node remembers. */
+export const VIEW_CHANGES_MAX = 20;
 
 const publicKey = binary(32);
+
+/** A validator's key, and the name of the participant that operates it. */
+export const namedValidator = tuple({ key: publicKey, name: optional(text(1, 64)) });
+export type NamedValidator = ValueOf<typeof namedValidator>;
 
 export const statusResponse = tuple({
   chainId: text(1, 64),
@@ -154,7 +160,11 @@ export const getActivity = get("/v1/activity", {
 export const validatorsResponse = tuple({
   epoch: Epoch.schema,
   /** The current set, plus validators that are joining or leaving it. */
-  items: list(tuple({ key: publicKey, isInSet: boolean, record: validators.value }), 0, MEMBERS_MAX),
+  items: list(
+    tuple({ key: publicKey, name: optional(text(1, 64)), isInSet: boolean, record: validators.value }),
+    0,
+    MEMBERS_MAX,
+  ),
 });
 export type ValidatorsResponse = ValueOf<typeof validatorsResponse>;
 
@@ -252,6 +262,21 @@ const overviewValidator = tuple({
 });
 export type OverviewValidator = ValueOf<typeof overviewValidator>;
 
+/** N-536: this node left a view. Other nodes can have left it for another reason. */
+const viewChange = tuple({
+  time: Nanos.schema,
+  epoch: Epoch.schema,
+  /** This node's final height at that time. */
+  height: Height.schema,
+  /** The view that this node moved to. */
+  view: View.schema,
+  /** The leader of the view before `view`. */
+  previousLeader: namedValidator,
+  /** The consensus rule that caused the change, such as "P-5 TIMER". */
+  reason: text(1, 64),
+});
+export type ViewChange = ValueOf<typeof viewChange>;
+
 /** N-535. */
 export const overviewResponse = tuple({
   status: statusResponse,
@@ -273,13 +298,15 @@ export const overviewResponse = tuple({
   /** The last five minutes. */
   activity: activityResponse,
   validators: list(overviewValidator, 0, MEMBERS_MAX),
+  /** Newest first, since the node started. Absent unless the caller may read /v1/clocks. */
+  viewChanges: optional(list(viewChange, 0, VIEW_CHANGES_MAX)),
 });
 export type Overview = ValueOf<typeof overviewResponse>;
 
 export const getOverview = get("/v1/overview", {
   visibility: "filtered",
   description:
-    "Returns the network as this node sees it: heights, recent activity, the view and its leader, the mempool size and the validators. The operator also receives each validator's connection, lag, clock offset and version.",
+    "Returns the network as this node sees it: heights, recent activity, the view and its leader, the mempool size and the validators. The operator also receives each validator's connection, lag, clock offset and version, and the latest view changes that this node observed.",
   response: jsonResponse("The overview.", overviewResponse),
   problems: ["NODE_UNRESPONSIVE"],
 });

@@ -1,6 +1,7 @@
 /** N-373: describes upgrades in the same words in logs, commands and pages. */
 import { bytesToHex, MILLISECOND } from "@touchmark/core";
 import { quorumOf, type ScheduledUpgrade, type Upgrade } from "@touchmark/state";
+import { validatorNames } from "./consensus-text.ts";
 import type { ValidatorVersion } from "./node.ts";
 
 export function upgradeToText(upgrade: Upgrade): string {
@@ -13,13 +14,6 @@ export function upgradeToText(upgrade: Upgrade): string {
 export function scheduleToText({ upgrade, time }: Pick<ScheduledUpgrade, "upgrade" | "time">): string {
   const utc = new Date(Number(time / MILLISECOND)).toISOString().replace(/\.\d+/, "");
   return `${upgradeToText(upgrade)} at ${utc}`;
-}
-
-export function validatorNames(validators: readonly ValidatorVersion[]): string {
-  return validators
-    .map((it) => it.name ?? bytesToHex(it.key))
-    .sort((a, b) => a.localeCompare(b))
-    .join(", ");
 }
 
 /** For example "2 of 4 ready (Acme, Globex), 4 needed, or 3 after a second vote. Not ready: Hooli, Initech". */

@@ -14,6 +14,7 @@ import {
   readinessToText,
   scheduleToText,
   statusResponse,
+  validatorName,
   validatorNames,
   validatorsResponse,
   versionsResponse,
@@ -74,7 +75,9 @@ const blockCommand = command("chain block [height]", {
   if (text === undefined) return await printBlocks(session, limit);
   const response = await api.block(Height.of(parseInteger("height", text, 0, Number.MAX_SAFE_INTEGER)));
   const { transactions, finality, ...block } = objectOf(toJson(blockResponse, response));
-  out.record(isJson ? { ...block, transactions, finality } : block);
+  const { leader, signers } = response;
+  const names = { leader: leader && validatorName(leader), signers: signers && validatorNames(signers) };
+  out.record(isJson ? { ...block, transactions, finality } : { ...block, ...names });
   const rows: readonly Row[] = Array.isArray(transactions) ? transactions.filter(isObject) : [];
   if (!isJson) out.list(TRANSACTION_COLUMNS, rows, "No transactions.", { times: ["time"] });
   if (session.isCsv && response.next !== undefined)
@@ -140,7 +143,7 @@ const validatorsCommand = command("chain validators", {
   );
   const rotation = rows.some((it: Row) => it["nextSecret"]) ? ["nextSecret"] : [];
   out.list(
-    ["key", "status", "isInSet", "hasRecoveryKey", "participant", ...rotation],
+    ["name", "key", "status", "isInSet", "hasRecoveryKey", "participant", ...rotation],
     rows,
     "No validators.",
   );

@@ -1,5 +1,11 @@
 /** Lays out one picture of `touchmark chain top`. All text passes through `printable`, because others choose it. */
-import { type ActivityInterval, type Overview, type OverviewValidator, scheduleToText } from "@touchmark/api";
+import {
+  type ActivityInterval,
+  type Overview,
+  type OverviewValidator,
+  scheduleToText,
+  viewChangeCause,
+} from "@touchmark/api";
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { printable } from "../terminal/output.ts";
 import type { CheckResult } from "./doctor.ts";
@@ -27,6 +33,8 @@ export interface Canvas {
 const NANOS_PER_MS = 1e6;
 const NANOS_PER_SECOND = 1e9;
 const KEY_DIGITS = 8;
+/** `--json` has all that the node remembers. */
+const VIEW_CHANGES_SHOWN = 3;
 const [LABEL_WIDTH, VALUE_WIDTH] = [12, 32];
 const BARS = "▁▂▃▄▅▆▇█";
 /** Offsets from this size affect timestamps (S-7). */
@@ -93,6 +101,14 @@ function keyText(key: Uint8Array): string {
   return bytesToHex(key).slice(0, KEY_DIGITS);
 }
 
+function viewChangeLines({ viewChanges = [], time }: Overview): readonly Line[] {
+  return viewChanges.slice(0, VIEW_CHANGES_SHOWN).map((it) => {
+    const { name, key } = it.previousLeader;
+    const text = `${duration(time - it.time)} ago, replaced ${name ?? keyText(key)}. ${viewChangeCause(it)}`;
+    return field("View change", text);
+  });
+}
+
 function chainLines(overview: Overview, columns: number): readonly Line[] {
   const { status, time, networkHeight, consensus, mempool, ledger, validators } = overview;
   const age = status.horizon === undefined ? "" : `, ${duration(time - status.horizon)} ago`;
@@ -110,6 +126,7 @@ function chainLines(overview: Overview, columns: number): readonly Line[] {
     ]),
     ...activityLines(overview, columns),
     field("Consensus", `epoch ${status.epoch}${view}`),
+    ...viewChangeLines(overview),
     field("Mempool", `${count(mempool)} transaction${mempool === 1 ? "" : "s"}`),
     field(
       "Node",

@@ -226,6 +226,7 @@ export class Delivery {
     const { state } = this.context;
     const keepsValidators = !result.suspends && result.nextValidators === undefined;
     if (keepsValidators && isSameSettings(result.nextSettings, state.settings)) return;
+    state.endCalledAt ??= result.height;
     const end = result.height + state.params.window;
     if (end < state.epochEnd) state.epochEnd = Height.of(end);
   }

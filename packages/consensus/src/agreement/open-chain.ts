@@ -426,6 +426,11 @@ function timerDue(state: ReplicaState, parentHeight: number, from: bigint, to: b
  * V-3: whether a block is worth voting for. An empty block must serve a purpose, such as running a ledger
  * timer. Otherwise a leader could fill the chain with empty blocks.
  */
+export function isWorthVoting(state: ReplicaState, point: OrderPoint, tipsAdvance: number): boolean {
+  return state.isNeededForEpochChange(point.height) || isUseful(state, point, tipsAdvance);
+}
+
+/** P-5: whether the leader must propose the block. An epoch change alone never starts the view timer. */
 export function isUseful(state: ReplicaState, point: OrderPoint, tipsAdvance: number): boolean {
   if (isPermanentlyUseful(state, point, tipsAdvance)) return true;
   return timerDue(state, point.height - 1, point.parentHorizon, point.horizon);

@@ -8,7 +8,7 @@ import type { ReplicaState } from "../state/replica-state.ts";
 import type { Requests } from "../sync/requests.ts";
 import type { Delivery } from "./delivery.ts";
 import type { Instances } from "./instance.ts";
-import { type Candidate, isUseful, type OpenChain } from "./open-chain.ts";
+import { type Candidate, isWorthVoting, type OpenChain } from "./open-chain.ts";
 import type { ViewChanger } from "./view-change.ts";
 import type { Voting } from "./voting.ts";
 
@@ -107,7 +107,7 @@ export class Proposer {
       longest === undefined || "cut" in longest ? longest : this.candidateWithout(longest, slot);
     if (candidate === undefined) return undefined;
     const { point, tipsAdvance } = candidate;
-    if (isUseful(state, point, tipsAdvance)) return candidate;
+    if (isWorthVoting(state, point, tipsAdvance)) return candidate;
     this.context.open.discard(point);
     return undefined;
   }

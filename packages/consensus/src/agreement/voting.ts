@@ -10,7 +10,7 @@ import type { Requests } from "../sync/requests.ts";
 import type { Delivery } from "./delivery.ts";
 import type { Inclusion } from "./inclusion.ts";
 import type { Instance, Instances, Proposal } from "./instance.ts";
-import { isUseful, type OpenChain, type OpenCut } from "./open-chain.ts";
+import { isWorthVoting, type OpenChain, type OpenCut } from "./open-chain.ts";
 import type { PostponedCommits } from "./postponed-commits.ts";
 
 interface VotingContext {
@@ -239,7 +239,7 @@ export class Voting {
     const lane = this.context.inclusion.findOmittedLane(open, point, proposal.arrivedAt);
     if (lane !== undefined) this.reject(proposal, `V-2 lane ${state.committee.indexOf(lane)}`);
     else if (!this.rules.isFreshEnough(state.now - point.horizon)) this.reject(proposal, "TOO OLD");
-    else return isUseful(state, point, open.tipsAdvance);
+    else return isWorthVoting(state, point, open.tipsAdvance);
     return false;
   }
 

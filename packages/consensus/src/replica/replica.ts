@@ -503,7 +503,9 @@ export class Incarnation implements StateMachine<Input, Effect> {
   }
 
   private get heartbeatMode(): HeartbeatMode {
-    return this.pacemaker.isTimerDue || this.pacemaker.isIdleBlockDue ? "always" : "forTransactions";
+    const { state, pacemaker } = this;
+    if (state.isNeededForEpochChange(state.delivered.height + 1)) return "always";
+    return pacemaker.isTimerDue || pacemaker.isIdleBlockDue ? "always" : "forTransactions";
   }
 
   private runTimers(): void {

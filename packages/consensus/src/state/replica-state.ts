@@ -56,6 +56,8 @@ export class ReplicaState {
   private joiners: readonly JoinersFrom[] = [];
   /** E-1: the last height of this epoch, as currently known. */
   epochEnd: Height;
+  /** E-1: the first executed height that calls for the end of this epoch. */
+  endCalledAt: Height | undefined;
   /** M-2: the first epoch of the current validator set. */
   validatorsSince: Epoch = Epoch.min;
 
@@ -216,10 +218,23 @@ export class ReplicaState {
   startEpoch(keys: readonly ValidatorKey[], settings = this.settings): void {
     this.setEpoch(Epoch.of(this.committee.epoch + 1), keys, settings);
     this.epochEnd = Height.of(this.finalHeight + this.params.epochHeights);
+    this.endCalledAt = undefined;
     // A joiner that is not yet in the new committee keeps its lane without interruption.
     const admitted =
       this.joiners.at(-1)?.keys.filter((key) => this.committee.indexOf(key) === undefined) ?? [];
     this.joiners = admitted.length === 0 ? [] : [{ from: Height.of(0), keys: admitted }];
+  }
+
+  /**
+   * V-3: whether a change of epoch waits for a block at this height. That holds for the rest of the epoch
+   * once the block that calls for its end is final, and a quorum can therefore vote. It also holds for the
+   * first height of a new validator set, at which the ledger activates that set.
+   */
+  isNeededForEpochChange(height: number): boolean {
+    const { finalHeight, endCalledAt, committee } = this;
+    if (endCalledAt !== undefined && endCalledAt <= finalHeight) return height <= this.epochEnd;
+    const isFirst = height === finalHeight + 1 && this.finality?.nextValidatorsHash !== undefined;
+    return isFirst && this.validatorsSince === committee.epoch;
   }
 
   /** When the earliest timer is due in the state after this height. Height 0 is genesis. */

@@ -4,6 +4,7 @@
  * records are durable (P-7). A "body" is a transaction's signed bytes, which the mempool stores. A
  * "checkpoint" is a WAL record from which consensus can restart.
  */
+import { VIEW_CHANGES_MAX, type ViewChange } from "@touchmark/api";
 import {
   type Admission,
   type Block,
@@ -34,7 +35,7 @@ import {
   type Epoch,
   encode,
   equalBytes,
-  type Height,
+  Height,
   isRejection,
   MILLISECOND,
   must,
@@ -114,12 +115,18 @@ const AGREEMENT_KINDS: ReadonlySet<Message["kind"]> = new Set([
   "newView",
 ]);
 
+export interface ObservedViewChange extends Omit<ViewChange, "previousLeader"> {
+  readonly previousLeader: PeerKey;
+}
+
 export class ConsensusLoop {
   private readonly options: ConsensusLoopOptions;
   private readonly replica: StateMachine<Input, Effect>;
   private readonly messages: MessageVerifier;
   readonly committees: CommitteeRegistry;
   readonly peerHeights = new PeerHeights();
+  /** N-536: newest first. */
+  viewChanges: readonly ObservedViewChange[] = [];
   private readonly ownKey: PeerKey;
   /** The cuts for which the replica has signed PREPARE, by undelivered height. */
   private readonly prepared = new Map<Height, Digest>();
@@ -424,6 +431,7 @@ export class ConsensusLoop {
         listener.evidence(effect.against, effect.evidence);
         break;
       case "observe":
+        if (effect.event.kind === "viewChange") this.recordViewChange(effect.event);
         listener.event(effect.event);
         break;
       case "halt":
@@ -515,6 +523,20 @@ export class ConsensusLoop {
     // V-1: the cut, its batches and its bodies were all durable before this replica's PREPARE was sent.
     if (this.waitingEffects === 0 && isPrepared) execute();
     else this.whenDurable(execute);
+  }
+
+  private recordViewChange({ view, reason }: Pick<ObservedViewChange, "view" | "reason">): void {
+    const committee = this.committees.committeeOf(this.committees.openEpoch);
+    if (committee === undefined) return;
+    const change = {
+      time: this.options.clock.now(),
+      epoch: committee.epoch,
+      height: Height.of(this.peerHeights.ownHeight),
+      view,
+      previousLeader: committee.keyOf(committee.leaderOf(view - 1)),
+      reason,
+    };
+    this.viewChanges = [change, ...this.viewChanges].slice(0, VIEW_CHANGES_MAX);
   }
 
   private bodiesOf({ transactions }: Block): readonly Uint8Array[] {

@@ -24,6 +24,7 @@ export function apiConfigOf(home: OpenedHome): Omit<ApiConfig, "finalHeight"> {
       : undefined,
     access: config["api.access"],
     anchorTimeout: genesis.channel?.anchorTimeout,
+    hasConsensusFork: config["consensus.protocol"] !== "",
     ledger: { chainId: genesis.chainId, ...secrets },
     encryptionKeys,
     files: fileSettingsOf({ paths, config, genesis }),

@@ -4,6 +4,7 @@ import type { PeerKey } from "@touchmark/consensus";
 import { bytesToKey } from "@touchmark/core";
 import type { NodeStatus, TouchmarkNode } from "@touchmark/node/app/node";
 import type { ClockReport, LaneClock } from "@touchmark/node/clock/clock-monitor";
+import type { ObservedViewChange } from "@touchmark/node/consensus/loop";
 import type { PeerReport } from "@touchmark/node/p2p/peer-manager";
 
 /** N-23: the other validators' clocks, and how far each validator is behind this node. */
@@ -14,6 +15,7 @@ interface ValidatorClocks extends ClockReport {
 /** N-535: the part of the overview that only the consensus thread knows. */
 interface NetworkView extends Pick<Overview, "time" | "consensus" | "mempool"> {
   readonly members: readonly { readonly key: Uint8Array; readonly health: ValidatorHealth }[];
+  readonly viewChanges: readonly ObservedViewChange[];
 }
 
 export interface NodeView {
@@ -63,6 +65,7 @@ export function nodeViewOf(node: TouchmarkNode): NodeView {
       members: membership.currentMembers.map((key) => ({ key, health: healthOf(key) })),
       time,
       consensus: loop.leadership,
+      viewChanges: loop.viewChanges,
       mempool: mempool.core.size + follower.outbox.size,
     },
   };

@@ -1,4 +1,4 @@
-import type { Overview, OverviewValidator, StatusResponse } from "@touchmark/api";
+import type { NamedValidator, Overview, OverviewValidator, StatusResponse } from "@touchmark/api";
 import { equalBytes, must, toDigest } from "@touchmark/core";
 import type { NodeStatus } from "@touchmark/node/app/node";
 import { describeStall } from "@touchmark/node/membership/liveness";
@@ -6,8 +6,10 @@ import {
   currencies,
   findTradeGaps,
   hasFastPeriods,
+  keys,
   participants,
   SINGLETON_KEY,
+  type StateView,
   SUPPORTED_VERSION,
   secretRotations,
   type TradeGap,
@@ -49,12 +51,21 @@ function shownSettings({ version, params }: NonNullable<NodeStatus["consensus"]>
   return { version, ...times, blockTransactionsMax, blockBytesMax };
 }
 
-/** N-535: the validators' health would show an attacker which of them to target, so only the operator gets it. */
+/** The registry keeps every key, so this also names a validator that has left the set. */
+export function namedValidatorOf(state: StateView, key: Uint8Array): NamedValidator {
+  const holder = state.get(keys, key);
+  return { key, name: holder?.kind === "validator" ? state.get(participants, holder.id)?.name : undefined };
+}
+
+/**
+ * N-535, N-536: the validators' health and the view changes would show an attacker which validators to target, so
+ * only the operator gets them.
+ */
 export async function overviewOf(service: Service, isOperator: boolean): Promise<Overview> {
   const { link, chain, finality } = service;
   const {
     status,
-    network: { members, ...network },
+    network: { members, viewChanges, ...network },
   } = await link.view();
   const { view } = chain;
   const set = must(view.get(validatorSet, SINGLETON_KEY), "the validator set");
@@ -62,8 +73,7 @@ export async function overviewOf(service: Service, isOperator: boolean): Promise
     const record = view.get(validators, key);
     if (record === undefined) return [];
     const item = {
-      key,
-      name: view.get(participants, record.participant)?.name,
+      ...namedValidatorOf(view, key),
       status: record.status,
       isInSet: set.current.some((it) => equalBytes(it, key)),
       hasRecoveryKey: record.recovery !== undefined,
@@ -84,6 +94,9 @@ export async function overviewOf(service: Service, isOperator: boolean): Promise
     },
     activity: finality.activity.report("5m"),
     validators: items,
+    viewChanges: isOperator
+      ? viewChanges.map((it) => ({ ...it, previousLeader: namedValidatorOf(view, it.previousLeader) }))
+      : undefined,
   };
 }
 

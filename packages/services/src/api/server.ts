@@ -52,6 +52,7 @@ export interface ApiSettings extends HttpSettings, SchedulerSettings {
   readonly access: AccessMode;
   /** H-1: set if the chain is a channel. */
   readonly anchorTimeout?: Duration | undefined;
+  readonly hasConsensusFork?: boolean | undefined;
   /** L-31: needed to derive salts. No response may contain the secret. */
   readonly ledger: Omit<SecretHolder, "hasher">;
   /** N-191: The keys with which this node acts as a custodian. */
@@ -154,6 +155,7 @@ export class ApiServer {
     const { encryptionKeys = [] } = options;
     this.service = new Service({
       encryptionKeys,
+      hasConsensusFork: options.hasConsensusFork ?? false,
       files,
       messages,
       access,

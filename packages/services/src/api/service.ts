@@ -52,6 +52,7 @@ export interface ServiceOptions {
   readonly salts: SecretHolder;
   readonly limits: ApiLimits;
   readonly encryptionKeys: readonly EncryptionKeyPair[];
+  readonly hasConsensusFork: boolean;
 }
 
 export type WaitMode = "received" | "final";
@@ -89,6 +90,7 @@ export class Service {
   readonly shares: ShareRelay;
   readonly received = new ReceivedTransactions();
   readonly hasher: Hasher;
+  readonly hasConsensusFork: boolean;
   private readonly expired = new Set<string>();
   /** The number of transactions that each address waits for. */
   private readonly awaited = new Map<string, number>();
@@ -108,6 +110,7 @@ export class Service {
     this.requestSlots = new RequestSlots(limits);
     this.downloadSlots = new DownloadSlots(limits);
     this.hasher = options.hasher;
+    this.hasConsensusFork = options.hasConsensusFork;
     this.salts = salts;
     this.limits = limits;
     this.shares = createShareRelay({ chain, finality, link, chainId: salts.chainId, keys: encryptionKeys });

@@ -13,6 +13,7 @@ import {
   SECOND,
   type Txid,
   toTxid,
+  View,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import type { NodeStatus } from "@touchmark/node/app/node";
@@ -94,6 +95,11 @@ export class TestLoop implements NodeLink {
     const counts = { bytesIn: 1, bytesOut: 2, framesIn: 3, framesOut: 4, queuedBytes: 0, framesDropped: 0 };
     const health = { isConnected: true, release: "7.0.0", supported: 1, ping: undefined, absence: undefined };
     const members = this.builder.start.genesis.validators.map((key) => ({ key, health }));
+    const viewChange = {
+      ...{ time: Nanos.of(4n), epoch: Epoch.of(0), height: Height.of(0), view: View.of(1) },
+      previousLeader: must(validators[0], "a validator"),
+      reason: "P-5 TIMER",
+    };
     return {
       status: {
         key: keyOf(validatorName(0)),
@@ -139,7 +145,7 @@ export class TestLoop implements NodeLink {
         ],
       },
       versions: validators.map((key, at) => ({ key, supported: at === 0 ? undefined : at })),
-      network: { time: Nanos.of(5n), consensus: undefined, mempool: 2, members },
+      network: { time: Nanos.of(5n), consensus: undefined, mempool: 2, members, viewChanges: [viewChange] },
     };
   }
 

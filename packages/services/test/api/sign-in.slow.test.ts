@@ -110,13 +110,16 @@ test("N-165 a server that relays another node's challenge, or alters it, obtains
   expect(await redeem(node, signed(issued))).toBe(OK);
 });
 
-test("N-535 only the operator sees the validators' health in the overview", async () => {
+test("N-535 N-536 only the operator sees the validators' health and the view changes in the overview", async () => {
   const node = await startMembersNode();
   node.server.setApiKeys([apiKeyDigest(API_KEY)]);
   const releaseFor = async (credentials: ConstructorParameters<typeof Api>[0]["credentials"]) =>
     (await new Api({ url: node.url, credentials }).call(getOverview)).validators[0]?.health?.release;
   const callers = [undefined, { signer: signerOf("Ada") }, { apiKey: API_KEY }];
   expect(await Promise.all(callers.map(releaseFor))).toEqual([undefined, undefined, "7.0.0"]);
+  const reasonFor = async (credentials: (typeof callers)[number]) =>
+    (await new Api({ url: node.url, credentials }).call(getOverview)).viewChanges?.[0]?.reason;
+  expect(await Promise.all(callers.map(reasonFor))).toEqual([undefined, undefined, "P-5 TIMER"]);
 });
 
 test("N-166 an altered token, a challenge and other text are not accepted as tokens", async () => {

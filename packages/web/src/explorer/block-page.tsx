@@ -1,5 +1,5 @@
 import type { BlockResponse } from "@touchmark/api";
-import { listTransactions } from "@touchmark/api";
+import { listTransactions, validatorName, validatorNames } from "@touchmark/api";
 import { bytesToHex, equalBytes, Height } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { type BlockDetails, readBlockDetails } from "@touchmark/tasks/internal/views";
@@ -52,7 +52,11 @@ function SummaryCard({ block, proven }: BlockDetails) {
   );
 }
 
-function ConsensusCard({ block: { finality, ...block } }: { readonly block: BlockResponse }) {
+function ConsensusCard({
+  block: { finality, view, leader, signers, ...block },
+}: {
+  readonly block: BlockResponse;
+}) {
   const certificate = finality && (
     <>
       Signed by {countOf(finality.signers.length, "validator")} at block{" "}
@@ -65,7 +69,10 @@ function ConsensusCard({ block: { finality, ...block } }: { readonly block: Bloc
       actions={<ProofBadge isProven={false} />}
       details={[
         ["Epoch", formatCount(block.epoch)],
+        ["View", view === undefined ? finality && "Not named in the certificate" : formatCount(view)],
+        ["Leader", leader && validatorName(leader)],
         ["Certificate", certificate],
+        ["Signers", signers && validatorNames(signers)],
         ["Events", formatCount(block.eventCount)],
         ["Parent hash", hashOf(block.parentBlockHash)],
         ["State root", hashOf(block.stateRoot)],

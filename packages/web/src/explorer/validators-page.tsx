@@ -1,5 +1,12 @@
-import type { ClocksResponse, ValidatorsResponse } from "@touchmark/api";
-import { getLedgerVersions, listClocks, listValidators } from "@touchmark/api";
+import type { ClocksResponse, ValidatorsResponse, ViewChange } from "@touchmark/api";
+import {
+  getLedgerVersions,
+  getOverview,
+  listClocks,
+  listValidators,
+  validatorName,
+  viewChangeCause,
+} from "@touchmark/api";
 import type { Api } from "@touchmark/client";
 import { isAccessError } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, idToText, SECOND } from "@touchmark/core";
@@ -13,7 +20,9 @@ import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { countOf, formatCount, humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
 import { usePolling } from "../ui/use-polling.ts";
+import { BlockLink } from "./chain-links.tsx";
 import { ExplorerPage } from "./explorer-page.tsx";
 import { formatNanos, formatOffset } from "./format.ts";
 import { ActivationNotice } from "./ledger-version.tsx";
@@ -28,6 +37,7 @@ const BEHIND_WARNING_BLOCKS = 10;
 
 type Row = ValidatorsResponse["items"][number] & {
   readonly isThisNode: boolean;
+  readonly isLeader: boolean;
   readonly isMeasured: boolean;
   /** The newest ledger version that the validator says it supports. */
   readonly supported: number | undefined;
@@ -37,8 +47,8 @@ type Row = ValidatorsResponse["items"][number] & {
 
 async function readValidators(api: Api) {
   const withheld = (error: unknown) => (isAccessError(error) ? undefined : Promise.reject(error));
-  const [status, versions, { items }, clocks] = await Promise.all([
-    api.status(),
+  const [{ status, consensus, viewChanges }, versions, { items }, clocks] = await Promise.all([
+    api.call(getOverview),
     api.call(getLedgerVersions),
     api.call(listValidators),
     api.call(listClocks).catch(withheld),
@@ -53,11 +63,12 @@ async function readValidators(api: Api) {
       ...item,
       supported,
       isThisNode,
+      isLeader: consensus !== undefined && equalBytes(item.key, consensus.leader),
       isMeasured: clocks !== undefined && item.isInSet && !isThisNode,
       clock,
     };
   });
-  return { status, versions, rows, clocks };
+  return { status, view: consensus?.view, viewChanges, versions, rows, clocks };
 }
 
 function healthOf({ record, isMeasured, clock }: Row): readonly [Tone, string] {
@@ -77,6 +88,7 @@ function NameCell(row: Row) {
     <div class="row">
       <RecordLink id={idToText("acct", row.record.participant)} />
       <Badge tone={tone}>{health}</Badge>
+      {row.isLeader && <Badge tone="info">Leader</Badge>}
       {row.isThisNode && <Badge>This node</Badge>}
     </div>
   );
@@ -115,7 +127,43 @@ const DEFINITIONS = [
   ["Lag", "How many final blocks the validator was behind this node at its latest ping."],
 ] as const;
 
-function Validators({ status, versions, rows, clocks }: Awaited<ReturnType<typeof readValidators>>) {
+const VIEW_CHANGE_COLUMNS: readonly Column<ViewChange>[] = [
+  { header: "Replaced leader", cell: (it) => validatorName(it.previousLeader) },
+  { header: "Cause", cell: viewChangeCause },
+  { header: "Time", cell: (it) => <Time relative value={it.time} /> },
+  { header: "After block", wideOnly: true, cell: (it) => it.height > 0 && <BlockLink height={it.height} /> },
+  { header: "New view", number: true, wideOnly: true, cell: (it) => `${it.view} of epoch ${it.epoch}` },
+];
+
+function ViewChanges({ items }: { readonly items: readonly ViewChange[] }) {
+  return (
+    <Card
+      title="Latest view changes"
+      description="A view change replaces the leader. This node observed these since it started. Other nodes may report other causes."
+      actions={<ProofBadge isProven={false} />}
+    >
+      {items.length === 0 ? (
+        <p>None since this node started.</p>
+      ) : (
+        <Table
+          label="View changes"
+          columns={VIEW_CHANGE_COLUMNS}
+          rows={items}
+          keyOf={(it) => `${it.epoch}.${it.view}`}
+        />
+      )}
+    </Card>
+  );
+}
+
+function Validators({
+  status,
+  view,
+  viewChanges,
+  versions,
+  rows,
+  clocks,
+}: Awaited<ReturnType<typeof readValidators>>) {
   const tolerated = Math.floor((status.validators - 1) / 3);
   return (
     <>
@@ -123,7 +171,11 @@ function Validators({ status, versions, rows, clocks }: Awaited<ReturnType<typeo
       <div class="columns columns-narrow">
         <Stat label="Validators" value={status.validators} note="In the current set" />
         <Stat label="Faults tolerated" value={tolerated} note="Offline or dishonest" />
-        <Stat label="Epoch" value={formatCount(status.epoch)} note="Of the validator set" />
+        <Stat
+          label="Epoch"
+          value={formatCount(status.epoch)}
+          note={view === undefined ? "Of the validator set" : `View ${formatCount(view)}`}
+        />
         <Stat
           label="Ledger version"
           value={versions.active}
@@ -145,9 +197,10 @@ function Validators({ status, versions, rows, clocks }: Awaited<ReturnType<typeo
           keyOf={(it) => bytesToHex(it.key)}
         />
       </Card>
+      {viewChanges && <ViewChanges items={viewChanges} />}
       {clocks === undefined ? (
-        <Notice title="Clock offsets and lag are private on this node">
-          A members-only node shows them to its operator, with <code>touchmark chain clocks</code>. Each
+        <Notice title="Clock offsets, lag and view changes are private on this node">
+          A members-only node shows them to its operator, with <code>touchmark chain top</code>. Each
           transaction's page still shows when every validator received it.
         </Notice>
       ) : (

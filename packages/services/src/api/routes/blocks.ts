@@ -1,7 +1,22 @@
-import { type BlockSummary, getBlock, listBlocks, Problem, streamEvents } from "@touchmark/api";
+import {
+  type BlockResponse,
+  type BlockSummary,
+  getBlock,
+  listBlocks,
+  Problem,
+  streamEvents,
+} from "@touchmark/api";
+import {
+  Committee,
+  type FinalityCertificate,
+  RULES,
+  rulesAt,
+  type ValidatorIndex,
+} from "@touchmark/consensus";
 import { Height } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { cursorFromText } from "../event-feed.ts";
+import { namedValidatorOf } from "../overview.ts";
 import { type Route, rawRoute, route } from "../router.ts";
 import type { Service } from "../service.ts";
 
@@ -23,6 +38,26 @@ function summaryOf(
     transactionCount: block.transactions.length,
     eventCount: outcome.events,
     isFinal: height <= service.finality.finalHeight,
+  };
+}
+
+/** N-537. Only the consensus thread loads a fork, so this thread cannot compute a fork's leaders. */
+function agreementOf(
+  { chain, hasConsensusFork }: Service,
+  height: Height,
+  finality: FinalityCertificate | undefined,
+): Pick<BlockResponse, "signers" | "view" | "leader"> {
+  const outcome = finality && chain.outcome(finality.height);
+  if (finality === undefined || outcome === undefined)
+    return { signers: undefined, view: undefined, leader: undefined };
+  const { election } = rulesAt(RULES, outcome.nextSettings.version);
+  const committee = new Committee(outcome.epoch, outcome.validators, election);
+  const named = (index: ValidatorIndex) => namedValidatorOf(chain.view, committee.keyOf(index));
+  const view = finality.height === height ? finality.view : undefined;
+  return {
+    signers: finality.signers.map((it) => named(it.validator)),
+    view,
+    leader: view === undefined || hasConsensusFork ? undefined : named(committee.leaderOf(view)),
   };
 }
 
@@ -48,7 +83,7 @@ export const BLOCK_ROUTES: readonly Route[] = [
     const transactions = block?.transactions.slice(query.from, end) ?? [];
     const finality = summary.isFinal ? await service.finality.certificate(height) : undefined;
     const next = end < summary.transactionCount ? end : undefined;
-    return { ...summary, transactions, next, finality };
+    return { ...summary, transactions, next, finality, ...agreementOf(service, height, finality) };
   }),
   rawRoute(
     streamEvents,

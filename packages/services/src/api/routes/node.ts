@@ -11,16 +11,9 @@ import {
   SET_CHANGES_PAGE,
 } from "@touchmark/api";
 import { bytesToHex, Duration, Epoch, equalBytes, MILLISECOND, must, Nanos } from "@touchmark/core";
-import {
-  participants,
-  readyNeeded,
-  SINGLETON_KEY,
-  SUPPORTED_VERSION,
-  validatorSet,
-  validators,
-} from "@touchmark/state";
+import { readyNeeded, SINGLETON_KEY, SUPPORTED_VERSION, validatorSet, validators } from "@touchmark/state";
 import { inTurn } from "../../scheduling/scheduler.ts";
-import { overviewOf, statusOf } from "../overview.ts";
+import { namedValidatorOf, overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";
 
 function nanosOf(ms: number): Nanos {
@@ -35,9 +28,9 @@ export const NODE_ROUTES: readonly Route[] = [
     const { active, modules, scheduled } = chain.versions;
     const items = versions.map(({ key, supported }) => {
       const record = chain.view.get(validators, key);
-      const name = record && chain.view.get(participants, record.participant)?.name;
       const hasDeclared = scheduled?.ready.some((it) => equalBytes(it, key)) === true;
-      return { key, name, supported, isReady: hasDeclared && record?.suspendedAt === undefined };
+      const isReady = hasDeclared && record?.suspendedAt === undefined;
+      return { ...namedValidatorOf(chain.view, key), supported, isReady };
     });
     const { current } = must(chain.view.get(validatorSet, SINGLETON_KEY), "the validator set");
     const needed = readyNeeded(chain.view, current, scheduled?.isConfirmed === true);
@@ -56,7 +49,8 @@ export const NODE_ROUTES: readonly Route[] = [
     const isInSet = new Set(current.map((key) => bytesToHex(key)));
     const items = members.flatMap((key) => {
       const record = view.get(validators, key);
-      return record === undefined ? [] : [{ key, isInSet: isInSet.has(bytesToHex(key)), record }];
+      if (record === undefined) return [];
+      return [{ ...namedValidatorOf(view, key), isInSet: isInSet.has(bytesToHex(key)), record }];
     });
     return { epoch, items };
   }),
