@@ -35,6 +35,8 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["chain status", "finalHeight"],
   ["chain block", "stateRoot"],
   ["chain validators", "ACTIVE"],
+  ["chain validators", "name"],
+  ["chain block 1", "signers"],
   ["chain peers", "No peers connected"],
   ["chain events --from 0.0 --limit 60", "currency.minted"],
   ["key list", "alice"],

@@ -23,12 +23,17 @@ test("a new transaction appears live with its operation and block, and is not sh
   const hex = bytesToHex(txid);
   await page.locator(`a[href$="${hex}"]`).click();
   await card(page, "Operations").getByText("1.23 EUR").waitFor();
+  // The test chain has no consensus, so its certificates name no view.
+  await alterResponses(page, `**/v1/blocks/${height}?*`, (body) =>
+    JSON.stringify({ ...JSON.parse(body), view: 7, leader: { key: hex, name: "Leading Ltd" } }),
+  );
   await card(page, "Summary").getByRole("link", { name: /^#/ }).click();
   await page.getByRole("heading", { name: `Block ${height.toLocaleString("en-GB")}` }).waitFor();
   await card(page, "Summary").getByText("Verified in this browser").waitFor();
-  const validator = (await (await clientOf("cy")).api.call(listValidators)).items[0]?.name;
-  const consensus = await card(page, "Consensus and state").innerText();
-  expect(consensus).toMatch(new RegExp(`View\\s+0\\s+Leader\\s+${validator}\\s.*Signers\\s+${validator}`, "s"));
+  const [validator] = (await (await clientOf("cy")).api.call(listValidators)).items;
+  const consensus = (await card(page, "Consensus and state").innerText()).replaceAll(/\s+/g, " ");
+  expect(consensus).toContain("View 7 Leader Leading Ltd");
+  expect(consensus).toContain(`Signers ${validator?.name}`);
 
   await alterResponses(page, "**/v1/transactions/*", (it) => it.replaceAll('"amount":123', '"amount":999'));
   await goTo(page, "/explorer");

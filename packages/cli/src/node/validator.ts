@@ -52,7 +52,7 @@ async function replaceInChannel(session: Session, channel: string, signer: Signe
       );
       throw error;
     });
-    main.out.note("The new key is claimed on the main chain. It becomes active within ten minutes.");
+    main.out.note("The new key is claimed on the main chain. It becomes active in about five minutes.");
   });
 }
 

@@ -55,13 +55,15 @@ test.each([1_000, 1, 5, 7])(
   },
 );
 
-test("E-10 an idle chain reaches the end of the epoch, and then makes blocks at the voted interval", () => {
+test("E-10, V-3 an idle chain ends the epoch at once, and then makes blocks at the voted interval", () => {
   const cluster = new SmallCluster(1, { params: { window: 1 } });
   cluster.resultAt = () => ({
     nextSettings: { ...DEFAULT_SETTINGS, idleInterval: Duration.of(5n * SECOND) },
   });
-  cluster.run(T0 + 119n * SECOND);
-  expect(cluster.at(0).blocks.size).toBe(1);
-  cluster.run(T0 + 150n * SECOND);
+  cluster.run(T0 + 59n * SECOND);
+  expect(cluster.at(0).blocks.size).toBe(0);
+  cluster.run(T0 + 64n * SECOND);
+  expect(cluster.at(0).blocks.size).toBe(2);
+  cluster.run(T0 + 94n * SECOND);
   expect(cluster.at(0).blocks.size).toBeGreaterThanOrEqual(6);
 });

@@ -144,7 +144,8 @@ test.each(["batch", "evidence"] as const)(
     const [node, retired] = [cluster.at(1), cluster.at(4)];
     const nextValidators = cluster.nodes.slice(0, 4).map((it) => it.key);
     cluster.resultAt = (height) => (height === EPOCH_HEIGHTS ? { nextValidators } : {});
-    runTo(EPOCH_HEIGHTS, cluster);
+    // V-3: the new validators make their first block at once.
+    runTo(EPOCH_HEIGHTS + 1, cluster);
     const batches = node.records.flatMap((it) => (it.kind === "batch" ? it.batch : []));
     const last = core.must(
       batches.findLast((it) => core.equalBytes(it.lane, retired.key)),

@@ -9,12 +9,20 @@ import {
   isRejection,
   must,
   Nanos,
+  View,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { laneHeaderOf } from "@touchmark/node/execution/lane-history";
 import { balances, participants, storeKey, toStateRoot, verifyEntryProof } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
-import { archivedOf, batchOf, keyOf, START, validatorName } from "../../../node/test/execution/test-chain.ts";
+import {
+  archivedOf,
+  batchOf,
+  finalityOf,
+  keyOf,
+  START,
+  validatorName,
+} from "../../../node/test/execution/test-chain.ts";
 import { call, EUR, hexTxid, payment, problem, startNode, type TestResponse, txidOf } from "./node.ts";
 
 interface Page {
@@ -91,6 +99,23 @@ test("N-70 blocks are paginated newest first, and their transactions are paginat
   ]);
   expect(second.body).not.toHaveProperty("next");
   expect(second.body).toMatchObject({ finality: { height: 3 } });
+});
+
+test("N-537 a block names its signers, and its view and leader if its certificate has a view", async () => {
+  const { loop, url, server, chain } = await startNode();
+  const listed = pageOf(await call(url, "/v1/validators")).items;
+  expect(listed[0]).toHaveProperty("name", expect.any(String));
+  await loop.commit([payment(loop)]);
+  const block = loop.builder.block([payment(loop)]);
+  await loop.execute(block);
+  const { height, stateRoot } = must(chain.outcome(block.block.height), "an outcome");
+  server.finality.final(height, { ...finalityOf(block, stateRoot), view: View.of(listed.length + 1) });
+
+  const plain = (await call(url, `/v1/blocks/${height - 1}`)).body;
+  expect([plain["view"], plain["leader"]]).toEqual([undefined, undefined]);
+  const { view, leader, signers } = (await call(url, `/v1/blocks/${height}`)).body;
+  expect([view, signers]).toEqual([listed.length + 1, plain["signers"]]);
+  expect(listed.slice(0, 2)).toMatchObject([signers, leader].flat());
 });
 
 test("N-70 following `next` returns every item exactly once", async () => {
