@@ -21,7 +21,15 @@ import {
   systemTimer,
   TransactionError,
 } from "@touchmark/client";
-import { type ModelReader, memorySpool, readModel, type Spool } from "@touchmark/client/files";
+import {
+  type FileInput,
+  type Mesh,
+  type ModelReader,
+  memorySpool,
+  readModel,
+  type Sheet,
+  type Spool,
+} from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import {
   LightClient,
@@ -44,6 +52,7 @@ import {
   type StreamHasher,
   validate,
 } from "@touchmark/core";
+import type { QifDocument } from "@touchmark/standards/qif";
 import {
   type BusinessTime,
   currencies,
@@ -103,6 +112,8 @@ export interface Summary {
   readonly notes?: readonly string[];
   /** For example "Expired on 2027-01-31: RESIN, batch R7." */
   readonly warnings?: readonly string[];
+  /** The step sends or consumes goods despite `warnings`. See the option `asksForAcknowledgement`. */
+  readonly needsAcknowledgement?: boolean;
   /** From `termsDigest`, if the step accepts terms that another party sets. */
   readonly terms?: string | undefined;
 }
@@ -147,6 +158,13 @@ export interface Progress {
   readonly total?: number;
 }
 
+/** The costly work on a file, other than measuring a model. A server runs it in a worker. */
+export interface FileParsers {
+  readonly readQif: (file: FileInput, units?: readonly string[]) => Promise<QifDocument>;
+  readonly readSheets: (file: FileInput) => Promise<readonly [Sheet, ...Sheet[]]>;
+  readonly renderThumbnail: (mesh: Mesh) => Promise<Uint8Array>;
+}
+
 export interface TaskClientOptions {
   /** The nodes in order of preference. The first one serves reads. */
   readonly apis: readonly Api[];
@@ -172,8 +190,17 @@ export interface TaskClientOptions {
   readonly spool?: Spool | undefined;
   /** The default cannot measure STEP files. In Node, `readModelInNode` can. */
   readonly readModel?: ModelReader | undefined;
+  /** By default, these run on the calling thread. */
+  readonly parsers?: FileParsers | undefined;
+  /** Called before a task reads or manages a stored file. It throws to refuse. */
+  readonly checkFileType?: ((mediaType: string) => void) | undefined;
   /** Resolves to false to cancel. The default refuses another party's terms, except those in `acceptTerms`. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
+  /**
+   * The host asks for a separate answer if a summary has `needsAcknowledgement`. By default, such a step needs the
+   * task's field `acknowledgeWarnings`.
+   */
+  readonly asksForAcknowledgement?: boolean | undefined;
   /** Returns the summaries that `confirm` gets for a step, from the task's own and the step's operations. */
   readonly completeSummaries?:
     | ((client: TaskClient, summaries: readonly Summary[], ops: readonly Op[]) => Promise<readonly Summary[]>)
@@ -705,20 +732,20 @@ export class TaskClient {
 
   /** Builds the step, previews it, and then shows its summaries. */
   private async prepareStep(step: StepRequest): Promise<BuiltStep> {
-    const { outbox, key, signer, skipsPreview, build } = step;
+    const { outbox, key, signer, skipsPreview, build, checkGoods } = step;
     // The `build` of another step may have started this one, after a summary that covers both.
     await this.questions.flush();
     if (this.options.dryRun === true) {
-      const { ops } = await this.questions.during(() => buildStep(build));
+      const { ops } = await this.questions.during(() => buildStep(build), checkGoods);
       throw await DryRunStop.after(this, ops, await this.preview(ops, signer, step.isLast));
     }
     if (this.options.preview === false || skipsPreview)
-      return await this.questions.during(() => buildStep(build));
+      return await this.questions.during(() => buildStep(build), checkGoods);
     return await this.questions.after(async () => {
       const built = await buildStep(build);
       await this.requireNotRefused(built.ops, async () => (await outbox.get(key)) !== undefined, signer);
       return built;
-    });
+    }, checkGoods);
   }
 
   private async preview(

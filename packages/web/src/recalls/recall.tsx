@@ -3,12 +3,13 @@ import { ignoreDenial } from "@touchmark/client";
 import { type Id, idToText, must, Quantity } from "@touchmark/core";
 import { lots as lotRecords, type Recall } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { CHAIN_MOVEMENTS, reportedBatchesOf } from "@touchmark/tasks/internal/production";
+import { reportedBatchesOf } from "@touchmark/tasks/internal/production";
 import * as recallTasks from "@touchmark/tasks/internal/recalls";
+import { useState } from "preact/hooks";
 import { useMe } from "../account/account.ts";
-import { useRead } from "../account/reads.tsx";
+import { Read, useRead } from "../account/reads.tsx";
 import type { Describe } from "../declarations/record-view.ts";
-import { recordView } from "../reads/read-view.tsx";
+import { outputView, recordView } from "../reads/read-view.tsx";
 import { webColumns } from "../reads/values.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { INCOMPLETE, isMe } from "../records/own-records.tsx";
@@ -28,17 +29,40 @@ import { OverallProgress } from "./recall-progress.tsx";
 export const describe: Describe<"rcll"> = async (client, id, me) => {
   const recall = await recallTasks.readRecall(client, id);
   const { record } = recall;
+  const page = { ...recall, progress: undefined, lots: undefined, customers: undefined };
   return {
-    ...recordView(recallTasks.showRecall, { ...recall, progress: undefined, lots: undefined }),
+    ...recordView(recallTasks.showRecall, page),
     ...(record.cause !== "recall" && { description: "Notice" }),
+    hiddenTasks: [recallTasks.quarantineAffected],
     bottom: me && record.status === "OPEN" && (
       <>
-        <OutsideCustomers recall={id} isSpreading={record.isSpreading} />
+        <Customers page={page} />
         <Reach id={id} record={record} />
       </>
     ),
   };
 };
+
+function Customers({ page }: { readonly page: Awaited<ReturnType<typeof recallTasks.showRecall>> }) {
+  const [unlocks, setUnlocks] = useState(0);
+  const [{ id }, { isSpreading }] = [page, page.record];
+  return (
+    <>
+      <Read
+        read={(client) => recallTasks.readRecovery(client, id).catch(ignoreDenial)}
+        inputs={[idToText("rcll", id), isSpreading, unlocks]}
+      >
+        {(customers) => outputView(recallTasks.showRecall, { ...page, customers }, "customers")}
+      </Read>
+      <OutsideCustomers
+        recall={id}
+        isSpreading={isSpreading}
+        unlocks={unlocks}
+        onUnlock={() => setUnlocks(unlocks + 1)}
+      />
+    </>
+  );
+}
 
 const COLUMNS: readonly Column<RecalledUnit>[] = [
   { header: "Unit", cell: (it) => <PassportLink unit={it.id} serial={it.serial} /> },
@@ -84,16 +108,15 @@ async function readBatches(client: TaskClient, recall: Id<"rcll">) {
 
 type Batches = Awaited<ReturnType<typeof readBatches>>;
 
-function AffectedBatches({ items, next, onDone }: Batches & { readonly onDone: () => void }) {
+function AffectedBatches({
+  items,
+  next,
+  recall,
+  onDone,
+}: Batches & { readonly recall: string; readonly onDone: () => void }) {
   const me = useMe();
-  const quarantineCell = ({ id, stock }: Batches["items"][number]) => {
-    const fixed = { goods: idToText("lot", id), limit: `${CHAIN_MOVEMENTS.default}`, isSingleLot: "" };
-    if (stock.some((it) => it.status === "OPEN" && isMe(me, it.owner)))
-      return (
-        <TaskButton small task={recallTasks.quarantineAffected} fixed={fixed} onDone={onDone}>
-          Put in quarantine
-        </TaskButton>
-      );
+  const isUsable = items.some(({ stock }) => stock.some((it) => it.status === "OPEN" && isMe(me, it.owner)));
+  const quarantineCell = ({ stock }: Batches["items"][number]) => {
     const isHeld = next === undefined && stock.length > 0 && stock.every((it) => it.status === "QUARANTINED");
     return isHeld && <Badge tone="warning">In quarantine</Badge>;
   };
@@ -106,6 +129,16 @@ function AffectedBatches({ items, next, onDone }: Batches & { readonly onDone: (
     <Card
       title="Affected lots"
       description="A recall warns, and a quarantine blocks your stock. Open an item to see where it went."
+      actions={
+        (isUsable || next !== undefined) && (
+          <TaskButton
+            variant="danger"
+            task={recallTasks.quarantineAffected}
+            fixed={{ recall }}
+            onDone={onDone}
+          />
+        )
+      }
     >
       <PagedTable
         label="Affected lots"
@@ -140,15 +173,15 @@ function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
     <Loaded load={load}>
       {([progress, lots, units]) => (
         <>
-          {progress.overall && (
+          {progress.overall !== undefined && (
             <Card
               title="Overall progress"
-              description="Among all holders, rounded down to 10% to keep their quantities private. Goods at outside customers count as open until they come back."
+              description="Among all holders, rounded down to 10% to keep their quantities private."
             >
               <OverallProgress {...progress} />
             </Card>
           )}
-          {lots.items.length > 0 && <AffectedBatches {...lots} onDone={load.reload} />}
+          {lots.items.length > 0 && <AffectedBatches {...lots} recall={recall} onDone={load.reload} />}
           {units.items.length > 0 && (
             <Card title="Affected units">
               {!isSpreading && <p>{recallTasks.describeCompletion(progress)}</p>}
