@@ -25,7 +25,13 @@ import { FileService } from "../files/file-service.ts";
 import type { FileSettings } from "../files/file-settings.ts";
 import type { Index } from "../indexer/indexer.ts";
 import { MessageService, type MessageSettings } from "../messages/message-service.ts";
-import { currentCharge, type Payer, Scheduler, type SchedulerSettings } from "../scheduling/scheduler.ts";
+import {
+  currentCharge,
+  inTurn,
+  type Payer,
+  Scheduler,
+  type SchedulerSettings,
+} from "../scheduling/scheduler.ts";
 import { ChannelMetrics } from "./channel-metrics.ts";
 import { EventFeed } from "./event-feed.ts";
 import { fileLedgerOf, networkOf } from "./file-ports.ts";
@@ -343,8 +349,8 @@ export class ApiServer {
     const { authorization } = headers;
     const { source, host } = request.origin;
     const body = decodeBody(request.body, headers, route.body);
-    if (payer.group === "submit" || payer.group === "batch")
-      this.rateLimiter.admit(source, Array.isArray(body) ? body.length : 1);
+    const isSubmission = payer.group === "submit" || payer.group === "batch";
+    if (isSubmission) this.rateLimiter.admit(source, Array.isArray(body) ? body.length : 1);
     const client = {
       address: source,
       payer,
@@ -358,7 +364,9 @@ export class ApiServer {
       accept: headers.accept,
     };
     const [path, query] = [parameterTexts(request.params), parameterTexts(request.query)];
-    const result = await route.run(this.service, { path, query, body, client });
+    const run = () => route.run(this.service, { path, query, body, client });
+    // N-100: a submission that waits for finality holds only its body, which its request slot has counted.
+    const result = await (isSubmission ? run() : inTurn("handler", run));
     // N-173: tells the SDK that a signed-in caller may get more.
     if (
       route.visibility === "filtered" &&

@@ -1,4 +1,6 @@
 import { readAllBytes } from "@touchmark/client/files";
+import { assert } from "@touchmark/core";
+import { currentCharge, inTurn } from "../scheduling/scheduler.ts";
 import { type ByteRange, type Chunks, type Content, SMALL_FILE_BYTES, verified, wholeOf } from "./content.ts";
 import type { FilePeers } from "./file-peers.ts";
 import type { LocalCopies } from "./local-copies.ts";
@@ -10,9 +12,13 @@ export interface DownloadsOptions {
   onMissing(file: Content): void;
 }
 
+export type ReadWholeFile = (file: Content) => Promise<Uint8Array | undefined>;
+
 /** N-183: reads files for clients, from this node's copy or else through it from a peer. */
 export class Downloads {
   private readonly options: DownloadsOptions;
+  /** The end of the last turn of a local caller. Such callers bypass the scheduler, but use the same memory. */
+  private lastLocalTurn: Promise<unknown> = Promise.resolve();
 
   constructor(options: DownloadsOptions) {
     this.options = options;
@@ -22,7 +28,7 @@ export class Downloads {
   async open(file: Content, range: ByteRange): Promise<Chunks | readonly Uint8Array[] | undefined> {
     const { local, peers, onMissing } = this.options;
     if (file.size <= SMALL_FILE_BYTES) {
-      const bytes = await this.readAll(file);
+      const bytes = await this.readSmall(file);
       return bytes && [bytes.subarray(range.start, range.end)];
     }
     if (await local.has(file)) return this.readLocal(file, range);
@@ -33,8 +39,25 @@ export class Downloads {
     return range.end - range.start === file.size ? verified(file, chunks) : chunks;
   }
 
+  readSmall(file: Content): Promise<Uint8Array | undefined> {
+    assert(file.size <= SMALL_FILE_BYTES, "a larger file must be read with withWholeFile");
+    return this.readAll(file);
+  }
+
+  /**
+   * N-100: the only way to hold a large file in memory. `use` runs in the caller's turn, and receives the function
+   * that reads a file. Its result outlives the turn, so it must be small, or be kept in a bounded cache.
+   */
+  withWholeFile<T>(use: (read: ReadWholeFile) => Promise<T>): Promise<T> {
+    const work = () => use((file) => this.readAll(file));
+    if (currentCharge() !== undefined) return inTurn("file", work);
+    const result = this.lastLocalTurn.then(work);
+    this.lastLocalTurn = result.catch(() => undefined);
+    return result;
+  }
+
   /** The verified bytes of the first intact copy. */
-  async readAll(file: Content): Promise<Uint8Array | undefined> {
+  private async readAll(file: Content): Promise<Uint8Array | undefined> {
     const { local, peers, onMissing } = this.options;
     const own = (await local.has(file)) ? await readOrSkip(local.read(file)) : undefined;
     if (own !== undefined) return own;

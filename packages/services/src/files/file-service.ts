@@ -108,12 +108,12 @@ export class FileService {
     const candidates: Content[] = [];
     for await (const page of this.ledger.pages(digest)) {
       for (const file of page.filter((it) => it.size <= bytesMax)) {
-        if (await this.local.has(file)) return await this.downloads.readAll(file);
+        if (await this.local.has(file)) return await this.downloads.readSmall(file);
         if (candidates.length < SIZES_PER_DIGEST_MAX) candidates.push(file);
       }
     }
     for (const file of candidates) {
-      const bytes = await this.downloads.readAll(file);
+      const bytes = await this.downloads.readSmall(file);
       if (bytes !== undefined) return bytes;
     }
     return undefined;

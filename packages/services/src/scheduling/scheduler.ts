@@ -48,30 +48,53 @@ class Budget {
   }
 }
 
-type Thread = "api" | "executor" | "index" | "storage";
+/** How many turns a caller may have in progress: `perCaller`, or `reserved` once its group has `perGroup`. */
+interface Capacity {
+  readonly perGroup: number;
+  readonly perCaller: number;
+  readonly reserved: number;
+}
 
-/** The turns of one caller on one thread, oldest first. Empty queues are removed. */
+const ONE_PER_GROUP: Capacity = { perGroup: 1, perCaller: 1, reserved: 0 };
+
+const CAPACITIES = {
+  /** This thread, which a waiting job does not occupy. */
+  api: { perGroup: Number.POSITIVE_INFINITY, perCaller: Number.POSITIVE_INFINITY, reserved: 0 },
+  /** A route's handler, which can hold a page of records while it waits. */
+  handler: { perGroup: 64, perCaller: 32, reserved: 2 },
+  /** A whole file in memory, and the values that are parsed from it. */
+  file: ONE_PER_GROUP,
+  // No backlog may form on another thread, because the order is not fair there.
+  executor: ONE_PER_GROUP,
+  index: ONE_PER_GROUP,
+  storage: ONE_PER_GROUP,
+} satisfies Readonly<Record<string, Capacity>>;
+
+type Resource = keyof typeof CAPACITIES;
+
+/** The turns of one caller for one resource, oldest first. Empty queues are removed. */
 interface Queue {
   readonly group: Budget;
   readonly caller: Budget;
-  /** Names the group and the thread. Undefined for the API thread, which a waiting job does not occupy. */
-  readonly slot: string | undefined;
+  readonly resource: Resource;
+  /** The keys of the group and of the caller in `inProgress`. */
+  readonly holders: readonly [group: string, caller: string];
   readonly turns: { readonly expiresAt: number; resolve(): void; reject(problem: Problem): void }[];
 }
 
 interface Job extends Metered {
   isDone: boolean;
-  inTurn<T>(thread: Thread, work: () => T | Promise<T>): Promise<T>;
+  inTurn<T>(resource: Resource, work: () => T | Promise<T>): Promise<T>;
 }
 
 const meter = new TimeMeter<Job>();
 
 /**
- * Runs `work` in the current caller's next turn. Use it for each call to another thread, and for heavy work after
- * a wait. A group has one call on each other thread at a time, so no backlog forms where the order is not fair.
+ * Runs `work` in the current caller's next turn, and holds the resource until it ends. Use it for each call to
+ * another thread, and for heavy work after a wait.
  */
-export async function inTurn<T>(thread: Thread, work: () => T | Promise<T>): Promise<T> {
-  return await (meter.current === undefined ? work() : meter.current.inTurn(thread, work));
+export async function inTurn<T>(resource: Resource, work: () => T | Promise<T>): Promise<T> {
+  return await (meter.current === undefined ? work() : meter.current.inTurn(resource, work));
 }
 
 /** The function that charges the current caller for time that this thread cannot measure. */
@@ -82,7 +105,7 @@ export function currentCharge(): ((ms: number) => void) | undefined {
 function precedes(a: Queue, b: Queue): boolean {
   if (a.group !== b.group) return a.group.readyAt < b.group.readyAt;
   // A caller finishes its started requests before it starts more.
-  return a.caller === b.caller ? b.slot === undefined : a.caller.readyAt < b.caller.readyAt;
+  return a.caller === b.caller ? b.resource === "api" : a.caller.readyAt < b.caller.readyAt;
 }
 
 export class Scheduler {
@@ -93,7 +116,8 @@ export class Scheduler {
   clientShare: number;
   private readonly budgets = new Map<string, Budget>();
   private readonly queues = new Map<string, Queue>();
-  private readonly busySlots = new Set<string>();
+  /** The number of turns in progress. Never zero: such entries are removed. */
+  private readonly inProgress = new Map<string, number>();
   private isAwake = false;
   private cancelTimer: (() => void) | undefined;
 
@@ -114,13 +138,14 @@ export class Scheduler {
         caller.charge(ms, share, job.now());
         group.charge(ms, Math.max(share, GROUP_SHARE), job.now());
       },
-      inTurn: async (thread, step) => {
-        const slot = thread === "api" ? undefined : `${thread} ${payer.group}`;
-        await this.enqueue(`${thread} ${name}`, { group, caller, slot, turns: [] });
+      inTurn: async (resource, step) => {
+        const holders = [`${resource} ${payer.group}`, `${resource} ${name}`] as const;
+        await this.enqueue(holders[1], { group, caller, resource, holders, turns: [] });
         try {
           return await meter.run(job, step);
         } finally {
-          if (slot !== undefined && this.busySlots.delete(slot)) this.wake();
+          this.count(holders, -1);
+          if (resource !== "api") this.wake();
         }
       },
     };
@@ -138,6 +163,20 @@ export class Scheduler {
     if (budgets.size >= BUDGETS_MAX) budgets.delete(budgets.keys().next().value ?? name);
     budgets.set(name, budget);
     return budget;
+  }
+
+  private count(holders: Queue["holders"], change: number): void {
+    for (const holder of holders) {
+      const count = (this.inProgress.get(holder) ?? 0) + change;
+      if (count > 0) this.inProgress.set(holder, count);
+      else this.inProgress.delete(holder);
+    }
+  }
+
+  private isAtCapacity({ resource, holders: [group, caller] }: Queue): boolean {
+    const { perGroup, perCaller, reserved } = CAPACITIES[resource];
+    const isGroupFull = (this.inProgress.get(group) ?? 0) >= perGroup;
+    return (this.inProgress.get(caller) ?? 0) >= (isGroupFull ? reserved : perCaller);
   }
 
   private enqueue(name: string, empty: Queue): Promise<void> {
@@ -166,7 +205,7 @@ export class Scheduler {
       else if (this.queues.size > 0) this.cancelTimer = this.clock.after(wakeAt - now, () => this.wake());
       return;
     }
-    if (next.slot !== undefined) this.busySlots.add(next.slot);
+    this.count(next.holders, 1);
     next.turns.shift()?.resolve();
     // This tick follows all pending microtasks, so the turn has been charged before the next one is chosen.
     queueMicrotask(() => process.nextTick(() => this.dispatch(sliceEnd)));
@@ -178,12 +217,12 @@ export class Scheduler {
     let next: Queue | undefined;
     let wakeAt = Number.POSITIVE_INFINITY;
     for (const [name, queue] of this.queues) {
-      const { group, caller, slot, turns } = queue;
+      const { group, caller, turns } = queue;
       while (turns[0] !== undefined && turns[0].expiresAt <= now)
         turns
           .shift()
           ?.reject(new Problem("RATE_LIMITED", "The request was queued for too long.", RETRY_AFTER));
-      const isBlocked = slot !== undefined && this.busySlots.has(slot);
+      const isBlocked = this.isAtCapacity(queue);
       const readyAt = isBlocked ? Number.POSITIVE_INFINITY : Math.max(group.readyAt, caller.readyAt);
       isOverShare ||= turns.length > 0 && !isBlocked && readyAt > now;
       if (turns[0] === undefined) this.queues.delete(name);

@@ -2,7 +2,7 @@
 
 import { listSerialStock, SEARCH_PAGE_MAX, type SerialItem, searchSerials } from "@touchmark/api";
 import { equalBytes, type Id, idToText, must } from "@touchmark/core";
-import { lots, PIECES_MAX, patternSerial, pieceSeeds } from "@touchmark/state";
+import { lots, PIECES_MAX, type Positions, patternSerial, pieceSeeds } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
@@ -12,7 +12,7 @@ import { createdIn, eventRange } from "../../indexer/event-range.ts";
 import { accountText, storedId, versionText } from "../../indexer/ids.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
 import { nameKey } from "../../indexer/terms.ts";
-import { serialsOf } from "../units/piece-routes.ts";
+import { pickFromList } from "../units/piece-routes.ts";
 import { SerialItems } from "./serial-items.ts";
 import { LISTED_SERIES, SERIAL_TABLES, splitSerial } from "./serial-rows.ts";
 import { findRevisions, findSerialStock } from "./stock.ts";
@@ -79,14 +79,11 @@ class SerialSearch {
     let decrypted = 0;
     for (const [at, row] of rows.entries()) {
       const [batch, pieces] = [textIn(row, "batch"), piecesOf(this.context, row)];
+      const match = await pickFromList(this.context.service, pieces, (it) => this.matchIn(it));
       // A supplier's invalid list must not stop the search of the other batches.
-      const serials = await serialsOf(this.context.service, pieces).catch(() => undefined);
-      this.isComplete &&= serials !== undefined;
-      const serial = serials?.includes(this.serial)
-        ? this.serial
-        : serials?.find((it) => nameKey(it) === this.key);
-      if (serials !== undefined && serial !== undefined) {
-        const position = serials.indexOf(serial);
+      this.isComplete &&= match !== undefined;
+      if (match?.serial !== undefined) {
+        const { position, serial } = match;
         await this.addPiece(
           await this.candidates([`${IS_LISTED} AND batch = ? AND ? BETWEEN low AND high`, batch, position]),
           position,
@@ -97,6 +94,13 @@ class SerialSearch {
       if (decrypted >= LISTED_PIECES_MAX || at === LISTS_MAX - 1) return batch;
     }
     return undefined;
+  }
+
+  /** An exact match is preferred. */
+  private matchIn(serials: readonly string[]) {
+    const exact = serials.indexOf(this.serial);
+    const position = exact >= 0 ? exact : serials.findIndex((it) => nameKey(it) === this.key);
+    return { position, serial: serials[position] };
   }
 
   /** Each move puts a piece in a deeper lot, so the first lot that had it is the company's last. */
@@ -149,11 +153,16 @@ class SerialSearch {
   }
 }
 
-/** The items of one row of stock, from a position on. */
+function* positionsFrom(ranges: Positions, from: number) {
+  for (const { first, last } of ranges) for (let at = Math.max(first, from); at <= last; at++) yield at;
+}
+
+/** Up to `count` items of one row of stock, from a position on. */
 async function* stockItems(
   context: Context,
   row: Row,
   from: number,
+  count: number,
 ): AsyncGenerator<SerialItem | undefined, void, void> {
   const [{ state, service, describe, owner }, record] = [context, textIn(row, "record")];
   if (row["batch"] === "") return yield await describe.unit(storedId("unit", record));
@@ -161,15 +170,13 @@ async function* stockItems(
   const [lot, { serials }] = [state.get(lots, id), pieces];
   // The lot may have been sold since it was indexed.
   if (lot === undefined || !equalBytes(lot.owner, owner)) return;
-  const listed =
-    serials.kind === "list" ? await serialsOf(service, pieces).catch(() => undefined) : undefined;
-  for (const { first, last } of lot.positions ?? [])
-    for (let at = Math.max(first, from); at <= last; at++)
-      yield await describe.piece(
-        id,
-        at,
-        serials.kind === "pattern" ? patternSerial(serials, at) : (listed?.[at] ?? ""),
-      );
+  const positions = [...positionsFrom(lot.positions ?? [], from).take(count)];
+  const names =
+    serials.kind === "pattern"
+      ? positions.map((at) => patternSerial(serials, at))
+      : await pickFromList(service, pieces, (list) => positions.map((at) => list[at]));
+  for (const [at, position] of positions.entries())
+    yield await describe.piece(id, position, names?.[at] ?? "");
 }
 
 function cursorAt(key: string, position: number): string {
@@ -202,7 +209,7 @@ export const SERIAL_ROUTES: readonly Route[] = [
         const pageUntil = (position = 0) => ({ items, next: cursorAt(key, position) });
         if (at === limit || decrypted >= LISTED_PIECES_MAX) return pageUntil();
         if (!inPeriod.has(textIn(row, "record"))) continue;
-        for await (const item of stockItems(context, row, key === start ? Number(from) : 0)) {
+        for await (const item of stockItems(context, row, key === start ? Number(from) : 0, limit + 1)) {
           // The pieces of a lot have the same status.
           if (status !== undefined && item?.status !== status) break;
           if (items.length === limit) return pageUntil(item?.position);

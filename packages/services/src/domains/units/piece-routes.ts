@@ -22,49 +22,69 @@ import {
 } from "@touchmark/state";
 import { type Route, route } from "../../api/router.ts";
 import type { Service } from "../../api/service.ts";
-import { inTurn } from "../../scheduling/scheduler.ts";
+import type { ReadWholeFile } from "../../files/downloads.ts";
 
 /** A cached piece takes about 150 bytes. */
 const CACHED_PIECES_MAX = 4 * PIECES_MAX;
 const CACHED_TREES_MAX = 256;
 
 /** By batch, least recently used first. */
-type TreeCache = Map<string, { readonly count: number; readonly tree: Promise<PieceTree> }>;
+type TreeCache = Map<string, PieceTree>;
 const caches = new WeakMap<Service, TreeCache>();
 
-export async function serialsOf(
-  service: Service,
-  { serials, seed, count }: SerialisedBatch,
-): Promise<readonly string[]> {
-  if (serials.kind === "pattern") return Array.from({ length: count }, (_, at) => patternSerial(serials, at));
-  const record = service.chain.view.get(files, serials.file);
-  const bytes = record && (await service.files.downloads.readAll(record));
+/** Undefined if the batch has no list of serial numbers, or if the list is missing or invalid. */
+async function listOf(service: Service, { serials, seed, count }: SerialisedBatch, read: ReadWholeFile) {
+  const record = serials.kind === "list" ? service.chain.view.get(files, serials.file) : undefined;
+  const bytes = record && (await read(record));
   const lines = bytes && (await decryptSerials(service.hasher, seed, bytes, count));
-  if (lines?.length === count && lines.every((it) => it !== "" && utf8Length(it) <= SERIAL_BYTES_MAX))
-    return lines;
-  throw new Problem("FILE_UNAVAILABLE", "The batch's list of serial numbers is missing or invalid.");
+  const isValid =
+    lines?.length === count && lines.every((it) => it !== "" && utf8Length(it) <= SERIAL_BYTES_MAX);
+  return isValid ? lines : undefined;
 }
 
-function treeOf(service: Service, id: Id<"lot">, batch: SerialisedBatch): Promise<PieceTree> {
-  const cache: TreeCache = caches.get(service) ?? new Map();
-  caches.set(service, cache);
-  const key = bytesToKey(id);
-  // N-100: requests that have waited for their files together must not build their trees without a turn.
-  const tree =
-    cache.get(key)?.tree ??
-    serialsOf(service, batch).then((it) =>
-      inTurn("api", () => new PieceTree(service.hasher, batch.seed, it)),
-    );
+/** Returns the few values that `pick` takes from a batch's list of serial numbers, or undefined without a valid list. */
+export function pickFromList<T>(
+  service: Service,
+  batch: SerialisedBatch,
+  pick: (serials: readonly string[]) => T,
+): Promise<T | undefined> {
+  return service.files.downloads.withWholeFile(async (read) => {
+    const serials = await listOf(service, batch, read);
+    // Each line refers to the text of the whole list, and would keep it in memory.
+    return serials && structuredClone(pick(serials));
+  });
+}
+
+function remember(cache: TreeCache, key: string, tree: PieceTree): PieceTree {
   cache.delete(key);
-  cache.set(key, { count: batch.count, tree });
-  tree.catch(() => cache.delete(key));
-  let pieces = [...cache.values()].reduce((sum, it) => sum + it.count, 0);
-  for (const [oldest, { count }] of cache) {
+  cache.set(key, tree);
+  let pieces = [...cache.values()].reduce((sum, it) => sum + it.serials.length, 0);
+  for (const [oldest, { serials }] of cache) {
     if (pieces <= CACHED_PIECES_MAX && cache.size <= CACHED_TREES_MAX) break;
     cache.delete(oldest);
-    pieces -= count;
+    pieces -= serials.length;
   }
   return tree;
+}
+
+async function treeOf(service: Service, id: Id<"lot">, batch: SerialisedBatch): Promise<PieceTree> {
+  const cache: TreeCache = caches.get(service) ?? new Map();
+  caches.set(service, cache);
+  const [key, { serials, seed, count }] = [bytesToKey(id), batch];
+  const build = (lines: readonly string[]) =>
+    remember(cache, key, new PieceTree(service.hasher, seed, lines));
+  const cached = cache.get(key);
+  if (cached !== undefined) return remember(cache, key, cached);
+  if (serials.kind === "pattern")
+    return build(Array.from({ length: count }, (_, at) => patternSerial(serials, at)));
+  return await service.files.downloads.withWholeFile(async (read) => {
+    // An earlier turn may have built the tree.
+    const built = cache.get(key);
+    if (built !== undefined) return built;
+    const lines = await listOf(service, batch, read);
+    if (lines !== undefined) return build(lines);
+    throw new Problem("FILE_UNAVAILABLE", "The batch's list of serial numbers is missing or invalid.");
+  });
 }
 
 export const PIECE_ROUTES: readonly Route[] = [
