@@ -114,7 +114,7 @@ test("F-2 N-181 N-182 another participant can neither poison, block nor start an
   expect(contentOf(await readAllBytes(downloadFile(api, file)))).toEqual(contentOf(bytes));
   expect(await api.fileCopies(file.id)).toEqual({ copies: 1, required: 2 });
   await expect(waitForCopies(api, file, { timeoutMs: 0 })).rejects.toThrow("1 of the required 2");
-  expect(contentOf(must(await service.readByDigest(file.digest, file.size), "bytes"))).toEqual(
+  expect(contentOf(must(await service.downloads.withWholeFile((read) => read(file)), "bytes"))).toEqual(
     contentOf(bytes),
   );
   expect(await service.readByDigest(file.digest, file.size - 1)).toBeUndefined();

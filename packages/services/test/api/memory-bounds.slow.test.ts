@@ -41,7 +41,7 @@ async function addListedBatches({ chain, server }: TestNode) {
     const [seed, id] = [digestOf(`seed ${at}`), new Uint8Array(20).fill(at + 1)];
     const [batch, file, maker] = [toId("lot", id), toId("file", id), toId("acct", id)];
     const bytes = await encryptSerials(nativeHasher, seed, ["A", "B"]);
-    await server.service.files.uploads.receive(contentOf(bytes), 0, bytes);
+    await server.service.files.uploads.receive({ id: file, ...contentOf(bytes) }, 0, bytes);
     size = bytes.length;
     const keyOf = (space: { readonly name: string }) => `${space.name} ${at + 1}`;
     records.set(keyOf(files), contentOf(bytes));
