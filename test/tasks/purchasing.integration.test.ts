@@ -162,12 +162,15 @@ taskStories("purchasing", {
       /Count 44\.9 kg of RESIN, batch R7\n.*Requested by +Staff member ben \(production\)\n +Needs approval +No order or approved bill covers: write-off of 100\sg.*On record +45 kg\n +Difference +100 g less\n/s,
     );
 
-    const make = (number: string) => run(`production batch create CAP 10 --number ${number} --lot R7=1kg`);
+    const make = (number: string) =>
+      run(`production batch create CAP 10 --number ${number} --lot R7=1kg --acknowledge-warnings`);
     expect(await make("C1")).not.toContain("Expired");
     story.advance("3d");
     const warning = /Warning: Expired on [\d-]+: RESIN/;
     expect(await make("C2")).toMatch(/10pcs of CAP, batch C2.*RESIN, batch R7 +1kg.*Warning: Expired/s);
-    expect(await run("shipment despatch DN-9 --to max --lot R7=2kg")).toMatch(warning);
+    const despatch = "shipment despatch DN-9 --to max --lot R7=2kg";
+    expect(await story.failure(`${despatch} --as mia`)).toMatch(warning);
+    expect(await run(`${despatch} --acknowledge-warnings`)).toMatch(warning);
     expect(await story.run("shipment receive DN-9 --as max")).toMatch(warning);
   },
 
@@ -228,7 +231,7 @@ taskStories("purchasing", {
     expect(
       Object.fromEntries(deliveries.map((it) => [it.goods.record?.delivery?.reference, it.quantity])),
     ).toEqual({ "DN-71": 8, "DN-73": 8 });
-    await story.example(purchasing.offerDelivery);
+    await story.example(purchasing.offerDelivery, { "--to max": "--to max --acknowledge-warnings" });
     expect(await run("shipment show DN-71")).toMatch(/10pcs +2pcs +8pcs/);
     const listed: string[] = [];
     for (let cursor: string | undefined = ""; cursor !== undefined; ) {

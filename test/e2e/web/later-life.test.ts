@@ -91,6 +91,22 @@ test("a maker's recalled lot is not shown as in stock, and its inbox leads to th
   await goTo(page, "/inbox", "max");
   await page.getByRole("link", { name: "cures too slowly" }).click();
   await card(page, "Affected lots").getByRole("link", { name: "sue" }).waitFor();
+
+  const recallPage = new URL(page.url()).pathname;
+  const despatch = { reference: material, to: "mia", lots: `${material}=1g` };
+  await goTo(page, `/tasks/shipment.despatch?${new URLSearchParams(despatch)}`, "max");
+  await button(page, "Despatch goods").click();
+  const dialog = page.locator(".action-dialog");
+  expect(await dialog.getByRole("alert").innerText()).toMatch(/Recalled: .*cures too slowly/);
+  await button(dialog, "Sign").click();
+  // The dialog stays open until the box is ticked.
+  await dialog.getByLabel("Use these goods despite the warnings").check();
+  await button(dialog, "Sign").click();
+  await dialog.waitFor({ state: "detached" });
+  await goTo(page, recallPage, "max");
+  await press(card(page, "Affected lots"), "Quarantine affected stock");
+  await button(page, "Quarantine affected stock").waitFor({ state: "detached" });
+  expect(await devnet.run("production stock --status QUARANTINED --as max")).toContain(material);
 });
 
 test("the supply chain of a lot leads to its customer, a quarantine and a recall of its whole batch, and admits a pruned node", async () => {
@@ -107,7 +123,9 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
   await press(page, "Quarantine 1 lot");
   await submitForm(page, "Recall affected goods", { Reason: `${material} melts` });
   await button(page, /3\skg in stock.*Recalled.*In quarantine/).waitFor();
-  await card(page, "1 open recall").getByText("50%").waitFor();
+  await card(page, "1 open recall")
+    .getByText(/0 of 2\skg recovered/)
+    .waitFor();
   await checkLayout(page, "supply chain");
   await page.getByRole("link", { name: "Deliveries" }).click();
   expect(await savedText(button(page, "Download CSV"))).toContain(
@@ -119,7 +137,7 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
   await button(page, "Refresh").click();
   await page.getByText("This node lacks early blocks").waitFor();
   expect(await card(page, "At least 1 customer").innerText()).not.toContain("kg");
-  expect(await page.locator("main").innerText()).not.toContain("%");
+  expect(await page.locator("main").innerText()).not.toContain("recovered");
 
   await page.unroute("**/v1/trace?*");
 
@@ -150,14 +168,13 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
     .getByRole("row", { name: /2\.5\skg/ })
     .getByRole("link")
     .click();
-  await card(page, "This lot")
-    .getByText(/^2\.5\skg/)
-    .waitFor();
+  await page.getByText(/Received or made\s*100\skg\s*Used\s*22\.5\skg\s*Left\s*77\.5\skg/).waitFor();
   await checkLayout(page, "batch with two lots");
   await page.getByRole("link", { name: "Supply chain" }).click();
   expect(await card(page, "1 customer").innerText()).toMatch(/max\s+70\spcs/);
   await submitForm(page, "Recall affected goods", { Reason: `${heat} is porous` });
-  await card(page, "1 open recall").getByText("0%", { exact: true }).waitFor();
+  await card(page, "1 open recall").getByText("0 of 70 pieces recovered").waitFor();
+  await card(page, "Your stock").getByText("3 of 3 in quarantine").waitFor();
   await checkLayout(page, "recalled batch");
   expect(await devnet.run(`production stock --batch ${valve}-1 --as max`)).toMatch(/70pcs.*Recalled/);
 });
@@ -167,9 +184,8 @@ test("a recall includes unproven goods only on request, and the page names the g
   const splitOff = async (quantity: string) =>
     must((await splitLot(max, { lot, quantities: [parseMeasurement(quantity)] })).lots[0], "a lot");
   const [used, unused] = [await splitOff("50g"), await splitOff("1g")];
-  // Otherwise the jobs of other tests could choose these small lots.
-  for (const it of [used, unused])
-    onTestFinished(async () => void (await quarantineLot(max, { lot: it, isSingleLot: true })));
+  // Otherwise the jobs of other tests could choose this small lot. The recall puts the other one in quarantine.
+  onTestFinished(async () => void (await quarantineLot(max, { lot: used, isSingleLot: true })));
   const design = await publishProduct(actors, { title: uniqueName("Cam") });
   await makeStock(actors, design, { maker: "max", lots: [used] });
   const [asked, other] = [idToText("lot", unused), idToText("lot", used)];
