@@ -79,6 +79,10 @@ export interface Context {
   readonly validators: number;
   /** The size of the state in `state` and `sync`, unless it is their default. */
   readonly entries?: number | undefined;
+  /** The shortest flood of one route. */
+  readonly floodMs: number;
+  /** Whether `--only` selects a figure. A benchmark may skip the others, and return NaN for them. */
+  readonly isWanted: (name: string) => boolean;
 }
 
 /** Creates its inputs, then measures all of its figures together. */

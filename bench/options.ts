@@ -28,7 +28,7 @@ Suites:
   overload        ten times the peak load: finality, refusals and expired transfers
   manufacturing   peak rate and latency of orders, jobs, seals and passport reads
   fairness        how often transactions are reordered, also with a Byzantine leader
-  flood           latency of a payment while one address floods each API endpoint
+  flood           latency of another client while each route of a node and an integration server is flooded
   soak            memory, handles and disk under steady load
   search          latency of design search over 100,000 designs
   cli             start-up time of the installed touchmark command
@@ -69,6 +69,7 @@ Flags:
   --runs N        runs per median (default: 5; 4 for compare; 3 for peer; 1 for search and network suites)
   --minutes N     duration of a soak test (default: 2)
   --rate N        transfers or requests per second in soak and sync (default: 50)
+  --flood-ms N    shortest flood of one route, in milliseconds (default: 200)
   --workload NAME load of a soak test: transfers (default) or manufacturing
   --no-combine    the manufacturing workload sends each transaction in its own request
   --tiny          smoke run with a few milliseconds per figure
@@ -106,6 +107,7 @@ export interface Options {
   readonly combineSubmissions: boolean;
   readonly minutes: number;
   readonly rate: number;
+  readonly floodMs: number;
   readonly workload: Workload;
   readonly validators: number;
   readonly entries: number | undefined;
@@ -132,6 +134,7 @@ const FLAGS = {
   runs: { type: "string" },
   minutes: { type: "string" },
   rate: { type: "string" },
+  "flood-ms": { type: "string" },
   workload: { type: "string" },
   "no-combine": { type: "boolean" },
   tiny: { type: "boolean" },
@@ -153,6 +156,7 @@ const MINIMUMS: Readonly<Record<string, number>> = {
   scale: 1,
   minutes: 1,
   rate: 1,
+  "flood-ms": 1,
   validators: NODES,
   entries: SMALL_STATE,
 };
@@ -165,6 +169,7 @@ const OUT = "out/scale";
 const RUNS_MAX = 999;
 const [MINUTES, MINUTES_TINY, MINUTES_MAX] = [2, 0.05, 10_080];
 const [RATE, RATE_MAX] = [50, 10_000];
+const [FLOOD_MS, FLOOD_MS_TINY, FLOOD_MS_MAX] = [200, 10, 600_000];
 
 const FULL: Plan = { runs: 5, runMs: 200, warmUpMs: 200, slicesPerRun: 10 };
 const TINY: Plan = { runs: 5, runMs: 2, warmUpMs: 2, slicesPerRun: 2 };
@@ -321,6 +326,7 @@ function parse(args: readonly string[], suites: Suites, parts: readonly Part[]):
     combineSubmissions: values["no-combine"] !== true,
     minutes: toInteger("minutes", values.minutes, isTiny ? MINUTES_TINY : MINUTES, MINUTES_MAX),
     rate: toInteger("rate", values.rate, RATE, RATE_MAX),
+    floodMs: toInteger("flood-ms", values["flood-ms"], isTiny ? FLOOD_MS_TINY : FLOOD_MS, FLOOD_MS_MAX),
     workload: toWorkload(values.workload),
     validators: toInteger("validators", values.validators, NODES, VALIDATORS_MAX),
     entries: values.entries === undefined ? undefined : toInteger("entries", values.entries, 0, ENTRIES_MAX),

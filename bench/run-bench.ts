@@ -16,9 +16,11 @@ export async function runBench(bench: Bench, options: Options): Promise<readonly
   const first = must(bench.kinds[0], "a bench's first figure");
   announce(bench, options);
   const prng = new Prng(options.seed).fork(first.bench);
+  const { command } = options;
+  const isWanted = command.kind === "suites" ? command.isWanted : () => true;
   const runs: (readonly Measured[])[] = [];
   for (let run = 0; run < (bench.isOnce === true ? options.repeats : 1); run++) {
-    const measured = await bench.run({ ...options, prng });
+    const measured = await bench.run({ ...options, prng, isWanted });
     assert(
       measured.length === bench.kinds.length,
       `${first.bench}: a benchmark returns one measurement per figure`,

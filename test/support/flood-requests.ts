@@ -29,21 +29,29 @@ import {
   urlOf,
 } from "@touchmark/api";
 import { op, Submitter, TransactionBuilder } from "@touchmark/client";
-import { Amount, bytesToHex, must, type Schema, toJson, ZERO_DIGEST } from "@touchmark/core";
+import { bytesSource, encryptSerials } from "@touchmark/client/files";
+import { Amount, bytesToHex, idToText, must, Quantity, type Schema, toDigest, toJson, ZERO_DIGEST } from "@touchmark/core";
+import { nativeHasher } from "@touchmark/core/native";
 import type { Route } from "@touchmark/services/api/router";
-import { OPS_MAX, participants, storeKey } from "@touchmark/state";
+import { OPS_MAX, PIECES_MAX, PieceTree, participants, pieceSecret, SERIAL_BYTES_MAX, storeKey, tokenToText } from "@touchmark/state";
+import { storeFile } from "@touchmark/tasks/files";
+import { resolveVersion } from "@touchmark/tasks/internal";
 import { findKeyring, postMessage, sealMessage } from "@touchmark/tasks/internal/messages";
 import { casesOf } from "./access-cases.ts";
 import { OPERATOR, type World, type WorldDevnet } from "./access-world.ts";
 import { idOf } from "./ids.ts";
 
 export interface FloodRequest {
+  /** The default is POST for a request with a body, and otherwise GET. */
+  readonly method?: string;
   readonly path: string;
+  /** Paths that the flood uses in turn, so that no cache can hold all their results. */
+  readonly rotation?: readonly string[];
   readonly headers: Readonly<Record<string, string>>;
   /** JSON, which costs more to parse than raw bytes. */
   readonly body?: Buffer;
   /** The status that shows that the request reached the expensive work. */
-  readonly status: number;
+  readonly status?: number;
 }
 
 const ATTACKER = "cy";
@@ -55,6 +63,51 @@ const MESSAGE_BYTES = 1_024;
 /** `BATCH_MAX` transactions of this length nearly fill a batch. */
 const BATCH_OPS = 56;
 const VARIANTS_MAX = 4;
+/** One more than a node caches. */
+const LISTED_BATCHES = 5;
+const MAKER = "mia";
+
+/** A batch of the maker with the longest list of serial numbers that the ledger allows. */
+export interface ListedBatch {
+  readonly part: string;
+  readonly number: string;
+  readonly lot: string;
+  readonly token: string;
+  serialAt(position: number): string;
+}
+
+export async function addListedBatches(devnet: WorldDevnet): Promise<readonly ListedBatch[]> {
+  const [maker, part] = [await devnet.actors.as(MAKER), "FLOOD-PIN"];
+  await devnet.attempt(`part create ${part} --as ${MAKER} --yes`);
+  const { id: version } = await resolveVersion(maker, part);
+  const batches: ListedBatch[] = [];
+  for (let at = 0; at < LISTED_BATCHES; at++) {
+    const [number, seed] = [`FLOOD-${at}`, toDigest(new Uint8Array(randomBytes(32)))];
+    const serialAt = (position: number) => `${number}-${PIECES_MAX * 2 + position}`.padStart(SERIAL_BYTES_MAX, "S");
+    const serials = Array.from({ length: PIECES_MAX }, (_, position) => serialAt(position));
+    const source = bytesSource(await encryptSerials(nativeHasher, seed, serials));
+    const { id: file } = await storeFile(maker, { source, name: "serials.bin", isPublic: true });
+    const { root } = new PieceTree(nativeHasher, seed, serials);
+    const pieces = { seed, root, serials: { kind: "list", file } } as const;
+    const row = { version, quantity: Quantity.of(PIECES_MAX), number, isQuarantined: false, pieces };
+    const receipt = await maker.submit("flood", at, () => op("lot.import", { rows: [row] }));
+    const { lot } = receipt.event("batch.made");
+    const token = tokenToText({ batch: lot, position: 0, secret: pieceSecret(nativeHasher, seed, 0) });
+    batches.push({ part, number, lot: idToText("lot", lot), token, serialAt });
+  }
+  return batches;
+}
+
+/** The maker's requests that read lists of serial numbers, by endpoint. */
+function listReads(world: World, batches: readonly ListedBatch[]): Record<string, readonly string[]> {
+  const owner = world.account(MAKER);
+  return {
+    "GET /v1/pieces/{token}": batches.map((it) => `/v1/pieces/${it.token}`),
+    "GET /v1/lots/{id}/pieces": batches.map((it) => `/v1/lots/${it.lot}/pieces`),
+    "GET /v1/serials": [`/v1/serials?owner=${owner}`],
+    "GET /v1/search/serials": [`/v1/search/serials?owner=${owner}&serial=absent`],
+  };
+}
 
 export function nameOf({ method, path }: Pick<Endpoint, "method" | "path">): string {
   return `${method} ${path}`;
@@ -175,6 +228,7 @@ export async function candidatesOf(
   routes: readonly Route[],
   devnet: WorldDevnet,
   world: World,
+  batches: readonly ListedBatch[],
 ): Promise<ReadonlyMap<string, () => Promise<readonly FloodRequest[]>>> {
   const [cases, large, posts] = [
     await casesOf(world),
@@ -186,6 +240,11 @@ export async function candidatesOf(
     if (route.method === "POST") {
       const build = must(posts.get(name), `a request for ${name} in flood-requests.ts`);
       return async () => [await build()];
+    }
+    const rotation = listReads(world, batches)[name]?.map((it) => withLargestPage(route, it));
+    if (rotation !== undefined) {
+      const request = { path: must(rotation[0], "a batch"), rotation, headers: world.credentials(MAKER), status: 200 };
+      return () => Promise.resolve([request]);
     }
     const { path, more, party, expected } = must(cases.get(name), `a request for ${name} in access-cases.ts`);
     // A party costs more than the operator, whose access needs no checks.

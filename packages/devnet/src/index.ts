@@ -26,6 +26,7 @@ export {
   protocolOf,
   requireFreePorts,
   type ServiceName,
+  servicePort,
   serviceUrl,
   setProtocol,
   testBankUrl,

@@ -16,7 +16,7 @@ import { CSV_ROUTES, ROUTE_NAMES } from "../../../packages/services/test/api/han
 import { type Case, casesOf } from "../../support/access-cases.ts";
 import { ANONYMOUS, DESIGN_PRICE, OPERATOR, PAYMENT, World } from "../../support/access-world.ts";
 import { operatorDevnet, scratchFile } from "../../support/devnet.ts";
-import { candidatesOf } from "../../support/flood-requests.ts";
+import { addListedBatches, candidatesOf } from "../../support/flood-requests.ts";
 import { idOf } from "../../support/ids.ts";
 
 const ROUTES = await loadRoutes();
@@ -189,11 +189,12 @@ test("without signing in, only the unencrypted files of a published design can b
 });
 
 // This test is last, because it adds large records.
-test("the flood benchmark has a request for every route, and each POST reaches its expensive work", async () => {
-  for (const [name, candidates] of await candidatesOf(ROUTES, devnet, world)) {
-    const { path, headers, body, status } = must((await candidates())[0], `a request for ${name}`);
-    if (body === undefined) continue;
-    const response = await fetch(devnet.url + path, { method: "POST", headers, body: new Uint8Array(body) });
+test("the flood benchmark has a request for every route, and each POST and list of serial numbers reaches its expensive work", async () => {
+  const batches = await addListedBatches(devnet);
+  for (const [name, candidates] of await candidatesOf(ROUTES, devnet, world, batches)) {
+    const { path, rotation, headers, body, status } = must((await candidates())[0], `a request for ${name}`);
+    if (body === undefined && rotation === undefined) continue;
+    const response = await fetch(devnet.url + path, { headers, ...(body && { method: "POST", body: new Uint8Array(body) }) });
     expect.soft(response.status, `${name}: ${(await response.text()).slice(0, 200)}`).toBe(status);
   }
 });
