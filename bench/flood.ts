@@ -13,7 +13,13 @@ import { loadRoutes } from "@touchmark/services/api/routes/table";
 import { World, type WorldDevnet } from "../test/support/access-world.ts";
 import { startDevnetWith, TOUCHMARK } from "../test/support/devnet-process.ts";
 import { addServerData, INTEGRATION_FLOODS } from "../test/support/flood-integration-requests.ts";
-import { addListedBatches, candidatesOf, type FloodRequest, type ListedBatch, nameOf } from "../test/support/flood-requests.ts";
+import {
+  addListedBatches,
+  candidatesOf,
+  type FloodRequest,
+  type ListedBatch,
+  nameOf,
+} from "../test/support/flood-requests.ts";
 import { startFloodServers } from "../test/support/flood-servers.ts";
 import { atTurn, type Bench, type Context, type FigureKind, type Measured } from "./figure.ts";
 import { median } from "./harness.ts";
@@ -66,7 +72,10 @@ interface Result extends Measured {
 const agent = new Agent({ keepAlive: true });
 
 function figureOf(server: "node" | "integrations", route: string): string {
-  return `flood.${server}.${route.toLowerCase().replace(/ (\/v1)?/, "").replaceAll("/", ".")}`;
+  return `flood.${server}.${route
+    .toLowerCase()
+    .replace(/ (\/v1)?/, "")
+    .replaceAll("/", ".")}`;
 }
 
 const NODE_FIGURES = ROUTES.map((it) => figureOf("node", nameOf(it)));
@@ -95,7 +104,9 @@ async function slowestOf(url: string, name: string, candidates: readonly FloodRe
     const startedAt = performance.now();
     timed.push({ request, status: await send(url, request), ms: performance.now() - startedAt });
   }
-  const [slowest] = timed.filter((it) => it.status === (it.request.status ?? it.status)).sort((a, b) => b.ms - a.ms);
+  const [slowest] = timed
+    .filter((it) => it.status === (it.request.status ?? it.status))
+    .sort((a, b) => b.ms - a.ms);
   if (slowest !== undefined) return slowest;
   throw new Error(`${name} returned ${timed.map((it) => it.status)}, expected ${candidates[0]?.status}`);
 }
@@ -112,7 +123,11 @@ function sample(server: Server, ms: number): Promise<number[]> {
 }
 
 /** `quiet` has the server's latencies without a flood, and receives more. */
-async function measure({ figure, server, candidates }: Flood, quiet: number[], { isTiny, floodMs }: Context): Promise<Result> {
+async function measure(
+  { figure, server, candidates }: Flood,
+  quiet: number[],
+  { isTiny, floodMs }: Context,
+): Promise<Result> {
   const deathsBefore = await server.deaths();
   const { request, status, ms } = await slowestOf(server.url, figure, await candidates());
   const paths = request.rotation ?? [request.path];
@@ -132,16 +147,23 @@ async function measure({ figure, server, candidates }: Flood, quiet: number[], {
   quiet.push(...(await sample(server, Math.min(floodMs, QUIET_MS.between))));
   const baseline = median(quiet.slice(-BASELINE_SAMPLES));
   const counts = [...statuses].map(([code, count]) => `${count} × ${code}`).join(", ");
-  process.stderr.write(`${figure}: ${ms.toFixed(1)} ms alone, ${counts}, ratio ${(value / baseline).toFixed(1)}\n`);
+  process.stderr.write(
+    `${figure}: ${ms.toFixed(1)} ms alone, ${counts}, ratio ${(value / baseline).toFixed(1)}\n`,
+  );
   return { figure, value, baseline, status, deaths: (await server.deaths()) - deathsBefore };
 }
 
 function printSummary(results: readonly Result[]): void {
   const list = (title: string, detailOf: (result: Result) => string | false): void => {
-    const lines = results.flatMap((it) => (detailOf(it) === false ? [] : [`\n  ${it.figure}: ${detailOf(it)}`]));
+    const lines = results.flatMap((it) =>
+      detailOf(it) === false ? [] : [`\n  ${it.figure}: ${detailOf(it)}`],
+    );
     process.stderr.write(`\n${title}: ${lines.length} of ${results.length}${lines.join("")}\n`);
   };
-  list("Routes whose request was refused, and so may not show their cost", (it) => (it.status === 0 || it.status >= 400) && `status ${it.status}`);
+  list(
+    "Routes whose request was refused, and so may not show their cost",
+    (it) => (it.status === 0 || it.status >= 400) && `status ${it.status}`,
+  );
   list(
     `Routes that slowed the other client by more than ${RATIO_MAX} times`,
     ({ value, baseline }) => value > RATIO_MAX * baseline && `${(value / baseline).toFixed(1)} times`,
@@ -154,7 +176,8 @@ async function measureAll(floods: readonly Flood[], context: Context): Promise<r
   const wanted = floods.filter((it) => context.isWanted(it.figure));
   for (const [server, ofServer] of Map.groupBy(wanted, (it) => it.server)) {
     const quiet = await sample(server, context.isTiny ? HONEST_INTERVAL_MS : QUIET_MS.first);
-    if (median(quiet) === FAILED_MS) throw new Error(`${server.url} does not serve the other client even without a flood`);
+    if (median(quiet) === FAILED_MS)
+      throw new Error(`${server.url} does not serve the other client even without a flood`);
     for (const flood of ofServer) results.push(await measure(flood, quiet, context));
   }
   return results;
@@ -169,7 +192,10 @@ function metricsOf(home: string): Promise<readonly string[]> {
 async function nodeDeaths(home: string): Promise<number> {
   // The metrics port is closed for a moment while the API thread restarts.
   for (let waitedMs = 0; ; waitedMs += STREAM_MS) {
-    const text = await fetch(metricsUrl(existingDevnet(home), 0)).then((it) => (it.ok ? it.text() : undefined), () => undefined);
+    const text = await fetch(metricsUrl(existingDevnet(home), 0)).then(
+      (it) => (it.ok ? it.text() : undefined),
+      () => undefined,
+    );
     if (text !== undefined) return [...text.matchAll(RESTARTS)].reduce((sum, it) => sum + Number(it[1]), 0);
     if (waitedMs >= FAILED_MS) throw new Error("the flooded node has stopped");
     await until(performance.now() + STREAM_MS);
@@ -177,24 +203,35 @@ async function nodeDeaths(home: string): Promise<number> {
 }
 
 /** The other client pays. */
-async function floodNode(devnet: WorldDevnet, world: World, batches: readonly ListedBatch[], context: Context) {
+async function floodNode(
+  devnet: WorldDevnet,
+  world: World,
+  batches: readonly ListedBatch[],
+  context: Context,
+) {
   const { url, home, actors } = devnet;
   const signers = await Promise.all(PAYERS.map((it) => actors.signer(it)));
   const builders = signers.map((signer) => new TransactionBuilder({ chainId: world.chainId, signer }));
   const transfer = op("pay.transfer", { to: actors.account("bob"), currency: "EUR", amount: Amount.of(1) });
   const api = new Api({
     url,
-    fetch: (to, init) => fetch(to, { ...init, headers: { ...init.headers, "x-forwarded-for": HONEST_ADDRESS } }),
+    fetch: (to, init) =>
+      fetch(to, { ...init, headers: { ...init.headers, "x-forwarded-for": HONEST_ADDRESS } }),
   });
   let sent = 0;
   const server: Server = {
     url,
     attacker: ATTACKER_ADDRESS,
-    serveHonest: async () => (await new Submitter({ apis: [api] }).submit(atTurn(builders, sent++).build(transfer))).kind === "ok",
+    serveHonest: async () =>
+      (await new Submitter({ apis: [api] }).submit(atTurn(builders, sent++).build(transfer))).kind === "ok",
     deaths: () => nodeDeaths(home),
   };
   const routes = await candidatesOf(ROUTES, devnet, world, batches);
-  const floods = [...routes].map(([name, candidates]) => ({ figure: figureOf("node", name), server, candidates }));
+  const floods = [...routes].map(([name, candidates]) => ({
+    figure: figureOf("node", name),
+    server,
+    candidates,
+  }));
   return await measureAll(floods, context);
 }
 
@@ -202,7 +239,12 @@ async function floodNode(devnet: WorldDevnet, world: World, batches: readonly Li
 async function floodIntegrations(devnet: WorldDevnet, world: World, batch: ListedBatch, context: Context) {
   const { running, stop } = await startFloodServers(devnet);
   try {
-    const scene = { devnet, world, batch, stored: await addServerData(running.company.url, running.company.attackerKey) };
+    const scene = {
+      devnet,
+      world,
+      batch,
+      stored: await addServerData(running.company.url, running.company.attackerKey),
+    };
     const groups = [...Map.groupBy(INTEGRATION_FLOODS, (it) => running[it.server])];
     const floods = groups.flatMap(([{ url, attackerKey, honestKey, hasExited }, routes]) => {
       const read = { path: "/v1/records/currencies/EUR", headers: { authorization: honestKey } };
@@ -229,12 +271,15 @@ async function floodBoth(devnet: WorldDevnet, context: Context): Promise<readonl
   await world.prepare();
   const batches = await addListedBatches(devnet);
   const results: Result[] = [];
-  if (NODE_FIGURES.some(context.isWanted)) results.push(...(await floodNode(devnet, world, batches, context)));
+  if (NODE_FIGURES.some(context.isWanted))
+    results.push(...(await floodNode(devnet, world, batches, context)));
   if (INTEGRATION_FIGURES.some(context.isWanted))
     results.push(...(await floodIntegrations(devnet, world, must(batches[0], "a batch"), context)));
   printSummary(results);
   const skipped = { value: Number.NaN, baseline: Number.NaN };
-  return [...NODE_FIGURES, ...INTEGRATION_FIGURES].map((name) => results.find((it) => it.figure === name) ?? skipped);
+  return [...NODE_FIGURES, ...INTEGRATION_FIGURES].map(
+    (name) => results.find((it) => it.figure === name) ?? skipped,
+  );
 }
 
 async function run(context: Context): Promise<readonly Measured[]> {

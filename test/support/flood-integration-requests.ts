@@ -3,8 +3,8 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { JsonSchema } from "@touchmark/api";
 import { encode, must, Prng, type Schema, toJson, ZERO_DIGEST } from "@touchmark/core";
-import { decodeStored } from "@touchmark/state";
 import { taskAndReadRoutes } from "@touchmark/integrations";
+import { decodeStored } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import {
   OPEN_ROUTES,
@@ -14,7 +14,12 @@ import {
   SIGNED_ROUTES,
   signedRegistrarRequest,
 } from "@touchmark/tasks/internal/identity";
-import { BANK_PATHS, bankRequestDigest, payInRequest, signedBankRequest } from "@touchmark/tasks/internal/payments";
+import {
+  BANK_PATHS,
+  bankRequestDigest,
+  payInRequest,
+  signedBankRequest,
+} from "@touchmark/tasks/internal/payments";
 import type { World, WorldDevnet } from "./access-world.ts";
 import { type FloodRequest, type ListedBatch, nameOf } from "./flood-requests.ts";
 import { randomEncoding } from "./fuzz/inputs.ts";
@@ -67,7 +72,9 @@ function epcisEvent() {
     eventTime: "2027-01-01T00:00:00Z",
     eventTimeZoneOffset: "+00:00",
     action: "OBSERVE",
-    epcList: Array.from({ length: CAPTURE.epcs }, (_, at) => `${prefix}${at.toString(36)}`.replace("https://id.gs1.org", "http://a")),
+    epcList: Array.from({ length: CAPTURE.epcs }, (_, at) =>
+      `${prefix}${at.toString(36)}`.replace("https://id.gs1.org", "http://a"),
+    ),
   };
 }
 
@@ -78,11 +85,19 @@ function epcisDocument({ "@context": context, ...event } = epcisEvent()) {
 
 /** A 3MF file of 2 kB whose components repeat one mesh 10,000 times. */
 function repeatedModel(): Buffer {
-  const [model, opc] = ["http://schemas.microsoft.com/3dmanufacturing", "http://schemas.openxmlformats.org/package/2006"];
-  const vertices = ["0 0 0", "9 0 0", "0 9 0", "0 0 9"].map((it) => it.replace(/(.) (.) (.)/, '<vertex x="$1" y="$2" z="$3"/>'));
-  const triangles = ["021", "013", "123", "032"].map((it) => it.replace(/(.)(.)(.)/, '<triangle v1="$1" v2="$2" v3="$3"/>'));
+  const [model, opc] = [
+    "http://schemas.microsoft.com/3dmanufacturing",
+    "http://schemas.openxmlformats.org/package/2006",
+  ];
+  const vertices = ["0 0 0", "9 0 0", "0 9 0", "0 0 9"].map((it) =>
+    it.replace(/(.) (.) (.)/, '<vertex x="$1" y="$2" z="$3"/>'),
+  );
+  const triangles = ["021", "013", "123", "032"].map((it) =>
+    it.replace(/(.)(.)(.)/, '<triangle v1="$1" v2="$2" v3="$3"/>'),
+  );
   const mesh = `<mesh><vertices>${vertices.join("").repeat(2_500)}</vertices><triangles>${triangles.join("").repeat(500)}</triangles></mesh>`;
-  const copies = (id: number) => `<object id="${id}"><components>${`<component objectid="${id - 1}"/>`.repeat(100)}</components></object>`;
+  const copies = (id: number) =>
+    `<object id="${id}"><components>${`<component objectid="${id - 1}"/>`.repeat(100)}</components></object>`;
   return zip([
     { name: "[Content_Types].xml", content: `<Types xmlns="${opc}/content-types"/>` },
     {
@@ -100,12 +115,16 @@ function repeatedModel(): Buffer {
 export async function addServerData(url: string, authorization: string): Promise<Scene["stored"]> {
   const call = async (path: string, body?: Buffer): Promise<Readonly<Record<string, string>>> => {
     const headers = { authorization, "content-type": "application/json", "idempotency-key": randomUUID() };
-    const response = await fetch(url + path, { headers, ...(body && { method: "POST", body: new Uint8Array(body) }) });
+    const response = await fetch(url + path, {
+      headers,
+      ...(body && { method: "POST", body: new Uint8Array(body) }),
+    });
     const text = await response.text();
     if (!response.ok) throw new Error(`${path} returned ${response.status}: ${text}`);
     return JSON.parse(text);
   };
-  const idOf = async (path: string, body: Buffer, field = "id") => must((await call(path, body))[field], `the ${field} from ${path}`);
+  const idOf = async (path: string, body: Buffer, field = "id") =>
+    must((await call(path, body))[field], `the ${field} from ${path}`);
   let [capture, event] = ["", ""];
   for (let at = 0; at < CAPTURE.documents; at++) {
     const captured = epcisEvent();
@@ -134,13 +153,21 @@ async function recordIn({ world }: Scene, path: string): Promise<string | undefi
 const TEXTS: readonly (readonly [RegExp, (scene: Scene) => string])[] = [
   [/^(goods|batch(es)?|lots?)$/, ({ batch }) => batch.number],
   [/^(parts?|versions?)$/, ({ batch }) => batch.part],
-  [/^(to|from|with|participant|supplier|customer|maker|buyer|member|company|owner)$/, ({ world }) => world.account("sue")],
+  [
+    /^(to|from|with|participant|supplier|customer|maker|buyer|member|company|owner)$/,
+    ({ world }) => world.account("sue"),
+  ],
   [/^currency$/, () => "EUR"],
   [/until|expires|due|by$|time$/i, () => "30d"],
 ];
 
 /** A value that the schema allows, with all required fields, full lists, and the ids of existing records. */
-async function sampleOf(scene: Scene, name: string, schema: JsonSchema, items = LIST_ITEMS): Promise<unknown> {
+async function sampleOf(
+  scene: Scene,
+  name: string,
+  schema: JsonSchema,
+  items = LIST_ITEMS,
+): Promise<unknown> {
   const { type, properties, required = [], enum: choices } = Object(schema);
   if (choices !== undefined) return choices[0];
   if (type === "boolean") return true;
@@ -151,7 +178,10 @@ async function sampleOf(scene: Scene, name: string, schema: JsonSchema, items = 
     return text ?? (await recordIn(scene, name.replace(/s?$/, "s"))) ?? "1";
   }
   if ("upload" in Object(properties)) return { upload: scene.stored.model };
-  const fields = (required as string[]).map(async (it) => [it, await sampleOf(scene, it, properties[it], items)]);
+  const fields = (required as string[]).map(async (it) => [
+    it,
+    await sampleOf(scene, it, properties[it], items),
+  ]);
   return Object.fromEntries(await Promise.all(fields));
 }
 
@@ -161,22 +191,30 @@ async function declaredFloods(): Promise<readonly IntegrationFlood[]> {
     server: "company",
     async build(scene) {
       // Quotas limit the tasks that are signed, but not dry runs.
-      if (body !== undefined) return { path: `${path}?dryRun=true`, body: json(await sampleOf(scene, "", body.schema)) };
+      if (body !== undefined)
+        return { path: `${path}?dryRun=true`, body: json(await sampleOf(scene, "", body.schema)) };
       const { number, serialAt } = scene.batch;
-      if (path === "/v1/labels") return { path: `${path}?goods=${number}&serials=${serialAt(0)}..${serialAt(LABELS - 1)}` };
+      if (path === "/v1/labels")
+        return { path: `${path}?goods=${number}&serials=${serialAt(0)}..${serialAt(LABELS - 1)}` };
       const values = new URLSearchParams();
       for (const [name, { isRequired, schema }] of Object.entries(query))
         if (name === "limit") values.set(name, `${schema["maximum"] ?? PAGE}`);
         else if (isRequired) values.set(name, `${await sampleOf(scene, name, schema)}`);
       const kind = path.split("/").at(-2) ?? "";
-      const reference = (await recordIn(scene, kind)) ?? (kind === "currencies" ? "EUR" : await sampleOf(scene, kind, {}));
+      const reference =
+        (await recordIn(scene, kind)) ?? (kind === "currencies" ? "EUR" : await sampleOf(scene, kind, {}));
       return { path: `${path.replace("{reference}", `${reference}`)}?${values}` };
     },
   }));
 }
 
 /** `fill` gives the value of the path's parameter. */
-function company(name: string, fill?: (scene: Scene) => unknown, query = "", body?: () => Buffer): IntegrationFlood {
+function company(
+  name: string,
+  fill?: (scene: Scene) => unknown,
+  query = "",
+  body?: () => Buffer,
+): IntegrationFlood {
   const [method = "", path = ""] = name.split(" ");
   return {
     name,
@@ -202,12 +240,19 @@ const webhook = ({ stored }: Scene) => stored.webhook;
 
 const COMPANY_FLOODS: readonly IntegrationFlood[] = [
   ...["/health", "/v1/openapi.json", "/v1/audit", "/webhooks", "/epcis"].map((it) => company(`GET ${it}`)),
-  company("POST /v1/tasks/*", () => "unknown", "", () => json({})),
+  company(
+    "POST /v1/tasks/*",
+    () => "unknown",
+    "",
+    () => json({}),
+  ),
   company("GET /v1/reads/*", () => "unknown"),
   company("POST /v1/uploads", undefined, "name=large.bin", () => Buffer.alloc(UPLOAD_BYTES)),
   company("GET /v1/uploads/{reference}", ({ stored }) => stored.upload),
   company("GET /v1/requests/{reference}", ({ stored }) => stored.request),
-  ...["invoices", "shipments", "credits", "orders"].map((it) => company(`GET /${it}/{id}/ubl`, (scene) => recordIn(scene, it))),
+  ...["invoices", "shipments", "credits", "orders"].map((it) =>
+    company(`GET /${it}/{id}/ubl`, (scene) => recordIn(scene, it)),
+  ),
   ...["gs1resolver", "did.json"].map((it) => company(`GET /.well-known/${it}`)),
   company("GET /00/*", () => "095060001343520000"),
   company("GET /01/*", () => "09506000134352/21/1", "linkType=linkset"),
@@ -219,14 +264,20 @@ const COMPANY_FLOODS: readonly IntegrationFlood[] = [
   ...Object.entries(EPCIS_COLLECTIONS).flatMap(([name, value]) => [
     company(`GET /epcis/${name}`, undefined, `perPage=${PAGE}`),
     company(`GET /epcis/${name}/{value}`, () => value),
-    company(`GET /epcis/${name}/{value}/events`, () => value, `perPage=${PAGE}&MATCH_epc=${GTIN_PATTERNS.join("|")}`),
+    company(
+      `GET /epcis/${name}/{value}/events`,
+      () => value,
+      `perPage=${PAGE}&MATCH_epc=${GTIN_PATTERNS.join("|")}`,
+    ),
   ]),
   company("GET /epcis/capture", undefined, `perPage=${PAGE}`),
   company("GET /epcis/capture/{id}", ({ stored }) => stored.capture),
   company("GET /epcis/queries", undefined, `perPage=${PAGE}`),
   company("GET /epcis/queries/{name}", () => "large"),
   company("GET /epcis/queries/{name}/events", () => "large", `perPage=${PAGE}`),
-  company("POST /epcis/queries", undefined, "", () => json({ name: "copy", query: { MATCH_epc: GTIN_PATTERNS } })),
+  company("POST /epcis/queries", undefined, "", () =>
+    json({ name: "copy", query: { MATCH_epc: GTIN_PATTERNS } }),
+  ),
   company("DELETE /epcis/queries/{name}", () => "copy"),
   company("GET /webhooks/{id}", webhook),
   company("POST /webhooks/{id}/resume", webhook, "", () => json({})),
@@ -238,7 +289,12 @@ const COMPANY_FLOODS: readonly IntegrationFlood[] = [
   company("POST /epcis/capture", undefined, "", () => json(epcisDocument())),
 ];
 
-function post(server: ServerName, path: string, signer: string, make: (client: TaskClient) => unknown): IntegrationFlood {
+function post(
+  server: ServerName,
+  path: string,
+  signer: string,
+  make: (client: TaskClient) => unknown,
+): IntegrationFlood {
   return {
     name: `POST ${path}`,
     server,
@@ -266,7 +322,8 @@ function signedFlood({ path, request }: RegistrarRoute<unknown, unknown>): Integ
 
 function bankFlood(path: string): IntegrationFlood {
   return post("issuer", path, "cy", async (client) => {
-    if (path === BANK_PATHS.payIn) return toJson(payInRequest, { account: await client.me(), currency: "EUR" });
+    if (path === BANK_PATHS.payIn)
+      return toJson(payInRequest, { account: await client.me(), currency: "EUR" });
     const payout = { salt: ZERO_DIGEST, holder: "Cy", iban: "DE89370400440532013000" };
     const [signer, request] = [await client.signer(), { currency: "EUR", time: client.now(), payout }];
     const signature = await signer.sign(bankRequestDigest(client.chainId, request));

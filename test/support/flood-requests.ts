@@ -30,10 +30,29 @@ import {
 } from "@touchmark/api";
 import { op, Submitter, TransactionBuilder } from "@touchmark/client";
 import { bytesSource, encryptSerials } from "@touchmark/client/files";
-import { Amount, bytesToHex, idToText, must, Quantity, type Schema, toDigest, toJson, ZERO_DIGEST } from "@touchmark/core";
+import {
+  Amount,
+  bytesToHex,
+  idToText,
+  must,
+  Quantity,
+  type Schema,
+  toDigest,
+  toJson,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import type { Route } from "@touchmark/services/api/router";
-import { OPS_MAX, PIECES_MAX, PieceTree, participants, pieceSecret, SERIAL_BYTES_MAX, storeKey, tokenToText } from "@touchmark/state";
+import {
+  OPS_MAX,
+  PIECES_MAX,
+  PieceTree,
+  participants,
+  pieceSecret,
+  SERIAL_BYTES_MAX,
+  storeKey,
+  tokenToText,
+} from "@touchmark/state";
 import { storeFile } from "@touchmark/tasks/files";
 import { resolveVersion } from "@touchmark/tasks/internal";
 import { findKeyring, postMessage, sealMessage } from "@touchmark/tasks/internal/messages";
@@ -83,7 +102,8 @@ export async function addListedBatches(devnet: WorldDevnet): Promise<readonly Li
   const batches: ListedBatch[] = [];
   for (let at = 0; at < LISTED_BATCHES; at++) {
     const [number, seed] = [`FLOOD-${at}`, toDigest(new Uint8Array(randomBytes(32)))];
-    const serialAt = (position: number) => `${number}-${PIECES_MAX * 2 + position}`.padStart(SERIAL_BYTES_MAX, "S");
+    const serialAt = (position: number) =>
+      `${number}-${PIECES_MAX * 2 + position}`.padStart(SERIAL_BYTES_MAX, "S");
     const serials = Array.from({ length: PIECES_MAX }, (_, position) => serialAt(position));
     const source = bytesSource(await encryptSerials(nativeHasher, seed, serials));
     const { id: file } = await storeFile(maker, { source, name: "serials.bin", isPublic: true });
@@ -243,7 +263,12 @@ export async function candidatesOf(
     }
     const rotation = listReads(world, batches)[name]?.map((it) => withLargestPage(route, it));
     if (rotation !== undefined) {
-      const request = { path: must(rotation[0], "a batch"), rotation, headers: world.credentials(MAKER), status: 200 };
+      const request = {
+        path: must(rotation[0], "a batch"),
+        rotation,
+        headers: world.credentials(MAKER),
+        status: 200,
+      };
       return () => Promise.resolve([request]);
     }
     const { path, more, party, expected } = must(cases.get(name), `a request for ${name} in access-cases.ts`);

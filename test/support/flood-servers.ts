@@ -30,7 +30,10 @@ async function keysOf(devnet: WorldDevnet, flags: string) {
 
 export async function startFloodServers(devnet: WorldDevnet) {
   const [config, port] = [join(devnet.home, "flood.yaml"), (await claimPorts()) + 1];
-  writeFileSync(config, JSON.stringify({ port, "private-port": port + 1, data: "flood", ...COMPANY_CONFIG }, undefined, 2));
+  writeFileSync(
+    config,
+    JSON.stringify({ port, "private-port": port + 1, data: "flood", ...COMPANY_CONFIG }, undefined, 2),
+  );
   const flags = `--as ${COMPANY} --config ${config}`;
   await devnet.attempt(`integrations init --limit 5000 --yes ${flags}`);
   const keys = await keysOf(devnet, flags);
@@ -40,7 +43,10 @@ export async function startFloodServers(devnet: WorldDevnet) {
     ...(await keysOf(devnet, `--as ${name}`)),
     hasExited: () => false,
   });
-  const [registrar, issuer] = [await ofDevnet("registrarPrivate", "registrar"), await ofDevnet("issuerPrivate", "bank")];
+  const [registrar, issuer] = [
+    await ofDevnet("registrarPrivate", "registrar"),
+    await ofDevnet("issuerPrivate", "bank"),
+  ];
   const child = spawn(process.execPath, [TOUCHMARK, "integrations", "serve", ...flags.split(" ")], {
     stdio: ["ignore", "pipe", "inherit"],
     env: { ...process.env, TOUCHMARK_HOME: devnet.home, TOUCHMARK_NODE: devnet.url },
