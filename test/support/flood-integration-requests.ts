@@ -2,9 +2,8 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { JsonSchema } from "@touchmark/api";
-import { encode, must, Prng, type Schema, toJson, ZERO_DIGEST } from "@touchmark/core";
+import { encode, type FieldShapes, must, type Shape, toJson, ZERO_DIGEST } from "@touchmark/core";
 import { taskAndReadRoutes } from "@touchmark/integrations";
-import { decodeStored } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import {
   OPEN_ROUTES,
@@ -22,7 +21,6 @@ import {
 } from "@touchmark/tasks/internal/payments";
 import type { World, WorldDevnet } from "./access-world.ts";
 import { type FloodRequest, type ListedBatch, nameOf } from "./flood-requests.ts";
-import { randomEncoding } from "./fuzz/inputs.ts";
 import { zip } from "./zip.ts";
 
 export const COMPANY = "mia";
@@ -57,7 +55,10 @@ const GTIN_URL = "https://id.gs1.org/01/09506000134352";
 const GTIN_PATTERNS = Array.from({ length: QUERY_VALUES }, () => "http://a/01/9506000134352");
 const EPCIS_QUERY = `perPage=${PAGE}&MATCH_epc=${GTIN_PATTERNS.join("|")}&MATCH_anyEPC=${GTIN_PATTERNS.join("|")}`;
 const WEBHOOK = { url: "http://127.0.0.1:9/", events: ["proposal.opened"] };
-export const COMPANY_CONFIG = { webhooks: { "allowed-origins": [new URL(WEBHOOK.url).origin] } };
+export const COMPANY_CONFIG = {
+  passports: { address: { street: "Mill Lane 1", postcode: "10115", city: "Berlin" } },
+  webhooks: { "allowed-origins": [new URL(WEBHOOK.url).origin] },
+};
 
 function json(value: unknown): Buffer {
   return Buffer.from(JSON.stringify(value));
@@ -153,10 +154,8 @@ async function recordIn({ world }: Scene, path: string): Promise<string | undefi
 const TEXTS: readonly (readonly [RegExp, (scene: Scene) => string])[] = [
   [/^(goods|batch(es)?|lots?)$/, ({ batch }) => batch.number],
   [/^(parts?|versions?)$/, ({ batch }) => batch.part],
-  [
-    /^(to|from|with|participant|supplier|customer|maker|buyer|member|company|owner)$/,
-    ({ world }) => world.account("sue"),
-  ],
+  [/amount|price|quantity|count|fee|bond|limit|number|bps/i, () => "1"],
+  [/^records$/, ({ batch }) => batch.lot],
   [/^currency$/, () => "EUR"],
   [/until|expires|due|by$|time$/i, () => "30d"],
 ];
@@ -175,7 +174,8 @@ async function sampleOf(
   if (type === "array") return new Array(items).fill(await sampleOf(scene, name, Object(schema["items"]), 1));
   if (type !== "object") {
     const text = TEXTS.find(([pattern]) => pattern.test(name))?.[1](scene);
-    return text ?? (await recordIn(scene, name.replace(/s?$/, "s"))) ?? "1";
+    // Most other fields name a participant or take any text.
+    return text ?? (await recordIn(scene, name.replace(/s?$/, "s"))) ?? scene.world.account("sue");
   }
   if ("upload" in Object(properties)) return { upload: scene.stored.model };
   const fields = (required as string[]).map(async (it) => [
@@ -302,19 +302,47 @@ function post(
   };
 }
 
-function randomValue<T>(schema: Schema<T>): T {
-  return decodeStored(schema, randomEncoding(new Prng(1), schema), "a request");
+const REGISTRAR_TEXTS: Readonly<Record<string, string>> = { email: "flood@example.org", country: "DE" };
+
+/** A value of a registrar's request. A binary field of the right length gets `key`, which is a valid public key. */
+function valueOf(shape: Shape, key: Uint8Array, name = ""): unknown {
+  const fieldsOf = (fields: FieldShapes = {}) =>
+    Object.fromEntries(Object.entries(fields).map(([field, it]) => [field, valueOf(it, key, field)]));
+  switch (shape.kind) {
+    case "tuple":
+      return fieldsOf(shape.fields);
+    case "variant": {
+      const [kind, fields] = must(Object.entries(shape.kinds)[0], "a kind");
+      return { kind, ...fieldsOf(fields) };
+    }
+    case "optional":
+      return undefined;
+    case "text":
+      return REGISTRAR_TEXTS[name] ?? "1".repeat(shape.max);
+    case "binary":
+      return shape.max === key.length ? key : new Uint8Array(shape.max);
+    case "integer":
+      return shape.max;
+    default:
+      throw new Error(`no value for the field ${name} of kind ${shape.kind}`);
+  }
 }
 
 function openFlood({ path, request }: RegistrarRoute<unknown, unknown>): IntegrationFlood {
-  return post("registrar", path, "cy", () => toJson(request, randomValue(request)));
+  return post("registrar", path, "cy", async (client) =>
+    toJson(request, valueOf(request.shape, await client.publicKey())),
+  );
 }
 
 /** The registrar's own key passes every check of the signer. */
 function signedFlood({ path, request }: RegistrarRoute<unknown, unknown>): IntegrationFlood {
   return post("registrar", path, "registrar", async (client) => {
     const signer = await client.signer();
-    const fields = { key: signer.publicKey, at: client.now(), body: encode(request, randomValue(request)) };
+    const fields = {
+      key: signer.publicKey,
+      at: client.now(),
+      body: encode(request, valueOf(request.shape, signer.publicKey)),
+    };
     const digest = registrarRequestDigest(client.chainId, { registrar: await client.me(), path, ...fields });
     return toJson(signedRegistrarRequest, { ...fields, signature: await signer.sign(digest) });
   });

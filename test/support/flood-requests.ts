@@ -85,6 +85,14 @@ const VARIANTS_MAX = 4;
 /** One more than a node caches. */
 const LISTED_BATCHES = 5;
 const MAKER = "mia";
+const UNSET_IMPORT_FIELDS = {
+  bestBefore: undefined,
+  licence: undefined,
+  maxPerUnit: undefined,
+  reference: undefined,
+  supplier: undefined,
+  producedAt: undefined,
+};
 
 /** A batch of the maker with the longest list of serial numbers that the ledger allows. */
 export interface ListedBatch {
@@ -109,7 +117,14 @@ export async function addListedBatches(devnet: WorldDevnet): Promise<readonly Li
     const { id: file } = await storeFile(maker, { source, name: "serials.bin", isPublic: true });
     const { root } = new PieceTree(nativeHasher, seed, serials);
     const pieces = { seed, root, serials: { kind: "list", file } } as const;
-    const row = { version, quantity: Quantity.of(PIECES_MAX), number, isQuarantined: false, pieces };
+    const row = {
+      version,
+      quantity: Quantity.of(PIECES_MAX),
+      number,
+      isQuarantined: false,
+      pieces,
+      ...UNSET_IMPORT_FIELDS,
+    };
     const receipt = await maker.submit("flood", at, () => op("lot.import", { rows: [row] }));
     const { lot } = receipt.event("batch.made");
     const token = tokenToText({ batch: lot, position: 0, secret: pieceSecret(nativeHasher, seed, 0) });

@@ -30,10 +30,8 @@ async function keysOf(devnet: WorldDevnet, flags: string) {
 
 export async function startFloodServers(devnet: WorldDevnet) {
   const [config, port] = [join(devnet.home, "flood.yaml"), (await claimPorts()) + 1];
-  writeFileSync(
-    config,
-    JSON.stringify({ port, "private-port": port + 1, data: "flood", ...COMPANY_CONFIG }, undefined, 2),
-  );
+  const settings = Object.entries({ port, "private-port": port + 1, data: "flood", ...COMPANY_CONFIG });
+  writeFileSync(config, settings.map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`).join(""));
   const flags = `--as ${COMPANY} --config ${config}`;
   await devnet.attempt(`integrations init --limit 5000 --yes ${flags}`);
   const keys = await keysOf(devnet, flags);

@@ -153,8 +153,11 @@ class SerialSearch {
   }
 }
 
-function* positionsFrom(ranges: Positions, from: number) {
-  for (const { first, last } of ranges) for (let at = Math.max(first, from); at <= last; at++) yield at;
+function firstPositions(ranges: Positions, from: number, count: number): readonly number[] {
+  const positions: number[] = [];
+  for (const { first, last } of ranges)
+    for (let at = Math.max(first, from); at <= last && positions.length < count; at++) positions.push(at);
+  return positions;
 }
 
 /** Up to `count` items of one row of stock, from a position on. */
@@ -170,7 +173,7 @@ async function* stockItems(
   const [lot, { serials }] = [state.get(lots, id), pieces];
   // The lot may have been sold since it was indexed.
   if (lot === undefined || !equalBytes(lot.owner, owner)) return;
-  const positions = [...positionsFrom(lot.positions ?? [], from).take(count)];
+  const positions = firstPositions(lot.positions ?? [], from, count);
   const names =
     serials.kind === "pattern"
       ? positions.map((at) => patternSerial(serials, at))
