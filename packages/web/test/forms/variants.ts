@@ -3,7 +3,13 @@
 import { setImmediate } from "node:timers/promises";
 import { InputError, TransactionError } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import { type AnyField, type AnyTask, DryRunStop, type Entries } from "@touchmark/tasks/internal";
+import {
+  type AnyField,
+  type AnyTask,
+  DryRunStop,
+  despiteWarningsField,
+  type Entries,
+} from "@touchmark/tasks/internal";
 import { editorOf, splitRow } from "@touchmark/tasks/internal/forms";
 import { type Element, type HTMLInputElement, HTMLSelectElement, type HTMLTextAreaElement } from "happy-dom";
 import { h } from "preact";
@@ -219,6 +225,8 @@ export async function checkGeneratedForm(
   );
   for (const { kind, options } of Object.values(task.input)) {
     if (["provided", "currency"].includes(kind.control.kind) || options.condition) continue;
+    // The confirmation asks for the acknowledgement, beside the warnings.
+    if (kind === despiteWarningsField.kind) continue;
     const matching = shown.filter((it) => it.firstChild?.textContent === options.label);
     expect.soft(matching.length, `controls for "${options.label}" in ${task.name}`).toBe(1);
   }
