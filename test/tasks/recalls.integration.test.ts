@@ -12,9 +12,10 @@ import {
   TaskClient,
   viewerOf,
 } from "@touchmark/tasks/internal";
-import { deliveryNoteDocument } from "@touchmark/tasks/internal/documents";
-import { recordOptions } from "@touchmark/tasks/internal/forms";
+import { deliveryNoteDocument, documentToPdf } from "@touchmark/tasks/internal/documents";
+import { editorOf, recordOptions } from "@touchmark/tasks/internal/forms";
 import {
+  amendBatch,
   customersOf,
   describeCustomerGoods,
   findNamesakes,
@@ -29,6 +30,7 @@ import {
 import * as recalls from "@touchmark/tasks/internal/recalls";
 import { expect } from "vitest";
 import { MISTAKES, Scenario } from "../../packages/state/test/physical-goods/scenario.ts";
+import { pdfText } from "../support/pdf.ts";
 import { sampleSize } from "../support/sample-size.ts";
 import { TaskRecords } from "./support/physical-goods.ts";
 import { STOPPED_GOODS_STORIES } from "./support/recall-stories.ts";
@@ -433,6 +435,12 @@ taskStories("recalls", {
     for (const line of ["DN-1", "ZN-2 --reason Bent", "--from Acme --line VALVE=1"])
       expect(await failure(`shipment receive ${line} --scrap-rest`)).toContain("NOT_APPLICABLE");
     await story.interrupted("shipment receive ZN-2 --serial V041..V042 --scrap-rest --as mia");
+    expect(await mia("shipment show ZN-2")).toMatch(/Taken back +Scrapped.* 5pcs +2pcs +3pcs/is);
+    const note = await documentToPdf(await deliveryNoteDocument(await story.as("mia"), "ZN-2"));
+    expect(pdfText(note.bytes)).toMatch(/Sent Returned Scrapped.* Subcontracted: .*5pcs 2pcs 3pcs/);
+    await mia("shipment despatch ZN-3 --to Galvano --subcontract Drawing --lot HEAT-1=1kg");
+    await mia('shipment receive ZN-3 --line "line 1=0" --scrap-rest');
+    expect(await mia("shipment list --status SCRAPPED")).toMatch(/^(?!.*ZN-2).*ZN-3/s);
     await mia("shipment receive ZN-1 --serial V001..V038");
     const totals = () => story.json("production lot show V-1 --as mia");
     expect(await totals()).toMatchObject({ subcontracted: "2pcs", lost: "3pcs", left: "75pcs" });
@@ -452,6 +460,34 @@ taskStories("recalls", {
     expect(await totals()).toMatchObject({ lost: "5pcs", left: "75pcs" });
     expect(await mia("shipment list --status AT_SUBCONTRACTOR")).not.toContain("ZN-");
     expect(await mia("service recall show Porous")).not.toContain("subcontractor");
+
+    await mia("service recall create --lot HEAT-1 --reason Lead");
+    const declined = (line: string) => story.failure(`${line} --as mia`, { typed: ["n"] });
+    for (const line of [
+      "shipment receive --from Acme --line BRASS=5kg --batch",
+      "production lot import BRASS 5kg --number",
+    ]) {
+      expect(await declined(`${line} HEAT-1`)).toContain("Warning: BRASS, batch HEAT-1. Recalled: Lead");
+      expect(await declined(`${line} "heat 1"`)).toMatch(/enter HEAT-1 instead.*Recalled: Lead/s);
+    }
+    const returned = await declined("shipment receive --from Nord --line VALVE=2 --batch V-1");
+    expect(returned).toContain("open your despatch to that customer");
+    expect(returned).not.toContain("reverse the new lot");
+
+    const client = await story.as("mia");
+    await mia("production lot import BRASS 5kg --number HEAT-2");
+    const editor = editorOf(amendBatch.input.returned, { batch: "V-1" });
+    const picker = editor.kind === "row" ? editor.columns[0]?.editor : undefined;
+    expect(picker?.kind === "record" && (await recordOptions(client, picker, ""))).toMatchObject([
+      { label: "BRASS, batch HEAT-1: 25.5kg recorded" },
+    ]);
+    const brass = await findMine(client, lots, (it) => it.version !== undefined && it.unit !== "pcs");
+    expect(
+      recalls
+        .describeQuarantine(brass.map((it) => it.record))
+        .map((it) => it.text)
+        .toSorted(),
+    ).toEqual(["5\u00a0kg not in quarantine", "73.5\u00a0kg in quarantine"]);
   },
 
   async "the deliveries of a supplier's batch are one batch, and its namesakes are others"(story) {

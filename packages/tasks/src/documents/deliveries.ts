@@ -8,6 +8,7 @@ import {
   deliveryRows,
   findDelivery,
   isOutstanding,
+  quantityBack,
   recalledDeliveries,
 } from "../purchasing/delivery-lookup.ts";
 import { participantName } from "../records/names.ts";
@@ -31,7 +32,7 @@ async function contentsFor(client: TaskClient, partners: PartnerList, rows: read
     ...it,
     cells: [it.note.reference, it.note.customerOrder ?? "", it.part, it.number],
     sent: it.quantity,
-    returned: it.returned - it.reversed,
+    returned: quantityBack(it),
   }));
   return {
     // Different names can give the same file name, so the number stays.

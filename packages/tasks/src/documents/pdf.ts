@@ -67,7 +67,9 @@ function wrap(text: string, fits: (line: string) => boolean): readonly string[] 
   const lines: string[] = [];
   let line = "";
   for (const word of text.split(/(?<= )/))
-    for (const part of fits(word) ? [word] : Array.from(GRAPHEMES.segment(word), (it) => it.segment)) {
+    for (const part of fits(word.trimEnd())
+      ? [word]
+      : Array.from(GRAPHEMES.segment(word), (it) => it.segment)) {
       if (line !== "" && !fits((line + part).trimEnd())) {
         lines.push(line.trimEnd());
         line = "";
@@ -122,7 +124,8 @@ class Writer {
     }
   }
 
-  table(table: Table): void {
+  table(given: Table): void {
+    const table = { ...given, columns: this.fitColumns(given) };
     this.reserve(TABLE_HEIGHT_MIN);
     this.heading(table);
     this.openTable = table;
@@ -142,6 +145,28 @@ class Writer {
         size: SMALL.size,
         font: this.regular,
       });
+  }
+
+  /** Widens each column to its longest word, if the other columns can spare that width. */
+  private fitColumns({ columns, rows, total = [] }: Table): Table["columns"] {
+    const longestWord = (text: string, style: Style) =>
+      this.printable(text)
+        .split(" ")
+        .reduce((max, it) => Math.max(max, this.widthOf(it, style)), 0);
+    const measured = columns.map((column, at) => {
+      const longest = rows.reduce(
+        (max, cells) => Math.max(max, longestWord(cells[at] ?? "", BODY)),
+        longestWord(`${column.label} ${total[at] ?? ""}`, BOLD),
+      );
+      // The extra point keeps a rounding error from breaking the word.
+      const min = (longest + GUTTER + 1) / CONTENT_WIDTH;
+      return { column, min, spare: column.width - min };
+    });
+    const missing = measured.reduce((sum, it) => sum + Math.max(0, -it.spare), 0);
+    const available = measured.reduce((sum, it) => sum + Math.max(0, it.spare), 0);
+    if (missing >= available) return columns;
+    const kept = 1 - missing / available;
+    return measured.map(({ column, min, spare }) => ({ ...column, width: min + Math.max(0, spare) * kept }));
   }
 
   private heading({ columns }: Table): void {

@@ -8,11 +8,13 @@ interface SentGoods {
   readonly sent: number;
   readonly returned: number;
   readonly reversed?: number;
+  readonly scrapped?: number;
   readonly unit: string;
 }
 
 const LATER_CHANGES = [
   { name: "returned", label: "Returned" },
+  { name: "scrapped", label: "Scrapped" },
   { name: "reversed", label: "Reversed" },
 ] as const;
 

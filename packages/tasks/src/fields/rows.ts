@@ -45,6 +45,10 @@ const AMOUNT = column("=", "Quantity", QUANTITY);
 const OPTIONAL_AMOUNT = optional("=", "Quantity", QUANTITY);
 const UPPER_AMOUNT = optional("..", "Up to", QUANTITY);
 
+export function lotRow(lot: Editor): RowEditor {
+  return row("lot", column("", "Lot", lot), OPTIONAL_AMOUNT);
+}
+
 export const ROWS = {
   measurement: row("measurement", CHARACTERISTIC, column("=", "Value", MEASUREMENT)),
   tolerance: row(
@@ -76,11 +80,7 @@ export const ROWS = {
   installation: row("part", column("", "Slot"), column("=", "Part", unitField().kind.control)),
   part: row("part", PART, OPTIONAL_AMOUNT),
   partCount: row("part", DESIGN, optional("=", "Count", NUMBER)),
-  lot: row(
-    "lot",
-    column("", "Lot", record(lots, { ...OWN_OPEN, takesBatchNumber: true }).kind.control),
-    OPTIONAL_AMOUNT,
-  ),
+  lot: lotRow(record(lots, { ...OWN_OPEN, takesBatchNumber: true }).kind.control),
   item: row("line", column("", "Part, SSCC or serial number"), OPTIONAL_AMOUNT),
   purchaseLine: row(
     "line",

@@ -170,9 +170,10 @@ function areInterchangeable(all: readonly Lot[]): boolean {
 /** The records that match the text and fit the field. The caller's own come first. */
 export async function recordOptions(
   client: TaskClient,
-  { entity, fits, prefersDesigns, isWholeBatch, takesBatchNumber, otherOptions }: RecordControl,
+  { entity, fits, prefersDesigns, isWholeBatch, takesBatchNumber, onlyOptions, otherOptions }: RecordControl,
   text: string,
 ): Promise<readonly PickerOption[]> {
+  if (onlyOptions) return bestMatches(await onlyOptions(client), text, (it) => [it.label, it.value]);
   if (entity.idKind === undefined) return [];
   const [viewer, rows] = [
     await viewerOf(client),

@@ -22,18 +22,21 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { correctionReasonField, type Wanted, wantedField } from "../fields/production.ts";
+import { lotRow } from "../fields/rows.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
 import { despiteWarningsField } from "../fields/warnings.ts";
 import { task } from "../reads/task.ts";
-import type { Found } from "../records/names.ts";
+import { type Found, resolve } from "../records/names.ts";
+import { resolveOwnOrAnyLot } from "../records/production-names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
-import type { Values, Viewer } from "../runtime/field.ts";
+import type { ControlOption, Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import {
   allocate,
   coveredInputs,
   coveredLots,
+  goodsLabel,
   isOpenLot,
   recordedLotField,
   totalOf,
@@ -48,7 +51,14 @@ function lotsField(label: string, flag: string) {
 const FIELDS = {
   reason: correctionReasonField,
   added: lotsField("Used, but not recorded", "add"),
-  returned: lotsField("Recorded, but not used", "return"),
+  returned: lotsField("Recorded, but not used", "return").inForm((textOf) =>
+    lotRow({
+      kind: "record",
+      entity: lots,
+      fits: () => true,
+      onlyOptions: (client) => inputOptions(client, textOf("batch"), textOf("job")),
+    }),
+  ),
   acknowledgeWarnings: despiteWarningsField,
 };
 type Input = Values<typeof FIELDS>;
@@ -64,19 +74,48 @@ interface Sources {
   readonly max: number;
 }
 
+async function outputOfBatch(client: TaskClient, lot: Id<"lot">): Promise<Output> {
+  const { batch } = await client.require(lots, lot);
+  const job = batch && (await getIfReadable(client, batchDetails, batch))?.job;
+  if (job !== undefined) return { job, batch };
+  throw new InputError("you did not make this batch, so it has no inputs", "Name a batch that you made.");
+}
+
+/** What the output has consumed and not returned: of the lots that `wanted` covers, or else of all. */
 async function returnableOf(
   client: TaskClient,
   { job, batch }: Output,
-  wanted: Wanted<"lot">,
+  wanted?: Wanted<"lot">,
 ): Promise<Sources> {
   const available: LotQuantity[] = [];
-  for (const { lot } of await coveredInputs(client, wanted, (await client.require(jobs, job)).lots)) {
+  const inputs = (await client.require(jobs, job)).lots;
+  for (const { lot } of wanted ? await coveredInputs(client, wanted, inputs) : inputs) {
     const input = batch
       ? await client.get(batchInputs, { batch, lot })
       : await client.get(jobInputs, { job, lot });
     if (input) available.push({ lot, quantity: input.quantity });
   }
   return { available, max: totalOf(available) };
+}
+
+/** For a picker: the inputs of the batch or job that the form names, also those that are used up or in quarantine. */
+async function inputOptions(
+  client: TaskClient,
+  batch: string,
+  job: string,
+): Promise<readonly ControlOption[]> {
+  if (batch === "" && job === "") return [];
+  const output = batch
+    ? await outputOfBatch(client, (await resolveOwnOrAnyLot(client, batch)).id)
+    : { job: (await resolve(client, jobs, job)).id, batch: undefined };
+  const options: ControlOption[] = [];
+  for (const { lot: id, quantity } of (await returnableOf(client, output)).available) {
+    const lot = await getIfReadable(client, lots, id);
+    if (lot === undefined || quantity === 0) continue;
+    const label = `${await goodsLabel(client, id, lot)}: ${formatMeasurement(quantity, lot.unit)} recorded`;
+    options.push({ value: idToText("lot", id), label });
+  }
+  return options;
 }
 
 const ADDABLE: readonly Lot["status"][] = ["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"];
@@ -219,17 +258,7 @@ export const amendBatch = task({
     ...FIELDS,
   },
   corrects: ["batch.made"],
-  execute: (client, input, run) =>
-    amend(client, run, input, async () => {
-      const { batch } = await client.require(lots, input.batch);
-      const job = batch && (await getIfReadable(client, batchDetails, batch))?.job;
-      if (job === undefined)
-        throw new InputError(
-          "you did not make this batch, so it has no inputs",
-          "Name a batch that you made.",
-        );
-      return { job, batch };
-    }),
+  execute: (client, input, run) => amend(client, run, input, () => outputOfBatch(client, input.batch)),
   report: amendmentReport,
   output: (out) => ({ returnedLots: out.ids("Returned lots", "lot", (it) => it.result.lots) }),
 });

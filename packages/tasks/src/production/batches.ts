@@ -16,7 +16,6 @@ import {
 import {
   BATCH_NUMBER_BYTES_MAX,
   batches,
-  batchNumbers,
   designVersions,
   type Job,
   LOT_REFERENCE_BYTES_MAX,
@@ -51,6 +50,7 @@ import { ownJobField, requireJob } from "./job-fields.ts";
 import { recordMissingSteps } from "./job-finish.ts";
 import { lotsToConsume } from "./job-lots.ts";
 import { chooseLicence, JOB_OPTIONS } from "./job-plans.ts";
+import { findKnownBatch, knownBatchWarnings } from "./known-batches.ts";
 import { acknowledgeLots } from "./lot-recalls.ts";
 import { describeLot, LOT_DATE_FIELDS, productionTime } from "./lots.ts";
 import { actingMachine } from "./machines.ts";
@@ -143,8 +143,7 @@ export function consumptionOfBatch(client: TaskClient, job: Job, output: number)
 }
 
 export async function requireNewNumber(client: TaskClient, version: Id<"vers">, number: string) {
-  const previous = await getIfReadable(client, batchNumbers, { maker: await client.me(), version, number });
-  const earlier = previous && (await client.get(batches, previous));
+  const earlier = (await findKnownBatch(client, version, number))?.record;
   if (earlier && earlier.origin !== "imported" && !earlier.isReversed)
     throw new InputError(
       `you have already made batch ${number} of this part`,
@@ -274,6 +273,9 @@ export const importLot = task({
       const producedAt = await productionTime(client, input.produced);
       const bestBefore = shelfLife === undefined ? undefined : addNanos(producedAt, shelfLife);
       const isRepeated = reference !== undefined && (await client.get(lotReferences, key)) !== undefined;
+      const warnings = isRepeated ? [] : await knownBatchWarnings(client, version, number);
+      if (warnings.length > 0)
+        await client.confirm({ title: `Add stock of batch ${number}`, lines: [], warnings });
       const terms = isRepeated
         ? { version, licence: undefined, maxPerUnit: Amount.of(0) }
         : await agreeTerms(client, run, version, quantity);

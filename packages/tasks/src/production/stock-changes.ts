@@ -156,7 +156,7 @@ export async function coveredInputs<Input extends { readonly lot: Id<"lot"> }>(
   return found;
 }
 
-export function totalOf(portions: LotQuantities): number {
+export function totalOf(portions: readonly { readonly quantity: number }[]): number {
   return portions.reduce((sum, it) => sum + it.quantity, 0);
 }
 

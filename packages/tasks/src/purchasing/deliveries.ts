@@ -46,6 +46,7 @@ import { describeContent } from "./packing.ts";
 import { contentsOf } from "./packing-list.ts";
 import { pickGoods, type Selection } from "./picking.ts";
 import { makeProcessedBatch, type Processing, planProcessedBatch } from "./processed-batch.ts";
+import { SCRAPPED } from "./subcontracted-steps.ts";
 
 const REFERENCE = { bytesMax: DELIVERY_REFERENCE_BYTES_MAX };
 const DELIVERY = field.text("Delivery note", "Your number for the delivery", REFERENCE).positional();
@@ -202,7 +203,6 @@ export const SCRAP_REST = field.flag(
   "The subcontractor scrapped the rest",
   "All goods of the despatch that have not come back are written off",
 );
-const SCRAPPED = "Scrapped by the subcontractor";
 
 /** The goods that are still outside after the arrival of `arrived`. */
 function scrappedRest({ items }: DeliveryNote, arrived: LotQuantities) {

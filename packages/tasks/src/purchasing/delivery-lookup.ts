@@ -19,12 +19,13 @@ import {
   recalls,
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
+import { totalOf } from "../production/stock-changes.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { indexesInPeriod } from "../records/pages.ts";
 import { findOutsideDelivery } from "../records/production-names.ts";
 import { checkedWarningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { reversalsOf } from "./subcontracted-steps.ts";
+import { takeBacksOf } from "./subcontracted-steps.ts";
 
 const DELIVERIES_READ_MAX = 100_000;
 /** A user types the whole reference of an older delivery. */
@@ -92,24 +93,33 @@ export async function nameItem<Item extends DeliveryItem>(client: TaskClient, it
 interface SentItem extends DeliveryItem {
   /** The part of `returned` that never left, because the despatch was reversed. */
   readonly reversed: Quantity;
+  /** The part of `returned` that a subcontractor scrapped. */
+  readonly scrapped: Quantity;
 }
 
-async function withReversed(client: TaskClient, item: DeliveryItem): Promise<SentItem> {
-  const reversals = item.returned > 0 ? await reversalsOf(client, item.lot) : [];
-  const reported = reversals.reduce((total, it) => total + it.quantity, 0);
-  return { ...item, reversed: Quantity.of(Math.min(reported, item.returned)) };
+async function withTakeBacks(client: TaskClient, item: DeliveryItem): Promise<SentItem> {
+  const found = item.returned > 0 ? await takeBacksOf(client, item.lot) : undefined;
+  const reversed = Quantity.of(Math.min(totalOf(found?.reversals ?? []), item.returned));
+  const scrapped = Quantity.of(Math.min(totalOf(found?.writeOffs ?? []), item.returned - reversed));
+  return { ...item, reversed, scrapped };
+}
+
+/** The ledger's `returned` also counts goods that never left, and goods that were scrapped. */
+export function quantityBack({ returned, reversed, scrapped }: SentItem): number {
+  return returned - reversed - scrapped;
 }
 
 /** Adds up the items of each batch, under its first lot. */
 function byBatch(items: readonly SentItem[]): readonly SentItem[] {
   return Array.from(Map.groupBy(items, (it) => bytesToKey(it.batch ?? it.lot)).values(), (all) => {
-    const sum = (name: "quantity" | "returned" | "reversed" | "offered") =>
+    const sum = (name: "quantity" | "returned" | "reversed" | "scrapped" | "offered") =>
       Quantity.of(all.reduce((total, it) => total + it[name], 0));
     return {
       ...must(all[0], "an item"),
       quantity: sum("quantity"),
       returned: sum("returned"),
       reversed: sum("reversed"),
+      scrapped: sum("scrapped"),
       offered: sum("offered"),
     };
   });
@@ -131,7 +141,7 @@ export async function deliveryRows(
       isNameLocked: partners.isLocked,
       contact: partners.get(partner)?.contact,
     };
-    const items = await Promise.all(note.items.filter(where).map((it) => withReversed(client, it)));
+    const items = await Promise.all(note.items.filter(where).map((it) => withTakeBacks(client, it)));
     for (const item of byBatch(items))
       rows.push({
         ...(await nameItem(client, item)),
@@ -184,14 +194,17 @@ export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">)
   };
 }
 
-export type DeliveryStatus = "DELIVERED" | "AT_SUBCONTRACTOR" | "CAME_BACK" | "REVERSED";
+export type DeliveryStatus = "DELIVERED" | "AT_SUBCONTRACTOR" | "CAME_BACK" | "SCRAPPED" | "REVERSED";
 
 export async function deliveryStatus(client: TaskClient, note: DeliveryNote): Promise<DeliveryStatus> {
-  if (note.items.every((it) => it.returned === it.quantity))
-    return (await reversalsOf(client, must(note.items[0], "an item").lot)).length > 0
-      ? "REVERSED"
-      : "CAME_BACK";
-  return subcontractOf(note) === undefined ? "DELIVERED" : "AT_SUBCONTRACTOR";
+  if (note.items.some(isOutstanding))
+    return subcontractOf(note) === undefined ? "DELIVERED" : "AT_SUBCONTRACTOR";
+  for (const item of note.items) {
+    const { reversed, scrapped } = await withTakeBacks(client, item);
+    if (reversed > 0) return "REVERSED";
+    if (scrapped < item.quantity) return "CAME_BACK";
+  }
+  return "SCRAPPED";
 }
 
 export async function readDeliveryPage(client: TaskClient, delivery: OutsideDelivery) {
@@ -205,7 +218,9 @@ export async function readDeliveryPage(client: TaskClient, delivery: OutsideDeli
     receiver: partners.describe(partner),
     isNameLocked: partners.isLocked,
     link: token && deliveryUrl(client.api.url, token),
-    items: await Promise.all(note.items.map((it) => nameItem(client, it))),
+    items: await Promise.all(
+      note.items.map(async (it) => await nameItem(client, await withTakeBacks(client, it))),
+    ),
     warnings: await checkedWarningLines(
       client,
       note.items.map((it) => idToText("lot", it.lot)),

@@ -5,7 +5,7 @@ import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
-import { type DeliveryRow, recalledDeliveries } from "./delivery-lookup.ts";
+import { type DeliveryRow, quantityBack, recalledDeliveries } from "./delivery-lookup.ts";
 
 export const listPartners = read({
   name: "purchase.partner.list",
@@ -46,12 +46,13 @@ const GOODS_COLUMNS = tableColumns<DeliveryRow>((out) => ({
   batchNumber: out.text("Batch", (it) => it.number).wide(),
   sent: out.quantity("Sent", (it) => [it.quantity, it.unit]),
   returned: out
-    .quantity("Returned", (it) =>
-      it.returned > it.reversed ? [it.returned - it.reversed, it.unit] : undefined,
-    )
+    .quantity("Returned", (it) => (quantityBack(it) > 0 ? [quantityBack(it), it.unit] : undefined))
     .optional(),
   reversed: out
     .quantity("Reversed", (it) => (it.reversed > 0 ? [it.reversed, it.unit] : undefined))
+    .optional(),
+  scrapped: out
+    .quantity("Scrapped", (it) => (it.scrapped > 0 ? [it.scrapped, it.unit] : undefined))
     .optional(),
   offered: out.quantity("Offered", (it) => (it.offered > 0 ? [it.offered, it.unit] : undefined)).optional(),
   lot: out.reference("Lot", "lot", (it) => it.lot).only("csv", "json"),

@@ -2,13 +2,13 @@
 import { type FieldsOf, InputError, op } from "@touchmark/client";
 import { formatMoney } from "@touchmark/client/text";
 import { type Id, must } from "@touchmark/core";
-import { addedAmount, batchNumbers, type PurchaseOrder, purchaseOrders } from "@touchmark/state";
+import { addedAmount, type PurchaseOrder, purchaseOrders } from "@touchmark/state";
 import { partnerNamed } from "../files/partner-list.ts";
 import { agreeTerms, prepareGoods } from "../production/batches.ts";
+import { findKnownBatch, knownBatchWarnings } from "../production/known-batches.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import {
   arrivalsOf,
@@ -35,12 +35,19 @@ async function batchOf(
   delivery: Delivery,
 ) {
   const { batchNumber: number = delivery.batchNumber ?? "", bestBefore = delivery.bestBefore } = line;
-  const key = { maker: await client.me(), version: must(version, "the part"), number };
-  if (number !== "" && (await getIfReadable(client, batchNumbers, key)) !== undefined)
+  const id = must(version, "the part");
+  const known = (await findKnownBatch(client, id, number))?.record;
+  const warnings = [...(await knownBatchWarnings(client, id, number))];
+  if (known?.origin === "imported")
     client.warn(
       `Batch ${number} of ${part} was received before. If this is the same delivery, reverse the new lot.`,
     );
-  return { number, bestBefore: bestBefore === undefined ? undefined : client.after(bestBefore) };
+  else if (known !== undefined)
+    warnings.push(
+      `You made batch ${number} of ${part}. If a customer has returned these goods, open your despatch to that customer and receive them there instead.`,
+    );
+  const batch = { number, bestBefore: bestBefore === undefined ? undefined : client.after(bestBefore) };
+  return { batch, warnings };
 }
 
 /** PO-6: states each quantity that is more than the order has open. */
@@ -83,7 +90,7 @@ export async function buildOrderReceipt(client: TaskClient, purchase: Id<"pord">
     if (arrived < it.open) notes.push(`Still expected: ${describeExpected(it, it.open - arrived)}.`);
   }
   const rows = await Promise.all(
-    arrivals.map(async (it) => ({ ...it, batch: await batchOf(client, it.expected, it, delivery) })),
+    arrivals.map(async (it) => ({ ...it, ...(await batchOf(client, it.expected, it, delivery)) })),
   );
   const deliveries = rows.map((it) => ({ line: it.expected.line, quantity: it.quantity, ...it.batch }));
   const lines = rows.map(({ expected: it, quantity, batch }) => ({
@@ -94,6 +101,7 @@ export async function buildOrderReceipt(client: TaskClient, purchase: Id<"pord">
     title: `Receive ${order.reference} from ${await supplierName(client, order)}`,
     lines: [...lines, ...(await excessLines(client, order, deliveries))],
     notes,
+    warnings: rows.flatMap((it) => it.warnings),
   });
   return op("purchase.receive", { purchase, deliveries, deliveryNote: delivery.deliveryNote });
 }
@@ -107,6 +115,7 @@ export async function buildUnorderedReceipt(client: TaskClient, run: Run, from: 
   const partner = await partnerNamed(client, from);
   const rows: FieldsOf<"lot.import">["rows"][number][] = [];
   const received: string[] = [];
+  const warnings: string[] = [];
   for (const line of lines) {
     const { id: version } = await resolveVersion(client, line.part);
     const goods = {
@@ -117,7 +126,8 @@ export async function buildUnorderedReceipt(client: TaskClient, run: Run, from: 
     };
     const { unit, quantity, pieces } = await prepareGoods(client, run, goods);
     const named = { version, part: await versionTitle(client, version) };
-    const batch = await batchOf(client, named, line, delivery);
+    const { batch, warnings: ofBatch } = await batchOf(client, named, line, delivery);
+    warnings.push(...ofBatch);
     received.push(describeExpected({ ...named, batch: batch.number, open: quantity, unit }));
     rows.push({
       ...(await agreeTerms(client, run, version, quantity)),
@@ -134,6 +144,7 @@ export async function buildUnorderedReceipt(client: TaskClient, run: Run, from: 
     title: `Receive goods from ${partner.name}`,
     lines: received.map((value, at) => ({ label: `Line ${at + 1}`, value })),
     notes: partner.notes,
+    warnings,
   });
   return [...partner.ops, op("lot.import", { rows })];
 }

@@ -10,7 +10,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { entityList } from "../reads/entity-list.ts";
-import type { Badges } from "../reads/output.ts";
+import type { Badge, Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
@@ -191,12 +191,25 @@ interface ItemRow extends Omit<ReturnType<typeof itemRows>[number], "accepted" |
   readonly accepted?: number | undefined;
   readonly difference?: string | undefined;
   readonly returned?: number;
+  readonly scrapped?: number;
   readonly offered?: number;
 }
 
 function itemsOf({ shipment, packing, outside }: ShownShipment): readonly ItemRow[] | undefined {
   if (shipment && packing) return itemRows(shipment, packing);
-  return outside?.items.map((it, at) => ({ ...it, item: at + 1, batch: it.number, sent: it.quantity }));
+  return outside?.items.map((it, at) => ({
+    ...it,
+    item: at + 1,
+    batch: it.number,
+    sent: it.quantity,
+    returned: it.returned - it.scrapped,
+  }));
+}
+
+function scrapBadge({ status, items }: DeliveryPage): Badge | undefined {
+  return status !== "SCRAPPED" && items.some((it) => it.scrapped > 0)
+    ? ["Partly scrapped", "warning"]
+    : undefined;
 }
 
 export const showShipment = read({
@@ -223,7 +236,7 @@ export const showShipment = read({
     status: out.status(
       SHIPMENT_STATUSES,
       (it) => (it.outside ?? it.shipment)?.status,
-      (it) => it.shipment && differenceBadge(it.shipment),
+      (it) => (it.shipment ? differenceBadge(it.shipment) : it.outside && scrapBadge(it.outside)),
     ),
     sender: out.participant("Sender", (it) => (it.shipment ?? it.outside?.note)?.sender),
     receiver: out.participant("Receiver", (it) => (it.shipment ?? it.outside)?.receiver),
@@ -267,6 +280,9 @@ export const showShipment = read({
         difference: row.text("Difference", (it) => it.difference).optional(),
         returned: row
           .quantity("Taken back", (it) => (it.returned ? [it.returned, it.unit] : undefined))
+          .optional(),
+        scrapped: row
+          .quantity("Scrapped", (it) => (it.scrapped ? [it.scrapped, it.unit] : undefined))
           .optional(),
         offered: row.quantity("Offered", (it) => (it.offered ? [it.offered, it.unit] : undefined)).optional(),
       }))

@@ -49,7 +49,13 @@ type Source = (
 ) => Promise<Page<{ readonly at: Nanos; readonly row?: ShipmentRow | undefined }>>;
 
 const NOTHING = { items: [], next: undefined };
-const OUTSIDE_STATUSES: readonly string[] = ["DELIVERED", "AT_SUBCONTRACTOR", "CAME_BACK", "REVERSED"];
+const OUTSIDE_STATUSES: readonly string[] = [
+  "DELIVERED",
+  "AT_SUBCONTRACTOR",
+  "CAME_BACK",
+  "SCRAPPED",
+  "REVERSED",
+];
 
 function memberShipments(
   client: TaskClient,

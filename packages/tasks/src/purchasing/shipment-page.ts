@@ -49,6 +49,7 @@ export const SHIPMENT_STATUSES: Badges<Shipment["status"] | DeliveryStatus> = {
   DELIVERED: ["Despatched", "success"],
   AT_SUBCONTRACTOR: ["At the subcontractor", "info"],
   CAME_BACK: ["Came back", "neutral"],
+  SCRAPPED: ["Scrapped", "warning"],
   REVERSED: ["Reversed", "neutral"],
 };
 

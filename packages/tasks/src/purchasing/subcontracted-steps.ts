@@ -19,13 +19,19 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 /** The earlier lots that are read for one lot. A subcontracted step adds two or three. */
 const SOURCES_MAX = 32;
 
-/** The reversals of a delivered lot. Unproven, because only an event has the reason. */
-export async function reversalsOf({ api, signal }: TaskClient, delivered: Id<"lot">) {
+export const SCRAPPED = "Scrapped by the subcontractor";
+
+/** The take-backs of a delivered lot in which no goods came back. Unproven, because only an event has the reason. */
+export async function takeBacksOf({ api, signal }: TaskClient, delivered: Id<"lot">) {
   const query = { id: idToText("lot", delivered), limit: SEARCH_PAGE_MAX, signal };
   const history = await withinRateLimit(() => api.call(listHistory, query)).catch(unlessUnindexed);
-  return (history?.items ?? []).flatMap(({ event }) =>
-    isEvent(event, "delivery.reduced") && event.reason.startsWith(REVERSAL_PREFIX) ? [event] : [],
+  const events = (history?.items ?? []).flatMap(({ event }) =>
+    isEvent(event, "delivery.reduced") ? [event] : [],
   );
+  return {
+    reversals: events.filter((it) => it.reason.startsWith(REVERSAL_PREFIX)),
+    writeOffs: events.filter((it) => it.reason === SCRAPPED),
+  };
 }
 
 async function stepBetween(client: TaskClient, source: Id<"lot">, lot: Id<"lot">) {
@@ -34,7 +40,8 @@ async function stepBetween(client: TaskClient, source: Id<"lot">, lot: Id<"lot">
   const delivery = index === undefined ? undefined : await client.get(outsideDeliveries, { company, index });
   const step = delivery && subcontractOf(delivery.note);
   if (step === undefined) return undefined;
-  return (await reversalsOf(client, source)).some((it) => equalBytes(it.into, lot)) ? undefined : step;
+  const { reversals } = await takeBacksOf(client, source);
+  return reversals.some((it) => equalBytes(it.into, lot)) ? undefined : step;
 }
 
 /** All inputs of a batch that came back from a subcontractor are of one part, so the first represents them. */

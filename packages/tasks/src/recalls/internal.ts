@@ -1,5 +1,6 @@
 export * from "./affected-goods.ts";
 export * from "./index.ts";
+export { describeQuarantine } from "./quarantine.ts";
 export * from "./reads.ts";
 export * from "./recall-remedies.ts";
 export * from "./recalls.ts";

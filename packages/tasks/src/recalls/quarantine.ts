@@ -1,8 +1,9 @@
 /** Putting the caller's recalled stock in quarantine. */
 import { listRecalledLots } from "@touchmark/api";
 import { ApiError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
-import type { Id } from "@touchmark/core";
-import { lots, recallCounts, recalls } from "@touchmark/state";
+import { quantityText } from "@touchmark/client/text";
+import { type Id, must } from "@touchmark/core";
+import { type Lot, lots, recallCounts, recalls } from "@touchmark/state";
 import { collectPages } from "../records/pages.ts";
 import { batchesOf, rememberIds } from "../runtime/batches.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
@@ -95,6 +96,16 @@ export async function quarantineOwnStock(
 function ignoreMissingIndex(error: unknown): undefined {
   if (error instanceof ApiError && error.code.startsWith("INDEX_")) return undefined;
   throw error;
+}
+
+/** For the lots of one batch, for example "879 pcs in quarantine" and "11 pcs not in quarantine". */
+export function describeQuarantine(stock: readonly Pick<Lot, "status" | "left" | "unit">[]) {
+  const groups = Map.groupBy(stock, (it) => it.status === "QUARANTINED" || it.status === "BLOCKED");
+  return Array.from(groups, ([isHeld, all]) => {
+    const left = all.reduce((sum, it) => sum + it.left, 0);
+    const { unit } = must(all[0], "a lot");
+    return { isHeld, text: `${quantityText(left, unit)} ${isHeld ? "in" : "not in"} quarantine` };
+  });
 }
 
 /** A sentence for the report of a new recall, if it has stopped any stock. */

@@ -25,6 +25,8 @@ export interface RecordControl {
   readonly isWholeBatch?: boolean | undefined;
   /** An id means one lot, but a batch number means all lots of the batch, so a picker offers that number. */
   readonly takesBatchNumber?: boolean | undefined;
+  /** Replaces the picker's search, for a field that accepts only a few known records. */
+  onlyOptions?(client: TaskClient): Promise<readonly ControlOption[]>;
   /** Further values that a picker offers, which are not records of the entity. */
   otherOptions?(client: TaskClient, text: string): Promise<readonly ControlOption[]>;
   /** Whether the viewer can use this record in the field. */

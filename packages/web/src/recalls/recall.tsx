@@ -117,8 +117,11 @@ function AffectedBatches({
   const me = useMe();
   const isUsable = items.some(({ stock }) => stock.some((it) => it.status === "OPEN" && isMe(me, it.owner)));
   const quarantineCell = ({ stock }: Batches["items"][number]) => {
-    const isHeld = next === undefined && stock.length > 0 && stock.every((it) => it.status === "QUARANTINED");
-    return isHeld && <Badge tone="warning">In quarantine</Badge>;
+    const own = next === undefined ? stock.filter((it) => isMe(me, it.owner)) : [];
+    const badges = recallTasks
+      .describeQuarantine(own)
+      .map(({ isHeld, text }) => <Badge tone={isHeld ? "warning" : "danger"}>{text}</Badge>);
+    return badges.length > 0 && lines(badges);
   };
   const columns = webColumns(
     recallTasks.RECALLED_LOT_COLUMNS,
