@@ -305,9 +305,9 @@ function post(
 const REGISTRAR_TEXTS: Readonly<Record<string, string>> = { email: "flood@example.org", country: "DE" };
 
 /** A value of a registrar's request. A binary field of the right length gets `key`, which is a valid public key. */
-function valueOf(shape: Shape, key: Uint8Array, name = ""): unknown {
+function registrarValue(shape: Shape, key: Uint8Array, name = ""): unknown {
   const fieldsOf = (fields: FieldShapes = {}) =>
-    Object.fromEntries(Object.entries(fields).map(([field, it]) => [field, valueOf(it, key, field)]));
+    Object.fromEntries(Object.entries(fields).map(([field, it]) => [field, registrarValue(it, key, field)]));
   switch (shape.kind) {
     case "tuple":
       return fieldsOf(shape.fields);
@@ -330,7 +330,7 @@ function valueOf(shape: Shape, key: Uint8Array, name = ""): unknown {
 
 function openFlood({ path, request }: RegistrarRoute<unknown, unknown>): IntegrationFlood {
   return post("registrar", path, "cy", async (client) =>
-    toJson(request, valueOf(request.shape, await client.publicKey())),
+    toJson(request, registrarValue(request.shape, await client.publicKey())),
   );
 }
 
@@ -341,7 +341,7 @@ function signedFlood({ path, request }: RegistrarRoute<unknown, unknown>): Integ
     const fields = {
       key: signer.publicKey,
       at: client.now(),
-      body: encode(request, valueOf(request.shape, signer.publicKey)),
+      body: encode(request, registrarValue(request.shape, signer.publicKey)),
     };
     const digest = registrarRequestDigest(client.chainId, { registrar: await client.me(), path, ...fields });
     return toJson(signedRegistrarRequest, { ...fields, signature: await signer.sign(digest) });

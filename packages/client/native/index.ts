@@ -36,5 +36,5 @@ export { readModelInNode } from "./read-model.ts";
 export { saveStream } from "./save-stream.ts";
 export * from "./sql.ts";
 export { bytesOf, Sqlite, type SqliteParameters, type SqliteRow } from "./sqlite.ts";
-export { type TlsFiles, tlsProblem, validityOf } from "./tls-files.ts";
+export { type TlsFiles, tlsProblem, validityOf } from "./listener/tls-files.ts";
 export { WebApp, webFileOf } from "./web-app.ts";

@@ -194,7 +194,10 @@ test("the flood benchmark has a request for every route, and each POST and list 
   for (const [name, candidates] of await candidatesOf(ROUTES, devnet, world, batches)) {
     const { path, rotation, headers, body, status } = must((await candidates())[0], `a request for ${name}`);
     if (body === undefined && rotation === undefined) continue;
-    const response = await fetch(devnet.url + path, { headers, ...(body && { method: "POST", body: new Uint8Array(body) }) });
+    const response = await fetch(devnet.url + path, {
+      headers,
+      ...(body && { method: "POST", body: new Uint8Array(body) }),
+    });
     expect.soft(response.status, `${name}: ${(await response.text()).slice(0, 200)}`).toBe(status);
   }
 });

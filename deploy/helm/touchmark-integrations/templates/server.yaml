@@ -8,7 +8,7 @@
 {{- $_ = set $config "public-url" (required "Set ingress.host." .Values.ingress.host | printf "https://%s") }}
 {{- $_ = set $config "trusted-proxies" .Values.ingress.proxies }}
 {{- $_ = set $config "data" "/var/lib/touchmark/data" }}
-{{- $_ = set $config "key-file" "/tmp/server.key" }}
+{{- $_ = set $config "key-file" "/run/touchmark/server.key" }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -41,9 +41,9 @@ spec:
           # Only its owner may read a key file, and the files of a Secret belong to root.
           args:
             - |
-              install -m 600 /secret/server.key /secret/passphrase /tmp
+              install -m 600 /secret/server.key /secret/passphrase /run/touchmark
               exec touchmark integrations serve --config /config/integrations.yaml \
-                --trust /secret/genesis.json --passphrase-file /tmp/passphrase
+                --trust /secret/genesis.json --passphrase-file /run/touchmark/passphrase
           env:
             - { name: TOUCHMARK_HOME, value: /var/lib/touchmark/home }
             - { name: TOUCHMARK_NODE, value: {{ required "Set node." .Values.node | quote }} }
@@ -57,10 +57,12 @@ spec:
             - { name: data, mountPath: /var/lib/touchmark }
             - { name: config, mountPath: /config }
             - { name: secret, mountPath: /secret }
+            - { name: keys, mountPath: /run/touchmark }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: config, configMap: { name: {{ .Release.Name }} } }
         - { name: secret, secret: { secretName: {{ required "Set secret." .Values.secret | quote }} } }
+        - { name: keys, emptyDir: { medium: Memory } }
         - { name: tmp, emptyDir: { medium: Memory } }
   volumeClaimTemplates:
     - metadata: { name: data }

@@ -2,7 +2,7 @@
 import { constants } from "node:crypto";
 import type { RequestListener, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import type { TlsFiles } from "../tls-files.ts";
+import type { TlsFiles } from "./tls-files.ts";
 import { ConnectionLimiter, type ConnectionOptions } from "./connections.ts";
 import { UnsentResponses } from "./unsent-responses.ts";
 

@@ -44,7 +44,9 @@ test.each([
     while (flood.length < FLOOD) flood.push(await openRaw(settings.port, attacker, request));
     expect(await statusOf(`${settings.publicUrl}/partner`, { headers, localAddress })).toBe(200);
     expect(await statusOf(`${settings.privateUrl}/own`, { headers })).toBe(200);
-    await expect.poll(() => flood.filter((it) => !it.isClosed).length, EVENTUALLY).toBeLessThanOrEqual(openMax);
+    await expect
+      .poll(() => flood.filter((it) => !it.isClosed).length, EVENTUALLY)
+      .toBeLessThanOrEqual(openMax);
   },
 );
 

@@ -61,7 +61,7 @@ test.each([
   ["one remote address", () => from("192.0.2.1")],
   ["many remote addresses", (at: number) => from(`192.0.2.${at + 1}`)],
   ["a local client", () => ({})],
-])("N-100 attack: %s cannot make a node hold more than one list of serial numbers", async (_, initOf) => {
+])("N-100 attack: %s cannot make a node hold more than one list of serial numbers", async (_who, initOf) => {
   const { node, untilStarted } = await startStillNode();
   const { paths, size } = await addListedBatches(node);
   const disk = Promise.withResolvers<void>();

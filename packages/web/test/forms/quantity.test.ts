@@ -11,14 +11,14 @@ test("a form that is submitted before the unit of its goods has been read waits 
   vi.stubGlobal("document", window.document);
   onTestFinished(() => void vi.unstubAllGlobals());
   const submitted = Promise.withResolvers<string>();
-  function Correction({ usualUnit }: { readonly usualUnit?: string }) {
+  function Correction({ usualUnit }: { readonly usualUnit: string | undefined }) {
     const [value, onChange] = useState("0.5");
     const field = { label: "Quantity", value, onChange, isMeasured: false };
     const children = h(QuantityField, { ...field, usualUnit, isReadingUnit: usualUnit === undefined });
     return h(Form, { onSubmit: () => submitted.resolve(value), children });
   }
   const { body } = window.document;
-  render(h(Correction, {}), Object(body));
+  render(h(Correction, { usualUnit: undefined }), Object(body));
   body.querySelector("form")?.dispatchEvent(new window.Event("submit"));
   await setImmediate();
   render(h(Correction, { usualUnit: "kg" }), Object(body));
