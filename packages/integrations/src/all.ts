@@ -3,6 +3,7 @@ import { epcis } from "./epcis/integration.ts";
 import { invoices } from "./invoices/integration.ts";
 import { journal } from "./journal/integration.ts";
 import { ntag } from "./ntag/integration.ts";
+import { openapi } from "./openapi/integration.ts";
 import { passports } from "./passports/integration.ts";
 import { registrar } from "./registrar/integration.ts";
 import type { Integration } from "./server/integration.ts";
@@ -17,6 +18,7 @@ export const INTEGRATIONS: readonly Integration[] = [
   invoices,
   journal,
   ntag,
+  openapi,
   passports,
   registrar,
   tasks,

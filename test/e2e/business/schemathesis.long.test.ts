@@ -1,65 +1,67 @@
 /** Schemathesis generates valid and invalid requests from the OpenAPI document of a node with data. */
 import { getOpenApi, streamEvents } from "@touchmark/api";
-import { bytesToHex } from "@touchmark/core";
+import { bytesToHex, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { casesOf } from "../../support/access-cases.ts";
-import { ANONYMOUS, World } from "../../support/access-world.ts";
-import { privateDevnet, scratchFile } from "../../support/devnet.ts";
-import { installSchemathesis, runSchemathesis } from "../integrations/support/schemathesis.ts";
+import { type Case, casesOf } from "../../support/access-cases.ts";
+import { ANONYMOUS, OPERATOR, World } from "../../support/access-world.ts";
+import { privateDevnet } from "../../support/devnet.ts";
+import {
+  type Generated,
+  installSchemathesis,
+  runSchemathesis,
+  type Seed,
+} from "../integrations/support/schemathesis.ts";
 
-const { EXAMPLES = "25" } = process.env;
-
-interface Document {
-  readonly paths: Record<string, Record<string, { parameters?: { name: string; schema: unknown }[] }>>;
-}
+const { EXAMPLES = "25", PHASES = "coverage,fuzzing" } = process.env;
 
 const devnet = await privateDevnet("manufacturing");
 const world = new World(devnet);
-let documentPath = "";
-
-/** An id has a checksum, so a generated one never reaches a handler. This adds existing ids as alternatives. */
-async function documentWithIds(): Promise<Document> {
-  const document = (await world.get(ANONYMOUS, getOpenApi.path)).json as Document;
-  for (const [name, { path, more }] of await casesOf(world)) {
-    const [method = "", template = ""] = name.split(" ");
-    const urls = [path, ...more].map((it) => new URL(it, devnet.url));
-    for (const parameter of document.paths[template]?.[method.toLowerCase()]?.parameters ?? []) {
-      const at = template.split("/").indexOf(`{${parameter.name}}`);
-      const known = urls.flatMap(
-        (it) => it.pathname.split("/")[at] ?? it.searchParams.getAll(parameter.name),
-      );
-      if (known.length > 0)
-        parameter.schema = { anyOf: [{ enum: [...new Set(known)].slice(0, 3) }, parameter.schema] };
-    }
-  }
-  return document;
-}
+let cases: ReadonlyMap<string, Case>;
 
 beforeAll(async () => {
   await installSchemathesis();
   await world.prepare();
-  documentPath = scratchFile("openapi.json", JSON.stringify(await documentWithIds()));
+  cases = await casesOf(world);
 });
 
 afterAll(() => devnet.stop());
 
-async function signIn(name: string): Promise<string> {
-  const { api } = await devnet.actors.as(name);
-  return `Bearer ${bytesToHex((await api.signIn(await devnet.actors.signer(name))).token)}`;
+/** The first request of an operation is a valid one. Nine of ten others name an existing record. */
+function seedOf({ operation, number }: Generated): Seed {
+  const { path, more, init } = must(cases.get(operation), `the access case of ${operation}`);
+  const paths = [path, ...more];
+  const { pathname, searchParams } = new URL(`${paths[number % paths.length]}`, devnet.url);
+  const segments = pathname.split("/");
+  const values = Object.fromEntries(
+    operation.split("/").flatMap((it, at) => (it.startsWith("{") ? [[it.slice(1, -1), segments[at]]] : [])),
+  );
+  if (number > 0) return number % 10 === 9 ? {} : { values };
+  const body = init.body instanceof Uint8Array && { bytes: bytesToHex(init.body) };
+  return { values, query: Object.fromEntries(searchParams), ...body };
 }
 
-test.each(["cy", ANONYMOUS])(
-  "generated requests from %s cause no 5xx response and no restart",
-  async (caller) => {
-    const headers = caller === ANONYMOUS ? {} : { authorization: await signIn(caller) };
+async function credentialsOf(caller: string): Promise<Record<string, string>> {
+  if (caller === ANONYMOUS || caller === OPERATOR) return world.credentials(caller);
+  const { api } = await devnet.actors.as(caller);
+  const { token } = await api.signIn(await devnet.actors.signer(caller));
+  return { authorization: `Bearer ${bytesToHex(token)}` };
+}
+
+test.each([
+  [OPERATOR, 0.8],
+  ["cy", 0.5],
+  [ANONYMOUS, 0.1],
+])(
+  "generated requests from %s cause no 5xx response and no restart, and every response fits the document",
+  async (caller, successShareMin) => {
+    const headers = await credentialsOf(caller);
     const args = [
-      ...[documentPath, "--url", devnet.url, "--checks", "not_a_server_error"],
-      ...["--phases", "coverage,fuzzing", "--max-examples", EXAMPLES],
+      ...[devnet.url + getOpenApi.path, "--url", devnet.url, "--phases", PHASES, "--max-examples", EXAMPLES],
       // The response to a valid subscription never ends.
       ...["--exclude-path", streamEvents.path],
       ...Object.entries(headers).flatMap((it) => ["--header", it.join(":")]),
     ];
-    await runSchemathesis(args);
+    expect(await runSchemathesis(args, seedOf)).toBeGreaterThan(successShareMin);
     const metrics = await (
       await fetch(`http://127.0.0.1:${devnet.actors.devnet.portBase + 3}/metrics`)
     ).text();

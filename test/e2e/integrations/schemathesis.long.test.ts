@@ -1,38 +1,14 @@
 /** Schemathesis generates valid and invalid requests for every operation of an integration server. */
-import { readFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
 import { ENTITIES, hasColumns } from "@touchmark/state";
 import type { Control } from "@touchmark/tasks/internal";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { afterAll, expect, test } from "vitest";
-import { privateDevnet, scratchFile } from "../../support/devnet.ts";
+import { privateDevnet } from "../../support/devnet.ts";
 import { Company } from "./support/company.ts";
-import { installSchemathesis, runSchemathesis } from "./support/schemathesis.ts";
+import { type Generated, installSchemathesis, runSchemathesis, type Seed } from "./support/schemathesis.ts";
 
 const { EXAMPLES = "10", PATHS = "." } = process.env;
-
-/** Random text names no record, so nine of ten requests get existing ones, and reach the task's own code. */
-const HOOKS = `
-import itertools, json, os, schemathesis
-
-known = json.load(open(os.environ["KNOWN"]))
-counter = itertools.count()
-
-@schemathesis.hook
-def before_call(context, case, kwargs):
-    number = next(counter)
-    if case.path.startswith("/v1/tasks/"):
-        case.headers["Idempotency-Key"] = str(number)
-        case.query = {"wait": 60, "dryRun": number % 5 == 1}
-    for name, value in known.get(case.path, {}).items():
-        for given in (case.body, case.path_parameters):
-            if number % 10 and isinstance(given, dict) and name in given:
-                given[name] = value
-
-@schemathesis.hook
-def after_call(context, case, response):
-    with open(os.environ["STATUSES"], "a") as file:
-        print(response.status_code, file=file)
-`;
 
 const devnet = await privateDevnet("manufacturing");
 const mia = await Company.start(devnet, "mia", { init: "--limit 500", ending: "kill" });
@@ -79,25 +55,24 @@ async function knownValues() {
   return known;
 }
 
-test("generated requests cause no 5xx response, and every response fits the document", async () => {
+test("generated tasks and reads cause no 5xx response, and every response fits the document", async () => {
   await installSchemathesis();
-  const statuses = scratchFile("statuses.txt", "");
+  const known = await knownValues();
+  // Random text names no record, so nine of ten requests get existing ones, and reach the task's own code.
+  const seedOf = ({ operation, number }: Generated): Seed => ({
+    values: number % 10 === 9 ? undefined : known[operation.replace(/^\w+ /, "")],
+    ...(operation.startsWith("POST /v1/tasks/") && {
+      headers: { "Idempotency-Key": randomUUID() },
+      query: { wait: 60, dryRun: `${number % 5 === 1}` },
+    }),
+  });
   await runSchemathesis(
     [
       ...[`${mia.server.url}/v1/openapi.json`, "--header", `authorization:Bearer ${mia.apiKey}`],
-      ...["--checks", "not_a_server_error,response_schema_conformance", "--include-path-regex", PATHS],
-      ...["--phases", "fuzzing", "--max-examples", EXAMPLES, "--no-shrink", "--request-timeout", "90"],
+      ...["--include-path-regex", PATHS, "--phases", "fuzzing", "--max-examples", EXAMPLES],
     ],
-    {
-      SCHEMATHESIS_HOOKS: scratchFile("hooks.py", HOOKS),
-      KNOWN: scratchFile("known.json", JSON.stringify(await knownValues())),
-      STATUSES: statuses,
-    },
-  ).finally(() => {
-    const counts = Map.groupBy(readFileSync(statuses, "utf8").trim().split("\n").sort(), (it) => it);
-    for (const [status, { length }] of counts) process.stdout.write(`Status ${status}: ${length}\n`);
-    process.stdout.write(mia.server.output);
-  });
+    seedOf,
+  ).finally(() => process.stdout.write(mia.server.output));
   // A task that fails after its response, or that is retried, shows only in the log.
   expect(mia.server.output).not.toMatch(/ failed: |Retrying/);
 });

@@ -9,6 +9,7 @@ import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { HttpServer } from "../../../packages/integrations/src/server/http.ts";
 import type { Route } from "../../../packages/integrations/src/server/integration.ts";
+import { isAbsent, readData } from "../../../packages/standards/test/epcis/conformance-data.ts";
 import { inProcessDevnet, scratchDirectory, scratchFile, type TestDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { eventually, RunningCommand } from "./support/command.ts";
@@ -142,13 +143,30 @@ test("the public port serves the listed routes, and no private route even with a
   }
 });
 
+test("every route is in one of the server's two OpenAPI documents, or in GS1's", async () => {
+  const nameOf = (method: string, path: string) =>
+    `${method.toUpperCase()} ${path.replaceAll(/:\w+|\*|\{\w+\}/g, "{}").replace(/\/$/, "")}`;
+  const namesIn = (document: string, prefix = "") =>
+    Object.entries<object>(JSON.parse(document).paths).flatMap(([path, methods]) =>
+      Object.keys(methods).map((method) => nameOf(method, prefix + path)),
+    );
+  const documented = isAbsent ? [] : namesIn(readData("api", "openapi.json"), "/epcis");
+  for (const path of ["/openapi.json", "/v1/openapi.json"])
+    documented.push(...namesIn(await (await fetch(server.url + path)).text()));
+  const served = routes
+    .filter((it) => !(isAbsent && it.path.startsWith("/epcis")))
+    .map((it) => nameOf(it.method, it.path));
+  expect(served).toContain("DELETE /webhooks/{}");
+  expect(served.filter((it) => !documented.includes(it))).toEqual([]);
+});
+
 test("an invalid request gets problem details, and a webhook cannot target the node", async () => {
   expect(await call("POST", "/webhooks", erp, { url: devnet.url })).toMatchObject({
     code: "TARGET_NOT_ALLOWED",
   });
   expect(await call("POST", "/webhooks", erp, { uri: "" })).toMatchObject({
     http: 400,
-    code: "REQUEST_INVALID",
+    code: "BODY_MALFORMED",
   });
   expect(await call("POST", "/webhooks", erp, "a".repeat(70_000))).toMatchObject({ http: 413 });
   expect(await call("GET", "/01/09521234000013/21/%ff")).toMatchObject({

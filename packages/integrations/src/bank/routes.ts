@@ -132,17 +132,18 @@ async function addPayout(client: TaskClient, bank: Bank, body: Uint8Array): Prom
 
 export function addBankRoutes(server: ServerContext, bank: Bank): void {
   const handlers = [
-    [BANK_PATHS.payIn, payInDetails],
-    [BANK_PATHS.activity, activity],
-    [BANK_PATHS.payouts, addPayout],
+    [BANK_PATHS.payIn, payInDetails, payInRequest, signedPayInDetails],
+    [BANK_PATHS.activity, activity, signedBankRequest, bankActivity],
+    [BANK_PATHS.payouts, addPayout, signedBankRequest, payoutResponse],
   ] as const;
-  for (const [path, handle] of handlers)
+  for (const [path, handle, request, response] of handlers)
     server.route({
       method: "POST",
       path,
       listener: "public",
       access: "anonymous",
       cors: true,
+      description: { request, responses: { 200: [response] } },
       bodyBytesMax: BODY_BYTES_MAX,
       // Only members may read keys and sessions, so the handlers read as the issuer.
       handle: ({ body }: Call) => handle(server.client, bank, body),

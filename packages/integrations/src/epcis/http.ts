@@ -86,6 +86,7 @@ export function addEndpoints(server: ServerContext, endpoints: readonly Endpoint
       path,
       listener: group.some((it) => listenerOf(it.scope) === "public") ? "public" : "private",
       access: "anonymous",
+      description: "GS1 EPCIS",
       handle: ({ reply }) => void reply.code(204).headers({ allow, ...DISCOVERY_HEADERS }),
     });
     for (const { method, scope, handle } of group)
@@ -94,6 +95,7 @@ export function addEndpoints(server: ServerContext, endpoints: readonly Endpoint
         path,
         listener: listenerOf(scope),
         access: { scope },
+        description: "GS1 EPCIS",
         ...(scope === CAPTURE_SCOPE && { bodyBytesMax: CAPTURE_BYTES_MAX }),
         problemType: (status) => problemTypeOf(status, scope),
         handle(call: Call, caller: ApiKey) {

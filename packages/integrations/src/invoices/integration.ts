@@ -1,5 +1,6 @@
 /** Serves the organisation's invoices and settled orders to its ERP system, as EN 16931 UBL. */
 import { readFileSync } from "node:fs";
+import { textParameter } from "@touchmark/api";
 import { InputError, inputErrorFrom } from "@touchmark/client";
 import { type Id, type IdKind, idFromText, isRejection } from "@touchmark/core";
 import { type Charge, type Parties, parseParties, ublInvoice } from "@touchmark/standards";
@@ -11,8 +12,10 @@ import {
 } from "@touchmark/tasks/internal/invoices";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, Integration, ServerContext } from "../server/integration.ts";
+import { LINE, readParameters } from "../tasks/operation.ts";
 
 const SCOPE = "invoices:read";
+const QUERY = { number: textParameter("Your own number for the document, on one line.", LINE) };
 const CONFLICT = 409;
 const UNPROCESSABLE = 422;
 
@@ -50,18 +53,6 @@ function idOf<Kind extends IdKind>(kind: Kind, call: Call): Id<Kind> {
   return id;
 }
 
-function numberOf({ query }: Call): string | undefined {
-  const unknown = [...query.keys()].find((it) => it !== "number");
-  if (unknown !== undefined)
-    throw new HttpError(
-      400,
-      "REQUEST_INVALID",
-      `Unknown parameter ${JSON.stringify(unknown)}. The only parameter is "number".`,
-    );
-  if (query.size > 1) throw new HttpError(400, "REQUEST_INVALID", 'Pass "number" only once.');
-  return query.get("number") ?? undefined;
-}
-
 /** The request is valid, but the record or the parties file does not allow an invoice. */
 function withStatus(error: unknown): unknown {
   if (!(error instanceof InputError) || error.code === "NOT_FOUND" || error.code === "USAGE") return error;
@@ -79,8 +70,13 @@ function addRoute(
     method: "GET",
     path,
     access: { scope: SCOPE },
+    description: {
+      summary: "An EN 16931 document in UBL",
+      query: QUERY,
+      responses: { 200: ["application/xml"] },
+    },
     async handle(call: Call) {
-      const number = numberOf(call);
+      const { number } = readParameters(QUERY, call.query);
       const parties = currentParties(server, file);
       try {
         const xml = ublInvoice(await read(call), parties, number);

@@ -1,4 +1,5 @@
 /** The audit log and the retention of requests. */
+import { integerParameter, JSON_TYPE, textParameter } from "@touchmark/api";
 import { InputError, systemTimer } from "@touchmark/client";
 import { DAY, Duration, MILLISECOND } from "@touchmark/core";
 import type { Call, Integration } from "../server/integration.ts";
@@ -41,6 +42,15 @@ export const journal: Integration = {
         method: "GET",
         path: "/v1/audit",
         access: { scope: SCOPE },
+        description: {
+          summary: "The requests of every API key, newest first",
+          query: {
+            caller: textParameter("The name of an API key.", /^/),
+            limit: integerParameter("The size of a page.", { min: 1, max: PAGE_MAX }),
+            cursor: integerParameter("`next` of the previous page.", { min: 1 }),
+          },
+          responses: { 200: [JSON_TYPE] },
+        },
         handle: ({ query }: Call) => readAuditLog(store, Object.fromEntries(query)),
       });
       background("request retention", async (signal) => {

@@ -77,6 +77,7 @@ function addPost<T>(
     listener: "public",
     access: "anonymous",
     cors: true,
+    description: { request: schema, responses: { 200: [tapResponse] } },
     bodyBytesMax: BODY_BYTES_MAX,
     handle: async ({ body }: Call) => toJson(tapResponse, await handle(parseBody(schema, body))),
   });
@@ -99,6 +100,11 @@ export const ntag: Integration = {
         listener: "public",
         access: "anonymous",
         cors: true,
+        description: {
+          summary:
+            "The URL that a tag produces. It redirects a browser to the passport, or shows an error page",
+          responses: { 200: [tappedSealResponse], 303: [], "4XX": ["text/html", "application/problem+json"] },
+        },
         handle: (it) => openTap(server, verifier, it),
       });
       // These two read the seal's counter as the organisation. They reveal only whether the caller's URL is new.

@@ -1,4 +1,5 @@
 /** Serves the credentials and nameplates of the organisation's own units, and its DID document. */
+import { JSON_TYPE } from "@touchmark/api";
 import { exportPassport, NodePassportSource } from "@touchmark/client/light";
 import { equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import {
@@ -32,6 +33,14 @@ function unitOf({ param }: Call): Id<"unit"> {
   return unit;
 }
 
+const DID_MEDIA_TYPE = "application/did+json";
+const CREDENTIAL = { summary: "UNTP Digital Product Passport", responses: { 200: [CREDENTIAL_MEDIA_TYPE] } };
+const NAMEPLATE = {
+  summary: "Asset Administration Shell digital nameplate",
+  responses: { 200: [JSON_TYPE] },
+};
+const DID = { summary: "The key that signs passports", responses: { 200: [DID_MEDIA_TYPE] } };
+
 export class PassportDocuments {
   private readonly server: ServerContext;
   private readonly config: PassportsConfig;
@@ -44,13 +53,13 @@ export class PassportDocuments {
 
   async addRoutes(): Promise<void> {
     const { server, config } = this;
-    addPublicRoute(server, "/passports/:unit/untp", (call) => this.credential(call));
-    addPublicRoute(server, "/passports/:unit/aas", (call) => this.nameplate(call));
+    addPublicRoute(server, "/passports/:unit/untp", CREDENTIAL, (call) => this.credential(call));
+    addPublicRoute(server, "/passports/:unit/aas", NAMEPLATE, (call) => this.nameplate(call));
     // Another DID has its document on another web site.
     if (config.did !== didOfUrl(server.settings.publicUrl)) return;
     const document = await didDocument(config.did, await server.client.publicKey());
-    addPublicRoute(server, "/.well-known/did.json", ({ reply }) => {
-      reply.type("application/did+json");
+    addPublicRoute(server, "/.well-known/did.json", DID, ({ reply }) => {
+      reply.type(DID_MEDIA_TYPE);
       return document;
     });
   }
@@ -62,14 +71,14 @@ export class PassportDocuments {
     const credential = {
       linkType: "dpp",
       href: `${url}/untp`,
-      title: "UNTP Digital Product Passport",
+      title: CREDENTIAL.summary,
       mediaType: CREDENTIAL_MEDIA_TYPE,
     };
     const nameplate = {
       linkType: "masterData",
       href: `${url}/aas`,
-      title: "Asset Administration Shell digital nameplate",
-      mediaType: "application/json",
+      title: NAMEPLATE.summary,
+      mediaType: JSON_TYPE,
     };
     if (role === undefined) return [];
     return role === "maker" && this.config.address !== undefined ? [credential, nameplate] : [credential];

@@ -1,4 +1,4 @@
-import type { Call, ServerContext } from "../server/integration.ts";
+import type { Call, RouteDescription, ServerContext } from "../server/integration.ts";
 
 const HEADERS = {
   "access-control-allow-origin": "*",
@@ -10,12 +10,18 @@ const HEADERS = {
 };
 
 /** Adds a route that reads the ledger anonymously, and that pages of any origin may call. */
-export function addPublicRoute(server: ServerContext, path: string, handle: (call: Call) => unknown): void {
+export function addPublicRoute(
+  server: ServerContext,
+  path: string,
+  description: RouteDescription,
+  handle: (call: Call) => unknown,
+): void {
   server.route({
     method: "GET",
     path,
     listener: "public",
     access: "anonymous",
+    description,
     handle(call) {
       call.reply.headers(HEADERS);
       return handle(call);
@@ -26,6 +32,7 @@ export function addPublicRoute(server: ServerContext, path: string, handle: (cal
     path,
     listener: "public",
     access: "anonymous",
+    description: { summary: "CORS preflight", responses: { 204: [] } },
     handle({ reply }) {
       reply.code(204).headers({ ...HEADERS, allow: HEADERS["access-control-allow-methods"] });
     },

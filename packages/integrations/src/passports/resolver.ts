@@ -1,4 +1,5 @@
 /** Resolves GS1 Digital Links with proven, anonymous reads. */
+import { JSON_TYPE, textParameter } from "@touchmark/api";
 import {
   findBatchByGtin,
   findCompanyPrefix,
@@ -43,6 +44,14 @@ function redirect({ request, reply }: Call, href: string): undefined {
   reply.code(307).header("location", target.href);
 }
 
+const LINK = {
+  summary: "Resolves a GS1 Digital Link, whose path can have several segments",
+  query: { linkType: textParameter("A GS1 link type such as gs1:pip, or linkset.", /^/) },
+  responses: { 200: [LINKSET_MEDIA_TYPE], 307: [] },
+};
+const RESOLVER = { summary: "GS1 resolver description", responses: { 200: [JSON_TYPE] } };
+const PASSPORT = { summary: "Redirects to a passport", responses: { 307: [] } };
+
 export class Resolver {
   private readonly server: ServerContext;
   private readonly config: PassportsConfig;
@@ -57,9 +66,9 @@ export class Resolver {
   addRoutes(): void {
     const { server } = this;
     const { publicUrl, nodeUrl } = server.settings;
-    addPublicRoute(server, "/00/*", (call) => this.resolveSscc(call));
-    addPublicRoute(server, "/01/*", (call) => this.resolve(call));
-    addPublicRoute(server, "/.well-known/gs1resolver", () => ({
+    addPublicRoute(server, "/00/*", LINK, (call) => this.resolveSscc(call));
+    addPublicRoute(server, "/01/*", LINK, (call) => this.resolve(call));
+    addPublicRoute(server, "/.well-known/gs1resolver", RESOLVER, () => ({
       name: "Touchmark",
       resolverRoot: publicUrl,
       supportedPrimaryKeys: ["00", "01"],
@@ -68,7 +77,7 @@ export class Resolver {
       jsonLdContextLocation: LINKSET_CONTEXT,
     }));
     // With this route, one address serves the labels of units with and without a GTIN.
-    addPublicRoute(server, "/p/:id", (call) => {
+    addPublicRoute(server, "/p/:id", PASSPORT, (call) => {
       const id = call.param("id");
       if (parsePassportSubject(id) === undefined && parseDisclosureId(id) === undefined)
         throw new HttpError(

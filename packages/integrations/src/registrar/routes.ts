@@ -1,6 +1,16 @@
 /** I-18: serves the declared routes, and finds out who signed a request. */
 import { ignoreDenial } from "@touchmark/client";
-import { decode, equalBytes, type Id, isRejection, MINUTE, portableVerifier, toJson } from "@touchmark/core";
+import {
+  decode,
+  equalBytes,
+  type Id,
+  isRejection,
+  MINUTE,
+  portableVerifier,
+  type Schema,
+  toJson,
+  type ValueOf,
+} from "@touchmark/core";
 import { keys, participants } from "@touchmark/state";
 import {
   type RegistrarRoute,
@@ -18,6 +28,7 @@ export function addOpenRoute<Request, Response>(
   server: ServerContext,
   { path, request, response }: RegistrarRoute<Request, Response>,
   handle: (request: Request, call: Call) => Response | Promise<Response>,
+  signed?: Schema<unknown>,
 ): void {
   server.route({
     method: "POST",
@@ -25,6 +36,7 @@ export function addOpenRoute<Request, Response>(
     listener: "public",
     access: "anonymous",
     cors: true,
+    description: { request, signed, responses: { 200: [response] } },
     handle: async (call: Call) => toJson(response, await handle(parseBody(request, call.body), call)),
   });
 }
@@ -36,7 +48,7 @@ export function addSignedRoute<Request, Response>(
   handle: (request: Request, key: Uint8Array, call: Call) => Response | Promise<Response>,
 ): void {
   const { client, organisation: registrar } = server;
-  addOpenRoute(server, { ...route, request: signedRegistrarRequest }, ({ signature, ...fields }, call) => {
+  const verifyAndHandle = ({ signature, ...fields }: ValueOf<typeof signedRegistrarRequest>, call: Call) => {
     const message = registrarRequestDigest(client.chainId, { registrar, path: route.path, ...fields });
     if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: fields.key, message, signature }))
       throw new HttpError(403, "SIGNATURE_INVALID", "The request is not signed for this server and route.");
@@ -47,7 +59,8 @@ export function addSignedRoute<Request, Response>(
     if (isRejection(request))
       throw new HttpError(400, "BODY_MALFORMED", `The request is invalid (${request}).`);
     return handle(request, fields.key, call);
-  });
+  };
+  addOpenRoute(server, { ...route, request: signedRegistrarRequest }, verifyAndHandle, route.request);
 }
 
 /** The participant whose current key this is, or undefined for an unregistered key. Throws for any other key. */

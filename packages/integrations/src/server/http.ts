@@ -84,6 +84,7 @@ async function listenOn({ app }: Port, host: string, port: number, prefix: strin
 }
 
 export class HttpServer {
+  readonly routes: Route[] = [];
   private readonly options: HttpOptions;
   private readonly publicPort: Port;
   private readonly privatePort: Port;
@@ -104,6 +105,7 @@ export class HttpServer {
   }
 
   add(route: Route): void {
+    this.routes.push(route);
     if (route.access === "anonymous") this.anonymousPaths.add(route.path);
     this.addTo(this.privatePort, route);
     if (route.listener === "public") this.addTo(this.publicPort, route);

@@ -1,7 +1,8 @@
 /** The interface between the server and its features. */
+import type { Parameters } from "@touchmark/api";
 import type { ConfigSection } from "@touchmark/client";
 import type { WebApp } from "@touchmark/client/native";
-import type { Id } from "@touchmark/core";
+import type { Id, Schema } from "@touchmark/core";
 import type { TaskClient, TaskClientOptions } from "@touchmark/tasks";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
@@ -26,11 +27,27 @@ export interface Call {
   liftLimits(): void;
 }
 
+/** The schema of a JSON body, or the media type of any other body. */
+export type Content = Schema<unknown> | string;
+
+/** A route's entry in `/openapi.json`. Pass the schemas that the handler uses, so that the two cannot differ. */
+export interface RouteDescription {
+  readonly summary?: string;
+  readonly query?: Parameters;
+  readonly request?: Schema<unknown> | undefined;
+  /** The value that the request signs and encodes in its field `body`. */
+  readonly signed?: Schema<unknown> | undefined;
+  /** The possible bodies, by status. Problem details are implied for errors. */
+  readonly responses: Readonly<Record<string, readonly Content[]>>;
+}
+
 interface RouteBase {
   /** A GET route also serves HEAD. */
   readonly method: "GET" | "POST" | "DELETE" | "OPTIONS";
   /** In Fastify's syntax, such as `/webhooks/:id`. */
   readonly path: string;
+  /** A string names the other OpenAPI document that has the route. */
+  readonly description: RouteDescription | "/v1/openapi.json" | "GS1 EPCIS";
   /** The default is `private`. The public port serves only public routes, and the private port serves all. */
   readonly listener?: "public" | "private";
   /** The default is 64 KiB. */
@@ -78,6 +95,8 @@ export interface ServerContext {
   /** Like `client`, with options such as an idempotency key or a timeout. */
   clientWith(options: Partial<TaskClientOptions>): TaskClient;
   route(route: Route): void;
+  /** The routes that all features have added so far. */
+  readonly routes: readonly Route[];
   host(app: WebApp): void;
   /** The address of a page in this server's web app or, without one, in the node's. */
   pageUrl(path: string): string;

@@ -1,7 +1,7 @@
 /** Starts the integration server for one organisation. */
 import { Api, type ConfigSection, InputError } from "@touchmark/client";
 import { nodeFetch } from "@touchmark/client/native";
-import { idToText } from "@touchmark/core";
+import { boolean, idToText, list, text, toJson, tuple } from "@touchmark/core";
 import { TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { ApiKeys } from "./api-keys.ts";
 import { Background } from "./background.ts";
@@ -28,6 +28,12 @@ interface RunningServer {
 }
 
 const EVENTS_TASK = "ledger events";
+const BACKGROUND_TASKS_MAX = 64;
+const health = tuple({
+  isHealthy: boolean,
+  failing: list(text(1, 64), 0, BACKGROUND_TASKS_MAX),
+  isKeyExpiring: boolean,
+});
 
 /** Reads and checks the whole configuration. */
 export function planServer(
@@ -95,10 +101,14 @@ async function addCore(context: ServerContext, background: Background, head: num
     path: "/health",
     listener: "public",
     access: "anonymous",
+    description: {
+      summary: "Whether the background tasks work",
+      responses: { 200: [health], 503: [health] },
+    },
     handle({ reply }) {
       const { failing } = background;
       reply.code(failing.length === 0 ? 200 : 503);
-      return { isHealthy: failing.length === 0, failing, isKeyExpiring: isKeyExpiring() };
+      return toJson(health, { isHealthy: failing.length === 0, failing, isKeyExpiring: isKeyExpiring() });
     },
   });
 }
@@ -133,6 +143,7 @@ export async function startServer(
       ...{ settings, shared, keys, db, log, organisation, client, clientWith },
       events: new EventLog(db),
       route: (route) => http.add(route),
+      routes: http.routes,
       host: (app) => http.host(app),
       pageUrl: (path) => http.pageUrl(path),
       onStop: (release) => void cleanups.unshift(release),

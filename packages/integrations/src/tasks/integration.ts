@@ -34,6 +34,7 @@ function routeOf(
     method,
     path: path.replace("{reference}", ":reference"),
     access: { scope, alternatives },
+    description: "/v1/openapi.json",
     ...(body && { bodyBytesMax: body.bytesMax }),
     holdsFile: body?.schema === BYTES || response === BYTES,
     async handle(call, caller) {
@@ -118,14 +119,16 @@ async function start(server: ServerContext): Promise<void> {
         operations.push(taskOperation({ server, requests, files, dryRuns }, domain, task));
   const domains = new DisabledDomains(server.client);
   for (const it of operations) server.route(routeOf(it, domains));
-  server.route({ method: "POST", path: "/v1/tasks/*", access: "anonymous", handle: refuseTask });
-  server.route({ method: "GET", path: "/v1/reads/*", access: "anonymous", handle: refuseRead });
+  const description = { summary: "Explains why there is no such route", responses: {} };
+  server.route({ method: "POST", path: "/v1/tasks/*", access: "anonymous", description, handle: refuseTask });
+  server.route({ method: "GET", path: "/v1/reads/*", access: "anonymous", description, handle: refuseRead });
   let document: { readonly key: string; readonly text: string } | undefined;
   server.route({
     method: "GET",
     path: "/v1/openapi.json",
     access: "anonymous",
     cors: true,
+    description: { summary: "The document of tasks, reads and records", responses: { 200: [JSON_TYPE] } },
     async handle({ reply, baseUrl }) {
       const disabled = await domains.read();
       const key = [baseUrl, ...disabled].join();

@@ -22,14 +22,19 @@ export const PROBLEM = objectOf(
   ["status", "code", "detail"],
 );
 
+const PROBLEM_CONTENT = { "application/problem+json": { schema: PROBLEM } };
+export const PROBLEM_RESPONSES = {
+  "4XX": { description: "The request was refused.", content: PROBLEM_CONTENT },
+  "5XX": { description: "Repeat the same request later.", content: PROBLEM_CONTENT },
+};
+
 function contentOf(schema: JsonSchema): JsonSchema {
   return { [schema === BYTES ? BYTES_TYPE : JSON_TYPE]: { schema } };
 }
 
-function describe(operation: Omit<Operation, "handle">, disabled: readonly string[]): JsonSchema {
+function describe(operation: Omit<Operation, "handle">, disabled: readonly string[]) {
   const { id, path, tag, summary, description = "", scopes, headers, query, body, response } = operation;
   const content = contentOf(response);
-  const problem = { "application/problem+json": { schema: PROBLEM } };
   return {
     operationId: id,
     tags: [tag],
@@ -49,8 +54,7 @@ function describe(operation: Omit<Operation, "handle">, disabled: readonly strin
       ...(operation.isAsynchronous && {
         202: { description: "The task has not taken effect yet.", content },
       }),
-      "4XX": { description: "The request was refused.", content: problem },
-      "5XX": { description: "Repeat the same request later.", content: problem },
+      ...PROBLEM_RESPONSES,
     },
   };
 }
@@ -72,30 +76,41 @@ function withReferences(value: unknown, schemas: Map<string, unknown>): unknown 
   return { $ref: `#/components/schemas/${title}`, description };
 }
 
-export function openApiDocument(
-  all: readonly Omit<Operation, "handle">[],
-  url: string,
-  disabled: readonly string[],
-): JsonSchema {
-  const operations = all.filter((it) => !disabled.includes(it.tag));
+interface Entry {
+  readonly method: string;
+  readonly path: string;
+  readonly operation: { readonly tags: readonly string[] };
+}
+
+export function documentOf(description: string, url: string, entries: readonly Entry[]): JsonSchema {
   const schemas = new Map<string, unknown>();
-  const paths = operations.map((it) => [it.path, { [it.method.toLowerCase()]: describe(it, disabled) }]);
-  const document = {
+  const paths = [...Map.groupBy(entries, (it) => it.path)].map(([path, all]) => [
+    path,
+    Object.fromEntries(all.map((it) => [it.method.toLowerCase(), it.operation])),
+  ]);
+  return {
     openapi: "3.1.0",
-    info: {
-      title: "Touchmark",
-      version: "1",
-      description:
-        "Runs tasks and reads records for one company. Amounts and quantities are decimal strings.",
-    },
+    info: { title: "Touchmark", version: "1", description },
     servers: [{ url }],
     security: [{ bearer: [] }],
-    tags: [...new Set(operations.map((it) => it.tag))].map((name) => ({ name })),
+    tags: [...new Set(entries.flatMap((it) => it.operation.tags))].map((name) => ({ name })),
     paths: withReferences(Object.fromEntries(paths), schemas),
     components: {
       schemas: Object.fromEntries(schemas),
       securitySchemes: { bearer: { type: "http", scheme: "bearer", description: "An API key." } },
     },
   };
-  return withoutDomains(document, disabled);
+}
+
+export function openApiDocument(
+  all: readonly Omit<Operation, "handle">[],
+  url: string,
+  disabled: readonly string[],
+): JsonSchema {
+  const entries = all
+    .filter((it) => !disabled.includes(it.tag))
+    .map((it) => ({ method: it.method, path: it.path, operation: describe(it, disabled) }));
+  const description =
+    "Runs tasks and reads records for one company. Amounts and quantities are decimal strings.";
+  return withoutDomains(documentOf(description, url, entries), disabled);
 }

@@ -12,7 +12,7 @@ export interface Filter {
   readonly about: readonly string[];
 }
 
-const ITEMS_MAX = 100;
+export const ITEMS_MAX = 100;
 
 /** The only type of message that is not a ledger event. */
 export const NOTICE_TYPE = "order.notice";

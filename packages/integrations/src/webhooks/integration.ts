@@ -1,8 +1,11 @@
 /** The routes with which a subscriber manages its own webhooks. */
-import { InputError, ignoreDenial, inputErrorFrom, systemTimer } from "@touchmark/client";
+import { ignoreDenial, systemTimer } from "@touchmark/client";
+import { toJson } from "@touchmark/core";
 import { isImplicitJob, jobs } from "@touchmark/state";
 import type { ApiKey } from "../server/api-keys.ts";
 import type { Call, Integration, Route } from "../server/integration.ts";
+import { parseBody } from "../server/json-body.ts";
+import { API, type WebhookRoute } from "./api.ts";
 import { startCursor } from "./cursor.ts";
 import { type DeliveryOptions, deliverWebhooks } from "./delivery.ts";
 import type { Notice } from "./message.ts";
@@ -14,74 +17,45 @@ import { WebhookStore } from "./store.ts";
 import type { TargetPolicy } from "./targets.ts";
 
 const SCOPE = "webhooks";
-const BODY_ADVICE = "See docs/guide/integrations/webhooks.md for the request format.";
-
-function parseJson(body: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(body) || "{}");
-  } catch (cause) {
-    throw inputErrorFrom(cause, "the body is not JSON", BODY_ADVICE, "REQUEST_INVALID");
-  }
-}
-
-function readBody({ body }: Call, names: readonly string[]) {
-  const invalid = (message: string): never => {
-    throw new InputError(message, BODY_ADVICE, "REQUEST_INVALID");
-  };
-  const json = parseJson(body);
-  const isObject = typeof json === "object" && json !== null && !Array.isArray(json);
-  const fields = new Map<string, unknown>(
-    isObject ? Object.entries(json) : invalid("the body is not an object"),
-  );
-  for (const name of fields.keys())
-    if (!names.includes(name)) invalid(`unknown field ${JSON.stringify(name)}`);
-  return {
-    text(name: string): string | undefined {
-      const value = fields.get(name);
-      return value === undefined || typeof value === "string" ? value : invalid(`${name} must be a string`);
-    },
-    texts(name: string): readonly string[] {
-      const value = fields.get(name) ?? [];
-      const isValid = Array.isArray(value) && value.every((it) => typeof it === "string");
-      return isValid ? value : invalid(`${name} must be a list of strings`);
-    },
-  };
-}
 
 function routesOf(store: WebhookStore, policy: TargetPolicy): readonly Route[] {
-  const route = (
+  const route = <Response>(
     method: Route["method"],
     path: string,
-    handle: (call: Call, caller: ApiKey) => unknown,
+    { summary, request, status = 200, response }: WebhookRoute<Response>,
+    handle: (call: Call, caller: ApiKey) => Response | Promise<Response>,
   ): Route => ({
     method,
     path: `/webhooks${path}`,
     access: { scope: SCOPE },
-    handle,
+    description: { summary, request, responses: { [status]: response ? [response] : [] } },
+    async handle(call: Call, caller: ApiKey) {
+      const result = await handle(call, caller);
+      call.reply.code(status);
+      return response && toJson(response, result);
+    },
   });
   const own = (call: Call, caller: ApiKey) => store.getOrThrow(call.param("id"), caller.name);
   return [
-    route("GET", "", (_, caller) => ({ items: store.list().filter((it) => it.owner === caller.name) })),
-    route("POST", "", async (call, caller) => {
-      const body = readBody(call, ["url", "events", "about", "from"]);
-      const filter = { events: body.texts("events"), about: body.texts("about") };
-      const { href: url } = await policy.check(body.text("url") ?? "");
-      const cursor = await startCursor(call.client, body.text("from"));
-      const webhook = store.add({ ...filter, url, cursor, owner: caller.name });
-      call.reply.code(201).header("location", `/webhooks/${webhook.id}`);
+    route("GET", "", API.list, (_, caller) => ({
+      items: store.list().filter((it) => it.owner === caller.name),
+    })),
+    route("POST", "", API.create, async (call, caller) => {
+      const { url, events = [], about = [], from } = parseBody(API.create.request, call.body);
+      const { href } = await policy.check(url);
+      const cursor = await startCursor(call.client, from);
+      const webhook = store.add({ events, about, url: href, cursor, owner: caller.name });
+      call.reply.header("location", `/webhooks/${webhook.id}`);
       return webhook;
     }),
-    route("GET", "/:id", own),
-    route("DELETE", "/:id", (call, caller) => {
-      store.remove(own(call, caller));
-      call.reply.code(204);
-    }),
-    route("POST", "/:id/resume", async (call, caller) => {
+    route("GET", "/:id", API.show, own),
+    route("DELETE", "/:id", API.remove, (call, caller) => store.remove(own(call, caller))),
+    route("POST", "/:id/resume", API.resume, async (call, caller) => {
       const webhook = own(call, caller);
-      const from = readBody(call, ["from"]).text("from");
+      const from = call.body.length === 0 ? undefined : parseBody(API.resume.request, call.body).from;
       return store.resume(webhook, from && (await startCursor(call.client, from)));
     }),
-    route("POST", "/:id/rotate-secret", (call, caller) => ({
+    route("POST", "/:id/rotate-secret", API.rotateSecret, (call, caller) => ({
       secret: store.rotateSecret(own(call, caller), Date.now()),
     })),
   ];

@@ -27,7 +27,7 @@ export interface Webhook extends Filter {
 
 export interface NewWebhook extends Filter, Pick<Webhook, "url" | "owner" | "cursor"> {}
 
-const WEBHOOKS_PER_OWNER_MAX = 32;
+export const WEBHOOKS_PER_OWNER_MAX = 32;
 const ID_BYTES = 8;
 const PREVIOUS_SECRET_MS = 24 * 3_600_000;
 const HEALTHY = "attempts = 0, error = NULL, failing_since = NULL, next_attempt = NULL, is_expired = 0";

@@ -25,7 +25,12 @@ async function startServer() {
   const log = { info: () => undefined, warn: (message: string) => expect.unreachable(message) };
   const server = new HttpServer({ settings, keys, log, anonymous: client, organisation: client });
   onTestFinished(() => server.close().then(() => shared.close()));
-  const route = { method: "GET", access: { scope: "read" }, handle: () => "ok" } as const;
+  const route = {
+    method: "GET",
+    access: { scope: "read" },
+    description: { responses: {} },
+    handle: () => "ok",
+  } as const;
   server.add({ ...route, path: "/partner", listener: "public" });
   server.add({ ...route, path: "/own" });
   await server.listen();
@@ -44,7 +49,9 @@ test.each([
     while (flood.length < FLOOD) flood.push(await openRaw(settings.port, attacker, request));
     expect(await statusOf(`${settings.publicUrl}/partner`, { headers, localAddress })).toBe(200);
     expect(await statusOf(`${settings.privateUrl}/own`, { headers })).toBe(200);
-    await expect.poll(() => flood.filter((it) => !it.isClosed).length, EVENTUALLY).toBeLessThanOrEqual(openMax);
+    await expect
+      .poll(() => flood.filter((it) => !it.isClosed).length, EVENTUALLY)
+      .toBeLessThanOrEqual(openMax);
   },
 );
 
