@@ -12,6 +12,7 @@ import {
   must,
   toJson,
 } from "@touchmark/core";
+import { emailedCode } from "@touchmark/devnet";
 import { resolveUnit, type TaskClient } from "@touchmark/tasks";
 import {
   callRegistrarAs,
@@ -21,6 +22,7 @@ import {
   RECOVERY_ROUTES,
   type RegistrarRoute,
   registrarRequestDigest,
+  requestRecovery,
   SIGN_ON_ROUTES,
   SIGNED_ROUTES,
   sendEmailCode,
@@ -30,12 +32,11 @@ import {
 import { BANK_PATHS, bankRequestDigest, signedBankRequest } from "@touchmark/tasks/internal/payments";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { servicePort } from "../../../packages/devnet/src/devnet-home.ts";
-import { emailedCode } from "@touchmark/devnet";
 import { documentOf, observation } from "../../../packages/integrations/test/epcis/support.ts";
-import { isAbsent } from "../../../packages/standards/test/epcis/conformance-data.ts";
+import { isAbsent, readData } from "../../../packages/standards/test/epcis/conformance-data.ts";
 import { PAYER_IBAN, PAYER_NAME } from "../../support/bank-files.ts";
 import { inProcessDevnet, scratchDirectory, scratchFile } from "../../support/devnet.ts";
-import { outsideData } from "../../support/outside-data.ts";
+import { runGuide } from "../../support/guides/run-page.ts";
 import { Caller } from "./support/epcis.ts";
 import { type Generated, installSchemathesis, runSchemathesis, type Seed } from "./support/schemathesis.ts";
 import { TestServer } from "./support/server.ts";
@@ -94,6 +95,8 @@ async function signed(
 }
 
 test("the routes of webhooks, passports, invoices and the audit log", async () => {
+  // The guide creates an invoice.
+  await runGuide({ home: devnet.home, directory: scratchDirectory() }, "integrations/invoices.md");
   const config = `history: none
 invoices: { parties: parties.yaml }
 webhooks: { allowed-origins: ["${RECEIVER}"] }
@@ -136,6 +139,19 @@ passports: { address: { street: Main Street 1, postcode: "10115", city: Berlin }
   expect(share).toBeGreaterThan(0.5);
 });
 
+/** Three schemas contradict the document's own examples. Returns the path of a copy without these faults. */
+function correctedGs1Document(): string {
+  const document = JSON.parse(readData("api", "openapi.json"));
+  const { schemas, responses } = document.components;
+  const fieldsOf = (name: string) =>
+    responses[name].content["application/problem+json"].schema.allOf[0].properties;
+  // Every job fits both alternatives, because neither requires a field.
+  schemas.CaptureJob.allOf[1] = { anyOf: schemas.CaptureJob.allOf[1].oneOf };
+  fieldsOf("409ResourceAlreadyExistsException").status.enum = [409];
+  fieldsOf("404ResourceNotFound").type.enum.push("epcisException:NoSuchResourceException");
+  return scratchFile("epcis.json", JSON.stringify(document));
+}
+
 test.skipIf(isAbsent)("the EPCIS routes, from GS1's document", async () => {
   const server = await TestServer.create(devnet, "max");
   const { headers, flags } = await startServer(server, "epcis:read", "epcis:capture");
@@ -152,7 +168,7 @@ test.skipIf(isAbsent)("the EPCIS routes, from GS1's document", async () => {
   const [captured] = await caller.events(`/epcs/${encodeURIComponent(epc)}/events`);
   for (const name of ["kept", "deleted"])
     await caller.call("/queries", { body: JSON.stringify({ name, query: {} }) });
-  const eventID = captured?.["eventID"];
+  const eventID = encodeURIComponent(`${captured?.["eventID"]}`);
   const known = {
     ...fields,
     captureID,
@@ -167,7 +183,7 @@ test.skipIf(isAbsent)("the EPCIS routes, from GS1's document", async () => {
     "POST /events": observation({ epcList: [epc], bizStep: "receiving" }),
     "POST /queries": { name: "new", query: {} },
   };
-  const args = [outsideData("epcis", "api", "openapi.json"), "--url", caller.url, ...FUZZING, ...flags];
+  const args = [correctedGs1Document(), "--url", caller.url, ...FUZZING, ...flags];
   // The server has no subscriptions, and its page tokens need no release.
   const unserved = ["--exclude-path-regex", "subscriptions|nextPageToken"];
   const share = await runSchemathesis([...args, ...unserved], ({ operation, number }) => {
@@ -190,7 +206,15 @@ test("the registrar's routes", async () => {
   });
   const [customer, applicant, newcomer] = [signerOf(newKey()), signerOf(newKey()), signerOf(newKey())];
   const profile = { server, name: "Kim", country: "DE" };
-  await signUp(client, { ...profile, signer: customer, confirmation: await confirm("kim@example.org") });
+  const account = await signUp(client, {
+    ...profile,
+    signer: customer,
+    confirmation: await confirm("kim@example.org"),
+  });
+  const recovery = await requestRecovery(client, {
+    participant: must(account, "Kim's account"),
+    signer: signerOf(newKey()),
+  });
   const business = { legalId: undefined, roles: [] };
   await signUp(client, {
     ...profile,
@@ -212,7 +236,11 @@ test("the registrar's routes", async () => {
   };
   const valid = new Map<string, unknown>([
     [OPEN_ROUTES.sendCode.path, { email: "new@example.org" }],
-    [OPEN_ROUTES.checkCode.path, confirmation],
+    [OPEN_ROUTES.checkCode.path, toJson(OPEN_ROUTES.checkCode.request, await confirm("other@example.org"))],
+    [
+      RECOVERY_ROUTES.request.path,
+      { confirmation, key: bytesToHex(recovery.key), proof: bytesToHex(recovery.proof) },
+    ],
     [RECOVERY_ROUTES.findAccount.path, confirmation],
     [SIGNED_ROUTES.apply.path, await application()],
     [SIGNED_ROUTES.reject.path, { key: bytesToHex(applicant.publicKey) }],

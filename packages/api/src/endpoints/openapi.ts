@@ -13,7 +13,13 @@ import {
   stateProof,
 } from "@touchmark/state";
 import type { BodyFormats } from "../declaration/body.ts";
-import { BYTES_TYPE, type Endpoint, JSON_TYPE, type ResponseSpec } from "../declaration/endpoint.ts";
+import {
+  BYTES_TYPE,
+  type Endpoint,
+  JSON_TYPE,
+  type ResponseSpec,
+  STREAM_TYPE,
+} from "../declaration/endpoint.ts";
 import {
   inlineSchemaOf,
   type JsonSchema,
@@ -132,6 +138,14 @@ function bodyOf({ description, json }: BodyFormats<unknown>, names: ShapeNames):
   };
 }
 
+/** The schema of a stream applies to each server-sent event, whose field `data` has the JSON. */
+function streamEventOf(contentSchema: JsonSchema): JsonSchema {
+  return {
+    type: "object",
+    properties: { data: { type: "string", contentMediaType: JSON_TYPE, contentSchema } },
+  };
+}
+
 function responseOf(
   { description, type, schema }: ResponseSpec,
   names: ShapeNames,
@@ -139,6 +153,8 @@ function responseOf(
 ): JsonSchema {
   if (type === BYTES_TYPE) return { description, content: { [type]: {} } };
   const jsonSchema = schema === undefined ? { type: "object" } : jsonSchemaOf(schema.shape, names);
+  if (type === STREAM_TYPE)
+    return { description, content: { [type]: { schema: streamEventOf(jsonSchema) } } };
   return { description, content: { [type]: { schema: jsonSchema }, ...(hasCsv && { "text/csv": {} }) } };
 }
 

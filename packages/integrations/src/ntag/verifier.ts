@@ -100,7 +100,12 @@ export class TapVerifier {
       if ((await client.light.readHead()).header.height >= height) return;
       await client.sleep(HEAD_READ_PAUSE_MS);
     }
-    throw new HttpError(503, "LEDGER_UNAVAILABLE", `This verifier has not seen block ${height} yet.`);
+    // The caller chooses the height, so this must not count or be logged as the server's failure.
+    throw new HttpError(
+      409,
+      "HEIGHT_NOT_REACHED",
+      `This verifier has not seen block ${height} yet. Try again later.`,
+    );
   }
 
   /**

@@ -335,7 +335,8 @@ test("N-144 bodies refer to component schemas, which all exist, and bearer token
   const { schemas, securitySchemes } = DOCUMENT["components"] as Readonly<Record<string, Doc>>;
   const referenced = (json: unknown) =>
     [...JSON.stringify(json).matchAll(/#\/components\/schemas\/(\w+)/g)].map(([, name]) => name);
-  expect(JSON.stringify(DOCUMENT["paths"])).not.toContain('"properties"');
+  // Only the envelope of a server-sent event is inline.
+  expect(JSON.stringify(DOCUMENT["paths"])).not.toMatch(/"properties":(?!\{"data":\{"type":"string")/);
   expect(new Set(referenced(DOCUMENT))).toEqual(new Set(Object.keys(schemas ?? {})));
   expect(referenced(schemas?.["GetOrdersByIdResponse"])).toEqual(["Order"]);
   expect(securitySchemes).toMatchObject({ bearer: { type: "http", scheme: "bearer" } });

@@ -11,7 +11,10 @@ interface SchemaProps {
 const ID_PATTERN = /^\^([a-z]+1)\[/;
 
 function resolve({ schema, schemas }: SchemaProps): JsonSchema {
-  const name = textOf(schema["$ref"]).split("/").at(-1);
+  // A server-sent event has its JSON inside a string.
+  const name = textOf(objectOf(schema["contentSchema"] ?? schema)["$ref"])
+    .split("/")
+    .at(-1);
   return name ? objectOf(schemas[name]) : schema;
 }
 
