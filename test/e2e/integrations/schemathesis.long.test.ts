@@ -1,5 +1,7 @@
 /** Schemathesis generates valid and invalid requests for every operation of an integration server. */
 import { randomUUID } from "node:crypto";
+import type { JsonSchema } from "@touchmark/api";
+import { taskAndReadRoutes } from "@touchmark/integrations";
 import { ENTITIES, hasColumns } from "@touchmark/state";
 import type { Control } from "@touchmark/tasks/internal";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
@@ -52,20 +54,50 @@ async function knownValues() {
     });
     known[`/v1/tasks/${name.replaceAll(".", "/")}`] = Object.fromEntries(values);
   }
+  const byName: Record<string, unknown> = { ...byArgument, participant: "mia" };
+  for (const { path, query } of await taskAndReadRoutes())
+    if (path.startsWith("/v1/reads/"))
+      known[path] = Object.fromEntries(Object.keys(query).map((it) => [it, byName[it] ?? ids.get(`${it}s`)]));
   return known;
+}
+
+/** A value with only the required fields, which takes as many of them as it can from `known`. */
+function smallest(
+  { type, enum: names, minimum = 1, items, properties, required = [] }: JsonSchema,
+  known: object = {},
+): unknown {
+  if (Array.isArray(names)) return names[0];
+  if (type === "array") return [smallest(Object(items))];
+  if (type === "integer" || type === "number") return Math.max(1, Number(minimum));
+  if (type !== "object") return type === "boolean" ? true : "1";
+  const fields: readonly string[] = Object(required);
+  return Object.fromEntries(fields.map((it) => [it, Object(known)[it] ?? smallest(Object(properties)[it])]));
 }
 
 test("generated tasks and reads cause no 5xx response, and every response fits the document", async () => {
   await installSchemathesis();
   const known = await knownValues();
+  const routes = new Map((await taskAndReadRoutes()).map((it) => [`${it.method} ${it.path}`, it]));
   // Random text names no record, so nine of ten requests get existing ones, and reach the task's own code.
-  const seedOf = ({ operation, number }: Generated): Seed => ({
-    values: number % 10 === 9 ? undefined : known[operation.replace(/^\w+ /, "")],
-    ...(operation.startsWith("POST /v1/tasks/") && {
-      headers: { "Idempotency-Key": randomUUID() },
-      query: { wait: 60, dryRun: `${number % 5 === 1}` },
-    }),
-  });
+  const seedOf = ({ operation, number }: Generated): Seed => {
+    const values = number % 10 === 9 ? undefined : known[operation.replace(/^\w+ /, "")];
+    const { body, query = {} } = routes.get(operation) ?? {};
+    if (body !== undefined)
+      return {
+        values,
+        headers: { "Idempotency-Key": randomUUID() },
+        query: { wait: 60, dryRun: `${number % 5 === 1}` },
+        json: number === 0 ? smallest(body.schema, values) : undefined,
+      };
+    if (number > 0) return { values };
+    const required = Object.entries(query).filter(([, it]) => it.isRequired);
+    return {
+      values,
+      query: Object.fromEntries(
+        required.map(([name, it]) => [name, Object(values)[name] ?? smallest(it.schema)]),
+      ),
+    };
+  };
   await runSchemathesis(
     [
       ...[`${mia.server.url}/v1/openapi.json`, "--header", `authorization:Bearer ${mia.apiKey}`],
