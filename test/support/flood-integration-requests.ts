@@ -239,7 +239,9 @@ const unit = (scene: Scene) => recordIn(scene, "units");
 const webhook = ({ stored }: Scene) => stored.webhook;
 
 const COMPANY_FLOODS: readonly IntegrationFlood[] = [
-  ...["/health", "/v1/openapi.json", "/v1/audit", "/webhooks", "/epcis"].map((it) => company(`GET ${it}`)),
+  ...["/health", "/openapi.json", "/v1/openapi.json", "/v1/audit", "/webhooks", "/epcis"].map((it) =>
+    company(`GET ${it}`),
+  ),
   company(
     "POST /v1/tasks/*",
     () => "unknown",
