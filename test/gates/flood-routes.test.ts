@@ -1,8 +1,14 @@
 import { ConfigSection } from "@touchmark/client";
-import { Database, INTEGRATIONS, openSharedDatabase, planServer } from "@touchmark/integrations";
+import {
+  Database,
+  EventLog,
+  INTEGRATIONS,
+  openSharedDatabase,
+  planServer,
+  type Route,
+  type ServerContext,
+} from "@touchmark/integrations";
 import { expect, onTestFinished, test } from "vitest";
-import { EventLog } from "../../packages/integrations/src/server/event-log.ts";
-import type { Route, ServerContext } from "../../packages/integrations/src/server/integration.ts";
 import { temporaryDirectory } from "../../packages/node/test/execution/threads.ts";
 import { INTEGRATION_FLOODS } from "../support/flood-integration-requests.ts";
 

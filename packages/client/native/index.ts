@@ -18,6 +18,7 @@ export * from "./key-file.ts";
 export { NATIVE_CRYPTO } from "./light-crypto.ts";
 export { LISTENER_LIMITS, type ListenerLimits } from "./listener/limits.ts";
 export { Listener } from "./listener/listener.ts";
+export { type TlsFiles, tlsProblem, validityOf } from "./listener/tls-files.ts";
 export {
   isModuleSaved,
   moduleLabel,
@@ -36,5 +37,4 @@ export { readModelInNode } from "./read-model.ts";
 export { saveStream } from "./save-stream.ts";
 export * from "./sql.ts";
 export { bytesOf, Sqlite, type SqliteParameters, type SqliteRow } from "./sqlite.ts";
-export { type TlsFiles, tlsProblem, validityOf } from "./listener/tls-files.ts";
 export { WebApp, webFileOf } from "./web-app.ts";

@@ -1,13 +1,10 @@
 import { ConfigSection } from "@touchmark/client";
+import { ApiKeys, HttpServer, openSharedDatabase, readSettings } from "@touchmark/integrations";
 import type { TaskClient } from "@touchmark/tasks";
 import { expect, onTestFinished, test } from "vitest";
-import { claimPorts } from "../../../../test/support/ports.ts";
-import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
-import { EVENTUALLY, head, openRaw, statusOf } from "../../../services/test/api/http/raw-http.ts";
-import { ApiKeys } from "../../src/server/api-keys.ts";
-import { HttpServer } from "../../src/server/http.ts";
-import { readSettings } from "../../src/server/settings.ts";
-import { openSharedDatabase } from "../../src/server/shared-database.ts";
+import { temporaryDirectory } from "../../packages/node/test/execution/threads.ts";
+import { EVENTUALLY, head, openRaw, statusOf } from "../../packages/services/test/api/http/raw-http.ts";
+import { claimPorts } from "../support/ports.ts";
 
 const [ATTACKER, PARTNER, PROXY] = ["127.0.0.2", "127.0.0.3", "127.0.0.9"];
 /** More than one port keeps open. */
