@@ -10,11 +10,14 @@ function* problemsOf(episode: Episode, bin: Bin): Iterable<string> {
   const { world, reality } = episode;
   const goods = episode.goodsOf(bin);
   const shown = world.view.warningsOn(bin.lot);
-  // The guide says that a block can become a warning when it follows a correction.
+  // A correction's warning says that the goods may contain blocked material.
   const isAbout = ({ id, cause }: Warning, { warning, kind }: Defect) =>
-    id === warning || (kind === "block" && cause === "correction" && hasUnprovenOrigin(bin));
+    id === warning || (kind === "block" && cause === "correction");
+  // That warning can replace the block itself only if the goods' origin is unproven.
+  const isEnough = (it: Warning, defect: Defect) =>
+    hasUnprovenOrigin(bin) ? isAbout(it, defect) : it.id === defect.warning;
   for (const defect of reality.defects)
-    if (needsWarning(bin, defect) && !shown.some((it) => isAbout(it, defect)))
+    if (needsWarning(bin, defect) && !shown.some((it) => isEnough(it, defect)))
       yield `defective goods have no warning (${defect.kind})`;
   for (const warning of shown)
     if (!reality.defects.some((it) => isAbout(warning, it) && mayContain(bin, it)))

@@ -83,6 +83,30 @@ describe("goods that come back from outside", () => {
     const returned = [takeBack(deliver(lot, "customer")), takeBack(deliver(lot, "subcontractor"))];
     expect(returned.map((id) => it.lot(id).certificates.length)).toEqual([0, 1]);
   });
+
+  test("OP-5 RC-15 a block that is still spreading reaches them, and leaves no warning when it ends", () => {
+    const source = it.certifiedLot().lot;
+    const delivered = deliver(source, "customer");
+    const time = addNanos(it.ledger.now, SECOND);
+    const { receipts } = it.ledger.block([
+      { by: "Cert", ops: [{ kind: "lot.block", lot: source, reason: digestOf("report") }], time },
+      { by: "Mia", ops: [{ kind: "delivery.takeBack", items: of(delivered), reason: "Mistake" }], time },
+    ]);
+    const back = must(
+      receipts.findLast((receipt) => receipt.kind === "transaction"),
+      "a receipt",
+    );
+    const lot = idIn(back, "delivery.reduced", "lot", "into");
+    it.mustSend("Mia", { kind: "lot.release", lot });
+    it.spread();
+    // The goods came back before the block reached them, so they also have a correction's warning.
+    expect(warnings(lot)).toEqual([2]);
+    expect(tryUse("Mia", lot)).toBe("LOT_BLOCKED");
+    it.mustSend("Cert", { kind: "lot.unblock", lot: source });
+    it.spread();
+    expect(warnings(lot)).toEqual([0]);
+    expect(tryUse("Mia", lot)).toBe("ok");
+  });
 });
 
 describe("an owner's failed inspection", () => {
