@@ -1,38 +1,16 @@
 /** Schemathesis generates valid and invalid requests for every operation of an integration server. */
-import { readFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import type { JsonSchema } from "@touchmark/api";
+import { taskAndReadRoutes } from "@touchmark/integrations";
 import { ENTITIES, hasColumns } from "@touchmark/state";
 import type { Control } from "@touchmark/tasks/internal";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { afterAll, expect, test } from "vitest";
-import { privateDevnet, scratchFile } from "../../support/devnet.ts";
+import { privateDevnet } from "../../support/devnet.ts";
 import { Company } from "./support/company.ts";
-import { installSchemathesis, runSchemathesis } from "./support/schemathesis.ts";
+import { type Generated, installSchemathesis, runSchemathesis, type Seed } from "./support/schemathesis.ts";
 
 const { EXAMPLES = "10", PATHS = "." } = process.env;
-
-/** Random text names no record, so nine of ten requests get existing ones, and reach the task's own code. */
-const HOOKS = `
-import itertools, json, os, schemathesis
-
-known = json.load(open(os.environ["KNOWN"]))
-counter = itertools.count()
-
-@schemathesis.hook
-def before_call(context, case, kwargs):
-    number = next(counter)
-    if case.path.startswith("/v1/tasks/"):
-        case.headers["Idempotency-Key"] = str(number)
-        case.query = {"wait": 60, "dryRun": number % 5 == 1}
-    for name, value in known.get(case.path, {}).items():
-        for given in (case.body, case.path_parameters):
-            if number % 10 and isinstance(given, dict) and name in given:
-                given[name] = value
-
-@schemathesis.hook
-def after_call(context, case, response):
-    with open(os.environ["STATUSES"], "a") as file:
-        print(response.status_code, file=file)
-`;
 
 const devnet = await privateDevnet("manufacturing");
 const mia = await Company.start(devnet, "mia", { init: "--limit 500", ending: "kill" });
@@ -76,28 +54,57 @@ async function knownValues() {
     });
     known[`/v1/tasks/${name.replaceAll(".", "/")}`] = Object.fromEntries(values);
   }
+  const byName: Record<string, unknown> = { ...byArgument, participant: "mia" };
+  for (const { path, query } of await taskAndReadRoutes())
+    if (path.startsWith("/v1/reads/"))
+      known[path] = Object.fromEntries(Object.keys(query).map((it) => [it, byName[it] ?? ids.get(`${it}s`)]));
   return known;
 }
 
-test("generated requests cause no 5xx response, and every response fits the document", async () => {
+/** A value with only the required fields, which takes as many of them as it can from `known`. */
+function smallest(
+  { type, enum: names, minimum = 1, items, properties, required = [] }: JsonSchema,
+  known: object = {},
+): unknown {
+  if (Array.isArray(names)) return names[0];
+  if (type === "array") return [smallest(Object(items))];
+  if (type === "integer" || type === "number") return Math.max(1, Number(minimum));
+  if (type !== "object") return type === "boolean" ? true : "1";
+  const fields: readonly string[] = Object(required);
+  return Object.fromEntries(fields.map((it) => [it, Object(known)[it] ?? smallest(Object(properties)[it])]));
+}
+
+test("generated tasks and reads cause no 5xx response, and every response fits the document", async () => {
   await installSchemathesis();
-  const statuses = scratchFile("statuses.txt", "");
+  const known = await knownValues();
+  const routes = new Map((await taskAndReadRoutes()).map((it) => [`${it.method} ${it.path}`, it]));
+  // Random text names no record, so nine of ten requests get existing ones, and reach the task's own code.
+  const seedOf = ({ operation, number }: Generated): Seed => {
+    const values = number % 10 === 9 ? undefined : known[operation.replace(/^\w+ /, "")];
+    const { body, query = {} } = routes.get(operation) ?? {};
+    if (body !== undefined)
+      return {
+        values,
+        headers: { "Idempotency-Key": randomUUID() },
+        query: { wait: 60, dryRun: `${number % 5 === 1}` },
+        json: number === 0 ? smallest(body.schema, values) : undefined,
+      };
+    if (number > 0) return { values };
+    const required = Object.entries(query).filter(([, it]) => it.isRequired);
+    return {
+      values,
+      query: Object.fromEntries(
+        required.map(([name, it]) => [name, Object(values)[name] ?? smallest(it.schema)]),
+      ),
+    };
+  };
   await runSchemathesis(
     [
       ...[`${mia.server.url}/v1/openapi.json`, "--header", `authorization:Bearer ${mia.apiKey}`],
-      ...["--checks", "not_a_server_error,response_schema_conformance", "--include-path-regex", PATHS],
-      ...["--phases", "fuzzing", "--max-examples", EXAMPLES, "--no-shrink", "--request-timeout", "90"],
+      ...["--include-path-regex", PATHS, "--phases", "fuzzing", "--max-examples", EXAMPLES],
     ],
-    {
-      SCHEMATHESIS_HOOKS: scratchFile("hooks.py", HOOKS),
-      KNOWN: scratchFile("known.json", JSON.stringify(await knownValues())),
-      STATUSES: statuses,
-    },
-  ).finally(() => {
-    const counts = Map.groupBy(readFileSync(statuses, "utf8").trim().split("\n").sort(), (it) => it);
-    for (const [status, { length }] of counts) process.stdout.write(`Status ${status}: ${length}\n`);
-    process.stdout.write(mia.server.output);
-  });
+    seedOf,
+  ).finally(() => process.stdout.write(mia.server.output));
   // A task that fails after its response, or that is retried, shows only in the log.
   expect(mia.server.output).not.toMatch(/ failed: |Retrying/);
 });
