@@ -64,6 +64,7 @@ const NOT_RUN = [
   "production job inspect",
   "node load",
   "service recall lots",
+  "service recall show",
   "service recall units",
   ...END_TO_END_DOMAINS.flatMap((it) => it.commandsWithoutRecords ?? []),
   "unit inspect",
