@@ -1,13 +1,10 @@
 import { ConfigSection } from "@touchmark/client";
+import { ApiKeys, HttpServer, openSharedDatabase, readSettings } from "@touchmark/integrations";
 import type { TaskClient } from "@touchmark/tasks";
 import { expect, onTestFinished, test } from "vitest";
-import { claimPorts } from "../../../../test/support/ports.ts";
-import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
-import { EVENTUALLY, head, openRaw, statusOf } from "../../../services/test/api/http/raw-http.ts";
-import { ApiKeys } from "../../src/server/api-keys.ts";
-import { HttpServer } from "../../src/server/http.ts";
-import { readSettings } from "../../src/server/settings.ts";
-import { openSharedDatabase } from "../../src/server/shared-database.ts";
+import { temporaryDirectory } from "../../packages/node/test/execution/threads.ts";
+import { EVENTUALLY, head, openRaw, statusOf } from "../../packages/services/test/api/http/raw-http.ts";
+import { claimPorts } from "../support/ports.ts";
 
 const [ATTACKER, PARTNER, PROXY] = ["127.0.0.2", "127.0.0.3", "127.0.0.9"];
 /** More than one port keeps open. */
@@ -25,7 +22,12 @@ async function startServer() {
   const log = { info: () => undefined, warn: (message: string) => expect.unreachable(message) };
   const server = new HttpServer({ settings, keys, log, anonymous: client, organisation: client });
   onTestFinished(() => server.close().then(() => shared.close()));
-  const route = { method: "GET", access: { scope: "read" }, handle: () => "ok" } as const;
+  const route = {
+    method: "GET",
+    access: { scope: "read" },
+    description: { responses: {} },
+    handle: () => "ok",
+  } as const;
   server.add({ ...route, path: "/partner", listener: "public" });
   server.add({ ...route, path: "/own" });
   await server.listen();
@@ -44,7 +46,9 @@ test.each([
     while (flood.length < FLOOD) flood.push(await openRaw(settings.port, attacker, request));
     expect(await statusOf(`${settings.publicUrl}/partner`, { headers, localAddress })).toBe(200);
     expect(await statusOf(`${settings.privateUrl}/own`, { headers })).toBe(200);
-    await expect.poll(() => flood.filter((it) => !it.isClosed).length, EVENTUALLY).toBeLessThanOrEqual(openMax);
+    await expect
+      .poll(() => flood.filter((it) => !it.isClosed).length, EVENTUALLY)
+      .toBeLessThanOrEqual(openMax);
   },
 );
 
