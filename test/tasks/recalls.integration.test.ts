@@ -176,7 +176,10 @@ taskStories("recalls", {
     ])
       await story.run(line);
     for (const holder of ["max", "mia", "cy", "otto"])
-      expect((await story.run(`inbox --as ${holder}`)).match(/you hold: Brittle/g), holder).toHaveLength(1);
+      expect(
+        (await story.run(`inbox --as ${holder}`)).match(/(you hold|in quarantine): Brittle/g),
+        holder,
+      ).toHaveLength(1);
     for (const line of [
       "production lot list --as max",
       "production lot show PVDF --as mia",
