@@ -12,7 +12,7 @@ import {
   must,
   toJson,
 } from "@touchmark/core";
-import { emailedCode } from "@touchmark/devnet";
+import { emailedCode, servicePort } from "@touchmark/devnet";
 import { resolveUnit, type TaskClient } from "@touchmark/tasks";
 import {
   callRegistrarAs,
@@ -31,7 +31,6 @@ import {
 } from "@touchmark/tasks/internal/identity";
 import { BANK_PATHS, bankRequestDigest, signedBankRequest } from "@touchmark/tasks/internal/payments";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { servicePort } from "../../../packages/devnet/src/devnet-home.ts";
 import { documentOf, observation } from "../../../packages/integrations/test/epcis/support.ts";
 import { isAbsent, readData } from "../../../packages/standards/test/epcis/conformance-data.ts";
 import { PAYER_IBAN, PAYER_NAME } from "../../support/bank-files.ts";
