@@ -51,7 +51,7 @@ const GOODS_COLUMNS = tableColumns<DeliveryRow>((out) => ({
   reversed: out
     .quantity("Reversed", (it) => (it.reversed > 0 ? [it.reversed, it.unit] : undefined))
     .optional(),
-  scrapped: out
+  scrappedQuantity: out
     .quantity("Scrapped", (it) => (it.scrapped > 0 ? [it.scrapped, it.unit] : undefined))
     .optional(),
   offered: out.quantity("Offered", (it) => (it.offered > 0 ? [it.offered, it.unit] : undefined)).optional(),

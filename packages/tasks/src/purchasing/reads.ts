@@ -281,7 +281,7 @@ export const showShipment = read({
         returned: row
           .quantity("Taken back", (it) => (it.returned ? [it.returned, it.unit] : undefined))
           .optional(),
-        scrapped: row
+        scrappedQuantity: row
           .quantity("Scrapped", (it) => (it.scrapped ? [it.scrapped, it.unit] : undefined))
           .optional(),
         offered: row.quantity("Offered", (it) => (it.offered ? [it.offered, it.unit] : undefined)).optional(),

@@ -23,6 +23,7 @@ import {
 import { type Route, route } from "../../api/router.ts";
 import type { Service } from "../../api/service.ts";
 import type { ReadWholeFile } from "../../files/downloads.ts";
+import { inTurn } from "../../scheduling/scheduler.ts";
 
 /** A cached piece takes about 150 bytes. */
 const CACHED_PIECES_MAX = 4 * PIECES_MAX;
@@ -71,18 +72,19 @@ async function treeOf(service: Service, id: Id<"lot">, batch: SerialisedBatch): 
   const cache: TreeCache = caches.get(service) ?? new Map();
   caches.set(service, cache);
   const [key, { serials, seed, count }] = [bytesToKey(id), batch];
-  const build = (lines: readonly string[]) =>
-    remember(cache, key, new PieceTree(service.hasher, seed, lines));
+  // N-100: building a tree is expensive, so it needs its own turn.
+  const build = (lines: () => readonly string[]) =>
+    inTurn("api", () => remember(cache, key, cache.get(key) ?? new PieceTree(service.hasher, seed, lines())));
   const cached = cache.get(key);
   if (cached !== undefined) return remember(cache, key, cached);
   if (serials.kind === "pattern")
-    return build(Array.from({ length: count }, (_, at) => patternSerial(serials, at)));
+    return await build(() => Array.from({ length: count }, (_, at) => patternSerial(serials, at)));
   return await service.files.downloads.withWholeFile(async (read) => {
     // An earlier turn may have built the tree.
     const built = cache.get(key);
     if (built !== undefined) return built;
     const lines = await listOf(service, batch, read);
-    if (lines !== undefined) return build(lines);
+    if (lines !== undefined) return await build(() => lines);
     throw new Problem("FILE_UNAVAILABLE", "The batch's list of serial numbers is missing or invalid.");
   });
 }
