@@ -91,7 +91,9 @@ function keptGoods(
   const { openedAt } = must(view.get(recalls, recall), "a notice");
   const allLots = new Map([...readAll(reader, lots)].map(([id, lot]) => [hex(id), { id, ...lot }]));
   const allUnits = new Set([...readAll(reader, units)].map(([id]) => hex(id)));
-  const visited = new Set<string>();
+  // Goods that contain a recycled product have changed, so none of their edges is cut.
+  const recycled = [...allLots].filter(([, it]) => it.recycledFrom && marked.has(hex(it.recycledFrom)));
+  const visited = new Set(search(edges, new Map(recycled).keys(), []));
   type Children = readonly { readonly to: string }[];
   const keep = (children: Children): Children =>
     children.flatMap(({ to }) => {

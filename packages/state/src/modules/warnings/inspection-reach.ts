@@ -12,8 +12,8 @@ import { showLotOnLabels } from "./piece-labels.ts";
 /** What a failure marks at the target of a link. `returns` skips a delivered lot, and marks what came back from it. */
 type Reach = "target" | "returns" | "nothing";
 
-/** The splits and merges through which a lot is recognised as recycled from a marked product. */
-const RECYCLED_SPLITS_MAX = 16;
+/** The nearest marked sources of a lot that are searched for material recycled from a marked product. */
+const RECYCLED_SOURCES_MAX = 16;
 
 /** An owner's failed inspection. */
 interface Failure {
@@ -34,11 +34,15 @@ function creationOf(ctx: Context, { kind, id }: RecallSubject): Nanos {
 }
 
 /** Whether the failure reached this lot through a product that was recycled. */
-function isRecycled(ctx: Context, recall: Id<"rcll">, { recycledFrom, parents }: Lot, splits = 0): boolean {
-  if (recycledFrom !== undefined) return isMarked(ctx, recall, { kind: "unit", id: recycledFrom });
-  const parent = parents.find((id) => isMarked(ctx, recall, { kind: "lot", id }));
-  if (parent === undefined || splits === RECYCLED_SPLITS_MAX) return false;
-  return isRecycled(ctx, recall, ctx.require(lots, parent), splits + 1);
+function isRecycled(ctx: Context, recall: Id<"rcll">, lot: Lot): boolean {
+  const queue = [lot];
+  for (const { recycledFrom, parents } of queue) {
+    if (recycledFrom !== undefined && isMarked(ctx, recall, { kind: "unit", id: recycledFrom })) return true;
+    for (const id of parents)
+      if (queue.length <= RECYCLED_SOURCES_MAX && isMarked(ctx, recall, { kind: "lot", id }))
+        queue.push(ctx.require(lots, id));
+  }
+  return false;
 }
 
 /** Whether the lot is the company's and holds the inspected goods, and not something made from them. */

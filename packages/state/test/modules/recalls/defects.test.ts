@@ -141,6 +141,18 @@ describe("an owner's failed inspection", () => {
     expect(warnings(blend, sold)).toEqual([1, 0]);
   });
 
+  test.each(["first", "last"])(
+    "QU-2 it reaches a sold blend whose %s source was recycled from it",
+    (place) => {
+      const receipt = it.giveLot("Mia", 100);
+      const [recycled, stock] = [recycledFrom(receipt), it.split(receipt, 50)];
+      const blend = place === "first" ? it.merge(recycled, stock) : it.merge(stock, recycled);
+      const sold = it.pass(it.split(blend, 5), "Mia", "Cy");
+      it.failed(receipt);
+      expect(warnings(sold)).toEqual([1]);
+    },
+  );
+
   test("QU-2 it reaches sold material that the owner recycled from a product of recycled material", () => {
     const receipt = it.merge(recycledFrom(it.giveLot("Mia", 100)), recycledFrom(it.giveLot("Mia", 100)));
     const sold = it.pass(it.split(recycledFrom(receipt), 1), "Mia", "Cy");
