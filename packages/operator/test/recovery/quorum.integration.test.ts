@@ -303,8 +303,8 @@ test("K-5 M-5 neither the certificates nor the votes of a former set keep a repl
     builder.transaction(by, [{ kind: "proposal.vote", proposal, approves: true }], it.now),
   );
   await it.run(ALL, (network) => expect(network.submit(votes)).toBe(true));
-  // E-1: the change ends epoch 1 after this many blocks.
-  for (let i = 0; i < PARAMS.window; i++) await it.pay(ALL);
+  // E-1: epoch 1 ends within this many blocks. The removed validator takes no part in the next epoch.
+  for (let i = 0; i < PARAMS.window; i++) await it.pay([0, 1, 3]);
   const target = { height: Height.of(1), parent: digestOf("forged") };
   const none = { records: [], bodies: [] };
   expect(await withNode((node) => node.replay(none, none, () => target).committee.n)).toBe(3);
