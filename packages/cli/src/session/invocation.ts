@@ -298,9 +298,10 @@ export class Invocation {
   private async readKeyNames(): Promise<ReadonlyMap<string, string>> {
     const names = new Map<string, string>();
     for (const name of this.session.keys.names()) {
-      // A damaged key file must not fail a command that does not use it.
-      const key = await this.publicKey(name).catch(() => undefined);
-      const holder = key && (await this.client.holderOf(key));
+      // An unrelated key must not fail the command, even if its file is damaged or its record is private.
+      const holder = await this.publicKey(name)
+        .then((key) => this.client.holderOf(key))
+        .catch(() => undefined);
       if (holder) names.set(bytesToKey(holder), name);
     }
     return names;
