@@ -35,6 +35,7 @@ import {
   Engine,
   envelopeSchema,
   ledgerHead,
+  manufacturingLedger,
   OPS_MAX,
   registry,
   SINGLETON_KEY,
@@ -162,7 +163,7 @@ export class BenchChain {
     this.pool = new VerifierPool({ chainId: chain.chainId, threads, onFailure });
     this.startTime = viewOf(reader).get(ledgerHead, SINGLETON_KEY)?.header.time ?? Nanos.of(GENESIS);
     this.engine = new Engine({
-      registry,
+      ledger: manufacturingLedger,
       chain,
       reader,
       commitment: {

@@ -19,6 +19,7 @@ import {
   Engine,
   envelopeSchema,
   MemoryStore,
+  manufacturingLedger,
   registry,
   ZERO_SECRET,
 } from "@touchmark/state";
@@ -64,7 +65,7 @@ function executeLap(prng: Prng, accounts: readonly Account[], count: number): (t
   const store = new MemoryStore();
   store.write(ledgerEntries(accounts));
   const engine = new Engine({
-    registry,
+    ledger: manufacturingLedger,
     chain: {
       chainId: CHAIN_ID,
       secret: ZERO_SECRET,

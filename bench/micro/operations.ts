@@ -7,6 +7,7 @@ import {
   MemoryStore,
   MODULES,
   type Module,
+  manufacturingLedger,
   type Operation,
   registry,
 } from "@touchmark/state";
@@ -68,7 +69,7 @@ async function measure({ isTiny, plan }: Context): Promise<readonly Measured[]> 
     const store = new MemoryStore();
     store.write(begins);
     const engine = new Engine({
-      registry: timedRegistry,
+      ledger: { ...manufacturingLedger, registry: timedRegistry },
       chain: { ...chain, ...native },
       reader: store,
       commitment: noTree,

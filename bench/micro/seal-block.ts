@@ -31,6 +31,7 @@ import {
   Engine,
   envelopeSchema,
   MemoryStore,
+  manufacturingLedger,
   registry,
   seals,
   storeKey,
@@ -122,7 +123,7 @@ class SealedLedger {
     const commitment = new TreeCommitment(chain);
     commitment.update(writes);
     this.engine = new Engine({
-      registry,
+      ledger: manufacturingLedger,
       chain: { ...chain, verifier },
       preverify: (items) => verifier.preverify(items),
       reader: this.store,

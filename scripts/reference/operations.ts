@@ -1,9 +1,9 @@
 /** Generates docs/reference/operations.md from the modules and their manifests. */
 import { type Duration, durationToText, type Fields, type ValuesAt, valuesAt } from "@touchmark/core";
 import {
+  catalog,
   DEFAULT_VIA,
   type EventDefinition,
-  MANIFESTS,
   type Manifest,
   MODULES,
   type Module,
@@ -134,5 +134,5 @@ export function operationsReference(): string {
         it.by,
       ]),
   );
-  return `${[INTRODUCTION, ...MANIFESTS.flatMap(sectionOf), "## Parameters", ...parameters].join("\n\n")}\n`;
+  return `${[INTRODUCTION, ...catalog.manifests.flatMap(sectionOf), "## Parameters", ...parameters].join("\n\n")}\n`;
 }

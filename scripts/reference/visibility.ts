@@ -9,7 +9,7 @@ import {
   AUDIT_AREAS,
   type Audience,
   auditRights,
-  KEYSPACE_DEFINITIONS,
+  manufacturingLedger,
   registry,
   type Visibility,
 } from "@touchmark/state";
@@ -64,7 +64,7 @@ function sharedWith(audience: Audience): string {
   return [
     "| Reads | Names |",
     "|---|---|",
-    ...rows("Records", KEYSPACE_DEFINITIONS),
+    ...rows("Records", manufacturingLedger.keyspaces),
     ...rows("Events", registry.events),
   ].join("\n");
 }
@@ -114,7 +114,7 @@ export function visibilityReference(): string {
     `## ${exceptions()}`,
     "## The parties",
     "The proof of a state entry has the same readers as the entry.",
-    table("Records", KEYSPACE_DEFINITIONS.filter(hasParties)),
+    table("Records", manufacturingLedger.keyspaces.filter(hasParties)),
     "A name such as `payer` means the participant in that field of the event.",
     table("Events", registry.events.filter(hasParties)),
     "## Routes",

@@ -7,9 +7,9 @@ import {
   decodeTransaction,
   envelopeSchema,
   isBusiness,
-  KEYSPACE_DEFINITIONS,
   keyOf,
   MemoryStore,
+  manufacturingLedger,
   numberOfKey,
   type Preview,
   type Receipt,
@@ -83,7 +83,7 @@ function readAsMember({ store, transaction, time: now }: Case): ReadEntries {
   const id = resolveReader(state, now, transaction.sender);
   const mayRead = (key: Uint8Array) => {
     const space = must(
-      KEYSPACE_DEFINITIONS.find((it) => it.number === numberOfKey(key)),
+      manufacturingLedger.keyspaces.find((it) => it.number === numberOfKey(key)),
       "a keyspace",
     );
     if (isRejection(id)) return space.visibility === "public";

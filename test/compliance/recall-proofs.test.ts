@@ -20,7 +20,7 @@ import { nativeHasher } from "@touchmark/core/native";
 import {
   audienceOf,
   chainDigest,
-  KEYSPACE_DEFINITIONS,
+  manufacturingLedger,
   numberOfKey,
   recallCounts,
   recallMarks,
@@ -118,7 +118,7 @@ type Prover = (key: Uint8Array) => ProofResponse;
 
 /** Certifies the ledger's current state, and proves its entries with real Merkle proofs. */
 function certifyState({ ledger }: Pick<RecallFixture, "ledger">): Prover {
-  const entries = KEYSPACE_DEFINITIONS.flatMap(({ number }) => [...ledger.store.entries(number)]);
+  const entries = manufacturingLedger.keyspaces.flatMap(({ number }) => [...ledger.store.entries(number)]);
   const values = new Map(entries.map(({ key, value }) => [bytesToHex(key), value]));
   const commitment = new TreeCommitment({ hasher: nativeHasher, secret: ledger.chain.secret });
   const [stateRoot, height] = [commitment.update(entries), Height.of(ledger.engine.height)];

@@ -26,9 +26,9 @@ import {
   blindedKeyHashOf,
   gtinLots,
   gtinUnits,
-  KEYSPACE_DEFINITIONS,
   type Keyspace,
   keyHashOf,
+  manufacturingLedger,
   orders,
   participants,
   proveEntry,
@@ -101,7 +101,7 @@ function isClassified({ key: { shape }, visibility, position }: Keyspace<unknown
 }
 
 test("T-14 every keyspace is public, blinded, keyed by an unguessable id, or a reviewed exception", () => {
-  const others = KEYSPACE_DEFINITIONS.filter((it) => !isClassified(it)).map((it) => it.name);
+  const others = manufacturingLedger.keyspaces.filter((it) => !isClassified(it)).map((it) => it.name);
   expect(others.sort()).toEqual(Object.values(REVIEWED).flat().sort());
 });
 
@@ -111,7 +111,7 @@ function afterPurchase() {
   const { ledger } = fixture;
   fixture.mustSend("Cy", { kind: "order.confirm", order: fixture.delivered() });
   const tree = new TreeCommitment({ hasher, secret: SECRET });
-  tree.update(KEYSPACE_DEFINITIONS.flatMap((it) => [...ledger.store.entries(it.number)]));
+  tree.update(manufacturingLedger.keyspaces.flatMap((it) => [...ledger.store.entries(it.number)]));
   const pairKey = (buyer: string, space = reputationPairs) => {
     const other = must(ledger.view.get(participants, ledger.id(buyer)), buyer).legalDigest;
     return storeKey(space, { who: ledger.id("Mia"), side: "maker", other });
@@ -183,7 +183,7 @@ test("T-21 a node can prove that a balance is absent, but cannot deny one that e
 });
 
 test("T-20 only balances are in their region, and no entry with a wider audience is in the private region", () => {
-  for (const space of KEYSPACE_DEFINITIONS.filter((it) => it.position === "blinded")) {
+  for (const space of manufacturingLedger.keyspaces.filter((it) => it.position === "blinded")) {
     const { name, visibility } = space;
     const isShared =
       typeof visibility === "string" ? visibility !== "operator" : visibility.shared !== undefined;

@@ -3,13 +3,13 @@ import { Api, readEvents } from "@touchmark/client";
 import { addNanos, bytesToHex, encode, HOUR, type IdKind, idToText, must, toId } from "@touchmark/core";
 import {
   balances,
+  catalog,
   delegations,
   designs,
   designVersions,
   employers,
-  KEYSPACE_DEFINITIONS,
   listAudienceOf,
-  MANIFESTS,
+  manufacturingLedger,
   numberOfKey,
   openRedemptions,
   orders,
@@ -45,7 +45,7 @@ async function serveStory(file: string, stopAt?: string) {
   const story = load(file, stopAt);
   const { ledger, names } = playStory(story, load);
   const node = await startNode({ access: "members" });
-  const spaces = MANIFESTS.filter((it) => it.name !== "engine").flatMap((it) => it.keyspaces);
+  const spaces = catalog.manifests.filter((it) => it.name !== "engine").flatMap((it) => it.keyspaces);
   const entries = spaces.flatMap((it) => [...ledger.store.entries(it.number)]);
   await plant(
     node,
@@ -226,7 +226,7 @@ describe("records and lists", () => {
       const { ledger } = playStory(load("bracket-tendered.story"), load);
       const [{ view, now }, id, company] = [ledger, toId("acct", new Uint8Array(20)), ledger.id("Max")];
       ledger.plant(participants, id, { ...must(view.get(participants, company), "Max"), roles: [], status });
-      const entries = KEYSPACE_DEFINITIONS.flatMap(({ name, number }) =>
+      const entries = manufacturingLedger.keyspaces.flatMap(({ name, number }) =>
         [...ledger.store.entries(number)].map((it) => ({ name, ...it })),
       );
       const events = ledger.blocks.flatMap((it) => it.receipts).flatMap((it) => it.events);
@@ -274,7 +274,7 @@ describe("records and lists", () => {
           !hasEvent(it, /^(?:offer|machine|programme|certificate)\.|^seal\.provisioned/),
       );
       const numbers = new Set(blocks.flatMap((it) => it.writes).map((it) => numberOfKey(it.key)));
-      const shared = KEYSPACE_DEFINITIONS.filter(
+      const shared = manufacturingLedger.keyspaces.filter(
         (it) => numbers.has(it.number) && listAudienceOf(it.visibility),
       );
       expect(shared.map((it) => it.name).filter((it) => it !== "reputation")).toEqual([
@@ -344,7 +344,7 @@ describe("records and lists", () => {
   test("L-38 placing a bid changes no record that a rival can read, other than the RFQ", () => {
     const { ledger } = playStory(load("bracket-bids.story"), load);
     const { writes } = must(ledger.blocks.at(-1), "the block with the last bid");
-    const written = KEYSPACE_DEFINITIONS.filter(({ number }) =>
+    const written = manufacturingLedger.keyspaces.filter(({ number }) =>
       writes.some(({ key }) => numberOfKey(key) === number),
     );
     const shared = written.filter(({ visibility }) => listAudienceOf(visibility));

@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { REFUSALS, registry } from "@touchmark/state";
+import { catalog, registry } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { REVIEWED_DOMAINS } from "../../packages/state/test/reviewed/domains.ts";
 import type { Tree } from "../../scripts/tidy/tree.ts";
@@ -13,7 +13,7 @@ const TREE: Tree = globSync(["modules/**/*.ts", "records/*.ts", "engine/{checks,
 
 /** Lower numbers belong to the engine: its checks before an operation, and the common codes. */
 const MODULE_CODES_FROM = 100;
-const CODES = new Set(REFUSALS.filter((it) => it.number >= MODULE_CODES_FROM).map((it) => it.code));
+const CODES = new Set(catalog.refusals.filter((it) => it.number >= MODULE_CODES_FROM).map((it) => it.code));
 
 /** Codes that a handler reaches only behind a condition that it cannot meet. */
 const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: string])[] = [

@@ -1,5 +1,5 @@
 import { shownField, shownJson } from "@touchmark/client/text";
-import { orders, REFUSALS, registry } from "@touchmark/state";
+import { catalog, orders, registry } from "@touchmark/state";
 import { loadAllTasks, withTaskNames } from "@touchmark/tasks/internal/domains";
 import { expect, test } from "vitest";
 import { namesOperation } from "../support/guides/vocabulary.ts";
@@ -8,12 +8,12 @@ const tasks = await loadAllTasks();
 
 test("no refusal, confirmation or approval names an operation", async () => {
   const advice = await Promise.all(
-    REFUSALS.map((it) => withTaskNames(it.advice, (task) => task.name.replaceAll(".", " "))),
+    catalog.refusals.map((it) => withTaskNames(it.advice, (task) => task.name.replaceAll(".", " "))),
   );
   expect(advice).toContain("Write it off with production lot write-off.");
   const texts = [
     ...advice,
-    ...REFUSALS.map((it) => it.message),
+    ...catalog.refusals.map((it) => it.message),
     ...registry.operations.flatMap((it) => [it.who, it.description.split(". ")[0] ?? ""]),
   ];
   expect(texts.filter(namesOperation)).toEqual([]);

@@ -17,8 +17,7 @@ import {
   Nanos,
   Quantity,
 } from "@touchmark/core";
-import type { Op } from "@touchmark/state";
-import { decodeStored, ENTITIES, hasColumns, lots, offerTermsSchema, orders } from "@touchmark/state";
+import { catalog, decodeStored, hasColumns, lots, type Op, offerTermsSchema, orders } from "@touchmark/state";
 import { acceptStaffInvitation, inviteStaff } from "@touchmark/tasks/identity";
 import { resolveVersion } from "@touchmark/tasks/internal";
 import { createPurchase } from "@touchmark/tasks/purchasing";
@@ -84,7 +83,7 @@ export class World {
     await this.findOrderedDesign(api);
     await this.addEncryptedFile();
     await this.addMissingRecords(api);
-    for (const { path } of ENTITIES.filter(hasColumns)) this.ids.set(path, await this.list(path));
+    for (const { path } of catalog.entities.filter(hasColumns)) this.ids.set(path, await this.list(path));
     this.height = (await api.status()).finalHeight;
     for (let height = 1; height <= this.height; height++) {
       const { json } = await this.get(OPERATOR, `/v1/blocks/${height}`);

@@ -7,7 +7,7 @@ import { nativeHasher } from "@touchmark/core/native";
 import {
   eventDigest,
   eventSalt,
-  KEYSPACE_DEFINITIONS,
+  manufacturingLedger,
   TreeCommitment,
   threadEventSchema,
 } from "@touchmark/state";
@@ -95,7 +95,7 @@ export class CertifiedLedger {
 
   private buildTree(): (key: Uint8Array) => ProofResponse {
     const { store, chain, engine } = this.ledger;
-    const entries = KEYSPACE_DEFINITIONS.flatMap(({ number }) => [...store.entries(number)]);
+    const entries = manufacturingLedger.keyspaces.flatMap(({ number }) => [...store.entries(number)]);
     const commitment = new TreeCommitment({ hasher: nativeHasher, secret: chain.secret });
     const [stateRoot, height] = [commitment.update(entries), Height.of(engine.height)];
     const finality = this.certify(stateRoot);

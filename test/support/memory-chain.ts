@@ -48,6 +48,7 @@ import {
   keys,
   type LedgerSecret,
   MemoryStore,
+  manufacturingLedger,
   type Op,
   participants,
   possessionDigest,
@@ -161,7 +162,9 @@ export class MemoryChain extends MerkleLedger implements LightSource, ProvableSt
   constructor(options: MemoryChainOptions) {
     const ports = { ...NATIVE_CRYPTO, isRegistrableKey: nativeIsRegistrableKey };
     const genesis = fromJson(genesisSchema, options.genesis);
-    const start = isRejection(genesis) ? genesis : initialStateOf(ports, encode(genesisSchema, genesis));
+    const start = isRejection(genesis)
+      ? genesis
+      : initialStateOf(manufacturingLedger, ports, encode(genesisSchema, genesis));
     if (isRejection(start)) throw new Error(`invalid genesis: ${start}`);
     const { secret = ZERO_SECRET, certificates = certificateVerifier(NATIVE_CRYPTO) } = options;
     const modules = options.registry ?? registry;

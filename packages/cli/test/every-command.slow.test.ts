@@ -1,6 +1,6 @@
 import { operationTexts } from "@touchmark/client/text";
 import { type Id, idToText, toId } from "@touchmark/core";
-import { ENTITIES, hasColumns } from "@touchmark/state";
+import { catalog, hasColumns } from "@touchmark/state";
 import type { Command } from "commander";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
@@ -148,9 +148,9 @@ const QUERIES = [
     "pay currency show EUR",
     `chain tx get ${"ab".repeat(32)}`,
   ],
-  ...ENTITIES.filter((it) => hasColumns(it) && program.commands.some((noun) => noun.name() === it.noun)).map(
-    ({ noun }) => `${noun} list`,
-  ),
+  ...catalog.entities
+    .filter((it) => hasColumns(it) && program.commands.some((noun) => noun.name() === it.noun))
+    .map(({ noun }) => `${noun} list`),
 ];
 
 test("every query exits with 4 and advice when no node responds", async () => {

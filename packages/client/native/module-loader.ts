@@ -9,6 +9,7 @@ import {
   type CustomModule,
   findIncompatibility,
   isCustomModule,
+  manufacturingLedger,
   setCustomModules,
   withModule,
 } from "@touchmark/state";
@@ -81,7 +82,7 @@ export function loadModules(packages: readonly ModulePackage[]): void {
   if (packages.length === 0 && loaded.length === 0) return;
   const modules = packages.map(evaluate);
   try {
-    setCustomModules(modules);
+    setCustomModules(manufacturingLedger, modules);
   } catch (cause) {
     throw new ModuleError("MODULE_INVALID", {
       message: `cannot use ${packages.map(moduleLabel).join(" with ")}`,

@@ -1,6 +1,6 @@
 import { Amount, encode, fromJson, isRejection, Nanos, portableHasher, toId } from "@touchmark/core";
 import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { genesisSchema, initialStateOf } from "@touchmark/state";
+import { genesisSchema, initialStateOf, manufacturingLedger } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { buildGenesis } from "../src/genesis/genesis-builder.ts";
 import { keyFromSeed, newKey, signerOf } from "../src/keys/keys.ts";
@@ -112,5 +112,7 @@ test("N-85 buildGenesis produces a valid genesis with the reported chain id", ()
     verifier: nativeVerifier,
     isRegistrableKey: nativeIsRegistrableKey,
   };
-  expect(initialStateOf(ports, encode(genesisSchema, genesis))).toMatchObject({ chainId: built.chainId });
+  expect(initialStateOf(manufacturingLedger, ports, encode(genesisSchema, genesis))).toMatchObject({
+    chainId: built.chainId,
+  });
 });

@@ -1,15 +1,13 @@
+import { CHAIN_DOMAINS } from "./ledger/chain-domains.ts";
 import { certificationDomain } from "./modules/certification/domain.ts";
 import { channelsDomain } from "./modules/channels/domain.ts";
 import { contractsDomain } from "./modules/contracts/domain.ts";
 import { designsDomain } from "./modules/designs/domain.ts";
 import { filesDomain } from "./modules/files/domain.ts";
 import { financeDomain } from "./modules/finance/domain.ts";
-import { governanceDomain } from "./modules/governance/domain.ts";
-import { identityDomain } from "./modules/identity/domain.ts";
 import { invoicesDomain } from "./modules/invoices/domain.ts";
 import { messagesDomain } from "./modules/messages/domain.ts";
 import { partsDomain } from "./modules/parts/domain.ts";
-import { paymentsDomain } from "./modules/payments/domain.ts";
 import { productionDomain } from "./modules/production/domain.ts";
 import { purchasingDomain } from "./modules/purchasing/domain.ts";
 import { recallsDomain } from "./modules/recalls/domain.ts";
@@ -22,9 +20,7 @@ import { unitsDomain } from "./modules/units/domain.ts";
 
 /** Every domain of the ledger. Its manifests and parameters must also be in `manifests.ts`. */
 export const DOMAINS = [
-  identityDomain,
-  governanceDomain,
-  paymentsDomain,
+  ...CHAIN_DOMAINS,
   filesDomain,
   messagesDomain,
   designsDomain,

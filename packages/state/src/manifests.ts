@@ -1,7 +1,7 @@
 /**
  * The records and parameters of the domains in `domains.ts`, without their operations. They need a list of their
- * own: every operation imports the tables and types that `records/` derives from it, and light clients load no
- * operations. A file that is imported here must not import the engine.
+ * own: light clients load the catalog that `records/all.ts` builds from it, and no operations. A file that is
+ * imported here must not import an operation.
  */
 
 import { arbitrationParameters } from "./modules/arbitration/parameters.ts";
@@ -11,10 +11,7 @@ import { contractsParameters } from "./modules/contracts/parameters.ts";
 import { contractsManifest } from "./modules/contracts/records.ts";
 import { designsParameters } from "./modules/designs/parameters.ts";
 import { filesParameters } from "./modules/files/parameters.ts";
-import { governanceParameters } from "./modules/governance/parameters.ts";
-import { identityParameters } from "./modules/identity/parameters.ts";
 import { invoicesParameters } from "./modules/invoices/parameters.ts";
-import { paymentsParameters } from "./modules/payments/parameters.ts";
 import { productionParameters } from "./modules/production/parameters.ts";
 import { creditsManifest } from "./modules/purchasing/credit-records.ts";
 import { purchasingManifest } from "./modules/purchasing/records.ts";
@@ -24,7 +21,7 @@ import { rewardsManifest } from "./modules/rewards/records.ts";
 import { serviceParameters } from "./modules/service/parameters.ts";
 import { shopParameters } from "./modules/shop/parameters.ts";
 import { reviewsManifest } from "./modules/shop/reviews/records.ts";
-import { tradeParameters } from "./modules/trade/parameters.ts";
+import { tradeConstraints, tradeParameters } from "./modules/trade/parameters.ts";
 import { rfqsManifest } from "./modules/trade/rfq-records.ts";
 import { unitsParameters } from "./modules/units/parameters.ts";
 import { billsManifest } from "./records/bills.ts";
@@ -33,21 +30,22 @@ import { certificationManifest } from "./records/certification.ts";
 import { channelsManifest } from "./records/channels.ts";
 import { designsManifest, partsManifest } from "./records/designs.ts";
 import { deviationsManifest } from "./records/deviations.ts";
-import { engineManifest } from "./records/engine.ts";
 import { fabricationManifest } from "./records/fabrication.ts";
 import { filesManifest } from "./records/files.ts";
 import { financeManifest, invoicesManifest } from "./records/finance.ts";
 import { arbitrationManifest, governanceManifest } from "./records/governance.ts";
+import { governanceParameters } from "./records/governance-parameters.ts";
 import { gtinsManifest } from "./records/gtins.ts";
 import { identityManifest, messagesManifest, serversManifest } from "./records/identity.ts";
+import { identityParameters } from "./records/identity-parameters.ts";
 import { kitsManifest } from "./records/kits.ts";
 import { licencesManifest } from "./records/licences.ts";
 import { materialsManifest } from "./records/materials.ts";
 import { metersManifest } from "./records/meters.ts";
 import { ordersManifest } from "./records/orders.ts";
-import { engineParameters } from "./records/parameter-definitions.ts";
 import { partnersManifest } from "./records/partners.ts";
 import { paymentsManifest } from "./records/payments.ts";
+import { paymentsParameters } from "./records/payments-parameters.ts";
 import { rateCardsManifest } from "./records/rate-cards.ts";
 import { recallsManifest } from "./records/recalls.ts";
 import { remanufactureManifest } from "./records/remanufacture.ts";
@@ -58,7 +56,6 @@ import { unitsManifest } from "./records/units.ts";
 import { warrantiesManifest } from "./records/warranties.ts";
 
 export const ALL_MANIFESTS = [
-  engineManifest,
   identityManifest,
   serversManifest,
   staffManifest,
@@ -100,7 +97,6 @@ export const ALL_MANIFESTS = [
 ] as const;
 
 export const ALL_PARAMETERS = {
-  ...engineParameters,
   ...identityParameters,
   ...certificationParameters,
   ...productionParameters,
@@ -119,3 +115,17 @@ export const ALL_PARAMETERS = {
   ...filesParameters,
   ...channelsParameters,
 } as const;
+
+export const ALL_CONSTRAINTS = tradeConstraints;
+
+/** Each entry point exports this type, so that the compiler of its user also knows these codes and parameters. */
+export interface ManufacturingNames {
+  readonly manifests: typeof ALL_MANIFESTS;
+  readonly parameters: typeof ALL_PARAMETERS;
+}
+
+declare module "./records/catalog.ts" {
+  interface KnownDomains {
+    readonly manufacturing: ManufacturingNames;
+  }
+}

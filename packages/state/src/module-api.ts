@@ -33,6 +33,7 @@ export { type Context, event, operation, timer } from "./engine/module.ts";
 export { check, refuse } from "./engine/refusal.ts";
 export { split } from "./engine/split.ts";
 export { postponeUntil } from "./engine/timers/outages.ts";
+export type { ManufacturingNames } from "./manifests.ts";
 export {
   addDependent,
   closeObject,

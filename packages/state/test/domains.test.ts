@@ -2,14 +2,14 @@ import { expect, test } from "vitest";
 import { DOMAINS } from "../src/domains.ts";
 import type { Domain } from "../src/engine/module.ts";
 import { ALL_MANIFESTS } from "../src/manifests.ts";
+import { PARAMETER_NAMES } from "../src/records/all.ts";
 import { engineParameters } from "../src/records/parameter-definitions.ts";
-import { PARAMETER_NAMES } from "../src/records/parameters.ts";
 
 const domains: readonly Domain[] = DOMAINS;
 
-test("each manifest in manifests.ts belongs to the engine or to exactly one domain", () => {
+test("each manifest in manifests.ts belongs to exactly one domain", () => {
   const declared = domains.flatMap((it) => it.manifests).map((it) => it.name);
-  expect(ALL_MANIFESTS.map((it) => it.name).sort()).toEqual(["engine", ...declared].sort());
+  expect(ALL_MANIFESTS.map((it) => it.name).sort()).toEqual(declared.sort());
 });
 
 test("each parameter in manifests.ts belongs to the engine or to exactly one domain", () => {

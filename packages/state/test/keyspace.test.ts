@@ -25,7 +25,8 @@ const ASSIGNED = [
 ];
 
 test("L-1 every assigned keyspace number is either in use or retired", () => {
-  const { KEYSPACE_NUMBERS: used, RETIRED_NUMBERS } = records;
+  const { catalog, RETIRED_NUMBERS } = records;
+  const used = catalog.keyspaceNumbers;
   expect(new Set(used).size).toBe(used.length);
   expect(RETIRED_NUMBERS.filter((it) => used.includes(it))).toEqual([]);
   const known = [...used, ...RETIRED_NUMBERS].sort((a, b) => a - b);
@@ -49,11 +50,11 @@ test("L-1 every keyspace that a records file exports is listed in a manifest", (
     .flatMap((it) => Object.values<unknown>(it))
     .filter((it) => typeof it === "object" && it !== null && "number" in it && "key" in it);
   expect(exported.length).toBeGreaterThan(40);
-  for (const it of exported) expect(records.KEYSPACES).toContain(it);
+  for (const it of exported) expect(records.catalog.keyspaces).toContain(it);
 });
 
 test("L-6 every module has a manifest, and a duplicate name or number is reported", () => {
-  expect(records.MANIFESTS.map((it) => it.name)).toEqual(
+  expect(records.catalog.manifests.map((it) => it.name)).toEqual(
     expect.arrayContaining(MODULES.map((it) => it.name)),
   );
   expect(() => assertUnique("keyspace number", [1, 2, 1])).toThrow("keyspace number 1 is declared twice");

@@ -2,7 +2,8 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { CustomModule } from "../src/engine/custom-module.ts";
-import { setCustomModules } from "../src/modules/all.ts";
+import { setCustomModules } from "../src/ledger/ledger.ts";
+import { manufacturingLedger } from "../src/modules/all.ts";
 import { parseStory } from "./stories/parse.ts";
 import { playStory } from "./stories/run.ts";
 
@@ -13,10 +14,10 @@ import { playStory } from "./stories/run.ts";
 export function runStoryFile(file: string | URL, ...modules: readonly CustomModule[]): void {
   const url = file instanceof URL ? file : pathToFileURL(file);
   const read = (at: URL) => parseStory(fileURLToPath(at), readFileSync(at, "utf8"), { needsRules: false });
-  setCustomModules(modules);
+  setCustomModules(manufacturingLedger, modules);
   try {
     playStory(read(url), (name) => read(new URL(name, url)));
   } finally {
-    setCustomModules([]);
+    setCustomModules(manufacturingLedger, []);
   }
 }

@@ -1,7 +1,7 @@
 import { Amount, must, type Shape } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { KEYSPACE_DEFINITIONS, registry } from "../src/modules/all.ts";
-import { KEYSPACE_NUMBERS } from "../src/records/all.ts";
+import { manufacturingLedger, registry } from "../src/modules/all.ts";
+import { catalog } from "../src/records/all.ts";
 import { allows, listAudienceOf } from "../src/store/visibility.ts";
 import { REVIEWED_DOMAINS } from "./reviewed/domains.ts";
 import { Ledger } from "./support/ledger.ts";
@@ -18,12 +18,18 @@ function hasAmount(shape: Shape): boolean {
 }
 
 const subjects = [
-  ...KEYSPACE_DEFINITIONS.map(({ name, visibility, value }) => ({ name, visibility, shape: value.shape })),
+  ...manufacturingLedger.keyspaces.map(({ name, visibility, value }) => ({
+    name,
+    visibility,
+    shape: value.shape,
+  })),
   ...registry.events.map(({ name, visibility, schema }) => ({ name, visibility, shape: schema().shape })),
 ];
 
 test("L-37 every keyspace number has a definition with a visibility", () => {
-  expect(KEYSPACE_DEFINITIONS.map((it) => it.number).sort((a, b) => a - b)).toEqual(KEYSPACE_NUMBERS);
+  expect(manufacturingLedger.keyspaces.map((it) => it.number).sort((a, b) => a - b)).toEqual(
+    catalog.keyspaceNumbers,
+  );
 });
 
 test("L-37 a participant that an event does not concern cannot read it, even if its records are missing", () => {

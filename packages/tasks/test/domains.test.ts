@@ -1,4 +1,4 @@
-import { ENTITIES } from "@touchmark/state";
+import { catalog } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { DOMAINS } from "../src/domains.ts";
 import { isTitledKind } from "../src/records/record-names.ts";
@@ -9,12 +9,12 @@ test("each domain is listed under its own name", () => {
 
 test("each entity belongs to exactly one domain", () => {
   const declared = Object.values(DOMAINS).flatMap((it) => it.entities ?? []);
-  expect(declared).toEqual(expect.arrayContaining(ENTITIES.map((it) => it.path)));
-  expect(declared).toHaveLength(ENTITIES.length);
+  expect(declared).toEqual(expect.arrayContaining(catalog.entities.map((it) => it.path)));
+  expect(declared).toHaveLength(catalog.entities.length);
 });
 
 test("a record has a design's title if its naming fields lead to a design version", () => {
-  const titled = ENTITIES.flatMap((it) => it.idKind ?? []).filter(isTitledKind);
+  const titled = catalog.entities.flatMap((it) => it.idKind ?? []).filter(isTitledKind);
   expect(new Set(titled)).toEqual(
     new Set("vers dsgn kit licn offr rfq bid ordr inv rcv advn job".split(" ")),
   );

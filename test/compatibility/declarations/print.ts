@@ -23,7 +23,7 @@ registerHooks({
     return { ...loaded, source: `${source}\nledgerConstants.push({ ${names.join()} });` };
   },
 });
-const { declarationLine, KEYSPACE_DEFINITIONS, REFUSALS, registry, SUPPORTED_VERSION } = await import(
+const { declarationLine, catalog, manufacturingLedger, registry, SUPPORTED_VERSION } = await import(
   "@touchmark/state"
 );
 const { versionDeclarations } = await import("@touchmark/node/membership/version-digest");
@@ -32,14 +32,14 @@ const formats = JSON.stringify(
   [
     registry.operationSchema,
     registry.eventSchema,
-    ...KEYSPACE_DEFINITIONS.flatMap((it) => [it.key, it.value]),
+    ...manufacturingLedger.keyspaces.flatMap((it) => [it.key, it.value]),
   ].map((it) => it.shape),
 );
 
 /** A later version may append to a handler's codes, or to the names of a choice, which its format covers. */
 function mayGrow(names: readonly unknown[]): boolean {
   return (
-    names.every((name) => REFUSALS.some((it) => it.code === name)) ||
+    names.every((name) => catalog.refusals.some((it) => it.code === name)) ||
     formats.includes(`"names":${JSON.stringify(names)}`)
   );
 }

@@ -29,7 +29,7 @@ import {
 import {
   channelLink,
   disclosedKey,
-  KEYSPACE_DEFINITIONS,
+  manufacturingLedger,
   numberOfKey,
   participants,
   publicUnits,
@@ -149,7 +149,9 @@ describe("what a disclosure reveals", () => {
     const numbers = evidence.excerpt.entries
       .filter((it) => it.value !== undefined)
       .map((it) => numberOfKey(it.key));
-    const names = KEYSPACE_DEFINITIONS.filter((it) => numbers.includes(it.number)).map((it) => it.name);
+    const names = manufacturingLedger.keyspaces
+      .filter((it) => numbers.includes(it.number))
+      .map((it) => it.name);
     expect(names.sort().join(" ")).toBe(
       "accreditations certificates channelLink ledgerHead participants publicSeals publicUnits sealSlots standards unitDetails",
     );

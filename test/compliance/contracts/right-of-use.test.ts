@@ -3,7 +3,7 @@ import { newLedgerSecret } from "@touchmark/client/keys";
 import type { LightSource } from "@touchmark/client/light";
 import { Epoch, encode, equalBytes, Height, Nanos, toId } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { MemoryStore, participants, StateStore, storeKey } from "@touchmark/state";
+import { catalog, MemoryStore, participants, StateStore, storeKey } from "@touchmark/state";
 import { rightsOfUse } from "@touchmark/state/contracts";
 import { expect, test } from "vitest";
 import {
@@ -40,6 +40,7 @@ const ENTRIES = [
 function source(at = 120, by = VALIDATORS): LightSource {
   const entries = [...ENTRIES, headEntry(at)];
   const { commitment, head } = StateStore.create(
+    catalog,
     { ...CRYPTO, secret: newLedgerSecret() },
     new MemoryStore(),
     entries,

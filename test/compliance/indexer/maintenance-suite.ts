@@ -1,6 +1,6 @@
 /** Tests of due dates, forecasts and their inbox items. They run on both databases. */
 import { DAY, HOUR, type Id, idToText, MILLISECOND, type Nanos, SECOND } from "@touchmark/core";
-import { KEYSPACE_NUMBERS } from "@touchmark/state";
+import { catalog } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import {
@@ -31,7 +31,7 @@ function setUp() {
 export function maintenanceSuite(database: NewDatabase): void {
   async function nodeOf({ ledger }: MeterFixture) {
     // The fixture plants some records without a block, so the chain starts from its final state.
-    const state = KEYSPACE_NUMBERS.flatMap((number) => [...ledger.store.entries(number)]);
+    const state = catalog.keyspaceNumbers.flatMap((number) => [...ledger.store.entries(number)]);
     const chain = new FakeChainReader(
       state,
       ledger.blocks.map(({ receipts }) => ({ writes: [], receipts })),

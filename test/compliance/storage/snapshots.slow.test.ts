@@ -1,5 +1,6 @@
 import { bytesToHex, decode, encode, Height, isRejection, must } from "@touchmark/core";
 import {
+  catalog,
   MemoryStore,
   SNAPSHOT_CHUNK_BYTES_MAX,
   Snapshot,
@@ -90,7 +91,7 @@ describe("T-12 snapshots", () => {
     for (let isComplete = false; !isComplete; ) {
       const running = beginImport(CHAIN, store, source);
       requested.push(nameOfNext(running));
-      expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_UNFINISHED" });
+      expect(StateStore.open(catalog, CHAIN, store)).toMatchObject({ code: "STATE_UNFINISHED" });
       unwrap(importNext(running, source));
       isComplete = running.isComplete;
     }
@@ -154,36 +155,41 @@ describe("T-12 snapshots", () => {
       { ...head, root },
       { ...head, height: Height.of(MIDDLE + 1) },
     ])
-      expect(SnapshotImport.begin(CHAIN, store, other)).toMatchObject({ code: "IMPORT_OTHER" });
+      expect(SnapshotImport.begin(catalog, CHAIN, store, other)).toMatchObject({ code: "IMPORT_OTHER" });
     importAll(CHAIN, store, source);
-    expect(SnapshotImport.begin(CHAIN, store, { ...head, root })).toMatchObject({ code: "IMPORT_NOT_EMPTY" });
+    expect(SnapshotImport.begin(catalog, CHAIN, store, { ...head, root })).toMatchObject({
+      code: "IMPORT_NOT_EMPTY",
+    });
   });
 
   test("T-12 chunks for a different root are rejected", () => {
     const store = new MemoryStore();
     const { head } = source;
     const root = toStateRoot(head.root.map((byte) => byte ^ 1));
-    const running = unwrap(SnapshotImport.begin(CHAIN, store, { ...head, root }));
+    const running = unwrap(SnapshotImport.begin(catalog, CHAIN, store, { ...head, root }));
     expect(importNext(running, source)).toMatchObject({ code: "CHUNK_ROOT" });
     expect([...store.entries(1)]).toEqual([]);
   });
 
   test("T-13 chunks and a stored state verify only with the chain's secret", () => {
     const [store, withoutSecret] = [new MemoryStore(), { ...CHAIN, secret: ZERO_SECRET }];
-    const running = unwrap(SnapshotImport.begin(withoutSecret, store, source.head));
+    const running = unwrap(SnapshotImport.begin(catalog, withoutSecret, store, source.head));
     // T-19: with another secret, a blinded entry is also out of place.
     expect(importNext(running, source)).toMatchObject({
       code: expect.stringMatching(/^CHUNK_(ROOT|PREFIX|ORDER)$/),
     });
     importAll(CHAIN, store, source);
-    expect(StateStore.open(withoutSecret, store)).toMatchObject({ code: "STATE_DAMAGED" });
+    expect(StateStore.open(catalog, withoutSecret, store)).toMatchObject({ code: "STATE_DAMAGED" });
   });
 
   test("T-11 a changed or missing entry or list is never served", () => {
     for (const value of [Uint8Array.of(1), undefined]) {
       const store = new MemoryStore();
       importAll(CHAIN, store, source);
-      const snapshot = new Snapshot(CHAIN, { ...unwrap(StateStore.open(CHAIN, store)).pin(), reader: store });
+      const snapshot = new Snapshot(CHAIN, {
+        ...unwrap(StateStore.open(catalog, CHAIN, store)).pin(),
+        reader: store,
+      });
       const { key } = must([...store.entries(1)][0], "an entry");
       const list = firstList(source);
       store.write([key, list.key].map((it) => ({ key: it, value })));
@@ -194,15 +200,18 @@ describe("T-12 snapshots", () => {
 
   test("L-23 opening a store distinguishes an empty store, a valid state and a corrupt state", () => {
     const store = new MemoryStore();
-    expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_NONE" });
+    expect(StateStore.open(catalog, CHAIN, store)).toMatchObject({ code: "STATE_NONE" });
     importAll(CHAIN, store, source);
-    expect(isRejection(StateStore.open(CHAIN, store))).toBe(false);
+    expect(isRejection(StateStore.open(catalog, CHAIN, store))).toBe(false);
     const { key, height } = firstList(source);
     store.write([{ key, value: undefined }]);
-    expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_DAMAGED", data: { list: height } });
+    expect(StateStore.open(catalog, CHAIN, store)).toMatchObject({
+      code: "STATE_DAMAGED",
+      data: { list: height },
+    });
     const head = Uint8Array.of(0, 0, 1);
     store.write([{ key: head, value: undefined }]);
-    expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_DAMAGED" });
+    expect(StateStore.open(catalog, CHAIN, store)).toMatchObject({ code: "STATE_DAMAGED" });
   });
 });
 

@@ -1,6 +1,7 @@
 import { bytesToHex, type Height, isRejection, must, Nanos, type Result, SECOND } from "@touchmark/core";
 import {
   type Chain,
+  catalog,
   MemoryStore,
   Snapshot,
   SnapshotImport,
@@ -33,7 +34,7 @@ export function unwrap<T>(result: Result<T>): T {
 }
 
 export function beginImport(chain: Chain, store: Store, { head }: Pick<Snapshot, "head">): SnapshotImport {
-  return unwrap(SnapshotImport.begin(chain, store, head));
+  return unwrap(SnapshotImport.begin(catalog, chain, store, head));
 }
 
 /** Passes the next item that the import needs from the snapshot. */

@@ -1,5 +1,5 @@
 import { bytesToHex, compareBytes, concatBytes, Prng } from "@touchmark/core";
-import { KEYSPACE_NUMBERS, type SnapshotStore, type Store, type Write } from "@touchmark/state";
+import { catalog, type SnapshotStore, type Store, type Write } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
 
 /** How the suite opens a store implementation. `reopen` closes and opens a store on disk. */
@@ -32,7 +32,7 @@ export function storeSuite(name: string, { open, reopen }: StoreUnderTest): void
     test("is empty when created", async () => {
       const store = await open();
       expect(store.get(key(FIRST, 1))).toBeUndefined();
-      for (const number of KEYSPACE_NUMBERS) expect([...store.entries(number)]).toEqual([]);
+      for (const number of catalog.keyspaceNumbers) expect([...store.entries(number)]).toEqual([]);
     });
 
     test("returns written values, including empty ones, and does not match key prefixes", async () => {

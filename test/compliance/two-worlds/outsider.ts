@@ -21,9 +21,9 @@ import {
 import { nativeHasher } from "@touchmark/core/native";
 import { loadRoutes } from "@touchmark/services";
 import {
+  catalog,
   decodeStored,
-  ENTITIES,
-  KEYSPACE_DEFINITIONS,
+  manufacturingLedger,
   PIECE_SECRET_BYTES,
   pieceSecret,
   pieceSeeds,
@@ -65,7 +65,7 @@ const DIGESTS = ["valve", ...SUSPECTS.map((it) => `register entry of ${it}`)].ma
 );
 /** The batch "boards" has the second position only in the second world. */
 const PIECE_GUESSES = [0, 100];
-const ID_KINDS = ENTITIES.flatMap((it) => it.idKind ?? []);
+const ID_KINDS = catalog.entities.flatMap((it) => it.idKind ?? []);
 
 type Route = (typeof ROUTES)[number];
 type Values = Readonly<Record<string, string>>;
@@ -86,7 +86,7 @@ function bytesOf(hex: unknown): Uint8Array {
 function withDecodedRecord(item: Json): Json {
   if (typeof item["record"] !== "string") return item;
   const { name, value } = must(
-    ENTITIES.find((it) => it.idKind === kindOf(`${item["id"]}`)),
+    catalog.entities.find((it) => it.idKind === kindOf(`${item["id"]}`)),
     "a kind of record",
   );
   return { ...item, record: { [name]: toJson(value, decodeStored(value, bytesOf(item["record"]), name)) } };
@@ -234,8 +234,8 @@ export class Outsider {
   }
 
   /** Every key of these keyspaces that can be built from known ids and guessed values. */
-  private guessKeys(includes: (space: (typeof KEYSPACE_DEFINITIONS)[number]) => boolean) {
-    return KEYSPACE_DEFINITIONS.filter(includes).flatMap((space) =>
+  private guessKeys(includes: (space: (typeof manufacturingLedger.keyspaces)[number]) => boolean) {
+    return manufacturingLedger.keyspaces.filter(includes).flatMap((space) =>
       this.guessJson(space.key.shape).flatMap((json) => {
         const key = fromJson(space.key, json);
         return isRejection(key)

@@ -6,8 +6,8 @@ import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import {
   balances,
   budgetUsage,
-  KEYSPACE_DEFINITIONS,
   ledgerSecretDigest,
+  manufacturingLedger,
   participants,
   storeKey,
 } from "@touchmark/state";
@@ -34,9 +34,9 @@ function keysOf({ store }: BlockExecutor, { number }: { readonly number: number 
 const outsider: Observer = (executor) => [
   ...ABSENT_KEYS,
   // The other two hold only heights, times and digests of blocks.
-  ...KEYSPACE_DEFINITIONS.filter(
-    (it) => it.visibility === "public" && !["ledgerHead", "blocks"].includes(it.name),
-  ).flatMap((it) => keysOf(executor, it)),
+  ...manufacturingLedger.keyspaces
+    .filter((it) => it.visibility === "public" && !["ledgerHead", "blocks"].includes(it.name))
+    .flatMap((it) => keysOf(executor, it)),
 ];
 
 /** Runs one block for each payment. Each digest becomes a number, which shows when it changes or returns. */

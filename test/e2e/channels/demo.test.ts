@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Api } from "@touchmark/client";
 import { Amount, bytesToHex, encode, Height, idToText, must, toId } from "@touchmark/core";
 import { Actors, CHANNEL_NAME, existingDevnet, nodeHome } from "@touchmark/devnet";
-import { disclosures, ENTITIES, files, hasColumns, orders, units } from "@touchmark/state";
+import { catalog, disclosures, files, hasColumns, orders, units } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { disclose } from "@touchmark/tasks/channels";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -71,7 +71,7 @@ async function collectSecrets(): Promise<readonly Secret[]> {
 /** Every block, transaction, list and file that a public main-chain node serves. */
 async function crawl(api: Api): Promise<readonly Buffer[]> {
   const paths = ["/v1/status", "/v1/activity", "/v1/search/designs", "/v1/search/makers"];
-  paths.push(...ENTITIES.filter(hasColumns).map((it) => `/v1/${it.path}?limit=1000`));
+  paths.push(...catalog.entities.filter(hasColumns).map((it) => `/v1/${it.path}?limit=1000`));
   const { finalHeight } = await api.status();
   for (let height = 1; height <= finalHeight; height++) {
     paths.push(`/v1/blocks/${height}`);

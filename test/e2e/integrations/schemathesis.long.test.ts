@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { JsonSchema } from "@touchmark/api";
 import { taskAndReadRoutes } from "@touchmark/integrations";
-import { ENTITIES, hasColumns } from "@touchmark/state";
+import { catalog, hasColumns } from "@touchmark/state";
 import type { Control } from "@touchmark/tasks/internal";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { afterAll, expect, test } from "vitest";
@@ -39,7 +39,7 @@ async function knownValues() {
   const byArgument: Record<string, unknown> = { part: "NUT", lot, quantity: "2", "part=quantity": lines[0] };
   const known: Record<string, object> = {};
   const ids = new Map<string, string | undefined>();
-  for (const { path } of ENTITIES.filter(hasColumns)) {
+  for (const { path } of catalog.entities.filter(hasColumns)) {
     const { status, body } = await mia.get(`/v1/records/${path}`);
     expect(status, path).toBe(200);
     ids.set(path, body.items[0]?.id);

@@ -1,7 +1,7 @@
 /** Tasks and records over HTTP. */
 import { once } from "node:events";
 import { request as httpRequest } from "node:http";
-import { ENTITIES, hasColumns, orders } from "@touchmark/state";
+import { catalog, hasColumns, orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { readAddress } from "@touchmark/tasks/internal/messages";
@@ -264,7 +264,7 @@ test("a machine is registered with a key that the approver sees and the server n
 });
 
 test("every kind of record can be listed", async () => {
-  for (const { path } of ENTITIES.filter(hasColumns))
+  for (const { path } of catalog.entities.filter(hasColumns))
     await expectRead(`/v1/records/${path}?limit=2`, { items: expect.any(Array) });
 });
 

@@ -1,6 +1,6 @@
 /** Error codes of the API and their RFC 9457 problem documents. */
 import { boolean, integer, optional, type Rejection, type RejectionData, text, tuple } from "@touchmark/core";
-import { REFUSALS } from "@touchmark/state";
+import { catalog } from "@touchmark/state";
 
 /** N-72: Every code has a title and advice on what to do. */
 type Advice = readonly [title: string, advice: string];
@@ -324,7 +324,12 @@ export interface ProblemEntry {
 /** Every code that can appear in a response. */
 export const PROBLEMS: ReadonlyMap<string, ProblemEntry> = new Map(
   [
-    ...REFUSALS.map(({ code, message: title, advice }) => ({ code, status: undefined, title, advice })),
+    ...catalog.refusals.map(({ code, message: title, advice }) => ({
+      code,
+      status: undefined,
+      title,
+      advice,
+    })),
     ...Object.entries(SUBMIT_ADVICE).map(([code, [title, advice]]) => ({
       code,
       status: SUBMIT_STATUS,

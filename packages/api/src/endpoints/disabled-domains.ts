@@ -1,4 +1,4 @@
-import { ENTITIES, KEYSPACES, namesOnlyIn, registry } from "@touchmark/state";
+import { catalog, namesOnlyIn, registry } from "@touchmark/state";
 import type { Domain } from "../declaration/domain.ts";
 import type { JsonSchema } from "../declaration/json-schema.ts";
 import { DOMAINS } from "../domains.ts";
@@ -18,15 +18,15 @@ function namesByKind(disabled: readonly string[]): readonly Names[] {
     omitted: DOMAINS.filter((it) => disabled.includes(it.name)).flatMap(select),
   });
   const keyspaces = namesOnlyIn(disabled, "keyspace");
-  const entities = ENTITIES.filter((it) => keyspaces.includes(it.name));
+  const entities = catalog.entities.filter((it) => keyspaces.includes(it.name));
   return [
     declared((it) => it.inboxActions),
     declared((it) => it.movementReasons),
     declared((it) => it.holdPurposes),
     { all: registry.operations.map((it) => it.name), omitted: namesOnlyIn(disabled, "operation") },
     { all: registry.events.map((it) => it.name), omitted: namesOnlyIn(disabled, "event") },
-    { all: KEYSPACES.map((it) => it.name), omitted: keyspaces },
-    { all: ENTITIES.map((it) => it.idKind), omitted: entities.map((it) => it.idKind) },
+    { all: catalog.keyspaces.map((it) => it.name), omitted: keyspaces },
+    { all: catalog.entities.map((it) => it.idKind), omitted: entities.map((it) => it.idKind) },
   ];
 }
 

@@ -2,7 +2,7 @@ import { finalityCertificate } from "@touchmark/consensus";
 import { assert, type Schema, type Shape } from "@touchmark/core";
 import {
   balances,
-  ENTITIES,
+  catalog,
   type Entity,
   hasColumns,
   isCustomNumber,
@@ -200,7 +200,7 @@ function operationOf(route: Route, names: ShapeNames): JsonSchema {
 export function openApi(table: readonly Route[], disabled: readonly string[] = []): JsonSchema {
   const routes = table.filter(({ domain = "" }) => !disabled.includes(domain));
   const omitted = namesOnlyIn(disabled, "keyspace");
-  const entities = ENTITIES.filter((it) => !omitted.includes(it.name));
+  const entities = catalog.entities.filter((it) => !omitted.includes(it.name));
   const names = componentNames(routes, entities);
   const byPath = Map.groupBy(routes, ({ path }) => path);
   const paths = [...byPath].map(([path, all]) => {

@@ -13,12 +13,13 @@ import {
 } from "@touchmark/core";
 import {
   CUSTOM_EVENT_BYTES_MAX,
+  catalog,
   EVENTS_MAX,
   LIST_SIBLINGS_MAX,
   ledgerHeader,
   PEAKS_MAX,
-  RECEIPT_OUTCOME_FIELDS,
-  receiptSummary,
+  receiptOutcomeFields,
+  receiptSummaryOf,
   registry,
 } from "@touchmark/state";
 import { schemaBody } from "../declaration/body.ts";
@@ -58,7 +59,7 @@ const anchor = tuple({
 export type Anchor = ValueOf<typeof anchor>;
 
 const receiptProofResponse = tuple({
-  receipt: receiptSummary,
+  receipt: receiptSummaryOf(catalog),
   /** The receipt's position among the block's `receiptCount` receipts. */
   index: count,
   receiptCount: count,
@@ -125,7 +126,7 @@ export type ProvenEvent = ValueOf<typeof provenEvent>;
  */
 const eventsProofResponse = tuple({
   blocks: list(tuple({ header: ledgerHeader, receiptCount: count, included: count, siblings }), 0, PAGE_MAX),
-  receipts: list(tuple({ ...RECEIPT_OUTCOME_FIELDS, eventCount: count }), 0, PAGE_MAX),
+  receipts: list(tuple({ ...receiptOutcomeFields(catalog), eventCount: count }), 0, PAGE_MAX),
   events: list(provenEvent, 0, EVENTS_MAX),
   anchor,
 });

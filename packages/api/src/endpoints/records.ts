@@ -1,7 +1,7 @@
 /** N-48: the endpoints that every kind of record has. */
 
 import { list, text, tuple, type ValueOf } from "@touchmark/core";
-import { ENTITIES, type Entity, type LinkedEntity, routeOf } from "@touchmark/state";
+import { catalog, type Entity, type LinkedEntity, routeOf } from "@touchmark/state";
 import { get, jsonResponse, listVisibilityOf, visibilityOf } from "../declaration/endpoint.ts";
 import {
   AS_OF_PROBLEMS,
@@ -61,7 +61,7 @@ const namesResponse = tuple({ items: list(tuple({ id: text(1, 90), name: text(1,
 export type NamesResponse = ValueOf<typeof namesResponse>;
 
 function kindParameter() {
-  const kinds = ENTITIES.flatMap((it) => it.idKind ?? []);
+  const kinds = catalog.entities.flatMap((it) => it.idKind ?? []);
   const description = `The prefix of the ids: ${kinds.join(", ")}.`;
   return requiredText(description, new RegExp(`^(?:${kinds.join("|")})$`));
 }

@@ -11,7 +11,7 @@ import {
 } from "@touchmark/client/text";
 import { type Json, type Shape, toJson } from "@touchmark/core";
 import {
-  ENTITIES,
+  catalog,
   type Entity,
   hasColumns,
   isCurrencyCode,
@@ -58,7 +58,7 @@ export function addRecordCommands(
   nouns: readonly string[],
   lists: readonly EntityList[],
 ): void {
-  for (const entity of ENTITIES) {
+  for (const entity of catalog.entities) {
     const path = groupOfNoun(entity.noun, nouns);
     if (path === undefined || path.split(" ")[0] !== topLevel) continue;
     const noun = inDomain(optionalDomainOf("keyspace", entity.name), group(program, path));

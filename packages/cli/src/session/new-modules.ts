@@ -1,7 +1,7 @@
 /** N-476: the checks that a custom module passes before a channel runs it. */
 
 import { loadModules, ModuleError, type ModulePackage, readModulePackage } from "@touchmark/client/native";
-import { CUSTOM_MODULES_MAX, isCustomNumber, MANIFESTS, registry } from "@touchmark/state";
+import { CUSTOM_MODULES_MAX, catalog, isCustomNumber, registry } from "@touchmark/state";
 import { Command } from "commander";
 import { usageError } from "../terminal/errors.ts";
 import { withFlags } from "../terminal/flags.ts";
@@ -28,7 +28,7 @@ function conflictsWith(builtInManifests: number): readonly string[] {
     ...withFlags(new Command(), TRANSACTION_FLAGS).options.map((it) => it.attributeName()),
     "help",
   ];
-  const nouns = MANIFESTS.slice(builtInManifests).flatMap((it) => Object.keys(it.commands));
+  const nouns = catalog.manifests.slice(builtInManifests).flatMap((it) => Object.keys(it.commands));
   const custom = registry.operations.filter((it) => isCustomNumber(it.number));
   const fields = custom.flatMap((it) => Object.keys(it.fields));
   return [
@@ -51,7 +51,7 @@ export function readNewModules(sources: readonly string[]): ModulePackage[] {
 
 export function requireFreeCommands(packages: readonly ModulePackage[]): void {
   loadModules([]);
-  const builtInManifests = MANIFESTS.length;
+  const builtInManifests = catalog.manifests.length;
   loadModules(packages);
   const [conflict] = conflictsWith(builtInManifests);
   loadModules([]);

@@ -1,8 +1,8 @@
 /** Commands that only group other commands, such as `production lot`. */
-import { derived, MANIFESTS } from "@touchmark/state";
+import { catalog, derived } from "@touchmark/state";
 import type { Command } from "commander";
 
-const nouns = derived(() => new Map(MANIFESTS.flatMap((it) => Object.entries(it.commands))));
+const nouns = derived(() => new Map(catalog.manifests.flatMap((it) => Object.entries(it.commands))));
 
 export function describeNoun(noun: string): string {
   return nouns().get(noun) ?? "";

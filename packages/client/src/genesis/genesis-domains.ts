@@ -12,7 +12,7 @@ function expand(word: string): readonly string[] {
 /** L-60: parses presets and optional domains, such as "factory,finance". Their order does not affect the result. */
 export function genesisDomains(text: string): readonly string[] {
   const chosen = new Set(text.split(",").flatMap((it) => expand(it.trim())));
-  const defect = findDomainDefect([...chosen]);
+  const defect = findDomainDefect([...chosen], OPTIONAL_DOMAINS);
   if (defect === undefined) return OPTIONAL_DOMAIN_NAMES.filter((it) => chosen.has(it));
   throw new InputError(
     defect,

@@ -55,6 +55,7 @@ import {
   type LedgerSecret,
   ledgerSecretDigest,
   MemoryStore,
+  manufacturingLedger,
   OPTIONAL_DOMAIN_NAMES,
   type Participant,
   parameterOf,
@@ -313,7 +314,7 @@ export class GenesisDraft {
   private initialState(): Result<InitialState, GenesisCode> {
     const genesis = fromJson(genesisSchema, this.json);
     if (isRejection(genesis)) return reject("GENESIS_MALFORMED", { detail: `${genesis}` });
-    return initialStateOf(CRYPTO, encode(genesisSchema, genesis));
+    return initialStateOf(manufacturingLedger, CRYPTO, encode(genesisSchema, genesis));
   }
 
   /** The required signatures, in the order in which the genesis file lists them under `proofs` (L-20). */

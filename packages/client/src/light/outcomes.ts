@@ -3,6 +3,7 @@
 import type { ReceiptProofResponse, TxidsProofResponse } from "@touchmark/api";
 import { equalBytes, type Height, type Nanos, subtractNanos, type Txid } from "@touchmark/core";
 import {
+  catalog,
   type LedgerHeader,
   PARAMETERS,
   type RefusalCode,
@@ -70,7 +71,7 @@ export async function proveReceiptSummary(
   if (receipt.kind !== "transaction" || !equalBytes(receipt.cause, txid))
     throw light.unproven("got the receipt of a different transaction");
   await verifyHeaders(light, [header], anchor);
-  const items = [receiptDigest(light.chain, receipt)];
+  const items = [receiptDigest(light.chain, catalog, receipt)];
   verifyReceipts(light, header, { count: receiptCount, first: index, items, siblings });
   return response;
 }

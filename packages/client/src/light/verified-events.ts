@@ -2,7 +2,7 @@
 
 import type { EventsProofResponse, FeedEvent, ProvenEvent } from "@touchmark/api";
 import { toTxid } from "@touchmark/core";
-import { type LedgerHeader, receiptDigest } from "@touchmark/state";
+import { catalog, type LedgerHeader, receiptDigest } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
 import type { Api } from "../http/api.ts";
 import { backoffMs, systemTimer } from "../http/backoff.ts";
@@ -62,7 +62,10 @@ function verifyPage(light: LightClient, page: EventsProofResponse, start: Positi
       const [txid, timer] = kind === "timer" ? [undefined, cause] : [toTxid(cause), undefined];
       const events = takeEvents(eventCount);
       for (const proven of events) items.push({ height, index: ++index, time, txid, timer, proven });
-      return receiptDigest(light.chain, { ...receipt, events: events.map((it) => digestOfEvent(light, it)) });
+      return receiptDigest(light.chain, catalog, {
+        ...receipt,
+        events: events.map((it) => digestOfEvent(light, it)),
+      });
     });
     verifyReceipts(light, header, { count: receiptCount, first: next.receipt, items: digests, siblings });
     const end = next.receipt + digests.length;

@@ -2,7 +2,7 @@
 
 import { detailText } from "@touchmark/api";
 import { bytesToHex, type Txid } from "@touchmark/core";
-import { type Op, REFUSALS, type RefusalRecord } from "@touchmark/state";
+import { catalog, type Op, type RefusalRecord } from "@touchmark/state";
 import { ApiError, ClientError, type Suggestion } from "../errors.ts";
 import type { Api } from "../http/api.ts";
 import { type Outcome, refusalTitle } from "./submit.ts";
@@ -37,7 +37,7 @@ export class TransactionError extends Error {
     this.code = outcome.code ?? "FAILED";
     this.operation = operation;
     this.details = details;
-    this.advice = REFUSALS.find((it) => it.code === outcome.code)?.advice ?? "";
+    this.advice = catalog.refusals.find((it) => it.code === outcome.code)?.advice ?? "";
   }
 }
 

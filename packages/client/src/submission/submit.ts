@@ -10,7 +10,7 @@
 import type { TransactionStatus } from "@touchmark/api";
 import { faultsTolerated } from "@touchmark/consensus";
 import { bytesToHex, decode, type Height, isRejection, must, type Txid } from "@touchmark/core";
-import { envelopeSchema, REFUSALS, registry } from "@touchmark/state";
+import { catalog, envelopeSchema, registry } from "@touchmark/state";
 import { ApiError, ClientError, isTrustError } from "../errors.ts";
 import type { Api, Wait } from "../http/api.ts";
 import { backoffMs, type RetryTimer, systemTimer } from "../http/backoff.ts";
@@ -58,7 +58,7 @@ const TIMEOUT_MS = 120_000;
 const OVER_BUDGET_ROUNDS = 7;
 
 export function refusalTitle(code: string | undefined): string | undefined {
-  return REFUSALS.find((it) => it.code === code)?.message;
+  return catalog.refusals.find((it) => it.code === code)?.message;
 }
 
 /** N-154: whether signing the same operations again cannot make them execute twice. */

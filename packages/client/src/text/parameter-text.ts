@@ -6,6 +6,7 @@ import {
   type ParameterName,
   parameterAt,
   parameterMin,
+  parameterOf,
   type StoredParameter,
 } from "@touchmark/state";
 
@@ -29,13 +30,18 @@ export function parseParameter(
     return `unknown parameter ${name}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`;
   }
   if (text === "default")
-    return parseParameter(name, formatParameter(parameterAt(name, version).defaultValue), isFast, version);
+    return parseParameter(
+      name,
+      formatParameter(parameterAt(parameterOf(name), version).defaultValue),
+      isFast,
+      version,
+    );
   const duration = durationFromText(text);
   const value: StoredParameter =
     duration === undefined
       ? { kind: "number", value: /^\d{1,15}$/.test(text) ? Number(text) : -1 }
       : { kind: "duration", value: duration };
-  const parameter = parameterAt(name, version);
+  const parameter = parameterAt(parameterOf(name), version);
   if (isParameterValue(parameter, value, isFast)) return { name, value };
   const { unit, max } = parameter;
   return `${name} must be a ${unit} from ${formatParameter(parameterMin(parameter, isFast))} to ${formatParameter(max)}, got ${text}`;

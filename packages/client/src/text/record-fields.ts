@@ -7,7 +7,7 @@ import {
   idFromText,
   isRejection,
 } from "@touchmark/core";
-import { ENTITIES, type Entity } from "@touchmark/state";
+import { catalog, type Entity } from "@touchmark/state";
 import { ApiError } from "../errors.ts";
 
 /** The currency and the unit of measure that apply to the numbers in a value. */
@@ -17,7 +17,7 @@ export interface Units {
 }
 
 export function entityOfKind(kind: string): Entity<Id<IdKind>> | undefined {
-  return ENTITIES.find((it): it is Entity<Id<IdKind>> => it.idKind === kind);
+  return catalog.entities.find((it): it is Entity<Id<IdKind>> => it.idKind === kind);
 }
 
 /** Parses a full id of any kind of record. */

@@ -1,6 +1,6 @@
 /** The ledger stores a part as a version. Users and their systems see the name `part` instead. */
 import type { FieldShapes, Json, Shape } from "@touchmark/core";
-import { batchNumber, derived, ENTITIES, registry } from "@touchmark/state";
+import { batchNumber, catalog, derived, registry } from "@touchmark/state";
 
 /** The records, operations and events of the market for designs, which do have versions. */
 const DESIGN_NOUNS = /^(?:design|version|kit|licence)(?:\.|$)/;
@@ -31,7 +31,7 @@ function objectsOf(nouns: RegExp): ReadonlySet<FieldShapes> {
     it.kind === "variant" ? Object.entries(it.kinds) : [],
   );
   return new Set([
-    ...ENTITIES.flatMap((it) => (nouns.test(it.noun) ? objectsIn(it.value.shape) : [])),
+    ...catalog.entities.flatMap((it) => (nouns.test(it.noun) ? objectsIn(it.value.shape) : [])),
     ...kinds.flatMap(([name, fields]) => (nouns.test(name) ? withNested(fields) : [])),
   ]);
 }

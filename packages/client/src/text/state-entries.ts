@@ -12,11 +12,11 @@ import {
 } from "@touchmark/core";
 import {
   balances,
+  catalog,
   currencies,
   decodeStoreKey,
-  ENTITIES,
-  KEYSPACE_DEFINITIONS,
   KEYSPACE_NUMBER_BYTES,
+  manufacturingLedger,
   numberOfKey,
   projectedKey,
   storeKey,
@@ -42,7 +42,7 @@ const RAW = /^(?:[0-9a-f]{2}){3,1024}$/;
 export function parseEntryKey(text: string): Uint8Array | undefined {
   const parsed = fromBech32m(text);
   if (!isRejection(parsed)) {
-    const entity = ENTITIES.find((it) => it.idKind === parsed.prefix);
+    const entity = catalog.entities.find((it) => it.idKind === parsed.prefix);
     const entityId = idFromText(parsed.prefix, text);
     return entity === undefined || isRejection(entityId) ? undefined : storeKey(entity, entityId);
   }
@@ -56,7 +56,7 @@ export function parseEntryKey(text: string): Uint8Array | undefined {
 
 /** L-36: the key of the entry that publishes part of this record. Undefined if its keyspace has no projection. */
 export function projectionKeyOf(key: Uint8Array): Uint8Array | undefined {
-  const projection = ENTITIES.find((it) => it.number === numberOfKey(key))?.projections?.[0];
+  const projection = catalog.entities.find((it) => it.number === numberOfKey(key))?.projections?.[0];
   return projection && projectedKey(projection, key);
 }
 
@@ -64,7 +64,7 @@ export function projectionKeyOf(key: Uint8Array): Uint8Array | undefined {
 export function describeEntry(key: Uint8Array, value: Uint8Array | undefined): EntryDescription {
   const number = ((key[0] ?? 0) << 8) + (key[1] ?? 0);
   const keyBytes = key.subarray(KEYSPACE_NUMBER_BYTES);
-  const space = KEYSPACE_DEFINITIONS.find((it) => it.number === number);
+  const space = manufacturingLedger.keyspaces.find((it) => it.number === number);
   if (space !== undefined) {
     const id = decodeStoreKey(space, key);
     const decoded = value && decode(space.value, value);
@@ -78,5 +78,5 @@ export function describeEntry(key: Uint8Array, value: Uint8Array | undefined): E
 
 /** The shape of the record under a store key. Undefined if this client does not know its keyspace. */
 export function shapeOfEntry(key: Uint8Array): Shape | undefined {
-  return KEYSPACE_DEFINITIONS.find((it) => it.number === numberOfKey(key))?.value.shape;
+  return manufacturingLedger.keyspaces.find((it) => it.number === numberOfKey(key))?.value.shape;
 }

@@ -1,7 +1,7 @@
 import type { SetChange } from "@touchmark/consensus";
 import { Epoch, Height, must, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
+import { catalog, currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { newLedgerSecret } from "../../src/keys/keys.ts";
 import { LightClient } from "../../src/light/light-client.ts";
@@ -20,7 +20,7 @@ const NOW_MS = Date.now();
 function sourceOf(value: Uint8Array, changes = CHANGES, { at = 12, ageMs = 0 } = {}): LightSource {
   const store = new MemoryStore();
   const entries = [{ key: storeKey(currencies, "EUR"), value }, headEntry(at, NOW_MS - ageMs)];
-  const { commitment, head } = StateStore.create({ ...CRYPTO, secret: SECRET }, store, entries);
+  const { commitment, head } = StateStore.create(catalog, { ...CRYPTO, secret: SECRET }, store, entries);
   const height = Height.of(at);
   const finality = certify({ epoch: 2, height, by: SECOND, stateRoot: head.root });
   return {

@@ -1,7 +1,7 @@
 import type { Json } from "@touchmark/core";
 import { Epoch, Height, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
+import { catalog, currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { newLedgerSecret } from "../../src/keys/keys.ts";
 import { fetchProof, verifyProofFile } from "../../src/light/proof-file.ts";
@@ -31,6 +31,7 @@ const CHANGES = [
 function source(by = FOURTH, signerIndexes?: readonly number[]): LightSource {
   const entries = [{ key: KEY, value: utf8ToBytes("money") }, headEntry(120, Date.UTC(2027, 0, 31))];
   const { commitment, head, store } = StateStore.create(
+    catalog,
     { ...CRYPTO, secret: newLedgerSecret() },
     new MemoryStore(),
     entries,

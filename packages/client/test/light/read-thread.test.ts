@@ -1,7 +1,7 @@
 import type { ThreadEntry as Item } from "@touchmark/api";
 import { Epoch, encode, Height, Nanos, toId, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { MemoryStore, StateStore, storeKey, type UnitDetails, unitDetails } from "@touchmark/state";
+import { catalog, MemoryStore, StateStore, storeKey, type UnitDetails, unitDetails } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { newLedgerSecret } from "../../src/keys/keys.ts";
 import { readThread, type ThreadSource } from "../../src/light/digital-thread.ts";
@@ -52,7 +52,7 @@ function nodeWith(
   const key = storeKey(unitDetails, unit);
   const value = encode(unitDetails.value, entryOf(actual));
   const store = new MemoryStore();
-  const { commitment, head } = StateStore.create({ ...CRYPTO, secret: newLedgerSecret() }, store, [
+  const { commitment, head } = StateStore.create(catalog, { ...CRYPTO, secret: newLedgerSecret() }, store, [
     { key, value },
     headEntry(12),
   ]);

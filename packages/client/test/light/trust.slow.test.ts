@@ -20,7 +20,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { currencies, MemoryStore, StateStore, storeKey, ZERO_SECRET } from "@touchmark/state";
+import { catalog, currencies, MemoryStore, StateStore, storeKey, ZERO_SECRET } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
 import { ClientError } from "../../src/errors.ts";
 import { LightClient, refreshTrust } from "../../src/light/light-client.ts";
@@ -89,6 +89,7 @@ class User {
   node({ value, changes = [], ...signed }: State): LightSource {
     const entries = [{ key: KEY, value: utf8ToBytes(value) }, headEntry(signed.height, this.crypto.now())];
     const { commitment, head, store } = StateStore.create(
+      catalog,
       { ...this.crypto, secret: ZERO_SECRET },
       new MemoryStore(),
       entries,

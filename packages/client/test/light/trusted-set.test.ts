@@ -1,6 +1,6 @@
 import { Epoch, Height, isRejection, portableHasher, portableVerifier, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { MemoryStore, StateStore } from "@touchmark/state";
+import { catalog, MemoryStore, StateStore } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { newLedgerSecret } from "../../src/keys/keys.ts";
 import { TrustedSet } from "../../src/light/trusted-set.ts";
@@ -73,6 +73,7 @@ test("N-86 inclusion and absence proofs verify only against a certified root of 
     value: utf8ToBytes(`value ${it}`),
   }));
   const { commitment, head, store } = StateStore.create(
+    catalog,
     { ...CRYPTO, secret: newLedgerSecret() },
     new MemoryStore(),
     writes,

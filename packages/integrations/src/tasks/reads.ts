@@ -26,9 +26,9 @@ import {
   tuple,
 } from "@touchmark/core";
 import {
+  catalog,
   choice,
   designVersions,
-  ENTITIES,
   type Entity,
   hasColumns,
   isLinked,
@@ -305,7 +305,7 @@ export function readOperations(
   lists: readonly EntityList[],
 ): readonly Operation[] {
   return [
-    ...ENTITIES.flatMap((it) => entityOperations(it, lists)),
+    ...catalog.entities.flatMap((it) => entityOperations(it, lists)),
     ...domains.flatMap((it) => it.reads()),
     labelsOperation(passportUrl),
   ];

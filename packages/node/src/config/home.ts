@@ -43,7 +43,13 @@ import {
   toDigest,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { type GenesisBody, genesisFormatMismatch, genesisSchema, initialStateOf } from "@touchmark/state";
+import {
+  type GenesisBody,
+  genesisFormatMismatch,
+  genesisSchema,
+  initialStateOf,
+  manufacturingLedger,
+} from "@touchmark/state";
 import { syncDirectoryOf, syncPath, syncTree } from "../runtime/durable-file.ts";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import type { ValidatorKeySource } from "../signer/key-holder.ts";
@@ -301,7 +307,7 @@ export function readGenesis(path: string): GenesisFile {
   if (isRejection(genesis)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${genesis}` });
   const bytes = encode(genesisSchema, genesis);
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
-  const initial = initialStateOf(ports, bytes);
+  const initial = initialStateOf(manufacturingLedger, ports, bytes);
   if (isRejection(initial)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${initial}` });
   const { chainId, name, secretDigest, channel, isPrivate, validators } = initial;
   return { chainId, name, secretDigest, channel, isPrivate, bytes, validators };

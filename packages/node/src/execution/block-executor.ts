@@ -8,8 +8,8 @@ import {
   admissionChanges,
   type BlockInput,
   Engine,
+  manufacturingLedger,
   proveEntry,
-  registry,
   type SaltSource,
   versionsIn,
   viewOf,
@@ -86,7 +86,7 @@ export class BlockExecutor {
     this.pruner = new Pruner(store, options);
     const { reader, commitment, recentList } = store.state;
     this.engine = new Engine({
-      registry,
+      ledger: manufacturingLedger,
       chain: { ...start.chain, verifier: this.verifier },
       preverify: (items) => this.verifier.preverify(items),
       reader,

@@ -8,10 +8,10 @@ import type { Height, ValueOf } from "@touchmark/core";
 import {
   type LedgerHead,
   ledgerHead,
+  manufacturingLedger,
   type Named,
   type Receipt,
   type ReceiptHeader,
-  registry,
   storedSchemas,
 } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
@@ -41,8 +41,8 @@ type RecordType<V> = Pick<Table<never, V>, "name" | "value">;
 const OUTCOME_TYPE = { name: "outcome", value: outcomeRecord };
 const HEAD_TYPE = { name: "ledger head", value: ledgerHead.value };
 const BLOCK_TYPE = { name: "block", value: blockRecord };
-const RECEIPT_TYPE = { name: "receipt", value: storedSchemas(registry).receipt };
-const EVENT_TYPE = { name: "event", value: storedSchemas(registry).event };
+const RECEIPT_TYPE = { name: "receipt", value: storedSchemas(manufacturingLedger).receipt };
+const EVENT_TYPE = { name: "event", value: storedSchemas(manufacturingLedger).event };
 type StoredReceipt = ValueOf<typeof RECEIPT_TYPE.value>;
 
 /** An event with its cursor, which consists of height and index. */

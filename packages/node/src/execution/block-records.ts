@@ -1,8 +1,8 @@
 /** N-40: the index entries that are written with each block, and deleted with it. */
 import { bytesToKey, type FieldShapes, type Height, ID_BYTES, type Shape } from "@touchmark/core";
 import {
+  catalog,
   derived,
-  ENTITIES,
   type Engine,
   isLinked,
   listAudienceOf,
@@ -63,7 +63,7 @@ export function rollbackWrites(blocks: BlockHistory, height: Height): readonly W
 // N-48: a secondary index built from events. An event that mentions an entity and another id links the two.
 // This finds an account's orders, for example, without scanning all orders.
 
-const linkedEntities = derived(() => new Map(ENTITIES.filter(isLinked).map((it) => [it.idKind, it])));
+const linkedEntities = derived(() => new Map(catalog.entities.filter(isLinked).map((it) => [it.idKind, it])));
 
 export interface Link {
   /** The id, of any kind, that the entity is linked to. */

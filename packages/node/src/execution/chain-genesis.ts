@@ -4,10 +4,12 @@ import { assert, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import {
   type Chain,
+  catalog,
   genesisSettingsOf,
   initialStateOf,
   isSecretOf,
   MemoryStore,
+  manufacturingLedger,
   readAll,
   registry,
   StateStore,
@@ -37,13 +39,13 @@ export function readChainGenesis(
   { secret = ZERO_SECRET, laterSecrets = [] }: Partial<LedgerSecrets> = {},
 ): ChainGenesis {
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
-  const start = initialStateOf(ports, bytes);
+  const start = initialStateOf(manufacturingLedger, ports, bytes);
   if (isRejection(start)) throw new NodeError("GENESIS_REFUSED", { at: "genesis", detail: `${start}` });
   const { chainId, digest, time, validators, writes } = start;
   assert(isSecretOf(nativeHasher, start, secret), "the ledger secret must match the genesis");
   const chain = { ...ports, chainId, secret, laterSecrets, certificates: certificateVerifier(ports) };
   const store = new MemoryStore();
-  const { root } = StateStore.create(chain, store, writes).head;
+  const { root } = StateStore.create(catalog, chain, store, writes).head;
   const [first] = readAll(store, registry.timerSpace);
   const settings = genesisSettingsOf(viewOf(store));
   const genesis = { digest, time, settings, stateRoot: root, validators: toValidatorKeys(validators) };

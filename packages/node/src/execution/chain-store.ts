@@ -12,6 +12,7 @@ import { Epoch, encode, equalBytes, Height, type Txid, toTxid } from "@touchmark
 import {
   type AppliedBlock,
   type BuildListener,
+  catalog,
   chainSpace,
   ledgerHead,
   type OpenOptions,
@@ -401,7 +402,7 @@ function openOrCreateState(
     return requireState(chain, store, options);
   } catch (error) {
     if (!(error instanceof NodeError) || error.code !== "STORE_EMPTY") throw error;
-    return StateStore.create(chain, store, writes, options.paging);
+    return StateStore.create(catalog, chain, store, writes, options.paging);
   }
 }
 

@@ -3,9 +3,10 @@ import type { FinalityCertificate, WalRecord } from "@touchmark/consensus";
 import { assert, equalBytes, Height, isRejection, must } from "@touchmark/core";
 import {
   blocks,
+  catalog,
   Engine,
   type ImportCode,
-  registry,
+  manufacturingLedger,
   SINGLETON_KEY,
   SnapshotImport,
   type StateHead,
@@ -72,7 +73,10 @@ export class StateImport {
     for (;;) {
       const storage = await openStorage(directory);
       const { database, store, pages } = storage;
-      const chunks = SnapshotImport.begin(start.chain, store, head, { pages, cacheBytes: TREE_CACHE_BYTES });
+      const chunks = SnapshotImport.begin(catalog, start.chain, store, head, {
+        pages,
+        cacheBytes: TREE_CACHE_BYTES,
+      });
       if (!isRejection(chunks)) return new StateImport({ path, start, finality }, storage, chunks);
       await database.close();
       rmSync(directory, { recursive: true });
@@ -127,7 +131,13 @@ export class StateImport {
     loadRules(store, this.target.path);
     const state = requireState(start.chain, store, { paging: { pages, cacheBytes: TREE_CACHE_BYTES } });
     const { commitment, recentList } = state;
-    const engine = new Engine({ registry, chain: start.chain, reader: store, commitment, recentList });
+    const engine = new Engine({
+      ledger: manufacturingLedger,
+      chain: start.chain,
+      reader: store,
+      commitment,
+      recentList,
+    });
     const block = must(viewOf(store).get(blocks, height), "L-16: the last block's record in its state");
     assert(equalBytes(block.hash, blockHash), "the imported block hash must match the certificate");
     const results = { height, epoch, blockHash, stateRoot, receiptsRoot: block.receiptsRoot };

@@ -1,7 +1,7 @@
 /** T-17: compares the stored entries with the Merkle tree, in small steps between blocks. */
 import { randomBytes, randomInt } from "node:crypto";
 import { compareBytes, concatBytes, DIGEST_BYTES } from "@touchmark/core";
-import { KEYSPACE_NUMBERS, type StateStore } from "@touchmark/state";
+import { catalog, type StateStore } from "@touchmark/state";
 import type { DurableStore } from "../storage/buffered-store.ts";
 
 const STEP_ENTRIES = 128;
@@ -35,8 +35,11 @@ function* checkLeaves({ commitment, store }: StateStore): Generator<undefined> {
 
 /** Finds entries that the tree does not have. */
 function* checkEntries({ reader }: StateStore, database: DurableStore): Generator<undefined> {
-  const first = randomInt(KEYSPACE_NUMBERS.length);
-  for (const number of [...KEYSPACE_NUMBERS.slice(first), ...KEYSPACE_NUMBERS.slice(0, first)]) {
+  const first = randomInt(catalog.keyspaceNumbers.length);
+  for (const number of [
+    ...catalog.keyspaceNumbers.slice(first),
+    ...catalog.keyspaceNumbers.slice(0, first),
+  ]) {
     let from: Uint8Array | undefined;
     do {
       // A listing would wait for the running flush.

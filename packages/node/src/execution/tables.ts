@@ -28,11 +28,11 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import {
+  catalog,
   chainSpace,
   choice,
   ENTRY_KEY_BYTES_MAX,
   ENTRY_VALUE_BYTES_MAX,
-  KEYSPACE_NUMBERS,
   SINGLETON_KEY,
   storeKey,
   TRANSACTION_BYTES_MAX,
@@ -189,7 +189,7 @@ export const tables = {
 } as const;
 
 assert(
-  KEYSPACE_NUMBERS.every((number) => number < tables.finalities.number),
+  catalog.keyspaceNumbers.every((number) => number < tables.finalities.number),
   "keyspace numbers must be lower than table numbers",
 );
 

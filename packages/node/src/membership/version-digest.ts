@@ -2,7 +2,7 @@
 import { DEFAULT_SETTINGS, defaultParams, epochParams, RULES, rulesAt } from "@touchmark/consensus";
 import { type Digest, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { declarationLine, ledgerDeclarations } from "@touchmark/state";
+import { declarationLine, ledgerDeclarations, manufacturingLedger } from "@touchmark/state";
 
 /** Some defaults of consensus depend on the number of validators. */
 const SAMPLED_VALIDATOR_COUNTS = [1, 4, 7, 16, 31];
@@ -14,7 +14,7 @@ export function versionDeclarations(version: number): readonly string[] {
     return Object.entries(epochParams(config, RULES, { ...DEFAULT_SETTINGS, version }, length));
   });
   return [
-    ...ledgerDeclarations(nativeHasher, version),
+    ...ledgerDeclarations(manufacturingLedger, nativeHasher, version),
     ...[...Map.groupBy(defaults, ([name]) => name)].map(([name, all]) =>
       declarationLine(
         `consensus default ${name}`,

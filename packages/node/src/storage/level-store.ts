@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { assert, isRejection, must } from "@touchmark/core";
 import {
   type BuildListener,
+  catalog,
   type OpenOptions,
   type Paging,
   type PinnedReader,
@@ -281,7 +282,7 @@ export function openState(chain: SecretHolder, store: LevelStore, onProgress?: B
 
 /** L-20: like `openState`, for the genesis state in an empty store. */
 export function createState(chain: SecretHolder, store: LevelStore, writes: readonly Write[]): StateStore {
-  return StateStore.create(chain, store, writes, store.temporaryPaging());
+  return StateStore.create(catalog, chain, store, writes, store.temporaryPaging());
 }
 
 export const reportBuild: BuildListener = (entries, total) =>
@@ -293,7 +294,10 @@ export function requireState(
   options: OpenOptions,
 ): StateStore {
   loadModulesOf(viewOf(store));
-  const state = StateStore.open(chain, store, { ...options, onProgress: options.onProgress ?? reportBuild });
+  const state = StateStore.open(catalog, chain, store, {
+    ...options,
+    onProgress: options.onProgress ?? reportBuild,
+  });
   if (!isRejection(state)) return state;
   throw new NodeError(CODES[state.code], { at: store.path, detail: state.toString() });
 }

@@ -15,6 +15,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import {
+  catalog,
   keys,
   MemoryStore,
   possessionDigest,
@@ -98,7 +99,7 @@ test("N-41 T-7 blocks give the same roots as an in-memory engine, and entries ar
   const driver = await Driver.start({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
   const { genesis, chain, writes } = readChainGenesis(GENESIS);
   expect(driver.thread).toMatchObject({ height: 0, genesis, chainId: chain.chainId });
-  const { head } = StateStore.create(chain, new MemoryStore(), writes);
+  const { head } = StateStore.create(catalog, chain, new MemoryStore(), writes);
   expect(genesis.stateRoot).toEqual(head.root);
   expect(driver.thread.reader.withSnapshot((it) => it.head)).toEqual(head);
   const reports = await driver.run(blocks);

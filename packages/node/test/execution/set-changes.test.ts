@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { DEFAULT_SETTINGS, SET_CHANGES_MAX } from "@touchmark/consensus";
 import { bytesToHex, Epoch, Height, must } from "@touchmark/core";
-import { Engine, registry } from "@touchmark/state";
+import { Engine, manufacturingLedger } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
@@ -16,7 +16,13 @@ test("N-86 a certificate and the new set are stored for exactly the epochs after
   const start = readChainGenesis(GENESIS);
   const store = await ChainStore.open({ path, sync: false }, start);
   const { store: reader, commitment, recentList } = store.state;
-  const engine = new Engine({ registry, chain: start.chain, reader, commitment, recentList });
+  const engine = new Engine({
+    ledger: manufacturingLedger,
+    chain: start.chain,
+    reader,
+    commitment,
+    recentList,
+  });
   const all = start.genesis.validators;
   // Two heights per epoch. The set shrinks in epochs 1 and 3.
   const sets = [all, all.slice(1), all.slice(1), all.slice(2)];

@@ -32,6 +32,7 @@ import {
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
 import {
   CHAIN_FORMAT,
+  catalog,
   Engine,
   envelopeSchema,
   type GenesisBody,
@@ -40,6 +41,7 @@ import {
   keys,
   type LedgerSecret,
   MemoryStore,
+  manufacturingLedger,
   OPTIONAL_DOMAIN_NAMES,
   type Op,
   PARAMETERS,
@@ -288,9 +290,9 @@ export function archivedOf(
 /** The state root after each block, computed on an in-memory store. */
 export function rootsInMemory(genesis: Uint8Array, all: readonly FullBlock[]): readonly string[] {
   const { chain, writes } = readChainGenesis(genesis);
-  const state = StateStore.create(chain, new MemoryStore(), writes);
+  const state = StateStore.create(catalog, chain, new MemoryStore(), writes);
   const { store: reader, commitment, recentList } = state;
-  const engine = new Engine({ registry, chain, reader, commitment, recentList });
+  const engine = new Engine({ ledger: manufacturingLedger, chain, reader, commitment, recentList });
   return all.map(({ block, bodies }) => {
     const transactions = block.transactions.map((it, i) => ({
       ...it,

@@ -1,7 +1,14 @@
 import { join } from "node:path";
 import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
 import { encode, Height, isRejection, must, u32ToBytes } from "@touchmark/core";
-import { type ImportCode, MemoryStore, Snapshot, SnapshotImport, StateStore } from "@touchmark/state";
+import {
+  catalog,
+  type ImportCode,
+  MemoryStore,
+  Snapshot,
+  SnapshotImport,
+  StateStore,
+} from "@touchmark/state";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { decodeTrusted } from "../../src/runtime/worker-rpc.ts";
 import { SnapshotDownload } from "../../src/sync/snapshot-download.ts";
@@ -25,7 +32,7 @@ const entries = Array.from({ length: 2_048 }, (_, i) => ({
   key: Uint8Array.of(0, 1, ...u32ToBytes(i)),
   value: u32ToBytes(i),
 }));
-const state = StateStore.create(chain, new MemoryStore(), entries).pin();
+const state = StateStore.create(catalog, chain, new MemoryStore(), entries).pin();
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -67,7 +74,7 @@ function networkOf(peers: readonly Responder[]) {
 
 async function download(peers: readonly Responder[]) {
   const { network, asked, rejected } = networkOf(peers);
-  const target = SnapshotImport.begin(chain, new MemoryStore(), state.head);
+  const target = SnapshotImport.begin(catalog, chain, new MemoryStore(), state.head);
   if (isRejection(target)) throw new Error(target.code);
   const needs = () => target.nextChunk && { chunk: target.nextChunk, lists: [] };
   const startedAt = Date.now();

@@ -19,7 +19,15 @@ import { LevelReader } from "@touchmark/node/storage/level-reader";
 import { LevelStore, openSharedDatabase } from "@touchmark/node/storage/level-store";
 import { attachLevel, type Database, LEVEL_OPTIONS, readMarker } from "@touchmark/node/storage/open-level";
 import { createWal, readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
-import { chainSpace, diffStores, type Reader, SINGLETON_KEY, viewOf, type Write } from "@touchmark/state";
+import {
+  catalog,
+  chainSpace,
+  diffStores,
+  type Reader,
+  SINGLETON_KEY,
+  viewOf,
+  type Write,
+} from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
 
 const PAGE_ENTRIES = 1_000;
@@ -87,7 +95,7 @@ export function diffStates(from: Reader, to: Reader): Iterable<Write> {
       yield entry;
     }
   }
-  return diffStores({ get: (key) => from.get(key), entries }, to);
+  return diffStores(catalog, { get: (key) => from.get(key), entries }, to);
 }
 
 /** The initial state of a home directory's chain. Throws if the ledger secret is missing or wrong. */

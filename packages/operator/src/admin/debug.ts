@@ -19,7 +19,7 @@ import { loadHomeModules } from "@touchmark/node/config/home-modules";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
-import { KEYSPACES, numberOfKey } from "@touchmark/state";
+import { catalog, numberOfKey } from "@touchmark/state";
 import { diffStates, openStoppedChain, readStoppedChain, type StoppedChain } from "./databases.ts";
 
 const HEIGHTS_MAX = 1_000;
@@ -199,7 +199,7 @@ function compare(a: DiffSource, b: DiffSource): NodesDiff {
   const entries: EntryDifference[] = [];
   let entryCount = 0;
   for (const { key, value } of diffStates(a.chain.source, b.chain.source)) {
-    const keyspace = KEYSPACES.find((it) => it.number === numberOfKey(key))?.name;
+    const keyspace = catalog.keyspaces.find((it) => it.number === numberOfKey(key))?.name;
     if (keyspace === undefined) continue;
     entryCount++;
     if (entries.length === ENTRIES_SHOWN) continue;

@@ -7,7 +7,14 @@ import { loadRules } from "@touchmark/node/execution/supported-version";
 import { type BlockRecord, firstStoredHeight, type RecordSource } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { createState, LevelStore, reportBuild, requireState } from "@touchmark/node/storage/level-store";
-import { type AppliedBlock, type Chain, Engine, registry, type StateStore, viewOf } from "@touchmark/state";
+import {
+  type AppliedBlock,
+  type Chain,
+  Engine,
+  manufacturingLedger,
+  type StateStore,
+  viewOf,
+} from "@touchmark/state";
 import type { StoppedChain } from "./databases.ts";
 import { importChunks, SnapshotFile, type StateChunks } from "./snapshot.ts";
 
@@ -25,7 +32,14 @@ export class Replay {
     loadRules(store, store.path);
     const { store: reader, commitment, recentList } = state;
     commitment.onResaltProgress = reportBuild;
-    this.engine = new Engine({ registry, chain, reader, commitment, recentList, containsFaults: true });
+    this.engine = new Engine({
+      ledger: manufacturingLedger,
+      chain,
+      reader,
+      commitment,
+      recentList,
+      containsFaults: true,
+    });
   }
 
   /** Starts from the state in `chunks`, or from genesis. Empties `directory` first. */

@@ -58,6 +58,7 @@ import type {
 } from "@touchmark/node/sync/snapshot-protocol";
 import {
   CHAIN_FORMAT,
+  catalog,
   formatMismatch,
   type ImportCode,
   MemoryStore,
@@ -225,7 +226,7 @@ export async function importChunks(
   chunks: StateChunks,
   { at, paging, onChunk }: ImportOptions,
 ): Promise<void> {
-  const importer = SnapshotImport.begin(chain, store, chunks.head, paging);
+  const importer = SnapshotImport.begin(catalog, chain, store, chunks.head, paging);
   if (isRejection(importer)) throw invalidSnapshot(at, `${importer}`);
   while (!importer.isComplete) {
     const chunk = await nextChunk(chunks, { chunk: importer.nextChunk, lists: importer.nextLists(1) }, at);

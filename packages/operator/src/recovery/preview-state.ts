@@ -5,7 +5,7 @@ import { type BlockExecutor, inputOf, outcomeOf } from "@touchmark/node/executio
 import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
 import { loadRules } from "@touchmark/node/execution/supported-version";
 import type { OutcomeRecord } from "@touchmark/node/execution/tables";
-import { Engine, registry, viewOf, type Write } from "@touchmark/state";
+import { Engine, manufacturingLedger, viewOf, type Write } from "@touchmark/state";
 
 /** Reads return the state before the recovery block. A preview changes the executor's tree, so it must be closed. */
 export class PreviewState {
@@ -33,7 +33,7 @@ export class PreviewState {
     loadRules(this, store.path, block);
     requireSaltSource(start.chain, viewOf(this), block.height);
     this.engine ??= new Engine({
-      registry,
+      ledger: manufacturingLedger,
       chain: { ...start.chain, verifier },
       reader: this,
       commitment: store.state.commitment,

@@ -8,7 +8,7 @@ import { LOCATIONS_TABLE, tables } from "@touchmark/node/execution/tables";
 import { setProgressListener } from "@touchmark/node/runtime/progress";
 import { localDisk } from "@touchmark/node/storage/disk";
 import { LevelStore } from "@touchmark/node/storage/level-store";
-import { balances, KEYSPACE_NUMBERS } from "@touchmark/state";
+import { balances, catalog } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type FullBlock, finalityOf, genesisOf, history } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
@@ -27,7 +27,7 @@ async function entriesIn(path: string): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   const { finalities, links, history: past, earliestState, setChanges } = tables;
   const tableNumbers = [finalities, links, past, earliestState, setChanges].map((it) => it.number);
-  for (const number of [...KEYSPACE_NUMBERS, ...tableNumbers, LOCATIONS_TABLE])
+  for (const number of [...catalog.keyspaceNumbers, ...tableNumbers, LOCATIONS_TABLE])
     for (const { key, value } of store.entries(number)) found.set(hex(key), hex(value));
   // A block that is executed again has the same records, at another offset.
   const segments = new SegmentReader("blocks", store, localDisk);

@@ -6,6 +6,7 @@ import { pauseForTree } from "@touchmark/node/app/tree-pause";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import {
   balances,
+  catalog,
   entrySalt,
   type LedgerSecret,
   laterSecretDigest,
@@ -183,5 +184,5 @@ test("N-599 a snapshot names its secret, and imports only on a node that has it"
   await importChunks(builder.start.chain, new MemoryStore(), before, { at: "before" });
   await expect(importChunks(builder.start.chain, store, after, { at: "after" })).rejects.toEqual(OUTDATED);
   await importChunks(chain, store, after, { at: "after" });
-  expect(StateStore.open(chain, store)).toMatchObject({ head: executor.store.state.head });
+  expect(StateStore.open(catalog, chain, store)).toMatchObject({ head: executor.store.state.head });
 });

@@ -5,6 +5,7 @@ import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainStore } from "@touchmark/node/execution/chain-store";
 import { StateImport } from "@touchmark/node/execution/state-import";
 import {
+  catalog,
   INITIAL_VERSIONS,
   MemoryStore,
   positionOf,
@@ -51,7 +52,7 @@ async function importWith(extra: Entry) {
   const entries = [...start.writes, extra].map(({ key, value }) => ({ key, value: must(value, "a value") }));
   const hashOf = ({ key }: Entry) => positionOf(start.chain, key);
   const sorted = entries.toSorted((a, b) => compareBytes(hashOf(a), hashOf(b)));
-  const { root } = StateStore.create(start.chain, new MemoryStore(), entries).head;
+  const { root } = StateStore.create(catalog, start.chain, new MemoryStore(), entries).head;
   const proof = { depth: 0, bits: new Uint8Array(), filled: new Uint8Array(), siblings: new Uint8Array() };
   const path = join(temporaryDirectory(), "chain");
   const state = await StateImport.begin(path, start, finalityOf(first, root));
@@ -91,7 +92,7 @@ test("N-372 a database of a later version does not open, and a replay stops at i
   const directory = temporaryDirectory();
   const startWith = (stage: "active" | "due") => {
     const writes = [...start.writes, laterVersion(stage)];
-    const stateRoot = StateStore.create(start.chain, new MemoryStore(), writes).head.root;
+    const stateRoot = StateStore.create(catalog, start.chain, new MemoryStore(), writes).head.root;
     return { ...start, writes, genesis: { ...start.genesis, stateRoot } };
   };
   await expect(

@@ -13,12 +13,12 @@ import {
   type Entity,
   employers,
   isBusiness,
-  KEYSPACE_DEFINITIONS,
   type Keyspace,
   keys,
   type Member,
   machineSerials,
   machines,
+  manufacturingLedger,
   type Named,
   notifiers,
   numberOfKey,
@@ -38,7 +38,7 @@ import type { AccessMode, Caller } from "./caller.ts";
 import { MACHINE_ROUTES, type MachineReader, machineCanRead, machineCanReadEvent } from "./machine-access.ts";
 
 const EVENT_VISIBILITY = new Map(registry.events.map((it) => [it.name, it.visibility]));
-const KEYSPACES_BY_NUMBER = new Map(KEYSPACE_DEFINITIONS.map((it) => [it.number, it]));
+const KEYSPACES_BY_NUMBER = new Map(manufacturingLedger.keyspaces.map((it) => [it.number, it]));
 
 /** N-175: a buyer must not read what a machine signed with its earlier keys, which belonged to the seller. */
 function holderOfMachineKey(state: StateView, id: Id<"mach">, key: Uint8Array): Id<"acct"> | undefined {

@@ -22,6 +22,7 @@ import {
   type LedgerHeader,
   leafOfHead,
   listSiblings,
+  manufacturingLedger,
   mountainPath,
   type Named,
   type Receipt,
@@ -65,7 +66,7 @@ export class BlockProver {
     const [receipt] = this.chain.receipts(found.height, index);
     return {
       receipt: withPortableCode(
-        summarise(this.saltsAt(found.height), registry, stored(receipt, found.height)),
+        summarise(this.saltsAt(found.height), manufacturingLedger, stored(receipt, found.height)),
       ),
       index,
       receiptCount: digests.length / DIGEST_BYTES,
@@ -157,7 +158,7 @@ function addReceipts(
   for (const receipt of source) {
     const isFull = receipts.length === PAGE_MAX || events.length + receipt.events.length > PAGE_EVENTS;
     if (isFull && receipts.length > 0) break;
-    const { events: digests, ...outcome } = withPortableCode(summarise(salts, registry, receipt));
+    const { events: digests, ...outcome } = withPortableCode(summarise(salts, manufacturingLedger, receipt));
     receipts.push({ ...outcome, eventCount: digests.length });
     for (const [i, event] of receipt.events.entries()) {
       const proven: ProvenEvent = viewer.canSeeEvent(event)

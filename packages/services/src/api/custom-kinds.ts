@@ -1,5 +1,6 @@
 /** N-475: Prepares responses so that a client without the chain's custom modules can use them. */
 import {
+  catalog,
   derived,
   isCustomNumber,
   type Named,
@@ -26,5 +27,5 @@ export function withPortableCode(summary: ReceiptSummary): ReceiptSummary {
   const { refusal } = summary;
   return refusal === undefined
     ? summary
-    : { ...summary, refusal: { ...refusal, code: portableCode(refusal.code) } };
+    : { ...summary, refusal: { ...refusal, code: portableCode(catalog, refusal.code) } };
 }

@@ -20,7 +20,7 @@ import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { LINK_AUDIENCES, type LinkAudience } from "@touchmark/node/execution/tables";
 import {
-  ENTITIES,
+  catalog,
   fileRequestCounts,
   isImplicitJob,
   isLinked,
@@ -96,7 +96,7 @@ function sourceOf(
   const isOwnWork = viewer.isMachineOf(of) && viewer.isMachineOn(routeOf(entity));
   if (isInRole || isOwnWork) return { links: everyLink, mentions: undefined };
   const scan = { links: undefined, mentions: of };
-  const from = ENTITIES.filter(isLinked).find((it) => it.idKind === parsed.prefix);
+  const from = catalog.entities.filter(isLinked).find((it) => it.idKind === parsed.prefix);
   const record = from && chain.view.get(from, toId(from.idKind, of));
   // An account's shared links also lead to its private designs, which their pages would count.
   if (from === undefined || record === undefined) return scan;

@@ -1,6 +1,6 @@
 /** The index stores ids as text, whose prefix is the kind of the record. */
 import { assert, bytesToKey, type Id, type IdKind, idFromText, idToText, isRejection } from "@touchmark/core";
-import { derived, ENTITIES, type Entity } from "@touchmark/state";
+import { catalog, derived, type Entity } from "@touchmark/state";
 
 export type IndexedEntity = Entity<Id<IdKind>> & { readonly idKind: IdKind };
 
@@ -8,7 +8,9 @@ export type IndexedEntity = Entity<Id<IdKind>> & { readonly idKind: IdKind };
 export const indexedEntities: () => ReadonlyMap<IdKind, IndexedEntity> = derived(
   () =>
     new Map(
-      ENTITIES.filter((it): it is IndexedEntity => it.idKind !== undefined).map((it) => [it.idKind, it]),
+      catalog.entities
+        .filter((it): it is IndexedEntity => it.idKind !== undefined)
+        .map((it) => [it.idKind, it]),
     ),
 );
 

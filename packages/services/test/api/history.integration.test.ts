@@ -1,6 +1,6 @@
 import { bytesToKey, Height, idToText } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
-import { KEYSPACE_NUMBERS } from "@touchmark/state";
+import { catalog } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { history } from "../../../node/test/execution/test-chain.ts";
 import { call, EUR, GENESIS, payment, problem, startNode } from "./node.ts";
@@ -10,7 +10,7 @@ const ENTRIES_MAX = 10_000;
 /** Every state entry by key. */
 async function entriesOf(chain: ChainReader): Promise<ReadonlyMap<string, Uint8Array>> {
   const found = await Promise.all(
-    KEYSPACE_NUMBERS.map((number) =>
+    catalog.keyspaceNumbers.map((number) =>
       chain.entries({
         prefix: Uint8Array.of(number >> 8, number & 255),
         after: undefined,

@@ -11,7 +11,7 @@ import {
   packList,
   toId,
 } from "@touchmark/core";
-import { balances, ENTITIES, hasColumns, storeKey } from "@touchmark/state";
+import { balances, catalog, hasColumns, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { keyOf } from "../../../node/test/execution/test-chain.ts";
 import { loadRoutes } from "../../src/api/routes/table.ts";
@@ -41,7 +41,7 @@ const FILLED_LISTS = ["participants", "currencies", "proposals"];
 
 /** N-48: Requests for the entity routes. This chain has no entities. */
 function entitySamples(of: string): readonly Sample[] {
-  const empty = ENTITIES.filter(hasColumns).filter((it) => !FILLED_LISTS.includes(it.path));
+  const empty = catalog.entities.filter(hasColumns).filter((it) => !FILLED_LISTS.includes(it.path));
   return empty.flatMap(({ path, key: { shape } }): readonly Sample[] => {
     assert(shape.kind === "id", `the key of ${path} is an id`);
     const [list, one] = [`/v1/${path}`, `/v1/${path}/{id}`];

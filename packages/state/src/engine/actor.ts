@@ -16,7 +16,7 @@ import {
   reject,
   valueAt,
 } from "@touchmark/core";
-import type { RefusalCode } from "../records/all.ts";
+import type { RefusalCode } from "../records/catalog.ts";
 import {
   activeDelegation,
   currentDelegation,

@@ -4,7 +4,7 @@
  */
 import { bytesToKey } from "@touchmark/core";
 import { delegations, keys, machines, participants, sessions } from "../records/identity.ts";
-import { parameterOf, parameters } from "../records/parameters.ts";
+import { CHAIN_PARAMETERS, parameters } from "../records/parameters.ts";
 import { managedAccounts } from "../records/staff.ts";
 import { decodeStored, type Keyspace, numberOfKey, type StateView } from "../store/keyspace.ts";
 import type { Reader, Write } from "../store/store.ts";
@@ -23,7 +23,7 @@ const ENABLED = 1;
 /** Whether the key is registered and active, or may register itself. */
 export function acceptsSender(state: StateView, sender: Uint8Array): boolean {
   if (state.get(keys, sender) !== undefined) return payerOf(state, sender) !== undefined;
-  const { number, defaultValue } = parameterOf("selfRegistration");
+  const { number, defaultValue } = CHAIN_PARAMETERS.selfRegistration;
   return (state.get(parameters, number)?.value ?? defaultValue) === ENABLED;
 }
 

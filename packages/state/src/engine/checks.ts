@@ -1,8 +1,8 @@
 /** Checks and comparisons that all modules use. */
 
 import { addNanos, bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import type { DurationName } from "../records/catalog.ts";
 import { hasOptionalDomain } from "../records/enabled-domains.ts";
-import type { DurationName } from "../records/parameters.ts";
 import type { Context } from "./module.ts";
 import { check, refuse } from "./refusal.ts";
 

@@ -21,16 +21,10 @@ import {
   u64ToBytes,
   versionOf,
 } from "@touchmark/core";
-import { REFUSALS } from "../records/all.ts";
+import type { Catalog, ParameterName, ParameterValue } from "../records/catalog.ts";
 import { isCustomNumber } from "../records/custom.ts";
 import { delegations, type Scope, sessions } from "../records/identity.ts";
-import {
-  PARAMETER_NAMES,
-  type ParameterName,
-  type ParameterValue,
-  parameterOf,
-  parameters,
-} from "../records/parameters.ts";
+import { parameters } from "../records/parameters.ts";
 import type { ApprovalRequest, Outflow } from "../records/staff.ts";
 import type { Unit } from "../records/units.ts";
 import type { Keyspace } from "../store/keyspace.ts";
@@ -55,9 +49,16 @@ import {
   type TimerName,
   type Via,
 } from "./module.ts";
-import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
-import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
-import { domainVersion, type Named, type Registry, type TimerEntry, type TimerKey } from "./registry.ts";
+import { EVENTS_MAX, refusalSchemaOf, toRefusalRecord } from "./receipt.ts";
+import { catchRefusal, commonCodes, Refusal, refuse } from "./refusal.ts";
+import {
+  domainVersion,
+  type Ledger,
+  type Named,
+  type Registry,
+  type TimerEntry,
+  type TimerKey,
+} from "./registry.ts";
 import { type StaffEffect, TRACKED_ID_KINDS } from "./staff.ts";
 import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
@@ -75,6 +76,7 @@ type Handler = Pick<Operation, "name" | "codes">;
 
 export class RunContext implements Context {
   readonly chain: Chain;
+  readonly catalog: Catalog;
   salts: SaltSource;
   height: Height = Height.of(0);
   epoch: Epoch = Epoch.of(0);
@@ -117,12 +119,13 @@ export class RunContext implements Context {
   private isDryRun = false;
   private lateBy: Duration | undefined;
 
-  constructor(overlay: Overlay, registry: Registry, chain: Chain) {
+  constructor(overlay: Overlay, { catalog, registry }: Ledger, chain: Chain) {
+    this.catalog = catalog;
     this.overlay = overlay;
     this.registry = registry;
     this.chain = meteredChain(chain, this.work);
     this.salts = this.chain;
-    this.parameters = new ParameterCache(overlay);
+    this.parameters = new ParameterCache(overlay, catalog);
     this.version = 1;
   }
 
@@ -174,7 +177,7 @@ export class RunContext implements Context {
   }
 
   /** L-6, L-50: returns the handler's refusal, which is HANDLER_FAULT if it throws or does not declare the code. */
-  runHandler(handler: Handler, run: () => void, common = COMMON_CODES): Refusal | undefined {
+  runHandler(handler: Handler, run: () => void, common = commonCodes(this.catalog)): Refusal | undefined {
     const { name, codes } = handler;
     this.handler = handler;
     try {
@@ -186,10 +189,10 @@ export class RunContext implements Context {
       const { code } = refusal;
       const isDeclared = codes.includes(code) || common.includes(code);
       if (!isDeclared) throw new AssertionFailed(`${name} refused with ${code}, which it does not declare`);
-      if (this.validatesOutput) encode(refusalSchema, toRefusalRecord(refusal, undefined));
+      if (this.validatesOutput) encode(refusalSchemaOf(this.catalog), toRefusalRecord(refusal, undefined));
       if (this.nextVersion !== undefined) {
         const { number } = must(
-          REFUSALS.find((it) => it.code === code),
+          this.catalog.refusals.find((it) => it.code === code),
           "the number of a refusal code",
         );
         this.assertActive(code, "handler", number);
@@ -472,7 +475,7 @@ export class RunContext implements Context {
 
   parameterNameOf(number: number): ParameterName | undefined {
     if (this.isLater("record", number)) return undefined;
-    return PARAMETER_NAMES.find((it) => parameterOf(it).number === number);
+    return this.catalog.parameterNames.find((it) => this.catalog.parameter(it).number === number);
   }
 
   /** L-1021: a keyspace or timer of a later version has no entries yet, and an older binary pays nothing for it. */
@@ -510,10 +513,12 @@ function spendWithin(scope: Scope, currency: string, amount: number): Scope["lim
 /** L-17: caches the current parameter values until a parameter is written. */
 class ParameterCache {
   private readonly overlay: Overlay;
+  private readonly catalog: Catalog;
   private revision = -1;
   private readonly values = new Map<ParameterName, number | bigint>();
 
-  constructor(overlay: Overlay) {
+  constructor(overlay: Overlay, catalog: Catalog) {
+    this.catalog = catalog;
     this.overlay = overlay;
   }
 
@@ -524,8 +529,8 @@ class ParameterCache {
   }
 
   private reload(): void {
-    for (const name of PARAMETER_NAMES) {
-      const { number, defaultValue } = parameterOf(name);
+    for (const name of this.catalog.parameterNames) {
+      const { number, defaultValue } = this.catalog.parameter(name);
       this.values.set(name, this.overlay.get(parameters, number)?.value ?? defaultValue);
     }
     this.revision = this.overlay.revision(parameters);

@@ -41,7 +41,7 @@ import type { Chain, SaltSource } from "./module.ts";
 import { encodeReceipts, type Receipt, type StoredSchemas, storedSchemas } from "./receipt.ts";
 import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
 import { RecentTransactions, recent } from "./recent-transactions.ts";
-import type { Registry } from "./registry.ts";
+import type { Ledger, Registry } from "./registry.ts";
 import { Runner, type TimedTransaction } from "./runner.ts";
 import { rotateSecretIfAgreed, rotationAt, saltSourceAt } from "./secret-rotation.ts";
 import { retryParkedTimers } from "./timers/parked-timers.ts";
@@ -117,7 +117,7 @@ export interface AppliedBlock extends ConsensusState {
 }
 
 export interface EngineOptions {
-  readonly registry: Registry;
+  readonly ledger: Ledger;
   readonly chain: Chain;
   readonly reader: Pick<Reader, "get">;
   readonly commitment: Commitment;
@@ -182,9 +182,9 @@ export class Engine {
 
   /** Executes the next block. The writes of the previous block must already be in the store. */
   applyBlock(block: BlockInput): AppliedBlock {
-    const { commitment, reader, registry } = this.options;
+    const { commitment, reader, ledger } = this.options;
     // N-1020: the caches hold the keyspaces and schemas of the previous custom modules.
-    if (this.execution.operations !== registry.operations) {
+    if (this.execution.operations !== ledger.registry.operations) {
       this.discardSpeculation();
       this.execution = new Execution(this.options);
     }
@@ -303,21 +303,22 @@ class Execution {
   private receipts: Receipt[] = [];
 
   constructor(options: EngineOptions) {
-    const { registry, chain, reader, cacheSize = DEFAULT_CACHE_SIZE, hashSecret = NO_SECRET } = options;
+    const { ledger, chain, reader, cacheSize = DEFAULT_CACHE_SIZE, hashSecret = NO_SECRET } = options;
+    const { registry } = ledger;
     const { undo } = this;
     this.options = options;
     this.operations = registry.operations;
     this.salts = chain;
     this.overlay = new Overlay(reader, cacheSize, hashSecret, undo);
     this.recent = new RecentTransactions(chain, hashSecret, undo);
-    const context = new RunContext(this.overlay, registry, chain);
+    const context = new RunContext(this.overlay, ledger, chain);
     context.containsFaults = options.containsFaults === true;
     this.context = context;
     this.timers = new TimerRunner({ overlay: this.overlay, registry, context });
     this.runner = new Runner({
       encodeOutput: (encode) => this.encodeOutput(encode),
       overlay: this.overlay,
-      registry,
+      ledger,
       chain,
       context,
       recent: this.recent,
@@ -325,7 +326,7 @@ class Execution {
     });
     this.ring = new BlockRing(this.overlay, undo);
     this.envelope = envelopeSchema(registry);
-    this.stored = storedSchemas(registry);
+    this.stored = storedSchemas(ledger);
     // L-92: a list expires before its block leaves the ring. These entries are read once, so they bypass the cache.
     const stored = viewOf(reader);
     for (const height of this.ring.heights()) {
@@ -358,7 +359,12 @@ class Execution {
     this.context.salts = { ...this.context.chain, secret: this.salts.secret };
     const rules = versionsIn(this.overlay, block);
     if (rules.from === height) {
-      updateDefaults(this.overlay, versionsOf(this.overlay).active, rules.active);
+      updateDefaults(
+        this.options.ledger.catalog,
+        this.overlay,
+        versionsOf(this.overlay).active,
+        rules.active,
+      );
       this.overlay.put(versions, SINGLETON_KEY, rules);
       // L-52: the upgrade may fix the bug that parked them.
       retryParkedTimers(this.overlay);
@@ -442,10 +448,10 @@ class Execution {
   }
 
   private endBlock({ height, blockHash, transactions }: BlockInput, clock: Nanos): BlockOutput {
-    const { chain, registry } = this.options;
+    const { chain, ledger } = this.options;
     const { overlay, receipts } = this;
     const encoded = this.encodeOutput(() => encodeReceipts(this.stored, receipts));
-    const digests = receiptDigests(this.salts, registry, receipts);
+    const digests = receiptDigests(this.salts, ledger, receipts);
     const root = receiptsRoot(chain, digests);
     const list = this.recent.endBlock(height);
     if (list !== undefined) overlay.put(recent, height, list.digest);

@@ -35,6 +35,7 @@ import {
   versionOf,
 } from "@touchmark/core";
 import { type LedgerSecret, ZERO_SECRET } from "../merkle/ledger-secret.ts";
+import { type Catalog } from "../records/catalog.ts";
 import { channelAnchors, channelLink } from "../records/channels.ts";
 import { domainListSchema, enabledDomains } from "../records/enabled-domains.ts";
 import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";
@@ -52,16 +53,7 @@ import {
   roleSchema,
 } from "../records/identity.ts";
 import { parameterValueSchema } from "../records/parameter-definitions.ts";
-import {
-  findParameterConflict,
-  isParameterValue,
-  PARAMETER_NAMES,
-  PARAMETERS,
-  type ParameterValue,
-  parameterAt,
-  parameterOf,
-  parameters,
-} from "../records/parameters.ts";
+import { CHAIN_PARAMETERS, parameters } from "../records/parameters.ts";
 import { createAccount, createCurrency, newCurrency } from "../records/payments.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA } from "../store/keyspace.ts";
 import { Overlay } from "../store/overlay.ts";
@@ -75,7 +67,7 @@ import {
   isAscending,
   registrationOf,
 } from "./channel-genesis.ts";
-import { parameterNamesAt, updateDefaults } from "./limits/parameter-versions.ts";
+import { updateDefaults } from "./limits/parameter-versions.ts";
 import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
@@ -84,6 +76,7 @@ import { INITIAL_VERSIONS, SUPPORTED_VERSION, versions } from "./versions.ts";
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;
 const ARBITERS_MAX = 64;
+const PARAMETERS_MAX = 256;
 
 export const genesisParticipant = tuple({
   key: publicKey,
@@ -116,11 +109,7 @@ export const genesisBody = tuple({
   fund: publicKey,
   arbiters: list(publicKey, 0, ARBITERS_MAX),
   /** Overrides by parameter number. Other parameters keep their defaults. */
-  parameters: list(
-    tuple({ number: integer(1, 65_535), value: parameterValueSchema }),
-    0,
-    PARAMETER_NAMES.length,
-  ),
+  parameters: list(tuple({ number: integer(1, 65_535), value: parameterValueSchema }), 0, PARAMETERS_MAX),
   /** L-30: the digest of the ledger secret. A public chain has none. */
   secretDigest: optional(digestSchema),
   /** L-18: the ledger version at height 0. */
@@ -199,7 +188,9 @@ export function isPrivateChain({
   channel,
   parameters: overrides,
 }: Pick<GenesisBody, "secretDigest" | "channel" | "parameters">): boolean {
-  const isOpen = overrides.some((it) => it.number === PARAMETERS.publicReads.number && it.value.value === 1);
+  const isOpen = overrides.some(
+    (it) => it.number === CHAIN_PARAMETERS.publicReads.number && it.value.value === 1,
+  );
   return channel !== undefined || (secretDigest !== undefined && !isOpen);
 }
 
@@ -227,14 +218,19 @@ export interface InitialState extends VerifiedGenesis {
 export type GenesisPorts = Omit<Chain, "chainId" | "secret" | "certificates">;
 
 /** The state entries at height 0. The body must be valid. */
-export function genesisWrites(ports: GenesisPorts, body: GenesisBody, digest: Digest): readonly Write[] {
+export function genesisWrites(
+  catalog: Catalog,
+  ports: GenesisPorts,
+  body: GenesisBody,
+  digest: Digest,
+): readonly Write[] {
   const overlay = new Overlay(new MemoryStore());
-  writeState(ports, body, digest, overlay);
+  writeState(catalog, ports, body, digest, overlay);
   overlay.commit();
   return overlay.takeChanges();
 }
 
-/** Validates a genesis except for its domains, whose code a light client does not load. */
+/** Validates a genesis except for its domains and parameters, which only `initialStateOf` knows. */
 export function verifyGenesis(ports: GenesisPorts, genesis: Genesis): Result<VerifiedGenesis, GenesisCode> {
   const code = validateGenesis(ports, genesis);
   if (code !== undefined) return reject(code);
@@ -254,7 +250,7 @@ export function verifyGenesis(ports: GenesisPorts, genesis: Genesis): Result<Ver
 }
 
 function trustPeriodOf({ parameters: overrides }: GenesisBody): Duration {
-  const { number, defaultValue } = PARAMETERS.trustPeriod;
+  const { number, defaultValue } = CHAIN_PARAMETERS.trustPeriod;
   const stored = overrides.find((it) => it.number === number)?.value;
   return stored?.kind === "duration" ? stored.value : defaultValue;
 }
@@ -272,7 +268,7 @@ function validateGenesis(ports: GenesisPorts, genesis: Genesis): GenesisCode | u
   const isUsable = (key: Uint8Array | undefined) => key === undefined || isUsableEncryptionKey(key);
   if (!body.validators.every((it) => isUsable(it.encryptionKey))) return "GENESIS_KEY";
   if (body.channel !== undefined && !isValidChannel(body, body.channel)) return "GENESIS_CHANNEL";
-  return validateReferences(body) ?? validateParameters(body) ?? validateProofs(ports, genesis);
+  return validateReferences(body) ?? validateProofs(ports, genesis);
 }
 
 function isUnique(names: readonly string[]): boolean {
@@ -291,6 +287,7 @@ function validateReferences(body: GenesisBody): GenesisCode | undefined {
   const codes = body.currencies.map((it) => it.code);
   if (!isUnique(codes) || !isUnique(body.arbiters.map(bytesToKey))) return "GENESIS_DUPLICATE";
   if (!body.participants.every((it) => isUnique(it.roles))) return "GENESIS_DUPLICATE";
+  if (!isUnique(body.parameters.map((it) => `${it.number}`))) return "GENESIS_DUPLICATE";
   // A legal entity may operate only one validator.
   const legalEntityOf = (key: Uint8Array) =>
     bytesToKey(must(byKey.get(bytesToKey(key)), "a referenced participant").legalDigest);
@@ -329,23 +326,6 @@ function isValidChannel(body: GenesisBody, channel: GenesisChannel): boolean {
   return isPrivate && hasTransfers && areOperators && lists.every(isUnique) && isAscending(main.validators);
 }
 
-function validateParameters(body: GenesisBody): GenesisCode | undefined {
-  if (!isUnique(body.parameters.map((it) => `${it.number}`))) return "GENESIS_DUPLICATE";
-  const overrides = new Map(body.parameters.map((it) => [it.number, it.value.value]));
-  const isFast = overrides.get(parameterOf("fastPeriods").number) === 1;
-  const names = parameterNamesAt(body.ledgerVersion);
-  const areValid = body.parameters.every(({ number, value }) => {
-    const name = names.find((it) => parameterOf(it).number === number);
-    return name !== undefined && isParameterValue(parameterAt(name, body.ledgerVersion), value, isFast);
-  });
-  const conflict = findParameterConflict((name) => {
-    const { number, defaultValue } = parameterAt(name, body.ledgerVersion);
-    // biome-ignore lint/nursery/noUnsafeTypeAssertion: a good value has its parameter's unit
-    return (overrides.get(number) ?? defaultValue) as ParameterValue<typeof name>;
-  });
-  return areValid && conflict === undefined ? undefined : "GENESIS_PARAMETER";
-}
-
 function validateProofs(
   { hasher, verifier }: GenesisPorts,
   { body, proofs }: Genesis,
@@ -376,7 +356,13 @@ function participantOf({ roles, ...entry }: GenesisParticipant, memberSince: Nan
   return newParticipant({ ...entry, roles: granted, status: "VERIFIED", memberSince });
 }
 
-function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest, overlay: Overlay): void {
+function writeState(
+  catalog: Catalog,
+  { hasher }: GenesisPorts,
+  body: GenesisBody,
+  digest: Digest,
+  overlay: Overlay,
+): void {
   const ids = new Map<string, Id<"acct">>();
   const idOf = (key: Uint8Array) => must(ids.get(bytesToKey(key)), "a genesis participant");
   const officeHolders = [
@@ -400,7 +386,7 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
   for (const { code, issuer, attestor, decimals } of body.currencies) {
     createCurrency(overlay, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
   }
-  updateDefaults(overlay, 1, body.ledgerVersion);
+  updateDefaults(catalog, overlay, 1, body.ledgerVersion);
   for (const { number, value } of body.parameters) overlay.put(parameters, number, value);
   overlay.put(enabledDomains, SINGLETON_KEY, body.domains);
   const modules = body.channel?.modules ?? [];

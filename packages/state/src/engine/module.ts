@@ -24,10 +24,7 @@ import {
   type Versioned,
 } from "@touchmark/core";
 import type { LedgerSecret } from "../merkle/ledger-secret.ts";
-import type { RefusalCode } from "../records/all.ts";
-import type { Manifest } from "../records/manifest.ts";
-import type { Parameter } from "../records/parameter-definitions.ts";
-import type { ParameterName, ParameterValue } from "../records/parameters.ts";
+import type { Catalog, CatalogPart, ParameterName, ParameterValue, RefusalCode } from "../records/catalog.ts";
 import type { ApprovalRequest, Outflow } from "../records/staff.ts";
 import type { Unit } from "../records/units.ts";
 import type { Keyspace, Visibility } from "../store/keyspace.ts";
@@ -96,6 +93,7 @@ export const DEFAULT_VIA: readonly Via[] = ["key", "session", "delegation"];
 export interface Context {
   /** L-9: its functions charge the quota, as do the methods below. */
   readonly chain: Chain;
+  readonly catalog: Catalog;
   /** L-59: has the ledger secret of this block. */
   readonly salts: SaltSource;
   readonly height: Height;
@@ -231,7 +229,7 @@ interface Handler<F extends Fields, E extends EventDefinition> {
   readonly fields: F;
   /** The preconditions and effects, in prose, for docs/reference/operations.md. */
   readonly description: string;
-  /** Every code that `run` can refuse with, other than COMMON_CODES. */
+  /** Every code that `run` can refuse with, other than the `commonCodes`. */
   readonly codes: readonly RefusalCode[];
   /** `EventOf` is derived from these types, so do not widen a list to `EventDefinition[]`. */
   readonly events: readonly E[];
@@ -332,22 +330,18 @@ export interface Lease {
 export const DOMAIN_PRESETS = ["factory", "marketplace"] as const;
 
 /** A business area, declared in `modules/NAME/domain.ts`. Every module belongs to exactly one. */
-export interface Domain<Name extends string = string, Modules extends readonly Module[] = readonly Module[]> {
-  readonly name: Name;
+export interface Domain extends CatalogPart {
+  readonly name: string;
   /** A network can do without it, so no required domain may depend on it. */
   readonly isOptional: boolean;
   /** The presets that include this optional domain. They must also include its dependencies. */
   readonly presets?: readonly (typeof DOMAIN_PRESETS)[number][];
   /** The domains whose code it imports, directly or through a shared library. `pnpm check` verifies the list. */
   readonly dependsOn: readonly string[];
-  readonly modules: Modules;
-  readonly manifests: readonly Manifest[];
-  readonly parameters: Readonly<Record<string, Parameter>>;
+  readonly modules: readonly Module[];
 }
 
-/** Keeps the types of the name and the modules, from which `DomainName`, `Op` and `EventOf` are derived. */
-export function domain<Name extends string, const Modules extends readonly Module[]>(
-  declaration: Domain<Name, Modules>,
-): Domain<Name, Modules> {
+/** Keeps the exact types of the declaration, from which `OpOf` and `KnownDomains` derive theirs. */
+export function domain<const D extends Domain>(declaration: D): D {
   return declaration;
 }

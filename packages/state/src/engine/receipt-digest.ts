@@ -16,53 +16,54 @@ import {
   withEncoded,
 } from "@touchmark/core";
 import { listRoot } from "../merkle/list-tree.ts";
+import { type Catalog, perCatalog } from "../records/catalog.ts";
 import { choice } from "../records/fields.ts";
 import { type ChainHasher, chainDigest, chainDigestOfParts, type SaltSource } from "./module.ts";
-import { codeSchema, EVENTS_MAX, type Receipt, refusalSchema } from "./receipt.ts";
-import type { Registry } from "./registry.ts";
+import { codeSchemaOf, EVENTS_MAX, type Receipt, refusalSchemaOf } from "./receipt.ts";
+import type { Ledger } from "./registry.ts";
 import { eventDigest, eventSalt, saltedDigest, saltOf } from "./salt.ts";
 
-export const RECEIPT_OUTCOME_FIELDS = {
-  kind: choice(["transaction", "timer"]),
-  /** The txid or the timer's id. */
-  cause: digestSchema,
-  /** The consensus timestamp or the timer's due time. */
-  time: Nanos.schema,
-  refusal: optional(tuple({ code: codeSchema, details: digestSchema })),
-} as const;
+export function receiptOutcomeFields(catalog: Catalog) {
+  return {
+    kind: choice(["transaction", "timer"]),
+    /** The txid or the timer's id. */
+    cause: digestSchema,
+    /** The consensus timestamp or the timer's due time. */
+    time: Nanos.schema,
+    refusal: optional(tuple({ code: codeSchemaOf(catalog), details: digestSchema })),
+  } as const;
+}
 
-export const receiptSummary = tuple({ ...RECEIPT_OUTCOME_FIELDS, events: list(digestSchema, 0, EVENTS_MAX) });
-export type ReceiptSummary = ValueOf<typeof receiptSummary>;
+export const receiptSummaryOf = perCatalog((catalog) =>
+  tuple({ ...receiptOutcomeFields(catalog), events: list(digestSchema, 0, EVENTS_MAX) }),
+);
+export type ReceiptSummary = ValueOf<ReturnType<typeof receiptSummaryOf>>;
 
 export function summarise(
   chain: SaltSource,
-  { eventSchema }: Pick<Registry, "eventSchema">,
+  { catalog, registry }: Ledger,
   receipt: Receipt,
 ): ReceiptSummary {
   const { kind, refusal } = receipt;
   const cause = kind === "transaction" ? receipt.txid : receipt.id;
   const time = kind === "transaction" ? receipt.time : receipt.due;
   const digestOf = (event: Uint8Array) => eventDigest(chain, eventSalt(chain, cause, event), event);
-  const events = receipt.events.map((event) => withEncoded(eventSchema, event, digestOf));
+  const events = receipt.events.map((event) => withEncoded(registry.eventSchema, event, digestOf));
   if (refusal === undefined) return { kind, cause, time, refusal, events };
-  const bytes = encode(refusalSchema, refusal);
+  const bytes = encode(refusalSchemaOf(catalog), refusal);
   const details = saltedDigest(chain, "refusal", saltOf(chain, "refusal", cause, bytes), bytes);
   return { kind, cause, time, refusal: { code: refusal.code, details }, events };
 }
 
-export function receiptDigest(chain: ChainHasher, summary: ReceiptSummary): Digest {
-  return withEncoded(receiptSummary, summary, (bytes) => chainDigest(chain, "receipt", bytes));
+export function receiptDigest(chain: ChainHasher, catalog: Catalog, summary: ReceiptSummary): Digest {
+  return withEncoded(receiptSummaryOf(catalog), summary, (bytes) => chainDigest(chain, "receipt", bytes));
 }
 
 /** The concatenated digests of a block's receipts. */
-export function receiptDigests(
-  chain: SaltSource,
-  registry: Pick<Registry, "eventSchema">,
-  receipts: readonly Receipt[],
-): Uint8Array {
+export function receiptDigests(chain: SaltSource, ledger: Ledger, receipts: readonly Receipt[]): Uint8Array {
   const digests = new Uint8Array(receipts.length * DIGEST_BYTES);
   for (const [i, receipt] of receipts.entries())
-    digests.set(receiptDigest(chain, summarise(chain, registry, receipt)), i * DIGEST_BYTES);
+    digests.set(receiptDigest(chain, ledger.catalog, summarise(chain, ledger, receipt)), i * DIGEST_BYTES);
   return digests;
 }
 

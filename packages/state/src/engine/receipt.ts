@@ -18,45 +18,50 @@ import {
   variant,
   where,
 } from "@touchmark/core";
-import { derived, REFUSALS, type RefusalCode } from "../records/all.ts";
+import { type Catalog, perCatalog, type RefusalCode } from "../records/catalog.ts";
 import { isCustomNumber, numberedCode, numberInCode } from "../records/custom.ts";
 import type { Refusal, RefusalDetails } from "./refusal.ts";
-import type { Named, Registry } from "./registry.ts";
+import type { Ledger, Named } from "./registry.ts";
 import { OPS_MAX } from "./transaction.ts";
 
-const codeNames = derived(() => new Map(REFUSALS.map(({ number, code }) => [number, code])));
-const codeNumbers = derived(
-  () => new Map<unknown, number>(REFUSALS.map(({ code, number }) => [code, number])),
+const codeNames = perCatalog(({ refusals }) => new Map(refusals.map(({ number, code }) => [number, code])));
+const codeNumbers = perCatalog(
+  ({ refusals }) => new Map<unknown, number>(refusals.map(({ code, number }) => [code, number])),
 );
 
 const CODE_MAX = 65_535;
-const codeNumber = where(integer(1, CODE_MAX), (number) => codeNames().has(number) || isCustomNumber(number));
 
 /** N-475: the name under which every client can encode the code, with or without its module. */
-export function portableCode(code: RefusalCode): RefusalCode {
-  const number = codeNumbers().get(code) ?? 0;
+export function portableCode(catalog: Catalog, code: RefusalCode): RefusalCode {
+  const number = codeNumbers(catalog).get(code) ?? 0;
   return isCustomNumber(number) ? numberedCode(number) : code;
 }
 
-const allCodeNames = derived(() => [...new Set(REFUSALS.flatMap(({ code }) => [code, portableCode(code)]))]);
+const allCodeNames = perCatalog((catalog) => [
+  ...new Set(catalog.refusals.flatMap(({ code }) => [code, portableCode(catalog, code)])),
+]);
 
-/** Encodes a refusal code as its number. */
-export const codeSchema: Schema<RefusalCode> = {
-  maxBytes: codeNumber.maxBytes,
-  maxVersion: 1,
-  previous: undefined,
-  shape: {
-    kind: "choice",
-    get names() {
-      return allCodeNames();
+/** Encodes a refusal code as its number. The schema follows changes of the custom modules. */
+export function codeSchemaOf(catalog: Catalog): Schema<RefusalCode> {
+  const codeNumber = where(integer(1, CODE_MAX), (it) => codeNames(catalog).has(it) || isCustomNumber(it));
+  return {
+    maxBytes: codeNumber.maxBytes,
+    maxVersion: 1,
+    previous: undefined,
+    shape: {
+      kind: "choice",
+      get names() {
+        return allCodeNames(catalog);
+      },
     },
-  },
-  read(reader) {
-    const number = codeNumber.read(reader);
-    return codeNames().get(number) ?? numberedCode(number);
-  },
-  write: (writer, value) => codeNumber.write(writer, codeNumbers().get(value) ?? numberInCode(value) ?? 0),
-};
+    read(reader) {
+      const number = codeNumber.read(reader);
+      return codeNames(catalog).get(number) ?? numberedCode(number);
+    },
+    write: (writer, value) =>
+      codeNumber.write(writer, codeNumbers(catalog).get(value) ?? numberInCode(value) ?? 0),
+  };
+}
 
 const DATA_TEXT_MAX = 256;
 const DATA_BYTES_MAX = 64;
@@ -71,13 +76,21 @@ const dataValue = variant({
 });
 type DataValue = ValueOf<typeof dataValue>;
 
-export const refusalSchema = tuple({
-  code: codeSchema,
+export interface RefusalRecord {
+  readonly code: RefusalCode;
   /** The refused operation. Undefined if the transaction was refused before any operation ran. */
-  opIndex: optional(integer(0, OPS_MAX - 1)),
-  data: list(tuple({ name: text(1, 32), value: dataValue }), 0, DATA_MAX),
-});
-export type RefusalRecord = ValueOf<typeof refusalSchema>;
+  readonly opIndex: number | undefined;
+  readonly data: readonly { readonly name: string; readonly value: DataValue }[];
+}
+
+export const refusalSchemaOf = perCatalog(
+  (catalog): Schema<RefusalRecord> =>
+    tuple({
+      code: codeSchemaOf(catalog),
+      opIndex: optional(integer(0, OPS_MAX - 1)),
+      data: list(tuple({ name: text(1, 32), value: dataValue }), 0, DATA_MAX),
+    }),
+);
 
 /** Strings in refusal details are truncated to this many characters. A character takes at most four bytes. */
 const DATA_CHARACTERS_MAX = DATA_TEXT_MAX / 4;
@@ -126,13 +139,13 @@ export type Receipt =
       readonly events: readonly Named[];
     };
 
-export function receiptSchema(registry: Registry): Schema<Receipt> {
+export function receiptSchema({ catalog, registry }: Ledger): Schema<Receipt> {
   assert(
     registry.eventSchema.maxBytes <= EVENT_BYTES_MAX,
     `an event must fit in ${EVENT_BYTES_MAX} bytes: replace long fields with digests`,
   );
   const outcome = {
-    refusal: optional(refusalSchema),
+    refusal: optional(refusalSchemaOf(catalog)),
     events: list(registry.eventSchema, 0, EVENTS_MAX),
   };
   return variant({
@@ -150,15 +163,15 @@ export interface ReceiptStatus {
 export type ReceiptHeader<Kind = Receipt> = Kind extends Receipt ? Omit<Kind, "events"> : never;
 
 /** N-390: receipts and events are stored apart, and refer to each other by their indexes in the block. */
-export function storedSchemas(registry: Registry) {
+export function storedSchemas(ledger: Ledger) {
   const index = integer(0, Number.MAX_SAFE_INTEGER);
   return {
     receipt: tuple({
-      receipt: receiptSchema(registry),
+      receipt: receiptSchema(ledger),
       firstEvent: index,
       eventCount: integer(0, EVENTS_MAX),
     }),
-    event: tuple({ receipt: index, event: registry.eventSchema }),
+    event: tuple({ receipt: index, event: ledger.registry.eventSchema }),
   };
 }
 export type StoredSchemas = ReturnType<typeof storedSchemas>;

@@ -1,10 +1,10 @@
-import { REFUSALS, type RefusalCode } from "../records/all.ts";
+import { perCatalog, type RefusalCode } from "../records/catalog.ts";
 
 /** The codes that any operation can refuse with, without listing them in `codes`. */
-export const COMMON_CODES: readonly RefusalCode[] = [
+export const commonCodes = perCatalog(({ refusals }): readonly RefusalCode[] => [
   "CLOSED",
-  ...REFUSALS.filter(({ number }) => number >= 20 && number < 100).map((it) => it.code),
-];
+  ...refusals.filter(({ number }) => number >= 20 && number < 100).map((it) => it.code),
+]);
 
 /** Details are hashed into the receipt, so keep them short. Pass ids and digests as bytes. */
 export type RefusalDetails = Readonly<Record<string, string | number | bigint | boolean | Uint8Array>>;

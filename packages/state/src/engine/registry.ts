@@ -18,6 +18,7 @@ import {
   valueAt,
   variant,
 } from "@touchmark/core";
+import type { Catalog } from "../records/catalog.ts";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { countSchema } from "../records/fields.ts";
 import { assertUnique } from "../records/manifest.ts";
@@ -69,6 +70,15 @@ export interface Registry {
   readonly optionalDomains: readonly Domain[];
   /** L-60: by operation name, the optional domain that must be enabled. Other operations have no entry. */
   readonly neededDomains: ReadonlyMap<string, string>;
+}
+
+/** Everything that the engine knows about the rules of a chain. `createLedger` assembles it from the domains. */
+export interface Ledger {
+  readonly domains: readonly Domain[];
+  readonly catalog: Catalog;
+  readonly registry: Registry;
+  /** Every keyspace with its schemas and visibility. For the engine's own, the catalog has only names and numbers. */
+  readonly keyspaces: readonly Keyspace<unknown, unknown>[];
 }
 
 const timerKey = tuple({ due: Nanos.schema, id: digestSchema });

@@ -35,7 +35,7 @@ import type { Chain, Operation } from "./module.ts";
 import { type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
 import { Refusal, refuse } from "./refusal.ts";
-import type { Named, Registry } from "./registry.ts";
+import type { Ledger, Named } from "./registry.ts";
 import { finishStaffTransaction, STAFF_CHECK } from "./staff.ts";
 import type { TimerRunner } from "./timers/timer-runner.ts";
 import type { Transaction } from "./transaction.ts";
@@ -43,7 +43,7 @@ import { isWithdrawn, requiredVersion } from "./versions.ts";
 
 interface RunnerDependencies {
   readonly overlay: Overlay;
-  readonly registry: Registry;
+  readonly ledger: Ledger;
   readonly chain: Chain;
   readonly context: RunContext;
   readonly recent: RecentTransactions;
@@ -77,12 +77,12 @@ class SignatureCollector {
   readonly context: RunContext;
   private signatures: SignedItem[] = [];
 
-  constructor({ overlay, registry, chain }: RunnerDependencies) {
+  constructor({ overlay, ledger, chain }: RunnerDependencies) {
     const verify = (item: SignedItem): never => {
       this.signatures.push(item);
       return refuse("PROOF_INVALID");
     };
-    this.context = new RunContext(overlay, registry, {
+    this.context = new RunContext(overlay, ledger, {
       ...chain,
       verifier: { verify, verifyBatch: (items) => Uint8Array.from(items, verify) },
     });
@@ -181,10 +181,10 @@ export class Runner {
     { transaction, time }: TimedTransaction,
     pending: Map<string, number>,
   ): readonly SignedItem[] {
-    const { context, overlay, registry } = this.deps;
+    const { context, overlay, ledger } = this.deps;
     const { ops, sender, chainId } = transaction;
     const verifiesChip = ops.some(
-      (op) => valueAt(registry.operation(op.kind).verifiesChip, context.version) === true,
+      (op) => valueAt(ledger.registry.operation(op.kind).verifiesChip, context.version) === true,
     );
     if (!verifiesChip || chainId !== context.chain.chainId) return NO_SIGNATURES;
     // A sender that is over its quota must not be able to cause signature verifications.
@@ -200,7 +200,7 @@ export class Runner {
     this.dryRunWork.add(company, charged, this.minCostOf(transaction));
     this.collector.context.beginTransaction(transaction, time, actor);
     return ops.flatMap((op, opIndex) => {
-      const operation = registry.operation(op.kind);
+      const operation = ledger.registry.operation(op.kind);
       const isPermitted = () => checkOperation(this.deps, operation, op, actor) === undefined;
       return valueAt(operation.verifiesChip, context.version) === true
         ? this.collector.collect(operation, op, opIndex, isPermitted)
@@ -215,7 +215,7 @@ export class Runner {
     charged: Charged,
     work: BlockWork,
   ): Admission | Refusal {
-    const { context, overlay, recent, registry } = this.deps;
+    const { context, overlay, recent, ledger } = this.deps;
     const { sender, at, validUntil, ops } = transaction;
     if (recent.isReplay(sender, at)) return new Refusal("REPLAYED", { at });
     if (now < subtractNanos(at, context.parameter("skew"))) return new Refusal("NOT_YET_VALID", { at });
@@ -231,7 +231,7 @@ export class Runner {
     const group = groupOf(participant);
     const usage = this.usageOf(charged, participant, group, sender);
     // L-9: an essential operation must complete at any size, however small the quota is.
-    const isEssential = isSingleEssential(registry, ops, context.version);
+    const isEssential = isSingleEssential(ledger.registry, ops, context.version);
     const minCost = this.minCostOf(transaction);
     if (usage.used + (isEssential ? 1 : minCost) > usage.max) return new Refusal("QUOTA", usage);
     const company = companyOf(charged, participant);
@@ -271,11 +271,11 @@ export class Runner {
 
   /** L-9: the cost that is known before the operations run. */
   private minCostOf({ ops, bytes }: Transaction): number {
-    const { context, registry } = this.deps;
+    const { context, ledger } = this.deps;
     let cost = 0;
     for (const { kind } of ops)
       cost +=
-        valueAt(registry.operation(kind).verifiesChip, context.version) === true
+        valueAt(ledger.registry.operation(kind).verifiesChip, context.version) === true
           ? context.work.prices.chipOperationUnits
           : 1;
     return Math.max(cost, context.work.costOfBytes(bytes));
@@ -314,7 +314,7 @@ export class Runner {
   }
 }
 
-type OperationDependencies = Pick<RunnerDependencies, "overlay" | "registry" | "context">;
+type OperationDependencies = Pick<RunnerDependencies, "overlay" | "ledger" | "context">;
 
 interface Failure {
   readonly refusal: Refusal;
@@ -324,7 +324,7 @@ interface Failure {
 
 /** Checks and runs a transaction's operations. After a refusal, the caller must roll back their writes. */
 export function runAll(deps: OperationDependencies, ops: readonly Named[]): Failure | undefined {
-  const { context, registry } = deps;
+  const { context, ledger } = deps;
   context.hasCap = ops.some((it) => it.kind === "pay.cap");
   for (const [opIndex, op] of ops.entries()) {
     const refusal = runOperation(deps, op, opIndex, must(context.actor, "the actor of a transaction"));
@@ -333,7 +333,7 @@ export function runAll(deps: OperationDependencies, ops: readonly Named[]): Fail
   const { actor, staffEffects } = context;
   if (actor?.staffRoles === undefined) return undefined;
   const refusal = context.runHandler(STAFF_CHECK, () =>
-    finishStaffTransaction(context, registry, actor, ops, staffEffects),
+    finishStaffTransaction(context, ledger.registry, actor, ops, staffEffects),
   );
   return refusal && { refusal, opIndex: undefined };
 }
@@ -344,8 +344,8 @@ function runOperation(
   opIndex: number,
   actor: Actor,
 ): Refusal | undefined {
-  const { context, registry } = deps;
-  const operation = registry.operation(op.kind);
+  const { context, ledger } = deps;
+  const operation = ledger.registry.operation(op.kind);
   let denial: Refusal | undefined;
   context.beginOperation(opIndex, operation.events);
   // L-50: the permission check calls the operation's `objects`, which can fault too.
@@ -363,14 +363,14 @@ function runOperation(
 }
 
 function checkOperation(
-  { overlay, registry, context }: OperationDependencies,
+  { overlay, ledger, context }: OperationDependencies,
   operation: Operation,
   op: Named,
   actor: Actor,
 ): Refusal | undefined {
-  if (requiredVersion(registry, op) > context.version) return new Refusal("KIND_NOT_ACTIVE", {});
+  if (requiredVersion(ledger.registry, op) > context.version) return new Refusal("KIND_NOT_ACTIVE", {});
   // L-60: a domain that was never enabled holds no money, so even its always-allowed operations are refused.
-  const domain = registry.neededDomains.get(op.kind);
+  const domain = ledger.registry.neededDomains.get(op.kind);
   if (domain !== undefined && !hasOptionalDomain(overlay, domain))
     return new Refusal("DOMAIN_DISABLED", { domain });
   // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.

@@ -29,11 +29,17 @@ import { type BuildListener, buildTree } from "../merkle/build.ts";
 import { stateRootSchema, toStateRoot } from "../merkle/digest.ts";
 import type { TreeKeying } from "../merkle/entry-hasher.ts";
 import type { Paging } from "../merkle/page-store.ts";
-import { KEYSPACE_NUMBERS } from "../records/all.ts";
+import type { Catalog } from "../records/catalog.ts";
 import { type SavedCommitment, savedCommitment, TreeCommitment } from "../store/commitment.ts";
 import { decodeStored, numberOfKey } from "../store/keyspace.ts";
-import { type Reader, readAll, type SnapshotStore, viewOf, type Write } from "../store/store.ts";
-import { allEntries } from "./all-entries.ts";
+import {
+  type Reader,
+  readAll,
+  type SnapshotStore,
+  type StoredEntry,
+  viewOf,
+  type Write,
+} from "../store/store.ts";
 import type { AppliedBlock } from "./engine.ts";
 import { recent, recentListDigest } from "./recent-transactions.ts";
 import { nextSaltSource, type SecretHolder, saltSourceAt } from "./secret-rotation.ts";
@@ -106,8 +112,13 @@ function catchUp(commitment: TreeCommitment, reader: Reader, { root }: StateHead
   return equalBytes(commitment.root, root);
 }
 
-function entryKeysOf(batch: readonly Write[]): readonly Uint8Array[] {
-  const numbers = new Set(KEYSPACE_NUMBERS);
+/** Every state entry, in ascending key order. */
+export function* allEntries(catalog: Catalog, reader: Reader): Iterable<StoredEntry> {
+  for (const number of catalog.keyspaceNumbers) yield* reader.entries(number);
+}
+
+function entryKeysOf(catalog: Catalog, batch: readonly Write[]): readonly Uint8Array[] {
+  const numbers = new Set(catalog.keyspaceNumbers);
   return batch.map(({ key }) => key).filter((key) => numbers.has(numberOfKey(key)));
 }
 
@@ -159,6 +170,7 @@ export class StateStore {
   readonly reader: Reader;
   /** T-17: whether `open` built the tree again, because its saved pages were missing or damaged. */
   hasRebuiltTree = false;
+  private readonly catalog: Catalog;
   private readonly paging: Paging | undefined;
   private current: StateHead;
   /** Each releases the pages of one flush, oldest first. */
@@ -167,7 +179,14 @@ export class StateStore {
   private lastSave: TreeSave | undefined;
   private openPin: { readonly saved: SavedCommitment; readonly commitment: TreeCommitment } | undefined;
 
-  private constructor(store: SnapshotStore, commitment: TreeCommitment, head: StateHead, paging?: Paging) {
+  private constructor(
+    catalog: Catalog,
+    store: SnapshotStore,
+    commitment: TreeCommitment,
+    head: StateHead,
+    paging?: Paging,
+  ) {
+    this.catalog = catalog;
     this.store = store;
     this.commitment = commitment;
     this.reader = checkedReader(store, commitment);
@@ -177,16 +196,17 @@ export class StateStore {
 
   /** L-20: writes the genesis state to an empty store. */
   static create(
+    catalog: Catalog,
     chain: TreeKeying,
     store: SnapshotStore,
     writes: readonly Write[],
     paging?: Paging,
   ): StateStore {
-    assert(isEmpty(store), "the genesis state must be written to an empty store");
+    assert(isEmpty(catalog, store), "the genesis state must be written to an empty store");
     const commitment = new TreeCommitment(chain, paging);
     const head = { height: Height.of(0), root: toStateRoot(commitment.update(writes)) };
     store.write([...writes, headWrite(head)]);
-    return new StateStore(store, commitment, head, paging);
+    return new StateStore(catalog, store, commitment, head, paging);
   }
 
   /**
@@ -194,13 +214,14 @@ export class StateStore {
    * Otherwise this builds the tree from all entries, and compares the roots.
    */
   static open(
+    catalog: Catalog,
     chain: SecretHolder,
     store: SnapshotStore,
     { paging, onProgress }: OpenOptions = {},
   ): Result<StateStore, StateCode> {
     const head = headOf(store);
     if (readImportProgress(store) !== undefined) return reject("STATE_UNFINISHED");
-    if (head === undefined) return isEmpty(store) ? reject("STATE_NONE") : reject("STATE_DAMAGED");
+    if (head === undefined) return isEmpty(catalog, store) ? reject("STATE_NONE") : reject("STATE_DAMAGED");
     const { height } = head;
     const salts = saltSourceAt(chain, viewOf(store), height);
     if (salts === undefined) return reject("STATE_SECRET", { height });
@@ -212,14 +233,15 @@ export class StateStore {
     const opened = found && catchUp(found, store, head) ? found : undefined;
     if (opened === undefined) paging?.pages.releaseBefore(paging.pages.end);
     const commitment =
-      opened ?? new TreeCommitment(salts, paging, buildTree(salts, allEntries(store), paging, onProgress));
+      opened ??
+      new TreeCommitment(salts, paging, buildTree(salts, allEntries(catalog, store), paging, onProgress));
     if (!equalBytes(commitment.root, head.root)) return reject("STATE_DAMAGED", { height });
     for (const [listHeight, digest] of readAll(store, recent)) {
       const list = store.get(listKey(listHeight));
       const isValid = list !== undefined && equalBytes(recentListDigest(chain, list), digest);
       if (!isValid) return reject("STATE_DAMAGED", { height, list: listHeight });
     }
-    const state = new StateStore(store, commitment, head, paging);
+    const state = new StateStore(catalog, store, commitment, head, paging);
     state.hasRebuiltTree = paging !== undefined && saved !== undefined && opened === undefined;
     if (opened && paging) state.flushed.push(paging.pages.retainFrom(0));
     paging?.pages.releaseBefore(commitment.oldestPage);
@@ -271,7 +293,7 @@ export class StateStore {
     const { lastSave, commitment } = this;
     const mayDefer = lastSave?.keying === commitment.keying;
     const record = mayDefer ? CHANGED_KEYS[lastSave.laterFlushes++] : undefined;
-    if (record !== undefined) return [{ key: record, value: packList(entryKeysOf(batch)) }];
+    if (record !== undefined) return [{ key: record, value: packList(entryKeysOf(this.catalog, batch)) }];
     const removals = CHANGED_KEYS.map((key) => ({ key, value: undefined }));
     return [this.saveTree(decodeStored(stateHead, written, "the state head")), ...removals];
   }
@@ -303,7 +325,11 @@ export class StateStore {
     const reader = this.store.pin();
     const { keying, oldestPage } = this.commitment;
     if (paging === undefined) {
-      const commitment = new TreeCommitment(keying, undefined, buildTree(keying, allEntries(this.store)));
+      const commitment = new TreeCommitment(
+        keying,
+        undefined,
+        buildTree(keying, allEntries(this.catalog, this.store)),
+      );
       return { head, reader, commitment, release: () => reader.release() };
     }
     const { pages } = paging;
@@ -364,8 +390,8 @@ function checkedReader(store: Reader, commitment: TreeCommitment): Reader {
 }
 
 /** The writes that turn `from` into `to`, including the recent-transaction lists and the head. */
-export function* diffStores(from: Reader, to: Reader): Iterable<Write> {
-  for (const number of KEYSPACE_NUMBERS) {
+export function* diffStores(catalog: Catalog, from: Reader, to: Reader): Iterable<Write> {
+  for (const number of catalog.keyspaceNumbers) {
     const target = to.entries(number)[Symbol.iterator]();
     let next = target.next();
     for (const { key, value } of from.entries(number)) {
@@ -387,8 +413,8 @@ export function* diffStores(from: Reader, to: Reader): Iterable<Write> {
 }
 
 /** Whether the store has no entries and no metadata. */
-export function isEmpty(store: Reader): boolean {
+export function isEmpty(catalog: Catalog, store: Reader): boolean {
   if (headOf(store) !== undefined || readImportProgress(store) !== undefined) return false;
-  for (const _ of allEntries(store)) return false;
+  for (const _ of allEntries(catalog, store)) return false;
   return true;
 }

@@ -1,6 +1,6 @@
 /** Answers questions about rights from the declarations of the ledger's operations and manifests. */
 import { valueAt } from "@touchmark/core";
-import { derived, MANIFESTS } from "../records/all.ts";
+import { catalog, derived } from "../records/all.ts";
 import { type Rights, staffAccess } from "../store/rights.ts";
 import {
   AUDIT_READS,
@@ -37,7 +37,7 @@ function rightsIn(areas: readonly StaffArea[]): RoleRights {
   const key = distinct.join();
   const rights =
     rightsByAreas().get(key) ??
-    combined(distinct.flatMap((area) => MANIFESTS.map((it) => it.staffAreas?.[area])));
+    combined(distinct.flatMap((area) => catalog.manifests.map((it) => it.staffAreas?.[area])));
   rightsByAreas().set(key, rights);
   return rights;
 }

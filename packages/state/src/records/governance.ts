@@ -31,6 +31,7 @@ import {
 } from "@touchmark/core";
 import { keyspace, SINGLETON_SCHEMA } from "../store/keyspace.ts";
 import { isAmong, membersAnd, recordParties } from "../store/visibility.ts";
+import type { ParameterName } from "./catalog.ts";
 import { memberRequest } from "./channels.ts";
 import { customModuleEntry } from "./custom.ts";
 import { domainNameSchema } from "./enabled-domains.ts";
@@ -39,7 +40,6 @@ import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
 import { acct, participants, publicKey, roleSchema } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { parameterValueSchema, RAISED_LIMIT_FIELDS } from "./parameter-definitions.ts";
-import type { ParameterName } from "./parameters.ts";
 
 // G-2, G-5: the actions that can be proposed, with the threshold, delay and veto rule of each. Action numbers
 // are part of the wire format: never change or reuse one.

@@ -1,13 +1,15 @@
 import { assert, Duration, integer, MINUTE, SECOND } from "@touchmark/core";
-import { ALL_PARAMETERS } from "../manifests.ts";
 import { keyspace, type StateView } from "../store/keyspace.ts";
 import { ENGINE_KEYSPACES } from "./engine.ts";
+import { governanceParameters } from "./governance-parameters.ts";
+import { identityParameters } from "./identity-parameters.ts";
 import {
-  type DurationParameter,
+  engineParameters,
   type Parameter,
   parameterValueSchema,
   type StoredParameter,
 } from "./parameter-definitions.ts";
+import { paymentsParameters } from "./payments-parameters.ts";
 
 /** How long consensus remembers a transaction. A transaction valid for longer could run twice. */
 export const TIMESTAMP_TTL: Duration = Duration.of(5n * MINUTE);
@@ -15,29 +17,16 @@ export const TIMESTAMP_TTL: Duration = Duration.of(5n * MINUTE);
 /** L-9: the length of the sliding window over which quotas are counted. */
 export const QUOTA_PERIOD: Duration = Duration.of(20n * SECOND);
 
-export const PARAMETERS = ALL_PARAMETERS satisfies Readonly<Record<string, Parameter>>;
-
-export type ParameterName = keyof typeof PARAMETERS;
-export type ParameterValue<Name extends ParameterName> = (typeof PARAMETERS)[Name] extends DurationParameter
-  ? Duration
-  : number;
-export type DurationName = {
-  [N in ParameterName]: ParameterValue<N> extends Duration ? N : never;
-}[ParameterName];
-
-export const PARAMETER_NAMES: readonly ParameterName[] = Object.keys(PARAMETERS).filter(isParameterName);
-
-export function isParameterName(name: string): name is ParameterName {
-  return Object.hasOwn(PARAMETERS, name);
-}
-
-export function parameterOf(name: ParameterName): Parameter {
-  return PARAMETERS[name];
-}
+/** The parameters that every ledger has. */
+export const CHAIN_PARAMETERS = {
+  ...engineParameters,
+  ...identityParameters,
+  ...paymentsParameters,
+  ...governanceParameters,
+} as const;
 
 /** L-1022: the parameter with the default and the bounds of a ledger version. */
-export function parameterAt(name: ParameterName, version: number): Parameter {
-  const parameter = parameterOf(name);
+export function parameterAt(parameter: Parameter, version: number): Parameter {
   return Object.assign({ ...parameter }, parameter.at(version));
 }
 
@@ -53,7 +42,7 @@ export const parameters = keyspace(
 export const FAST_PERIOD_MIN: Duration = SECOND;
 
 export function hasFastPeriods(state: Pick<StateView, "get">): boolean {
-  return state.get(parameters, PARAMETERS.fastPeriods.number)?.value === 1;
+  return state.get(parameters, CHAIN_PARAMETERS.fastPeriods.number)?.value === 1;
 }
 
 const FAST_JOINING_PERIOD = Duration.of(5n * SECOND);
@@ -74,37 +63,8 @@ export function isParameterValue(parameter: Parameter, stored: StoredParameter, 
   return stored.kind === unit && stored.value >= parameterMin(parameter, isFast) && stored.value <= max;
 }
 
-const NUMBERS = new Set(PARAMETER_NAMES.map((name) => parameterOf(name).number));
-assert(NUMBERS.size === PARAMETER_NAMES.length, "parameter numbers must be unique");
-for (const name of PARAMETER_NAMES) {
-  const { defaultValue, min, max } = parameterOf(name);
-  assert(defaultValue >= min && defaultValue <= max, `the default of ${name} must be within its bounds`);
-}
 // L-4: replay protection lasts for TIMESTAMP_TTL, so no transaction may stay valid for longer.
 assert(
-  PARAMETERS.window.max + PARAMETERS.skew.max <= TIMESTAMP_TTL,
+  CHAIN_PARAMETERS.window.max + CHAIN_PARAMETERS.skew.max <= TIMESTAMP_TTL,
   "the maximum window plus the maximum skew must not exceed TIMESTAMP_TTL",
 );
-
-// L-17: constraints between parameters. Genesis and every change are checked against them, so that a vote
-// cannot make the chain unusable.
-
-type Lookup = <Name extends ParameterName>(name: Name) => ParameterValue<Name>;
-
-interface Constraint {
-  readonly name: string;
-  holds(get: Lookup): boolean;
-}
-
-const CONSTRAINTS: readonly Constraint[] = [
-  { name: "window + skew ≤ timestamp TTL", holds: (get) => get("window") + get("skew") <= TIMESTAMP_TTL },
-  { name: "windowMin ≤ windowMax", holds: (get) => get("windowMin") <= get("windowMax") },
-  // Otherwise no order or RFQ could be placed.
-  { name: "windowMax ≤ deadlineMax", holds: (get) => get("windowMax") <= get("deadlineMax") },
-  { name: "revealMin ≤ deadlineMax", holds: (get) => get("revealMin") <= get("deadlineMax") },
-];
-
-/** The name of the first violated constraint, if any. */
-export function findParameterConflict(get: Lookup): string | undefined {
-  return CONSTRAINTS.find((it) => !it.holds(get))?.name;
-}

@@ -38,7 +38,7 @@ import { type ChunkCode, ChunkSequence, FIRST_KEY_HASH } from "../merkle/chunk.t
 import { EntryHasher } from "../merkle/entry-hasher.ts";
 import type { Paging } from "../merkle/page-store.ts";
 import { StateTree } from "../merkle/tree.ts";
-import { derived, KEYSPACE_NUMBERS } from "../records/all.ts";
+import { type Catalog, perCatalog } from "../records/catalog.ts";
 import { isCustomNumber } from "../records/custom.ts";
 import { numberOfKey } from "../store/keyspace.ts";
 import { readAll, type Store, type Write } from "../store/store.ts";
@@ -61,9 +61,10 @@ export type ImportCode =
   | "LIST_TOO_LONG"
   | "LIST_DIGEST";
 
-const knownNumbers = derived(() => new Set(KEYSPACE_NUMBERS));
+const knownNumbers = perCatalog((it) => new Set(it.keyspaceNumbers));
 
 export class SnapshotImport {
+  private readonly catalog: Catalog;
   private readonly chain: SecretHolder;
   private readonly store: Store;
   private readonly head: StateHead;
@@ -78,9 +79,16 @@ export class SnapshotImport {
   /** The tree of the imported entries. Without it, `StateStore.open` has to scan them. */
   private readonly tree: StateTree | undefined;
 
-  private constructor(chain: SecretHolder, store: Store, head: StateHead, paging: Paging | undefined) {
+  private constructor(
+    catalog: Catalog,
+    chain: SecretHolder,
+    store: Store,
+    head: StateHead,
+    paging: Paging | undefined,
+  ) {
     const progress = readImportProgress(store);
     const saved = readSavedTree(store);
+    this.catalog = catalog;
     this.chain = chain;
     this.store = store;
     this.head = head;
@@ -97,16 +105,17 @@ export class SnapshotImport {
    * builds the tree. The new pages must then be durable before a write of the store is (T-15).
    */
   static begin(
+    catalog: Catalog,
     chain: SecretHolder,
     store: Store,
     head: StateHead,
     paging?: Paging,
   ): Result<SnapshotImport, ImportCode> {
-    if (isEmpty(store)) store.write([progressWrite(head, FIRST_KEY_HASH)]);
+    if (isEmpty(catalog, store)) store.write([progressWrite(head, FIRST_KEY_HASH)]);
     const unfinished = readImportProgress(store)?.head;
     const stored = unfinished ?? headOf(store);
     if (stored?.height === head.height && equalBytes(stored.root, head.root))
-      return new SnapshotImport(chain, store, head, paging);
+      return new SnapshotImport(catalog, chain, store, head, paging);
     return unfinished ? reject("IMPORT_OTHER", { height: unfinished.height }) : reject("IMPORT_NOT_EMPTY");
   }
 
@@ -170,7 +179,7 @@ export class SnapshotImport {
   /** T-9: verifies the chunk and advances the sequence. Returns the rejection, if any. */
   private verify({ proof, leaves }: SnapshotChunk, hasher: EntryHasher) {
     // N-1020: only the complete state says which custom modules it needs.
-    const isKnown = (number: number) => knownNumbers().has(number) || isCustomNumber(number);
+    const isKnown = (number: number) => knownNumbers(this.catalog).has(number) || isCustomNumber(number);
     const unknown = leaves.find(({ key }) => !isKnown(numberOfKey(key)));
     // The proof comes first, so that a forged entry cannot pass for a newer ledger version (N-372).
     const sequence =

@@ -1,9 +1,9 @@
 import { DAY, Duration, MINUTE, must, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
+import { PARAMETERS } from "../../src/records/all.ts";
 import { licences } from "../../src/records/licences.ts";
 import type { Terms } from "../../src/records/orders.ts";
-import { PARAMETERS } from "../../src/records/parameters.ts";
 import { units } from "../../src/records/units.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
 import { contractOfferOp } from "../modules/contracts/contract-fixture.ts";

@@ -3,6 +3,7 @@ import { DAY, Duration, ID_BYTES, type Id, must, Nanos, toId } from "@touchmark/
 import { beforeEach, describe, expect, test } from "vitest";
 import { previewOperations } from "../../src/engine/preview.ts";
 import type { Named } from "../../src/engine/registry.ts";
+import { manufacturingLedger } from "../../src/modules/all.ts";
 import { acknowledgementOfUnit } from "../../src/modules/unit-lifecycle/unit-warnings.ts";
 import { type CertificateSubject, formerOwners, RAPID_OWNERS_MAX } from "../../src/records/certification.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
@@ -156,7 +157,13 @@ test("Q-5 a preview that cannot read former owners predicts a transfer, and refu
     return store.get(key);
   };
   const preview = (by: string, op: Named) => {
-    const request = { registry, chain, sender: keyOf(by), for: undefined, ops: [op] };
+    const request = {
+      ledger: { ...manufacturingLedger, registry },
+      chain,
+      sender: keyOf(by),
+      for: undefined,
+      ops: [op],
+    };
     return previewOperations({ get }, { ...request, now: it.ledger.now, validFor: Duration.of(0n) }).kind;
   };
   const accept = { kind: "machine.accept", machine: it.printer };

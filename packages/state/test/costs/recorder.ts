@@ -1,7 +1,8 @@
 import { encode, must } from "@touchmark/core";
-import { allEntries } from "../../src/engine/all-entries.ts";
+import { allEntries } from "../../src/engine/state-store.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { envelope, type Sample } from "./trial.ts";
+import { catalog } from "../../src/records/all.ts";
 
 /** Keeps one sample of each operation. It prefers few operations, then a large input, then many events. */
 export class Recorder {
@@ -21,7 +22,7 @@ export class Recorder {
         const rank = [-body.ops.length, encode(envelope, body).length, events.length];
         const before = { ...block, transactions: block.transactions.slice(0, index) };
         for (const { kind } of body.ops.filter((it) => this.isBetter(it.kind, rank))) {
-          const state = { entries: [...allEntries(store)], lists: new Map(ledger.lists) };
+          const state = { entries: [...allEntries(catalog, store)], lists: new Map(ledger.lists) };
           this.samples.set(kind, { chain, ...state, block: before, time, transaction: body });
           this.ranks.set(kind, rank);
         }

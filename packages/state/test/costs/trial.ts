@@ -1,14 +1,15 @@
 /** Runs one transaction any number of times on a copy of a ledger, for `pnpm bench costs`. */
 import { encode, Height, must, Nanos, toTxid } from "@touchmark/core";
-import { allEntries } from "../../src/engine/all-entries.ts";
 import { type BlockInput, Engine } from "../../src/engine/engine.ts";
 import type { Chain } from "../../src/engine/module.ts";
+import { allEntries } from "../../src/engine/state-store.ts";
 import { decodeTransaction, envelopeSchema, type Transaction } from "../../src/engine/transaction.ts";
-import { registry } from "../../src/modules/all.ts";
+import { manufacturingLedger, registry } from "../../src/modules/all.ts";
 import { TreeCommitment } from "../../src/store/commitment.ts";
 import { MemoryStore, type Write } from "../../src/store/store.ts";
 import { codeOf, lastCostOf } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
+import { catalog } from "../../src/records/all.ts";
 
 export const envelope = envelopeSchema(registry);
 
@@ -35,12 +36,12 @@ export class Trial {
     const reader = new MemoryStore();
     reader.write(entries);
     const commitment = new TreeCommitment(chain);
-    commitment.update([...allEntries(reader)]);
+    commitment.update([...allEntries(catalog, reader)]);
     this.chain = chain;
     // Without a cache, each run decodes its records again. `preverify` turns the dry runs on (L-24).
     const settings = { cacheSize: 0, containsFaults: true, preverify: () => undefined };
     this.engine = new Engine({
-      registry,
+      ledger: manufacturingLedger,
       chain,
       reader,
       commitment,

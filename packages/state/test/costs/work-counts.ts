@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { DIGEST_BYTES, type SignedItem } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { onTestFinished } from "vitest";
-import { KEYSPACE_DEFINITIONS } from "../../src/modules/all.ts";
+import { manufacturingLedger } from "../../src/modules/all.ts";
 import { Overlay } from "../../src/store/overlay.ts";
 
 /** Test files share their modules. The context leaves out any work that an earlier file left running. */
@@ -44,7 +44,7 @@ export function countLedgerWork(): void {
   onCall(Overlay.prototype, "get", () => count("State reads"));
   onCall(Overlay.prototype, "put", () => count("State writes"));
   onCall(Overlay.prototype, "remove", () => count("State writes"));
-  for (const space of KEYSPACE_DEFINITIONS) {
+  for (const space of manufacturingLedger.keyspaces) {
     // Other formats can use the same schema object.
     replace(space, "value", Object.create(space.value));
     onCall(space.value, "read", () => count("State entries decoded"));

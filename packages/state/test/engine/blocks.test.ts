@@ -16,14 +16,8 @@ import { expect, test } from "vitest";
 import { blocks, RING_BLOCKS } from "../../src/engine/limits/block-ring.ts";
 import { receiptsRoot } from "../../src/engine/receipt-digest.ts";
 import { withdrawn } from "../../src/engine/versions.ts";
-import {
-  isParameterValue,
-  PARAMETER_NAMES,
-  PARAMETERS,
-  parameterOf,
-  parameters,
-  TIMESTAMP_TTL,
-} from "../../src/records/parameters.ts";
+import { PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
+import { isParameterValue, parameters, TIMESTAMP_TTL } from "../../src/records/parameters.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { readAll } from "../../src/store/store.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";

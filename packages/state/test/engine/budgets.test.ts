@@ -3,8 +3,9 @@ import { describe, expect, test } from "vitest";
 import { budgetUsage, raisedLimits, stateUsage } from "../../src/engine/limits/budgets.ts";
 import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { type Op, registry } from "../../src/modules/all.ts";
+import { PARAMETERS } from "../../src/records/all.ts";
 import { accountUsage } from "../../src/records/identity.ts";
-import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
+import { parameters } from "../../src/records/parameters.ts";
 import { numberOfKey } from "../../src/store/keyspace.ts";
 import { enact } from "../modules/governance/support.ts";
 import {

@@ -1,7 +1,8 @@
 import { addNanos, Duration, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { recent } from "../../src/engine/recent-transactions.ts";
-import { PARAMETERS, TIMESTAMP_TTL } from "../../src/records/parameters.ts";
+import { PARAMETERS } from "../../src/records/all.ts";
+import { TIMESTAMP_TTL } from "../../src/records/parameters.ts";
 import { codeOf, Ledger, type Sent } from "../support/ledger.ts";
 import { rings, toyRegistry } from "../support/toy.ts";
 

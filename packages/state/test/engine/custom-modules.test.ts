@@ -6,9 +6,10 @@ import { afterEach, expect, onTestFinished, test } from "vitest";
 import type { Named } from "../../src/engine/registry.ts";
 import { diffStores, StateStore } from "../../src/engine/state-store.ts";
 import { versionOfNumber } from "../../src/engine/version-numbers.ts";
+import { setCustomModules } from "../../src/ledger/ledger.ts";
 import * as tm from "../../src/module-api.ts";
-import { KEYSPACE_DEFINITIONS, registry, setCustomModules } from "../../src/modules/all.ts";
-import { ENTITIES, KEYSPACE_NUMBERS, REFUSALS } from "../../src/records/all.ts";
+import { manufacturingLedger, registry } from "../../src/modules/all.ts";
+import { catalog } from "../../src/records/all.ts";
 import { CUSTOM_NUMBERS, routeOf } from "../../src/records/custom.ts";
 import { holds } from "../../src/records/payments.ts";
 import { Snapshot } from "../../src/snapshot/export.ts";
@@ -21,7 +22,7 @@ import { digestOf } from "../support/parties.ts";
 import { TEST_RIGHTS } from "../support/rights.ts";
 import { runStoryFile } from "../testing.ts";
 
-afterEach(() => setCustomModules([]));
+afterEach(() => setCustomModules(manufacturingLedger, []));
 
 const DEFAULTS = {
   noun: "tip",
@@ -95,11 +96,11 @@ function carelessModule(noun: string, number: number): tm.CustomModule {
 }
 
 function allNumbers(): readonly number[] {
-  const handlers = [...registry.operations, ...registry.timers, ...registry.events, ...REFUSALS];
+  const handlers = [...registry.operations, ...registry.timers, ...registry.events, ...catalog.refusals];
   return [
     ...handlers.map((it) => it.number),
-    ...KEYSPACE_NUMBERS,
-    ...ENTITIES.map((it) => it.linkIndex ?? 0),
+    ...catalog.keyspaceNumbers,
+    ...catalog.entities.map((it) => it.linkIndex ?? 0),
   ];
 }
 
@@ -134,7 +135,7 @@ test.each<[Partial<typeof DEFAULTS>, string]>([
   [{ access: { by: ["session"], rights: { ...TEST_RIGHTS, staff: ["buyer"] } } }, "must include delegations"],
 ])("N-471 invalid module %# is rejected and changes nothing", (changes, message) => {
   const before = allNumbers();
-  expect(() => setCustomModules([tips(changes)])).toThrow(message);
+  expect(() => setCustomModules(manufacturingLedger, [tips(changes)])).toThrow(message);
   expect(allNumbers()).toEqual(before);
 });
 
@@ -147,14 +148,16 @@ test("N-471 two modules need different numbers", () => {
     space: 30_100,
     linkIndex: 30_100,
   };
-  expect(() => setCustomModules([tips(), tips(other)])).toThrow("operation number 30000 is declared twice");
-  setCustomModules([tips(), tips({ ...other, number: 30_100 })]);
+  expect(() => setCustomModules(manufacturingLedger, [tips(), tips(other)])).toThrow(
+    "operation number 30000 is declared twice",
+  );
+  setCustomModules(manufacturingLedger, [tips(), tips({ ...other, number: 30_100 })]);
   expect(registry.operation("gift.give").number).toBe(30_100);
 });
 
 test("N-476 a custom entity cannot take the route of a built-in resource", () => {
-  setCustomModules([tips({ path: "events" })]);
-  expect(routeOf(must(ENTITIES.at(-1), "an entity"))).toBe("/v1/custom/events");
+  setCustomModules(manufacturingLedger, [tips({ path: "events" })]);
+  expect(routeOf(must(catalog.entities.at(-1), "an entity"))).toBe("/v1/custom/events");
 });
 
 test("N-472 the money helpers move money and emit the built-in payment events", () => {
@@ -169,7 +172,7 @@ test("N-472 the money helpers move money and emit the built-in payment events", 
 });
 
 test("N-472 a module cannot pay or refund a built-in hold, or one of another module", () => {
-  setCustomModules([carelessModule("tip", 30_000), carelessModule("gift", 30_100)]);
+  setCustomModules(manufacturingLedger, [carelessModule("tip", 30_000), carelessModule("gift", 30_100)]);
   const ledger = fundedLedger({ Mia: 100, Max: 100_000 });
   const send = (by: string, op: Named) => codeOf(ledger.sendAny({ by, ops: [op] }));
   const holdOf = (name: string) =>
@@ -192,27 +195,27 @@ function unwrap<T>(result: Result<T>): T {
 }
 
 test("N-470 a snapshot carries custom records, and can be downloaded before their module is loaded", () => {
-  setCustomModules([tips()]);
+  setCustomModules(manufacturingLedger, [tips()]);
   const ledger = new Ledger();
   const { chain, genesisWrites } = ledger;
-  const records = must(KEYSPACE_DEFINITIONS.at(-1), "the module's keyspace");
+  const records = must(manufacturingLedger.keyspaces.at(-1), "the module's keyspace");
   const to = ledger.id("Mia");
   const record = { key: storeKey(records, to), value: encode(records.value, { to }) };
   const [source, target, withoutRecord] = [new MemoryStore(), new MemoryStore(), new MemoryStore()];
-  const state = StateStore.create(chain, source, [...genesisWrites, record]);
-  StateStore.create(chain, withoutRecord, genesisWrites);
-  expect([...diffStores(withoutRecord, source)]).toContainEqual(record);
+  const state = StateStore.create(catalog, chain, source, [...genesisWrites, record]);
+  StateStore.create(catalog, chain, withoutRecord, genesisWrites);
+  expect([...diffStores(catalog, withoutRecord, source)]).toContainEqual(record);
 
   const snapshot = new Snapshot(chain, state.pin());
   const importInto = (store: MemoryStore) => {
-    const running = unwrap(SnapshotImport.begin(chain, store, snapshot.head));
+    const running = unwrap(SnapshotImport.begin(catalog, chain, store, snapshot.head));
     while (running.nextChunk !== undefined) unwrap(running.acceptChunk(snapshot.chunk(running.nextChunk)));
   };
   importInto(target);
   expect(target.get(record.key)).toEqual(record.value);
-  expect(unwrap(StateStore.open(chain, target)).head).toEqual(snapshot.head);
+  expect(unwrap(StateStore.open(catalog, chain, target)).head).toEqual(snapshot.head);
 
-  setCustomModules([]);
+  setCustomModules(manufacturingLedger, []);
   expect(() => importInto(new MemoryStore())).not.toThrow();
 });
 

@@ -3,8 +3,9 @@ import { afterEach, expect, test, vi } from "vitest";
 import type { Context } from "../../src/engine/module.ts";
 import { refuse } from "../../src/engine/refusal.ts";
 import { parkedTimers, parkingOf } from "../../src/engine/timers/parked-timers.ts";
+import { setCustomModules } from "../../src/ledger/ledger.ts";
 import * as tm from "../../src/module-api.ts";
-import { type Op, registry, setCustomModules } from "../../src/modules/all.ts";
+import { manufacturingLedger, type Op, registry } from "../../src/modules/all.ts";
 import { balanceOf } from "../../src/modules/payments/money.ts";
 import { transferred } from "../../src/modules/payments/transfers.ts";
 import { balances, holds } from "../../src/records/payments.ts";
@@ -20,7 +21,7 @@ import { plantUpgrade } from "../support/upgrades.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();
-  setCustomModules([]);
+  setCustomModules(manufacturingLedger, []);
 });
 
 const EUR = { currency: "EUR", amount: Amount.of(10) };
@@ -276,7 +277,7 @@ function brokenStakes(): tm.CustomModule {
 }
 
 test("L-53 a channel's members refund the escrow of a broken custom module, and no other hold", () => {
-  setCustomModules([brokenStakes()]);
+  setCustomModules(manufacturingLedger, [brokenStakes()]);
   const ledger = funded({ genesis: channelGenesisOf() });
   const other = placeHold(ledger);
   expect(codeOf(ledger.sendAny({ by: "Mia", ops: [{ kind: "stake.place", other }] }))).toBe("ok");

@@ -2,7 +2,8 @@ import { Duration, encode, equalBytes, isRejection, must, Nanos, portableHasher 
 import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { expect, test } from "vitest";
 import { type GenesisBody, genesisSchema } from "../../src/engine/genesis.ts";
-import { initialStateOf } from "../../src/modules/initial-state.ts";
+import { initialStateOf } from "../../src/ledger/initial-state.ts";
+import { manufacturingLedger } from "../../src/modules/all.ts";
 import { participants } from "../../src/records/identity.ts";
 import { MemoryStore, readAll } from "../../src/store/store.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
@@ -11,7 +12,7 @@ import { digestOf, keyOf } from "../support/parties.ts";
 const ports = { hasher: portableHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
 
 function codeFor(bytes: Uint8Array): string {
-  const state = initialStateOf(ports, bytes);
+  const state = initialStateOf(manufacturingLedger, ports, bytes);
   return isRejection(state) ? state.code : "ok";
 }
 
@@ -127,7 +128,7 @@ test("L-20 small-order keys and malformed encodings are rejected", () => {
 
 test("L-20 any change to the body changes the chain id", () => {
   const idOf = (changes: Partial<GenesisBody>) => {
-    const state = initialStateOf(ports, genesisBytesOf(changes));
+    const state = initialStateOf(manufacturingLedger, ports, genesisBytesOf(changes));
     if (isRejection(state)) throw new Error(state.code);
     return state.chainId;
   };
@@ -145,7 +146,7 @@ test("L-20 any change to the body changes the chain id", () => {
 });
 
 test("L-20 genesis participants start verified, with their listed roles", () => {
-  const state = initialStateOf(ports, genesisBytesOf());
+  const state = initialStateOf(manufacturingLedger, ports, genesisBytesOf());
   if (isRejection(state)) throw new Error(state.code);
   const store = new MemoryStore();
   store.write(state.writes);

@@ -13,7 +13,8 @@ import {
   isInRange,
   mountainPath,
 } from "../../src/merkle/mountain-range.ts";
-import { registry } from "../../src/modules/all.ts";
+import { manufacturingLedger } from "../../src/modules/all.ts";
+import { catalog } from "../../src/records/all.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 
@@ -105,7 +106,7 @@ test("L-33 the digests of a receipt's events and refusal details depend on the l
   const { paid, refused } = paidLedger();
   const chain = { chainId: "story-0011223344556677", hasher: portableHasher };
   const digestWith = (secret: typeof ZERO_SECRET, receipt: Receipt) =>
-    receiptDigest(chain, summarise({ ...chain, secret }, registry, receipt));
+    receiptDigest(chain, catalog, summarise({ ...chain, secret }, manufacturingLedger, receipt));
   for (const receipt of [paid, refused])
     expect(digestWith(toLedgerSecret(leafOf(1)), receipt)).not.toEqual(digestWith(ZERO_SECRET, receipt));
 });

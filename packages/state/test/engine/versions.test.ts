@@ -6,15 +6,9 @@ import { createRegistry } from "../../src/engine/registry.ts";
 import { versionOfNumber } from "../../src/engine/version-numbers.ts";
 import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { registry as ledgerRegistry, MODULES } from "../../src/modules/all.ts";
-import { REFUSALS } from "../../src/records/all.ts";
+import { catalog, PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
 import { count, duration } from "../../src/records/parameter-definitions.ts";
-import {
-  PARAMETER_NAMES,
-  PARAMETERS,
-  parameterAt,
-  parameterOf,
-  parameters,
-} from "../../src/records/parameters.ts";
+import { parameterAt, parameters } from "../../src/records/parameters.ts";
 import { keyspace } from "../../src/store/keyspace.ts";
 import { open } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
@@ -32,7 +26,7 @@ const oldEvent = event("toy.old", 1, grown, "public");
 const newEvent = event("toy.new", 1_200, {}, "public");
 const oldTimer = timer({ name: "toy.old", number: 1, fields: grown, description: "–", run: () => undefined });
 const newTimer = timer({ ...oldTimer, name: "toy.new", number: 1_200 });
-const newCodes = REFUSALS.filter((it) => it.number >= 1_200).map((it) => it.code);
+const newCodes = catalog.refusals.filter((it) => it.number >= 1_200).map((it) => it.code);
 
 /** A ledger whose only operation, from version 1, runs `body`. */
 function ledgerRunning(body: (ctx: Context) => void, options: Pick<Operation, "by"> = {}) {
@@ -178,7 +172,7 @@ test("L-1022 an upgrade changes defaults, but keeps voted values and the constra
 test("L-1022 every default is within its version's bounds, and those that a genesis fixes never change", () => {
   for (let version = 1; version <= SUPPORTED_VERSION; version++)
     for (const name of PARAMETER_NAMES) {
-      const { defaultValue, min, max, by } = parameterAt(name, version);
+      const { defaultValue, min, max, by } = parameterAt(parameterOf(name), version);
       expect(min, name).toBeLessThanOrEqual(defaultValue);
       expect(defaultValue, name).toBeLessThanOrEqual(max);
       if (by === "genesis") expect(defaultValue, name).toBe(parameterOf(name).defaultValue);

@@ -1,6 +1,7 @@
 /** Draws the arguments of an operation from its schema, aimed at the records of the episode. */
 import { DAY, type FieldShapes, HOUR, must, type Prng, type Shape } from "@touchmark/core";
-import { ENTITIES, registry } from "../../src/index.ts";
+import { catalog } from "@touchmark/state";
+import { registry } from "../../src/index.ts";
 import { type Deal, MISSING } from "./deal.ts";
 import { ASSESSOR, currency, DOCUMENT, MATERIAL, PRICE, TRADERS, workshopOf } from "./network.ts";
 import type { Goods } from "./observe.ts";
@@ -29,7 +30,7 @@ const PARTIES: Readonly<Record<string, readonly string[]>> = {
 const MONEY = /amount|price|perUnit|funds|budget|repayment|bond|cap$/i;
 
 export function recordsOfKind({ world }: Deal, idKind: string): readonly (readonly [unknown, unknown])[] {
-  const space = ENTITIES.find((it) => it.idKind === idKind);
+  const space = catalog.entities.find((it) => it.idKind === idKind);
   return space === undefined ? [] : world.view.state.all(space);
 }
 

@@ -1,6 +1,6 @@
 /** Prints findings and coverage as Markdown. */
 import { DAY } from "@touchmark/core";
-import { ENTITIES } from "../../src/index.ts";
+import { catalog } from "@touchmark/state";
 import { KINDS } from "./attacker.ts";
 import type { Deal } from "./deal.ts";
 import { type Move, replay } from "./episode.ts";
@@ -24,7 +24,7 @@ function show(value: unknown): string {
 }
 
 function namesOf({ world, product }: Deal): ReadonlyMap<unknown, string> {
-  const numbered = ENTITIES.flatMap((it) =>
+  const numbered = catalog.entities.flatMap((it) =>
     world.view.state.all(it).map(([id], index) => [id, `${it.idKind}${index + 1}`] as const),
   );
   return new Map<unknown, string>([

@@ -13,6 +13,7 @@ import {
   toTxid,
   validate,
 } from "@touchmark/core";
+import { manufacturingLedger } from "@touchmark/state";
 import { type BlockInput, Engine } from "../../src/engine/engine.ts";
 import type { Chain } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
@@ -146,7 +147,7 @@ export class World {
   /** The transactions are one nanosecond apart, so they can overtake queued work. */
   block(requests: readonly Request[], duration = BigInt(requests.length)): readonly Receipt[] {
     this.engine ??= new Engine({
-      registry,
+      ledger: manufacturingLedger,
       chain: this.chain,
       reader: { get: (key) => this.view.state.get(key) },
       commitment: NO_COMMITMENT,

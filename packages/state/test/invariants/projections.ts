@@ -1,12 +1,14 @@
 /** L-36: every record's projection is stored and up to date. */
 import { bytesToHex, equalBytes } from "@touchmark/core";
-import { ENTITIES } from "../../src/records/all.ts";
+import { catalog } from "../../src/records/all.ts";
 import { projectedKey, storeKey } from "../../src/store/keyspace.ts";
 import { type Reader, readAll } from "./reader.ts";
 
 export function projectionViolations(reader: Reader): readonly string[] {
   const violations: string[] = [];
-  const all = ENTITIES.flatMap((space) => (space.projections ?? []).map((it) => [space, it] as const));
+  const all = catalog.entities.flatMap((space) =>
+    (space.projections ?? []).map((it) => [space, it] as const),
+  );
   for (const [space, projection] of all) {
     for (const [id, record] of readAll(reader, space)) {
       const key = projectedKey(projection, storeKey(space, id));

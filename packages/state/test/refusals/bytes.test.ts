@@ -19,8 +19,8 @@ import {
   TRANSACTION_BYTES_MAX,
   type TransactionCode,
 } from "../../src/engine/transaction.ts";
-import { registry } from "../../src/modules/all.ts";
-import { initialStateOf } from "../../src/modules/initial-state.ts";
+import { initialStateOf } from "../../src/ledger/initial-state.ts";
+import { manufacturingLedger, registry } from "../../src/modules/all.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
 import { keyOf, signerOf } from "../support/parties.ts";
@@ -113,6 +113,6 @@ const GENESES: Readonly<Record<GenesisCode, () => Uint8Array>> = {
 };
 
 test.each(entriesOf(GENESES))("L-20 an invalid genesis is rejected with $code", ({ code, bytes }) => {
-  expect(codeOf(initialStateOf(ports, genesisBytesOf()))).toBe("ok");
-  expect(codeOf(initialStateOf(ports, bytes()))).toBe(code);
+  expect(codeOf(initialStateOf(manufacturingLedger, ports, genesisBytesOf()))).toBe("ok");
+  expect(codeOf(initialStateOf(manufacturingLedger, ports, bytes()))).toBe(code);
 });

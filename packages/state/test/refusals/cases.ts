@@ -1,6 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { ESSENTIAL_OBJECTS } from "../../src/modules/identity/guards.ts";
-import type { RefusalCode } from "../../src/records/all.ts";
+import type { RefusalCode } from "../../src/records/catalog.ts";
 import type { CustomRefusalCode } from "../../src/records/custom.ts";
 import { participants } from "../../src/records/identity.ts";
 import { parameters } from "../../src/records/parameters.ts";

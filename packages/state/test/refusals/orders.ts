@@ -1,8 +1,10 @@
 import { DAY, Duration, type Id, must, Nanos, toId } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Op } from "../../src/modules/all.ts";
+import { parameterOf } from "../../src/records/all.ts";
+import type { ParameterName } from "../../src/records/catalog.ts";
 import type { Ruling } from "../../src/records/orders.ts";
-import { type ParameterName, parameterOf, parameters } from "../../src/records/parameters.ts";
+import { parameters } from "../../src/records/parameters.ts";
 import { currencies } from "../../src/records/payments.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";

@@ -1,7 +1,7 @@
 /** L-95: repeats an operation as a verified business that knows its ids, but is a party to nothing. */
 import { bytesToKey, Duration, encode, must, toId } from "@touchmark/core";
 import { previewOperations } from "../../src/engine/preview.ts";
-import { KEYSPACE_DEFINITIONS } from "../../src/index.ts";
+import { manufacturingLedger } from "../../src/modules/all.ts";
 import { keys, participants } from "../../src/records/identity.ts";
 import { keyOf as decodeKey, decodeStored, numberOfKey, storeKey } from "../../src/store/keyspace.ts";
 import { viewOf } from "../../src/store/store.ts";
@@ -20,9 +20,9 @@ const roles = (["designer", "maker", "supplier", "financier"] as const).map((rol
 /** Many operations update these for other participants. L-94 covers them. */
 const COUNTERS = ["balances", "accountCurrencies", "accountUsage"];
 const PRIVATE = new Map(
-  KEYSPACE_DEFINITIONS.filter((it) => typeof it.visibility !== "string" && !COUNTERS.includes(it.name)).map(
-    (it) => [it.number, it],
-  ),
+  manufacturingLedger.keyspaces
+    .filter((it) => typeof it.visibility !== "string" && !COUNTERS.includes(it.name))
+    .map((it) => [it.number, it]),
 );
 
 /** The result, with its details, if the handler has read a record that is hidden from the outsider. */
@@ -52,7 +52,15 @@ export function outsiderResult(
   };
   const result = previewOperations(
     { get },
-    { registry, chain, sender, for: undefined, ops, now, validFor: Duration.of(0n) },
+    {
+      ledger: { ...manufacturingLedger, registry },
+      chain,
+      sender,
+      for: undefined,
+      ops,
+      now,
+      validFor: Duration.of(0n),
+    },
   );
   if (!hasReadHidden || result.kind === "unknown") return undefined;
   return result.kind === "ok"

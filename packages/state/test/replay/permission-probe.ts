@@ -7,6 +7,7 @@ import { bytesToHex, Height, isRejection } from "@touchmark/core";
 import { type Actor, resolveActor } from "../../src/engine/actor.ts";
 import { RunContext } from "../../src/engine/context.ts";
 import { runAll } from "../../src/engine/runner.ts";
+import { manufacturingLedger } from "../../src/modules/all.ts";
 import { Overlay } from "../../src/store/overlay.ts";
 import type { StaffRole } from "../../src/store/staff-roles.ts";
 import type { Ledger, Sent } from "../support/ledger.ts";
@@ -53,13 +54,14 @@ function otherActors(ledger: Ledger, overlay: Overlay, sent: Sent): readonly Act
 function resultsOf(ledger: Ledger, version: number, sent: Sent): readonly unknown[] {
   const { registry, chain, store, engine, epoch } = ledger;
   const overlay = new Overlay(store);
-  const context = new RunContext(overlay, registry, chain);
+  const rules = { ...manufacturingLedger, registry };
+  const context = new RunContext(overlay, rules, chain);
   // The staff have no appointments, which a handler may take for a bug.
   Object.assign(context, { version, epoch, height: Height.of(engine.height + 1), containsFaults: true });
   const results = otherActors(ledger, overlay, sent).map((actor) => {
     const mark = overlay.mark();
     context.begin(digestOf("probe"), sent.time, actor);
-    const failure = runAll({ overlay, registry, context }, sent.ops);
+    const failure = runAll({ overlay, ledger: rules, context }, sent.ops);
     overlay.revert(mark);
     return [
       failure?.refusal.code,

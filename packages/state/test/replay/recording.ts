@@ -20,7 +20,8 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { TRANSACTION_BYTES_MAX } from "../../src/engine/transaction.ts";
-import { initialStateOf } from "../../src/modules/initial-state.ts";
+import { initialStateOf } from "../../src/ledger/initial-state.ts";
+import { manufacturingLedger } from "../../src/modules/all.ts";
 import { MemoryStore } from "../../src/store/store.ts";
 import { chainOf, PORTS } from "../support/ledger.ts";
 import { MerkleLedger } from "../support/merkle-ledger.ts";
@@ -85,7 +86,7 @@ export function readRecording(path: string): Recording {
 
 /** A ledger at the recording's genesis, and the recorded blocks as the engine takes them. */
 export function replayOf({ genesis, blockTimersMax, blocks }: Recording) {
-  const initial = initialStateOf(PORTS, genesis);
+  const initial = initialStateOf(manufacturingLedger, PORTS, genesis);
   if (isRejection(initial)) throw new Error(`the recorded genesis is invalid: ${initial}`);
   const { chainId, writes } = initial;
   return {

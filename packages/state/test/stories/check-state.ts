@@ -5,7 +5,7 @@ import { validators } from "../../src/engine/validators.ts";
 import { certificateStatus } from "../../src/modules/certification/standing.ts";
 import { balanceOf } from "../../src/modules/payments/money.ts";
 import * as rfqs from "../../src/modules/trade/rfq-records.ts";
-import { ENTITIES } from "../../src/records/all.ts";
+import { catalog } from "../../src/records/all.ts";
 import { certificates } from "../../src/records/certificates.ts";
 import * as certification from "../../src/records/certification.ts";
 import * as designs from "../../src/records/designs.ts";
@@ -51,7 +51,9 @@ function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup
     };
   }
   // A row can name an entity whose noun is one word.
-  const entities = ENTITIES.filter((it): it is Entity<unknown, StateRecord> => !it.noun.includes(" "));
+  const entities = catalog.entities.filter(
+    (it): it is Entity<unknown, StateRecord> => !it.noun.includes(" "),
+  );
   return {
     ...Object.fromEntries(entities.map((it) => [it.noun, byKey(it)])),
     participant: byKey(identity.participants),

@@ -27,7 +27,7 @@ import { PieceTree } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { loggerReadingDigest } from "../../src/modules/purchasing/shipments.ts";
 import { meterReadingDigest } from "../../src/modules/service/meters/reading-digest.ts";
 import { bidCommitment } from "../../src/modules/trade/rfqs/module.ts";
-import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
+import { isParameterName, parameterOf } from "../../src/records/all.ts";
 import { doubleVote, nextSecretOp, recoveryKeyOp, signedBatch } from "../modules/governance/support.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";

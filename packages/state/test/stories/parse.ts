@@ -1,10 +1,10 @@
 /** Parses a story into rows. Names and values in the cells are resolved later, when the story runs. */
 import type { IdKind } from "@touchmark/core";
-import { derived, ENTITIES } from "../../src/records/all.ts";
+import { catalog, derived } from "../../src/records/all.ts";
 import { type Fail, headAndFields, type LiteralFields, StoryError, splitTopLevel } from "./literals.ts";
 
 /** Delegations have ids, but are stored by their two parties. */
-const idKinds = derived(() => [...ENTITIES.flatMap((it) => it.idKind ?? []), "dlgt"]);
+const idKinds = derived(() => [...catalog.entities.flatMap((it) => it.idKind ?? []), "dlgt"]);
 
 /** The name of an expected event, timer or refusal, and the fields that it must have. */
 export interface Pattern {

@@ -6,7 +6,8 @@ import { Duration, deriveId, must, type Nanos, subtractNanos, toTxid, tuple } fr
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { OPS_MAX } from "../../src/engine/transaction.ts";
-import { isRefusalCode } from "../../src/records/all.ts";
+import { catalog } from "../../src/records/all.ts";
+import { isRefusalCode } from "../../src/records/catalog.ts";
 import { billViolations } from "../invariants/bills.ts";
 import { certificationViolations } from "../invariants/certification.ts";
 import { designViolations } from "../invariants/designs.ts";
@@ -86,7 +87,7 @@ class Run {
       }
       for (const { line, outcome } of row.outcomes) {
         const { is } = outcome;
-        if (is === "refused" && !isRefusalCode(outcome.name))
+        if (is === "refused" && !isRefusalCode(catalog, outcome.name))
           this.failAt(line)(`unknown refusal code ${outcome.name}`);
         if (is !== "event" && is !== "runs") continue;
         const label = is === "event" ? "event" : "timer";

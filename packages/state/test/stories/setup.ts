@@ -2,9 +2,9 @@
 import { Amount, addNanos, DAY, Duration, must, NANOSECOND } from "@touchmark/core";
 import type { GenesisBody } from "../../src/engine/genesis.ts";
 import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
+import { isParameterName, parameterOf } from "../../src/records/all.ts";
 import { ROLES } from "../../src/records/identity.ts";
 import type { StoredParameter } from "../../src/records/parameter-definitions.ts";
-import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";

@@ -7,10 +7,11 @@ import {
   genesisSchema,
 } from "../../src/engine/genesis.ts";
 import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
+import { optionalDomainsAt } from "../../src/ledger/optional-domains.ts";
 import { toLedgerSecret } from "../../src/merkle/ledger-secret.ts";
-import { optionalDomainsAt } from "../../src/modules/optional-domains.ts";
+import { registry } from "../../src/modules/all.ts";
+import { PARAMETERS } from "../../src/records/all.ts";
 import type { Role } from "../../src/records/identity.ts";
-import { PARAMETERS } from "../../src/records/parameters.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
 
 const GENESIS_TIME = Nanos.of(1_790_000_000_000_000_000n);
@@ -91,7 +92,7 @@ export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {
     arbiters: [keyOf("Arb"), keyOf("Backup")],
     secretDigest: undefined,
     ledgerVersion: SUPPORTED_VERSION,
-    domains: optionalDomainsAt(changes.ledgerVersion ?? SUPPORTED_VERSION).map((it) => it.name),
+    domains: optionalDomainsAt(registry, changes.ledgerVersion ?? SUPPORTED_VERSION).map((it) => it.name),
     ...changes,
     parameters: testParameters(changes.parameters),
   };

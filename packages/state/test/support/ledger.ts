@@ -24,9 +24,9 @@ import type { Receipt } from "../../src/engine/receipt.ts";
 import { recentList as recentListSchema } from "../../src/engine/recent-transactions.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import type { Transaction } from "../../src/engine/transaction.ts";
+import { initialStateOf } from "../../src/ledger/initial-state.ts";
 import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
-import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
-import { initialStateOf } from "../../src/modules/initial-state.ts";
+import { registry as ledgerRegistry, manufacturingLedger, type Op } from "../../src/modules/all.ts";
 import { keys, participants } from "../../src/records/identity.ts";
 import type { LimitName } from "../../src/records/parameter-definitions.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
@@ -83,7 +83,8 @@ const initialStates = new Map<string, InitialState>();
 /** Cached, because building a genesis takes forty signatures. */
 export function cachedInitialState(genesis: Partial<GenesisBody>): InitialState {
   const name = genesisName(genesis);
-  const state = initialStates.get(name) ?? initialStateOf(PORTS, genesisBytesOf(genesis));
+  const state =
+    initialStates.get(name) ?? initialStateOf(manufacturingLedger, PORTS, genesisBytesOf(genesis));
   if (isRejection(state)) throw new Error(`genesis: ${state}`);
   initialStates.set(name, state);
   return state;
@@ -183,7 +184,7 @@ export class Ledger {
     const preverify = (items: readonly SignedItem[]): unknown => this.preverified.push(...items);
     const preverification = this.preverifies ? { preverify } : {};
     return this.createEngine({
-      registry,
+      ledger: { ...manufacturingLedger, registry },
       chain,
       reader: store,
       commitment,

@@ -3,7 +3,8 @@ import { type AppliedBlock, type BlockInput, Engine, type EngineOptions } from "
 import type { Chain } from "../../src/engine/module.ts";
 import type { Registry } from "../../src/engine/registry.ts";
 import { StateStore } from "../../src/engine/state-store.ts";
-import { registry } from "../../src/modules/all.ts";
+import { manufacturingLedger, registry } from "../../src/modules/all.ts";
+import { catalog } from "../../src/records/all.ts";
 import type { MemoryStore, SnapshotStore, Write } from "../../src/store/store.ts";
 
 export interface EngineSettings {
@@ -30,7 +31,9 @@ export class MerkleLedger<S extends SnapshotStore = MemoryStore> {
 
   constructor({ chain, store, writes, ...settings }: MerkleLedgerOptions<S>) {
     const state =
-      writes === undefined ? StateStore.open(chain, store) : StateStore.create(chain, store, writes);
+      writes === undefined
+        ? StateStore.open(catalog, chain, store)
+        : StateStore.create(catalog, chain, store, writes);
     if (isRejection(state)) throw new Error(state.toString());
     this.chain = chain;
     this.store = store;
@@ -63,7 +66,7 @@ export class MerkleLedger<S extends SnapshotStore = MemoryStore> {
     const { createEngine = (options) => new Engine(options), cacheSize, blockTimersMax } = this.settings;
     const { store: reader, commitment, recentList } = this.state;
     return createEngine({
-      registry: this.settings.registry ?? registry,
+      ledger: { ...manufacturingLedger, registry: this.settings.registry ?? registry },
       chain: this.chain,
       reader,
       commitment,

@@ -1,5 +1,6 @@
 import type { AppliedBlock } from "../../src/engine/engine.ts";
-import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
+import { PARAMETERS } from "../../src/records/all.ts";
+import { parameters } from "../../src/records/parameters.ts";
 import type { Ledger } from "./ledger.ts";
 
 const { number, defaultValue, max } = PARAMETERS.outageGap;

@@ -2,7 +2,7 @@ import { digestSchema } from "@touchmark/core";
 import { type Context, type EventDefinition, operation } from "../../src/engine/module.ts";
 import { createRegistry, type Registry } from "../../src/engine/registry.ts";
 import { MODULES } from "../../src/modules/all.ts";
-import type { RefusalCode } from "../../src/records/all.ts";
+import type { RefusalCode } from "../../src/records/catalog.ts";
 import { codeOf, type Ledger } from "./ledger.ts";
 import { digestOf } from "./parties.ts";
 import { TEST_RIGHTS } from "./rights.ts";

@@ -2,7 +2,7 @@ import { must } from "@touchmark/core";
 import type { Module } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
-import { REFUSALS } from "../../src/records/all.ts";
+import { catalog } from "../../src/records/all.ts";
 
 /** How often an operation or timer succeeded, and how often it was refused with each code. */
 interface Outcomes {
@@ -138,7 +138,7 @@ export function gapsOf(coverage: Coverage, modules: readonly Module[]): readonly
 }
 
 /** In number order. */
-const CODES: readonly string[] = REFUSALS.map((it) => it.code);
+const CODES: readonly string[] = catalog.refusals.map((it) => it.code);
 
 /** Codes that never occurred. */
 export function unseenCodes(coverage: Coverage): readonly string[] {

@@ -1,9 +1,9 @@
 /** Copies of the ledger from the story tests: one for each kind of timer in each status of its record. */
 import { type Epoch, equalBytes, type Nanos } from "@touchmark/core";
-import { allEntries } from "../../src/engine/all-entries.ts";
 import type { Named, TimerKey } from "../../src/engine/registry.ts";
+import { allEntries } from "../../src/engine/state-store.ts";
 import { registry } from "../../src/modules/all.ts";
-import { ENTITIES } from "../../src/records/all.ts";
+import { catalog } from "../../src/records/all.ts";
 import type { StoredEntry } from "../../src/store/store.ts";
 import { load, STORIES } from "../stories/files.ts";
 import { runStory } from "../stories/run.ts";
@@ -28,7 +28,7 @@ interface Copy {
 function nameOf(ledger: Ledger, timer: Named): string {
   const [field, schema] = Object.entries(registry.timer(timer.kind).fields)[0] ?? [];
   const shape = schema?.shape;
-  const entity = ENTITIES.find((it) => shape?.kind === "id" && it.idKind === shape.of);
+  const entity = catalog.entities.find((it) => shape?.kind === "id" && it.idKind === shape.of);
   const record = entity && ledger.store.find(entity, timer[field ?? ""]);
   const hasStatus = typeof record === "object" && record !== null && "status" in record;
   return hasStatus ? `${timer.kind} ${record.status}` : timer.kind;
@@ -63,7 +63,7 @@ function collectScenes(): readonly Scene[] {
         const name = nameOf(ledger, timer);
         if (found.has(name)) continue;
         const { now, epoch } = ledger;
-        const copy = { entries: [...allEntries(ledger.store)], lists: new Map(ledger.lists), now, epoch };
+        const copy = { entries: [...allEntries(catalog, ledger.store)], lists: new Map(ledger.lists), now, epoch };
         const scene: Scene = { name, key, timer, open: (more) => restore(copy, { ...options, ...more }) };
         if (runsWhenDue(scene)) found.set(name, scene);
       }

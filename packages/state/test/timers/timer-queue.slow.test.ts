@@ -27,7 +27,7 @@ import {
   SORT_KEY_BYTES,
 } from "../../src/engine/timers/timer-pages.ts";
 import { deadlinesToMove, timerPages, timerQueues } from "../../src/engine/timers/timer-queue.ts";
-import { PARAMETERS } from "../../src/records/parameters.ts";
+import { PARAMETERS } from "../../src/records/all.ts";
 import { keyspace } from "../../src/store/keyspace.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";

@@ -24,11 +24,11 @@ import {
   SECOND,
   type Txid,
 } from "@touchmark/core";
-import { allEntries } from "../../src/engine/all-entries.ts";
 import type { AppliedBlock, BlockInput } from "../../src/engine/engine.ts";
 import type { GenesisBody } from "../../src/engine/genesis.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
+import { allEntries } from "../../src/engine/state-store.ts";
 import {
   decodeTransaction,
   type Envelope,
@@ -40,6 +40,7 @@ import { ChangeList } from "../../src/merkle/changes.ts";
 import { valueHashOf } from "../../src/merkle/digest.ts";
 import { entrySalt, positionOf } from "../../src/merkle/entry-hasher.ts";
 import { StateTree } from "../../src/merkle/tree.ts";
+import { catalog } from "../../src/records/all.ts";
 import { proposals } from "../../src/records/governance.ts";
 import type { Role } from "../../src/records/identity.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
@@ -386,7 +387,7 @@ class Walk {
     const { hasher, chainId } = chain;
     const keying = { hasher, secret: secretAt(chainId, store, height) };
     const leaves = new ChangeList();
-    for (const { key, value } of allEntries(store))
+    for (const { key, value } of allEntries(catalog, store))
       leaves.put(positionOf(keying, key), valueHashOf(hasher, entrySalt(keying, key, value), value));
     const fresh = bytesToHex(StateTree.fromLeaves(hasher, leaves).root);
     return root === fresh ? [] : violationsNamed("root", [`state root is ${root}, expected ${fresh}`]);

@@ -21,13 +21,10 @@ import type { Chain } from "../../src/engine/module.ts";
 import type { Op } from "../../src/modules/all.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
 import type { PieceTree } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
+import { parameterOf } from "../../src/records/all.ts";
+import type { ParameterName, ParameterValue } from "../../src/records/catalog.ts";
 import { hasRole, type Participant, participants, type Role } from "../../src/records/identity.ts";
-import {
-  type ParameterName,
-  type ParameterValue,
-  parameterOf,
-  parameters,
-} from "../../src/records/parameters.ts";
+import { parameters } from "../../src/records/parameters.ts";
 import { currencies } from "../../src/records/payments.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
 import type { DecodedStore } from "../support/decoded-store.ts";

@@ -8,8 +8,8 @@ import { recentList } from "../../src/engine/recent-transactions.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { decodeTransaction, envelopeSchema, signTransaction } from "../../src/engine/transaction.ts";
 import { ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
-import { registry } from "../../src/modules/all.ts";
-import { REFUSALS } from "../../src/records/all.ts";
+import { manufacturingLedger, registry } from "../../src/modules/all.ts";
+import { catalog } from "../../src/records/all.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { keyOf, signerOf } from "../support/parties.ts";
 import { SAMPLES } from "./samples/all.ts";
@@ -90,7 +90,7 @@ describe("golden bytes", () => {
   };
 
   test("L-2, L-13, L-15, L-20 transactions, receipts, lists and genesis match their golden encodings", () => {
-    const receipts = receiptSchema(registry);
+    const receipts = receiptSchema(manufacturingLedger);
     const chain = { chainId: "golden-0123456789abcdef", hasher: portableHasher };
     const entry = {
       txid,
@@ -103,7 +103,11 @@ describe("golden bytes", () => {
     };
     const body = { ...genesisBodyOf(), parameters: [] };
     const digest = genesisDigest(chain, body);
-    const digests = receiptDigests({ ...chain, secret: ZERO_SECRET }, registry, [succeeded, refusal, ran]);
+    const digests = receiptDigests({ ...chain, secret: ZERO_SECRET }, manufacturingLedger, [
+      succeeded,
+      refusal,
+      ran,
+    ]);
     const sent = signTransaction(envelopeSchema(registry), portableHasher, signerOf("Ada"), unsigned);
     expectGolden(GOLDEN, "formats", {
       transaction: bytesToHex(sent),
@@ -120,7 +124,7 @@ describe("golden bytes", () => {
   });
 
   test("L-6 refusal code numbers are unique", () => {
-    const numbers = REFUSALS.map((it) => it.number);
+    const numbers = catalog.refusals.map((it) => it.number);
     expect(new Set(numbers).size).toBe(numbers.length);
   });
 });

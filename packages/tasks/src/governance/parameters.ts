@@ -4,6 +4,7 @@ import { InputError } from "@touchmark/client";
 import { formatParameter, parseParameter } from "@touchmark/client/text";
 import {
   type Action,
+  catalog,
   namesOnlyIn,
   type ParameterName,
   parameterAt,
@@ -24,7 +25,7 @@ export interface ParameterRow {
 
 export async function enabledParameters(client: TaskClient): Promise<readonly ParameterName[]> {
   const omitted = namesOnlyIn(await readDisabledDomains(client.light), "parameter");
-  return parameterNamesAt(await client.activeVersion()).filter((it) => !omitted.includes(it));
+  return parameterNamesAt(catalog, await client.activeVersion()).filter((it) => !omitted.includes(it));
 }
 
 export async function listParameters(client: TaskClient): Promise<readonly ParameterRow[]> {
@@ -38,7 +39,7 @@ export async function readParameter(client: TaskClient, name: ParameterName): Pr
 }
 
 async function parameterRow(client: TaskClient, name: ParameterName, isFast: boolean): Promise<ParameterRow> {
-  const parameter = parameterAt(name, await client.activeVersion());
+  const parameter = parameterAt(parameterOf(name), await client.activeVersion());
   return {
     name,
     value: formatParameter(await client.parameter(name)),

@@ -6,8 +6,8 @@ import { certificateVerifier, HEAD_KEY, PORTABLE_CRYPTO } from "@touchmark/clien
 import { bytesToKey, type Id, isRegistrableKey } from "@touchmark/core";
 import {
   enabledDomains,
-  KEYSPACE_DEFINITIONS,
   keys,
+  manufacturingLedger,
   numberOfKey,
   type Op,
   type Preview,
@@ -58,7 +58,7 @@ export async function preview(
     isRegistrableKey,
     certificates: certificateVerifier(crypto),
   };
-  const request = { registry, chain, sender, for: actor, ops, validFor: DEFAULT_VALIDITY };
+  const request = { ledger: manufacturingLedger, chain, sender, for: actor, ops, validFor: DEFAULT_VALIDITY };
   const attempt = (guesses: readonly Uint8Array[]) =>
     previewByReading((it) => readProven(client, it), { ...request, now: client.now() }, guesses);
   try {
@@ -136,7 +136,7 @@ function usualKeys({ sender, ops }: PreviewRequest): readonly Uint8Array[] {
 
 /** Whether every account may read the entry, whatever it holds. */
 function isOpenToAll(key: Uint8Array): boolean {
-  const visibility = KEYSPACE_DEFINITIONS.find((it) => it.number === numberOfKey(key))?.visibility;
+  const visibility = manufacturingLedger.keyspaces.find((it) => it.number === numberOfKey(key))?.visibility;
   if (typeof visibility === "object") return visibility.shared?.when.label === "";
   return visibility === "public" || visibility === "label";
 }

@@ -5,7 +5,7 @@ import type { Api, CallOptions } from "@touchmark/client";
 import type { LightClient } from "@touchmark/client/light";
 import { proveReceiptSummary, statusOfCode } from "@touchmark/client/light";
 import { encode, equalBytes, type Height, type Nanos, type Txid } from "@touchmark/core";
-import { type Named, REFUSALS } from "@touchmark/state";
+import { catalog, type Named } from "@touchmark/state";
 import { provenEvents } from "../runtime/receipt.ts";
 
 export interface ProvenReceipt {
@@ -50,7 +50,7 @@ export async function readTransactionDetails(
     status: statusOfCode(code),
     height: proven.header.height,
     time: proven.receipt.time,
-    refusal: code && { code, message: REFUSALS.find((it) => it.code === code)?.message ?? code },
+    refusal: code && { code, message: catalog.refusals.find((it) => it.code === code)?.message ?? code },
     events,
     withheldEvents: proven.receipt.events.length - events.length,
   };

@@ -1,7 +1,7 @@
 /** The page `/lists/ROUTE`, where the route is an entity's path in the API. */
 import { shortId, unitsOf } from "@touchmark/client/text";
 import { type Id, type IdKind, idToText, type Json, toJson } from "@touchmark/core";
-import { ENTITIES, type ListedEntity } from "@touchmark/state";
+import { catalog, type ListedEntity } from "@touchmark/state";
 import { kindOf } from "@touchmark/tasks/internal";
 import { DOMAINS } from "@touchmark/tasks/internal/domains";
 import { ListX } from "lucide-preact";
@@ -67,7 +67,7 @@ function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {
 }
 
 async function loadPage(route: string): Promise<ComponentType | undefined> {
-  const entity = ENTITIES.find(
+  const entity = catalog.entities.find(
     (it): it is ListedEntity<Id<IdKind>> =>
       it.path === route && it.columns !== undefined && it.idKind !== undefined,
   );

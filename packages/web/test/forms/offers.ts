@@ -1,7 +1,7 @@
 /** Previews the actions that the pages of a participant's records offer. */
 import { InputError, ignoreDenial, TransactionError } from "@touchmark/client";
 import { bytesToHex, idToText, toJson } from "@touchmark/core";
-import { ENTITIES, hasColumns } from "@touchmark/state";
+import { catalog, hasColumns } from "@touchmark/state";
 import { type AnyTask, DryRunStop, type Entries, performTask, TaskClient } from "@touchmark/tasks/internal";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { recordTitle, tasksForRecord } from "@touchmark/tasks/internal/views";
@@ -52,7 +52,7 @@ async function distinctRecords(client: TaskClient) {
     return typeof value === "string" && value !== of && !/^(?:[A-Z_]+|none)$/.test(value) ? "" : value;
   };
   const byOutline = new Map<string, { readonly id: string; readonly unit: string }>();
-  for (const entity of ENTITIES) {
+  for (const entity of catalog.entities) {
     if (!hasColumns(entity) || entity.linkIndex === undefined) continue;
     for (const { id, record } of (await client.api.list(entity, { of }).catch(ignoreDenial))?.items ?? [])
       byOutline.set(JSON.stringify(toJson(entity.value, record), outline), {

@@ -8,8 +8,8 @@ import {
   type ProblemEntry,
 } from "@touchmark/api";
 import {
+  catalog,
   disabledDomains,
-  ENTITIES,
   enabledDomains,
   isDomainEnabled,
   isLinked,
@@ -54,9 +54,9 @@ export async function loadRoutes(): Promise<readonly Route[]> {
     ...SUBMIT_ROUTES,
     ...TRANSACTION_ROUTES,
     ...BLOCK_ROUTES,
-    ...ENTITIES.filter(isLinked).flatMap((it) =>
-      inDomain(optionalDomainOf("keyspace", it.name), entityRoutes(it)),
-    ),
+    ...catalog.entities
+      .filter(isLinked)
+      .flatMap((it) => inDomain(optionalDomainOf("keyspace", it.name), entityRoutes(it))),
     ...RECORD_ROUTES,
     ...SEARCH_ROUTES,
     ...declared.flat(),

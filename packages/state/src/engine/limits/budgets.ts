@@ -17,7 +17,7 @@ import { ENGINE_KEYSPACES } from "../../records/engine.ts";
 import { countSchema, levelAt, rateUsage, withCharge } from "../../records/fields.ts";
 import { acct, keys, limitFor, type Participant, participants } from "../../records/identity.ts";
 import { type LimitName, RAISED_LIMIT_FIELDS } from "../../records/parameter-definitions.ts";
-import { PARAMETERS, parameters } from "../../records/parameters.ts";
+import { CHAIN_PARAMETERS, parameters } from "../../records/parameters.ts";
 import { keyspace, type StateView } from "../../store/keyspace.ts";
 import { keyParties, membersAnd } from "../../store/visibility.ts";
 import { TRANSACTION_BYTES_MAX } from "../transaction.ts";
@@ -131,7 +131,7 @@ export function limitOf(
   name: LimitName,
   participant: Participant | undefined = account && state.get(participants, account),
 ): number {
-  const { number, defaultValue } = PARAMETERS[name];
+  const { number, defaultValue } = CHAIN_PARAMETERS[name];
   const value = Number(state.get(parameters, number)?.value ?? defaultValue);
   if (name !== "quotaOps")
     return withRaise(state, account, participant, name, limitFor(participant, name, value));
@@ -241,7 +241,7 @@ export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Arr
 }
 
 function sharedBudgetOf(state: StateView, payer: Charged): Budget {
-  const { number, defaultValue } = PARAMETERS.customerBudgetMiB;
+  const { number, defaultValue } = CHAIN_PARAMETERS.customerBudgetMiB;
   const bytesPerDay = Number(state.get(parameters, number)?.value ?? defaultValue) * MIB;
   return { id: { payer, isReserve: false, key: undefined }, bytesPerDay };
 }

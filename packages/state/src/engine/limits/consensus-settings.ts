@@ -1,5 +1,5 @@
 import { Duration } from "@touchmark/core";
-import { PARAMETERS, type ParameterName, parameters } from "../../records/parameters.ts";
+import { CHAIN_PARAMETERS, parameters } from "../../records/parameters.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { versionsOf } from "../versions.ts";
 
@@ -12,13 +12,15 @@ export interface ConsensusSettings {
   readonly blockBytesMax: number | undefined;
 }
 
+type SettingName = Exclude<keyof ConsensusSettings, "version">;
+
 export function consensusSettingsOf(
   version: number,
-  lookUp: (name: ParameterName) => number | bigint | undefined,
+  lookUp: (name: SettingName) => number | bigint | undefined,
 ): ConsensusSettings {
-  const voted = <T>(name: ParameterName, convert: (value: number | bigint) => T) => {
+  const voted = <T>(name: SettingName, convert: (value: number | bigint) => T) => {
     const value = lookUp(name);
-    return value === undefined || value === PARAMETERS[name].defaultValue ? undefined : convert(value);
+    return value === undefined || value === CHAIN_PARAMETERS[name].defaultValue ? undefined : convert(value);
   };
   const toDuration = (value: number | bigint) => Duration.of(BigInt(value));
   return {
@@ -34,6 +36,6 @@ export function consensusSettingsOf(
 export function genesisSettingsOf(state: StateView): ConsensusSettings {
   return consensusSettingsOf(
     versionsOf(state).active,
-    (name) => state.get(parameters, PARAMETERS[name].number)?.value,
+    (name) => state.get(parameters, CHAIN_PARAMETERS[name].number)?.value,
   );
 }

@@ -3,7 +3,7 @@ import { addNanos, DAY, Duration, type Id, type Nanos, tuple, type ValueOf } fro
 import { ENGINE_KEYSPACES } from "../../records/engine.ts";
 import { countSchema, rateUsage, withCharge } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
-import { PARAMETERS, parameters } from "../../records/parameters.ts";
+import { CHAIN_PARAMETERS, parameters } from "../../records/parameters.ts";
 import { keyspace, type StateView } from "../../store/keyspace.ts";
 import { keyParties } from "../../store/visibility.ts";
 import type { StateWriter } from "../validators.ts";
@@ -55,7 +55,7 @@ export const importGrants = keyspace(
 );
 
 function parameterValue(state: StateView, name: "importMiB" | "importObjects" | "importsPerDay"): number {
-  const { number, defaultValue } = PARAMETERS[name];
+  const { number, defaultValue } = CHAIN_PARAMETERS[name];
   return Number(state.get(parameters, number)?.value ?? defaultValue);
 }
 

@@ -5,7 +5,7 @@ import { accountCurrencies, balances, supplies } from "../../records/payments.ts
 import { unitEvents } from "../../records/units.ts";
 import type { Overlay } from "../../store/overlay.ts";
 import { Refusal } from "../refusal.ts";
-import type { Named, Registry } from "../registry.ts";
+import type { Ledger, Named, Registry } from "../registry.ts";
 import type { Transaction } from "../transaction.ts";
 import {
   type Allowance,
@@ -43,7 +43,7 @@ const writer = new Writer();
 
 interface MeterDependencies {
   readonly overlay: Overlay;
-  readonly registry: Registry;
+  readonly ledger: Ledger;
   readonly context: { readonly version: number; readonly work: WorkMeter };
 }
 
@@ -62,7 +62,7 @@ export class StorageMeter {
   private importer: { readonly account: Id<"acct">; readonly openObjects: number } | undefined;
 
   constructor(
-    { overlay, registry, context }: MeterDependencies,
+    { overlay, ledger: { registry }, context }: MeterDependencies,
     transaction: Transaction,
     payer: Charged,
     now: Nanos,

@@ -9,7 +9,7 @@ import { addNanos, digestSchema, equalBytes, type Id, Nanos, optional, Quantity 
 import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/all.ts";
+import type { RefusalCode } from "../../records/catalog.ts";
 import {
   accreditationHolders,
   auditId,

@@ -29,8 +29,8 @@ import { fromNow, isSameId, requireActing, requireDistinct } from "../../engine/
 import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
-import type { RefusalCode } from "../../records/all.ts";
 import { billLines, bills, versionsOfLine } from "../../records/bills.ts";
+import type { RefusalCode } from "../../records/catalog.ts";
 import {
   AUTHORS_MAX,
   author,

@@ -4,7 +4,7 @@ import { bytesToKey, type Id, type TupleOf } from "@touchmark/core";
 import { requireDistinct } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/all.ts";
+import type { RefusalCode } from "../../records/catalog.ts";
 import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields.ts";
 import { type custodyFields, encryptionKeys, fileCustody } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";

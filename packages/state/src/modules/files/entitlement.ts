@@ -4,7 +4,7 @@ import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/all.ts";
+import type { RefusalCode } from "../../records/catalog.ts";
 import { contests } from "../../records/designs.ts";
 import {
   type AccessReason,

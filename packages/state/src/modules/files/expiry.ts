@@ -6,8 +6,9 @@ import { check } from "../../engine/refusal.ts";
 import { readValidatorSet } from "../../engine/validators.ts";
 import { type FileRecord, fileId, files, missingReports } from "../../records/files.ts";
 import { participants } from "../../records/identity.ts";
-import { PARAMETERS, parameters } from "../../records/parameters.ts";
+import { parameters } from "../../records/parameters.ts";
 import type { StateView } from "../../store/keyspace.ts";
+import { filesParameters } from "./parameters.ts";
 import { removed, removeUnusedFile } from "./storage.ts";
 
 export const REPORTED_FILES_MAX = 32;
@@ -16,7 +17,7 @@ const REPORTING_PERIOD = 7n * DAY;
 
 /** Uploads close one whole term before the reports start, so that no report can precede an upload. */
 export function uploadStage(state: StateView, file: FileRecord, now: Nanos): "open" | "closed" | "overdue" {
-  const { number, defaultValue } = PARAMETERS.uploadTerm;
+  const { number, defaultValue } = filesParameters.uploadTerm;
   const term = BigInt(state.get(parameters, number)?.value ?? defaultValue);
   const age = now - file.registeredAt;
   if (file.status !== "LIVE" || age <= term || age > 2n * term + REPORTING_PERIOD) return "open";

@@ -1,9 +1,9 @@
 import { domain } from "../../engine/module.ts";
 import { arbitrationManifest, governanceManifest } from "../../records/governance.ts";
+import { governanceParameters } from "../../records/governance-parameters.ts";
 import { arbitrationParameters } from "../arbitration/parameters.ts";
 import { arbitrationModule } from "./arbitration/module.ts";
 import { governanceModule } from "./module.ts";
-import { governanceParameters } from "./parameters.ts";
 
 export const governanceDomain = domain({
   name: "governance",

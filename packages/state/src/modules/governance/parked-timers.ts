@@ -9,7 +9,6 @@ import {
   parkingOf,
   retryParkedTimers,
 } from "../../engine/timers/parked-timers.ts";
-import { ENTITIES } from "../../records/all.ts";
 import { isCustomNumber } from "../../records/custom.ts";
 import { holds } from "../../records/payments.ts";
 import { refundHold } from "../payments/escrow.ts";
@@ -30,7 +29,7 @@ export function refundTimer(ctx: Context, number: number): void {
 
 /** A channel cannot replace a custom module, so its holds are found without running any of its code. */
 function customEscrows(ctx: Context, { kind, id }: ParkedTimer["subjects"][number]) {
-  const entity = ENTITIES.find((it) => it.idKind === kind && isCustomNumber(it.number));
+  const entity = ctx.catalog.entities.find((it) => it.idKind === kind && isCustomNumber(it.number));
   return idsInside(entity && ctx.get(entity, id))
     .map((it) => toId("hold", it))
     .filter((it) => {

@@ -28,7 +28,7 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { recordPause } from "../../engine/timers/outages.ts";
 import { type Member, quorumOf, readMembers, readValidatorSet } from "../../engine/validators.ts";
 import { blockWaivers, isWithdrawn, withdrawn } from "../../engine/versions.ts";
-import type { RefusalCode } from "../../records/all.ts";
+import { findParameterConflict, type ParameterName, type RefusalCode } from "../../records/catalog.ts";
 import { enabledDomains } from "../../records/enabled-domains.ts";
 import { currencyCode } from "../../records/fields.ts";
 import {
@@ -55,15 +55,7 @@ import {
   RAISED_LIMIT_FIELDS,
   type StoredParameter,
 } from "../../records/parameter-definitions.ts";
-import {
-  findParameterConflict,
-  hasFastPeriods,
-  isParameterValue,
-  type ParameterName,
-  parameterAt,
-  parameterOf,
-  parameters,
-} from "../../records/parameters.ts";
+import { hasFastPeriods, isParameterValue, parameterAt, parameters } from "../../records/parameters.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
 import {
   closeObject,
@@ -129,14 +121,14 @@ const limitsSet = event("limits.set", 1039, { participant: acct, ...RAISED_LIMIT
 
 function putParameter(ctx: Context, name: ParameterName, value: StoredParameter): void {
   check(
-    isParameterValue(parameterAt(name, ctx.version), value, hasFastPeriods(ctx)),
+    isParameterValue(parameterAt(ctx.catalog.parameter(name), ctx.version), value, hasFastPeriods(ctx)),
     "PARAMETER_OUT_OF_BOUNDS",
   );
-  const { number, defaultValue } = parameterOf(name);
+  const { number, defaultValue } = ctx.catalog.parameter(name);
   // L-17: a parameter at its first default has no state entry.
   if (value.value === defaultValue) ctx.remove(parameters, number);
   else ctx.put(parameters, number, value);
-  const conflict = findParameterConflict((it) => ctx.parameter(it));
+  const conflict = findParameterConflict(ctx.catalog, (it) => ctx.parameter(it));
   if (conflict !== undefined) refuse("PARAMETERS_CONFLICT", { constraint: conflict });
   ctx.emit(parameterSet, { parameter: number, value });
 }
@@ -144,7 +136,7 @@ function putParameter(ctx: Context, name: ParameterName, value: StoredParameter)
 /** Executes `params.set`. Refuses parameters that are fixed at genesis or have their own kind of proposal. */
 function setParameter(ctx: Context, number: number, value: StoredParameter): void {
   const name = ctx.parameterNameOf(number) ?? refuse("NOT_FOUND");
-  check(parameterOf(name).by === "params.set", "PARAMETER_NOT_SETTABLE");
+  check(ctx.catalog.parameter(name).by === "params.set", "PARAMETER_NOT_SETTABLE");
   putParameter(ctx, name, value);
 }
 

@@ -1,8 +1,8 @@
 import { domain } from "../../engine/module.ts";
 import { identityManifest, serversManifest } from "../../records/identity.ts";
+import { identityParameters } from "../../records/identity-parameters.ts";
 import { staffManifest } from "../../records/staff.ts";
 import { identityModule } from "./module.ts";
-import { identityParameters } from "./parameters.ts";
 
 export const identityDomain = domain({
   name: "identity",

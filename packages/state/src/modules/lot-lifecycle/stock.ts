@@ -4,7 +4,7 @@ import { equalBytes, type Id, idSchema, Quantity, text, trailing } from "@touchm
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/all.ts";
+import type { RefusalCode } from "../../records/catalog.ts";
 import { acct } from "../../records/identity.ts";
 import {
   batches,

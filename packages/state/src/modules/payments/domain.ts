@@ -1,7 +1,7 @@
 import { domain } from "../../engine/module.ts";
 import { paymentsManifest } from "../../records/payments.ts";
+import { paymentsParameters } from "../../records/payments-parameters.ts";
 import { paymentsModule } from "./module.ts";
-import { paymentsParameters } from "./parameters.ts";
 
 export const paymentsDomain = domain({
   name: "payments",

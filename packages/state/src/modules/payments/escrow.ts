@@ -5,7 +5,6 @@
 import type { Amount, Id, IdKind } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { MANIFESTS } from "../../records/all.ts";
 import type { Manifest } from "../../records/manifest.ts";
 import { type Hold, holds } from "../../records/payments.ts";
 import { payeeOrFund, postHold, releaseHold, requireHeld, takeHold, transfer } from "./money.ts";
@@ -33,16 +32,16 @@ export function takeEscrow(ctx: Context, id: Id<IdKind>, { currency, amount }: D
 }
 
 /** A name has the form NOUN.verb, and each noun belongs to one module (N-471). */
-function moduleOf(handlerName: string | undefined): Manifest | undefined {
+function moduleOf(ctx: Context, handlerName: string | undefined): Manifest | undefined {
   const noun = handlerName?.split(".")[0] ?? "";
-  return MANIFESTS.find((it) => Object.hasOwn(it.commands, noun));
+  return ctx.catalog.manifests.find((it) => Object.hasOwn(it.commands, noun));
 }
 
 /** A module may take a hold's id from its sender, who could name an order's escrow. */
 function requireOwnHold(ctx: Context, { owner }: Hold): void {
   const number = owner.kind === "object" ? owner.operation : undefined;
   const isOwn =
-    number !== undefined && moduleOf(ctx.operationOf(number)?.name) === moduleOf(ctx.handler.name);
+    number !== undefined && moduleOf(ctx, ctx.operationOf(number)?.name) === moduleOf(ctx, ctx.handler.name);
   check(isOwn, "NOT_YOURS", { reason: "this module did not create the hold" });
 }
 

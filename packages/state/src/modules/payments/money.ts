@@ -12,7 +12,7 @@ import { FatalError } from "../../engine/fault.ts";
 import { chainSpace } from "../../engine/genesis.ts";
 import type { Context } from "../../engine/module.ts";
 import { refuse } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/all.ts";
+import type { RefusalCode } from "../../records/catalog.ts";
 import { channelLink } from "../../records/channels.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { participants } from "../../records/identity.ts";

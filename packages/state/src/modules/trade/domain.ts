@@ -3,7 +3,7 @@ import { ordersManifest } from "../../records/orders.ts";
 import { reputationManifest } from "../../records/reputation.ts";
 import { reputationParameters } from "../reputation/parameters.ts";
 import { ordersModule } from "./orders/module.ts";
-import { tradeParameters } from "./parameters.ts";
+import { tradeConstraints, tradeParameters } from "./parameters.ts";
 import { rfqsManifest } from "./rfq-records.ts";
 import { rfqsModule } from "./rfqs/module.ts";
 
@@ -14,4 +14,5 @@ export const tradeDomain = domain({
   modules: [ordersModule, rfqsModule],
   manifests: [ordersManifest, rfqsManifest, reputationManifest],
   parameters: { ...tradeParameters, ...reputationParameters },
+  constraints: tradeConstraints,
 });

@@ -2,8 +2,8 @@
 import { DAY, encode, isRejection, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
-import { registry } from "../../../src/modules/all.ts";
-import { initialStateOf } from "../../../src/modules/initial-state.ts";
+import { initialStateOf } from "../../../src/ledger/initial-state.ts";
+import { manufacturingLedger, registry } from "../../../src/modules/all.ts";
 import { designOffers, designVersions } from "../../../src/records/designs.ts";
 import { VALIDATORS_MAX } from "../../../src/records/engine.ts";
 import {
@@ -56,7 +56,11 @@ test("F-4 the genesis registers validators' encryption keys, and refuses one of 
   });
   const ledger = new Ledger({ genesis: withKey(keyOf("box")) });
   expect(ledger.view.get(encryptionKeys, ledger.id("Reg"))).toEqual(keyOf("box"));
-  const refused = initialStateOf(ledger.chain, genesisBytesOf(withKey(new Uint8Array(32))));
+  const refused = initialStateOf(
+    manufacturingLedger,
+    ledger.chain,
+    genesisBytesOf(withKey(new Uint8Array(32))),
+  );
   expect(isRejection(refused) && refused.code).toBe("GENESIS_KEY");
 });
 

@@ -4,16 +4,16 @@ import { createRegistry } from "../../../src/engine/registry.ts";
 import { withdrawn } from "../../../src/engine/versions.ts";
 import { MODULES } from "../../../src/modules/all.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
+import { catalog, PARAMETERS } from "../../../src/records/all.ts";
+import {
+  findParameterConflict,
+  type ParameterName,
+  type ParameterValue,
+} from "../../../src/records/catalog.ts";
 import { type Action, arbiterRoster } from "../../../src/records/governance.ts";
 import { participants, type Role } from "../../../src/records/identity.ts";
 import type { StoredParameter } from "../../../src/records/parameter-definitions.ts";
-import {
-  findParameterConflict,
-  PARAMETERS,
-  type ParameterName,
-  type ParameterValue,
-  parameters,
-} from "../../../src/records/parameters.ts";
+import { parameters } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
@@ -106,12 +106,16 @@ describe("params.set", () => {
       return <Name extends ParameterName>(name: Name) =>
         (changes[name] ?? must(table[name], name).defaultValue) as ParameterValue<Name>;
     }
-    expect(findParameterConflict(lookup({}))).toBeUndefined();
+    expect(findParameterConflict(catalog, lookup({}))).toBeUndefined();
     // L-4: the parameter bounds already rule this out. The relation is a second line of defence.
-    expect(findParameterConflict(lookup({ window: 5n * MINUTE }))).toBe("window + skew ≤ timestamp TTL");
-    expect(findParameterConflict(lookup({ windowMin: 31n * DAY }))).toBe("windowMin ≤ windowMax");
-    expect(findParameterConflict(lookup({ deadlineMax: 30n * DAY - 1n }))).toBe("windowMax ≤ deadlineMax");
-    expect(findParameterConflict(lookup({ revealMin: 731n * DAY }))).toBe("revealMin ≤ deadlineMax");
+    expect(findParameterConflict(catalog, lookup({ window: 5n * MINUTE }))).toBe(
+      "window + skew ≤ timestamp TTL",
+    );
+    expect(findParameterConflict(catalog, lookup({ windowMin: 31n * DAY }))).toBe("windowMin ≤ windowMax");
+    expect(findParameterConflict(catalog, lookup({ deadlineMax: 30n * DAY - 1n }))).toBe(
+      "windowMax ≤ deadlineMax",
+    );
+    expect(findParameterConflict(catalog, lookup({ revealMin: 731n * DAY }))).toBe("revealMin ≤ deadlineMax");
   });
 
   test("G-5 shortening the delay does not affect proposals that have already passed", () => {

@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import { DOMAIN_PRESETS, type Domain, operation } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
+import { findDomainDefect } from "../../../src/ledger/optional-domains.ts";
 import { MODULES } from "../../../src/modules/all.ts";
-import { findDomainDefect, OPTIONAL_DOMAINS } from "../../../src/modules/optional-domains.ts";
+import { OPTIONAL_DOMAINS } from "../../../src/modules/optional-domains.ts";
 import { enabledDomains } from "../../../src/records/enabled-domains.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
@@ -74,5 +75,5 @@ test.each([
 
 test.each(DOMAIN_PRESETS)("L-60 the preset %s includes the dependencies of its domains", (preset) => {
   const names = OPTIONAL_DOMAINS.filter((it) => it.presets?.includes(preset)).map((it) => it.name);
-  expect(findDomainDefect(names)).toBeUndefined();
+  expect(findDomainDefect(names, OPTIONAL_DOMAINS)).toBeUndefined();
 });

@@ -2,6 +2,7 @@ import { DAY, Duration, HOUR, MINUTE } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { previewOperations } from "../../../src/engine/preview.ts";
 import { versionsIn, versionsOf } from "../../../src/engine/versions.ts";
+import { manufacturingLedger } from "../../../src/modules/all.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import {
@@ -70,7 +71,14 @@ test("L-1002 previews work during an overdue upgrade, until enough validators ar
   const { ledger } = scheduled(["Reg", "Reg2", "Cert2"]);
   const preview = () => {
     const { store, registry, chain, now } = ledger;
-    const request = { registry, chain, now, sender: keyOf("Reg"), for: undefined, ops: [] };
+    const request = {
+      ledger: { ...manufacturingLedger, registry },
+      chain,
+      now,
+      sender: keyOf("Reg"),
+      for: undefined,
+      ops: [],
+    };
     return previewOperations(store, { ...request, validFor: Duration.of(MINUTE) });
   };
   ledger.wait(9n * DAY);

@@ -1,6 +1,6 @@
 import { DAY, HOUR, must, type Nanos, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { KEYSPACE_DEFINITIONS, registry } from "../../../src/modules/all.ts";
+import { manufacturingLedger, registry } from "../../../src/modules/all.ts";
 import { rightsOf } from "../../../src/modules/rights.ts";
 import { delegations, SPENDING_STEPS } from "../../../src/records/identity.ts";
 import { approvalRequests, employers, staffActions, staffLog } from "../../../src/records/staff.ts";
@@ -79,7 +79,7 @@ describe("appointment", () => {
   });
 
   test("I-20 the roles name only keyspaces and events that exist", () => {
-    const keyspaces = KEYSPACE_DEFINITIONS.map((it) => it.name);
+    const keyspaces = manufacturingLedger.keyspaces.map((it) => it.name);
     const nouns = registry.events.map((it) => it.name.split(".")[0]);
     const { reads, events } = rightsOf(STAFF_ROLES);
     expect(reads.filter((it) => !keyspaces.includes(it))).toEqual([]);

@@ -1,10 +1,10 @@
 import { DAY, Duration, must, Nanos, Prng } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
+import { manufacturingLedger } from "@touchmark/state";
 import { expect, test } from "vitest";
 import {
   batches,
   countPositions,
-  KEYSPACE_DEFINITIONS,
   listPositions,
   lots,
   lowestPositions,
@@ -138,7 +138,8 @@ test("PC-3 the pages follow each piece through splits, a merge, loss, use and co
 
 test("PC-3 10,000 pieces on 10 pallets take less than 2 bytes of state each", () => {
   const world = new FabricationFixture();
-  const entries = () => KEYSPACE_DEFINITIONS.flatMap((it) => [...world.ledger.store.entries(it.number)]);
+  const entries = () =>
+    manufacturingLedger.keyspaces.flatMap((it) => [...world.ledger.store.entries(it.number)]);
   const size = () => entries().reduce((sum, it) => sum + it.key.length + it.value.length, 0);
   const before = size();
   const batch = new TestBatch(world, { count: 10_000 });

@@ -1,7 +1,7 @@
 import { addNanos, Duration, HOUR, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { PARAMETERS } from "../../../src/records/all.ts";
 import { participants, usageOf } from "../../../src/records/identity.ts";
-import { PARAMETERS } from "../../../src/records/parameters.ts";
 import { balances, holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { plantAccount } from "../../support/accounts.ts";

@@ -6,9 +6,9 @@ import { balanceOf } from "../../../src/modules/payments/money.ts";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
 import { isAffected } from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
 import { countsOf, isMarked } from "../../../src/modules/warnings/marks.ts";
+import { PARAMETERS } from "../../../src/records/all.ts";
 import type { CertificateSubject } from "../../../src/records/certification.ts";
 import { PARTS_MAX } from "../../../src/records/materials.ts";
-import { PARAMETERS } from "../../../src/records/parameters.ts";
 import {
   ISSUER_MARKS_MAX,
   type RecallSource,

@@ -1,6 +1,6 @@
 import { bytesToHex, HOUR } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { KEYSPACES } from "../../../src/records/all.ts";
+import { catalog } from "../../../src/records/all.ts";
 import { amount } from "../../support/money.ts";
 import { plantSameLegalEntity } from "../certification/world.ts";
 import { type BidOptions, RfqFixture } from "./rfq-fixture.ts";
@@ -109,7 +109,7 @@ function publicData(offered: BidOptions): readonly string[] {
   fixture.passDeadline(rfq);
   const { store, blocks } = fixture.ledger;
   // Block records and the ledger head contain the receipts root, which depends on the commitment.
-  const spaces = KEYSPACES.filter(({ name }) => name !== "blocks" && name !== "ledgerHead");
+  const spaces = catalog.keyspaces.filter(({ name }) => name !== "blocks" && name !== "ledgerHead");
   const entries = spaces.flatMap(({ number }) =>
     [...store.entries(number)].flatMap(({ key, value }) => [key, value]),
   );

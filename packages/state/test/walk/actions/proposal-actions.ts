@@ -4,6 +4,7 @@ import { type Member, readMembers } from "../../../src/engine/validators.ts";
 import { versionsOf, withdrawn } from "../../../src/engine/versions.ts";
 import { registry } from "../../../src/modules/all.ts";
 import { newOperatorDigest } from "../../../src/modules/governance/operators.ts";
+import { PARAMETER_NAMES, parameterOf } from "../../../src/records/all.ts";
 import {
   type Action,
   type ActionKind,
@@ -12,7 +13,6 @@ import {
 } from "../../../src/records/governance.ts";
 import { hasRole, type Participant, participants, ROLES, type Role } from "../../../src/records/identity.ts";
 import type { StoredParameter } from "../../../src/records/parameter-definitions.ts";
-import { PARAMETER_NAMES, parameterOf } from "../../../src/records/parameters.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { drawMemberAddition, drawMemberRemoval } from "../../modules/channels/walk-actions.ts";

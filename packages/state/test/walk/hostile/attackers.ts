@@ -2,7 +2,7 @@
 import { bytesToKey, DAY, type FieldShapes, HOUR, isRejection, type Shape, validate } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 import { registry } from "../../../src/modules/all.ts";
-import { ENTITIES } from "../../../src/records/all.ts";
+import { catalog } from "../../../src/records/all.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { ALL_ACTIONS } from "../actions/all.ts";
 import { drawAction, drawRoute, PRELUDE } from "../generator.ts";
@@ -221,7 +221,7 @@ export class Attackers extends World {
   private invent(shape: Shape): unknown {
     switch (shape.kind) {
       case "id": {
-        const known = ENTITIES.flatMap((it) => (it.idKind === shape.of ? this.all(it) : []));
+        const known = catalog.entities.flatMap((it) => (it.idKind === shape.of ? this.all(it) : []));
         return known.length === 0 ? undefined : this.pick(known)[0];
       }
       case "integer":

@@ -1,6 +1,6 @@
 import { equalBytes, ID_BYTES, type Id, type Nanos } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
-import { ENTITIES } from "../../../src/records/all.ts";
+import { catalog } from "../../../src/records/all.ts";
 import { type Keyspace, keyOf, numberOfKey } from "../../../src/store/keyspace.ts";
 import type { Write } from "../../../src/store/store.ts";
 import type { DecodedStore } from "../../support/decoded-store.ts";
@@ -42,7 +42,7 @@ export function names(value: unknown, id: Uint8Array | undefined): boolean {
 
 /** The records of any kind that have this id. */
 export function recordsOf(store: DecodedStore, id: Uint8Array): readonly unknown[] {
-  return ENTITIES.flatMap((it) =>
+  return catalog.entities.flatMap((it) =>
     it.idKind !== undefined && store.all(it).length > 0 ? (store.find(it, id) ?? []) : [],
   );
 }

@@ -3,9 +3,9 @@
  * docs/spec/consent.md for every participant that did not sign it.
  */
 import { Amount, bytesToHex, DAY, Duration, HOUR, MILLISECOND, Nanos, Prng, SECOND } from "@touchmark/core";
-import { allEntries } from "../../../src/engine/all-entries.ts";
 import type { GenesisBody } from "../../../src/engine/genesis.ts";
 import type { Registry } from "../../../src/engine/registry.ts";
+import { allEntries } from "../../../src/engine/state-store.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { participants, ROLES, type Role } from "../../../src/records/identity.ts";
 import { DecodedStore } from "../../support/decoded-store.ts";
@@ -19,6 +19,7 @@ import { catchAssertion, REPORT_BOND, WARRANTY_FEE, type WalkOptions, type WalkR
 import { AREA_NAMES, areaOf } from "./areas.ts";
 import { Attackers, type Attempt } from "./attackers.ts";
 import { ConsentOracle, signerOf } from "./consents.ts";
+import { catalog } from "../../../src/records/all.ts";
 
 /** Mia is no arbiter, so that a registrar can suspend her. */
 const CAST = new Map<string | undefined, readonly Role[]>([
@@ -100,7 +101,7 @@ class HostileWalk {
   constructor(seed: number, registry: Registry) {
     this.ledger = preparedLedger(registry, this.coverage);
     const { store, chain, now } = this.ledger;
-    this.before.write([...allEntries(store)]);
+    this.before.write([...allEntries(catalog, store)]);
     this.attackers = new Attackers(new Prng(seed).fork("hostile"), store, chain, now);
     this.longGapChance = this.attackers.pick(LONG_GAP_CHANCES);
     this.attackers.area = areaOf(seed);

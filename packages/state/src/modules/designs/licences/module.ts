@@ -8,7 +8,7 @@ import { boolean, equalBytes, type Id, idSchema, Nanos, optional } from "@touchm
 import { requireActing, requireWithin } from "../../../engine/checks.ts";
 import { type Context, event, type Module, operation, timer } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
-import type { RefusalCode } from "../../../records/all.ts";
+import type { RefusalCode } from "../../../records/catalog.ts";
 import {
   designs,
   designVersions,

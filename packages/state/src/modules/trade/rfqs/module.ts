@@ -26,7 +26,7 @@ import {
   operation,
 } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
-import type { RefusalCode } from "../../../records/all.ts";
+import type { RefusalCode } from "../../../records/catalog.ts";
 import { acct, hasRole, participants, type Role } from "../../../records/identity.ts";
 import { licences } from "../../../records/licences.ts";
 import { agreementSchema } from "../../../records/orders.ts";

@@ -3,7 +3,7 @@ import { type Id, list, tuple } from "@touchmark/core";
 import { includesId, requireActing } from "../../../engine/checks.ts";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
-import type { RefusalCode } from "../../../records/all.ts";
+import type { RefusalCode } from "../../../records/catalog.ts";
 import { isListedId } from "../../../records/designs.ts";
 import { JOB_UNITS_MAX } from "../../../records/fabrication.ts";
 import {

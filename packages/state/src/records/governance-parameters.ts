@@ -1,5 +1,5 @@
 import { DAY, HOUR, MILLISECOND, MINUTE, SECOND } from "@touchmark/core";
-import { count, duration, waitingPeriod } from "../../records/parameter-definitions.ts";
+import { count, duration, waitingPeriod } from "./parameter-definitions.ts";
 
 const MIB = 1024 * 1024;
 

@@ -1,5 +1,5 @@
 import { DAY, HOUR } from "@touchmark/core";
-import { count, duration, waitingPeriod } from "../../records/parameter-definitions.ts";
+import { count, duration, waitingPeriod } from "./parameter-definitions.ts";
 
 /** Numbers 60 to 79. */
 export const paymentsParameters = {

@@ -6,12 +6,10 @@ import { bytesToHex, type Hasher, type Schema, schemaAt, tuple, utf8ToBytes, val
 import { parameterNamesAt } from "../engine/limits/parameter-versions.ts";
 import { WorkMeter } from "../engine/limits/work-meter.ts";
 import { DEFAULT_VIA } from "../engine/module.ts";
-import { codeSchema } from "../engine/receipt.ts";
+import type { Ledger } from "../engine/registry.ts";
 import { versionOfNumber } from "../engine/version-numbers.ts";
-import { REFUSALS } from "../records/all.ts";
 import { isCustomNumber } from "../records/custom.ts";
 import { parameterAt } from "../records/parameters.ts";
-import { KEYSPACE_DEFINITIONS, registry } from "./all.ts";
 import { optionalDomainsAt } from "./optional-domains.ts";
 
 const IGNORED: ReadonlySet<string> = new Set([
@@ -50,7 +48,8 @@ export function declarationLine(label: string, value: unknown): string {
   return `${label}: ${textOf(value)}`;
 }
 
-export function ledgerDeclarations(hasher: Hasher, version: number): readonly string[] {
+export function ledgerDeclarations(ledger: Ledger, hasher: Hasher, version: number): readonly string[] {
+  const { catalog, registry } = ledger;
   const line = (label: string, declaration: object) => {
     const entries = Object.entries(declaration).filter(([name]) => !IGNORED.has(name));
     return declarationLine(
@@ -59,10 +58,7 @@ export function ledgerDeclarations(hasher: Hasher, version: number): readonly st
     );
   };
   const format = (schema: Schema<unknown>) => {
-    // Codes have lines of their own.
-    const json = JSON.stringify(schemaAt(schema, version).shape, (_, it) =>
-      it === codeSchema.shape ? "code" : it,
-    );
+    const json = JSON.stringify(schemaAt(schema, version).shape);
     return bytesToHex(hasher.sha256(utf8ToBytes(json)).subarray(0, FORMAT_DIGEST_BYTES));
   };
   const known = <T extends { readonly number: number; readonly since?: number }>(
@@ -74,7 +70,7 @@ export function ledgerDeclarations(hasher: Hasher, version: number): readonly st
     );
   const meter = new WorkMeter();
   meter.setVersion(version);
-  const domains = optionalDomainsAt(version);
+  const domains = optionalDomainsAt(registry, version);
   return [
     ...Object.entries(meter.prices).map(([name, it]) => declarationLine(`price ${name}`, it)),
     ...known("handler", registry.operations).map((it) =>
@@ -91,8 +87,8 @@ export function ledgerDeclarations(hasher: Hasher, version: number): readonly st
     ...known("handler", registry.events).map((it) =>
       line(`event ${it.name}`, { ...it, fields: format(tuple(it.fields)) }),
     ),
-    ...known("handler", REFUSALS).map((it) => line(`code ${it.code}`, it)),
-    ...known("record", KEYSPACE_DEFINITIONS)
+    ...known("handler", catalog.refusals).map((it) => line(`code ${it.code}`, it)),
+    ...known("record", ledger.keyspaces)
       .filter((it) => it.number !== registry.timerSpace.number)
       .map((it) =>
         line(`keyspace ${it.name}`, {
@@ -102,7 +98,9 @@ export function ledgerDeclarations(hasher: Hasher, version: number): readonly st
           isPricedBySize: meter.isPricedBySize(it.value),
         }),
       ),
-    ...parameterNamesAt(version).map((it) => line(`parameter ${it}`, parameterAt(it, version))),
+    ...parameterNamesAt(catalog, version).map((it) =>
+      line(`parameter ${it}`, parameterAt(catalog.parameter(it), version)),
+    ),
     ...domains.map(({ name, dependsOn }) =>
       line(`domain ${name}`, { needs: dependsOn.filter((other) => domains.some((it) => it.name === other)) }),
     ),

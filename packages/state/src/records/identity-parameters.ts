@@ -1,10 +1,5 @@
 import { DAY, HOUR } from "@touchmark/core";
-import {
-  count,
-  duration,
-  STORAGE_LIMIT_MIB_MAX,
-  waitingPeriod,
-} from "../../records/parameter-definitions.ts";
+import { count, duration, STORAGE_LIMIT_MIB_MAX, waitingPeriod } from "./parameter-definitions.ts";
 
 /** Numbers 20 to 39. */
 export const identityParameters = {
