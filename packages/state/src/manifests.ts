@@ -5,6 +5,7 @@
  */
 
 import { arbitrationParameters } from "./modules/arbitration/parameters.ts";
+import { arbitrationManifest } from "./modules/arbitration/records.ts";
 import { certificationParameters } from "./modules/certification/parameters.ts";
 import { channelsParameters } from "./modules/channels/parameters.ts";
 import { contractsParameters } from "./modules/contracts/parameters.ts";
@@ -37,7 +38,7 @@ import { engineManifest } from "./records/engine.ts";
 import { fabricationManifest } from "./records/fabrication.ts";
 import { filesManifest } from "./records/files.ts";
 import { financeManifest, invoicesManifest } from "./records/finance.ts";
-import { arbitrationManifest, governanceManifest } from "./records/governance.ts";
+import { governanceManifest } from "./records/governance.ts";
 import { gtinsManifest } from "./records/gtins.ts";
 import { identityManifest, messagesManifest, serversManifest } from "./records/identity.ts";
 import { kitsManifest } from "./records/kits.ts";

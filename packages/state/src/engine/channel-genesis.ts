@@ -20,7 +20,7 @@ import {
   channelRegistration,
   channelTermsFields,
   validatorKeys,
-} from "../records/channels.ts";
+} from "../records/channel-link.ts";
 import { CUSTOM_MODULES_MAX, customModuleEntry } from "../records/custom.ts";
 import { VALIDATORS_MAX } from "../records/engine.ts";
 import { chainName } from "../records/fields.ts";

@@ -1,4 +1,5 @@
 /** The engine's implementation of `Context`. One instance is reused for every transaction and timer. */
+
 import {
   Amount,
   AssertionFailed,
@@ -32,14 +33,14 @@ import {
   parameters,
 } from "../records/parameters.ts";
 import type { ApprovalRequest, Outflow } from "../records/staff.ts";
-import type { Unit } from "../records/units.ts";
 import type { Keyspace } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { encodePooled } from "../store/pooled-encoding.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
-import { deriveEffects, type GoodsReport } from "./limits/goods-effects.ts";
+import { type HookHandler } from "./hooks.ts";
+import { type GoodsReport, unpermittedEffects } from "./limits/goods-effects.ts";
 import { chargeAcceptedWork } from "./limits/queued-work.ts";
 import { meteredChain, WorkMeter } from "./limits/work-meter.ts";
 import {
@@ -48,7 +49,6 @@ import {
   chainDigestOfParts,
   type Domain,
   type EventDefinition,
-  type Lease,
   type Operation,
   type SaltSource,
   type TimerDefinition,
@@ -166,7 +166,8 @@ export class RunContext implements Context {
   /** I-32: a permit applies only to its own operation, so each one's effects are derived separately. */
   endOperation(): void {
     if (this.goodsReports.length === 0) return;
-    for (const it of deriveEffects(this, this.goodsReports)) this.staffEffects.push({ ...it, kind: "goods" });
+    for (const it of unpermittedEffects(this, this.goodsReports))
+      this.staffEffects.push({ ...it, kind: "goods" });
   }
 
   get timersSet(): number {
@@ -461,13 +462,15 @@ export class RunContext implements Context {
     return this.registry.optionalDomains.find((it) => it.name === name && domainVersion(it) <= this.version);
   }
 
-  notifyReversal(batch: Id<"lot">, quantity: number): void {
-    for (const { since, run } of this.registry.reversalHooks)
-      if (since <= this.version) run(this, batch, quantity);
+  get hookHandlers(): readonly HookHandler[] {
+    return this.registry.hooks.filter((it) => it.since <= this.version).map((it) => it.handler);
   }
 
-  leaseOf(unit: Unit): Lease | undefined {
-    return this.registry.leaseOf?.(this, unit);
+  runAction(action: Named): void {
+    (this.registry.actions.find((it) => it.name === action.kind) ?? refuse("KIND_NOT_ACTIVE")).run(
+      this,
+      action,
+    );
   }
 
   parameterNameOf(number: number): ParameterName | undefined {

@@ -35,15 +35,15 @@ import {
   versionOf,
 } from "@touchmark/core";
 import { type LedgerSecret, ZERO_SECRET } from "../merkle/ledger-secret.ts";
-import { channelAnchors, channelLink } from "../records/channels.ts";
+import { channelAnchors, channelLink } from "../records/channel-link.ts";
 import { domainListSchema, enabledDomains } from "../records/enabled-domains.ts";
 import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";
 import { chainName, currencyCode, encryptionKeySchema, isUsableEncryptionKey } from "../records/fields.ts";
-import { encryptionKeys } from "../records/files.ts";
 import { arbiterRoster } from "../records/governance.ts";
 import {
   accountUsage,
   acct,
+  encryptionKeys,
   keys,
   NO_USAGE,
   newParticipant,

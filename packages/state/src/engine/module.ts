@@ -5,6 +5,7 @@
  * `run` must be a deterministic function of the state, its fields and the context. It is atomic: a refusal
  * rolls back its writes, so checks do not have to come first.
  */
+
 import {
   type Digest,
   type Duration,
@@ -26,14 +27,15 @@ import {
 import type { LedgerSecret } from "../merkle/ledger-secret.ts";
 import type { RefusalCode } from "../records/all.ts";
 import type { Manifest } from "../records/manifest.ts";
+import { type ActionFormat } from "../records/manifest.ts";
 import type { Parameter } from "../records/parameter-definitions.ts";
 import type { ParameterName, ParameterValue } from "../records/parameters.ts";
 import type { ApprovalRequest, Outflow } from "../records/staff.ts";
-import type { Unit } from "../records/units.ts";
 import type { Keyspace, Visibility } from "../store/keyspace.ts";
 import type { Rights } from "../store/rights.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { CertificateVerifier } from "./certificates.ts";
+import { type HookHandler } from "./hooks.ts";
 import type { GoodsReport } from "./limits/goods-effects.ts";
 import type { Refusal } from "./refusal.ts";
 import { type Named, schemaOf } from "./registry.ts";
@@ -192,10 +194,10 @@ export interface Context {
   parameterNameOf(number: number): ParameterName | undefined;
   /** Undefined for a required domain, and for one whose operations all belong to a later ledger version. */
   optionalDomain(name: string): Domain | undefined;
-  /** Undefined if no service contract is offered or running for the unit. */
-  leaseOf(unit: Unit): Lease | undefined;
-  /** CO-3: lets the domains that depend on production correct their own records. */
-  notifyReversal(batch: Id<"lot">, quantity: number): void;
+  /** The handlers of the modules that exist at this ledger version. Use them through `Hook.call`. */
+  readonly hookHandlers: readonly HookHandler[];
+  /** G-5: executes a kind of proposal that a module declares. */
+  runAction(action: Named): void;
 }
 
 /** An event that operations and timers emit into receipts, for indexers and clients. */
@@ -304,6 +306,19 @@ export function timer<const F extends Fields, E extends EventDefinition = never>
   return { codes: [], events: [], ...definition };
 }
 
+/** G-5: executes a kind of proposal. Its format and voting rule are in the `actions` of a manifest. */
+export interface ActionHandler<F extends Fields = Fields, E extends EventDefinition = EventDefinition>
+  extends Pick<Handler<F, E>, "name" | "fields" | "codes" | "events"> {
+  run(ctx: Context, fields: TupleOf<F>): void;
+}
+
+export function actionHandler<const F extends Fields, E extends EventDefinition = never>(
+  { name, fields }: ActionFormat<string, F>,
+  handler: Omit<ActionHandler<F, E>, "name" | "fields">,
+): ActionHandler<F, E> {
+  return { name, fields, ...handler };
+}
+
 /**
  * A module's behaviour. Operations are keyed by name so that the `Op` type can be derived from them. Its
  * keyspaces and refusal codes are declared in its manifest.
@@ -312,20 +327,8 @@ export interface Module {
   readonly name: string;
   readonly operations: Readonly<Record<string, Operation>>;
   readonly timers: readonly TimerDefinition[];
-  /** Answers `Context.leaseOf`. At most one module defines it. */
-  leaseOf?(ctx: Context, unit: Unit): Lease | undefined;
-  /** Called by `Context.notifyReversal`. */
-  onReversal?(ctx: Context, batch: Id<"lot">, quantity: number): void;
-}
-
-/** SC-5, SC-12: the facts about a unit's service contract that the rules of other domains need. */
-export interface Lease {
-  readonly customer: Id<"acct">;
-  /** The contract has started, and a meter sets its charges. */
-  readonly isMetered: boolean;
-  readonly hasOutage: boolean;
-  /** The term has started and has not ended. */
-  readonly isRunning: boolean;
+  readonly actions?: readonly ActionHandler[];
+  readonly hooks?: readonly HookHandler[];
 }
 
 /** The kinds of network that founders can choose instead of listing domains. */

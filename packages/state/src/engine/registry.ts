@@ -23,7 +23,9 @@ import { countSchema } from "../records/fields.ts";
 import { assertUnique } from "../records/manifest.ts";
 import { type Keyspace, keyspace } from "../store/keyspace.ts";
 import type { Rights } from "../store/rights.ts";
+import { type HookHandler } from "./hooks.ts";
 import type { Domain, EventDefinition, Module, Operation, TimerDefinition, Via } from "./module.ts";
+import { type ActionHandler } from "./module.ts";
 import { LATER_VERSIONS, type VersionStart } from "./version-numbers.ts";
 
 /** A decoded operation, timer or event: its name in `kind`, plus its fields. */
@@ -61,11 +63,8 @@ export interface Registry {
   readonly eventSchema: Schema<Named>;
   /** L-10: timers are state entries, so the state root commits to them. */
   readonly timerSpace: Keyspace<TimerKey, TimerEntry>;
-  readonly leaseOf: Module["leaseOf"];
-  readonly reversalHooks: readonly {
-    readonly since: number;
-    readonly run: NonNullable<Module["onReversal"]>;
-  }[];
+  readonly actions: readonly ActionHandler[];
+  readonly hooks: readonly { readonly since: number; readonly handler: HookHandler }[];
   readonly optionalDomains: readonly Domain[];
   /** L-60: by operation name, the optional domain that must be enabled. Other operations have no entry. */
   readonly neededDomains: ReadonlyMap<string, string>;
@@ -152,8 +151,17 @@ export function createRegistry(
   laterVersions = LATER_VERSIONS,
   optionalDomains: readonly Domain[] = [],
 ): Registry {
-  const operations = modules.flatMap(operationsOf).sort(byNumber);
-  const timers = modules.flatMap((it) => it.timers).sort(byNumber);
+  const actions = modules.flatMap((it) => it.actions ?? []);
+  // G-1: an action is validated when its proposal opens, and emits its events when the proposal executes.
+  const [actionCodes, actionEvents] = [actions.flatMap((it) => it.codes), actions.flatMap((it) => it.events)];
+  const operations = modules
+    .flatMap(operationsOf)
+    .map((it) => (it.name === "proposal.open" ? { ...it, codes: [...it.codes, ...actionCodes] } : it))
+    .sort(byNumber);
+  const timers = modules
+    .flatMap((it) => it.timers)
+    .map((it) => (it.name === "proposal.executes" ? { ...it, events: [...it.events, ...actionEvents] } : it))
+    .sort(byNumber);
   const events = [...new Set([...operations, ...timers].flatMap((it) => it.events))].sort(byNumber);
   for (const { version } of [{ version: 1 }, ...laterVersions])
     for (const { name, by, rights } of operations)
@@ -161,8 +169,6 @@ export function createRegistry(
   assertDistinct(operations, "operation");
   assertDistinct(timers, "timer");
   assertDistinct(events, "event");
-  const [leaseOf, second] = modules.flatMap((it) => it.leaseOf ?? []);
-  assert(second === undefined, "only one module may define leaseOf");
   const timerSchema = schemaOf(timers);
   const timerEntry = tuple({
     timer: timerSchema,
@@ -182,9 +188,9 @@ export function createRegistry(
     timerSchema,
     eventSchema: schemaOf(events),
     timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerEntry, "operator"),
-    leaseOf,
-    reversalHooks: modules.flatMap((it) =>
-      it.onReversal === undefined ? [] : { since: moduleVersion(it), run: it.onReversal },
+    actions,
+    hooks: modules.flatMap((it) =>
+      (it.hooks ?? []).map((handler) => ({ since: moduleVersion(it), handler })),
     ),
     optionalDomains,
     neededDomains: new Map(

@@ -1,6 +1,6 @@
 /** L-21: divides an amount in proportion to weights. Every payout uses this rounding rule. */
 import { Amount, assert, must } from "@touchmark/core";
-import { BPS } from "../records/designs.ts";
+import { BPS } from "../records/fields.ts";
 import { refuse } from "./refusal.ts";
 
 /** A recipient and its weight, usually in basis points. */

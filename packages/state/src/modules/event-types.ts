@@ -9,7 +9,9 @@ import type { MODULES } from "./all.ts";
 import type { THREAD_EVENTS } from "./unit-lifecycle/events.ts";
 
 type HandlersOf<M> = M extends Module ? M["operations"][keyof M["operations"]] | M["timers"][number] : never;
-type Emitted = HandlersOf<(typeof MODULES)[number]>["events"][number];
+type ActionsOf<M> = M extends Required<Pick<Module, "actions">> ? M["actions"][number] : never;
+type BuiltIn = (typeof MODULES)[number];
+type Emitted = (HandlersOf<BuiltIn> | ActionsOf<BuiltIn>)["events"][number];
 /** Passports know every event of a digital thread, even in a build without the domain that emits it. */
 type Definition = Emitted | (typeof THREAD_EVENTS)[number];
 type FieldsByName = { [D in Definition as D["name"]]: D["fields"] };

@@ -1,6 +1,6 @@
 /** N-516: what a network lacks for trade. The founders check their genesis, and `doctor` the current state. */
 import { boolean, type Id, type Nanos, text, tuple, type ValueOf } from "@touchmark/core";
-import { channelLink } from "../records/channels.ts";
+import { channelLink } from "../records/channel-link.ts";
 import { choice } from "../records/fields.ts";
 import { arbiterRoster } from "../records/governance.ts";
 import { hasRole, participants, type Role, servers } from "../records/identity.ts";

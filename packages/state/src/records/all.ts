@@ -2,11 +2,13 @@
 
 import { ALL_MANIFESTS } from "../manifests.ts";
 import type { CustomRefusalCode } from "./custom.ts";
+import { addActions } from "./governance.ts";
 import { assertUnique, type Entity, isLinked, type Manifest } from "./manifest.ts";
 
 export * from "./bills.ts";
 export * from "./certificates.ts";
 export * from "./certification.ts";
+export * from "./channel-link.ts";
 export * from "./channels.ts";
 export * from "./designs.ts";
 export * from "./deviations.ts";
@@ -63,6 +65,7 @@ function tablesOf(manifests: readonly Manifest[]) {
     command: manifests.flatMap((it) => Object.keys(it.commands)),
   };
   for (const [label, values] of Object.entries(uniqueValues)) assertUnique(label, values);
+  addActions(manifests.flatMap((it) => it.actions ?? []));
   return { manifests, refusals, keyspaces, numbers, entities };
 }
 

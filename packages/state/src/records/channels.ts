@@ -6,24 +6,29 @@ import {
   Amount,
   binary,
   boolean,
-  Duration,
   digestSchema,
-  Epoch,
   Height,
   type Id,
   idSchema,
-  integer,
   list,
   Nanos,
   optional,
+  SIGNATURE_BYTES,
   text,
   trailing,
   tuple,
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, type Member, type Parties, SINGLETON_KEY, SINGLETON_SCHEMA } from "../store/keyspace.ts";
+import { keyspace, type Member, type Parties, SINGLETON_KEY } from "../store/keyspace.ts";
 import { isAmong } from "../store/visibility.ts";
+import {
+  CHANNEL_ACCOUNTS_MAX,
+  CHANNEL_CURRENCIES_MAX,
+  channelId,
+  channelLink,
+  channelTermsFields,
+} from "./channel-link.ts";
 import { VALIDATORS_MAX } from "./engine.ts";
 import {
   chainName,
@@ -34,40 +39,15 @@ import {
   measureSchema,
 } from "./fields.ts";
 import { fileId } from "./files.ts";
+import { QUORUM_RULE } from "./governance.ts";
 import { acct, publicKey, ROLES, roleSchema } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
+import { type ActionOf, actionFormat, entity, type Manifest } from "./manifest.ts";
 
-export const channelId = idSchema("chan");
 export const disclosureId = idSchema("dscl");
 
-/** The most organisations that can ever have been members of one channel. */
-export const CHANNEL_ACCOUNTS_MAX = 64;
-export const CHANNEL_CURRENCIES_MAX = 8;
 /** H-9: the most unfinished transfers of one member in one direction. */
 export const PENDING_TRANSFERS_MAX = 8;
 export const DISCLOSED_BYTES_MAX = 16 * 1024;
-
-/** In ascending order. */
-export const validatorKeys = list(publicKey, 1, VALIDATORS_MAX);
-
-/** The terms that a channel's genesis and its registration on the main chain share. */
-export const channelTermsFields = {
-  /** A main-chain account. It divides the pool if the members of a closed channel cannot agree. */
-  arbiter: acct,
-  /** H-11: how long the channel may go without an anchor before a member can request its closure. */
-  anchorTimeout: Duration.schema,
-  /** The main-chain currencies that members can deposit. */
-  currencies: list(tuple({ code: currencyCode, decimals: integer(0, 9) }), 0, CHANNEL_CURRENCIES_MAX),
-} as const;
-
-/** H-2: everything that the channel's id commits to. */
-export const channelRegistration = tuple({
-  name: chainName,
-  genesis: digestSchema,
-  validators: validatorKeys,
-  ...channelTermsFields,
-});
-export type ChannelRegistration = ValueOf<typeof channelRegistration>;
 
 // The main chain's records.
 
@@ -196,28 +176,6 @@ export const disclosedFiles = keyspace("disclosedFiles", 405, fileId, boolean, "
 
 // The records that both chains keep.
 
-const anchor = tuple({
-  /** The other chain. */
-  chainId: text(1, 64),
-  /** The first epoch of the trusted validator set. */
-  epoch: Epoch.schema,
-  validators: validatorKeys,
-  /** The highest height of any certificate that this chain has accepted, and the hash of its block. */
-  provenHeight: Height.schema,
-  provenHash: digestSchema,
-  /** The latest anchored block. The height is 0 until the first anchor. */
-  height: Height.schema,
-  stateRoot: digestSchema,
-  /** H-5: the anchored block's time. Until the first anchor, the time at which the channel opened. */
-  time: Nanos.schema,
-  /** K-7: the members that have confirmed a recovery of the main chain, and the manifest that each sent. */
-  confirmations: trailing(
-    list(tuple({ member: acct, height: Height.schema, manifest: digestSchema }), 1, VALIDATORS_MAX),
-  ),
-});
-export type ChannelAnchor = ValueOf<typeof anchor>;
-export const channelAnchors = keyspace("channelAnchors", 410, channelId, anchor, "public");
-
 /** Each chain numbers the transfers that it sends over a channel, from 1. */
 export const transferKeyFields = { channel: channelId, seq: countSchema } as const;
 const transferKey = tuple(transferKeyFields);
@@ -259,19 +217,6 @@ export const channelOutboxes = keyspace("channelOutboxes", 413, channelId, outbo
 
 // A channel's own records.
 
-const link = tuple({
-  id: channelId,
-  /** The codes of the bridged currencies. */
-  currencies: list(currencyCode, 0, CHANNEL_CURRENCIES_MAX),
-  /** Each member's main-chain account and its participant in the channel. Removed members stay listed. */
-  members: list(tuple({ account: acct, participant: acct, isRemoved: boolean }), 1, CHANNEL_ACCOUNTS_MAX),
-  /** H-14: whether the main chain has closed the channel. */
-  isClosed: boolean,
-});
-export type ChannelLink = ValueOf<typeof link>;
-/** Exists only in a channel. */
-export const channelLink = keyspace("channelLink", 420, SINGLETON_SCHEMA, link, "public");
-
 /** H-17: the channel's own count of its pool. It differs from the main chain's by the unfinished transfers. */
 export const channelInflows = keyspace("channelInflows", 421, poolKey, pool, keyChannelParties);
 
@@ -288,6 +233,30 @@ export const memberRequest = tuple({
 });
 export type MemberRequest = ValueOf<typeof memberRequest>;
 
+/** H-4: in a channel. The request's participant key signs `proof`, and its validator key `validatorProof`. */
+export const addMemberAction = actionFormat({
+  name: "member.add",
+  number: 20,
+  fields: { request: memberRequest, proof: binary(SIGNATURE_BYTES), validatorProof: binary(SIGNATURE_BYTES) },
+  rule: QUORUM_RULE,
+  target: (it) => it.request.account,
+});
+
+export const removeMemberAction = actionFormat({
+  name: "member.remove",
+  number: 21,
+  fields: { participant: acct },
+  rule: QUORUM_RULE,
+  target: (it) => it.participant,
+  removesValidator: true,
+});
+
+declare module "./governance.ts" {
+  interface Actions {
+    readonly channels: ActionOf<typeof addMemberAction | typeof removeMemberAction>;
+  }
+}
+
 export const channelsManifest = {
   name: "channels",
   keyspaces: [
@@ -297,20 +266,17 @@ export const channelsManifest = {
     payoutProposals,
     disclosures,
     disclosedFiles,
-    channelAnchors,
     sentTransfers,
     receivedTransfers,
     channelOutboxes,
-    channelLink,
     channelInflows,
   ],
+  actions: [addMemberAction, removeMemberAction],
   commands: {
     channel: "Run private channels and move money to and from them",
     disclosure: "View the records that channels have published",
   },
   refusals: {
-    MAIN_CHAIN_ONLY: [2000, "Operation runs only on the main chain", "Send it to the main chain."],
-    CHANNEL_ONLY: [2001, "Operation runs only in a channel", "Send it to a channel."],
     NOT_A_MEMBER: [
       2002,
       "Participant is not a member of the channel",

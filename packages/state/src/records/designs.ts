@@ -2,6 +2,7 @@
  * Design records. A remix is a version derived from others, its parents, and pays them royalties. A contest
  * is a challenge to a version's authorship, which an arbiter decides.
  */
+
 import {
   Amount,
   boolean,
@@ -35,7 +36,7 @@ import {
 } from "../store/keyspace.ts";
 import { isAmong, keyParties } from "../store/visibility.ts";
 import { className, unitName } from "./certification.ts";
-import { choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
+import { BPS, choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
 import { acct, hasRole, participants } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { PART_NAME_BYTES_MAX, priceSchema, recordedPartName } from "./materials.ts";
@@ -43,7 +44,6 @@ import { PART_NAME_BYTES_MAX, priceSchema, recordedPartName } from "./materials.
 export const designId = idSchema("dsgn");
 export const versionId = idSchema("vers");
 
-export const BPS = 10_000;
 export const AUTHORS_MAX = 8;
 export const VERSION_PARENTS_MAX = 8;
 export const REPRESENTATIONS_MAX = 8;

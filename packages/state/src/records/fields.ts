@@ -37,6 +37,9 @@ export function choice<const Name extends string>(names: readonly Name[]): Schem
   };
 }
 
+/** The basis points of a whole. */
+export const BPS = 10_000;
+
 /** A currency code has 1 to 12 uppercase letters and digits, with dots and hyphens allowed inside. */
 const CODE = /^[A-Z0-9](?:[A-Z0-9.-]{0,10}[A-Z0-9])?$/;
 const CODE_BYTES_MAX = 12;

@@ -3,8 +3,10 @@
  * a verified participant, not a validator. Members can veto some actions (G-3). To withdraw an operation
  * means to disable it.
  */
+
 import {
   Amount,
+  assert,
   binary,
   boolean,
   concatBytes,
@@ -13,33 +15,34 @@ import {
   Epoch,
   encode,
   equalBytes,
-  ID_BYTES,
   type Id,
   idSchema,
   integer,
   type Kinds,
   list,
+  must,
   Nanos,
   optional,
+  type Schema,
   Seq,
   SIGNATURE_BYTES,
   text,
   tuple,
   utf8ToBytes,
   type ValueOf,
+  type VariantOf,
   variant,
 } from "@touchmark/core";
 import { keyspace, SINGLETON_SCHEMA } from "../store/keyspace.ts";
-import { isAmong, membersAnd, recordParties } from "../store/visibility.ts";
-import { memberRequest } from "./channels.ts";
+import { membersAnd } from "../store/visibility.ts";
+import { channelAnchors, channelLink } from "./channel-link.ts";
 import { customModuleEntry } from "./custom.ts";
 import { domainNameSchema } from "./enabled-domains.ts";
 import { VALIDATORS_MAX } from "./engine.ts";
 import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
 import { acct, participants, publicKey, roleSchema } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
+import { type ActionFormat, type ActionRule, entity, type Manifest } from "./manifest.ts";
 import { parameterValueSchema, RAISED_LIMIT_FIELDS } from "./parameter-definitions.ts";
-import type { ParameterName } from "./parameters.ts";
 
 // G-2, G-5: the actions that can be proposed, with the threshold, delay and veto rule of each. Action numbers
 // are part of the wire format: never change or reuse one.
@@ -86,14 +89,6 @@ export const ACTION_KINDS = {
   fundBps: [16, { bps: integer(0, 10_000) }],
   "arbiter.add": [17, participant],
   "arbiter.remove": [18, participant],
-  "recall.withdraw": [19, { recall: idSchema("rcll") }],
-  "recall.withdrawAll": [34, participant],
-  /** H-4: in a channel. The request's participant key signs `proof`, and its validator key `validatorProof`. */
-  "member.add": [
-    20,
-    { request: memberRequest, proof: binary(SIGNATURE_BYTES), validatorProof: binary(SIGNATURE_BYTES) },
-  ],
-  "member.remove": [21, participant],
   /** G-7: the operator's account key signs `proof`, and its validator key `validatorProof`. */
   "operator.add": [
     22,
@@ -115,30 +110,53 @@ export const ACTION_KINDS = {
   "redemption.release": [2700, { hold: idSchema("hold") }],
 } as const satisfies Kinds;
 
-export const actionSchema = variant(ACTION_KINDS);
-export type Action = ValueOf<typeof actionSchema>;
+export type ChainAction = VariantOf<typeof ACTION_KINDS>;
+
+/** The actions by their owner. A domain with `actions` in its manifest adds their type here, with `declare module`. */
+export interface Actions {
+  readonly chain: ChainAction;
+}
+export type Action = Actions[keyof Actions];
 export type ActionKind = Action["kind"];
 
-export interface ActionRule {
-  /** The approvals needed from the current validator set. */
-  readonly threshold: "quorum" | "majority";
-  /** The parameter holding the delay from passing to execution. If absent, execution is immediate. */
-  readonly delay: (ParameterName & `${string}Delay`) | undefined;
-  /** G-3: whether verified participants can veto the action with `proposal.memberVote`. */
-  readonly veto: boolean;
+const ACTION_BYTES_MAX = 512;
+
+/** `addActions` extends it. */
+export const actionSchema: Schema<Action> = { ...variant(ACTION_KINDS), maxBytes: ACTION_BYTES_MAX };
+
+const domainActions = new Map<string, ActionFormat>();
+
+/** Records, events and operations contain `actionSchema` and its shape, so both objects are updated in place. */
+export function addActions(formats: readonly ActionFormat[]): void {
+  for (const it of formats) {
+    const isUnique = !Object.hasOwn(ACTION_KINDS, it.name) && (domainActions.get(it.name) ?? it) === it;
+    assert(isUnique, `action ${it.name} is declared twice`);
+    domainActions.set(it.name, it);
+  }
+  const added = [...domainActions.values()].map((it) => [it.name, [it.number, it.fields] as const] as const);
+  const { read, write, shape, maxBytes } = variant({ ...ACTION_KINDS, ...Object.fromEntries(added) });
+  assert(maxBytes <= ACTION_BYTES_MAX, `an action must fit in ${ACTION_BYTES_MAX} bytes`);
+  Object.assign(actionSchema, { read, write });
+  Object.assign(actionSchema.shape, shape);
 }
 
-const QUORUM_RULE: ActionRule = { threshold: "quorum", delay: undefined, veto: false };
+export function isChainAction(action: Action): action is ChainAction {
+  return !domainActions.has(action.kind);
+}
+
+function formatOf({ kind }: Pick<Action, "kind">): ActionFormat {
+  return must(domainActions.get(kind), "the format of an action");
+}
+
+export const QUORUM_RULE: ActionRule = { threshold: "quorum", delay: undefined, veto: false };
 const RIGHTS_RULE: ActionRule = { threshold: "majority", delay: "roleDelay", veto: false };
-const URGENT_RULE: ActionRule = { threshold: "majority", delay: undefined, veto: false };
+export const URGENT_RULE: ActionRule = { threshold: "majority", delay: undefined, veto: false };
 const VETOABLE_RULE: ActionRule = { threshold: "majority", delay: "fundDelay", veto: true };
 
-export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
+const ACTION_RULES: Readonly<Record<ChainAction["kind"], ActionRule>> = {
   "validator.add": QUORUM_RULE,
   "validator.remove": QUORUM_RULE,
   "operator.add": QUORUM_RULE,
-  "member.add": QUORUM_RULE,
-  "member.remove": QUORUM_RULE,
   "follower.add": QUORUM_RULE,
   "follower.remove": URGENT_RULE,
   "params.set": { threshold: "quorum", delay: "parametersDelay", veto: false },
@@ -153,8 +171,6 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "participant.suspend": URGENT_RULE,
   "participant.reinstate": URGENT_RULE,
   "recovery.stop": URGENT_RULE,
-  "recall.withdraw": URGENT_RULE,
-  "recall.withdrawAll": URGENT_RULE,
   // L-1000: the delay comes after the execution, so that a vote can still cancel the upgrade.
   "version.activate": QUORUM_RULE,
   "module.activate": QUORUM_RULE,
@@ -170,10 +186,15 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "timer.pause": QUORUM_RULE,
 };
 
+export function actionRuleOf({ kind }: Pick<Action, "kind">): ActionRule {
+  const rules: Readonly<Record<string, ActionRule>> = ACTION_RULES;
+  return rules[kind] ?? formatOf({ kind }).rule;
+}
+
 const NO_TARGET = new Uint8Array(0);
 
-/** Identifies what the action applies to. A proposer can have one pending proposal per kind and target. */
-function targetOf(action: Action): Uint8Array {
+/** See `ActionFormat.target`. */
+function targetOf(action: ChainAction): Uint8Array {
   switch (action.kind) {
     case "params.set":
       return encode(integer(1, 65_535), action.parameter);
@@ -191,14 +212,10 @@ function targetOf(action: Action): Uint8Array {
     case "kind.withdraw":
     case "kind.restore":
       return encode(operation.operation, action.operation);
-    case "recall.withdraw":
-      return action.recall;
     case "redemption.release":
       return action.hold;
     case "operator.add":
       return action.operator.legalDigest;
-    case "member.add":
-      return action.request.account;
     case "follower.add":
     case "follower.remove":
       return action.key;
@@ -218,7 +235,15 @@ function targetOf(action: Action): Uint8Array {
 
 /** The action's key in `openProposals`. */
 export function openProposalKey(action: Action): { readonly action: number; readonly target: Uint8Array } {
-  return { action: ACTION_KINDS[action.kind][0], target: targetOf(action) };
+  if (isChainAction(action)) return { action: ACTION_KINDS[action.kind][0], target: targetOf(action) };
+  const format = formatOf(action);
+  return { action: format.number, target: format.target(action) };
+}
+
+/** The participant whose validator the action removes, if any. */
+export function removedValidatorOf(action: Action): Uint8Array | undefined {
+  const removes = action.kind === "validator.remove" || domainActions.get(action.kind)?.removesValidator;
+  return removes ? openProposalKey(action).target : undefined;
 }
 
 export type UpgradeAction = Extract<Action, { kind: "version.activate" | "module.activate" }>;
@@ -251,7 +276,7 @@ export function isApprovedBy({ votes }: Proposal, voter: Id<"acct">): boolean {
 export function isVetoed({ action, votes, membersFor, membersAgainst }: Proposal): boolean {
   // Operators are members too. Without this minimum, f of them could veto what 2f + 1 have approved.
   const hasEnoughVotes = 2 * membersAgainst > votes.filter((it) => it.approves).length;
-  return ACTION_RULES[action.kind].veto && hasEnoughVotes && membersAgainst > membersFor;
+  return actionRuleOf(action).veto && hasEnoughVotes && membersAgainst > membersFor;
 }
 
 export function isSameAction(a: Action, b: Action): boolean {
@@ -346,7 +371,16 @@ export const deposits = keyspace(
 
 export const governanceManifest = {
   name: "governance",
-  keyspaces: [arbiterRoster, proposals, openProposals, memberVotes, deposits, followerRoster],
+  keyspaces: [
+    arbiterRoster,
+    proposals,
+    openProposals,
+    memberVotes,
+    deposits,
+    followerRoster,
+    channelLink,
+    channelAnchors,
+  ],
   commands: {
     proposal: "Propose and vote on governance changes",
     validator: "Manage your validator",
@@ -388,75 +422,7 @@ export const governanceManifest = {
     EVIDENCE_INVALID: [1011, "Evidence does not prove an offence", "Submit two conflicting messages."],
     EVIDENCE_UNSIGNED: [1012, "A signature in the evidence is invalid", "Submit the messages unaltered."],
     MEMBER_TOO_NEW: [1013, "Verified after the proposal opened", "Vote on later proposals instead."],
+    MAIN_CHAIN_ONLY: [2000, "Operation runs only on the main chain", "Send it to the main chain."],
+    CHANNEL_ONLY: [2001, "Operation runs only in a channel", "Send it to a channel."],
   },
-} as const satisfies Manifest;
-
-// Records of the draws that choose an arbiter for a case in which the parties have not agreed on one.
-
-const DRAWN_CASES = {
-  contest: [1, { id: idSchema("vers") }],
-  challenge: [2, { id: idSchema("freq") }],
-  core: [3, { id: idSchema("core") }],
-  warranty: [4, { id: idSchema("wclm") }],
-} as const;
-
-/** A contest, a challenge of a file, a dispute about a core, or a disputed warranty claim. */
-export const arbitrationCase = variant(DRAWN_CASES);
-export type ArbitrationCase = ValueOf<typeof arbitrationCase>;
-
-/** AR-5: any disputed record. */
-export const disputeCase = variant({
-  ...DRAWN_CASES,
-  order: [5, { id: idSchema("ordr") }],
-  contract: [6, { id: idSchema("ctrt") }],
-  seal: [7, { id: idSchema("seal") }],
-  channel: [8, { id: idSchema("chan") }],
-});
-
-const arbiterDraw = tuple({
-  filer: acct,
-  /** The other side, which may reject one candidate. */
-  respondent: acct,
-  /** An arbiter that had the case before, and did not rule in time. */
-  replaced: optional(acct),
-  /** Absent during the answer period. */
-  candidate: optional(acct),
-  isRejected: boolean,
-  /** When the answer period or the rejection period ends. */
-  until: Nanos.schema,
-});
-export type ArbiterDraw = ValueOf<typeof arbiterDraw>;
-
-/** An entry exists while its case waits for an arbiter. */
-export const arbiterDraws = keyspace(
-  "arbiterDraws",
-  182,
-  arbitrationCase,
-  arbiterDraw,
-  recordParties("The two sides", (member, it) => isAmong(member, [it.filer, it.respondent])),
-  "blinded",
-);
-
-/** AR-5: the total time that has been added to a dispute, by the id of the disputed record. */
-export const disputeExtensions = keyspace(
-  "disputeExtensions",
-  184,
-  binary(ID_BYTES),
-  Duration.schema,
-  "operator",
-  "blinded",
-);
-
-export const arbitrationManifest = {
-  name: "arbitration",
-  keyspaces: [arbiterDraws, disputeExtensions],
-  commands: { arbiter: "See or reject the arbiter that was drawn for a case" },
-  refusals: {
-    ARBITER_FEE_TOO_LOW: [
-      1180,
-      "Arbiter's fee is below the chain's minimum",
-      "Raise the fee to `min` in the error details.",
-    ],
-  },
-  staffAreas: { orders: { reads: ["arbiterDraws"], events: ["arbiter"] } },
 } as const satisfies Manifest;

@@ -543,6 +543,7 @@ export const materialsManifest = {
     serialLists,
     initialPositions,
   ],
+  unreadInPreview: [lotDepths],
   commands: {
     lot: "Track lots of material",
     batch: "Declare, inspect and reverse batches",

@@ -18,7 +18,7 @@ import {
 } from "@touchmark/core";
 import { type Keyspace, keyspace, type Parties, SINGLETON_KEY, type StateView } from "../store/keyspace.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
-import { channelLink } from "./channels.ts";
+import { channelLink } from "./channel-link.ts";
 import { CUSTOM_NUMBERS } from "./custom.ts";
 import { countSchema, currencyCode } from "./fields.ts";
 import { acct, type Participant, participants } from "./identity.ts";

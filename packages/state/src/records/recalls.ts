@@ -1,4 +1,5 @@
 /** Recall records: the public notice, its private source, and the marks on everything that it has reached. */
+
 import {
   Amount,
   binary,
@@ -20,8 +21,9 @@ import { canRead, isAmong, keyParties, recordParties } from "../store/visibility
 import { versionId } from "./designs.ts";
 import { jobId, jobs } from "./fabrication.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
+import { URGENT_RULE } from "./governance.ts";
 import { acct } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
+import { type ActionOf, actionFormat, entity, type Manifest } from "./manifest.ts";
 import { lotId, portionFields } from "./materials.ts";
 import { partChangesField, unitId, units } from "./units.ts";
 
@@ -517,6 +519,28 @@ export function refusalOfMarks(counts: MarkCounts | undefined, acknowledged: num
   return counts.open > (counts.resolved ?? 0) && counts.added !== acknowledged ? "LOT_RECALLED" : undefined;
 }
 
+export const withdrawRecallAction = actionFormat({
+  name: "recall.withdraw",
+  number: 19,
+  fields: { recall: idSchema("rcll") },
+  rule: URGENT_RULE,
+  target: (it) => it.recall,
+});
+
+export const withdrawAllRecallsAction = actionFormat({
+  name: "recall.withdrawAll",
+  number: 34,
+  fields: { participant: acct },
+  rule: URGENT_RULE,
+  target: (it) => it.participant,
+});
+
+declare module "./governance.ts" {
+  interface Actions {
+    readonly recalls: ActionOf<typeof withdrawRecallAction | typeof withdrawAllRecallsAction>;
+  }
+}
+
 export const recallsManifest = {
   name: "recalls",
   keyspaces: [
@@ -553,6 +577,8 @@ export const recallsManifest = {
     remedies,
     scratchCodes,
   ],
+  unreadInPreview: [linkCounts, spreadQueues, spreadTurns, issuerMarks, waitingIndexes, qualitySources],
+  actions: [withdrawRecallAction, withdrawAllRecallsAction],
   commands: {
     recall: "Recall defective products and remedy them",
     code: "Authenticate low-value units with scratch-off codes",

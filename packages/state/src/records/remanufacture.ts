@@ -14,8 +14,8 @@ import {
 import { keyspace } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { className, unitName } from "./certification.ts";
-import { BPS, designId, VERSION_MATERIALS_MAX } from "./designs.ts";
-import { choice, currencyCode } from "./fields.ts";
+import { designId, VERSION_MATERIALS_MAX } from "./designs.ts";
+import { BPS, choice, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { passportReaders, unitId, units } from "./units.ts";

@@ -2,7 +2,6 @@
 import { bytesToHex, bytesToKey, compareBytes, equalBytes, type Id } from "@touchmark/core";
 import { isAvailable } from "../../src/modules/designs/versions.ts";
 import {
-  BPS,
   contentDigests,
   contests,
   designs,
@@ -10,6 +9,7 @@ import {
   type Version,
   withheldRoyalties,
 } from "../../src/records/designs.ts";
+import { BPS } from "../../src/records/fields.ts";
 import { kitSettings, kits, settingsAuthors } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
 import { holds } from "../../src/records/payments.ts";

@@ -16,9 +16,9 @@ import {
   firstRequests,
   isPartFile,
   machineStorageUsage,
-  storageUsage,
   storedFiles,
 } from "../../src/records/files.ts";
+import { storageUsage } from "../../src/records/identity.ts";
 import { orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";

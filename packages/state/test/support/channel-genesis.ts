@@ -2,7 +2,7 @@
 import { DAY, Duration, Epoch, type Id, portableHasher, toId } from "@touchmark/core";
 import type { GenesisChannel } from "../../src/engine/channel-genesis.ts";
 import { type GenesisBody, ledgerSecretDigest } from "../../src/engine/genesis.ts";
-import { memberRequestDigest } from "../../src/modules/governance/channel-members.ts";
+import { memberRequestDigest } from "../../src/modules/channels/members.ts";
 import type { MemberRequest } from "../../src/records/channels.ts";
 import { FOREIGN_VALIDATORS, validatorSetOf } from "./foreign-chain.ts";
 import { SECRET, VALIDATORS } from "./genesis.ts";

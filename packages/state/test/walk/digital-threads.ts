@@ -1,6 +1,6 @@
 import { bytesToHex } from "@touchmark/core";
-import type { Thread } from "../../src/engine/digital-thread.ts";
 import type { Registry } from "../../src/engine/registry.ts";
+import type { Thread } from "../../src/passports/digital-thread.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { units } from "../../src/records/units.ts";
 import type { DecodedStore } from "../support/decoded-store.ts";

@@ -5,8 +5,8 @@ import type { AsyncSigner } from "@touchmark/client/keys";
 import { shortId, timeToText } from "@touchmark/client/text";
 import { Duration, equalBytes, type Id, idToText, portableHasher } from "@touchmark/core";
 import {
-  ACTION_RULES,
   type Action,
+  actionRuleOf,
   isLimitRequest,
   isSameAction,
   isUpgradeAction,
@@ -75,7 +75,7 @@ export interface Tally {
 /** Counts against the current validator set, as the ledger does. */
 export async function tallyProposal(client: TaskClient, { action, votes }: Proposal): Promise<Tally> {
   const { size, voters } = await electorate(client);
-  const { veto } = ACTION_RULES[action.kind];
+  const { veto } = actionRuleOf(action);
   const withVote = (approves: boolean | undefined) =>
     voters.filter((voter) => votes.find((it) => equalBytes(it.participant, voter))?.approves === approves);
   const needed = votesNeeded(action, size, voters.length);

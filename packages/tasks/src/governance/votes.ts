@@ -2,7 +2,7 @@
 
 import { InputError, ignoreDenial, op } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
-import { ACTION_RULES, memberVotes, type Proposal, participants, proposals } from "@touchmark/state";
+import { actionRuleOf, memberVotes, type Proposal, participants, proposals } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -84,7 +84,7 @@ export const voteOnProposal = task({
       .record(proposals, {
         hint: PROPOSAL_HINT,
         where: async (it, { client }) =>
-          isPendingProposal(it) && (ACTION_RULES[it.action.kind].veto || (await isVoter(client))),
+          isPendingProposal(it) && (actionRuleOf(it.action).veto || (await isVoter(client))),
         find: (text, { client }) => findProposal(client, text),
       })
       .positional(),
@@ -113,7 +113,7 @@ export const voteOnProposal = task({
           "A validator's operator can open a new proposal.",
           "WRONG_STATUS",
         );
-      if (!ACTION_RULES[record.action.kind].veto) await requireVoter(client);
+      if (!actionRuleOf(record.action).veto) await requireVoter(client);
       const isMemberVote = asMember || !(await isVoter(client));
       await requireNewVote(client, proposal, record, { approves, isMemberVote });
       const title = `Vote ${approves ? "for" : "against"}: ${await describeAction(client, record.action)}`;

@@ -1,7 +1,7 @@
 /** Inbox rules for proposals. */
 import { bytesToKey, type Id } from "@touchmark/core";
 import {
-  ACTION_RULES,
+  actionRuleOf,
   isLimitRequest,
   memberVotes,
   type Proposal,
@@ -26,7 +26,7 @@ function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">)
   const { memberSince, legalDigest, status: standing } = ctx.require(participants, ctx.acting);
   const isMember = standing !== "FUND" && memberSince !== undefined && memberSince < openedAt;
   const hasVoted = ctx.get(memberVotes, { proposal: id, legalDigest }) !== undefined;
-  if (!ACTION_RULES[action.kind].veto || !isMember || hasVoted) return;
+  if (!actionRuleOf(action).veto || !isMember || hasVoted) return;
   if (status === "OPEN") yield entry("proposal.memberVote", closesAt, "The validators' vote ends.");
   if (status === "PASSED")
     yield entry("proposal.memberVote", executesAt, "Without a veto, the proposal takes effect.");

@@ -1,8 +1,9 @@
 /** L-55, L-56: charges the bytes of one transaction to its sender's budgets and state quota. */
+
 import { encodeTo, type Id, type Nanos, SECOND, Writer } from "@touchmark/core";
+import { derived, MANIFESTS } from "../../records/all.ts";
 import { accountUsage, usageOf } from "../../records/identity.ts";
 import { accountCurrencies, balances, supplies } from "../../records/payments.ts";
-import { unitEvents } from "../../records/units.ts";
 import type { Overlay } from "../../store/overlay.ts";
 import { Refusal } from "../refusal.ts";
 import type { Named, Registry } from "../registry.ts";
@@ -37,6 +38,10 @@ import type { WorkMeter } from "./work-meter.ts";
  */
 const UNCOUNTED: ReadonlySet<number> = new Set(
   [balances, accountCurrencies, supplies, accountUsage].map((it) => it.number),
+);
+
+const eventCopies = derived(
+  () => new Set(MANIFESTS.flatMap((it) => it.eventCopies ?? []).map((it) => it.number)),
 );
 
 const writer = new Writer();
@@ -114,8 +119,7 @@ export class StorageMeter {
     if (refusal !== undefined) return refusal;
     writer.reset();
     for (const event of events) encodeTo(writer, registry.eventSchema, event);
-    // U-22: the charge for an event also covers its copy in the state.
-    const copies = growth > 0 ? overlay.growthSince(mark, (it) => it === unitEvents.number) : 0;
+    const copies = growth > 0 ? overlay.growthSince(mark, (it) => eventCopies().has(it)) : 0;
     const indexed = this.indexedBytesFactor * (writer.offset + Math.max(0, growth - copies));
     const bytes = this.bytes + indexed + timers * this.allowance.overhead;
     if (this.payFromImportAllowance(bytes)) return undefined;

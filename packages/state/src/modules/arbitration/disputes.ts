@@ -18,12 +18,12 @@ import {
 import { includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, type TimerDefinition } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { arbiterDraws, disputeCase, disputeExtensions } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
 import { dismissalOf } from "../identity/arbiters.ts";
 import { type DrawTerms, eligibleArbiters, type Selection, selectionOf, shareDocuments } from "./draws.ts";
+import { arbiterDraws, disputeCase, disputeExtensions } from "./records.ts";
 
 /** Longer than the highest `proposalTerm` plus `roleDelay`, so that governance has time to add an arbiter. */
 const EXTENSION_TOTAL_MAX = 180n * DAY;

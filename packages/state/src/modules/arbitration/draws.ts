@@ -13,18 +13,14 @@ import { type Context, chainDigest, event } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
 import { fileDigests, files } from "../../records/files.ts";
-import {
-  type ArbitrationCase,
-  arbiterDraws,
-  arbiterRoster,
-  arbitrationCase,
-} from "../../records/governance.ts";
+import { arbiterRoster } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
 import { addGrant, granted } from "../file-lifecycle/grants.ts";
 import { canArbitrate } from "../identity/arbiters.ts";
 import { isImpartial } from "../identity/guards.ts";
+import { type ArbitrationCase, arbiterDraws, arbitrationCase } from "./records.ts";
 
 export const drawFields = { case: arbitrationCase, filer: acct, respondent: acct } as const;
 export const bothSides = named("filer", "respondent");

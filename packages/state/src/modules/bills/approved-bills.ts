@@ -1,13 +1,13 @@
 /** I-33: the bills within which staff may put a company's goods into its products, and ship them. */
 import { type Id, Nanos } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
-import { EXAMINED_PARTS_MAX } from "../../engine/limits/goods-effects.ts";
 import type { Context } from "../../engine/module.ts";
 import { hasOutrightGrant, staffRecord } from "../../engine/staff.ts";
 import { type Bill, type BillLines, billApprovals, bills } from "../../records/bills.ts";
 import { ownerOfVersion } from "../../records/designs.ts";
 import { lots } from "../../records/materials.ts";
 import { installedParts, units } from "../../records/units.ts";
+import { EXAMINED_PARTS_MAX } from "../goods/effects.ts";
 import { matchBill, maximumOf, type Supply } from "./matching.ts";
 import { linesFor } from "./revisions.ts";
 

@@ -27,15 +27,10 @@ import {
 } from "../../records/certification.ts";
 import { acct } from "../../records/identity.ts";
 import { readersOf } from "../../store/visibility.ts";
-import {
-  closeObject,
-  openObject,
-  requireAccredited,
-  requireIndependent,
-  requireVerified,
-} from "../identity/guards.ts";
+import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
 import { requireAppointed } from "./assessors.ts";
 import { requireOverseer } from "./guards.ts";
+import { requireAccredited } from "./offices.ts";
 import { isInGoodStanding, programmeStatus } from "./standing.ts";
 
 const applicationFields = {

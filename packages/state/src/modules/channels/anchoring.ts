@@ -16,11 +16,12 @@ import { type ChainCertificate, chainCertificate } from "../../engine/certificat
 import { includesId } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { channelAnchors, channelId, channels, validatorKeys } from "../../records/channels.ts";
+import { channelAnchors, channelId, validatorKeys } from "../../records/channel-link.ts";
+import { channels } from "../../records/channels.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { acceptsClaims, requireSide, type Side } from "../channel-lifecycle/guards.ts";
 import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
+import { acceptsClaims, requireSide, type Side } from "./guards.ts";
 import { CertifiedState, headProof, PROOF_CODES, requireSignedBy, withProven } from "./proofs.ts";
 import { MEMBER_EVENTS, updateMembers } from "./registration.ts";
 

@@ -5,21 +5,14 @@ import { includesId, withoutId } from "../../engine/checks.ts";
 import { event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { stateProof } from "../../merkle/proof.ts";
-import {
-  CHANNEL_ACCOUNTS_MAX,
-  type ChannelPool,
-  channelId,
-  channelInflows,
-  channelLink,
-  channelParties,
-  channelPools,
-} from "../../records/channels.ts";
+import { CHANNEL_ACCOUNTS_MAX, channelId, channelLink } from "../../records/channel-link.ts";
+import { type ChannelPool, channelInflows, channelParties, channelPools } from "../../records/channels.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { balances } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { acceptsClaims, requireChannel } from "../channel-lifecycle/guards.ts";
-import { netOf } from "../channel-lifecycle/pool.ts";
+import { acceptsClaims, requireChannel } from "./guards.ts";
 import { requireUnpaid } from "./payout.ts";
+import { netOf } from "./pool.ts";
 import { CertifiedState, PROOF_CODES } from "./proofs.ts";
 
 const poolFields = { channel: channelId, currency: currencyCode } as const;

@@ -5,21 +5,13 @@ import { fromNow, includesId, withoutId } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { stateProof } from "../../merkle/proof.ts";
-import {
-  type Channel,
-  type ChannelAnchor,
-  channelAnchors,
-  channelId,
-  channelLink,
-  channelOutboxes,
-  channels,
-  closureReason,
-} from "../../records/channels.ts";
+import { type ChannelAnchor, channelAnchors, channelId, channelLink } from "../../records/channel-link.ts";
+import { type Channel, channelOutboxes, channels, closureReason } from "../../records/channels.ts";
 import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { isUnanimous, requireLink, requireLive, requireMember } from "../channel-lifecycle/guards.ts";
 import { currencyPaused, pauseCurrency } from "../payments/currency.ts";
+import { isUnanimous, requireLink, requireLive, requireMember } from "./guards.ts";
 import { PAYOUT_EVENTS, startPayout } from "./payout.ts";
 import { CertifiedState, PROOF_CODES, requireSignedBy } from "./proofs.ts";
 import { endTransfer } from "./transfers.ts";

@@ -2,12 +2,12 @@
 import { binary, type Id, optional } from "@touchmark/core";
 import { chainCertificate } from "../../engine/certificates.ts";
 import { includesId } from "../../engine/checks.ts";
-import { disclosedKey, disclosureIdOf } from "../../engine/disclosure-keys.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { stateProof } from "../../merkle/proof.ts";
+import { disclosedKey, disclosureIdOf } from "../../passports/disclosure-keys.ts";
+import { channelId } from "../../records/channel-link.ts";
 import {
-  channelId,
   DISCLOSED_BYTES_MAX,
   type Disclosure,
   disclosedFiles,
@@ -17,8 +17,8 @@ import {
 } from "../../records/channels.ts";
 import { fileId } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
-import { requireLive, requireMember } from "../channel-lifecycle/guards.ts";
 import { requireOwnFile } from "../files/permissions.ts";
+import { requireLive, requireMember } from "./guards.ts";
 import { CertifiedState, PROOF_CODES } from "./proofs.ts";
 import { memberAccounts } from "./registration.ts";
 

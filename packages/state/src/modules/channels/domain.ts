@@ -7,7 +7,7 @@ export const channelsDomain = domain({
   name: "channels",
   isOptional: true,
   presets: ["factory"],
-  dependsOn: ["files", "identity", "payments"],
+  dependsOn: ["files", "governance", "identity", "payments"],
   modules: [channelsModule],
   manifests: [channelsManifest],
   parameters: channelsParameters,

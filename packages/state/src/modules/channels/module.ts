@@ -3,6 +3,7 @@ import { anchor } from "./anchoring.ts";
 import { claim } from "./claim.ts";
 import { close, confirmClosure, graceEnds, reportFork, requestClose } from "./closing.ts";
 import { disclose } from "./disclosure.ts";
+import { memberActions } from "./members.ts";
 import { payoutDue, rule, settle } from "./payout.ts";
 import { join, register } from "./registration.ts";
 import { acknowledge, deposit, payOut, receive, refund, withdraw } from "./transfers.ts";
@@ -30,4 +31,5 @@ export const channelsModule = {
     "channel.disclose": disclose,
   },
   timers: [graceEnds, payoutDue],
+  actions: memberActions,
 } as const satisfies Module;

@@ -13,11 +13,11 @@ import { includesId } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
+import { channelId } from "../../records/channel-link.ts";
 import {
   type Channel,
   type ChannelPayouts,
   type ChannelPool,
-  channelId,
   channelParties,
   channelPayouts,
   channelPools,
@@ -27,10 +27,10 @@ import {
 import { choice } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
-import { isUnanimous, requireChannel, requireMember } from "../channel-lifecycle/guards.ts";
-import { poolOf } from "../channel-lifecycle/pool.ts";
 import { removeDependent } from "../identity/guards.ts";
 import { credit, moneyFields, payeeOrFund } from "../payments/money.ts";
+import { isUnanimous, requireChannel, requireMember } from "./guards.ts";
+import { poolOf } from "./pool.ts";
 import { memberAccounts } from "./registration.ts";
 
 const BASES = ["empty", "agreement", "ruling", "default"] as const;

@@ -7,7 +7,7 @@ import { check } from "../../engine/refusal.ts";
 import { toStateRoot } from "../../merkle/digest.ts";
 import { type Claim, type StateProof, stateProof } from "../../merkle/proof.ts";
 import type { RefusalCode } from "../../records/all.ts";
-import { type ChannelAnchor, channelAnchors } from "../../records/channels.ts";
+import { type ChannelAnchor, channelAnchors } from "../../records/channel-link.ts";
 import { type Keyspace, SINGLETON_KEY, storeKey } from "../../store/keyspace.ts";
 import { verifyEntryProof } from "../payments/balance-proofs.ts";
 

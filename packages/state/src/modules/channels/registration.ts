@@ -16,21 +16,19 @@ import { type ChainHasher, type Context, chainDigest, event, operation } from ".
 import { check } from "../../engine/refusal.ts";
 import {
   CHANNEL_ACCOUNTS_MAX,
-  type Channel,
   type ChannelRegistration,
   channelAnchors,
   channelId,
   channelRegistration,
-  channels,
-  channelValidators,
-} from "../../records/channels.ts";
+} from "../../records/channel-link.ts";
+import { type Channel, channels, channelValidators } from "../../records/channels.ts";
 import { chainName } from "../../records/fields.ts";
 import { arbiterRoster } from "../../records/governance.ts";
 import { acct, participants, publicKey } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { requireChannel, requireLive, requireMainChain } from "../channel-lifecycle/guards.ts";
 import { addDependent, removeDependent, requireImpartial, requireVerified } from "../identity/guards.ts";
+import { requireChannel, requireLive, requireMainChain } from "./guards.ts";
 
 /** Limits how long a member's money can be locked in a channel that has stopped. */
 export const ANCHOR_TIMEOUT_MAX = 90n * DAY;

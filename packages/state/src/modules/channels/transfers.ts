@@ -8,8 +8,8 @@ import { includesId } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { stateProof } from "../../merkle/proof.ts";
+import { channelId } from "../../records/channel-link.ts";
 import {
-  channelId,
   channelOutboxes,
   channelParties,
   receivedTransfers,
@@ -21,13 +21,10 @@ import {
 } from "../../records/channels.ts";
 import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
-import {
-  requireChannel,
-  requireLink,
-  requireMember,
-  requireSide,
-  type Side,
-} from "../channel-lifecycle/guards.ts";
+import { removeDependent } from "../identity/guards.ts";
+import { balanceOf, credit, DEBIT_CODES, moneyFields } from "../payments/money.ts";
+import { requireChannel, requireLink, requireMember, requireSide, type Side } from "./guards.ts";
+import { CertifiedState, headProof, PROOF_CODES } from "./proofs.ts";
 import {
   eventFields,
   holderOf,
@@ -39,10 +36,7 @@ import {
   type Transfer,
   transferSent,
   withdrawAll,
-} from "../channel-lifecycle/sending.ts";
-import { removeDependent } from "../identity/guards.ts";
-import { balanceOf, credit, DEBIT_CODES, moneyFields } from "../payments/money.ts";
-import { CertifiedState, headProof, PROOF_CODES } from "./proofs.ts";
+} from "./sending.ts";
 
 const transferReceived = event("channel.transferReceived", 2021, eventFields, channelParties);
 const transferDelivered = event("channel.transferDelivered", 2022, eventFields, channelParties);

@@ -1,6 +1,9 @@
 /** Service contracts: power by the hour and rentals. See docs/spec/modules/contracts.md. */
-import type { Context, Lease, Module } from "../../engine/module.ts";
+
+import type { Context, Module } from "../../engine/module.ts";
 import type { Unit } from "../../records/units.ts";
+import type { Lease } from "../unit-lifecycle/lease.ts";
+import { leaseHook } from "../unit-lifecycle/lease.ts";
 import { accept, cancel, offer, offerExpires } from "./agreement.ts";
 import { acceptReturn, refundablePeriodEnds, returnUnit, reviewEnds } from "./closing.ts";
 import { dispute, returnEnds, rule, rulingTermEnds } from "./disputes.ts";
@@ -36,5 +39,5 @@ export const contractsModule = {
     "contract.rule": rule,
   },
   timers: [offerExpires, refundablePeriodEnds, returnEnds, reviewEnds, rulingTermEnds],
-  leaseOf,
+  hooks: [leaseHook.handler(leaseOf)],
 } as const satisfies Module;

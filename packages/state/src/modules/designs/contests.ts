@@ -23,7 +23,6 @@ import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
 import {
-  BPS,
   type Contest,
   contests,
   designs,
@@ -34,7 +33,7 @@ import {
   versionParties,
   withheldRoyalties,
 } from "../../records/designs.ts";
-import { currencyCode } from "../../records/fields.ts";
+import { BPS, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";

@@ -12,7 +12,6 @@ import { split } from "../../engine/split.ts";
 import {
   ANCESTORS_MAX,
   AUTHORS_MAX,
-  BPS,
   DEPTH_MAX,
   designs,
   designVersions,
@@ -21,7 +20,7 @@ import {
   versionId,
   withheldRoyalties,
 } from "../../records/designs.ts";
-import { currencyCode } from "../../records/fields.ts";
+import { BPS, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";

@@ -22,10 +22,10 @@ import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
 import { either, named } from "../../store/visibility.ts";
-import { recordFormerOwner } from "../identity/former-owners.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
+import { recordFormerOwner } from "../ownership/former-owners.ts";
+import { checkTransferOffer, isSamePrice, payPrice } from "../ownership/offers.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
-import { checkTransferOffer, isSamePrice, payPrice } from "../payments/offers.ts";
 import { transferred } from "../payments/transfers.ts";
 import { offerExpires, offerLapsed, requireDesign, requireNotPart, requireOwnDesign } from "./versions.ts";
 

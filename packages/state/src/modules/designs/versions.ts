@@ -34,7 +34,6 @@ import { billLines, bills, versionsOfLine } from "../../records/bills.ts";
 import {
   AUTHORS_MAX,
   author,
-  BPS,
   bps,
   CLAIM_AGE_MIN,
   characteristic,
@@ -63,7 +62,7 @@ import {
   versionParties,
   versionReaders,
 } from "../../records/designs.ts";
-import { countSchema, currencyCode } from "../../records/fields.ts";
+import { BPS, countSchema, currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
 import type { Terms } from "../../records/orders.ts";
 import { currencies } from "../../records/payments.ts";

@@ -6,8 +6,8 @@ import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields.ts";
-import { type custodyFields, encryptionKeys, fileCustody } from "../../records/files.ts";
-import { acct } from "../../records/identity.ts";
+import { type custodyFields, fileCustody } from "../../records/files.ts";
+import { acct, encryptionKeys } from "../../records/identity.ts";
 
 const keySet = event("custodian.keySet", 1120, { custodian: acct, key: encryptionKeySchema }, "public");
 

@@ -56,8 +56,8 @@ import {
   startDraw,
 } from "../arbitration/draws.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
+import { isSamePrice } from "../ownership/offers.ts";
 import { HOLDING_CODES, payeeOrFund, postHold, releaseHold, takeHold } from "../payments/money.ts";
-import { isSamePrice } from "../payments/offers.ts";
 import { awaitsRelease, ENTITLEMENT_CODES, feeOfFirstRequest, requireEntitled } from "./entitlement.ts";
 import { requireOwnFile } from "./permissions.ts";
 

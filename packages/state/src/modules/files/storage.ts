@@ -37,12 +37,11 @@ import {
   machineStorageUsage,
   mediaTypeSchema,
   missingReports,
-  storageUsage,
   storedFiles,
   subjectOwner,
   VERSION_IMAGES_MAX,
 } from "../../records/files.ts";
-import { acct, limitFor, type Participant } from "../../records/identity.ts";
+import { acct, limitFor, type Participant, storageUsage } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { serialLists } from "../../records/materials.ts";
 import { readersOf } from "../../store/visibility.ts";

@@ -1,15 +1,13 @@
 import { domain } from "../../engine/module.ts";
-import { arbitrationManifest, governanceManifest } from "../../records/governance.ts";
-import { arbitrationParameters } from "../arbitration/parameters.ts";
-import { arbitrationModule } from "./arbitration/module.ts";
+import { governanceManifest } from "../../records/governance.ts";
 import { governanceModule } from "./module.ts";
 import { governanceParameters } from "./parameters.ts";
 
 export const governanceDomain = domain({
   name: "governance",
   isOptional: false,
-  dependsOn: ["identity", "payments", "recalls"],
-  modules: [governanceModule, arbitrationModule],
-  manifests: [governanceManifest, arbitrationManifest],
-  parameters: { ...governanceParameters, ...arbitrationParameters },
+  dependsOn: ["identity", "payments"],
+  modules: [governanceModule],
+  manifests: [governanceManifest],
+  parameters: governanceParameters,
 });

@@ -4,7 +4,7 @@ import { type ChainHasher, type Context, chainDigest } from "../../engine/module
 import { indexName } from "../../engine/participant-names.ts";
 import { check } from "../../engine/refusal.ts";
 import { readMembers } from "../../engine/validators.ts";
-import { channelLink } from "../../records/channels.ts";
+import { channelLink } from "../../records/channel-link.ts";
 import { type Action, type NewOperator, newOperator } from "../../records/governance.ts";
 import { keys, newParticipant, participants } from "../../records/identity.ts";
 import { createAccount } from "../../records/payments.ts";

@@ -32,10 +32,11 @@ import type { RefusalCode } from "../../records/all.ts";
 import { enabledDomains } from "../../records/enabled-domains.ts";
 import { currencyCode } from "../../records/fields.ts";
 import {
-  ACTION_RULES,
   type Action,
+  actionRuleOf,
   actionSchema,
   isApprovedBy,
+  isChainAction,
   isLimitRequest,
   isSameAction,
   isUpgradeAction,
@@ -46,6 +47,7 @@ import {
   type Proposal,
   proposals,
   RIVAL_PROPOSALS_MAX,
+  removedValidatorOf,
   rivalKeysOf,
   type Vote,
 } from "../../records/governance.ts";
@@ -78,6 +80,7 @@ import {
   endSuspension,
   executeRoleGrant,
   executeRoleWithdraw,
+  participantRegistered,
   participantReinstated,
   participantSuspended,
   roleGranted,
@@ -94,9 +97,7 @@ import {
 import { DEBIT_CODES, fundAccount, transfer } from "../payments/money.ts";
 import { redemptionRefunded, releaseRedemption } from "../payments/redemptions.ts";
 import { holdReleased } from "../payments/transfers.ts";
-import { WITHDRAWAL_EVENTS, withdrawAllRecalls, withdrawRecall } from "../recalls/module.ts";
 import { addArbiter, arbiterAdded, arbiterRemoved, removeArbiter } from "./arbiters.ts";
-import { addMember, CHANNEL_MEMBER_EVENTS, removeMember } from "./channel-members.ts";
 import { addFollower, followerAdded, followerRemoved, removeFollower } from "./followers.ts";
 import { executeOperatorAdd } from "./operators.ts";
 import { refundTimer, retryTimers } from "./parked-timers.ts";
@@ -239,9 +240,8 @@ const EXECUTION_EVENTS = [
   currencyPaused,
   currencyResumed,
   redemptionRefunded,
-  ...WITHDRAWAL_EVENTS,
   holdReleased,
-  ...CHANNEL_MEMBER_EVENTS,
+  participantRegistered,
 ] as const;
 
 const EXECUTION_CODES: readonly RefusalCode[] = [
@@ -259,7 +259,6 @@ const EXECUTION_CODES: readonly RefusalCode[] = [
   "NOT_WITHDRAWABLE",
   "CHANNEL_ONLY",
   "MAIN_CHAIN_ONLY",
-  "NOT_A_MEMBER",
   "KEY_MISMATCH",
   "HOLD_OWNED",
   "REDEMPTION_NOT_LOCKED",
@@ -267,6 +266,7 @@ const EXECUTION_CODES: readonly RefusalCode[] = [
 ];
 
 function execute(ctx: Context, action: Action, openedAt: Nanos): void {
+  if (!isChainAction(action)) return ctx.runAction(action);
   switch (action.kind) {
     case "validator.add":
       return executeValidatorAdd(ctx, action);
@@ -274,10 +274,6 @@ function execute(ctx: Context, action: Action, openedAt: Nanos): void {
       return executeValidatorRemove(ctx, action.participant);
     case "operator.add":
       return executeOperatorAdd(ctx, action);
-    case "member.add":
-      return addMember(ctx, action);
-    case "member.remove":
-      return removeMember(ctx, action.participant);
     case "follower.add":
       return addFollower(ctx, action);
     case "follower.remove":
@@ -304,10 +300,6 @@ function execute(ctx: Context, action: Action, openedAt: Nanos): void {
       return endSuspension(ctx, action.participant);
     case "recovery.stop":
       return stopRecovery(ctx, action.participant);
-    case "recall.withdraw":
-      return withdrawRecall(ctx, action.recall, undefined);
-    case "recall.withdrawAll":
-      return withdrawAllRecalls(ctx, action.participant);
     case "version.activate":
     case "module.activate":
       return scheduleUpgrade(ctx, action, openedAt);
@@ -412,7 +404,7 @@ function finishProposal(ctx: Context, id: ProposalId, proposal: Proposal, status
 function updateOutcome(ctx: Context, id: ProposalId, proposal: Proposal, isClosing: boolean): void {
   const { isPassed, cannotPass } = tallyOf(ctx, proposal);
   if (isPassed) {
-    const { delay } = ACTION_RULES[proposal.action.kind];
+    const { delay } = actionRuleOf(proposal.action);
     const executesAt = addNanos(ctx.now, delay === undefined ? MIN_DELAY : ctx.parameter(delay));
     ctx.put(proposals, id, { ...proposal, status: "PASSED", executesAt });
     ctx.cancelTimer(proposalCloses, proposal.closesAt, { proposal: id });
@@ -451,8 +443,9 @@ function reopenProposal(ctx: Context, id: ProposalId, proposal: Proposal): void 
 }
 
 function removesWithoutConsent(ctx: Context, { action, votes }: Proposal): boolean {
-  if (action.kind !== "validator.remove" && action.kind !== "member.remove") return false;
-  const isRemoved = (it: Member | Vote) => equalBytes(it.participant, action.participant);
+  const removed = removedValidatorOf(action);
+  if (removed === undefined) return false;
+  const isRemoved = (it: Member | Vote) => equalBytes(it.participant, removed);
   return votersOf(ctx).some(isRemoved) && votes.find(isRemoved)?.approves !== true;
 }
 
@@ -633,7 +626,7 @@ export const memberVote = operation({
     const { legalDigest, memberSince } = ctx.require(participants, ctx.acting);
     check(memberSince !== undefined, "NOT_VERIFIED");
     const proposal = requireVotable(ctx, id);
-    check(ACTION_RULES[proposal.action.kind].veto, "NOT_VETOABLE");
+    check(actionRuleOf(proposal.action).veto, "NOT_VETOABLE");
     // G-3: otherwise a registrar could register enough new participants to swing the vote.
     check(memberSince < proposal.openedAt, "MEMBER_TOO_NEW");
     const voteKey = { proposal: id, legalDigest };
@@ -656,7 +649,7 @@ export function majorityOf(n: number): number {
 /** `voters` counts those of the `n` validators that are not suspended. L-1001: a waiver needs them all. */
 export function votesNeeded(action: Action, n: number, voters: number): number {
   if (needsAllVotes(action)) return Math.max(voters, quorumOf(n));
-  return ACTION_RULES[action.kind].threshold === "quorum" ? quorumOf(n) : majorityOf(n);
+  return actionRuleOf(action).threshold === "quorum" ? quorumOf(n) : majorityOf(n);
 }
 
 function needsAllVotes(action: Action): boolean {

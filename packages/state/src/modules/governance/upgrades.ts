@@ -15,7 +15,7 @@ import {
   versions,
   versionsOf,
 } from "../../engine/versions.ts";
-import { channelLink } from "../../records/channels.ts";
+import { channelLink } from "../../records/channel-link.ts";
 import { CUSTOM_MODULES_MAX, withModule } from "../../records/custom.ts";
 import type { UpgradeAction } from "../../records/governance.ts";
 import { acct, publicKey } from "../../records/identity.ts";

@@ -4,12 +4,12 @@ import { addToCounter } from "../../engine/counter.ts";
 import { allowanceUsage } from "../../engine/limits/budgets.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { storageUsage } from "../../records/files.ts";
 import {
   customerStorageUsage,
   isAdmitted,
   participants,
   payingCustomers,
+  storageUsage,
   UNPAID_STORAGE_BYTES,
 } from "../../records/identity.ts";
 

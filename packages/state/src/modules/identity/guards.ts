@@ -1,17 +1,11 @@
-/** Checks and updates on participants and machines that all modules share. */
+/** Checks and updates on participants that all modules share. */
 
 import { bytesToKey, type Digest, type Id, type Nanos } from "@touchmark/core";
-import { isSameId, requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
+import { isSameId, requireDistinct, requireWithin } from "../../engine/checks.ts";
 import { withRaise } from "../../engine/limits/budgets.ts";
 import { importUsage } from "../../engine/limits/import-allowance.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import {
-  type Accreditation,
-  accreditationHolders,
-  accreditations,
-  type Office,
-} from "../../records/certification.ts";
 import {
   type AccountUsage,
   accountUsage,
@@ -19,9 +13,6 @@ import {
   hasRole,
   isCustomer,
   limitFor,
-  type Machine,
-  machines,
-  openJobCounts,
   type Participant,
   participants,
   type Role,
@@ -198,25 +189,6 @@ export function isRegistrar(ctx: Context, id: Id<"acct">): boolean {
   return participant.status === "VERIFIED" && hasRole(participant, "registrar", ctx.now);
 }
 
-/** Returns the machine if the acting participant owns it and it is not retired. */
-export function requireOwnMachine(ctx: Context, id: Id<"mach">): Machine {
-  const machine = ctx.require(machines, id);
-  requireActing(ctx, machine.owner);
-  check(machine.status !== "RETIRED", "WRONG_STATUS", { reason: "the machine is retired" });
-  return machine;
-}
-
-export function requireIdle(ctx: Context, id: Id<"mach">): void {
-  check(ctx.get(openJobCounts, id) === undefined, "MACHINE_BUSY");
-}
-
-/** Adjusts the machine's count of unfinished jobs. Called by the fabrication module. */
-export function adjustJobCount(ctx: Context, id: Id<"mach">, change: 1 | -1): void {
-  const count = (ctx.get(openJobCounts, id) ?? 0) + change;
-  if (count === 0) ctx.remove(openJobCounts, id);
-  else ctx.put(openJobCounts, id, count);
-}
-
 /** Re-reads the record before updating it, so earlier writes in the same operation are preserved. */
 export function updateParticipant(ctx: Context, id: Id<"acct">, changes: Partial<Participant>): void {
   ctx.put(participants, id, { ...ctx.require(participants, id), ...changes });
@@ -237,47 +209,4 @@ export function requireValidScope(ctx: Context, { ops, limits, until }: Scope): 
   requireDistinct(ops);
   // Two limits for one currency would be ambiguous.
   requireDistinct(limits.map((it) => it.currency));
-}
-
-// Machine calibration needs these accreditation lookups, and `identity` cannot import `certification`.
-
-/** Q-2: the accreditation's status at `now`, even if its expiry timer has not run yet. */
-export function accreditationStatus({ status, until }: Accreditation, now: Nanos): Accreditation["status"] {
-  const isExpired = now > until && status !== "REVOKED";
-  return isExpired ? "EXPIRED" : status;
-}
-
-/** The role needed for each kind of accreditation ("office"). A laboratory only has to be verified. */
-const ROLE_BY_OFFICE = { certifier: "certifier", auditor: "auditor", lab: undefined } as const;
-
-export function isEligibleFor(state: StateView, holder: Id<"acct">, office: Office, now: Nanos): boolean {
-  const participant = state.get(participants, holder);
-  const role = ROLE_BY_OFFICE[office];
-  if (participant?.status !== "VERIFIED") return false;
-  return role === undefined || hasRole(participant, role, now);
-}
-
-/** The accreditation under which the holder may act at `now`, if any. */
-export function accreditationOf(
-  state: StateView,
-  key: Pick<Accreditation, "standard" | "holder" | "office">,
-  now: Nanos,
-): Id<"accr"> | undefined {
-  const id = state.get(accreditationHolders, key);
-  const record = id === undefined ? undefined : state.get(accreditations, id);
-  if (record === undefined || accreditationStatus(record, now) !== "ACTIVE") return undefined;
-  return isEligibleFor(state, key.holder, key.office, now) ? id : undefined;
-}
-
-/** The acting participant's accreditation for the first of `offices` it holds. Refuses if it has none. */
-export function requireAccredited(
-  ctx: Context,
-  standard: Id<"stnd">,
-  ...offices: readonly Office[]
-): Id<"accr"> {
-  for (const office of offices) {
-    const id = accreditationOf(ctx, { standard, holder: ctx.acting, office }, ctx.now);
-    if (id !== undefined) return id;
-  }
-  return refuse("NOT_ACCREDITED", { standard });
 }

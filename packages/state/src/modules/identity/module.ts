@@ -6,8 +6,6 @@ import { setRecoveryCode } from "./customer-recovery.ts";
 import { admitCustomer } from "./customers.ts";
 import * as delegations from "./delegations.ts";
 import * as devices from "./devices.ts";
-import * as equipment from "./equipment.ts";
-import { reportCondition } from "./machine-conditions.ts";
 import { setNotifier } from "./notifications.ts";
 import * as keys from "./participant-keys.ts";
 import * as participants from "./participants.ts";
@@ -15,7 +13,7 @@ import { setServer } from "./servers.ts";
 import * as sessions from "./sessions.ts";
 import * as staff from "./staff.ts";
 
-/** Participants, their keys, machines, sessions, delegations and credentials. */
+/** Participants, their keys, sessions, delegations and credentials. */
 export const identityModule = {
   name: "identity",
   operations: {
@@ -36,17 +34,6 @@ export const identityModule = {
     "participant.recoverSecond": keys.recoverSecond,
     "participant.setServer": setServer,
     "participant.close": participants.closeParticipant,
-    "machine.register": equipment.register,
-    "machine.update": equipment.update,
-    "machine.rotate": equipment.rotate,
-    "machine.suspend": equipment.suspend,
-    "machine.resume": equipment.resume,
-    "machine.retire": equipment.retire,
-    "machine.reportCondition": reportCondition,
-    "machine.offer": equipment.offer,
-    "machine.accept": equipment.accept,
-    "machine.rescind": equipment.rescind,
-    "machine.calibrate": equipment.calibrate,
     "session.grant": sessions.grant,
     "session.revoke": sessions.revoke,
     "delegation.offer": delegations.offer,

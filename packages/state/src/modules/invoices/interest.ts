@@ -2,7 +2,7 @@
 
 import { Amount, DAY } from "@touchmark/core";
 import { type BusinessTime, withoutPauses } from "../../engine/timers/outages.ts";
-import { BPS } from "../../records/designs.ts";
+import { BPS } from "../../records/fields.ts";
 import type { Invoice } from "../../records/finance.ts";
 
 const DAYS_PER_YEAR = 365n;

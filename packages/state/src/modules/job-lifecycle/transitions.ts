@@ -14,8 +14,8 @@ import {
   text,
   withEncoded,
 } from "@touchmark/core";
-import { extendThread } from "../../engine/digital-thread.ts";
 import { type Context, type EventDefinition, event, type TimerName } from "../../engine/module.ts";
+import { extendThread } from "../../passports/digital-thread.ts";
 import { versionId } from "../../records/designs.ts";
 import { JOB_TYPES, type Job, jobId, jobs, type LotQuantities } from "../../records/fabrication.ts";
 import { choice, countSchema } from "../../records/fields.ts";
@@ -26,11 +26,12 @@ import { readersOf } from "../../store/visibility.ts";
 import { postKitFee } from "../designs/kits/module.ts";
 import { releaseQuota } from "../designs/licences/module.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
-import { adjustJobCount, closeObject } from "../identity/guards.ts";
+import { closeObject } from "../identity/guards.ts";
 import { lotReleased, releaseLot } from "../lot-lifecycle/stock.ts";
 import { releaseHold } from "../payments/money.ts";
 import { partRemoved, removed, sealRetired, scrapped as unitScrapped } from "../unit-lifecycle/events.ts";
 import { voidUnit } from "../unit-lifecycle/transitions.ts";
+import { adjustJobCount } from "./machines.ts";
 
 // Each event extends the job's digital thread (J-2), and the unit's if it has a `unit` field (U-1).
 

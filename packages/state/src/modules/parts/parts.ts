@@ -17,7 +17,6 @@ import { check } from "../../engine/refusal.ts";
 import { billLines, bills, fixedBills } from "../../records/bills.ts";
 import { unitName } from "../../records/certification.ts";
 import {
-  BPS,
   designs,
   designVersions,
   ownerOfVersion,
@@ -35,7 +34,7 @@ import {
   unitOfVersion,
   versionId,
 } from "../../records/designs.ts";
-import { currencyCode } from "../../records/fields.ts";
+import { BPS, currencyCode } from "../../records/fields.ts";
 import { acct, hasRole, PART_OWNER_ROLES } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";

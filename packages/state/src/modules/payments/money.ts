@@ -13,7 +13,7 @@ import { chainSpace } from "../../engine/genesis.ts";
 import type { Context } from "../../engine/module.ts";
 import { refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
-import { channelLink } from "../../records/channels.ts";
+import { channelLink } from "../../records/channel-link.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { participants } from "../../records/identity.ts";
 import {

@@ -3,6 +3,7 @@ import { deviationsManifest } from "../../records/deviations.ts";
 import { fabricationManifest } from "../../records/fabrication.ts";
 import { materialsManifest } from "../../records/materials.ts";
 import { fabricationModule } from "./fabrication/module.ts";
+import { machinesModule } from "./machines/module.ts";
 import { materialsModule } from "./materials/module.ts";
 import { productionParameters } from "./parameters.ts";
 
@@ -10,7 +11,7 @@ export const productionDomain = domain({
   name: "production",
   isOptional: false,
   dependsOn: ["certification", "designs", "identity", "payments", "trade"],
-  modules: [materialsModule, fabricationModule],
+  modules: [machinesModule, materialsModule, fabricationModule],
   manifests: [materialsManifest, fabricationManifest, deviationsManifest],
   parameters: productionParameters,
 });

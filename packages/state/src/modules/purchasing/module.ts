@@ -1,4 +1,5 @@
 import type { Module } from "../../engine/module.ts";
+import { reversalHook } from "../production/fabrication/reversal.ts";
 import { issueCredit } from "./credits.ts";
 import { replaceDeliveryLink, sendDelivery, takeBackDelivery } from "./deliveries.ts";
 import { readingsEnd } from "./late-readings.ts";
@@ -33,5 +34,5 @@ export const purchasingModule = {
     "shipment.receive": receive,
   },
   timers: [readingsEnd],
-  onReversal: lowerOutsideReceipt,
+  hooks: [reversalHook.handler(lowerOutsideReceipt)],
 } as const satisfies Module;

@@ -5,7 +5,7 @@ import { check } from "../../engine/refusal.ts";
 import type { Price } from "../../records/materials.ts";
 import { currencies } from "../../records/payments.ts";
 import { ZERO } from "../lot-lifecycle/stock.ts";
-import { isSamePrice } from "../payments/offers.ts";
+import { isSamePrice } from "../ownership/offers.ts";
 import { chargeDelivery } from "./accounts.ts";
 import type { ItemQuantity } from "./credit-records.ts";
 import {

@@ -1,4 +1,5 @@
 /** SH-3, PO-6: receiving goods. Ownership and payment change in one step, once for each shipment. */
+
 import {
   Amount,
   type Id,
@@ -32,6 +33,7 @@ import {
 } from "../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { IMPORT_EVENTS, importLot } from "../production/fabrication/batches.ts";
+import { type Reversal } from "../production/fabrication/reversal.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted as unitAccepted } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
@@ -278,7 +280,7 @@ export const receiveOutside = operation({
 });
 
 /** CO-3: the ordered quantity stays, so this commits the buyer to nothing new. */
-export function lowerOutsideReceipt(ctx: Context, batch: Id<"lot">, quantity: number): void {
+export function lowerOutsideReceipt(ctx: Context, { batch, quantity }: Reversal): void {
   const receipt = ctx.get(outsideReceipts, batch);
   if (receipt === undefined) return;
   const before = ctx.require(purchaseOrders, receipt.purchase);

@@ -22,8 +22,8 @@ import {
   where,
 } from "@touchmark/core";
 import { unitName } from "../../records/certification.ts";
-import { BPS, bps, versionId } from "../../records/designs.ts";
-import { choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
+import { bps, versionId } from "../../records/designs.ts";
+import { BPS, choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
 import { fileId } from "../../records/files.ts";
 import { paymentTermsSchema } from "../../records/finance.ts";
 import { gtinCheckDigit } from "../../records/gtins.ts";

@@ -13,8 +13,8 @@ import { lots } from "../../records/materials.ts";
 import { type Recall, type RecallSubject, recallConsents } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
-import { recentOwnersOf, recentOwnersOfVersion } from "../identity/former-owners.ts";
-import { requireAccredited } from "../identity/guards.ts";
+import { requireAccredited } from "../certification/offices.ts";
+import { recentOwnersOf, recentOwnersOfVersion } from "../ownership/former-owners.ts";
 import { makersOfLot } from "../warnings/lot-makers.ts";
 
 interface Origin {

@@ -2,7 +2,7 @@
 
 import { bytesToKey, digestSchema, type Id, list, optional } from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
-import { type Context, type Module, operation, timer } from "../../engine/module.ts";
+import { actionHandler, type Context, type Module, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { certificateId } from "../../records/certification.ts";
 import { designVersions, isListed } from "../../records/designs.ts";
@@ -21,6 +21,8 @@ import {
   type SpreadTask,
   spreadTurns,
   subjectsOfSource,
+  withdrawAllRecallsAction,
+  withdrawRecallAction,
 } from "../../records/recalls.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { endBlock } from "../lot-lifecycle/blocks.ts";
@@ -83,10 +85,10 @@ const open = operation({
 });
 
 const ISSUER_EVENTS = [recallWithdrawn, ...MARK_EVENTS] as const;
-export const WITHDRAWAL_EVENTS = [...ISSUER_EVENTS, sealRetired] as const;
+const WITHDRAWAL_EVENTS = [...ISSUER_EVENTS, sealRetired] as const;
 
 /** RC-7: withdraws an open notice of any cause. */
-export function withdrawRecall(ctx: Context, id: Id<"rcll">, by: Id<"acct"> | undefined): void {
+function withdrawRecall(ctx: Context, id: Id<"rcll">, by: Id<"acct"> | undefined): void {
   const { status, cause } = ctx.require(recalls, id);
   check(status === "OPEN", "WRONG_STATUS", { reason: "the recall is withdrawn" });
   const seal = cause === "seal" ? ctx.get(qualitySources, id)?.seal : undefined;
@@ -118,7 +120,7 @@ const withdraw = operation({
 });
 
 /** RC-7: has the timer withdraw every recall that the issuer has opened so far. */
-export function withdrawAllRecalls(ctx: Context, issuer: Id<"acct">): void {
+function withdrawAllRecalls(ctx: Context, issuer: Id<"acct">): void {
   const { issued } = queueOf(ctx, issuer);
   if (issued === 0) return;
   // In the issuer's own queue, this task would wait for the recalls that it must stop.
@@ -174,4 +176,16 @@ export const recallsModule = {
     "unit.assignMarket": assignMarket,
   },
   timers: [refundEnds, spread],
+  actions: [
+    actionHandler(withdrawRecallAction, {
+      codes: [],
+      events: WITHDRAWAL_EVENTS,
+      run: (ctx, { recall }) => withdrawRecall(ctx, recall, undefined),
+    }),
+    actionHandler(withdrawAllRecallsAction, {
+      codes: [],
+      events: [],
+      run: (ctx, { participant }) => withdrawAllRecalls(ctx, participant),
+    }),
+  ],
 } as const satisfies Module;

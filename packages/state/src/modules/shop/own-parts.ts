@@ -3,8 +3,8 @@ import { Amount, concatBytes, equalBytes, type Id, must } from "@touchmark/core"
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, chainDigest, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { BPS, designs, designVersions, versionId } from "../../records/designs.ts";
-import { currencyCode } from "../../records/fields.ts";
+import { designs, designVersions, versionId } from "../../records/designs.ts";
+import { BPS, currencyCode } from "../../records/fields.ts";
 import { attachments, fileId, files, firstRequests } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";

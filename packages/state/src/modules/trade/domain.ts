@@ -1,7 +1,10 @@
 import { domain } from "../../engine/module.ts";
 import { ordersManifest } from "../../records/orders.ts";
 import { reputationManifest } from "../../records/reputation.ts";
+import { arbitrationParameters } from "../arbitration/parameters.ts";
+import { arbitrationManifest } from "../arbitration/records.ts";
 import { reputationParameters } from "../reputation/parameters.ts";
+import { arbitrationModule } from "./arbitration/module.ts";
 import { ordersModule } from "./orders/module.ts";
 import { tradeParameters } from "./parameters.ts";
 import { rfqsManifest } from "./rfq-records.ts";
@@ -11,7 +14,7 @@ export const tradeDomain = domain({
   name: "trade",
   isOptional: false,
   dependsOn: ["certification", "designs", "files", "identity", "payments"],
-  modules: [ordersModule, rfqsModule],
-  manifests: [ordersManifest, rfqsManifest, reputationManifest],
-  parameters: { ...tradeParameters, ...reputationParameters },
+  modules: [ordersModule, rfqsModule, arbitrationModule],
+  manifests: [arbitrationManifest, ordersManifest, rfqsManifest, reputationManifest],
+  parameters: { ...arbitrationParameters, ...tradeParameters, ...reputationParameters },
 });

@@ -4,8 +4,8 @@
  */
 import { encode, type Fields, type Id, type TupleOf } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
-import { extendThread } from "../../engine/digital-thread.ts";
 import type { Context, EventDefinition } from "../../engine/module.ts";
+import { extendThread } from "../../passports/digital-thread.ts";
 import { certificates } from "../../records/certificates.ts";
 import { unitCertificates } from "../../records/certification.ts";
 import {
@@ -17,8 +17,8 @@ import {
   unitEvents,
   units,
 } from "../../records/units.ts";
-import { recordFormerOwner } from "../identity/former-owners.ts";
 import { addDependent, removeDependent } from "../identity/guards.ts";
+import { recordFormerOwner } from "../ownership/former-owners.ts";
 import { isComplete } from "./bills.ts";
 import { CHALLENGE_EVENTS, challengeHandle, problemsOf, publishAssembly } from "./passports.ts";
 

@@ -1,8 +1,9 @@
 import { addNanos, DAY, Duration, must, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { arbiterDraws } from "../../../src/modules/arbitration/records.ts";
 import { contests } from "../../../src/records/designs.ts";
 import { fileGrants, hasFileGrant } from "../../../src/records/files.ts";
-import { ARBITERS_MAX, arbiterDraws, arbiterRoster } from "../../../src/records/governance.ts";
+import { ARBITERS_MAX, arbiterRoster } from "../../../src/records/governance.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { arbiterName, endDrawPeriod } from "../../support/draws.ts";

@@ -1,7 +1,7 @@
 import { DAY, Duration, HOUR, must } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { accreditationOf } from "../../../src/modules/certification/offices.ts";
 import { certificateStatus } from "../../../src/modules/certification/standing.ts";
-import { accreditationOf } from "../../../src/modules/identity/guards.ts";
 import { accreditations, standardCodes, standards } from "../../../src/records/certification.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";

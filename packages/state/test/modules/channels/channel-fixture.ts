@@ -5,12 +5,14 @@ import type { Op } from "../../../src/modules/all.ts";
 import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
 import { balanceOf } from "../../../src/modules/payments/money.ts";
 import {
-  type Channel,
   type ChannelAnchor,
   type ChannelLink,
   type ChannelRegistration,
   channelAnchors,
   channelLink,
+} from "../../../src/records/channel-link.ts";
+import {
+  type Channel,
   channelPools,
   channels,
   type SentTransfer,

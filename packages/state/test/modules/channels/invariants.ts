@@ -1,9 +1,8 @@
 /** Channel invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
+import { channelAnchors, channelLink } from "../../../src/records/channel-link.ts";
 import {
   type Channel,
-  channelAnchors,
-  channelLink,
   channelOutboxes,
   channelPools,
   channels,

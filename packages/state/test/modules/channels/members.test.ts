@@ -1,6 +1,6 @@
 import { DAY } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { CHANNEL_ACCOUNTS_MAX, channelLink } from "../../../src/records/channels.ts";
+import { CHANNEL_ACCOUNTS_MAX, channelLink } from "../../../src/records/channel-link.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { accountOf, plantAccount } from "../../support/accounts.ts";

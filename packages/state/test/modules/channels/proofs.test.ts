@@ -1,7 +1,7 @@
 import { DAY, HOUR, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { ChainCertificate } from "../../../src/engine/certificates.ts";
-import { disclosureIdOf } from "../../../src/engine/disclosure-keys.ts";
+import { disclosureIdOf } from "../../../src/passports/disclosure-keys.ts";
 import { disclosedFiles, disclosures } from "../../../src/records/channels.ts";
 import { files } from "../../../src/records/files.ts";
 import { publicUnits, units } from "../../../src/records/units.ts";

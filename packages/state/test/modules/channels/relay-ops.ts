@@ -1,11 +1,10 @@
 /** Builds the operations that carry proofs about the other chain, signed by its anchored validator set. */
 import { Amount, DAY, type Id, must, type Nanos } from "@touchmark/core";
-import { disclosedKey } from "../../../src/engine/disclosure-keys.ts";
+import { disclosedKey } from "../../../src/passports/disclosure-keys.ts";
+import { channelAnchors, channelLink } from "../../../src/records/channel-link.ts";
 import {
   type Channel,
-  channelAnchors,
   channelInflows,
-  channelLink,
   channels,
   type DisclosureSubject,
   receivedTransfers,

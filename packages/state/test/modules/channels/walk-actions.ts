@@ -2,11 +2,10 @@
 import { Amount, DAY, Duration, HOUR, type Id, Nanos, toId } from "@touchmark/core";
 import type { channelsModule } from "../../../src/modules/channels/module.ts";
 import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
+import { channelAnchors, channelLink } from "../../../src/records/channel-link.ts";
 import {
   type Channel,
   type ChannelPayouts,
-  channelAnchors,
-  channelLink,
   channelPools,
   channels,
   channelValidators,

@@ -1,12 +1,6 @@
 import { channelsModule } from "../../../src/modules/channels/module.ts";
-import {
-  channelAnchors,
-  channelLink,
-  channels,
-  disclosures,
-  receivedTransfers,
-  sentTransfers,
-} from "../../../src/records/channels.ts";
+import { channelAnchors, channelLink } from "../../../src/records/channel-link.ts";
+import { channels, disclosures, receivedTransfers, sentTransfers } from "../../../src/records/channels.ts";
 import { timerName, type WalkDomain } from "../../walk/domain.ts";
 import { isSame, lifecycle, permanent } from "../../walk/lifecycle.ts";
 import { withAlteredReads, withModule } from "../../walk/planted-faults/planting.ts";

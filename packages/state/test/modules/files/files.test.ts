@@ -9,7 +9,6 @@ import { VALIDATORS_MAX } from "../../../src/records/engine.ts";
 import {
   contentDigestOf,
   ENCRYPTED_SHARE_BYTES_MAX,
-  encryptionKeys,
   fileCustody,
   fileDigests,
   fileGrantees,
@@ -19,6 +18,7 @@ import {
   firstRequests,
   versionOfFile,
 } from "../../../src/records/files.ts";
+import { encryptionKeys } from "../../../src/records/identity.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { ENTRY_VALUE_BYTES_MAX } from "../../../src/snapshot/format.ts";

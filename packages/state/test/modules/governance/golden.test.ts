@@ -2,7 +2,7 @@ import { bytesToHex, decode, encode } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { expectGolden } from "../../../../../test/support/golden.ts";
 import { evidenceSchema } from "../../../src/modules/governance/validators.ts";
-import { ACTION_KINDS, ACTION_RULES, actionSchema } from "../../../src/records/governance.ts";
+import { actionSchema } from "../../../src/records/all.ts";
 import { ACTION_SAMPLES, PROOF_SAMPLES } from "../../wire/samples/governance.ts";
 
 const GOLDEN = new URL("golden.json", import.meta.url);
@@ -17,8 +17,8 @@ test.each([
     expect(decode<unknown>(schema, encode<unknown>(schema, sample))).toEqual(sample);
 });
 
-test("G-1 every action kind has a golden vector and a rule", () => {
-  const kinds = Object.keys(ACTION_KINDS).sort();
-  expect(ACTION_SAMPLES.map((it) => it.kind).sort()).toEqual(kinds);
-  expect(Object.keys(ACTION_RULES).sort()).toEqual(kinds);
+test("G-1 every action kind has a golden vector", () => {
+  const { shape } = actionSchema;
+  const kinds = shape.kind === "variant" ? Object.keys(shape.kinds) : [];
+  expect(ACTION_SAMPLES.map((it) => it.kind).sort()).toEqual(kinds.sort());
 });

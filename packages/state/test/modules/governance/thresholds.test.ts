@@ -2,11 +2,12 @@ import { Epoch, Height, type Id, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { quorumOf, validatorSet, validators } from "../../../src/engine/validators.ts";
 import { majorityOf, tallyOf } from "../../../src/modules/governance/proposals.ts";
-import { ACTION_RULES, type Action, type ActionKind } from "../../../src/records/governance.ts";
+import { type Action, type ActionKind, actionRuleOf } from "../../../src/records/governance.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { Overlay } from "../../../src/store/overlay.ts";
 import { MemoryStore } from "../../../src/store/store.ts";
 import { keyOf } from "../../support/parties.ts";
+import { ACTION_SAMPLES } from "../../wire/samples/governance.ts";
 
 const START = Nanos.of(1_790_000_000_000_000_000n);
 const QUORUM: Action = { kind: "kind.withdraw", operation: 520 };
@@ -118,12 +119,13 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     "timer.pause",
   ];
   const veto: ActionKind[] = ["fund.spend", "fundBps", "arbiter.add", "arbiter.remove"];
-  const byThreshold = Object.entries(ACTION_RULES).filter(([, it]) => it.threshold === "quorum");
+  const rules = ACTION_SAMPLES.map((it) => [it.kind, actionRuleOf(it)] as const);
+  const byThreshold = rules.filter(([, it]) => it.threshold === "quorum");
   expect(byThreshold.map(([name]) => name).sort()).toEqual([...quorum].sort());
-  const withVeto = Object.entries(ACTION_RULES).filter(([, it]) => it.veto);
+  const withVeto = rules.filter(([, it]) => it.veto);
   expect(withVeto.map(([name]) => name).sort()).toEqual([...veto].sort());
   const delays = Object.fromEntries(
-    Object.entries(ACTION_RULES).flatMap(([name, it]) => (it.delay === undefined ? [] : [[name, it.delay]])),
+    rules.flatMap(([name, it]) => (it.delay === undefined ? [] : [[name, it.delay]])),
   );
   expect(delays).toEqual({
     "params.set": "parametersDelay",

@@ -3,6 +3,7 @@ import { equalBytes, must, Nanos, Prng, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import type { Named } from "../../../src/engine/registry.ts";
+import { disputeExtensions } from "../../../src/modules/arbitration/records.ts";
 import {
   canTakeStep,
   type NextSteps,
@@ -12,7 +13,6 @@ import {
 } from "../../../src/modules/trade/orders/next-steps.ts";
 import { PAY_IN_FULL, type Settlement } from "../../../src/modules/trade/orders/outcome.ts";
 import { advances, invoices } from "../../../src/records/finance.ts";
-import { disputeExtensions } from "../../../src/records/governance.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import { holds } from "../../../src/records/payments.ts";
 import { units } from "../../../src/records/units.ts";

@@ -1,8 +1,8 @@
 import { DAY, must } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { arbiterDraws } from "../../../src/modules/arbitration/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { enabledDomains } from "../../../src/records/enabled-domains.ts";
-import { arbiterDraws } from "../../../src/records/governance.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";

@@ -1,10 +1,10 @@
 import { decode, encode, type Id, must, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { EMPTY_THREAD } from "../../../src/engine/digital-thread.ts";
 import { budgetUsage, stateUsage } from "../../../src/engine/limits/budgets.ts";
 import type { Context } from "../../../src/engine/module.ts";
 import { addUnit, changeUnit, emitUnitEvent } from "../../../src/modules/unit-lifecycle/digital-thread.ts";
 import { noted, offerLapsed, threadEventSchema } from "../../../src/modules/unit-lifecycle/events.ts";
+import { EMPTY_THREAD } from "../../../src/passports/digital-thread.ts";
 import { type Unit, unitEvents, units } from "../../../src/records/units.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";

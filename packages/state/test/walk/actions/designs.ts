@@ -1,5 +1,6 @@
 import { bytesToHex, type Digest, type Id, Quantity } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
+import { arbiterDraws } from "../../../src/modules/arbitration/records.ts";
 import { minContestBond } from "../../../src/modules/designs/contests.ts";
 import type { designsModule } from "../../../src/modules/designs/module.ts";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
@@ -16,7 +17,6 @@ import {
   lapsedContests,
   type Version,
 } from "../../../src/records/designs.ts";
-import { arbiterDraws } from "../../../src/records/governance.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawAssembly } from "./bills.ts";

@@ -11,7 +11,6 @@ import {
   accessTermsOf,
   attachments,
   contentDigestOf,
-  encryptionKeys,
   FILE_BYTES_MAX,
   type FileRecord,
   type FileRequest,
@@ -24,7 +23,7 @@ import {
   isRequestAccepted,
   subjectOwner,
 } from "../../../src/records/files.ts";
-import { machines } from "../../../src/records/identity.ts";
+import { encryptionKeys, machines } from "../../../src/records/identity.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { currentArbiter, orders } from "../../../src/records/orders.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";

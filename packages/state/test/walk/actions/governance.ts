@@ -25,7 +25,7 @@ import {
 } from "../../../src/modules/governance/consensus-messages.ts";
 import type { governanceModule } from "../../../src/modules/governance/module.ts";
 import {
-  ACTION_RULES,
+  actionRuleOf,
   deposits,
   memberVotes,
   type Proposal,
@@ -92,10 +92,7 @@ function voteOrReverse(world: World): WalkAction | undefined {
 }
 
 function memberVote(world: World): WalkAction | undefined {
-  const found = world.pickLikely(
-    proposals,
-    (it) => isPending(world, it) && ACTION_RULES[it.action.kind].veto,
-  );
+  const found = world.pickLikely(proposals, (it) => isPending(world, it) && actionRuleOf(it.action).veto);
   // G-3: sometimes a legal entity that has already voted tries again.
   const existingVote = world.pickMatching(
     memberVotes,

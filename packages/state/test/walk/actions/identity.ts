@@ -4,6 +4,7 @@ import { firstKeyBinding, recoveryKeyBinding } from "../../../src/modules/identi
 import type { identityModule } from "../../../src/modules/identity/module.ts";
 import { consentDigest } from "../../../src/modules/identity/participants.ts";
 import type { messagesModule } from "../../../src/modules/messages/module.ts";
+import { type machinesModule } from "../../../src/modules/production/machines/module.ts";
 import {
   accountUsage,
   credentials,
@@ -362,7 +363,9 @@ function isSuspendable(world: World, it: Participant, id: Id<"acct">): boolean {
 }
 
 export const identityActions: ActionTable<
-  keyof (typeof identityModule)["operations"] | keyof (typeof messagesModule)["operations"]
+  | keyof (typeof identityModule)["operations"]
+  | keyof (typeof machinesModule)["operations"]
+  | keyof (typeof messagesModule)["operations"]
 > = {
   ...machineActions,
   "participant.register": [2, registration],

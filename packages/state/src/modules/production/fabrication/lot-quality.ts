@@ -21,7 +21,7 @@ import {
 } from "../../../records/recalls.ts";
 import { either, named, readersOf } from "../../../store/visibility.ts";
 import { requireStandardsBody } from "../../certification/guards.ts";
-import { requireAccredited } from "../../identity/guards.ts";
+import { requireAccredited } from "../../certification/offices.ts";
 import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";
 import {
   lotQuarantined,

@@ -25,7 +25,8 @@ import { kits } from "../../../records/kits.ts";
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
 import { recordSettingsUse } from "../../designs/kits/module.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
-import { adjustJobCount, openObject, requireOwnMachine } from "../../identity/guards.ts";
+import { openObject } from "../../identity/guards.ts";
+import { adjustJobCount, requireOwnMachine } from "../../job-lifecycle/machines.ts";
 import { recordJobStart } from "../../job-lifecycle/periods.ts";
 import {
   changeJob,

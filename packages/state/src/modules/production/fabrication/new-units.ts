@@ -1,6 +1,6 @@
 import { DAY, digestSchema, type Id, list, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
-import { EMPTY_THREAD } from "../../../engine/digital-thread.ts";
 import type { Context } from "../../../engine/module.ts";
+import { EMPTY_THREAD } from "../../../passports/digital-thread.ts";
 import { designVersions, nameToRecord } from "../../../records/designs.ts";
 import { type Job, passportOf } from "../../../records/fabrication.ts";
 import { batches } from "../../../records/materials.ts";

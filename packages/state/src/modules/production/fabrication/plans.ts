@@ -10,9 +10,9 @@ import {
   variant,
 } from "@touchmark/core";
 import { isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
-import { EMPTY_THREAD } from "../../../engine/digital-thread.ts";
 import type { Context } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
+import { EMPTY_THREAD } from "../../../passports/digital-thread.ts";
 import {
   designVersions,
   mayMakePart,

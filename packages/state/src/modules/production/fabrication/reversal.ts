@@ -1,6 +1,8 @@
 /** CO-3 to CO-6: reverses a batch that no machine signed, and returns its inputs. */
+
 import { boolean, bytesToKey, type Id, Quantity } from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../../engine/checks.ts";
+import { hook } from "../../../engine/hooks.ts";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
 import { designVersions } from "../../../records/designs.ts";
@@ -41,6 +43,14 @@ import { markAdded } from "../../warnings/events.ts";
 import { voidLabels } from "../../warnings/piece-labels.ts";
 import { checkBillOrDeviate, deviated } from "./deviations.ts";
 import { requireNoShortage } from "./mass-balance.ts";
+
+export interface Reversal {
+  readonly batch: Id<"lot">;
+  readonly quantity: number;
+}
+
+/** CO-3: lets the domains that depend on production correct their own records. */
+export const reversalHook = hook<Reversal>();
 
 /** `isWhole`: this one reversal removed the whole batch. */
 const batchReversed = event(
@@ -151,7 +161,7 @@ export const reverseBatch = operation({
     ctx.put(batchReversals, batch, { remaining, wholeLot });
     if (remaining === 0) ctx.put(batches, batch, { ...record, isReversed: true });
     if (isWhole) releaseSerials(ctx, batch, record.version, id);
-    ctx.notifyReversal(batch, quantity);
+    reversalHook.call(ctx, { batch, quantity });
     ctx.emit(batchReversed, {
       lot: id,
       batch,

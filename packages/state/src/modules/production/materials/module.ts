@@ -23,7 +23,7 @@ import {
   programmes,
   unitName,
 } from "../../../records/certification.ts";
-import { BPS } from "../../../records/designs.ts";
+import { BPS } from "../../../records/fields.ts";
 import { acct } from "../../../records/identity.ts";
 import {
   CERTIFICATES_MAX,

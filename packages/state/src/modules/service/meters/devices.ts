@@ -1,4 +1,5 @@
 /** Meter devices: binding (MT-2), signed readings (MT-3) and certified totals (MT-4). */
+
 import { Duration, digestSchema, durationBetween, type Id, must } from "@touchmark/core";
 import { isSameId, requireDistinct, requireWithin } from "../../../engine/checks.ts";
 import { type Context, operation } from "../../../engine/module.ts";
@@ -23,6 +24,7 @@ import { requireAppointed } from "../../certification/assessors.ts";
 import { requireIndependent, requireRole } from "../../identity/guards.ts";
 import { isFrozen } from "../../unit-lifecycle/delivery.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
+import { leaseOf } from "../../unit-lifecycle/lease.ts";
 import { meterBound, meterCertified, meterRead } from "../../unit-lifecycle/meter-events.ts";
 import {
   mapMeters,
@@ -46,7 +48,7 @@ function requireMeterCertifier(ctx: Context, id: Id<"unit">): void {
   requireAuthorised(ctx, id);
   for (const party of [owner, custodian]) requireIndependent(ctx, ctx.acting, party);
   // SC-5: a new total or device sets the customer's bill.
-  const lease = ctx.leaseOf(unit);
+  const lease = leaseOf(ctx, unit);
   if (lease?.isMetered === true) requireAppointed(ctx, [lease.customer]);
 }
 
@@ -135,7 +137,7 @@ function requireSubmitter(ctx: Context, id: Id<"unit">, unit: Unit): void {
   const { owner, custodian } = holdersOf(ctx, unit);
   if (isSameId(ctx.get(deviceOwners, id), owner) && !isFrozen(ctx, id)) return;
   ctx.reportGoods({ kind: "effect", effect: "downgrade" });
-  if (!isSameId(custodian, ctx.acting) && !isSameId(ctx.leaseOf(unit)?.customer, ctx.acting))
+  if (!isSameId(custodian, ctx.acting) && !isSameId(leaseOf(ctx, unit)?.customer, ctx.acting))
     requireAuthorised(ctx, id);
 }
 

@@ -48,8 +48,8 @@ import {
 } from "../../arbitration/draws.ts";
 import { canArbitrate } from "../../identity/arbiters.ts";
 import { closeObject, ESSENTIAL_OBJECTS, openObject } from "../../identity/guards.ts";
+import { payPrice } from "../../ownership/offers.ts";
 import { DEBIT_CODES, HOLDING_CODES, postHold, releaseHold, takeHold } from "../../payments/money.ts";
-import { payPrice } from "../../payments/offers.ts";
 import { transferred } from "../../payments/transfers.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import {

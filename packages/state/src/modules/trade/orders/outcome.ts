@@ -2,7 +2,7 @@
 
 import { Amount, bytesToKey, type Id, type Nanos } from "@touchmark/core";
 import { bpsOf } from "../../../engine/split.ts";
-import { BPS } from "../../../records/designs.ts";
+import { BPS } from "../../../records/fields.ts";
 import type { Order, Ruling } from "../../../records/orders.ts";
 import { type Division, dividePayment, escrowTotal, finalDeadline } from "./terms.ts";
 

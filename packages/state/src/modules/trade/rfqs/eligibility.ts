@@ -3,7 +3,7 @@ import { equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import type { Context } from "../../../engine/module.ts";
 import { certificates } from "../../../records/certificates.ts";
 import { programmes } from "../../../records/certification.ts";
-import { BPS } from "../../../records/designs.ts";
+import { BPS } from "../../../records/fields.ts";
 import { machines } from "../../../records/identity.ts";
 import type { StateView } from "../../../store/keyspace.ts";
 import { certificateStatus, programmeStatus } from "../../certification/standing.ts";

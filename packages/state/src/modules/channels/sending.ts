@@ -1,10 +1,10 @@
-/** H-7: starts a transfer to the other chain. Governance also does so, when it removes a member (H-4). */
+/** H-7: starts a transfer to the other chain. */
 import { equalBytes, type Id, Nanos, type TupleOf } from "@touchmark/core";
 import { fromNow, requireWithin } from "../../engine/checks.ts";
 import { type Context, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { type ChannelLink } from "../../records/channel-link.ts";
 import {
-  type ChannelLink,
   channelInflows,
   channelOutboxes,
   channelParties,

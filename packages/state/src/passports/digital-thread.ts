@@ -15,8 +15,8 @@ import {
   withEncoded,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { type ChainHasher, type Context, chainDigest } from "./module.ts";
-import { eventDigest, eventSalt } from "./salt.ts";
+import { type ChainHasher, type Context, chainDigest } from "../engine/module.ts";
+import { eventDigest, eventSalt } from "../engine/salt.ts";
 
 /** The current hash of a digital thread, as stored in the record of the unit or job. */
 export interface Thread {

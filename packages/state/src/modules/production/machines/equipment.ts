@@ -4,10 +4,10 @@
  */
 
 import { digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
-import { requireActing, requireWithin } from "../../engine/checks.ts";
-import { event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { choice } from "../../records/fields.ts";
+import { requireActing, requireWithin } from "../../../engine/checks.ts";
+import { event, operation } from "../../../engine/module.ts";
+import { check } from "../../../engine/refusal.ts";
+import { choice } from "../../../records/fields.ts";
 import {
   acct,
   MACHINE_KINDS,
@@ -15,19 +15,13 @@ import {
   machines,
   participants,
   publicKey,
-} from "../../records/identity.ts";
-import { staffOf } from "../../records/staff.ts";
-import { recordFormerOwner } from "./former-owners.ts";
-import {
-  closeObject,
-  openObject,
-  requireAccredited,
-  requireIdle,
-  requireIndependent,
-  requireOwnMachine,
-  requireVerified,
-} from "./guards.ts";
-import { claimKey, proofSchema } from "./key-registry.ts";
+} from "../../../records/identity.ts";
+import { staffOf } from "../../../records/staff.ts";
+import { requireAccredited } from "../../certification/offices.ts";
+import { closeObject, openObject, requireIndependent, requireVerified } from "../../identity/guards.ts";
+import { claimKey, proofSchema } from "../../identity/key-registry.ts";
+import { requireIdle, requireOwnMachine } from "../../job-lifecycle/machines.ts";
+import { recordFormerOwner } from "../../ownership/former-owners.ts";
 
 const mach = idSchema("mach");
 

@@ -3,13 +3,8 @@ import { equalBytes, type Id } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import {
-  type Channel,
-  type ChannelLink,
-  channelAnchors,
-  channelLink,
-  channels,
-} from "../../records/channels.ts";
+import { type ChannelLink, channelAnchors, channelLink } from "../../records/channel-link.ts";
+import { type Channel, channels } from "../../records/channels.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 
 /** Undefined on the main chain. */

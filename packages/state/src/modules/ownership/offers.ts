@@ -6,8 +6,8 @@ import { check } from "../../engine/refusal.ts";
 import type { Price } from "../../records/materials.ts";
 import { currencies } from "../../records/payments.ts";
 import { requireNotClosed } from "../identity/guards.ts";
-import { transfer } from "./money.ts";
-import { transferred } from "./transfers.ts";
+import { transfer } from "../payments/money.ts";
+import { transferred } from "../payments/transfers.ts";
 
 /** The checks shared by offers of designs and units. */
 export function checkTransferOffer(ctx: Context, to: Id<"acct">, price: Price, until: Nanos): void {

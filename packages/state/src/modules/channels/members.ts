@@ -1,48 +1,42 @@
 /** H-4: the proposals that add and remove the members of a channel. */
-import { type Digest, encode, equalBytes, type Hasher, type Id } from "@touchmark/core";
+
+import { type Digest, encode, equalBytes, type Hasher, type Id, type TupleOf } from "@touchmark/core";
 import { requireDistinct } from "../../engine/checks.ts";
 import { chainSpace } from "../../engine/genesis.ts";
-import { type Context, chainDigest, event } from "../../engine/module.ts";
+import { actionHandler, type Context, chainDigest, event } from "../../engine/module.ts";
 import { indexName } from "../../engine/participant-names.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { readMembers } from "../../engine/validators.ts";
+import { CHANNEL_ACCOUNTS_MAX, channelLink } from "../../records/channel-link.ts";
 import {
-  CHANNEL_ACCOUNTS_MAX,
-  channelLink,
+  addMemberAction,
   type MemberRequest,
   memberRequest,
+  removeMemberAction,
 } from "../../records/channels.ts";
 import { isUsableEncryptionKey } from "../../records/fields.ts";
-import { encryptionKeys } from "../../records/files.ts";
-import type { Action } from "../../records/governance.ts";
-import { acct, newParticipant, participants } from "../../records/identity.ts";
+import { acct, encryptionKeys, newParticipant, participants } from "../../records/identity.ts";
 import { createAccount } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { requireLink } from "../channel-lifecycle/guards.ts";
-import { transferSent, withdrawAll } from "../channel-lifecycle/sending.ts";
+import { addArbiter } from "../governance/arbiters.ts";
+import { dropFollowers } from "../governance/followers.ts";
+import { admitKey, executeValidatorRemove } from "../governance/validators.ts";
 import { requireNotClosed } from "../identity/guards.ts";
 import { addKey } from "../identity/key-registry.ts";
 import { confirmSuspension, endSuspension, participantRegistered } from "../identity/participants.ts";
-import { addArbiter } from "./arbiters.ts";
-import { dropFollowers } from "./followers.ts";
-import { admitKey, executeValidatorRemove } from "./validators.ts";
+import { requireLink } from "./guards.ts";
+import { transferSent, withdrawAll } from "./sending.ts";
 
 const memberFields = { account: acct, participant: acct } as const;
 const memberAdded = event("member.added", 2060, memberFields, "public");
 const memberRemoved = event("member.removed", 2061, memberFields, "public");
-export const CHANNEL_MEMBER_EVENTS = [
-  memberAdded,
-  memberRemoved,
-  participantRegistered,
-  transferSent,
-] as const;
 
 /** Bound to the channel's name, because founders sign their requests before the chain id exists. */
 export function memberRequestDigest(hasher: Hasher, channelName: string, request: MemberRequest): Digest {
   return chainDigest({ hasher, chainId: channelName }, "member-request", encode(memberRequest, request));
 }
 
-type Addition = Extract<Action, { kind: "member.add" }>;
+type Addition = TupleOf<typeof addMemberAction.fields>;
 
 function requireSigned(ctx: Context, { request, proof, validatorProof }: Addition): void {
   const message = memberRequestDigest(ctx.chain.hasher, ctx.require(chainSpace, SINGLETON_KEY).name, request);
@@ -79,8 +73,7 @@ function reinstateMember(ctx: Context, id: Id<"acct">, { key }: MemberRequest): 
   return id;
 }
 
-/** Executes `member.add`. */
-export function addMember(ctx: Context, addition: Addition): void {
+function addMember(ctx: Context, addition: Addition): void {
   const link = requireLink(ctx);
   const { request } = addition;
   const { account, validatorKey: key, encryptionKey } = request;
@@ -108,8 +101,8 @@ export function addMember(ctx: Context, addition: Addition): void {
   ctx.emit(memberAdded, { account, participant });
 }
 
-/** Executes `member.remove`: ends the member's access, and sends its free balances to the main chain. */
-export function removeMember(ctx: Context, participant: Id<"acct">): void {
+/** Ends the member's access, and sends its free balances to the main chain. */
+function removeMember(ctx: Context, participant: Id<"acct">): void {
   const link = requireLink(ctx);
   const member = link.members.find((it) => equalBytes(it.participant, participant) && !it.isRemoved);
   if (member === undefined) refuse("NOT_A_MEMBER");
@@ -125,3 +118,16 @@ export function removeMember(ctx: Context, participant: Id<"acct">): void {
   withdrawAll(ctx, member.account);
   ctx.emit(memberRemoved, { account: member.account, participant });
 }
+
+export const memberActions = [
+  actionHandler(addMemberAction, {
+    codes: ["KEY_MISMATCH"],
+    events: [memberAdded, participantRegistered],
+    run: addMember,
+  }),
+  actionHandler(removeMemberAction, {
+    codes: ["NOT_A_MEMBER"],
+    events: [memberRemoved, transferSent],
+    run: (ctx, { participant }) => removeMember(ctx, participant),
+  }),
+] as const;

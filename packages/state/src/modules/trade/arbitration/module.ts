@@ -3,9 +3,9 @@
 import { requireActing } from "../../../engine/checks.ts";
 import { event, type Module, operation } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
-import { arbiterDraws, arbitrationCase } from "../../../records/governance.ts";
 import { acct } from "../../../records/identity.ts";
 import { bothSides, drawFields } from "../../arbitration/draws.ts";
+import { arbiterDraws, arbitrationCase } from "../../arbitration/records.ts";
 
 const rejected = event("arbiter.rejected", 1182, { ...drawFields, candidate: acct }, bothSides);
 

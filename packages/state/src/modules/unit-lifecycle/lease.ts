@@ -1,0 +1,20 @@
+import { hook } from "../../engine/hooks.ts";
+import type { Context } from "../../engine/module.ts";
+import type { Unit } from "../../records/units.ts";
+
+/** SC-5, SC-12: the facts about a unit's service contract that the rules of other domains need. */
+export interface Lease {
+  readonly customer: Id<"acct">;
+  /** The contract has started, and a meter sets its charges. */
+  readonly isMetered: boolean;
+  readonly hasOutage: boolean;
+  /** The term has started and has not ended. */
+  readonly isRunning: boolean;
+}
+
+export const leaseHook = hook<Unit, Lease | undefined>();
+
+/** Undefined if no service contract is offered or running for the unit. */
+export function leaseOf(ctx: Context, unit: Unit): Lease | undefined {
+  return leaseHook.call(ctx, unit)[0];
+}
