@@ -5,6 +5,7 @@
  */
 
 import { arbitrationParameters } from "./modules/arbitration/parameters.ts";
+import { arbitrationManifest } from "./modules/arbitration/records.ts";
 import { certificationParameters } from "./modules/certification/parameters.ts";
 import { channelsParameters } from "./modules/channels/parameters.ts";
 import { contractsParameters } from "./modules/contracts/parameters.ts";
@@ -33,7 +34,7 @@ import { deviationsManifest } from "./records/deviations.ts";
 import { fabricationManifest } from "./records/fabrication.ts";
 import { filesManifest } from "./records/files.ts";
 import { financeManifest, invoicesManifest } from "./records/finance.ts";
-import { arbitrationManifest, governanceManifest } from "./records/governance.ts";
+import { governanceManifest } from "./records/governance.ts";
 import { governanceParameters } from "./records/governance-parameters.ts";
 import { gtinsManifest } from "./records/gtins.ts";
 import { identityManifest, messagesManifest, serversManifest } from "./records/identity.ts";

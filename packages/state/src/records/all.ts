@@ -8,6 +8,7 @@ import { CHAIN_PARAMETERS } from "./parameters.ts";
 export * from "./bills.ts";
 export * from "./certificates.ts";
 export * from "./certification.ts";
+export * from "./channel-link.ts";
 export * from "./channels.ts";
 export * from "./designs.ts";
 export * from "./deviations.ts";

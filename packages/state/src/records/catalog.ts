@@ -5,7 +5,7 @@
 import { assert, type Duration, must } from "@touchmark/core";
 import type { CustomRefusalCode } from "./custom.ts";
 import { engineManifest } from "./engine.ts";
-import type { governanceManifest } from "./governance.ts";
+import { addActions, type governanceManifest } from "./governance.ts";
 import type { identityManifest, serversManifest } from "./identity.ts";
 import { assertUnique, type Entity, isLinked, type Manifest } from "./manifest.ts";
 import { type DurationParameter, engineParameters, type Parameter } from "./parameter-definitions.ts";
@@ -125,6 +125,7 @@ export function createCatalog(parts: readonly CatalogPart[]): Catalog {
     command: manifests.flatMap((it) => Object.keys(it.commands)),
   };
   for (const [label, values] of Object.entries(uniqueValues)) assertUnique(label, values);
+  addActions(manifests.flatMap((it) => it.actions ?? []));
   return { parts, manifests, refusals, keyspaces, keyspaceNumbers, entities, ...parametersOf(all) };
 }
 

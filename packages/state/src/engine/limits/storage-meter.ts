@@ -1,8 +1,9 @@
 /** L-55, L-56: charges the bytes of one transaction to its sender's budgets and state quota. */
+
 import { encodeTo, type Id, type Nanos, SECOND, Writer } from "@touchmark/core";
+import { perCatalog } from "../../records/catalog.ts";
 import { accountUsage, usageOf } from "../../records/identity.ts";
 import { accountCurrencies, balances, supplies } from "../../records/payments.ts";
-import { unitEvents } from "../../records/units.ts";
 import type { Overlay } from "../../store/overlay.ts";
 import { Refusal } from "../refusal.ts";
 import type { Ledger, Named, Registry } from "../registry.ts";
@@ -39,6 +40,10 @@ const UNCOUNTED: ReadonlySet<number> = new Set(
   [balances, accountCurrencies, supplies, accountUsage].map((it) => it.number),
 );
 
+const eventCopiesOf = perCatalog(
+  ({ manifests }) => new Set(manifests.flatMap((it) => it.eventCopies ?? []).map((it) => it.number)),
+);
+
 const writer = new Writer();
 
 interface MeterDependencies {
@@ -50,6 +55,7 @@ interface MeterDependencies {
 export class StorageMeter {
   private readonly overlay: Overlay;
   private readonly registry: Registry;
+  private readonly eventCopies: ReadonlySet<number>;
   private readonly check: BudgetCheck;
   private readonly payer: Charged;
   private readonly indexedBytesFactor: number;
@@ -62,13 +68,14 @@ export class StorageMeter {
   private importer: { readonly account: Id<"acct">; readonly openObjects: number } | undefined;
 
   constructor(
-    { overlay, ledger: { registry }, context }: MeterDependencies,
+    { overlay, ledger: { catalog, registry }, context }: MeterDependencies,
     transaction: Transaction,
     payer: Charged,
     now: Nanos,
   ) {
     this.overlay = overlay;
     this.registry = registry;
+    this.eventCopies = eventCopiesOf(catalog);
     this.payer = payer;
     this.indexedBytesFactor = context.work.prices.indexedBytesFactor;
     this.now = now;
@@ -114,8 +121,7 @@ export class StorageMeter {
     if (refusal !== undefined) return refusal;
     writer.reset();
     for (const event of events) encodeTo(writer, registry.eventSchema, event);
-    // U-22: the charge for an event also covers its copy in the state.
-    const copies = growth > 0 ? overlay.growthSince(mark, (it) => it === unitEvents.number) : 0;
+    const copies = growth > 0 ? overlay.growthSince(mark, (it) => this.eventCopies.has(it)) : 0;
     const indexed = this.indexedBytesFactor * (writer.offset + Math.max(0, growth - copies));
     const bytes = this.bytes + indexed + timers * this.allowance.overhead;
     if (this.payFromImportAllowance(bytes)) return undefined;
