@@ -36,7 +36,6 @@ import {
 import { keyspace, SINGLETON_SCHEMA } from "../store/keyspace.ts";
 import { membersAnd } from "../store/visibility.ts";
 import { channelAnchors, channelLink } from "./channel-link.ts";
-import type { ParameterName } from "./catalog.ts";
 import { customModuleEntry } from "./custom.ts";
 import { domainNameSchema } from "./enabled-domains.ts";
 import { VALIDATORS_MAX } from "./engine.ts";
