@@ -312,6 +312,12 @@ importers:
         specifier: 3.21.7
         version: 3.21.7
 
+  packages/engine:
+    dependencies:
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+
   packages/gateway:
     dependencies:
       '@touchmark/client':
@@ -592,6 +598,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/engine':
+        specifier: workspace:*
+        version: link:../engine
     devDependencies:
       fast-check:
         specifier: 4.10.2

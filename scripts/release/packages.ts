@@ -27,6 +27,7 @@ const PACKAGES = [
   "core",
   "consensus",
   "simulator",
+  "engine",
   "state",
   "api",
   "client",

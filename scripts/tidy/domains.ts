@@ -4,7 +4,7 @@ import { importsOf } from "./imports.ts";
 import { type Token, tokensOf } from "./tokens.ts";
 import { type Finding, isPackageSource, isTypeScript, type Tree, type TreeFile } from "./tree.ts";
 
-const LEDGER_DIRECTORY = /^packages\/state\/src\/modules\/([^/]+)\//;
+const LEDGER_DIRECTORY = /^packages\/(?:engine|state)\/src\/modules\/([^/]+)\//;
 
 function codeOf(file: TreeFile): readonly Token[] {
   return tokensOf(file).filter((it) => it.kind !== "comment");

@@ -10,6 +10,7 @@ const ALL_ENTRIES = [
   "consensus",
   "simulator",
   "simulator/native",
+  "engine",
   "state",
   "api",
   "client",
@@ -52,7 +53,8 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["consensus", ["core"]],
   ["simulator", ["core", "consensus"]],
   ["simulator/native", ["core", "consensus"]],
-  ["state", ["core"]],
+  ["engine", ["core"]],
+  ["state", ["core", "engine"]],
   ["api", ["core", "consensus", "state"]],
   ["client", ["core", "consensus", "state", "api"]],
   ["client/native", ["core", "core/native", "state", "client"]],
@@ -89,7 +91,7 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
 ]);
 
 /** Packages that run in browsers and in the simulator. They must not use Node APIs. */
-export const PURE_PACKAGES: ReadonlySet<string> = new Set(["core", "consensus", "simulator", "state"]);
+export const PURE_PACKAGES: ReadonlySet<string> = new Set(["core", "consensus", "simulator", "engine", "state"]);
 /** Libraries with native code. Among the pure packages, only `core/native` may import them. */
 const NATIVE_LIBRARIES = /^(?:sodium-native|@chainsafe\/hashtree)(?:\/|$)/;
 

@@ -15,7 +15,7 @@ const LOCKFILE = "pnpm-lock.yaml";
 
 /** The packages in which an unfinished or unchecked line can fork the chain. */
 function isConsensusOrState(path: string): boolean {
-  return /^packages\/(?:consensus|state)\//.test(path) && isTypeScript(path);
+  return /^packages\/(?:consensus|engine|state)\//.test(path) && isTypeScript(path);
 }
 
 function isTestCode(path: string): boolean {

@@ -1,4 +1,4 @@
-import { CHAIN_DOMAINS } from "./ledger/chain-domains.ts";
+import { CHAIN_DOMAINS } from "@touchmark/engine";
 import { certificationDomain } from "./modules/certification/domain.ts";
 import { channelsDomain } from "./modules/channels/domain.ts";
 import { contractsDomain } from "./modules/contracts/domain.ts";

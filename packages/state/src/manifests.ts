@@ -34,25 +34,19 @@ import { deviationsManifest } from "./records/deviations.ts";
 import { fabricationManifest } from "./records/fabrication.ts";
 import { filesManifest } from "./records/files.ts";
 import { financeManifest, invoicesManifest } from "./records/finance.ts";
-import { governanceManifest } from "./records/governance.ts";
-import { governanceParameters } from "./records/governance-parameters.ts";
+import { governanceManifest, governanceParameters, identityManifest, messagesManifest, serversManifest, identityParameters, paymentsManifest, paymentsParameters, staffManifest } from "@touchmark/engine";
 import { gtinsManifest } from "./records/gtins.ts";
-import { identityManifest, messagesManifest, serversManifest } from "./records/identity.ts";
-import { identityParameters } from "./records/identity-parameters.ts";
 import { kitsManifest } from "./records/kits.ts";
 import { licencesManifest } from "./records/licences.ts";
 import { materialsManifest } from "./records/materials.ts";
 import { metersManifest } from "./records/meters.ts";
 import { ordersManifest } from "./records/orders.ts";
 import { partnersManifest } from "./records/partners.ts";
-import { paymentsManifest } from "./records/payments.ts";
-import { paymentsParameters } from "./records/payments-parameters.ts";
 import { rateCardsManifest } from "./records/rate-cards.ts";
 import { recallsManifest } from "./records/recalls.ts";
 import { remanufactureManifest } from "./records/remanufacture.ts";
 import { reputationManifest } from "./records/reputation.ts";
 import { sealsManifest } from "./records/seals.ts";
-import { staffManifest } from "./records/staff.ts";
 import { unitsManifest } from "./records/units.ts";
 import { warrantiesManifest } from "./records/warranties.ts";
 
@@ -125,7 +119,7 @@ export interface ManufacturingNames {
   readonly parameters: typeof ALL_PARAMETERS;
 }
 
-declare module "./records/catalog.ts" {
+declare module "@touchmark/engine" {
   interface KnownDomains {
     readonly manufacturing: ManufacturingNames;
   }

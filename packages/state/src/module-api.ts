@@ -27,32 +27,9 @@ export {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-export { isSameId, requireActing, requireWithin } from "./engine/checks.ts";
-export { type CustomModule, customModule } from "./engine/custom-module.ts";
-export { type Context, event, operation, timer } from "./engine/module.ts";
-export { check, refuse } from "./engine/refusal.ts";
-export { split } from "./engine/split.ts";
-export { postponeUntil } from "./engine/timers/outages.ts";
+export { isSameId, requireActing, requireWithin, type CustomModule, customModule, type Context, event, operation, timer, check, refuse, split, postponeUntil, addDependent, closeObject, openObject, removeDependent, requireIndependent, requireRole, requireVerified, MONEY_EVENTS, pay, payFromEscrow, refundEscrow, takeEscrow, addAmounts, balanceOf, DEBIT_CODES, multiplyAmount, codesOf, choice, currencyCode, acct, machines, participants, entity, type Manifest, currencies, keyspace, either, isAmong, keyParties, named, readersOf, recordParties } from "@touchmark/engine";
 export type { ManufacturingNames } from "./manifests.ts";
-export {
-  addDependent,
-  closeObject,
-  openObject,
-  removeDependent,
-  requireIndependent,
-  requireRole,
-  requireVerified,
-} from "./modules/identity/guards.ts";
-export { MONEY_EVENTS, pay, payFromEscrow, refundEscrow, takeEscrow } from "./modules/payments/escrow.ts";
-export { addAmounts, balanceOf, DEBIT_CODES, multiplyAmount } from "./modules/payments/money.ts";
-export { codesOf } from "./records/custom.ts";
 export { designVersions } from "./records/designs.ts";
-export { choice, currencyCode } from "./records/fields.ts";
-export { acct, machines, participants } from "./records/identity.ts";
-export { entity, type Manifest } from "./records/manifest.ts";
 export { lots } from "./records/materials.ts";
 export { orders } from "./records/orders.ts";
-export { currencies } from "./records/payments.ts";
 export { units } from "./records/units.ts";
-export { keyspace } from "./store/keyspace.ts";
-export { either, isAmong, keyParties, named, readersOf, recordParties } from "./store/visibility.ts";

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { DOMAINS } from "../src/domains.ts";
-import type { Domain } from "../src/engine/module.ts";
+import type { Domain } from "@touchmark/engine";
+import { engineParameters } from "@touchmark/engine/internal";
 import { ALL_MANIFESTS } from "../src/manifests.ts";
 import { PARAMETER_NAMES } from "../src/records/all.ts";
-import { engineParameters } from "../src/records/parameter-definitions.ts";
 
 const domains: readonly Domain[] = DOMAINS;
 

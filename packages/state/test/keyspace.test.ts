@@ -1,12 +1,10 @@
 import { Height, idSchema, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { createRegistry } from "../src/engine/registry.ts";
+import { createRegistry, assertUnique, keyOf, keyspace, storeKey } from "@touchmark/engine";
 import { MODULES } from "../src/modules/all.ts";
 import * as purchasing from "../src/modules/purchasing/records.ts";
 import * as rfqs from "../src/modules/trade/rfq-records.ts";
 import * as records from "../src/records/all.ts";
-import { assertUnique } from "../src/records/manifest.ts";
-import { keyOf, keyspace, storeKey } from "../src/store/keyspace.ts";
 import { REVIEWED_DOMAINS } from "./reviewed/domains.ts";
 
 /** Keyspace numbers that have been assigned. Each must stay in use or be listed as retired. */

@@ -1,9 +1,8 @@
 import { binary, bytesToHex, compareBytes, integer, tuple } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
-import { type Keyspace, keyspace } from "../src/store/keyspace.ts";
-import { Overlay } from "../src/store/overlay.ts";
-import { MemoryStore, type Write } from "../src/store/store.ts";
+import { type Keyspace, keyspace, MemoryStore, type Write } from "@touchmark/engine";
+import { Overlay } from "@touchmark/engine/internal";
 
 const value = tuple({ n: integer(0, 1_000) });
 const SPACES: readonly Keyspace<number, { readonly n: number }>[] = [

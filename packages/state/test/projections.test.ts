@@ -1,9 +1,8 @@
 import { bytesToHex, integer, tuple } from "@touchmark/core";
 import { expect, test, vi } from "vitest";
 import { publicJobs, publicLots, publicSeals, unitDetails } from "../src/records/all.ts";
-import { keyspace, withProjection } from "../src/store/keyspace.ts";
-import { Overlay } from "../src/store/overlay.ts";
-import { MemoryStore } from "../src/store/store.ts";
+import { keyspace, withProjection, MemoryStore } from "@touchmark/engine";
+import { Overlay } from "@touchmark/engine/internal";
 import { FabricationFixture } from "./modules/fabrication/fabrication-fixture.ts";
 import { SealFixture } from "./modules/seals/seal-fixture.ts";
 

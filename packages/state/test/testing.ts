@@ -1,8 +1,7 @@
 /** `@touchmark/state/testing`, the story runner for the authors of custom modules. */
 import { readFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { CustomModule } from "../src/engine/custom-module.ts";
-import { setCustomModules } from "../src/ledger/ledger.ts";
+import { type CustomModule, setCustomModules } from "@touchmark/engine";
 import { manufacturingLedger } from "../src/modules/all.ts";
 import { parseStory } from "./stories/parse.ts";
 import { playStory } from "./stories/run.ts";

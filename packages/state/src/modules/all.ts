@@ -1,6 +1,5 @@
 import { DOMAINS } from "../domains.ts";
-import type { Ledger, Registry } from "../engine/registry.ts";
-import { createLedger, type OpOf } from "../ledger/ledger.ts";
+import { type Ledger, type Registry, createLedger, type OpOf } from "@touchmark/engine";
 import { catalog } from "../records/all.ts";
 
 type BuiltInModule = (typeof DOMAINS)[number]["modules"][number];

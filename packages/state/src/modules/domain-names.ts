@@ -1,6 +1,6 @@
 /** Which domain declares a name, so that user interfaces can omit what a network does not run. */
 import { DOMAINS } from "../domains.ts";
-import type { Domain } from "../engine/module.ts";
+import type { Domain } from "@touchmark/engine";
 import { isDomainEnabled } from "./optional-domains.ts";
 
 const NAMES = {

@@ -3,8 +3,7 @@
  * take events that a schema has decoded, so an event's name implies its fields.
  */
 import type { Fields, TupleOf } from "@touchmark/core";
-import type { Module } from "../engine/module.ts";
-import type { Named } from "../engine/registry.ts";
+import type { Module, Named } from "@touchmark/engine";
 import type { MODULES } from "./all.ts";
 import type { THREAD_EVENTS } from "./unit-lifecycle/events.ts";
 

@@ -1,12 +1,6 @@
 /** N-516: what a network lacks for trade. The founders check their genesis, and `doctor` the current state. */
 import { boolean, type Id, type Nanos, text, tuple, type ValueOf } from "@touchmark/core";
-import { channelLink } from "../records/channel-link.ts";
-import { choice } from "../records/fields.ts";
-import { arbiterRoster } from "../records/governance.ts";
-import { hasRole, participants, type Role, servers } from "../records/identity.ts";
-import type { Currency } from "../records/payments.ts";
-import { SINGLETON_KEY, type StateView } from "../store/keyspace.ts";
-import { isImpartial, isIndependent } from "./identity/guards.ts";
+import { channelLink, choice, arbiterRoster, hasRole, participants, type Role, servers, type Currency, SINGLETON_KEY, type StateView, isImpartial, isIndependent } from "@touchmark/engine";
 
 const MESSAGE_BYTES_MAX = 8_192;
 

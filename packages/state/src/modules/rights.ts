@@ -1,15 +1,7 @@
 /** Answers questions about rights from the declarations of the ledger's operations and manifests. */
 import { valueAt } from "@touchmark/core";
 import { catalog, derived } from "../records/all.ts";
-import { type Rights, staffAccess } from "../store/rights.ts";
-import {
-  AUDIT_READS,
-  type AuditArea,
-  type RoleRights,
-  STAFF_READS,
-  type StaffArea,
-  type StaffRole,
-} from "../store/staff-roles.ts";
+import { type Rights, staffAccess, AUDIT_READS, type AuditArea, type RoleRights, STAFF_READS, type StaffArea, type StaffRole } from "@touchmark/engine";
 import { registry } from "./all.ts";
 
 /** Whether any of the roles may send the operation, alone or with an approval. */

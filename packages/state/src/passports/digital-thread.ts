@@ -15,8 +15,7 @@ import {
   withEncoded,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { type ChainHasher, type Context, chainDigest } from "../engine/module.ts";
-import { eventDigest, eventSalt } from "../engine/salt.ts";
+import { type ChainHasher, type Context, chainDigest, eventDigest, eventSalt } from "@touchmark/engine";
 
 /** The current hash of a digital thread, as stored in the record of the unit or job. */
 export interface Thread {

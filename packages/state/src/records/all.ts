@@ -1,35 +1,28 @@
 /** Exports the records that domains share, and builds the catalog of the manufacturing ledger. */
 
 import { ALL_CONSTRAINTS, ALL_MANIFESTS, ALL_PARAMETERS } from "../manifests.ts";
-import { type Catalog, createCatalog, type ParameterName, perCatalog } from "./catalog.ts";
-import type { Parameter } from "./parameter-definitions.ts";
-import { CHAIN_PARAMETERS } from "./parameters.ts";
+import { type Catalog, createCatalog, type ParameterName, perCatalog, type Parameter, CHAIN_PARAMETERS } from "@touchmark/engine";
 
 export * from "./bills.ts";
 export * from "./certificates.ts";
 export * from "./certification.ts";
-export * from "./channel-link.ts";
 export * from "./channels.ts";
 export * from "./designs.ts";
 export * from "./deviations.ts";
 export * from "./fabrication.ts";
 export * from "./files.ts";
 export * from "./finance.ts";
-export * from "./governance.ts";
 export * from "./gtins.ts";
-export * from "./identity.ts";
 export * from "./kits.ts";
 export * from "./licences.ts";
 export * from "./materials.ts";
 export * from "./meters.ts";
 export * from "./orders.ts";
-export * from "./payments.ts";
 export * from "./rate-cards.ts";
 export * from "./recalls.ts";
 export * from "./remanufacture.ts";
 export * from "./reputation.ts";
 export * from "./seals.ts";
-export * from "./staff.ts";
 export * from "./units.ts";
 export * from "./warranties.ts";
 

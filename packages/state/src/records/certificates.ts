@@ -1,10 +1,8 @@
 /** Certificates. Their readers depend on designs, lots and units, whose records import certification.ts. */
-import { keyspace, type Member, type StateView } from "../store/keyspace.ts";
-import { canRead, isAmong } from "../store/visibility.ts";
+import { keyspace, type Member, type StateView, canRead, isAmong, entity, type Manifest } from "@touchmark/engine";
 import { type CertificateSubject, certificateId, certificateSchema, standards } from "./certification.ts";
 import { designVersions, isListedId } from "./designs.ts";
 import { kits } from "./kits.ts";
-import { entity, type Manifest } from "./manifest.ts";
 import { lots } from "./materials.ts";
 import { units } from "./units.ts";
 

@@ -20,28 +20,8 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, type Member, type Parties, SINGLETON_KEY } from "../store/keyspace.ts";
-import { isAmong } from "../store/visibility.ts";
-import {
-  CHANNEL_ACCOUNTS_MAX,
-  CHANNEL_CURRENCIES_MAX,
-  channelId,
-  channelLink,
-  channelTermsFields,
-} from "./channel-link.ts";
-import { VALIDATORS_MAX } from "./engine.ts";
-import {
-  chainName,
-  choice,
-  countSchema,
-  currencyCode,
-  encryptionKeySchema,
-  measureSchema,
-} from "./fields.ts";
+import { keyspace, type Member, type Parties, SINGLETON_KEY, isAmong, CHANNEL_ACCOUNTS_MAX, CHANNEL_CURRENCIES_MAX, channelId, channelLink, channelTermsFields, VALIDATORS_MAX, chainName, choice, countSchema, currencyCode, encryptionKeySchema, measureSchema, QUORUM_RULE, acct, publicKey, ROLES, roleSchema, type ActionOf, actionFormat, entity, type Manifest } from "@touchmark/engine";
 import { fileId } from "./files.ts";
-import { QUORUM_RULE } from "./governance.ts";
-import { acct, publicKey, ROLES, roleSchema } from "./identity.ts";
-import { type ActionOf, actionFormat, entity, type Manifest } from "./manifest.ts";
 
 export const disclosureId = idSchema("dscl");
 
@@ -251,7 +231,7 @@ export const removeMemberAction = actionFormat({
   removesValidator: true,
 });
 
-declare module "./governance.ts" {
+declare module "@touchmark/engine" {
   interface Actions {
     readonly channels: ActionOf<typeof addMemberAction | typeof removeMemberAction>;
   }

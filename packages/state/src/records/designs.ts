@@ -25,20 +25,8 @@ import {
   variant,
   where,
 } from "@touchmark/core";
-import {
-  type Audience,
-  type Entry,
-  type Keyspace,
-  keyspace,
-  type Member,
-  type Parties,
-  type StateView,
-} from "../store/keyspace.ts";
-import { isAmong, keyParties } from "../store/visibility.ts";
+import { type Audience, type Entry, type Keyspace, keyspace, type Member, type Parties, type StateView, isAmong, keyParties, BPS, choice, countSchema, currencyCode, measureSchema, acct, hasRole, participants, entity, type Manifest } from "@touchmark/engine";
 import { className, unitName } from "./certification.ts";
-import { BPS, choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
-import { acct, hasRole, participants } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 import { PART_NAME_BYTES_MAX, priceSchema, recordedPartName } from "./materials.ts";
 
 export const designId = idSchema("dsgn");

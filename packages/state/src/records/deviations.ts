@@ -1,11 +1,8 @@
 /** Output that differs from its bill. See docs/spec/modules/deviations.md. */
 import { boolean, Nanos, Quantity, text, tuple } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { isAmong } from "../store/visibility.ts";
+import { keyspace, isAmong, acct, type Manifest } from "@touchmark/engine";
 import { ownerOfVersion, versionId } from "./designs.ts";
 import { originOfOutput, outputKey } from "./fabrication.ts";
-import { acct } from "./identity.ts";
-import type { Manifest } from "./manifest.ts";
 import { CORRECTION_REASON_BYTES_MAX } from "./materials.ts";
 
 export const deviationReason = text(1, CORRECTION_REASON_BYTES_MAX);

@@ -16,13 +16,9 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { type Keyspace, keyspace, type StateView, withProjection } from "../store/keyspace.ts";
-import { canRead, isAmong, recordParties } from "../store/visibility.ts";
+import { type Keyspace, keyspace, type StateView, withProjection, canRead, isAmong, recordParties, choice, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
 import { certificateId, unitName } from "./certification.ts";
 import { isListedId, payoutTable, REQUIRED_STEPS_MAX, versionId } from "./designs.ts";
-import { choice, countSchema, currencyCode } from "./fields.ts";
-import { acct } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 import { batches, CERTIFICATES_MAX, inputFields, lotId, lotQuantity } from "./materials.ts";
 import { orders } from "./orders.ts";
 import { PASSPORT_KINDS } from "./units.ts";

@@ -18,12 +18,8 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { canRead, isAmong, keyParties, membersAnd, recordParties } from "../store/visibility.ts";
+import { keyspace, canRead, isAmong, keyParties, membersAnd, recordParties, choice, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
 import { bps, versionId } from "./designs.ts";
-import { choice, countSchema, currencyCode } from "./fields.ts";
-import { acct } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 
 export const invoiceId = idSchema("inv");
 export const receivableId = idSchema("rcv");

@@ -1,10 +1,7 @@
 /** GS1 identifiers: company prefixes, and the GTINs that units and lots carry under them. */
 import { equalBytes, integer, list, text, tuple, type ValueOf, where } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";
+import { keyspace, canRead, isAmong, keyParties, recordParties, acct, type Manifest } from "@touchmark/engine";
 import { versionId } from "./designs.ts";
-import { acct } from "./identity.ts";
-import type { Manifest } from "./manifest.ts";
 import { batches, lotId, lotProducers, lots } from "./materials.ts";
 import { isUnitParty, namingConsents, unitId } from "./units.ts";
 

@@ -1,10 +1,6 @@
 import { Amount, digestSchema, idSchema, Nanos, text, tuple, type ValueOf } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { canRead, isAmong } from "../store/visibility.ts";
+import { keyspace, canRead, isAmong, choice, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
 import { designVersions, isVersionParty, sharedIfListed, versionId } from "./designs.ts";
-import { choice, countSchema, currencyCode } from "./fields.ts";
-import { acct } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 
 export const kitId = idSchema("kit");
 

@@ -10,12 +10,8 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { isAmong, recordParties } from "../store/visibility.ts";
+import { keyspace, isAmong, recordParties, choice, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
 import { ownerOfVersion, versionId } from "./designs.ts";
-import { choice, countSchema, currencyCode } from "./fields.ts";
-import { acct } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 
 export const licenceId = idSchema("licn");
 

@@ -16,12 +16,8 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, withProjection } from "../store/keyspace.ts";
-import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
+import { keyspace, withProjection, isAmong, keyParties, recordParties, choice, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
 import { certificateId, className, programmeId, unitName } from "./certification.ts";
-import { choice, countSchema, currencyCode } from "./fields.ts";
-import { acct } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 
 export const lotId = idSchema("lot");
 

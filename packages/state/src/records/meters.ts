@@ -18,13 +18,9 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, type StateView } from "../store/keyspace.ts";
-import { isAmong, recordParties } from "../store/visibility.ts";
+import { keyspace, type StateView, isAmong, recordParties, choice, countSchema, measureSchema, acct, publicKey, entity, type Manifest } from "@touchmark/engine";
 import { certificateId, standardId } from "./certification.ts";
 import { versionId } from "./designs.ts";
-import { choice, countSchema, measureSchema } from "./fields.ts";
-import { acct, publicKey } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 import {
   isUnitParty,
   passportReaders,

@@ -12,14 +12,10 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { keyParties } from "../store/visibility.ts";
+import { keyspace, keyParties, countSchema, acct, publicKey, type Manifest } from "@touchmark/engine";
 import { unitName } from "./certification.ts";
 import { versionId } from "./designs.ts";
-import { countSchema } from "./fields.ts";
 import { releasedKey } from "./files.ts";
-import { acct, publicKey } from "./identity.ts";
-import type { Manifest } from "./manifest.ts";
 import { lotId, partnerReference, portionFields } from "./materials.ts";
 
 export const PARTNERS_MAX = 10_000;

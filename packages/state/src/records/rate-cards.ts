@@ -13,12 +13,8 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { keyParties, membersAnd } from "../store/visibility.ts";
+import { keyspace, keyParties, membersAnd, choice, countryCode, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
 import { bps } from "./designs.ts";
-import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
-import { acct } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 
 export const rateCardId = idSchema("card");
 

@@ -16,14 +16,9 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { type Entry, keyspace, type Parties, SINGLETON_SCHEMA } from "../store/keyspace.ts";
-import { canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";
+import { type Entry, keyspace, type Parties, SINGLETON_SCHEMA, canRead, isAmong, keyParties, recordParties, choice, countSchema, currencyCode, URGENT_RULE, acct, type ActionOf, actionFormat, entity, type Manifest } from "@touchmark/engine";
 import { versionId } from "./designs.ts";
 import { jobId, jobs } from "./fabrication.ts";
-import { choice, countSchema, currencyCode } from "./fields.ts";
-import { URGENT_RULE } from "./governance.ts";
-import { acct } from "./identity.ts";
-import { type ActionOf, actionFormat, entity, type Manifest } from "./manifest.ts";
 import { lotId, portionFields } from "./materials.ts";
 import { partChangesField, unitId, units } from "./units.ts";
 
@@ -535,7 +530,7 @@ export const withdrawAllRecallsAction = actionFormat({
   target: (it) => it.participant,
 });
 
-declare module "./governance.ts" {
+declare module "@touchmark/engine" {
   interface Actions {
     readonly recalls: ActionOf<typeof withdrawRecallAction | typeof withdrawAllRecallsAction>;
   }

@@ -11,13 +11,9 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { canRead, isAmong, recordParties } from "../store/visibility.ts";
+import { keyspace, canRead, isAmong, recordParties, BPS, choice, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
 import { className, unitName } from "./certification.ts";
 import { designId, VERSION_MATERIALS_MAX } from "./designs.ts";
-import { BPS, choice, currencyCode } from "./fields.ts";
-import { acct } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 import { passportReaders, unitId, units } from "./units.ts";
 
 const work = optional(tuple({ by: acct, at: Nanos.schema }));

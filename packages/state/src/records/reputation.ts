@@ -1,10 +1,6 @@
 /** What others have experienced with a participant: the outcomes of its orders. */
 import { boolean, digestSchema, tuple, type ValueOf } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { keyParties, membersAnd } from "../store/visibility.ts";
-import { choice, countSchema } from "./fields.ts";
-import { acct } from "./identity.ts";
-import type { Manifest } from "./manifest.ts";
+import { keyspace, keyParties, membersAnd, choice, countSchema, acct, type Manifest } from "@touchmark/engine";
 
 const sideSchema = choice(["maker", "buyer"]);
 export type Side = ValueOf<typeof sideSchema>;

@@ -12,11 +12,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
-import { choice, countSchema } from "./fields.ts";
-import { acct } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
+import { keyspace, isAmong, keyParties, recordParties, choice, countSchema, acct, entity, type Manifest } from "@touchmark/engine";
 import { priceSchema } from "./materials.ts";
 import { passportReaders, unitId } from "./units.ts";
 

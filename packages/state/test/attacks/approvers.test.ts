@@ -1,8 +1,7 @@
 /** A clerk and an approver together try to take their company's goods, with Cy as their accomplice. */
 import { expect, test } from "vitest";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named, GoodsEffectName } from "@touchmark/engine";
 import { partLine } from "../../src/records/bills.ts";
-import type { GoodsEffectName } from "../../src/records/identity.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { Company } from "../modules/identity/staff-world.ts";
 import { PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";

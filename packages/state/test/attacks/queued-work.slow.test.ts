@@ -1,11 +1,8 @@
 /** Attacks that queue unpaid work, or that use up something which another company needs. */
 import { DAY, HOUR, type Id } from "@touchmark/core";
 import { beforeEach, describe, expect, test } from "vitest";
-import { budgetLevel, budgetUsage } from "../../src/engine/limits/budgets.ts";
-import { companyBudgetOf } from "../../src/engine/limits/queued-work.ts";
-import type { Named } from "../../src/engine/registry.ts";
+import { budgetLevel, budgetUsage, companyBudgetOf, type Named, parameters } from "@touchmark/engine";
 import { PARAMETERS } from "../../src/records/all.ts";
-import { parameters } from "../../src/records/parameters.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { QualityFixture } from "../modules/fabrication/quality-fixture.ts";
 import { Company } from "../modules/identity/staff-world.ts";

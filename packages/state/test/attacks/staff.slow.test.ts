@@ -1,9 +1,8 @@
 /** Staff and capped API keys try to take or spoil their company's goods, with Cy as their accomplice. */
 import { DAY, type Digest, type Id, must } from "@touchmark/core";
 import { beforeEach, describe, expect, test } from "vitest";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named, GoodsEffectName } from "@touchmark/engine";
 import { type BillLine, installedLine, partLine } from "../../src/records/bills.ts";
-import type { GoodsEffectName } from "../../src/records/identity.ts";
 import { lots } from "../../src/records/materials.ts";
 import { units } from "../../src/records/units.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";

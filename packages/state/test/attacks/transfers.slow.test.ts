@@ -1,15 +1,13 @@
 /** Attempts to escape an assessor by a transfer, and to pass on a damaged unit unnoticed. */
 import { DAY, Duration, ID_BYTES, type Id, must, Nanos, toId } from "@touchmark/core";
 import { beforeEach, describe, expect, test } from "vitest";
-import { previewOperations } from "../../src/engine/preview.ts";
-import type { Named } from "../../src/engine/registry.ts";
+import { previewOperations, type Named, numberOfKey } from "@touchmark/engine";
 import { manufacturingLedger } from "../../src/modules/all.ts";
 import { acknowledgementOfUnit } from "../../src/modules/unit-lifecycle/unit-warnings.ts";
 import { type CertificateSubject, formerOwners, RAPID_OWNERS_MAX } from "../../src/records/certification.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
 import { recalls } from "../../src/records/recalls.ts";
 import { publicUnits, units } from "../../src/records/units.ts";
-import { numberOfKey } from "../../src/store/keyspace.ts";
 import { idIn, plantParticipant } from "../modules/certification/world.ts";
 import { MeterFixture } from "../modules/meters/meter-fixture.ts";
 import { PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";

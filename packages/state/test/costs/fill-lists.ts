@@ -1,14 +1,7 @@
 /** Makes the largest inputs of an operation from its format, so that a new list is measured without more code. */
 import { encode, isRejection, Nanos, type Shape, validate } from "@touchmark/core";
-import type { CertificateVerifier } from "../../src/engine/certificates.ts";
-import type { Chain } from "../../src/engine/module.ts";
-import { TRANSACTION_BYTES_MAX } from "../../src/engine/transaction.ts";
+import { type CertificateVerifier, type Chain, TRANSACTION_BYTES_MAX, VALIDATORS_MAX, BPS, accountUsage, decodeStored, numberOfKey, type Write } from "@touchmark/engine";
 import { registry } from "../../src/modules/all.ts";
-import { VALIDATORS_MAX } from "../../src/records/engine.ts";
-import { BPS } from "../../src/records/fields.ts";
-import { accountUsage } from "../../src/records/identity.ts";
-import { decodeStored, numberOfKey } from "../../src/store/keyspace.ts";
-import type { Write } from "../../src/store/store.ts";
 import { certify, validatorSetOf } from "../support/foreign-chain.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 import { envelope, type Sample, Trial } from "./trial.ts";

@@ -1,5 +1,5 @@
 import { encode, must } from "@touchmark/core";
-import { allEntries } from "../../src/engine/state-store.ts";
+import { allEntries } from "@touchmark/engine/internal";
 import type { Ledger } from "../support/ledger.ts";
 import { envelope, type Sample } from "./trial.ts";
 import { catalog } from "../../src/records/all.ts";

@@ -1,12 +1,8 @@
 /** Runs one transaction any number of times on a copy of a ledger, for `pnpm bench costs`. */
 import { encode, Height, must, Nanos, toTxid } from "@touchmark/core";
-import { type BlockInput, Engine } from "../../src/engine/engine.ts";
-import type { Chain } from "../../src/engine/module.ts";
-import { allEntries } from "../../src/engine/state-store.ts";
-import { decodeTransaction, envelopeSchema, type Transaction } from "../../src/engine/transaction.ts";
+import { type BlockInput, Engine, type Chain, decodeTransaction, envelopeSchema, type Transaction, TreeCommitment, MemoryStore, type Write } from "@touchmark/engine";
+import { allEntries } from "@touchmark/engine/internal";
 import { manufacturingLedger, registry } from "../../src/modules/all.ts";
-import { TreeCommitment } from "../../src/store/commitment.ts";
-import { MemoryStore, type Write } from "../../src/store/store.ts";
 import { codeOf, lastCostOf } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 import { catalog } from "../../src/records/all.ts";

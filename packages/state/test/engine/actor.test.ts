@@ -1,16 +1,7 @@
 import { addNanos, Duration, type Id, must, type Nanos, SECOND, toId, valueAt } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
+import { SUPPORTED_VERSION, delegations, keys, machines, type Participant, participants, type Scope, sessions } from "@touchmark/engine";
 import { registry } from "../../src/modules/all.ts";
-import {
-  delegations,
-  keys,
-  machines,
-  type Participant,
-  participants,
-  type Scope,
-  sessions,
-} from "../../src/records/identity.ts";
 import { isDelegable } from "../support/delegable.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, free, fundedLedger } from "../support/money.ts";

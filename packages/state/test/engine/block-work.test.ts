@@ -1,8 +1,8 @@
 import { decode, isRejection, MILLISECOND, MINUTE, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { recentList } from "../../src/engine/recent-transactions.ts";
+import { recentList } from "@touchmark/engine/internal";
+import { parameters } from "@touchmark/engine";
 import { PARAMETERS } from "../../src/records/all.ts";
-import { parameters } from "../../src/records/parameters.ts";
 import { later, rotation, sendOk, sessionGrant } from "../modules/identity/world.ts";
 import { change } from "../refusals/cases.ts";
 import { codeOf, type Ledger, type Sent } from "../support/ledger.ts";

@@ -13,13 +13,9 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { blocks, RING_BLOCKS } from "../../src/engine/limits/block-ring.ts";
-import { receiptsRoot } from "../../src/engine/receipt-digest.ts";
-import { withdrawn } from "../../src/engine/versions.ts";
+import { blocks, receiptsRoot, withdrawn, isParameterValue, parameters, TIMESTAMP_TTL, SINGLETON_KEY, readAll } from "@touchmark/engine";
+import { RING_BLOCKS } from "@touchmark/engine/internal";
 import { PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
-import { isParameterValue, parameters, TIMESTAMP_TTL } from "../../src/records/parameters.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
-import { readAll } from "../../src/store/store.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";

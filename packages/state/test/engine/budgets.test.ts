@@ -1,12 +1,8 @@
 import { DAY, HOUR, MILLISECOND, MINUTE, must, toId, valueAt } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { budgetUsage, raisedLimits, stateUsage } from "../../src/engine/limits/budgets.ts";
-import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
+import { budgetUsage, raisedLimits, stateUsage, SUPPORTED_VERSION, accountUsage, parameters, numberOfKey } from "@touchmark/engine";
 import { type Op, registry } from "../../src/modules/all.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
-import { accountUsage } from "../../src/records/identity.ts";
-import { parameters } from "../../src/records/parameters.ts";
-import { numberOfKey } from "../../src/store/keyspace.ts";
 import { enact } from "../modules/governance/support.ts";
 import {
   code,

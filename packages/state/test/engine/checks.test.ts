@@ -1,8 +1,7 @@
 import { addNanos, Duration, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { recent } from "../../src/engine/recent-transactions.ts";
+import { recent, TIMESTAMP_TTL } from "@touchmark/engine";
 import { PARAMETERS } from "../../src/records/all.ts";
-import { TIMESTAMP_TTL } from "../../src/records/parameters.ts";
 import { codeOf, Ledger, type Sent } from "../support/ledger.ts";
 import { rings, toyRegistry } from "../support/toy.ts";
 

@@ -1,9 +1,7 @@
 import { DAY, Duration, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { PARAMETER_NAMES, parameterOf } from "../../src/records/all.ts";
-import type { DurationName, ParameterName } from "../../src/records/catalog.ts";
-import type { Action } from "../../src/records/governance.ts";
-import type { StoredParameter } from "../../src/records/parameter-definitions.ts";
+import type { DurationName, ParameterName, Action, StoredParameter } from "@touchmark/engine";
 import { enact, open, ready, rotate } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 

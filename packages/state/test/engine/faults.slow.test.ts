@@ -1,15 +1,8 @@
 import { Amount, addNanos, DAY, type Id, must, Nanos } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
-import type { Context } from "../../src/engine/module.ts";
-import { refuse } from "../../src/engine/refusal.ts";
-import { parkedTimers, parkingOf } from "../../src/engine/timers/parked-timers.ts";
-import { setCustomModules } from "../../src/ledger/ledger.ts";
+import { type Context, refuse, parkedTimers, parkingOf, setCustomModules, balanceOf, transferred, balances, holds, readAll } from "@touchmark/engine";
 import * as tm from "../../src/module-api.ts";
 import { manufacturingLedger, type Op, registry } from "../../src/modules/all.ts";
-import { balanceOf } from "../../src/modules/payments/money.ts";
-import { transferred } from "../../src/modules/payments/transfers.ts";
-import { balances, holds } from "../../src/records/payments.ts";
-import { readAll } from "../../src/store/store.ts";
 import { moneyViolations } from "../invariants/payments.ts";
 import { enact, open, openedBy, pass, statusOf } from "../modules/governance/support.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";

@@ -1,11 +1,8 @@
 import { Duration, encode, equalBytes, isRejection, must, Nanos, portableHasher } from "@touchmark/core";
 import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { expect, test } from "vitest";
-import { type GenesisBody, genesisSchema } from "../../src/engine/genesis.ts";
-import { initialStateOf } from "../../src/ledger/initial-state.ts";
+import { type GenesisBody, genesisSchema, initialStateOf, participants, MemoryStore, readAll } from "@touchmark/engine";
 import { manufacturingLedger } from "../../src/modules/all.ts";
-import { participants } from "../../src/records/identity.ts";
-import { MemoryStore, readAll } from "../../src/store/store.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 

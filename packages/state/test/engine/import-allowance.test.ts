@@ -1,10 +1,9 @@
 import { DAY, HOUR, MINUTE, Quantity } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { budgetLevel, budgetOf, limitOf } from "../../src/engine/limits/budgets.ts";
-import { importAllowanceOf, importGrants } from "../../src/engine/limits/import-allowance.ts";
+import { budgetLevel, budgetOf, limitOf, importAllowanceOf, parameters } from "@touchmark/engine";
+import { importGrants } from "@touchmark/engine/internal";
 import type { Op } from "../../src/modules/all.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
-import { parameters } from "../../src/records/parameters.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { open, openedBy, proposalOf, statusOf, vote } from "../modules/governance/support.ts";
 import { Company } from "../modules/identity/staff-world.ts";

@@ -1,21 +1,9 @@
 import { concatBytes, type Digest, must, portableHasher, u64ToBytes, ZERO_DIGEST } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { expect, test } from "vitest";
-import { headerDigest, ledgerHead, rangeOfHead, txidsDigest } from "../../src/engine/ledger-header.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import { receiptDigest, summarise } from "../../src/engine/receipt-digest.ts";
-import { toLedgerSecret, ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
-import { listRoot, listSiblings, sliceRoot } from "../../src/merkle/list-tree.ts";
-import {
-  type AppendedLeaf,
-  appendLeaf,
-  EMPTY_RANGE,
-  isInRange,
-  mountainPath,
-} from "../../src/merkle/mountain-range.ts";
+import { headerDigest, ledgerHead, rangeOfHead, txidsDigest, type Receipt, receiptDigest, summarise, toLedgerSecret, ZERO_SECRET, listRoot, listSiblings, sliceRoot, type AppendedLeaf, appendLeaf, EMPTY_RANGE, isInRange, mountainPath, SINGLETON_KEY } from "@touchmark/engine";
 import { manufacturingLedger } from "../../src/modules/all.ts";
 import { catalog } from "../../src/records/all.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 
 const hasher = nativeHasher;

@@ -1,8 +1,7 @@
 import { must, Nanos, Prng, SECOND, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { type Payer, QuotaUsage } from "../../src/engine/limits/quota.ts";
-import { QUOTA_PERIOD } from "../../src/records/parameters.ts";
-import { NO_SECRET } from "../../src/store/key-table.ts";
+import { type Payer, QuotaUsage, NO_SECRET } from "@touchmark/engine/internal";
+import { QUOTA_PERIOD } from "@touchmark/engine";
 
 const account = toId("acct", new Uint8Array(20));
 const START = Nanos.of(1_000n * SECOND);

@@ -1,6 +1,6 @@
 import { DAY, isRejection, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { resolveReader } from "../../src/engine/actor.ts";
+import { resolveReader } from "@touchmark/engine";
 import {
   code,
   createdId,

@@ -1,7 +1,6 @@
 import { bytesToHex, Prng, portableHasher } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { eventDigest, eventSalt, saltOf } from "../../src/engine/salt.ts";
-import { ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
+import { eventDigest, eventSalt, saltOf, ZERO_SECRET } from "@touchmark/engine";
 import { SECRET } from "../support/genesis.ts";
 import { digestOf } from "../support/parties.ts";
 

@@ -1,15 +1,9 @@
 import { Height, MINUTE, must, Nanos, Prng, SECOND, toId } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
-import type { AppliedBlock, BlockInput } from "../../src/engine/engine.ts";
-import { FatalError } from "../../src/engine/fault.ts";
-import { QuotaUsage } from "../../src/engine/limits/quota.ts";
-import { createRegistry, type Named } from "../../src/engine/registry.ts";
-import { ReplayMarkers, SEGMENT_MARKERS } from "../../src/engine/replay-markers.ts";
+import { type AppliedBlock, type BlockInput, createRegistry, type Named, parameters as parameterSpace } from "@touchmark/engine";
+import { FatalError, QuotaUsage, ReplayMarkers, SEGMENT_MARKERS, NO_SECRET, UndoLog } from "@touchmark/engine/internal";
 import { PARAMETERS } from "../../src/records/all.ts";
-import { parameters as parameterSpace } from "../../src/records/parameters.ts";
-import { NO_SECRET } from "../../src/store/key-table.ts";
-import { UndoLog } from "../../src/store/undo-log.ts";
 import { recordWalk } from "../replay/record-walk.ts";
 import { ROOT_PREFIX_BYTES, replayOf } from "../replay/recording.ts";
 import { codeOf, Ledger, type LedgerOptions, type Sent } from "../support/ledger.ts";

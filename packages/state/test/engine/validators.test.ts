@@ -1,26 +1,7 @@
 import { addNanos, bytesToHex, Epoch, Height, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { Refusal } from "../../src/engine/refusal.ts";
-import {
-  admitValidator,
-  advanceEpoch,
-  assignJoinerSlots,
-  JOINER_SLOTS,
-  joinersOf,
-  markReady,
-  maxChangesPerEpoch,
-  nextValidatorSet,
-  removeValidator,
-  suspendedOf,
-  suspendsAt,
-  suspendValidator,
-  validatorSet,
-  validators,
-} from "../../src/engine/validators.ts";
-import { TIMESTAMP_TTL } from "../../src/records/parameters.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
-import { Overlay } from "../../src/store/overlay.ts";
-import { MemoryStore } from "../../src/store/store.ts";
+import { Refusal, validatorSet, validators, TIMESTAMP_TTL, SINGLETON_KEY, MemoryStore } from "@touchmark/engine";
+import { admitValidator, advanceEpoch, assignJoinerSlots, JOINER_SLOTS, joinersOf, markReady, maxChangesPerEpoch, nextValidatorSet, removeValidator, suspendedOf, suspendsAt, suspendValidator, Overlay } from "@touchmark/engine/internal";
 import { Ledger } from "../support/ledger.ts";
 import { keyOf } from "../support/parties.ts";
 

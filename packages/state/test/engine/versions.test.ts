@@ -1,15 +1,9 @@
 import { AssertionFailed, added, integer, MINUTE, Nanos, text, tuple, versioned } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { type Context, event, type Operation, operation, timer } from "../../src/engine/module.ts";
-import { refuse } from "../../src/engine/refusal.ts";
-import { createRegistry } from "../../src/engine/registry.ts";
-import { versionOfNumber } from "../../src/engine/version-numbers.ts";
-import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
+import { type Context, event, type Operation, operation, timer, refuse, createRegistry, SUPPORTED_VERSION, count, duration, parameterAt, parameters, keyspace } from "@touchmark/engine";
+import { versionOfNumber } from "@touchmark/engine/internal";
 import { registry as ledgerRegistry, MODULES } from "../../src/modules/all.ts";
 import { catalog, PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
-import { count, duration } from "../../src/records/parameter-definitions.ts";
-import { parameterAt, parameters } from "../../src/records/parameters.ts";
-import { keyspace } from "../../src/store/keyspace.ts";
 import { open } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { TEST_RIGHTS } from "../support/rights.ts";

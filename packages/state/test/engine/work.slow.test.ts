@@ -1,12 +1,9 @@
 import { MILLISECOND, MINUTE, toId } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
-import type { Context } from "../../src/engine/module.ts";
-import { catchRefusal } from "../../src/engine/refusal.ts";
+import { type Context, catchRefusal, participants, parameters } from "@touchmark/engine";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { JOB_UNITS_MAX } from "../../src/records/fabrication.ts";
-import { participants } from "../../src/records/identity.ts";
 import { orders } from "../../src/records/orders.ts";
-import { parameters } from "../../src/records/parameters.ts";
 import { MADE_CHILDREN_MAX } from "../../src/records/units.ts";
 import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import {

@@ -1,10 +1,7 @@
 /** Random transactions of a Byzantine validator. They depend on the ledger's state, but follow no plan. */
 import { DAY, equalBytes, HOUR, type Prng, SECOND } from "@touchmark/core";
-import { readMembers } from "../../src/engine/validators.ts";
-import { versionsOf } from "../../src/engine/versions.ts";
+import { readMembers, versionsOf, firstKeyBinding, type Action, proposals } from "@touchmark/engine";
 import type { Op } from "../../src/modules/all.ts";
-import { firstKeyBinding } from "../../src/modules/identity/key-registry.ts";
-import { type Action, proposals } from "../../src/records/governance.ts";
 import { doubleVote, proofOf as validatorProofOf } from "../modules/governance/support.ts";
 import { later, proofOf } from "../modules/identity/world.ts";
 import type { Ledger } from "../support/ledger.ts";

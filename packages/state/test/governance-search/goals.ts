@@ -2,20 +2,11 @@
 
 import { DAY, equalBytes, HOUR, MINUTE, must } from "@touchmark/core";
 import { vi } from "vitest";
-import { includesId } from "../../src/engine/checks.ts";
-import { raisedLimits } from "../../src/engine/limits/budgets.ts";
-import { pauses } from "../../src/engine/timers/outages.ts";
-import { isWithdrawn, versionsOf } from "../../src/engine/versions.ts";
-import { newOperatorDigest } from "../../src/modules/governance/operators.ts";
+import { includesId, raisedLimits, pauses, versionsOf, newOperatorDigest, enabledDomains, type Action, type ActionKind, arbiterRoster, followerRoster, hasRole, participants, parameters, currencies, holds, SINGLETON_KEY } from "@touchmark/engine";
+import { isWithdrawn } from "@touchmark/engine/internal";
 import { OPTIONAL_DOMAIN_NAMES } from "../../src/modules/optional-domains.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
-import { enabledDomains } from "../../src/records/enabled-domains.ts";
-import { type Action, type ActionKind, arbiterRoster, followerRoster } from "../../src/records/governance.ts";
-import { hasRole, participants } from "../../src/records/identity.ts";
-import { parameters } from "../../src/records/parameters.ts";
-import { currencies, holds } from "../../src/records/payments.ts";
 import { recalls } from "../../src/records/recalls.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { idIn, quantity } from "../modules/certification/world.ts";
 import { activation, addValidatorAction, currentSet, recordOf } from "../modules/governance/support.ts";
 import { later, newKey, sendOk } from "../modules/identity/world.ts";

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { DAY, must, type Prng, SECOND } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { Arguments, type Focus, recordsOfKind, SHAPES, weighted } from "./arguments.ts";
 import type { Coverage } from "./coverage.ts";
 import { type Deal, LAST_STAGE, MISSING, STAFF_LIMIT } from "./deal.ts";

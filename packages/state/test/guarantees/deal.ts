@@ -4,7 +4,7 @@
  */
 
 import { DAY, HOUR, ID_BYTES } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { buyOnRateCard, RATE_CARD } from "../modules/shop/search.ts";
 import { concede, type Decision, decide, PURCHASE, replace } from "./decisions.ts";
 import { DOMAIN_DEALS } from "./domains.ts";

@@ -1,6 +1,6 @@
 /** Decisions that an honest company makes about one unit. The attackers may act between its signing and its execution. */
 import { must } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import type { Deal } from "./deal.ts";
 import { DOCUMENT } from "./network.ts";
 import type { View } from "./observe.ts";

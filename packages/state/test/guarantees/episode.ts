@@ -1,6 +1,6 @@
 /** Plays a deal with hostile moves between its stages, and asks the oracles before and after two years pass. */
 import { DAY, MINUTE } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { Deal } from "./deal.ts";
 import { claims } from "./oracles/claims.ts";
 import { authority } from "./oracles/goods.ts";

@@ -1,7 +1,6 @@
 /** A simple sale, and the faults that the tests of the oracles plant in it. */
 import { expect, onTestFinished, vi } from "vitest";
-import type { Context } from "../../src/engine/module.ts";
-import { Refusal } from "../../src/engine/refusal.ts";
+import { type Context, Refusal } from "@touchmark/engine";
 import { registry } from "../../src/index.ts";
 import { check, replay } from "./episode.ts";
 import type { Scenario } from "./scenario.ts";

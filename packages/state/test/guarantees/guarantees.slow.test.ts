@@ -1,7 +1,6 @@
 import { Amount, Quantity, SECOND, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { budgetOf, chargeBudget } from "../../src/engine/limits/budgets.ts";
-import type { Context } from "../../src/engine/module.ts";
+import { budgetOf, chargeBudget, type Context } from "@touchmark/engine";
 import { balances, type Lot, lots } from "../../src/index.ts";
 import { RULINGS } from "./attacker.ts";
 import type { Deal } from "./deal.ts";

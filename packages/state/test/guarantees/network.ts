@@ -1,8 +1,7 @@
 /** The prepared network on which every episode starts. It is in members mode, with default limits. */
 import { DAY, must, toId } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import { type Named, viewOf } from "@touchmark/engine";
 import { claimDigest, firstKeyBinding, keys, possessionDigest } from "../../src/index.ts";
-import { viewOf } from "../../src/store/store.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { cachedInitialState, chainOf } from "../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";

@@ -3,7 +3,7 @@
  * arbiter knows what really happened, including which companies are hostile.
  */
 import { MINUTE } from "@touchmark/core";
-import { BPS } from "../../src/records/fields.ts";
+import { BPS } from "@touchmark/engine";
 import type { Deal } from "./deal.ts";
 import { CARRIER, DOCUMENT } from "./network.ts";
 import type { Goods } from "./observe.ts";

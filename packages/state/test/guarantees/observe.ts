@@ -1,10 +1,8 @@
 /** What a company can see: its stock, passports, warnings, money and budgets. The oracles read no other records. */
 import { DAY, toId } from "@touchmark/core";
-import { budgetUsage, stateUsage } from "../../src/engine/limits/budgets.ts";
-import { importUsage } from "../../src/engine/limits/import-allowance.ts";
+import { budgetUsage, stateUsage, levelAt, viewOf } from "@touchmark/engine";
+import { importUsage } from "@touchmark/engine/internal";
 import * as records from "../../src/index.ts";
-import { levelAt } from "../../src/records/fields.ts";
-import { viewOf } from "../../src/store/store.ts";
 import type { State } from "./state.ts";
 import { bytesOf, type Plain, sum, toPlain } from "./values.ts";
 

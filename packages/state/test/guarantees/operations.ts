@@ -1,6 +1,6 @@
 /** Builds the operations that the deal, the attackers and the oracles share, including all that produce goods. */
 import { Amount, DAY, Nanos, toId } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import {
   bidCommitment,
   bids,

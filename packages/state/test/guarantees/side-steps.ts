@@ -1,5 +1,5 @@
 import { DAY, HOUR } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { keyOf } from "../support/parties.ts";
 import type { Deal } from "./deal.ts";
 import { DOCUMENT } from "./network.ts";

@@ -1,6 +1,5 @@
 import { bytesToKey } from "@touchmark/core";
-import { decodeStored, type Keyspace, keyOf, numberOfKey } from "../../src/store/keyspace.ts";
-import type { StoredEntry, Write } from "../../src/store/store.ts";
+import { decodeStored, type Keyspace, keyOf, numberOfKey, type StoredEntry, type Write } from "@touchmark/engine";
 import { type Plain, toPlain } from "./values.ts";
 
 type Table = Map<string, StoredEntry & { decoded?: readonly [unknown, unknown] }>;

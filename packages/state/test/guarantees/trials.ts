@@ -1,6 +1,6 @@
 /** The rights that oracles try on a copy of the world. */
 import { DAY } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { VALIDATORS } from "../support/genesis.ts";
 import { type Deal, MISSING } from "./deal.ts";
 import { DOCUMENT, workshopOf } from "./network.ts";

@@ -14,10 +14,7 @@ import {
   validate,
 } from "@touchmark/core";
 import { manufacturingLedger } from "@touchmark/state";
-import { type BlockInput, Engine } from "../../src/engine/engine.ts";
-import type { Chain } from "../../src/engine/module.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import type { Named } from "../../src/engine/registry.ts";
+import { type BlockInput, Engine, type Chain, type Receipt, type Named } from "@touchmark/engine";
 import { type EventName, type EventOf, registry } from "../../src/index.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 import { View } from "./observe.ts";

@@ -5,7 +5,7 @@ import { type BillLines, bills, subOrders, versionsOfLine } from "../../src/reco
 import { designVersions } from "../../src/records/designs.ts";
 import { orders } from "../../src/records/orders.ts";
 import { installedParts, units } from "../../src/records/units.ts";
-import type { StateView } from "../../src/store/keyspace.ts";
+import type { StateView } from "@touchmark/engine";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 function hexOf(id: Uint8Array | undefined): string {

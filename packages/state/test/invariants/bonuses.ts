@@ -2,7 +2,7 @@
 import { bytesToHex, type Id, must } from "@touchmark/core";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { orderBonuses, orders } from "../../src/records/orders.ts";
-import { holds } from "../../src/records/payments.ts";
+import { holds } from "@touchmark/engine";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function bonusViolations(reader: Reader): readonly string[] {

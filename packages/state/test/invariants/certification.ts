@@ -13,9 +13,8 @@ import {
   standards,
   usedCapacity,
 } from "../../src/records/certification.ts";
-import { machines, participants } from "../../src/records/identity.ts";
+import { machines, participants, type Keyspace } from "@touchmark/engine";
 import { lots } from "../../src/records/materials.ts";
-import type { Keyspace } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */

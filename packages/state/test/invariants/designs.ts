@@ -9,11 +9,9 @@ import {
   type Version,
   withheldRoyalties,
 } from "../../src/records/designs.ts";
-import { BPS } from "../../src/records/fields.ts";
+import { BPS, holds, type StateView } from "@touchmark/engine";
 import { kitSettings, kits, settingsAuthors } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
-import { holds } from "../../src/records/payments.ts";
-import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Checks D-1 to D-10. */

@@ -18,9 +18,8 @@ import {
   machineStorageUsage,
   storedFiles,
 } from "../../src/records/files.ts";
-import { storageUsage } from "../../src/records/identity.ts";
+import { storageUsage, holds } from "@touchmark/engine";
 import { orders } from "../../src/records/orders.ts";
-import { holds } from "../../src/records/payments.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Checks F-1, F-4, F-6, F-7, F-9, F-11, F-13 and F-14. */

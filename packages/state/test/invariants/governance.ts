@@ -1,23 +1,7 @@
 /** Governance invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
-import { includesId } from "../../src/engine/checks.ts";
-import {
-  JOINER_SLOTS,
-  joinersOf,
-  maxChangesPerEpoch,
-  nextValidatorSet,
-  readMembers,
-  readValidatorSet,
-} from "../../src/engine/validators.ts";
-import { VALIDATORS_MAX } from "../../src/records/engine.ts";
-import {
-  isVetoed,
-  memberVotes,
-  openProposalKey,
-  openProposals,
-  proposals,
-} from "../../src/records/governance.ts";
-import { keys, participants } from "../../src/records/identity.ts";
+import { includesId, readMembers, readValidatorSet, VALIDATORS_MAX, isVetoed, memberVotes, openProposalKey, openProposals, proposals, keys, participants } from "@touchmark/engine";
+import { JOINER_SLOTS, joinersOf, maxChangesPerEpoch, nextValidatorSet } from "@touchmark/engine/internal";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 type Violation = string;

@@ -1,23 +1,7 @@
 /** Identity invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { includesId } from "../../src/engine/checks.ts";
-import type { Registry } from "../../src/engine/registry.ts";
+import { includesId, type Registry, credentials, delegations, keys, machineSerials, machines, openJobCounts, type Participant, participants, sessions, usageOf, accountCurrencies, balances, countBalances, employers, managedAccounts, type StateView } from "@touchmark/engine";
 import { registry as ledger } from "../../src/modules/all.ts";
-import {
-  credentials,
-  delegations,
-  keys,
-  machineSerials,
-  machines,
-  openJobCounts,
-  type Participant,
-  participants,
-  sessions,
-  usageOf,
-} from "../../src/records/identity.ts";
-import { accountCurrencies, balances, countBalances } from "../../src/records/payments.ts";
-import { employers, managedAccounts } from "../../src/records/staff.ts";
-import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */

@@ -7,8 +7,7 @@ import {
   type Receivable,
   receivables,
 } from "../../src/records/finance.ts";
-import { holds } from "../../src/records/payments.ts";
-import type { StateView } from "../../src/store/keyspace.ts";
+import { holds, type StateView } from "@touchmark/engine";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 function isOwed({ status }: Invoice): boolean {

@@ -2,7 +2,7 @@
 import { bytesToHex, bytesToKey, type Id, must } from "@touchmark/core";
 import { certificates } from "../../src/records/certificates.ts";
 import { programmes, usedCapacity } from "../../src/records/certification.ts";
-import { participants } from "../../src/records/identity.ts";
+import { participants } from "@touchmark/engine";
 import { type Lot, lotProducers, lots } from "../../src/records/materials.ts";
 import { deliveredLots } from "../../src/records/partners.ts";
 import { failedSplits } from "../../src/records/recalls.ts";

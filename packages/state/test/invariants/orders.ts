@@ -13,9 +13,8 @@ import {
   orderOutcomes,
   orders,
 } from "../../src/records/orders.ts";
-import { holds } from "../../src/records/payments.ts";
+import { holds, type StateView } from "@touchmark/engine";
 import { units } from "../../src/records/units.ts";
-import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function orderViolations(reader: Reader): readonly string[] {

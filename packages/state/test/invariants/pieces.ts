@@ -1,7 +1,7 @@
 /** PC-1, PC-3, PC-4: each piece is in exactly one place, on which its page, the lots and the units agree. */
 import { bytesToHex as hex, type Id } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
-import { isSameId } from "../../src/engine/checks.ts";
+import { isSameId } from "@touchmark/engine";
 import { pieceSecret, unitOfPiece } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { listPositions } from "../../src/modules/lot-lifecycle/positions.ts";
 import {

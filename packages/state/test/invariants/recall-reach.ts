@@ -1,6 +1,6 @@
 /** RC-3, RC-5: compares the marks with a search of the records' own references. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
-import { isSameId } from "../../src/engine/checks.ts";
+import { isSameId } from "@touchmark/engine";
 import { shipments } from "../../src/modules/purchasing/records.ts";
 import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
 import {

@@ -1,8 +1,7 @@
 /** State invariants of recalls (RC-2, RC-5, RC-8, RC-9). */
 import { bytesToHex, type Id, must, toId } from "@touchmark/core";
-import { isSameId } from "../../src/engine/checks.ts";
+import { isSameId, holds } from "@touchmark/engine";
 import { hasReachedUnit } from "../../src/modules/unit-lifecycle/unit-warnings.ts";
-import { holds } from "../../src/records/payments.ts";
 import {
   ISSUER_MARKS_MAX,
   qualitySources,

@@ -1,10 +1,8 @@
 /** State invariants of seals (SE-1, SE-3, SE-6). */
 import { bytesToHex, bytesToKey, equalBytes, type Id } from "@touchmark/core";
-import { keys } from "../../src/records/identity.ts";
-import { holds } from "../../src/records/payments.ts";
+import { keys, holds, type StateView } from "@touchmark/engine";
 import { attestations, type Seal, sealCases, sealSlots, seals, sealUids } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
-import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function sealViolations(reader: Reader): readonly string[] {

@@ -1,6 +1,6 @@
 /** State invariants of units (U-2, U-3, U-5). */
 import { bytesToHex, type Id } from "@touchmark/core";
-import { isSameId } from "../../src/engine/checks.ts";
+import { isSameId, type StateView } from "@touchmark/engine";
 import { isOrderOpen } from "../../src/modules/trade/orders/hooks.ts";
 import { isEndOfLife } from "../../src/modules/unit-lifecycle/transitions.ts";
 import { sealSlots, seals } from "../../src/records/seals.ts";
@@ -12,7 +12,6 @@ import {
   unitSerials,
   units,
 } from "../../src/records/units.ts";
-import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function unitViolations(reader: Reader): readonly string[] {

@@ -1,8 +1,7 @@
 /** State invariants of warranty claims. */
 import { bytesToHex, type Id } from "@touchmark/core";
-import { isSameId } from "../../src/engine/checks.ts";
+import { isSameId, holds } from "@touchmark/engine";
 import type { Price } from "../../src/records/materials.ts";
-import { holds } from "../../src/records/payments.ts";
 import { openWarrantyClaims, unhonouredWarranties, warrantyClaims } from "../../src/records/warranties.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 

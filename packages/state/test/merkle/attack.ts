@@ -8,7 +8,7 @@ import {
   toValueHash,
   verifyProof,
 } from "@touchmark/state";
-import type { PathProof } from "../../src/merkle/proof.ts";
+import type { PathProof } from "@touchmark/engine/internal";
 import {
   bytesOf,
   type Change,

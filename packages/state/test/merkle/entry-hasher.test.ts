@@ -1,8 +1,8 @@
 import { Prng, portableHasher } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { expect, test } from "vitest";
-import { valueHashOf } from "../../src/merkle/digest.ts";
-import { EntryHasher, entrySalt, positionOf } from "../../src/merkle/entry-hasher.ts";
+import { valueHashOf, entrySalt, positionOf } from "@touchmark/engine";
+import { EntryHasher } from "@touchmark/engine/internal";
 import { SECRET } from "../support/genesis.ts";
 
 const KEYING = { hasher: portableHasher, secret: SECRET };

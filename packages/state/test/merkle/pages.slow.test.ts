@@ -11,7 +11,7 @@ import {
   toLedgerSecret,
   type Write,
 } from "../../src/index.ts";
-import { buildTree } from "../../src/merkle/build.ts";
+import { buildTree } from "@touchmark/engine";
 import { MemoryPages } from "./memory-pages.ts";
 import { modelProofBytes, modelRoot } from "./model.ts";
 import { bytesOf, type Change, drawHash, drawKey, keyOf, SALT, toHex, valueHashOfHex } from "./world.ts";

@@ -1,9 +1,7 @@
 import { DIGEST_BYTES, type Digest } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import type { Chunk, Leaf, StateTree } from "@touchmark/state";
-import { toPrefix } from "../../src/merkle/chunk.ts";
-import { bitAt, EMPTY, leafDigest, nodeDigest } from "../../src/merkle/digest.ts";
-import { toPath } from "../../src/merkle/proof.ts";
+import { toPrefix, bitAt, EMPTY, leafDigest, nodeDigest, toPath } from "@touchmark/engine/internal";
 
 function side(leaves: readonly Leaf[], depth: number, bit: number): readonly Leaf[] {
   return leaves.filter((it) => bitAt(it.keyHash, depth) === bit);

@@ -3,7 +3,7 @@
  * for the correction. All other goods stay in use, including the rest of a wrong lot and its products.
  */
 import { DAY, type Id, Prng } from "@touchmark/core";
-import type { Receipt } from "../../src/engine/receipt.ts";
+import type { Receipt } from "@touchmark/engine";
 import { idIn } from "../modules/certification/world.ts";
 import {
   type Bin,

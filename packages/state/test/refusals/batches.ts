@@ -1,5 +1,5 @@
 import { DAY, type Id, ZERO_DIGEST } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { lots, POSITION_RANGES_MAX } from "../../src/records/materials.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { type Case, casesOf, session } from "./cases.ts";

@@ -11,15 +11,7 @@ import {
 } from "@touchmark/core";
 import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { expect, test } from "vitest";
-import { type GenesisBody, type GenesisCode, genesisSchema } from "../../src/engine/genesis.ts";
-import {
-  decodeTransaction,
-  envelopeSchema,
-  signTransaction,
-  TRANSACTION_BYTES_MAX,
-  type TransactionCode,
-} from "../../src/engine/transaction.ts";
-import { initialStateOf } from "../../src/ledger/initial-state.ts";
+import { type GenesisBody, type GenesisCode, genesisSchema, decodeTransaction, envelopeSchema, signTransaction, TRANSACTION_BYTES_MAX, type TransactionCode, initialStateOf } from "@touchmark/engine";
 import { manufacturingLedger, registry } from "../../src/modules/all.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";

@@ -1,9 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
-import { ESSENTIAL_OBJECTS } from "../../src/modules/identity/guards.ts";
-import type { RefusalCode } from "../../src/records/catalog.ts";
-import type { CustomRefusalCode } from "../../src/records/custom.ts";
-import { participants } from "../../src/records/identity.ts";
-import { parameters } from "../../src/records/parameters.ts";
+import { ESSENTIAL_OBJECTS, type RefusalCode, participants, parameters } from "@touchmark/engine";
+import type { CustomRefusalCode } from "@touchmark/engine/internal";
 import { later, proofOf, sendOk } from "../modules/identity/world.ts";
 import { type Account, plantAccount } from "../support/accounts.ts";
 import { forkWorld } from "../support/fork-world.ts";

@@ -1,5 +1,5 @@
 import { DAY, type Id, must, SECOND, toId } from "@touchmark/core";
-import { currencies } from "../../src/records/payments.ts";
+import { currencies } from "@touchmark/engine";
 import { type Draft, SALT } from "../modules/designs/design-fixture.ts";
 import { RoyaltyFixture } from "../modules/designs/royalty-fixture.ts";
 import type { LedgerOptions } from "../support/ledger.ts";

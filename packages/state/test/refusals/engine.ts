@@ -1,12 +1,7 @@
 import { DAY, MINUTE, must, Nanos, toId, valueAt } from "@touchmark/core";
-import { budgetUsage, stateUsage } from "../../src/engine/limits/budgets.ts";
-import { DEFAULT_VIA, type Module, type Operation, type Via } from "../../src/engine/module.ts";
-import { createRegistry, type Named } from "../../src/engine/registry.ts";
-import { SUPPORTED_VERSION, withdrawn } from "../../src/engine/versions.ts";
+import { budgetUsage, stateUsage, DEFAULT_VIA, type Module, type Operation, type Via, createRegistry, type Named, SUPPORTED_VERSION, withdrawn, parameters, SINGLETON_KEY } from "@touchmark/engine";
 import { MODULES, registry } from "../../src/modules/all.ts";
 import { OPTIONAL_DOMAINS } from "../../src/modules/optional-domains.ts";
-import { parameters } from "../../src/records/parameters.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { later, machineRegistration, sendOk, sessionGrant } from "../modules/identity/world.ts";
 import { isDelegable } from "../support/delegable.ts";
 import { Ledger, type Sent } from "../support/ledger.ts";

@@ -1,6 +1,5 @@
 import { DAY, type Id, toId } from "@touchmark/core";
-import { openJobCounts, SERVERS_MAX, servers } from "../../src/records/identity.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
+import { openJobCounts, SERVERS_MAX, servers, SINGLETON_KEY } from "@touchmark/engine";
 import { CertificationWorld, YEAR } from "../modules/certification/world.ts";
 import {
   code,

@@ -1,7 +1,6 @@
 import { Amount, DAY, type Id, must, Nanos, toId } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import { type Named, currencies } from "@touchmark/engine";
 import { kitSettings, kits } from "../../src/records/kits.ts";
-import { currencies } from "../../src/records/payments.ts";
 import { quantity } from "../modules/certification/world.ts";
 import { FabricationFixture, NO_JOB, NO_UNIT, SETTINGS } from "../modules/fabrication/fabrication-fixture.ts";
 import type { LedgerOptions } from "../support/ledger.ts";

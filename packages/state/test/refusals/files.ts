@@ -7,11 +7,8 @@ import {
   fileGrants,
   VERSION_IMAGES_MAX,
 } from "../../src/records/files.ts";
-import { arbiterRoster } from "../../src/records/governance.ts";
-import { customerStorageUsage } from "../../src/records/identity.ts";
+import { arbiterRoster, customerStorageUsage, balances, currencies, SINGLETON_KEY } from "@touchmark/engine";
 import { PARTY_DOCUMENTS_MAX } from "../../src/records/orders.ts";
-import { balances, currencies } from "../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { evidenceOp } from "../modules/files/evidence-fixture.ts";
 import { FEE, FileFixture } from "../modules/files/file-fixture.ts";
 import { admission, machineRegistration } from "../modules/identity/world.ts";

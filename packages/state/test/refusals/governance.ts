@@ -1,9 +1,5 @@
 import { DAY, Duration, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
-import { validators } from "../../src/engine/validators.ts";
-import type { SignedBatch } from "../../src/modules/governance/consensus-messages.ts";
-import { type Action, ARBITERS_MAX, arbiterRoster } from "../../src/records/governance.ts";
-import { balances, currencies, type HoldOwner, holds } from "../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
+import { validators, type SignedBatch, type Action, ARBITERS_MAX, arbiterRoster, balances, currencies, type HoldOwner, holds, SINGLETON_KEY } from "@touchmark/engine";
 import {
   activation,
   addValidatorAction,

@@ -1,5 +1,5 @@
 import { DAY, Duration, HOUR, type Id, toId } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { bills, installedLine } from "../../src/records/bills.ts";
 import { files } from "../../src/records/files.ts";
 import { ASSEMBLY_DEPTH_MAX, CHILDREN_MAX, type Unit, units } from "../../src/records/units.ts";

@@ -1,11 +1,7 @@
 /** L-95: repeats an operation as a verified business that knows its ids, but is a party to nothing. */
 import { bytesToKey, Duration, encode, must, toId } from "@touchmark/core";
-import { previewOperations } from "../../src/engine/preview.ts";
+import { previewOperations, keys, participants, keyOf as decodeKey, decodeStored, numberOfKey, storeKey, viewOf, allows } from "@touchmark/engine";
 import { manufacturingLedger } from "../../src/modules/all.ts";
-import { keys, participants } from "../../src/records/identity.ts";
-import { keyOf as decodeKey, decodeStored, numberOfKey, storeKey } from "../../src/store/keyspace.ts";
-import { viewOf } from "../../src/store/store.ts";
-import { allows } from "../../src/store/visibility.ts";
 import type { Ledger, Sent } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 

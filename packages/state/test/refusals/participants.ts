@@ -1,6 +1,5 @@
 import { DAY, Nanos, SECOND, toId } from "@touchmark/core";
-import { consentDigest } from "../../src/modules/identity/participants.ts";
-import { admissionUsage } from "../../src/records/identity.ts";
+import { consentDigest, admissionUsage } from "@touchmark/engine";
 import {
   admission,
   code,

@@ -9,7 +9,7 @@ import {
   SECOND,
   toId,
 } from "@touchmark/core";
-import { balances, currencies, holds } from "../../src/records/payments.ts";
+import { balances, currencies, holds } from "@touchmark/engine";
 import { createdId } from "../modules/identity/world.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";

@@ -2,8 +2,7 @@
 
 import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { stateUsage } from "../../src/engine/limits/budgets.ts";
-import { DEBIT_CODES, debit } from "../../src/modules/payments/money.ts";
+import { stateUsage, DEBIT_CODES, debit } from "@touchmark/engine";
 import { lots } from "../../src/records/materials.ts";
 import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";

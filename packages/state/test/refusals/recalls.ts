@@ -1,5 +1,5 @@
 import { DAY, type Id, Nanos, toId } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { units } from "../../src/records/units.ts";
 import { plantRole, REASON } from "../modules/certification/world.ts";
 import { NO_UNIT } from "../modules/fabrication/fabrication-fixture.ts";

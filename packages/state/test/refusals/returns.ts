@@ -1,5 +1,5 @@
 import { must } from "@touchmark/core";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { SHIPPED_RANGES_MAX } from "../../src/modules/lot-lifecycle/pieces.ts";
 import { type Unit, units } from "../../src/records/units.ts";
 import { quantity } from "../modules/certification/world.ts";

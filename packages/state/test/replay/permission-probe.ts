@@ -4,12 +4,9 @@
  */
 import { createHash } from "node:crypto";
 import { bytesToHex, Height, isRejection } from "@touchmark/core";
-import { type Actor, resolveActor } from "../../src/engine/actor.ts";
-import { RunContext } from "../../src/engine/context.ts";
-import { runAll } from "../../src/engine/runner.ts";
+import { type Actor, RunContext, runAll, Overlay } from "@touchmark/engine/internal";
+import { resolveActor, type StaffRole } from "@touchmark/engine";
 import { manufacturingLedger } from "../../src/modules/all.ts";
-import { Overlay } from "../../src/store/overlay.ts";
-import type { StaffRole } from "../../src/store/staff-roles.ts";
 import type { Ledger, Sent } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 import { ROOT_PREFIX_BYTES } from "./recording.ts";

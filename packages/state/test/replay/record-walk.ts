@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { assert } from "@touchmark/core";
-import { Engine, type EngineOptions } from "../../src/engine/engine.ts";
+import { Engine, type EngineOptions } from "@touchmark/engine";
 import { genesisBytesOf } from "../support/genesis.ts";
 import { NO_PLANTED_FAULT } from "../walk/planted-faults/planting.ts";
 import { settingsOf, walk } from "../walk/walk.ts";

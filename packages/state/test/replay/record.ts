@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
+import { SUPPORTED_VERSION } from "@touchmark/engine";
 import { load, STORIES } from "../stories/files.ts";
 import { lastVersionOf } from "../stories/setup.ts";
 import { SERIES_SEED } from "../walk/themes/all.ts";

@@ -19,10 +19,8 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { TRANSACTION_BYTES_MAX } from "../../src/engine/transaction.ts";
-import { initialStateOf } from "../../src/ledger/initial-state.ts";
+import { TRANSACTION_BYTES_MAX, initialStateOf, MemoryStore } from "@touchmark/engine";
 import { manufacturingLedger } from "../../src/modules/all.ts";
-import { MemoryStore } from "../../src/store/store.ts";
 import { chainOf, PORTS } from "../support/ledger.ts";
 import { MerkleLedger } from "../support/merkle-ledger.ts";
 import { digestOf } from "../support/parties.ts";

@@ -1,5 +1,5 @@
 /** Checks that a block's receipts are exactly the transactions and timers that its rows expect, in order. */
-import type { Receipt } from "../../src/engine/receipt.ts";
+import type { Receipt } from "@touchmark/engine";
 import { eventsOf } from "../support/ledger.ts";
 import { type Fail, firstMismatch, matchesLiteral } from "./literals.ts";
 import type { Names } from "./names.ts";

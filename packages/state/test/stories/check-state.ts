@@ -1,9 +1,8 @@
 /** Checks `expect` rows against the current state. */
 
 import { toId } from "@touchmark/core";
-import { validators } from "../../src/engine/validators.ts";
+import { validators, balanceOf, type Entity, parameters, type Keyspace, deposits, holds, currencies, delegations, machines, accountUsage, sessions, credentials, proposals, supplies, participants } from "@touchmark/engine";
 import { certificateStatus } from "../../src/modules/certification/standing.ts";
-import { balanceOf } from "../../src/modules/payments/money.ts";
 import * as rfqs from "../../src/modules/trade/rfq-records.ts";
 import { catalog } from "../../src/records/all.ts";
 import { certificates } from "../../src/records/certificates.ts";
@@ -11,18 +10,12 @@ import * as certification from "../../src/records/certification.ts";
 import * as designs from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { fileDigests, fileRequests, storedFiles } from "../../src/records/files.ts";
-import * as governance from "../../src/records/governance.ts";
-import * as identity from "../../src/records/identity.ts";
 import { licences } from "../../src/records/licences.ts";
-import type { Entity } from "../../src/records/manifest.ts";
 import { lots } from "../../src/records/materials.ts";
 import { orders } from "../../src/records/orders.ts";
-import { parameters } from "../../src/records/parameters.ts";
-import * as payments from "../../src/records/payments.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 import { unhonouredWarranties, warrantyClaims } from "../../src/records/warranties.ts";
-import type { Keyspace } from "../../src/store/keyspace.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { STORY_DOMAINS } from "./domains.ts";
 import {
@@ -56,12 +49,12 @@ function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup
   );
   return {
     ...Object.fromEntries(entities.map((it) => [it.noun, byKey(it)])),
-    participant: byKey(identity.participants),
-    usage: byKey(identity.accountUsage),
-    machine: byKey(identity.machines),
-    session: byKey(identity.sessions),
-    delegation: byKey(identity.delegations),
-    credential: byKey(identity.credentials),
+    participant: byKey(participants),
+    usage: byKey(accountUsage),
+    machine: byKey(machines),
+    session: byKey(sessions),
+    delegation: byKey(delegations),
+    credential: byKey(credentials),
     standard: byKey(certification.standards),
     accreditation: byKey(certification.accreditations),
     programme(key, fail) {
@@ -94,17 +87,17 @@ function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup
     seal: byKey(seals),
     unit: byKey(units),
     currency(key) {
-      const record = view.get(payments.currencies, key);
-      return record && { ...record, ...view.get(payments.supplies, key) };
+      const record = view.get(currencies, key);
+      return record && { ...record, ...view.get(supplies, key) };
     },
-    hold: byKey(payments.holds),
+    hold: byKey(holds),
     /** The key is a participant and a currency, such as `Mia EUR`. A missing entry is a zero balance. */
     balance(key, fail) {
       const [who = "", currency = ""] = key.split(" ");
       return balanceOf(view, names.participant(who, fail), currency);
     },
-    proposal: byKey(governance.proposals),
-    deposit: byKey(governance.deposits),
+    proposal: byKey(proposals),
+    deposit: byKey(deposits),
     parameter: byKey(parameters),
     validator: byKey(validators),
     ...Object.fromEntries(

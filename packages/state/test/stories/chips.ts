@@ -3,8 +3,7 @@
  * name.
  */
 import { type Digest, Height, type Id, must, toId } from "@touchmark/core";
-import { blocks } from "../../src/engine/limits/block-ring.ts";
-import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
+import { blocks, possessionDigest } from "@touchmark/engine";
 import { codeUseDigest } from "../../src/modules/recalls/codes.ts";
 import { bindingDigest, deviceAttestationContext } from "../../src/modules/units/seals/module.ts";
 import { challengeDigest, type ProofPurpose } from "../../src/modules/units/seals/proofs.ts";

@@ -1,4 +1,4 @@
-import type { Keyspace } from "../../src/store/keyspace.ts";
+import type { Keyspace } from "@touchmark/engine";
 import type { Reader } from "../invariants/reader.ts";
 import type { Ledger } from "../support/ledger.ts";
 import type { Fail } from "./literals.ts";

@@ -19,10 +19,9 @@ import {
   toId,
   utf8ToBytes,
 } from "@touchmark/core";
-import { requestedOperations } from "../../src/engine/staff.ts";
+import { requestedOperations, possessionDigest, consentDigest } from "@touchmark/engine";
+import { profileSchema } from "@touchmark/engine/internal";
 import { claimDigest } from "../../src/modules/designs/versions.ts";
-import { possessionDigest, profileSchema } from "../../src/modules/identity/key-registry.ts";
-import { consentDigest } from "../../src/modules/identity/participants.ts";
 import { PieceTree } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { loggerReadingDigest } from "../../src/modules/purchasing/shipments.ts";
 import { meterReadingDigest } from "../../src/modules/service/meters/reading-digest.ts";

@@ -3,11 +3,8 @@
  */
 
 import { Duration, deriveId, must, type Nanos, subtractNanos, toTxid, tuple } from "@touchmark/core";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import type { Named } from "../../src/engine/registry.ts";
-import { OPS_MAX } from "../../src/engine/transaction.ts";
+import { type Receipt, type Named, OPS_MAX, isRefusalCode } from "@touchmark/engine";
 import { catalog } from "../../src/records/all.ts";
-import { isRefusalCode } from "../../src/records/catalog.ts";
 import { billViolations } from "../invariants/bills.ts";
 import { certificationViolations } from "../invariants/certification.ts";
 import { designViolations } from "../invariants/designs.ts";

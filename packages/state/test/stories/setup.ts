@@ -1,10 +1,7 @@
 /** Builds a story's initial state from its headers: participants, balances, parameters and named times. */
 import { Amount, addNanos, DAY, Duration, must, NANOSECOND } from "@touchmark/core";
-import type { GenesisBody } from "../../src/engine/genesis.ts";
-import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
+import { type GenesisBody, SUPPORTED_VERSION, ROLES, type StoredParameter } from "@touchmark/engine";
 import { isParameterName, parameterOf } from "../../src/records/all.ts";
-import { ROLES } from "../../src/records/identity.ts";
-import type { StoredParameter } from "../../src/records/parameter-definitions.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";

@@ -1,14 +1,6 @@
 /** Reads and plants a participant's record together with its usage counts. */
 import { type Id, must } from "@touchmark/core";
-import {
-  type AccountUsage,
-  accountUsage,
-  type Participant,
-  participants,
-  usageOf,
-} from "../../src/records/identity.ts";
-import { countBalances } from "../../src/records/payments.ts";
-import type { StateView } from "../../src/store/keyspace.ts";
+import { type AccountUsage, accountUsage, type Participant, participants, usageOf, countBalances, type StateView } from "@touchmark/engine";
 import type { Ledger } from "./ledger.ts";
 
 export type Account = Participant & AccountUsage & { readonly balances: number };

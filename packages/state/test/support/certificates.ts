@@ -15,7 +15,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import type { CertificateVerifier, ChainValidators } from "../../src/engine/certificates.ts";
+import type { CertificateVerifier, ChainValidators } from "@touchmark/engine";
 
 const finalBody = tuple({
   epoch: Epoch.schema,

@@ -1,7 +1,6 @@
 /** The genesis of a test channel. Its members are the four validators of the test genesis. */
 import { DAY, Duration, Epoch, type Id, portableHasher, toId } from "@touchmark/core";
-import type { GenesisChannel } from "../../src/engine/channel-genesis.ts";
-import { type GenesisBody, ledgerSecretDigest } from "../../src/engine/genesis.ts";
+import { type GenesisChannel, type GenesisBody, ledgerSecretDigest } from "@touchmark/engine";
 import { memberRequestDigest } from "../../src/modules/channels/members.ts";
 import type { MemberRequest } from "../../src/records/channels.ts";
 import { FOREIGN_VALIDATORS, validatorSetOf } from "./foreign-chain.ts";

@@ -1,13 +1,5 @@
 import { bytesToKey, compareBytes } from "@touchmark/core";
-import {
-  decodeStored,
-  type Keyspace,
-  keyOf,
-  numberOfKey,
-  type StateView,
-  storeKey,
-} from "../../src/store/keyspace.ts";
-import { MemoryStore, type StoredEntry, type Write } from "../../src/store/store.ts";
+import { decodeStored, type Keyspace, keyOf, numberOfKey, type StateView, storeKey, MemoryStore, type StoredEntry, type Write } from "@touchmark/engine";
 
 interface CachedEntry extends StoredEntry {
   /** Filled in on first use. */

@@ -11,13 +11,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import type { ChainCertificate } from "../../src/engine/certificates.ts";
-import { type LedgerHead, ledgerHead } from "../../src/engine/ledger-header.ts";
-import { ChangeList } from "../../src/merkle/changes.ts";
-import { keyHashOf, valueHashOf } from "../../src/merkle/digest.ts";
-import type { StateProof } from "../../src/merkle/proof.ts";
-import { StateTree } from "../../src/merkle/tree.ts";
-import { type Keyspace, SINGLETON_KEY, storeKey } from "../../src/store/keyspace.ts";
+import { type ChainCertificate, type LedgerHead, ledgerHead, ChangeList, keyHashOf, valueHashOf, type StateProof, StateTree, type Keyspace, SINGLETON_KEY, storeKey } from "@touchmark/engine";
 import {
   endorsementDigest,
   finalDigest,

@@ -1,17 +1,7 @@
 import { encode, Nanos, portableHasher } from "@touchmark/core";
-import { CHAIN_FORMAT } from "../../src/engine/chain-format.ts";
-import {
-  type Genesis,
-  type GenesisBody,
-  genesisEntryDigest,
-  genesisSchema,
-} from "../../src/engine/genesis.ts";
-import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
-import { optionalDomainsAt } from "../../src/ledger/optional-domains.ts";
-import { toLedgerSecret } from "../../src/merkle/ledger-secret.ts";
+import { CHAIN_FORMAT, type Genesis, type GenesisBody, genesisEntryDigest, genesisSchema, SUPPORTED_VERSION, optionalDomainsAt, toLedgerSecret, type Role } from "@touchmark/engine";
 import { registry } from "../../src/modules/all.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
-import type { Role } from "../../src/records/identity.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
 
 const GENESIS_TIME = Nanos.of(1_790_000_000_000_000_000n);

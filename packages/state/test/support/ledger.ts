@@ -16,21 +16,9 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { type AppliedBlock, type BlockInput, Engine, type EngineOptions } from "../../src/engine/engine.ts";
-import type { GenesisBody, InitialState } from "../../src/engine/genesis.ts";
-import { raisedLimits } from "../../src/engine/limits/budgets.ts";
-import type { Chain } from "../../src/engine/module.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import { recentList as recentListSchema } from "../../src/engine/recent-transactions.ts";
-import type { Named, Registry } from "../../src/engine/registry.ts";
-import type { Transaction } from "../../src/engine/transaction.ts";
-import { initialStateOf } from "../../src/ledger/initial-state.ts";
-import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
+import { type AppliedBlock, type BlockInput, Engine, type EngineOptions, type GenesisBody, type InitialState, raisedLimits, type Chain, type Receipt, type Named, type Registry, type Transaction, initialStateOf, type LedgerSecret, keys, participants, type LimitName, type Keyspace, storeKey, viewOf, type Write } from "@touchmark/engine";
+import { recentList as recentListSchema } from "@touchmark/engine/internal";
 import { registry as ledgerRegistry, manufacturingLedger, type Op } from "../../src/modules/all.ts";
-import { keys, participants } from "../../src/records/identity.ts";
-import type { LimitName } from "../../src/records/parameter-definitions.ts";
-import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
-import { viewOf, type Write } from "../../src/store/store.ts";
 import { referenceCertificates } from "./certificates.ts";
 import { DecodedStore } from "./decoded-store.ts";
 import { genesisBytesOf, genesisName, LATER_SECRETS, SECRET } from "./genesis.ts";

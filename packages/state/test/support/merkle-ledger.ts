@@ -1,11 +1,7 @@
 import { bytesToHex, type Height, isRejection } from "@touchmark/core";
-import { type AppliedBlock, type BlockInput, Engine, type EngineOptions } from "../../src/engine/engine.ts";
-import type { Chain } from "../../src/engine/module.ts";
-import type { Registry } from "../../src/engine/registry.ts";
-import { StateStore } from "../../src/engine/state-store.ts";
+import { type AppliedBlock, type BlockInput, Engine, type EngineOptions, type Chain, type Registry, StateStore, type MemoryStore, type SnapshotStore, type Write } from "@touchmark/engine";
 import { manufacturingLedger, registry } from "../../src/modules/all.ts";
 import { catalog } from "../../src/records/all.ts";
-import type { MemoryStore, SnapshotStore, Write } from "../../src/store/store.ts";
 
 export interface EngineSettings {
   readonly registry?: Registry | undefined;

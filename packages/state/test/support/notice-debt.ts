@@ -1,6 +1,5 @@
 import { DAY } from "@touchmark/core";
-import { budgetUsage } from "../../src/engine/limits/budgets.ts";
-import { companyBudgetOf } from "../../src/engine/limits/queued-work.ts";
+import { budgetUsage, companyBudgetOf } from "@touchmark/engine";
 import type { Ledger } from "./ledger.ts";
 
 /** RC-12: gives the participant three days of debt for spreading notices. */

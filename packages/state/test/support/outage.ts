@@ -1,6 +1,5 @@
-import type { AppliedBlock } from "../../src/engine/engine.ts";
+import { type AppliedBlock, parameters } from "@touchmark/engine";
 import { PARAMETERS } from "../../src/records/all.ts";
-import { parameters } from "../../src/records/parameters.ts";
 import type { Ledger } from "./ledger.ts";
 
 const { number, defaultValue, max } = PARAMETERS.outageGap;

@@ -1,8 +1,6 @@
 import { digestSchema } from "@touchmark/core";
-import { type Context, type EventDefinition, operation } from "../../src/engine/module.ts";
-import { createRegistry, type Registry } from "../../src/engine/registry.ts";
+import { type Context, type EventDefinition, operation, createRegistry, type Registry, type RefusalCode } from "@touchmark/engine";
 import { MODULES } from "../../src/modules/all.ts";
-import type { RefusalCode } from "../../src/records/catalog.ts";
 import { codeOf, type Ledger } from "./ledger.ts";
 import { digestOf } from "./parties.ts";
 import { TEST_RIGHTS } from "./rights.ts";

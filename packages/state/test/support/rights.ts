@@ -1,4 +1,4 @@
-import type { Rights } from "../../src/store/rights.ts";
+import type { Rights } from "@touchmark/engine";
 
 /** For operations that exist only in tests. */
 export const TEST_RIGHTS: Rights = { staff: [], session: "scoped", essential: false };

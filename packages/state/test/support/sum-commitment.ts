@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { bytesToKey, type Digest, hexToBytes, must, toDigest, u32ToBytes } from "@touchmark/core";
-import type { Write } from "../../src/store/store.ts";
+import type { Write } from "@touchmark/engine";
 
 const SUM_BITS = 256;
 

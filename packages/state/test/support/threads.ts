@@ -1,8 +1,6 @@
 import { createHash } from "node:crypto";
 import { type Digest, encode, type Height, type Id, Nanos, toDigest } from "@touchmark/core";
-import type { AppliedBlock } from "../../src/engine/engine.ts";
-import type { Chain } from "../../src/engine/module.ts";
-import type { Named, Registry } from "../../src/engine/registry.ts";
+import type { AppliedBlock, Chain, Named, Registry } from "@touchmark/engine";
 import type { Thread } from "../../src/passports/digital-thread.ts";
 
 /** An event, the transaction or timer that emitted it, and when. */

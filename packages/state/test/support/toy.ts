@@ -1,8 +1,5 @@
 import { integer, Nanos } from "@touchmark/core";
-import { operation, timer } from "../../src/engine/module.ts";
-import { refuse } from "../../src/engine/refusal.ts";
-import { createRegistry } from "../../src/engine/registry.ts";
-import { keyspace } from "../../src/store/keyspace.ts";
+import { operation, timer, refuse, createRegistry, keyspace } from "@touchmark/engine";
 import { TEST_RIGHTS } from "./rights.ts";
 
 /** A minimal module for testing the engine's timers, quotas and checks. */

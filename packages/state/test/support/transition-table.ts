@@ -1,7 +1,5 @@
 import { must } from "@touchmark/core";
-import type { Module } from "../../src/engine/module.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import type { Named } from "../../src/engine/registry.ts";
+import type { Module, Receipt, Named } from "@touchmark/engine";
 import { catalog } from "../../src/records/all.ts";
 
 /** How often an operation or timer succeeded, and how often it was refused with each code. */

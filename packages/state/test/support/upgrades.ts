@@ -1,7 +1,5 @@
 import { Nanos } from "@touchmark/core";
-import { readValidatorSet } from "../../src/engine/validators.ts";
-import { versions, versionsOf } from "../../src/engine/versions.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
+import { readValidatorSet, versions, versionsOf, SINGLETON_KEY } from "@touchmark/engine";
 import type { Ledger } from "./ledger.ts";
 
 /** Makes the next block the first of this ledger version, without a vote. */

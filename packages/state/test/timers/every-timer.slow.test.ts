@@ -2,11 +2,9 @@
 
 import { DAY, equalBytes, must } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
-import { parkedTimers, parkingOf } from "../../src/engine/timers/parked-timers.ts";
+import { parkedTimers, parkingOf, holds, readAll } from "@touchmark/engine";
+import { governanceModule } from "@touchmark/engine/internal";
 import { registry } from "../../src/modules/all.ts";
-import { governanceModule } from "../../src/modules/governance/module.ts";
-import { holds } from "../../src/records/payments.ts";
-import { readAll } from "../../src/store/store.ts";
 import { enact, open as propose } from "../modules/governance/support.ts";
 import { REVIEWED_DOMAINS } from "../reviewed/domains.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";

@@ -12,13 +12,10 @@ import {
   toId,
 } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { pauses } from "../../src/engine/timers/outages.ts";
-import { versionsOf } from "../../src/engine/versions.ts";
+import { pauses, versionsOf, holds, readAll } from "@touchmark/engine";
 import type { Op } from "../../src/modules/all.ts";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { orderOutcomes, orders } from "../../src/records/orders.ts";
-import { holds } from "../../src/records/payments.ts";
-import { readAll } from "../../src/store/store.ts";
 import { activation, declareReady, enact, open } from "../modules/governance/support.ts";
 import { load } from "../stories/files.ts";
 import { playStory } from "../stories/run.ts";

@@ -1,10 +1,9 @@
 /** Copies of the ledger from the story tests: one for each kind of timer in each status of its record. */
 import { type Epoch, equalBytes, type Nanos } from "@touchmark/core";
-import type { Named, TimerKey } from "../../src/engine/registry.ts";
-import { allEntries } from "../../src/engine/state-store.ts";
+import type { Named, StoredEntry } from "@touchmark/engine";
+import { type TimerKey, allEntries } from "@touchmark/engine/internal";
 import { registry } from "../../src/modules/all.ts";
 import { catalog } from "../../src/records/all.ts";
-import type { StoredEntry } from "../../src/store/store.ts";
 import { load, STORIES } from "../stories/files.ts";
 import { runStory } from "../stories/run.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";

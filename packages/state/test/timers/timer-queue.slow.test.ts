@@ -12,23 +12,9 @@ import {
   tuple,
 } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
-import { operation, timer } from "../../src/engine/module.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import { check } from "../../src/engine/refusal.ts";
-import { createRegistry } from "../../src/engine/registry.ts";
-import { postponeUntil } from "../../src/engine/timers/outages.ts";
-import {
-  EMPTY_PAGE,
-  firstKey,
-  insertKey,
-  type Page,
-  type Pages,
-  removeKey,
-  SORT_KEY_BYTES,
-} from "../../src/engine/timers/timer-pages.ts";
-import { deadlinesToMove, timerPages, timerQueues } from "../../src/engine/timers/timer-queue.ts";
+import { operation, timer, type Receipt, check, createRegistry, postponeUntil, deadlinesToMove, keyspace } from "@touchmark/engine";
+import { EMPTY_PAGE, firstKey, insertKey, type Page, type Pages, removeKey, SORT_KEY_BYTES, timerPages, timerQueues } from "@touchmark/engine/internal";
 import { PARAMETERS } from "../../src/records/all.ts";
-import { keyspace } from "../../src/store/keyspace.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
 import { TEST_RIGHTS } from "../support/rights.ts";

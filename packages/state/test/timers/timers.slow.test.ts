@@ -1,10 +1,7 @@
 import { must, Nanos } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { BLOCK_TIMERS_MAX } from "../../src/engine/engine.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import type { Named } from "../../src/engine/registry.ts";
-import { type LedgerSecret, ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
+import { BLOCK_TIMERS_MAX, type Receipt, type Named, type LedgerSecret, ZERO_SECRET } from "@touchmark/engine";
 import { SECRET } from "../support/genesis.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { HEAVY_READER, rings, toyRegistry } from "../support/toy.ts";

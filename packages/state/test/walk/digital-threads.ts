@@ -1,5 +1,5 @@
 import { bytesToHex } from "@touchmark/core";
-import type { Registry } from "../../src/engine/registry.ts";
+import type { Registry } from "@touchmark/engine";
 import type { Thread } from "../../src/passports/digital-thread.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { units } from "../../src/records/units.ts";

@@ -3,8 +3,7 @@
  */
 
 import { addNanos, Duration, type Id, must, Nanos } from "@touchmark/core";
-import type { Named, Registry } from "../../src/engine/registry.ts";
-import type { Envelope } from "../../src/engine/transaction.ts";
+import type { Named, Registry, Envelope } from "@touchmark/engine";
 import type { Op } from "../../src/modules/all.ts";
 import { ALL_ACTIONS } from "./actions/all.ts";
 import { delegatedRoute, keyOwner, mutateOp, type Route, wrongRoute } from "./mutations.ts";

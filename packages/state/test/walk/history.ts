@@ -1,6 +1,5 @@
 import { bytesToHex, type Nanos } from "@touchmark/core";
-import type { AppliedBlock, BlockInput } from "../../src/engine/engine.ts";
-import type { Chain } from "../../src/engine/module.ts";
+import type { AppliedBlock, BlockInput, Chain } from "@touchmark/engine";
 import { cachedInitialState, chainOf } from "../support/ledger.ts";
 import { record, SELF_REGISTRATION, SMALL_QUOTAS } from "./walk.ts";
 

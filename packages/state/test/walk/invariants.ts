@@ -1,7 +1,5 @@
 import { bytesToHex, must } from "@touchmark/core";
-import { chainSpace } from "../../src/engine/genesis.ts";
-import type { Registry } from "../../src/engine/registry.ts";
-import { validators } from "../../src/engine/validators.ts";
+import { chainSpace, type Registry, validators, arbiterRoster, deposits, proposals, accountUsage, delegations, machines, NO_USAGE, participants, sessions, currencies, holds, SINGLETON_KEY } from "@touchmark/engine";
 import { purchaseOrders, shipments } from "../../src/modules/purchasing/records.ts";
 import { bids, type Rfq, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { accreditations, programmes, standards } from "../../src/records/certification.ts";
@@ -9,25 +7,14 @@ import { claims, contests, designOffers, designs, designVersions } from "../../s
 import { jobs } from "../../src/records/fabrication.ts";
 import { fileRequests } from "../../src/records/files.ts";
 import { invoices } from "../../src/records/finance.ts";
-import { arbiterRoster, deposits, proposals } from "../../src/records/governance.ts";
-import {
-  accountUsage,
-  delegations,
-  machines,
-  NO_USAGE,
-  participants,
-  sessions,
-} from "../../src/records/identity.ts";
 import { kits } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { type Order, offers, orders } from "../../src/records/orders.ts";
-import { currencies, holds } from "../../src/records/payments.ts";
 import { recallBacklog, remedyOffers } from "../../src/records/recalls.ts";
 import { attestations, sealCases } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 import { warrantyClaims } from "../../src/records/warranties.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { billViolations } from "../invariants/bills.ts";
 import { bonusViolations } from "../invariants/bonuses.ts";
 import { certificationViolations } from "../invariants/certification.ts";

@@ -1,5 +1,5 @@
 import { equalBytes } from "@touchmark/core";
-import { decodeStored, type Keyspace } from "../../src/store/keyspace.ts";
+import { decodeStored, type Keyspace } from "@touchmark/engine";
 
 /** The allowed changes for one keyspace. */
 export interface Lifecycle {

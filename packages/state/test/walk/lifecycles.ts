@@ -4,7 +4,7 @@
  */
 
 import { bytesToHex, equalBytes } from "@touchmark/core";
-import { validators } from "../../src/engine/validators.ts";
+import { validators, proposals, credentials, keys, machines, participants, sessions, numberOfKey, type Write } from "@touchmark/engine";
 import { bids, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { certificates } from "../../src/records/certificates.ts";
 import { accreditations, programmes, standards } from "../../src/records/certification.ts";
@@ -12,16 +12,12 @@ import { designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { fileRequests, files } from "../../src/records/files.ts";
 import { invoices } from "../../src/records/finance.ts";
-import { proposals } from "../../src/records/governance.ts";
-import { credentials, keys, machines, participants, sessions } from "../../src/records/identity.ts";
 import { kits } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { offers, orders } from "../../src/records/orders.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
-import { numberOfKey } from "../../src/store/keyspace.ts";
-import type { Write } from "../../src/store/store.ts";
 import { WALK_DOMAINS } from "./domains.ts";
 import { isSame, type Lifecycle, lifecycle } from "./lifecycle.ts";
 

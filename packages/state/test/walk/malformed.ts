@@ -8,7 +8,7 @@ import {
   type Prng,
   type Schema,
 } from "@touchmark/core";
-import { decodeTransaction, type Envelope } from "../../src/engine/transaction.ts";
+import { decodeTransaction, type Envelope } from "@touchmark/engine";
 
 /** Corrupted bytes, and whether they could still be a valid transaction. */
 interface Mangled {

@@ -9,7 +9,7 @@ import {
   type Nanos,
   validate,
 } from "@touchmark/core";
-import type { Named, Registry } from "../../src/engine/registry.ts";
+import { type Named, type Registry, proposals, credentials, delegations, machines, participants, sessions, holds, managedAccounts, type Keyspace } from "@touchmark/engine";
 import { purchaseOrders, shipments } from "../../src/modules/purchasing/records.ts";
 import { bids, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { certificates } from "../../src/records/certificates.ts";
@@ -17,17 +17,12 @@ import { accreditations, audits, programmes, standards } from "../../src/records
 import { channels } from "../../src/records/channels.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
-import { proposals } from "../../src/records/governance.ts";
-import { credentials, delegations, machines, participants, sessions } from "../../src/records/identity.ts";
 import { kits } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { offers, orders } from "../../src/records/orders.ts";
-import { holds } from "../../src/records/payments.ts";
 import { seals } from "../../src/records/seals.ts";
-import { managedAccounts } from "../../src/records/staff.ts";
 import { units } from "../../src/records/units.ts";
-import type { Keyspace } from "../../src/store/keyspace.ts";
 import { isDelegable } from "../support/delegable.ts";
 import { signerOf } from "./keys.ts";
 import { isSame, type World } from "./world.ts";

@@ -1,6 +1,5 @@
 import { equalBytes } from "@touchmark/core";
-import { secretRotations } from "../../src/engine/secret-rotation.ts";
-import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
+import { secretRotations, type LedgerSecret } from "@touchmark/engine";
 import type { DecodedStore } from "../support/decoded-store.ts";
 import { LATER_SECRETS, SECRET } from "../support/genesis.ts";
 import { digest } from "../support/threads.ts";

@@ -1,7 +1,5 @@
 import { bytesToHex, must } from "@touchmark/core";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import type { Named } from "../../src/engine/registry.ts";
-import { validators } from "../../src/engine/validators.ts";
+import { type Receipt, type Named, validators } from "@touchmark/engine";
 import type { DecodedStore } from "../support/decoded-store.ts";
 
 /** G-5: proposal kinds that need a quorum of validators. The others need a simple majority. */

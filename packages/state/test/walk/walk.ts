@@ -24,25 +24,9 @@ import {
   SECOND,
   type Txid,
 } from "@touchmark/core";
-import type { AppliedBlock, BlockInput } from "../../src/engine/engine.ts";
-import type { GenesisBody } from "../../src/engine/genesis.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import type { Named, Registry } from "../../src/engine/registry.ts";
-import { allEntries } from "../../src/engine/state-store.ts";
-import {
-  decodeTransaction,
-  type Envelope,
-  envelopeSchema,
-  type Transaction,
-} from "../../src/engine/transaction.ts";
-import { readValidatorSet } from "../../src/engine/validators.ts";
-import { ChangeList } from "../../src/merkle/changes.ts";
-import { valueHashOf } from "../../src/merkle/digest.ts";
-import { entrySalt, positionOf } from "../../src/merkle/entry-hasher.ts";
-import { StateTree } from "../../src/merkle/tree.ts";
+import { type AppliedBlock, type BlockInput, type GenesisBody, type Receipt, type Named, type Registry, decodeTransaction, type Envelope, envelopeSchema, type Transaction, readValidatorSet, ChangeList, valueHashOf, entrySalt, positionOf, StateTree, proposals, type Role } from "@touchmark/engine";
+import { allEntries } from "@touchmark/engine/internal";
 import { catalog } from "../../src/records/all.ts";
-import { proposals } from "../../src/records/governance.ts";
-import type { Role } from "../../src/records/identity.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { DecodedStore } from "../support/decoded-store.ts";
 import { genesisBodyOf } from "../support/genesis.ts";

@@ -17,16 +17,10 @@ import {
   toDigest,
   toId,
 } from "@touchmark/core";
-import type { Chain } from "../../src/engine/module.ts";
+import { type Chain, possessionDigest, type ParameterName, type ParameterValue, hasRole, type Participant, participants, type Role, parameters, currencies, type Keyspace } from "@touchmark/engine";
 import type { Op } from "../../src/modules/all.ts";
-import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
 import type { PieceTree } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { parameterOf } from "../../src/records/all.ts";
-import type { ParameterName, ParameterValue } from "../../src/records/catalog.ts";
-import { hasRole, type Participant, participants, type Role } from "../../src/records/identity.ts";
-import { parameters } from "../../src/records/parameters.ts";
-import { currencies } from "../../src/records/payments.ts";
-import type { Keyspace } from "../../src/store/keyspace.ts";
 import type { DecodedStore } from "../support/decoded-store.ts";
 import { signerOf } from "./keys.ts";
 import type { ActionPicker } from "./themes/picker.ts";

@@ -1,13 +1,8 @@
 import { bytesToHex, decode, encode, portableHasher, type Schema, toTxid } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { expectGolden } from "../../../../test/support/golden.ts";
-import { chainIdOf, genesisDigest } from "../../src/engine/genesis.ts";
-import { type Receipt, receiptSchema } from "../../src/engine/receipt.ts";
-import { receiptDigests, receiptsRoot } from "../../src/engine/receipt-digest.ts";
-import { recentList } from "../../src/engine/recent-transactions.ts";
-import type { Named } from "../../src/engine/registry.ts";
-import { decodeTransaction, envelopeSchema, signTransaction } from "../../src/engine/transaction.ts";
-import { ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
+import { chainIdOf, genesisDigest, type Receipt, receiptDigests, receiptsRoot, type Named, decodeTransaction, envelopeSchema, signTransaction, ZERO_SECRET } from "@touchmark/engine";
+import { receiptSchema, recentList } from "@touchmark/engine/internal";
 import { manufacturingLedger, registry } from "../../src/modules/all.ts";
 import { catalog } from "../../src/records/all.ts";
 import { genesisBodyOf } from "../support/genesis.ts";

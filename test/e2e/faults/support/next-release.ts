@@ -21,7 +21,7 @@ export const KILL_VARIABLE = "KILL_DURING_MIGRATION";
 /** `from` must occur exactly once in the file. In `to`, `$&` stands for it. */
 type Edit = readonly [file: string, from: string, to: string];
 
-const TRANSFERS = "state/src/modules/payments/transfers.ts";
+const TRANSFERS = "engine/src/modules/payments/transfers.ts";
 const CERTIFICATES = "state/src/modules/certification/certificates.ts";
 const REMARKS = `remarks: core.added(2, core.text(1, ${REMARKS_BYTES})),`;
 const RIGHTS = '{ staff: ["finance", "integration"], session: "daily", essential: "basic" }';
@@ -48,7 +48,7 @@ const MIGRATION = `{
 const CHANGES: Readonly<Record<string, readonly Edit[]>> = {
   "ledger version": [
     [
-      "state/src/engine/version-numbers.ts",
+      "engine/src/execution/version-numbers.ts",
       "VersionStart[] = [",
       "$&{ version: 2, handler: 29_000, record: 29_000 }",
     ],
@@ -60,7 +60,7 @@ const CHANGES: Readonly<Record<string, readonly Edit[]>> = {
       `if (ctx.version >= 2 && amount === ${REFUSED_AMOUNT}) refuse("NOT_PERMITTED"); $&`,
     ],
   ],
-  price: [["state/src/engine/limits/work-meter.ts", "event: 8,", "event: core.versioned(8, { 2: 9 }),"]],
+  price: [["engine/src/execution/limits/work-meter.ts", "event: 8,", "event: core.versioned(8, { 2: 9 }),"]],
   field: [
     ["state/src/records/certification.ts", "revokedAt: trailing(Nanos.schema),", `$& ${REMARKS}`],
     [CERTIFICATES, "...partChangesField,", `$& ${REMARKS}`],

@@ -15,13 +15,7 @@ import {
   type TupleOf,
   type ValueOf,
 } from "@touchmark/core";
-import { includesId, requireActing } from "../../engine/checks.ts";
-import { type Context, event, type TimerDefinition } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { acct } from "../../records/identity.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { named } from "../../store/visibility.ts";
-import { dismissalOf } from "../identity/arbiters.ts";
+import { includesId, requireActing, type Context, event, type TimerDefinition, check, acct, type StateView, named, dismissalOf } from "@touchmark/engine";
 import { type DrawTerms, eligibleArbiters, type Selection, selectionOf, shareDocuments } from "./draws.ts";
 import { arbiterDraws, disputeCase, disputeExtensions } from "./records.ts";
 

@@ -8,18 +8,9 @@
  */
 
 import { compareBytes, concatBytes, type Digest, type Duration, type Id, Nanos } from "@touchmark/core";
-import { fromNow, includesId, isSameId } from "../../engine/checks.ts";
-import { type Context, chainDigest, event } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { postponeUntil } from "../../engine/timers/outages.ts";
+import { fromNow, includesId, isSameId, type Context, chainDigest, event, check, postponeUntil, arbiterRoster, acct, SINGLETON_KEY, named, canArbitrate, isImpartial } from "@touchmark/engine";
 import { fileDigests, files } from "../../records/files.ts";
-import { arbiterRoster } from "../../records/governance.ts";
-import { acct } from "../../records/identity.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { named } from "../../store/visibility.ts";
 import { addGrant, granted } from "../file-lifecycle/grants.ts";
-import { canArbitrate } from "../identity/arbiters.ts";
-import { isImpartial } from "../identity/guards.ts";
 import { type ArbitrationCase, arbiterDraws, arbitrationCase } from "./records.ts";
 
 export const drawFields = { case: arbitrationCase, filer: acct, respondent: acct } as const;

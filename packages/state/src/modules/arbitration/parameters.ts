@@ -1,5 +1,5 @@
 import { DAY, HOUR } from "@touchmark/core";
-import { count, waitingPeriod } from "../../records/parameter-definitions.ts";
+import { count, waitingPeriod } from "@touchmark/engine";
 
 /** Numbers 80 to 89, shared with designs. */
 export const arbitrationParameters = {

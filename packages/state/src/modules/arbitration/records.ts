@@ -11,10 +11,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { acct } from "../../records/identity.ts";
-import type { Manifest } from "../../records/manifest.ts";
-import { keyspace } from "../../store/keyspace.ts";
-import { isAmong, recordParties } from "../../store/visibility.ts";
+import { acct, type Manifest, keyspace, isAmong, recordParties } from "@touchmark/engine";
 
 const DRAWN_CASES = {
   contest: [1, { id: idSchema("vers") }],

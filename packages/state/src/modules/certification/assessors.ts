@@ -1,14 +1,9 @@
 /** an accreditation shows competence, and an appointment shows the consent of the assessed company (ADR 161). */
 
 import { equalBytes, type Id, Nanos } from "@touchmark/core";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { type Context, event, operation, check, refuse, acct, type StateView, named, requireVerified } from "@touchmark/engine";
 import { assessors, type FormerOwner, REPORTING_TERM } from "../../records/certification.ts";
-import { acct } from "../../records/identity.ts";
 import { lotAcquisitions, lots } from "../../records/materials.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { named } from "../../store/visibility.ts";
-import { requireVerified } from "../identity/guards.ts";
 import { makersOfLot } from "../warnings/lot-makers.ts";
 
 /** Beyond this many earlier lots, a dismissed assessor must name the lot that it sampled. */

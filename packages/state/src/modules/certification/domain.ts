@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { certificatesManifest } from "../../records/certificates.ts";
 import { certificationManifest } from "../../records/certification.ts";
 import { certificationModule } from "./module.ts";
@@ -7,7 +7,7 @@ import { certificationParameters } from "./parameters.ts";
 export const certificationDomain = domain({
   name: "certification",
   isOptional: false,
-  dependsOn: ["identity", "payments"],
+  dependsOn: [],
   modules: [certificationModule],
   manifests: [certificationManifest, certificatesManifest],
   parameters: certificationParameters,

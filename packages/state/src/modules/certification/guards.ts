@@ -1,9 +1,7 @@
 /** Who may act under a standard. */
 import type { Id } from "@touchmark/core";
-import { isSameId, requireActing } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
+import { isSameId, requireActing, type Context, requireRole } from "@touchmark/engine";
 import { type Programme, type Standard, standards } from "../../records/certification.ts";
-import { requireRole } from "../identity/guards.ts";
 
 /** Returns the standard if the acting participant published it and still has the `standards` role. */
 export function requireStandardsBody(ctx: Context, id: Id<"stnd">): Standard {

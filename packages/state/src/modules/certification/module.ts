@@ -1,4 +1,4 @@
-import type { Module } from "../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import * as accreditations from "./accreditations.ts";
 import * as assessors from "./assessors.ts";
 import * as certificates from "./certificates.ts";

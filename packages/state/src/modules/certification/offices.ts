@@ -1,15 +1,12 @@
 /** Which participants hold an accreditation. */
 import type { Id, Nanos } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
-import { refuse } from "../../engine/refusal.ts";
+import { type Context, refuse, hasRole, participants, type StateView } from "@touchmark/engine";
 import {
   type Accreditation,
   accreditationHolders,
   accreditations,
   type Office,
 } from "../../records/certification.ts";
-import { hasRole, participants } from "../../records/identity.ts";
-import type { StateView } from "../../store/keyspace.ts";
 
 /** Q-2: the accreditation's status at `now`, even if its expiry timer has not run yet. */
 export function accreditationStatus({ status, until }: Accreditation, now: Nanos): Accreditation["status"] {

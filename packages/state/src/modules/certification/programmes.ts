@@ -6,10 +6,7 @@
  */
 
 import { addNanos, digestSchema, equalBytes, type Id, Nanos, optional, Quantity } from "@touchmark/core";
-import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/catalog.ts";
+import { fromNow, isSameId, requireActing, type Context, event, operation, timer, check, refuse, type RefusalCode, acct, readersOf, closeObject, openObject, requireIndependent, requireVerified } from "@touchmark/engine";
 import {
   accreditationHolders,
   auditId,
@@ -25,9 +22,6 @@ import {
   usedCapacity,
   verdict,
 } from "../../records/certification.ts";
-import { acct } from "../../records/identity.ts";
-import { readersOf } from "../../store/visibility.ts";
-import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
 import { requireAppointed } from "./assessors.ts";
 import { requireOverseer } from "./guards.ts";
 import { requireAccredited } from "./offices.ts";

@@ -4,7 +4,7 @@
  */
 
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+import { type Context, machines, type Participant, participants, type StateView } from "@touchmark/engine";
 import { certificates } from "../../records/certificates.ts";
 import {
   type Accreditation,
@@ -12,8 +12,6 @@ import {
   type Certificate,
   type Programme,
 } from "../../records/certification.ts";
-import { machines, type Participant, participants } from "../../records/identity.ts";
-import type { StateView } from "../../store/keyspace.ts";
 
 /** Q-3: the programme's status at `now`, even if the timer that ends it has not run yet. */
 export function programmeStatus({ status, lapsesAt, to }: Programme, now: Nanos): Programme["status"] {

@@ -12,14 +12,8 @@ import {
   variant,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { type ChainCertificate, chainCertificate } from "../../engine/certificates.ts";
-import { includesId } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { channelAnchors, channelId, validatorKeys } from "../../records/channel-link.ts";
+import { type ChainCertificate, chainCertificate, includesId, type Context, event, operation, check, refuse, channelAnchors, channelId, validatorKeys, countSchema, acct } from "@touchmark/engine";
 import { channels } from "../../records/channels.ts";
-import { countSchema } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
 import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
 import { acceptsClaims, requireSide, type Side } from "./guards.ts";
 import { CertifiedState, headProof, PROOF_CODES, requireSignedBy, withProven } from "./proofs.ts";

@@ -1,15 +1,7 @@
 /** H-17: the members' balances in a closed channel, proven under one state root, decide the default payout. */
 import { equalBytes, Height, type Id, list, optional, type TupleOf, tuple } from "@touchmark/core";
-import { chainCertificate } from "../../engine/certificates.ts";
-import { includesId, withoutId } from "../../engine/checks.ts";
-import { event, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { stateProof } from "../../merkle/proof.ts";
-import { CHANNEL_ACCOUNTS_MAX, channelId, channelLink } from "../../records/channel-link.ts";
+import { chainCertificate, includesId, withoutId, event, operation, check, refuse, stateProof, CHANNEL_ACCOUNTS_MAX, channelId, channelLink, currencyCode, balances, SINGLETON_KEY } from "@touchmark/engine";
 import { type ChannelPool, channelInflows, channelParties, channelPools } from "../../records/channels.ts";
-import { currencyCode } from "../../records/fields.ts";
-import { balances } from "../../records/payments.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { acceptsClaims, requireChannel } from "./guards.ts";
 import { requireUnpaid } from "./payout.ts";
 import { netOf } from "./pool.ts";

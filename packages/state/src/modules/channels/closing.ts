@@ -1,16 +1,7 @@
 /** H-11, H-12, H-14: a channel closes by agreement, by timeout or on proof of a fork. */
 import { addNanos, boolean, equalBytes, type Id, must, Nanos, optional } from "@touchmark/core";
-import { chainCertificate } from "../../engine/certificates.ts";
-import { fromNow, includesId, withoutId } from "../../engine/checks.ts";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { stateProof } from "../../merkle/proof.ts";
-import { type ChannelAnchor, channelAnchors, channelId, channelLink } from "../../records/channel-link.ts";
+import { chainCertificate, fromNow, includesId, withoutId, type Context, event, operation, timer, check, stateProof, type ChannelAnchor, channelAnchors, channelId, channelLink, acct, currencies, SINGLETON_KEY, currencyPaused, pauseCurrency } from "@touchmark/engine";
 import { type Channel, channelOutboxes, channels, closureReason } from "../../records/channels.ts";
-import { acct } from "../../records/identity.ts";
-import { currencies } from "../../records/payments.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { currencyPaused, pauseCurrency } from "../payments/currency.ts";
 import { isUnanimous, requireLink, requireLive, requireMember } from "./guards.ts";
 import { PAYOUT_EVENTS, startPayout } from "./payout.ts";
 import { CertifiedState, PROOF_CODES, requireSignedBy } from "./proofs.ts";

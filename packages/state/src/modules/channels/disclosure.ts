@@ -1,12 +1,7 @@
 /** H-15: a member publishes one record of a channel on the main chain. */
 import { binary, type Id, optional } from "@touchmark/core";
-import { chainCertificate } from "../../engine/certificates.ts";
-import { includesId } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { stateProof } from "../../merkle/proof.ts";
+import { chainCertificate, includesId, type Context, event, operation, check, stateProof, channelId, acct } from "@touchmark/engine";
 import { disclosedKey, disclosureIdOf } from "../../passports/disclosure-keys.ts";
-import { channelId } from "../../records/channel-link.ts";
 import {
   DISCLOSED_BYTES_MAX,
   type Disclosure,
@@ -16,7 +11,6 @@ import {
   disclosures,
 } from "../../records/channels.ts";
 import { fileId } from "../../records/files.ts";
-import { acct } from "../../records/identity.ts";
 import { requireOwnFile } from "../files/permissions.ts";
 import { requireLive, requireMember } from "./guards.ts";
 import { CertifiedState, PROOF_CODES } from "./proofs.ts";

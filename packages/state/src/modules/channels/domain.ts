@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { channelsManifest } from "../../records/channels.ts";
 import { channelsModule } from "./module.ts";
 import { channelsParameters } from "./parameters.ts";
@@ -7,7 +7,7 @@ export const channelsDomain = domain({
   name: "channels",
   isOptional: true,
   presets: ["factory"],
-  dependsOn: ["files", "governance", "identity", "payments"],
+  dependsOn: ["files"],
   modules: [channelsModule],
   manifests: [channelsManifest],
   parameters: channelsParameters,

@@ -1,11 +1,7 @@
 /** Checks on a channel and its members. */
 import { equalBytes, type Id } from "@touchmark/core";
-import { isSameId } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { type ChannelLink, channelAnchors, channelLink } from "../../records/channel-link.ts";
+import { isSameId, type Context, check, refuse, type ChannelLink, channelAnchors, channelLink, SINGLETON_KEY } from "@touchmark/engine";
 import { type Channel, channels } from "../../records/channels.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
 
 /** Undefined on the main chain. */
 function linkOf(ctx: Context): ChannelLink | undefined {

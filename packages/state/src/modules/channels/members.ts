@@ -1,29 +1,13 @@
 /** H-4: the proposals that add and remove the members of a channel. */
 
 import { type Digest, encode, equalBytes, type Hasher, type Id, type TupleOf } from "@touchmark/core";
-import { requireDistinct } from "../../engine/checks.ts";
-import { chainSpace } from "../../engine/genesis.ts";
-import { actionHandler, type Context, chainDigest, event } from "../../engine/module.ts";
-import { indexName } from "../../engine/participant-names.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { readMembers } from "../../engine/validators.ts";
-import { CHANNEL_ACCOUNTS_MAX, channelLink } from "../../records/channel-link.ts";
+import { requireDistinct, chainSpace, actionHandler, type Context, chainDigest, event, indexName, check, refuse, readMembers, CHANNEL_ACCOUNTS_MAX, channelLink, isUsableEncryptionKey, acct, encryptionKeys, newParticipant, participants, createAccount, SINGLETON_KEY, addArbiter, dropFollowers, admitKey, executeValidatorRemove, requireNotClosed, addKey, confirmSuspension, endSuspension, participantRegistered } from "@touchmark/engine";
 import {
   addMemberAction,
   type MemberRequest,
   memberRequest,
   removeMemberAction,
 } from "../../records/channels.ts";
-import { isUsableEncryptionKey } from "../../records/fields.ts";
-import { acct, encryptionKeys, newParticipant, participants } from "../../records/identity.ts";
-import { createAccount } from "../../records/payments.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { addArbiter } from "../governance/arbiters.ts";
-import { dropFollowers } from "../governance/followers.ts";
-import { admitKey, executeValidatorRemove } from "../governance/validators.ts";
-import { requireNotClosed } from "../identity/guards.ts";
-import { addKey } from "../identity/key-registry.ts";
-import { confirmSuspension, endSuspension, participantRegistered } from "../identity/participants.ts";
 import { requireLink } from "./guards.ts";
 import { transferSent, withdrawAll } from "./sending.ts";
 

@@ -1,4 +1,4 @@
-import type { Module } from "../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import { anchor } from "./anchoring.ts";
 import { claim } from "./claim.ts";
 import { close, confirmClosure, graceEnds, reportFork, requestClose } from "./closing.ts";

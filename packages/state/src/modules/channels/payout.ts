@@ -9,11 +9,7 @@ import {
   must,
   type Nanos,
 } from "@touchmark/core";
-import { includesId } from "../../engine/checks.ts";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { split } from "../../engine/split.ts";
-import { channelId } from "../../records/channel-link.ts";
+import { includesId, type Context, event, operation, timer, check, refuse, split, channelId, choice, acct, removeDependent, credit, moneyFields, payeeOrFund } from "@touchmark/engine";
 import {
   type Channel,
   type ChannelPayouts,
@@ -24,11 +20,7 @@ import {
   channels,
   payoutProposals,
 } from "../../records/channels.ts";
-import { choice } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
 import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
-import { removeDependent } from "../identity/guards.ts";
-import { credit, moneyFields, payeeOrFund } from "../payments/money.ts";
 import { isUnanimous, requireChannel, requireMember } from "./guards.ts";
 import { poolOf } from "./pool.ts";
 import { memberAccounts } from "./registration.ts";

@@ -1,10 +1,7 @@
 /** H-7: the money that the main chain holds for a channel. */
 import { Amount, equalBytes, type Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { type Context, check, type StateView, addAmounts } from "@touchmark/engine";
 import { type ChannelPool, channelPools } from "../../records/channels.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { addAmounts } from "../payments/money.ts";
 
 const EMPTY_POOL: ChannelPool = { amount: Amount.of(0), deposits: [] };
 

@@ -1,15 +1,6 @@
 /** H-6: proofs about the other chain. Nodes prove only their newest state, so each proof has its own certificate. */
 import { encode, type Id, isRejection, type Nanos, tuple, type ValueOf } from "@touchmark/core";
-import type { ChainCertificate } from "../../engine/certificates.ts";
-import { ledgerHead } from "../../engine/ledger-header.ts";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { toStateRoot } from "../../merkle/digest.ts";
-import { type Claim, type StateProof, stateProof } from "../../merkle/proof.ts";
-import type { RefusalCode } from "../../records/catalog.ts";
-import { type ChannelAnchor, channelAnchors } from "../../records/channel-link.ts";
-import { type Keyspace, SINGLETON_KEY, storeKey } from "../../store/keyspace.ts";
-import { verifyEntryProof } from "../payments/balance-proofs.ts";
+import { type ChainCertificate, ledgerHead, type Context, check, toStateRoot, type Claim, type StateProof, stateProof, type RefusalCode, type ChannelAnchor, channelAnchors, type Keyspace, SINGLETON_KEY, storeKey, verifyEntryProof } from "@touchmark/engine";
 
 export const PROOF_CODES: readonly RefusalCode[] = ["CERTIFICATE_INVALID", "STATE_PROOF_INVALID"];
 

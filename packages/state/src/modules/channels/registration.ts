@@ -9,25 +9,8 @@ import {
   type Id,
   SIGNATURE_BYTES,
 } from "@touchmark/core";
-import { channelIdOf, firstAnchor, isAscending } from "../../engine/channel-genesis.ts";
-import { includesId } from "../../engine/checks.ts";
-import { chainIdOf } from "../../engine/genesis.ts";
-import { type ChainHasher, type Context, chainDigest, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import {
-  CHANNEL_ACCOUNTS_MAX,
-  type ChannelRegistration,
-  channelAnchors,
-  channelId,
-  channelRegistration,
-} from "../../records/channel-link.ts";
+import { channelIdOf, firstAnchor, isAscending, includesId, chainIdOf, type ChainHasher, type Context, chainDigest, event, operation, check, CHANNEL_ACCOUNTS_MAX, type ChannelRegistration, channelAnchors, channelId, channelRegistration, chainName, arbiterRoster, acct, participants, publicKey, currencies, SINGLETON_KEY, addDependent, removeDependent, requireImpartial, requireVerified } from "@touchmark/engine";
 import { type Channel, channels, channelValidators } from "../../records/channels.ts";
-import { chainName } from "../../records/fields.ts";
-import { arbiterRoster } from "../../records/governance.ts";
-import { acct, participants, publicKey } from "../../records/identity.ts";
-import { currencies } from "../../records/payments.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { addDependent, removeDependent, requireImpartial, requireVerified } from "../identity/guards.ts";
 import { requireChannel, requireLive, requireMainChain } from "./guards.ts";
 
 /** Limits how long a member's money can be locked in a channel that has stopped. */

@@ -1,9 +1,6 @@
 /** H-7: starts a transfer to the other chain. */
 import { equalBytes, type Id, Nanos, type TupleOf } from "@touchmark/core";
-import { fromNow, requireWithin } from "../../engine/checks.ts";
-import { type Context, event } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { type ChannelLink } from "../../records/channel-link.ts";
+import { fromNow, requireWithin, type Context, event, check, refuse, type ChannelLink, acct, addDependent, balanceOf, changeSupply, debit, moneyFields } from "@touchmark/engine";
 import {
   channelInflows,
   channelOutboxes,
@@ -14,9 +11,6 @@ import {
   type transferFields,
   transferKeyFields,
 } from "../../records/channels.ts";
-import { acct } from "../../records/identity.ts";
-import { addDependent } from "../identity/guards.ts";
-import { balanceOf, changeSupply, debit, moneyFields } from "../payments/money.ts";
 import { requireLink, type Side } from "./guards.ts";
 import { changePool } from "./pool.ts";
 

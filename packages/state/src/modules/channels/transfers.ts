@@ -3,12 +3,7 @@
  * destination applies it once, before its deadline. A proof of either outcome ends the transfer at the source.
  */
 import { equalBytes, type Id, must, Nanos, type TupleOf, tuple } from "@touchmark/core";
-import { chainCertificate } from "../../engine/certificates.ts";
-import { includesId } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { stateProof } from "../../merkle/proof.ts";
-import { channelId } from "../../records/channel-link.ts";
+import { chainCertificate, includesId, type Context, event, operation, check, refuse, stateProof, channelId, acct, currencies, removeDependent, balanceOf, credit, DEBIT_CODES, moneyFields } from "@touchmark/engine";
 import {
   channelOutboxes,
   channelParties,
@@ -19,10 +14,6 @@ import {
   transferFields,
   transferKeyFields,
 } from "../../records/channels.ts";
-import { acct } from "../../records/identity.ts";
-import { currencies } from "../../records/payments.ts";
-import { removeDependent } from "../identity/guards.ts";
-import { balanceOf, credit, DEBIT_CODES, moneyFields } from "../payments/money.ts";
 import { requireChannel, requireLink, requireMember, requireSide, type Side } from "./guards.ts";
 import { CertifiedState, headProof, PROOF_CODES } from "./proofs.ts";
 import {

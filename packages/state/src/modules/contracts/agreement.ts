@@ -1,23 +1,8 @@
 /** SC-1: offering, cancelling and accepting a service contract. */
 import { Amount, Duration, durationToText, equalBytes, Nanos, optional } from "@touchmark/core";
-import { includesId, isSameId, requireActing, requireWithin } from "../../engine/checks.ts";
-import { repeatedTimerBytes } from "../../engine/limits/budgets.ts";
-import { type Context, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { countSchema } from "../../records/fields.ts";
-import { arbiterRoster } from "../../records/governance.ts";
-import { currencies } from "../../records/payments.ts";
+import { includesId, isSameId, requireActing, requireWithin, repeatedTimerBytes, type Context, operation, timer, check, countSchema, arbiterRoster, currencies, SINGLETON_KEY, addDependent, openObject, requireImpartial, requireRole, requireVerified, addAmounts, HOLDING_CODES, holdFor, multiplyAmount } from "@touchmark/engine";
 import type { Unit } from "../../records/units.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { requireArbiterFee } from "../arbitration/disputes.ts";
-import {
-  addDependent,
-  openObject,
-  requireImpartial,
-  requireRole,
-  requireVerified,
-} from "../identity/guards.ts";
-import { addAmounts, HOLDING_CODES, holdFor, multiplyAmount } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { contractStarted, offerLapsed } from "../unit-lifecycle/events.ts";
 import {

@@ -1,13 +1,8 @@
 /** The end of a contract: the final reading, the return of the unit, and the release of the escrow. */
 import { Amount, type Digest, must, trailing } from "@touchmark/core";
-import { fromNow, requireActing } from "../../engine/checks.ts";
-import { type Context, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { postponeUntil } from "../../engine/timers/outages.ts";
-import { countSchema } from "../../records/fields.ts";
+import { fromNow, requireActing, type Context, operation, timer, check, postponeUntil, countSchema, postHold, releaseHold } from "@touchmark/engine";
 import { units } from "../../records/units.ts";
 import { resetExtensions } from "../arbitration/disputes.ts";
-import { postHold, releaseHold } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { contractEnded } from "../unit-lifecycle/events.ts";
 import { endOffer, isHeldBy } from "../unit-lifecycle/transitions.ts";

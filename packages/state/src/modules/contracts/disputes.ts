@@ -12,15 +12,9 @@ import {
   must,
   optional,
 } from "@touchmark/core";
-import { fromNow, requireActing } from "../../engine/checks.ts";
-import { type Context, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { postponeUntil } from "../../engine/timers/outages.ts";
-import { choice } from "../../records/fields.ts";
+import { fromNow, requireActing, type Context, operation, timer, check, postponeUntil, choice, addDependent, removeDependent, HOLDING_CODES, holdFor } from "@touchmark/engine";
 import { deadlineExtended, drawBackup, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { granted } from "../file-lifecycle/grants.ts";
-import { addDependent, removeDependent } from "../identity/guards.ts";
-import { HOLDING_CODES, holdFor } from "../payments/money.ts";
 import { clampAmount, unreadCharges } from "./billing.ts";
 import { CLOSING_EVENTS, closeContract, endDispute, refundContract } from "./closing.ts";
 import {

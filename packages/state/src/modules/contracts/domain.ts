@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { contractsModule } from "./module.ts";
 import { contractsParameters } from "./parameters.ts";
 import { contractsManifest } from "./records.ts";
@@ -6,7 +6,7 @@ import { contractsManifest } from "./records.ts";
 export const contractsDomain = domain({
   name: "contracts",
   isOptional: true,
-  dependsOn: ["identity", "payments"],
+  dependsOn: [],
   modules: [contractsModule],
   manifests: [contractsManifest],
   parameters: contractsParameters,

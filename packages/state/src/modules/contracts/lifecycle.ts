@@ -3,17 +3,8 @@
  * open dispute has its own timer. All updates go through `changeContract`, which keeps both timers in sync.
  */
 import { Amount, Duration, digestSchema, type Id, must, Nanos, optional } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import { type Context, event, type TimerName } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { choice, countSchema, currencyCode } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
-import { holds } from "../../records/payments.ts";
+import { requireActing, type Context, event, type TimerName, check, refuse, choice, countSchema, currencyCode, acct, holds, type StateView, readersOf, closeObject, removeDependent, releaseHold } from "@touchmark/engine";
 import { unitId } from "../../records/units.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { readersOf } from "../../store/visibility.ts";
-import { closeObject, removeDependent } from "../identity/guards.ts";
-import { releaseHold } from "../payments/money.ts";
 import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import {
   CONTRACT_STATUSES,

@@ -1,6 +1,6 @@
 /** Service contracts: power by the hour and rentals. See docs/spec/modules/contracts.md. */
 
-import type { Context, Module } from "../../engine/module.ts";
+import type { Context, Module } from "@touchmark/engine";
 import type { Unit } from "../../records/units.ts";
 import type { Lease } from "../unit-lifecycle/lease.ts";
 import { leaseHook } from "../unit-lifecycle/lease.ts";

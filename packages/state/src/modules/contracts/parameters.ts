@@ -1,5 +1,5 @@
 import { DAY, HOUR, MINUTE } from "@touchmark/core";
-import { duration, waitingPeriod } from "../../records/parameter-definitions.ts";
+import { duration, waitingPeriod } from "@touchmark/engine";
 
 /** Numbers 260 to 279. */
 export const contractsParameters = {

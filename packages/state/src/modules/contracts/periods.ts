@@ -1,15 +1,9 @@
 /** A running contract: its funds, the settlement of each period, the right of use, outages and termination. */
 
 import { Amount, Duration, durationBetween, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
-import { chargeBudget, repeatedTimerBytes } from "../../engine/limits/budgets.ts";
-import { companyBudgetOf } from "../../engine/limits/queued-work.ts";
-import { type Context, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { fromNow, isSameId, requireActing, chargeBudget, repeatedTimerBytes, companyBudgetOf, type Context, operation, timer, check, type StateView, addAmounts, addToHold, DEBIT_CODES, postHold, takeHold } from "@touchmark/engine";
 import { meterStateOf, NO_UNIT_USAGE, unitUsage } from "../../records/meters.ts";
 import { units } from "../../records/units.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { addAmounts, addToHold, DEBIT_CODES, postHold, takeHold } from "../payments/money.ts";
 import {
   billUsage,
   clampAmount,

@@ -15,13 +15,9 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { choice, countSchema, currencyCode } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
-import { entity, type Manifest } from "../../records/manifest.ts";
+import { choice, countSchema, currencyCode, acct, entity, type Manifest, keyspace, canRead, isAmong, recordParties } from "@touchmark/engine";
 import { meterSchema } from "../../records/meters.ts";
 import { unitId } from "../../records/units.ts";
-import { keyspace } from "../../store/keyspace.ts";
-import { canRead, isAmong, recordParties } from "../../store/visibility.ts";
 
 export const contractId = idSchema("ctrt");
 

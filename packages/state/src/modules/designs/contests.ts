@@ -18,10 +18,7 @@
  */
 
 import { Amount, boolean, type Digest, digestSchema, type Id, Nanos } from "@touchmark/core";
-import { fromNow, requireActing, withoutId } from "../../engine/checks.ts";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { postponeUntil } from "../../engine/timers/outages.ts";
+import { fromNow, requireActing, withoutId, type Context, event, operation, timer, check, refuse, postponeUntil, BPS, currencyCode, acct, holds, either, named, addDependent, closeObject, ESSENTIAL_OBJECTS, openObject, removeDependent, requireImpartial, requireVerified, addAmounts, fundAccount, HOLDING_CODES, postHold, releaseHold, takeHold } from "@touchmark/engine";
 import {
   type Contest,
   contests,
@@ -33,10 +30,6 @@ import {
   versionParties,
   withheldRoyalties,
 } from "../../records/designs.ts";
-import { BPS, currencyCode } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
-import { holds } from "../../records/payments.ts";
-import { either, named } from "../../store/visibility.ts";
 import {
   type Dispute,
   deadlineExtended,
@@ -56,23 +49,6 @@ import {
   requireAnyArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
-import {
-  addDependent,
-  closeObject,
-  ESSENTIAL_OBJECTS,
-  openObject,
-  removeDependent,
-  requireImpartial,
-  requireVerified,
-} from "../identity/guards.ts";
-import {
-  addAmounts,
-  fundAccount,
-  HOLDING_CODES,
-  postHold,
-  releaseHold,
-  takeHold,
-} from "../payments/money.ts";
 import { payAuthors, royaltiesPaid } from "./royalty-split.ts";
 import { adjustAvailableVersions, requireNotPart } from "./versions.ts";
 

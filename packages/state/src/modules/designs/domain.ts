@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { designsManifest } from "../../records/designs.ts";
 import { kitsManifest } from "../../records/kits.ts";
 import { licencesManifest } from "../../records/licences.ts";
@@ -10,7 +10,7 @@ import { designsParameters } from "./parameters.ts";
 export const designsDomain = domain({
   name: "designs",
   isOptional: false,
-  dependsOn: ["identity", "payments"],
+  dependsOn: [],
   modules: [designsModule, kitsModule, licencesModule],
   manifests: [designsManifest, kitsManifest, licencesManifest],
   parameters: designsParameters,

@@ -1,4 +1,4 @@
-import type { Module } from "../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import { appeal, contest, contestLapses, resolve } from "./contests.ts";
 import { accept, assign, confirmAuthorship, offer, rescind } from "./transfers.ts";
 import {

@@ -1,5 +1,5 @@
 import { DAY } from "@touchmark/core";
-import { count, duration, waitingPeriod } from "../../records/parameter-definitions.ts";
+import { count, duration, waitingPeriod } from "@touchmark/engine";
 
 /** Numbers 80 to 89, shared with arbitration. */
 export const designsParameters = {

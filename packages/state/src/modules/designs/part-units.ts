@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+import type { Context } from "@touchmark/engine";
 import { designVersions } from "../../records/designs.ts";
 
 /** CO-19: call this when a quantity or another company starts to rely on a version's unit. Refuses with NOT_FOUND. */

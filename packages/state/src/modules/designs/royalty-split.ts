@@ -6,9 +6,7 @@
  */
 
 import { Amount, bytesToKey, compareBytes, type Id, idSchema, list, must, tuple } from "@touchmark/core";
-import { type Context, event } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { split } from "../../engine/split.ts";
+import { type Context, event, check, refuse, split, BPS, currencyCode, acct, holds, type StateView, isAmong, addAmounts, moveHold, multiplyAmount, postHold } from "@touchmark/engine";
 import {
   ANCESTORS_MAX,
   AUTHORS_MAX,
@@ -20,12 +18,6 @@ import {
   versionId,
   withheldRoyalties,
 } from "../../records/designs.ts";
-import { BPS, currencyCode } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
-import { holds } from "../../records/payments.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { isAmong } from "../../store/visibility.ts";
-import { addAmounts, moveHold, multiplyAmount, postHold } from "../payments/money.ts";
 
 const royaltyFields = { version: versionId, hold: idSchema("hold"), currency: currencyCode } as const;
 export const royaltiesPaid = event(

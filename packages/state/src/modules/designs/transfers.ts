@@ -4,9 +4,7 @@
  */
 
 import { compareBytes, equalBytes, type Id, Nanos, trailing } from "@touchmark/core";
-import { includesId, requireActing, withoutId } from "../../engine/checks.ts";
-import { event, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { includesId, requireActing, withoutId, event, operation, check, refuse, countSchema, acct, either, named, addDependent, closeObject, openObject, removeDependent, HOLDING_CODES, transferred } from "@touchmark/engine";
 import {
   bps,
   designId,
@@ -18,15 +16,9 @@ import {
   versionId,
   versionParties,
 } from "../../records/designs.ts";
-import { countSchema } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
-import { either, named } from "../../store/visibility.ts";
-import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
 import { recordFormerOwner } from "../ownership/former-owners.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../ownership/offers.ts";
-import { HOLDING_CODES } from "../payments/money.ts";
-import { transferred } from "../payments/transfers.ts";
 import { offerExpires, offerLapsed, requireDesign, requireNotPart, requireOwnDesign } from "./versions.ts";
 
 const shareAssigned = event(

@@ -25,12 +25,8 @@ import {
   tuple,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { fromNow, isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
-import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { postponeUntil } from "../../engine/timers/outages.ts";
+import { fromNow, isSameId, requireActing, requireDistinct, type ChainHasher, type Context, chainDigest, event, operation, timer, check, postponeUntil, type RefusalCode, BPS, countSchema, currencyCode, acct, participants, currencies, type StateView, isAmong, named, addDependent, closeObject, openObject, requireRole, addAmounts } from "@touchmark/engine";
 import { billLines, bills, versionsOfLine } from "../../records/bills.ts";
-import type { RefusalCode } from "../../records/catalog.ts";
 import {
   AUTHORS_MAX,
   author,
@@ -62,14 +58,7 @@ import {
   versionParties,
   versionReaders,
 } from "../../records/designs.ts";
-import { BPS, countSchema, currencyCode } from "../../records/fields.ts";
-import { acct, participants } from "../../records/identity.ts";
 import type { Terms } from "../../records/orders.ts";
-import { currencies } from "../../records/payments.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { isAmong, named } from "../../store/visibility.ts";
-import { addDependent, closeObject, openObject, requireRole } from "../identity/guards.ts";
-import { addAmounts } from "../payments/money.ts";
 import { BILL_CODES, storeBill } from "./bills.ts";
 import { computePayoutTable, depthOf } from "./royalty-split.ts";
 

@@ -1,8 +1,7 @@
 /** F-6: the grants of a file. Its owner makes them, and so does a case in which the owner filed it (AR-3). */
 
 import type { Id } from "@touchmark/core";
-import { includesId, withoutId } from "../../engine/checks.ts";
-import { type Context, event } from "../../engine/module.ts";
+import { includesId, withoutId, type Context, event, acct, either, named } from "@touchmark/engine";
 import {
   FILE_GRANTS_MAX,
   fileGrantees,
@@ -12,8 +11,6 @@ import {
   hasFileGrant,
   ownerOfFile,
 } from "../../records/files.ts";
-import { acct } from "../../records/identity.ts";
-import { either, named } from "../../store/visibility.ts";
 
 export const grantFields = { file: fileId, grantee: acct } as const;
 export const granted = event("file.granted", 1104, grantFields, either(named("grantee"), ownerOfFile));

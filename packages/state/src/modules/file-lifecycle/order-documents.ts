@@ -1,5 +1,5 @@
 import { type Digest, equalBytes, type Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+import type { Context } from "@touchmark/engine";
 import { type OrderDocument, orderDocuments, PARTY_DOCUMENTS_MAX } from "../../records/orders.ts";
 
 /** Records a document of the acting party. The limit is per party, so no party can displace another's evidence. */

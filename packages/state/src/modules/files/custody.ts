@@ -1,13 +1,8 @@
 /** Custodians' encryption keys (F-4), and the checks on a file's key shares. */
 
 import { bytesToKey, type Id, type TupleOf } from "@touchmark/core";
-import { requireDistinct } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/catalog.ts";
-import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields.ts";
+import { requireDistinct, type Context, event, operation, check, type RefusalCode, encryptionKeySchema, isUsableEncryptionKey, acct, encryptionKeys } from "@touchmark/engine";
 import { type custodyFields, fileCustody } from "../../records/files.ts";
-import { acct, encryptionKeys } from "../../records/identity.ts";
 
 const keySet = event("custodian.keySet", 1120, { custodian: acct, key: encryptionKeySchema }, "public");
 

@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { filesManifest } from "../../records/files.ts";
 import { filesModule } from "./module.ts";
 import { filesParameters } from "./parameters.ts";
@@ -6,7 +6,7 @@ import { filesParameters } from "./parameters.ts";
 export const filesDomain = domain({
   name: "files",
   isOptional: false,
-  dependsOn: ["certification", "identity", "payments"],
+  dependsOn: ["certification"],
   modules: [filesModule],
   manifests: [filesManifest],
   parameters: filesParameters,

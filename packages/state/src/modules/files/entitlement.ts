@@ -1,10 +1,7 @@
 /** F-6: decides whether the acting participant may have a file's key. */
 
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { isSameId } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/catalog.ts";
+import { isSameId, type Context, check, type RefusalCode, type StateView } from "@touchmark/engine";
 import { contests } from "../../records/designs.ts";
 import {
   type AccessReason,
@@ -22,7 +19,6 @@ import {
 } from "../../records/files.ts";
 import { licences } from "../../records/licences.ts";
 import { currentArbiter, orders } from "../../records/orders.ts";
-import type { StateView } from "../../store/keyspace.ts";
 import { requireArbiter } from "../arbitration/disputes.ts";
 import { certificateStatus, ownMachineCertificate } from "../certification/standing.ts";
 

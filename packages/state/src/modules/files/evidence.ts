@@ -1,12 +1,8 @@
 /** I-5: a suspension must not decide a dispute by silencing one party. */
 
 import { equalBytes } from "@touchmark/core";
-import { requireActing, withoutId } from "../../engine/checks.ts";
-import { addToCounter } from "../../engine/counter.ts";
-import { operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { requireActing, withoutId, addToCounter, operation, check, participants } from "@touchmark/engine";
 import { evidenceCounts, evidenceFiles } from "../../records/files.ts";
-import { participants } from "../../records/identity.ts";
 import {
   currentArbiter,
   financierOf,

@@ -1,13 +1,7 @@
 /** F-12: the ledger cannot see an upload, so the validators report the customers' files that they never received. */
 import { DAY, list, type Nanos } from "@touchmark/core";
-import { includesId } from "../../engine/checks.ts";
-import { operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { readValidatorSet } from "../../engine/validators.ts";
+import { includesId, operation, check, readValidatorSet, participants, parameters, type StateView } from "@touchmark/engine";
 import { type FileRecord, fileId, files, missingReports } from "../../records/files.ts";
-import { participants } from "../../records/identity.ts";
-import { parameters } from "../../records/parameters.ts";
-import type { StateView } from "../../store/keyspace.ts";
 import { filesParameters } from "./parameters.ts";
 import { removed, removeUnusedFile } from "./storage.ts";
 

@@ -1,4 +1,4 @@
-import type { Module } from "../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import { setKey } from "./custody.ts";
 import { registerEvidence } from "./evidence.ts";
 import { reportMissing } from "./expiry.ts";

@@ -1,5 +1,5 @@
 import { DAY, HOUR } from "@touchmark/core";
-import { count, waitingPeriod } from "../../records/parameter-definitions.ts";
+import { count, waitingPeriod } from "@touchmark/engine";
 
 /** Numbers 160 to 169, and 500 to 509 for telemetry. */
 export const filesParameters = {

@@ -1,9 +1,7 @@
 /** The owner's control over who may read an encrypted file: grants and restrictions (F-6), and the fee (F-7). */
 
 import { type Id, optional, trailing } from "@touchmark/core";
-import { requireActing, withoutId } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { requireActing, withoutId, type Context, event, operation, check, currencies, either, named, readersOf, requireNotClosed } from "@touchmark/engine";
 import { standards } from "../../records/certification.ts";
 import {
   type AccessTerms,
@@ -24,10 +22,7 @@ import {
   ownerOfFile,
   subjectOwner,
 } from "../../records/files.ts";
-import { currencies } from "../../records/payments.ts";
-import { either, named, readersOf } from "../../store/visibility.ts";
 import { addGrant, granted, grantFields, keepGrantees } from "../file-lifecycle/grants.ts";
-import { requireNotClosed } from "../identity/guards.ts";
 
 const revoked = event("file.revoked", 1105, grantFields, either(named("grantee"), ownerOfFile));
 const restrictionFields = { subject: fileSubject, restriction: optional(fileRestriction) } as const;

@@ -12,10 +12,7 @@
  */
 
 import { addNanos, boolean, type Digest, digestSchema, type Id, Nanos, optional } from "@touchmark/core";
-import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields.ts";
+import { fromNow, isSameId, requireActing, type Context, event, operation, timer, check, encryptionKeySchema, isUsableEncryptionKey, acct, readersOf, closeObject, openObject, HOLDING_CODES, payeeOrFund, postHold, releaseHold, takeHold } from "@touchmark/engine";
 import {
   accessFee,
   accessReason,
@@ -34,9 +31,7 @@ import {
   refundedRequests,
   releasedKey,
 } from "../../records/files.ts";
-import { acct } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
-import { readersOf } from "../../store/visibility.ts";
 import {
   type Dispute,
   deadlineExtended,
@@ -55,9 +50,7 @@ import {
   requireAnyArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
-import { closeObject, openObject } from "../identity/guards.ts";
 import { isSamePrice } from "../ownership/offers.ts";
-import { HOLDING_CODES, payeeOrFund, postHold, releaseHold, takeHold } from "../payments/money.ts";
 import { awaitsRelease, ENTITLEMENT_CODES, feeOfFirstRequest, requireEntitled } from "./entitlement.ts";
 import { requireOwnFile } from "./permissions.ts";
 

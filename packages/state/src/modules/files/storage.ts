@@ -10,10 +10,7 @@ import {
   type TupleOf,
   tuple,
 } from "@touchmark/core";
-import { isSameId, requireActing } from "../../engine/checks.ts";
-import { addToCounter } from "../../engine/counter.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { isSameId, requireActing, addToCounter, type Context, event, operation, check, acct, limitFor, type Participant, storageUsage, readersOf, addCustomerStorage, chargeCustomerStorage, requireCustomer, requireVerified } from "@touchmark/engine";
 import { designOffers, designVersions } from "../../records/designs.ts";
 import {
   type Attachment,
@@ -41,13 +38,9 @@ import {
   subjectOwner,
   VERSION_IMAGES_MAX,
 } from "../../records/files.ts";
-import { acct, limitFor, type Participant, storageUsage } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { serialLists } from "../../records/materials.ts";
-import { readersOf } from "../../store/visibility.ts";
 import { keepGrantees } from "../file-lifecycle/grants.ts";
-import { addCustomerStorage, chargeCustomerStorage } from "../identity/customer-limits.ts";
-import { requireCustomer, requireVerified } from "../identity/guards.ts";
 import { CUSTODY_CODES, putCustody } from "./custody.ts";
 import { requireOwnEncryptedFile, requireOwnFile } from "./permissions.ts";
 

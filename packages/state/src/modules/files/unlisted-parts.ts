@@ -4,8 +4,7 @@
  * owner. The community fund stands in as owner and author, which leaves nobody who could revise, sell or license it.
  */
 import type { Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { type Context, check } from "@touchmark/engine";
 import { attachments, partReaders } from "../../records/files.ts";
 import type { Terms } from "../../records/orders.ts";
 

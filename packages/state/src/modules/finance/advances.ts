@@ -1,12 +1,8 @@
 /** FI-12, FI-13: a maker borrows against its share of an order. `trade/orders/financing.ts` repays it. */
 import { Amount, equalBytes, type Id } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import { type Context, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { requireActing, type Context, operation, check, refuse, acct, addDependent, requireIndependent, requireRole, requireVerified, HOLDING_CODES, transfer } from "@touchmark/engine";
 import { type Advance, advanceId, advances, lateInterestSchema } from "../../records/finance.ts";
-import { acct } from "../../records/identity.ts";
 import { orderId, orderProposal, orders } from "../../records/orders.ts";
-import { addDependent, requireIndependent, requireRole, requireVerified } from "../identity/guards.ts";
 import {
   advanceCancelled,
   advanceConsented,
@@ -15,7 +11,6 @@ import {
   advanceRequested,
 } from "../invoice-lifecycle/events.ts";
 import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
-import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { cancelAdvanceRequest, endAdvance, loanFields } from "../trade/orders/financing.ts";
 import { changeOrder, replaceOrder, requireOrder, requireOwnOrder } from "../trade/orders/lifecycle.ts";
 import { proposalDigest } from "../trade/orders/proposals.ts";

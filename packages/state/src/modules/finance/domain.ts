@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { financeManifest } from "../../records/finance.ts";
 import { financeModule } from "./module.ts";
 
@@ -6,7 +6,7 @@ export const financeDomain = domain({
   name: "finance",
   isOptional: true,
   presets: ["marketplace"],
-  dependsOn: ["identity", "invoices", "payments", "trade"],
+  dependsOn: ["invoices", "trade"],
   modules: [financeModule],
   manifests: [financeManifest],
   parameters: {},

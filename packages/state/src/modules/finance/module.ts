@@ -1,4 +1,4 @@
-import type { Module } from "../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import { cancel, consent, fund, repay, request } from "./advances.ts";
 import { accept, claimRecourse, offer, redeem, rescind } from "./receivables.ts";
 

@@ -3,9 +3,7 @@
  * offer or pledge, and acceptance changes it in the same step as the payment. It therefore cannot be used twice.
  */
 import { Amount, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import { type Context, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { requireActing, type Context, operation, check, refuse, acct, requireIndependent, requireNotClosed, requireRole, requireVerified, balanceOf, HOLDING_CODES, transfer } from "@touchmark/engine";
 import {
   type Invoice,
   invoices,
@@ -14,8 +12,6 @@ import {
   receivables,
   receivableTermsFields,
 } from "../../records/finance.ts";
-import { acct } from "../../records/identity.ts";
-import { requireIndependent, requireNotClosed, requireRole, requireVerified } from "../identity/guards.ts";
 import {
   invoiceIssued,
   receivableOffered,
@@ -28,7 +24,6 @@ import {
 } from "../invoice-lifecycle/events.ts";
 import { issueInvoice, putReceivable, requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
 import { requireFirstClaimant, requireInDefault } from "../invoices/waivers.ts";
-import { balanceOf, HOLDING_CODES, transfer } from "../payments/money.ts";
 
 const objects = (fields: { readonly receivable: Id<"rcv"> }) => [fields.receivable];
 

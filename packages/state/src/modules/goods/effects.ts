@@ -4,10 +4,7 @@
  */
 
 import { bytesToKey, type Id } from "@touchmark/core";
-import { includesId, isSameId } from "../../engine/checks.ts";
-import { type GoodsEffect, type GoodsReport } from "../../engine/limits/goods-effects.ts";
-import type { Context } from "../../engine/module.ts";
-import type { GoodsEffectName } from "../../records/identity.ts";
+import { includesId, isSameId, type GoodsEffect, type GoodsReport, type Context, type GoodsEffectName } from "@touchmark/engine";
 import { batches, foundStock, type Lot, lotProducers, lots } from "../../records/materials.ts";
 import { recallCounts } from "../../records/recalls.ts";
 import { holdersOf, installedParts, type Unit, units } from "../../records/units.ts";
@@ -26,7 +23,7 @@ interface Write<K, V> {
   readonly before: V | undefined;
 }
 
-declare module "../../engine/limits/goods-effects.ts" {
+declare module "@touchmark/engine" {
   interface GoodsReports {
     readonly lot: Write<Id<"lot">, Lot>;
     readonly unit: Write<Id<"unit">, Unit>;

@@ -1,7 +1,6 @@
 /** The events of invoices, receivables and advances. No event that a debtor can read names a later holder. */
 import { Amount, boolean, digestSchema, Nanos, optional } from "@touchmark/core";
-import { event } from "../../engine/module.ts";
-import { choice } from "../../records/fields.ts";
+import { event, choice, acct, named, readersOf, moneyFields } from "@touchmark/engine";
 import {
   advanceId,
   invoiceId,
@@ -10,10 +9,7 @@ import {
   receivableId,
   receivableTermsFields,
 } from "../../records/finance.ts";
-import { acct } from "../../records/identity.ts";
 import { orderId, orders } from "../../records/orders.ts";
-import { named, readersOf } from "../../store/visibility.ts";
-import { moneyFields } from "../payments/money.ts";
 
 const debt = { invoice: invoiceId, debtor: acct } as const;
 const invoiceReaders = readersOf(invoices, "invoice");

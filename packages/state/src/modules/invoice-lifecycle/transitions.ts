@@ -1,9 +1,6 @@
 /** Issuing invoices and storing receivables. Orders, advances and recourse claims all create invoices. */
 import { Amount, addNanos, Duration, durationToText, type Id } from "@touchmark/core";
-import { includesId } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { bpsOf } from "../../engine/split.ts";
+import { includesId, type Context, check, bpsOf, addDependent, removeDependent, requireOwnKey } from "@touchmark/engine";
 import {
   creditRecords,
   INVOICE_PARTS_MAX,
@@ -14,7 +11,6 @@ import {
   type Receivable,
   receivables,
 } from "../../records/finance.ts";
-import { addDependent, removeDependent, requireOwnKey } from "../identity/guards.ts";
 import { invoiceIssued } from "./events.ts";
 
 /** The timer's name only. Its handler is in the finance module. */

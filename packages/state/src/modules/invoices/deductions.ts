@@ -1,11 +1,8 @@
 /** RT-7: deducting a credit note from an invoice. */
 import { Amount, equalBytes, type Id } from "@touchmark/core";
-import { type Context, event } from "../../engine/module.ts";
+import { type Context, event, acct, named, moneyFields } from "@touchmark/engine";
 import { invoiceId, invoices, type Receivable, receivableId, receivables } from "../../records/finance.ts";
-import { acct } from "../../records/identity.ts";
-import { named } from "../../store/visibility.ts";
 import { putReceivable } from "../invoice-lifecycle/transitions.ts";
-import { moneyFields } from "../payments/money.ts";
 import { chargeInterest, closeIfNothingOwed, distributePool } from "./payments.ts";
 
 export const receivableCredited = event(

@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { invoicesManifest } from "../../records/finance.ts";
 import { invoicesModule } from "./module.ts";
 import { invoicesParameters } from "./parameters.ts";
@@ -6,7 +6,7 @@ import { invoicesParameters } from "./parameters.ts";
 export const invoicesDomain = domain({
   name: "invoices",
   isOptional: false,
-  dependsOn: ["identity", "payments"],
+  dependsOn: [],
   modules: [invoicesModule],
   manifests: [invoicesManifest],
   parameters: invoicesParameters,

@@ -1,4 +1,4 @@
-import type { Module } from "../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import { matures, pay, recourseEnds } from "./payments.ts";
 import { waive } from "./waivers.ts";
 

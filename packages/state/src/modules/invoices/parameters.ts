@@ -1,5 +1,5 @@
 import { DAY } from "@touchmark/core";
-import { duration } from "../../records/parameter-definitions.ts";
+import { duration } from "@touchmark/engine";
 
 /** Numbers 280 to 299. */
 export const invoicesParameters = {

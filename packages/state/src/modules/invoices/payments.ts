@@ -4,11 +4,7 @@
  */
 
 import { Amount, addNanos, DAY, Duration, type Id, must, type Nanos } from "@touchmark/core";
-import { fromNow, requireActing } from "../../engine/checks.ts";
-import { type Context, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { bpsOf, split } from "../../engine/split.ts";
-import { businessTime } from "../../engine/timers/outages.ts";
+import { fromNow, requireActing, type Context, operation, timer, check, bpsOf, split, businessTime, currencies, removeDependent, refundHold, balanceOf, creditHold, DEBIT_CODES, debit, passOnHold, holdReleased } from "@touchmark/engine";
 import {
   creditRecords,
   type Invoice,
@@ -18,8 +14,6 @@ import {
   type Receivable,
   receivables,
 } from "../../records/finance.ts";
-import { currencies } from "../../records/payments.ts";
-import { removeDependent } from "../identity/guards.ts";
 import {
   invoiceClosed,
   invoiceDefaulted,
@@ -30,9 +24,6 @@ import {
   recourseEnded,
 } from "../invoice-lifecycle/events.ts";
 import { MATURITY_TIMER, putReceivable } from "../invoice-lifecycle/transitions.ts";
-import { refundHold } from "../payments/escrow.ts";
-import { balanceOf, creditHold, DEBIT_CODES, debit, passOnHold } from "../payments/money.ts";
-import { holdReleased } from "../payments/transfers.ts";
 import { accruedInterest, amountDue } from "./interest.ts";
 
 /** FI-8: how far maturity moves if the currency is paused. */

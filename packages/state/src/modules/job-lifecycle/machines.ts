@@ -1,9 +1,6 @@
 /** Checks and updates on machines. */
 import type { Id } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { type Machine, machines, openJobCounts } from "../../records/identity.ts";
+import { requireActing, type Context, check, type Machine, machines, openJobCounts } from "@touchmark/engine";
 
 /** Returns the machine if the acting participant owns it and it is not retired. */
 export function requireOwnMachine(ctx: Context, id: Id<"mach">): Machine {

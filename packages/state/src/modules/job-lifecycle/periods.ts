@@ -1,6 +1,6 @@
 /** RC-3: when each job ran. Machine recalls depend on it. */
 import type { Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+import type { Context } from "@touchmark/engine";
 import { jobPeriods } from "../../records/recalls.ts";
 
 export function recordJobStart(ctx: Context, job: Id<"job">): void {

@@ -14,21 +14,15 @@ import {
   text,
   withEncoded,
 } from "@touchmark/core";
-import { type Context, type EventDefinition, event, type TimerName } from "../../engine/module.ts";
+import { type Context, type EventDefinition, event, type TimerName, choice, countSchema, acct, holds, readersOf, closeObject, releaseHold } from "@touchmark/engine";
 import { extendThread } from "../../passports/digital-thread.ts";
 import { versionId } from "../../records/designs.ts";
 import { JOB_TYPES, type Job, jobId, jobs, type LotQuantities } from "../../records/fabrication.ts";
-import { choice, countSchema } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
-import { holds } from "../../records/payments.ts";
 import { units } from "../../records/units.ts";
-import { readersOf } from "../../store/visibility.ts";
 import { postKitFee } from "../designs/kits/module.ts";
 import { releaseQuota } from "../designs/licences/module.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
-import { closeObject } from "../identity/guards.ts";
 import { lotReleased, releaseLot } from "../lot-lifecycle/stock.ts";
-import { releaseHold } from "../payments/money.ts";
 import { partRemoved, removed, sealRetired, scrapped as unitScrapped } from "../unit-lifecycle/events.ts";
 import { voidUnit } from "../unit-lifecycle/transitions.ts";
 import { adjustJobCount } from "./machines.ts";

@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+import type { Context } from "@touchmark/engine";
 import { lots } from "../../records/materials.ts";
 import { lotBlocks } from "../../records/recalls.ts";
 import { endRecall } from "../warnings/notices.ts";

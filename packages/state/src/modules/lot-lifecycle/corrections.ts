@@ -1,9 +1,6 @@
 /** What all corrections of goods share. See docs/spec/modules/corrections.md. */
 import { boolean, equalBytes, type Id, idSchema, optional, Quantity, text, trailing } from "@touchmark/core";
-import { includesId, withoutId } from "../../engine/checks.ts";
-import { type Context, event } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { acct } from "../../records/identity.ts";
+import { includesId, withoutId, type Context, event, check, acct, SINGLETON_KEY, named } from "@touchmark/engine";
 import {
   batchDetails,
   batches,
@@ -18,8 +15,6 @@ import {
   warnedLots,
 } from "../../records/materials.ts";
 import { failedSplits, type RecallSubject, recallBacklog } from "../../records/recalls.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { named } from "../../store/visibility.ts";
 import { link } from "../warnings/links.ts";
 import { countsOf } from "../warnings/marks.ts";
 import { showLotOnLabels } from "../warnings/piece-labels.ts";

@@ -16,7 +16,7 @@ import {
   utf8Length,
   utf8ToBytes,
 } from "@touchmark/core";
-import { digestAt, sliceRoot } from "../../merkle/list-tree.ts";
+import { digestAt, sliceRoot } from "@touchmark/engine";
 import {
   PATTERN_MAX,
   PIECE_SECRET_BYTES,

@@ -1,8 +1,6 @@
 /** PC-1, PC-3: keeps each piece of a serialised batch in exactly one place. See docs/spec/modules/pieces.md. */
 import { equalBytes, type Id } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { requireActing, type Context, check, refuse, type StateView } from "@touchmark/engine";
 import { files } from "../../records/files.ts";
 import {
   PAGE_PIECES,
@@ -24,7 +22,6 @@ import {
   usedSerials,
 } from "../../records/materials.ts";
 import { SERIAL_BYTES_MAX, unitSerials } from "../../records/units.ts";
-import type { StateView } from "../../store/keyspace.ts";
 import { pageStart, piecePageKey } from "../warnings/piece-pages.ts";
 import { patternOf, patternSerial } from "./piece-tokens.ts";
 import { countPositions, lowestPositions, subtractPositions, unitePositions } from "./positions.ts";

@@ -1,8 +1,6 @@
 /** CO-3: `batch.reverse` must declare this event, and production cannot import purchasing. */
 import { idSchema, optional } from "@touchmark/core";
-import { event } from "../../engine/module.ts";
-import { acct } from "../../records/identity.ts";
-import { named } from "../../store/visibility.ts";
+import { event, acct, named } from "@touchmark/engine";
 
 export const purchaseChanged = event(
   "purchase.changed",

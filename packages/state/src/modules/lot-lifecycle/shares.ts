@@ -1,6 +1,6 @@
 /** Each unit's share of the material that its batch consumed (RM-7), and recycled content (RM-9). */
 import { type Id, Quantity } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+import type { Context } from "@touchmark/engine";
 import { bills } from "../../records/bills.ts";
 import { VERSION_MATERIALS_MAX } from "../../records/designs.ts";
 import type { LotQuantities } from "../../records/fabrication.ts";

@@ -1,11 +1,7 @@
 /** The changes to lots that several modules make: creation, splitting, change of owner and reservations. */
 
 import { equalBytes, type Id, idSchema, Quantity, text, trailing } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import { type Context, event } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/catalog.ts";
-import { acct } from "../../records/identity.ts";
+import { requireActing, type Context, event, check, refuse, type RefusalCode, acct, named, closeObject, openObject } from "@touchmark/engine";
 import {
   batches,
   CORRECTION_REASON_BYTES_MAX,
@@ -22,8 +18,6 @@ import {
 } from "../../records/materials.ts";
 import { acknowledgementOfLot, isResolved, recalls, returnedPieces } from "../../records/recalls.ts";
 import { namingConsents } from "../../records/units.ts";
-import { named } from "../../store/visibility.ts";
-import { closeObject, openObject } from "../identity/guards.ts";
 import { markAdded } from "../warnings/events.ts";
 import { linkGoods } from "../warnings/links.ts";
 import { inheritMakers } from "../warnings/lot-makers.ts";

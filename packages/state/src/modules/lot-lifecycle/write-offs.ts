@@ -1,8 +1,6 @@
 /** CO-14: write-offs, and their reversal. The caller checks that the acting participant owns the lot. */
 import { type Id, Quantity } from "@touchmark/core";
-import { type Context, event } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { acct } from "../../records/identity.ts";
+import { type Context, event, check, refuse, acct, named } from "@touchmark/engine";
 import {
   lotId,
   lots,
@@ -11,7 +9,6 @@ import {
   portionFields,
   writeOffs,
 } from "../../records/materials.ts";
-import { named } from "../../store/visibility.ts";
 import { restoreLabels, voidLabels } from "../warnings/piece-labels.ts";
 import { restoreToStock } from "./corrections.ts";
 import { putLot } from "./lot-writer.ts";

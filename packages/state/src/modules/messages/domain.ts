@@ -1,11 +1,10 @@
-import { domain } from "../../engine/module.ts";
-import { messagesManifest } from "../../records/identity.ts";
+import { domain, messagesManifest } from "@touchmark/engine";
 import { messagesModule } from "./module.ts";
 
 export const messagesDomain = domain({
   name: "messages",
   isOptional: false,
-  dependsOn: ["identity"],
+  dependsOn: [],
   modules: [messagesModule],
   manifests: [messagesManifest],
   parameters: {},

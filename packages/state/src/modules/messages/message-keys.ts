@@ -1,8 +1,4 @@
-import { event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { countSchema, isUsableEncryptionKey } from "../../records/fields.ts";
-import { acct, messageKeyFields, messageKeys, replacedMessageKeys } from "../../records/identity.ts";
-import { requireNotClosed } from "../identity/guards.ts";
+import { event, operation, check, countSchema, isUsableEncryptionKey, acct, messageKeyFields, messageKeys, replacedMessageKeys, requireNotClosed } from "@touchmark/engine";
 
 const messageKeySet = event(
   "participant.messageKeySet",

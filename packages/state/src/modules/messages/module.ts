@@ -1,4 +1,4 @@
-import type { Module } from "../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import { setMessageKey } from "./message-keys.ts";
 
 /** The keys that encrypt messages. The messages themselves are not on the ledger. */

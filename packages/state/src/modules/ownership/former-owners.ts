@@ -1,7 +1,7 @@
 /** a transfer acts like a dismissal. An owner could otherwise prevent a failure by a transfer to a friend. */
 
 import { DAY, equalBytes, type Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+import type { Context } from "@touchmark/engine";
 import {
   type FormerOwner,
   formerOwners,

@@ -1,13 +1,7 @@
 /** The price of an offer to transfer a design or a unit. */
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { requireWithin } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { requireWithin, type Context, check, currencies, requireNotClosed, transfer, transferred } from "@touchmark/engine";
 import type { Price } from "../../records/materials.ts";
-import { currencies } from "../../records/payments.ts";
-import { requireNotClosed } from "../identity/guards.ts";
-import { transfer } from "../payments/money.ts";
-import { transferred } from "../payments/transfers.ts";
 
 /** The checks shared by offers of designs and units. */
 export function checkTransferOffer(ctx: Context, to: Id<"acct">, price: Price, until: Nanos): void {

@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { billsManifest } from "../../records/bills.ts";
 import { partsManifest } from "../../records/designs.ts";
 import { partsModule } from "./module.ts";
@@ -6,7 +6,7 @@ import { partsModule } from "./module.ts";
 export const partsDomain = domain({
   name: "parts",
   isOptional: false,
-  dependsOn: ["designs", "identity", "payments"],
+  dependsOn: ["designs"],
   modules: [partsModule],
   manifests: [partsManifest, billsManifest],
   parameters: {},

@@ -1,4 +1,4 @@
-import type { Module } from "../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import { correctPart, mapParts, registerParts, setBill, shareParts, unmapPart } from "./parts.ts";
 
 /** A company's parts, their bills and its suppliers' numbers. */

@@ -11,9 +11,7 @@ import {
   tuple,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { requireActing, type Context, event, operation, check, BPS, currencyCode, acct, hasRole, PART_OWNER_ROLES, currencies, named, changeUsage, requireNotClosed, requireVerified } from "@touchmark/engine";
 import { billLines, bills, fixedBills } from "../../records/bills.ts";
 import { unitName } from "../../records/certification.ts";
 import {
@@ -34,15 +32,10 @@ import {
   unitOfVersion,
   versionId,
 } from "../../records/designs.ts";
-import { BPS, currencyCode } from "../../records/fields.ts";
-import { acct, hasRole, PART_OWNER_ROLES } from "../../records/identity.ts";
-import { currencies } from "../../records/payments.ts";
-import { named } from "../../store/visibility.ts";
 import { approveMapping } from "../bills/approved-bills.ts";
 import { BILL_CODES, storeBill } from "../designs/bills.ts";
 import { fixUnit } from "../designs/part-units.ts";
 import { BLANK_VERSION } from "../designs/versions.ts";
-import { changeUsage, requireNotClosed, requireVerified } from "../identity/guards.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 
 const ownedPart = { version: versionId, owner: acct } as const;

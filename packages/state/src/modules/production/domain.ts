@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { deviationsManifest } from "../../records/deviations.ts";
 import { fabricationManifest } from "../../records/fabrication.ts";
 import { materialsManifest } from "../../records/materials.ts";
@@ -10,7 +10,7 @@ import { productionParameters } from "./parameters.ts";
 export const productionDomain = domain({
   name: "production",
   isOptional: false,
-  dependsOn: ["certification", "designs", "identity", "payments", "trade"],
+  dependsOn: ["certification", "designs", "trade"],
   modules: [machinesModule, materialsModule, fabricationModule],
   manifests: [materialsManifest, fabricationManifest, deviationsManifest],
   parameters: productionParameters,

@@ -1,5 +1,5 @@
 import { DAY, HOUR } from "@touchmark/core";
-import { duration } from "../../records/parameter-definitions.ts";
+import { duration } from "@touchmark/engine";
 
 /** Numbers 50 to 59. */
 export const productionParameters = {

@@ -3,8 +3,7 @@
  * in the step that issues it, so a delivery never has two opposite debts on which one party could default.
  */
 import { Amount, Duration, type Id, must, type Quantity } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { type Context, check, payCommitment, transfer, transferred } from "@touchmark/engine";
 import { invoices, type PaymentTerms } from "../../records/finance.ts";
 import { units } from "../../records/units.ts";
 import { invoiceIssued } from "../invoice-lifecycle/events.ts";
@@ -12,8 +11,6 @@ import { issueInvoice } from "../invoice-lifecycle/transitions.ts";
 import { deductFromInvoice, receivableCredited } from "../invoices/deductions.ts";
 import { PAYMENT_EVENTS, payInvoice } from "../invoices/payments.ts";
 import { ZERO } from "../lot-lifecycle/stock.ts";
-import { payCommitment, transfer } from "../payments/money.ts";
-import { transferred } from "../payments/transfers.ts";
 import {
   type ChargedLine,
   type CreditNote,

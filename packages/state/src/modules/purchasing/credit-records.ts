@@ -13,13 +13,9 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { versionId } from "../../records/designs.ts";
-import { currencyCode } from "../../records/fields.ts";
+import { currencyCode, acct, entity, type Manifest, keyspace, isAmong, recordParties } from "@touchmark/engine";
 import { invoiceId } from "../../records/finance.ts";
-import { acct } from "../../records/identity.ts";
-import { entity, type Manifest } from "../../records/manifest.ts";
 import { partChangesField } from "../../records/units.ts";
-import { keyspace } from "../../store/keyspace.ts";
-import { isAmong, recordParties } from "../../store/visibility.ts";
 import {
   addedAmount,
   adjustmentReason,

@@ -1,14 +1,9 @@
 /** RT-5 to RT-8: the charge of a receipt, and credit notes. See docs/spec/modules/returns.md. */
 import { Amount, type Id, list, must, optional, Quantity, variant } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { requireActing, type Context, event, operation, check, refuse, acct, named, HOLDING_CODES } from "@touchmark/engine";
 import { invoiceId } from "../../records/finance.ts";
-import { acct } from "../../records/identity.ts";
-import { named } from "../../store/visibility.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { addQuantities, ZERO } from "../lot-lifecycle/stock.ts";
-import { HOLDING_CODES } from "../payments/money.ts";
 import { type Credit, chargeDelivery, creditDelivery, REPAYMENT_EVENTS } from "./accounts.ts";
 import {
   type CreditLine,

@@ -10,9 +10,7 @@ import {
   Quantity,
   tuple,
 } from "@touchmark/core";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { acct } from "../../records/identity.ts";
+import { type Context, event, operation, check, acct, named, openObject, requireVerified } from "@touchmark/engine";
 import { type LotQuantity, lotId, lots, partnerReference, portionFields } from "../../records/materials.ts";
 import {
   DELIVERY_ITEMS_MAX,
@@ -27,8 +25,6 @@ import {
   partnerIndexes,
 } from "../../records/partners.ts";
 import { returnedPieces } from "../../records/recalls.ts";
-import { named } from "../../store/visibility.ts";
-import { openObject, requireVerified } from "../identity/guards.ts";
 import { authorOf, correctionFields, hasMarks, inheritMissedFailures } from "../lot-lifecycle/corrections.ts";
 import { putLot } from "../lot-lifecycle/lot-writer.ts";
 import { movePieces, takePositions } from "../lot-lifecycle/pieces.ts";

@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { partnersManifest } from "../../records/partners.ts";
 import { creditsManifest } from "./credit-records.ts";
 import { purchasingModule } from "./module.ts";
@@ -7,7 +7,7 @@ import { purchasingManifest } from "./records.ts";
 export const purchasingDomain = domain({
   name: "purchasing",
   isOptional: false,
-  dependsOn: ["designs", "files", "identity", "invoices", "payments", "production"],
+  dependsOn: ["designs", "files", "invoices", "production"],
   modules: [purchasingModule],
   manifests: [creditsManifest, partnersManifest, purchasingManifest],
   parameters: {},

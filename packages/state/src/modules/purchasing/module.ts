@@ -1,4 +1,4 @@
-import type { Module } from "../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import { reversalHook } from "../production/fabrication/reversal.ts";
 import { issueCredit } from "./credits.ts";
 import { replaceDeliveryLink, sendDelivery, takeBackDelivery } from "./deliveries.ts";

@@ -1,15 +1,8 @@
 /** PO-1 to PO-6: purchase orders. See docs/spec/modules/purchasing.md. */
 import { Amount, equalBytes, type Id, list, optional, Quantity, trailing, tuple } from "@touchmark/core";
-import { isSameId, requireActing } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { choice, countSchema } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
-import { currencies } from "../../records/payments.ts";
-import { named } from "../../store/visibility.ts";
+import { isSameId, requireActing, type Context, event, operation, check, refuse, choice, countSchema, acct, currencies, named, changeUsage, closeObject, openObject, requireVerified } from "@touchmark/engine";
 import { approveBill } from "../bills/approved-bills.ts";
 import { fixUnit } from "../designs/part-units.ts";
-import { changeUsage, closeObject, openObject, requireVerified } from "../identity/guards.ts";
 import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
 import { commitBuyer, promiseGoods } from "./payment.ts";

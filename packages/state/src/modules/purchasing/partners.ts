@@ -1,10 +1,7 @@
 /** OP-1, OP-2: a company's encrypted list of partners outside the network. */
 import { digestSchema, equalBytes, list, trailing } from "@touchmark/core";
-import { isSameId } from "../../engine/checks.ts";
-import { event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { isSameId, event, operation, check, acct, participants, named, requireVerified } from "@touchmark/engine";
 import { grantedKey } from "../../records/files.ts";
-import { acct, participants } from "../../records/identity.ts";
 import {
   encryptedPartner,
   outsidePartners,
@@ -15,8 +12,6 @@ import {
   partnerKeys,
   partnerLists,
 } from "../../records/partners.ts";
-import { named } from "../../store/visibility.ts";
-import { requireVerified } from "../identity/guards.ts";
 
 const recorded = event("partner.recorded", 3400, { company: acct }, named("company"));
 

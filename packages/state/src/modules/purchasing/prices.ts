@@ -1,9 +1,7 @@
 /** B-3: the price of a shipment without an order. Its receiver has committed to nothing before the receipt. */
 import { Amount, type Id, must } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { type Context, check, currencies } from "@touchmark/engine";
 import type { Price } from "../../records/materials.ts";
-import { currencies } from "../../records/payments.ts";
 import { ZERO } from "../lot-lifecycle/stock.ts";
 import { isSamePrice } from "../ownership/offers.ts";
 import { chargeDelivery } from "./accounts.ts";

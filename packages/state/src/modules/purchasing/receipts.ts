@@ -11,16 +11,11 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { requireActing, requireDistinct } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { requireActing, requireDistinct, type Context, event, operation, check, refuse, acct, named, closeObject, HOLDING_CODES } from "@touchmark/engine";
 import { mayMakePart } from "../../records/designs.ts";
-import { acct } from "../../records/identity.ts";
 import { batchNumber, lotId, lots, moneySchema, positionsSchema } from "../../records/materials.ts";
 import { recallAcknowledgement } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
-import { named } from "../../store/visibility.ts";
-import { closeObject } from "../identity/guards.ts";
 import { takePositions } from "../lot-lifecycle/pieces.ts";
 import {
   ACCEPTANCE_CODES,
@@ -31,7 +26,6 @@ import {
   SPLIT_EVENTS,
   splitOff,
 } from "../lot-lifecycle/stock.ts";
-import { HOLDING_CODES } from "../payments/money.ts";
 import { IMPORT_EVENTS, importLot } from "../production/fabrication/batches.ts";
 import { type Reversal } from "../production/fabrication/reversal.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";

@@ -23,17 +23,13 @@ import {
 } from "@touchmark/core";
 import { unitName } from "../../records/certification.ts";
 import { bps, versionId } from "../../records/designs.ts";
-import { BPS, choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
+import { BPS, choice, countSchema, currencyCode, measureSchema, acct, publicKey, entity, type Manifest, keyspace, canRead, isAmong, keyParties, recordParties } from "@touchmark/engine";
 import { fileId } from "../../records/files.ts";
 import { paymentTermsSchema } from "../../records/finance.ts";
 import { gtinCheckDigit } from "../../records/gtins.ts";
-import { acct, publicKey } from "../../records/identity.ts";
-import { entity, type Manifest } from "../../records/manifest.ts";
 import { CORRECTION_REASON_BYTES_MAX, lotId, partnerReference } from "../../records/materials.ts";
 import { recallId } from "../../records/recalls.ts";
 import { unitId } from "../../records/units.ts";
-import { keyspace } from "../../store/keyspace.ts";
-import { canRead, isAmong, keyParties, recordParties } from "../../store/visibility.ts";
 
 export const purchaseOrderId = idSchema("pord");
 export const shipmentId = idSchema("ship");

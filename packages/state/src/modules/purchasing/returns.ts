@@ -15,12 +15,9 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { requireActing, type Context, event, operation, check, refuse, named } from "@touchmark/engine";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
 import { unitDepartures } from "../../records/units.ts";
-import { named } from "../../store/visibility.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
 import { addQuantities, requireOwnLot, ZERO } from "../lot-lifecycle/stock.ts";

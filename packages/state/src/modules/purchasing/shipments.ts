@@ -17,23 +17,12 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { includesId, isSameId, requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
-import { type ChainHasher, type Context, chainDigest, event, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { acct, keys } from "../../records/identity.ts";
+import { includesId, isSameId, requireActing, requireDistinct, requireWithin, type ChainHasher, type Context, chainDigest, event, operation, check, refuse, acct, keys, named, readersOf, closeObject, openObject, requireNotClosed, requireRole, requireVerified } from "@touchmark/engine";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
 import { deliveredLots } from "../../records/partners.ts";
 import { unitId } from "../../records/units.ts";
-import { named, readersOf } from "../../store/visibility.ts";
 import { permitOrdered } from "../bills/approved-bills.ts";
 import { requireOwnFile } from "../files/permissions.ts";
-import {
-  closeObject,
-  openObject,
-  requireNotClosed,
-  requireRole,
-  requireVerified,
-} from "../identity/guards.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { requireFewRanges, SHIPPED_RANGES_MAX } from "../lot-lifecycle/pieces.ts";
 import {

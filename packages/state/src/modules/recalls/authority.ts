@@ -1,18 +1,14 @@
 /** RC-1, CN-2: who may recall what. */
 
 import { equalBytes, type Id } from "@touchmark/core";
-import { includesId, isSameId, requireActing } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { includesId, isSameId, requireActing, type Context, event, operation, check, acct, machines, named } from "@touchmark/engine";
 import { certificates } from "../../records/certificates.ts";
 import { type CertificateSubject, certificateId, programmes } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { acct, machines } from "../../records/identity.ts";
 import { lots } from "../../records/materials.ts";
 import { type Recall, type RecallSubject, recallConsents } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
-import { named } from "../../store/visibility.ts";
 import { requireAccredited } from "../certification/offices.ts";
 import { recentOwnersOf, recentOwnersOfVersion } from "../ownership/former-owners.ts";
 import { makersOfLot } from "../warnings/lot-makers.ts";

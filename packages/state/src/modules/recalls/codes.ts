@@ -10,9 +10,7 @@ import {
   text,
   tuple,
 } from "@touchmark/core";
-import { isSameId, requireActing } from "../../engine/checks.ts";
-import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { isSameId, requireActing, type ChainHasher, type Context, chainDigest, operation, check } from "@touchmark/engine";
 import { codeNonce, scratchCodes } from "../../records/recalls.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
 import { isInDelivery } from "../trade/orders/hooks.ts";

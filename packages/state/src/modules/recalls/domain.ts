@@ -1,11 +1,11 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { recallsManifest } from "../../records/recalls.ts";
 import { recallsModule } from "./module.ts";
 
 export const recallsDomain = domain({
   name: "recalls",
   isOptional: false,
-  dependsOn: ["identity", "payments", "trade"],
+  dependsOn: ["trade"],
   modules: [recallsModule],
   manifests: [recallsManifest],
   parameters: {},

@@ -1,9 +1,7 @@
 /** Opening and withdrawing recalls. See docs/spec/modules/recalls.md and ADR 137. */
 
 import { bytesToKey, digestSchema, type Id, list, optional } from "@touchmark/core";
-import { requireActing, requireDistinct } from "../../engine/checks.ts";
-import { actionHandler, type Context, type Module, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { requireActing, requireDistinct, actionHandler, type Context, type Module, operation, timer, check, SINGLETON_KEY, fundAccount } from "@touchmark/engine";
 import { certificateId } from "../../records/certification.ts";
 import { designVersions, isListed } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
@@ -24,9 +22,7 @@ import {
   withdrawAllRecallsAction,
   withdrawRecallAction,
 } from "../../records/recalls.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { endBlock } from "../lot-lifecycle/blocks.ts";
-import { fundAccount } from "../payments/money.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { sealRetired } from "../unit-lifecycle/events.ts";
 import { unitRecalled } from "../unit-lifecycle/recall-events.ts";

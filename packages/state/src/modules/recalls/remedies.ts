@@ -1,10 +1,7 @@
 /** RC-8, RC-9: remedies. The owner can ask for a refund, the issuer offers a remedy, and the owner accepts it. */
 
 import { addNanos, DAY, Duration, encode, equalBytes, type Id, must, Nanos } from "@touchmark/core";
-import { isSameId, requireActing, requireWithin } from "../../engine/checks.ts";
-import { type Context, operation, timer } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { postponeUntil } from "../../engine/timers/outages.ts";
+import { isSameId, requireActing, requireWithin, type Context, operation, timer, check, refuse, postponeUntil, DEBIT_CODES, postHold, releaseHold, takeHold } from "@touchmark/engine";
 import {
   ISSUER_MARKS_MAX,
   type Recall,
@@ -19,7 +16,6 @@ import {
   returnedPieces,
 } from "../../records/recalls.ts";
 import { holdersOf, partChangesField, type Unit, unitId, units } from "../../records/units.ts";
-import { DEBIT_CODES, postHold, releaseHold, takeHold } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted, offerLapsed } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";

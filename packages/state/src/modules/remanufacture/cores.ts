@@ -19,12 +19,8 @@ import {
   Nanos,
   optional,
 } from "@touchmark/core";
-import { fromNow, requireActing } from "../../engine/checks.ts";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { postponeUntil } from "../../engine/timers/outages.ts";
+import { fromNow, requireActing, type Context, event, operation, timer, check, refuse, postponeUntil, choice, closeObject, removeDependent, postHold, releaseHold } from "@touchmark/engine";
 import { designVersions } from "../../records/designs.ts";
-import { choice } from "../../records/fields.ts";
 import { type CoreDeposit, coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
 import { unitId } from "../../records/units.ts";
 import {
@@ -45,8 +41,6 @@ import {
   requireAnyArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
-import { closeObject, removeDependent } from "../identity/guards.ts";
-import { postHold, releaseHold } from "../payments/money.ts";
 import { DEPOSIT_ENDS } from "../unit-lifecycle/core-deposits.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted, CUSTODY_EVENTS } from "../unit-lifecycle/events.ts";

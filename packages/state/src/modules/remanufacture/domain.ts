@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { remanufactureManifest } from "../../records/remanufacture.ts";
 import { remanufactureModule } from "./module.ts";
 import { remanufactureParameters } from "./parameters.ts";
@@ -6,7 +6,7 @@ import { remanufactureParameters } from "./parameters.ts";
 export const remanufactureDomain = domain({
   name: "remanufacture",
   isOptional: true,
-  dependsOn: ["designs", "identity", "payments", "production", "service", "units"],
+  dependsOn: ["designs", "production", "service", "units"],
   modules: [remanufactureModule],
   manifests: [remanufactureManifest],
   parameters: remanufactureParameters,

@@ -1,11 +1,8 @@
 /** Remanufacture, core deposits and recycling (RM-8). See docs/spec/modules/remanufacture.md. */
 import { digestSchema } from "@touchmark/core";
-import { requireDistinct } from "../../engine/checks.ts";
-import { type Module, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { requireDistinct, type Module, operation, check, requireRole } from "@touchmark/engine";
 import { materialQuantities, unitMaterials } from "../../records/remanufacture.ts";
 import { unitId } from "../../records/units.ts";
-import { requireRole } from "../identity/guards.ts";
 import { addRecycledLot, lotRegistered } from "../production/materials/module.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { recycled } from "../unit-lifecycle/later-life-events.ts";

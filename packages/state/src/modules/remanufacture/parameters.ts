@@ -1,5 +1,5 @@
 import { DAY } from "@touchmark/core";
-import { duration, waitingPeriod } from "../../records/parameter-definitions.ts";
+import { duration, waitingPeriod } from "@touchmark/engine";
 
 /** Numbers 240 to 259, shared with service. */
 export const remanufactureParameters = {

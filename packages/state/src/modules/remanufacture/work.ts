@@ -11,27 +11,17 @@ import {
   integer,
   Nanos,
 } from "@touchmark/core";
-import { includesId, isSameId, requireActing } from "../../engine/checks.ts";
-import { type Context, event, operation } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { includesId, isSameId, requireActing, type Context, event, operation, check, refuse, currencyCode, arbiterRoster, acct, currencies, SINGLETON_KEY, readersOf, requireImpartial, requireNotClosed, requireRole, requireVerified, HOLDING_CODES, takeHold } from "@touchmark/engine";
 import { designs, designVersions, versionId } from "../../records/designs.ts";
-import { currencyCode } from "../../records/fields.ts";
-import { arbiterRoster } from "../../records/governance.ts";
-import { acct } from "../../records/identity.ts";
 import { licenceId, licences, remanufactureQuotaAt } from "../../records/licences.ts";
 import { faultsOf, servicePlanOf, usageChainOf } from "../../records/meters.ts";
-import { currencies } from "../../records/payments.ts";
 import { type UnitCondition, unitConditions } from "../../records/remanufacture.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
 import { type WarrantyTerms, warrantyTermRange, warrantyTerms } from "../../records/warranties.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { readersOf } from "../../store/visibility.ts";
 import { requireArbiterFee } from "../arbitration/disputes.ts";
 import { addLicence, granted as licenceGranted } from "../designs/licences/module.ts";
 import { postRoyalties, royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
 import { requireNotOffered } from "../designs/versions.ts";
-import { requireImpartial, requireNotClosed, requireRole, requireVerified } from "../identity/guards.ts";
-import { HOLDING_CODES, takeHold } from "../payments/money.ts";
 import {
   compareMeasurements,
   measurements,

@@ -5,8 +5,7 @@
  * independent. Orders below a minimum value are ignored. Later good orders never erase a negative outcome.
  */
 import type { Digest, Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
-import { participants } from "../../records/identity.ts";
+import { type Context, participants, type StateView, isIndependent } from "@touchmark/engine";
 import {
   type CountedOutcomes,
   type Reputation,
@@ -15,8 +14,6 @@ import {
   reputations,
   type Side,
 } from "../../records/reputation.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { isIndependent } from "../identity/guards.ts";
 
 export const NO_REPUTATION: Reputation = {
   completed: 0,

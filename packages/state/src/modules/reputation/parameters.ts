@@ -1,4 +1,4 @@
-import { count } from "../../records/parameter-definitions.ts";
+import { count } from "@touchmark/engine";
 
 /** Numbers 130 to 139. */
 export const reputationParameters = {

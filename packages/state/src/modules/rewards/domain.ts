@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { rewardsModule } from "./module.ts";
 import { rewardsManifest } from "./records.ts";
 
@@ -6,7 +6,7 @@ export const rewardsDomain = domain({
   name: "rewards",
   isOptional: true,
   presets: ["marketplace"],
-  dependsOn: ["identity", "payments"],
+  dependsOn: [],
   modules: [rewardsModule],
   manifests: [rewardsManifest],
   parameters: {},

@@ -5,24 +5,9 @@
  *   claim:  claim → PENDING → approve → PAID, reject → REJECTED, or no decision → LAPSED
  */
 import { Amount, addNanos, bytesToKey, type Id, Nanos, optional, type TupleOf, text } from "@touchmark/core";
-import { requireActing, requireDistinct, requireDomain, requireWithin } from "../../engine/checks.ts";
-import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { postponeUntil } from "../../engine/timers/outages.ts";
+import { requireActing, requireDistinct, requireDomain, requireWithin, type Context, event, type Module, operation, timer, check, postponeUntil, choice, acct, participants, readersOf, closeObject, openObject, requireIndependent, requireVerified, addAmounts, HOLDING_CODES, moneyFields, postHold, releaseHold, takeHold } from "@touchmark/engine";
 import { designs } from "../../records/designs.ts";
-import { choice } from "../../records/fields.ts";
-import { acct, participants } from "../../records/identity.ts";
 import { serviceId } from "../../records/meters.ts";
-import { readersOf } from "../../store/visibility.ts";
-import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
-import {
-  addAmounts,
-  HOLDING_CODES,
-  moneyFields,
-  postHold,
-  releaseHold,
-  takeHold,
-} from "../payments/money.ts";
 import { requireEligibleWork } from "./eligibility.ts";
 import {
   claimedWork,

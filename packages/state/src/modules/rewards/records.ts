@@ -18,14 +18,10 @@ import {
   variant,
 } from "@touchmark/core";
 import { designId, designs, isListedId } from "../../records/designs.ts";
-import { choice, currencyCode } from "../../records/fields.ts";
-import { acct, participants } from "../../records/identity.ts";
+import { choice, currencyCode, acct, participants, entity, type Manifest, keyspace, type Member, canRead, isAmong, recordParties } from "@touchmark/engine";
 import { kitId } from "../../records/kits.ts";
-import { entity, type Manifest } from "../../records/manifest.ts";
 import { serviceId } from "../../records/meters.ts";
 import { unitId } from "../../records/units.ts";
-import { keyspace, type Member } from "../../store/keyspace.ts";
-import { canRead, isAmong, recordParties } from "../../store/visibility.ts";
 
 export const rewardId = idSchema("rwrd");
 export const rewardClaimId = idSchema("rwcl");

@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { metersManifest } from "../../records/meters.ts";
 import { warrantiesManifest } from "../../records/warranties.ts";
 import { metersModule } from "./meters/module.ts";
@@ -8,7 +8,7 @@ import { warrantiesModule } from "./warranties/module.ts";
 export const serviceDomain = domain({
   name: "service",
   isOptional: false,
-  dependsOn: ["certification", "designs", "identity", "payments", "units"],
+  dependsOn: ["certification", "designs", "units"],
   modules: [metersModule, warrantiesModule],
   manifests: [metersManifest, warrantiesManifest],
   parameters: serviceParameters,

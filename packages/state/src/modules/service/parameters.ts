@@ -1,5 +1,5 @@
 import { DAY } from "@touchmark/core";
-import { count, waitingPeriod } from "../../records/parameter-definitions.ts";
+import { count, waitingPeriod } from "@touchmark/engine";
 
 /** Numbers 240 to 259, shared with remanufacture. */
 export const serviceParameters = {

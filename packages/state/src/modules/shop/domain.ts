@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { rateCardsManifest } from "../../records/rate-cards.ts";
 import { rateCardsModule } from "./module.ts";
 import { shopParameters } from "./parameters.ts";
@@ -9,7 +9,7 @@ export const shopDomain = domain({
   name: "shop",
   isOptional: true,
   presets: ["marketplace"],
-  dependsOn: ["designs", "files", "identity", "payments", "trade"],
+  dependsOn: ["designs", "files", "trade"],
   modules: [rateCardsModule, reviewsModule],
   manifests: [rateCardsManifest, reviewsManifest],
   parameters: shopParameters,

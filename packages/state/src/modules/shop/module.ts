@@ -1,4 +1,4 @@
-import type { Module } from "../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import { registerPart } from "./own-parts.ts";
 import { buy, leaveAfterCheck } from "./purchases.ts";
 import { setCard, withdrawCard } from "./rate-cards.ts";

@@ -1,21 +1,12 @@
 /** D-12: a buyer registers its own encrypted file as an unlisted part, and orders it. */
 import { Amount, concatBytes, equalBytes, type Id, must } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import { type Context, chainDigest, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { requireActing, type Context, chainDigest, event, operation, check, BPS, currencyCode, acct, currencies, staffActions, staffOf, named, addDependent, requireCustomer, fundAccount } from "@touchmark/engine";
 import { designs, designVersions, versionId } from "../../records/designs.ts";
-import { BPS, currencyCode } from "../../records/fields.ts";
 import { attachments, fileId, files, firstRequests } from "../../records/files.ts";
-import { acct } from "../../records/identity.ts";
-import { currencies } from "../../records/payments.ts";
-import { staffActions, staffOf } from "../../records/staff.ts";
-import { named } from "../../store/visibility.ts";
 import { BLANK_VERSION } from "../designs/versions.ts";
 import { requireOwnEncryptedFile } from "../files/permissions.ts";
 import { register } from "../files/storage.ts";
 import { requirePartFile } from "../files/unlisted-parts.ts";
-import { addDependent, requireCustomer } from "../identity/guards.ts";
-import { fundAccount } from "../payments/money.ts";
 
 const registered = event(
   "design.partRegistered",

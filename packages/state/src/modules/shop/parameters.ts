@@ -1,5 +1,5 @@
 import { DAY, HOUR } from "@touchmark/core";
-import { waitingPeriod } from "../../records/parameter-definitions.ts";
+import { waitingPeriod } from "@touchmark/engine";
 
 /** Numbers 90 to 119, shared with trade. */
 export const shopParameters = {

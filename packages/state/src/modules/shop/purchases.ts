@@ -3,12 +3,8 @@
  * The maker declines an order whose price is wrong, or leaves it once it has seen the file.
  */
 import { Amount, digestSchema, type Id, integer } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import { addToCounter } from "../../engine/counter.ts";
-import { type Context, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { requireActing, addToCounter, type Context, operation, check, countryCode, countSchema, HOLDING_CODES } from "@touchmark/engine";
 import { designVersions, isUnlisted, type Version, versionId } from "../../records/designs.ts";
-import { countryCode, countSchema } from "../../records/fields.ts";
 import { ORDER_UNITS_MAX, orderId, type Terms } from "../../records/orders.ts";
 import {
   colourName,
@@ -21,7 +17,6 @@ import {
   shippingZoneOf,
 } from "../../records/rate-cards.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
-import { HOLDING_CODES } from "../payments/money.ts";
 import {
   CANCELLATION_EVENTS,
   cancelOrder,

@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { ordersManifest } from "../../records/orders.ts";
 import { reputationManifest } from "../../records/reputation.ts";
 import { arbitrationParameters } from "../arbitration/parameters.ts";
@@ -13,7 +13,7 @@ import { rfqsModule } from "./rfqs/module.ts";
 export const tradeDomain = domain({
   name: "trade",
   isOptional: false,
-  dependsOn: ["certification", "designs", "files", "identity", "payments"],
+  dependsOn: ["certification", "designs", "files"],
   modules: [ordersModule, rfqsModule, arbitrationModule],
   manifests: [arbitrationManifest, ordersManifest, rfqsManifest, reputationManifest],
   parameters: { ...arbitrationParameters, ...tradeParameters, ...reputationParameters },

@@ -14,14 +14,10 @@ import {
 } from "@touchmark/core";
 import { certificateId, programmeId, standardId } from "../../records/certification.ts";
 import { bps, payoutTable } from "../../records/designs.ts";
-import { choice, countSchema } from "../../records/fields.ts";
-import { acct, hasRole, participants, roleSchema } from "../../records/identity.ts";
+import { choice, countSchema, acct, hasRole, participants, roleSchema, entity, type Manifest, keyspace, type Member, isAmong, recordParties } from "@touchmark/engine";
 import { kitId } from "../../records/kits.ts";
 import { licenceId } from "../../records/licences.ts";
-import { entity, type Manifest } from "../../records/manifest.ts";
 import { agreementSchema, orderId } from "../../records/orders.ts";
-import { keyspace, type Member } from "../../store/keyspace.ts";
-import { isAmong, recordParties } from "../../store/visibility.ts";
 
 export const rfqId = idSchema("rfq");
 export const bidId = idSchema("bid");

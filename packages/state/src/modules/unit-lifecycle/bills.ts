@@ -1,7 +1,6 @@
 /** BM-2, BM-3: compares the parts that are installed in a unit with its bill of materials. */
 import type { Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { type Context, check } from "@touchmark/engine";
 import { bills } from "../../records/bills.ts";
 import { installedParts, type Unit, units } from "../../records/units.ts";
 import { findImbalance } from "../bills/matching.ts";

@@ -1,14 +1,9 @@
 /** The start of a core deposit (RM-5), which is part of a sale. The rest is in `remanufacture/cores.ts`. */
 import { addNanos, type Id } from "@touchmark/core";
-import { requireDomain } from "../../engine/checks.ts";
-import type { Context, TimerName } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { requireDomain, type Context, type TimerName, check, currencies, addDependent, openObject, takeHold } from "@touchmark/engine";
 import { designVersions } from "../../records/designs.ts";
-import { currencies } from "../../records/payments.ts";
 import { coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
 import type { CoreCharge, Unit } from "../../records/units.ts";
-import { addDependent, openObject } from "../identity/guards.ts";
-import { takeHold } from "../payments/money.ts";
 import { emitUnitEvent } from "./digital-thread.ts";
 import { depositHeld } from "./later-life-events.ts";
 

@@ -1,7 +1,6 @@
 /** U-3, MT-9: the maker owns an order's unit until the order settles, but must not change what its buyer pays for. */
 import type { Id } from "@touchmark/core";
-import { includesId, isSameId } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
+import { includesId, isSameId, type Context } from "@touchmark/engine";
 import { orders } from "../../records/orders.ts";
 import { holdersOf, units } from "../../records/units.ts";
 

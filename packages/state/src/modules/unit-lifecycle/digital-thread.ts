@@ -3,8 +3,7 @@
  * that names the unit, from any module, in receipt order, and that the engine can derive the effects (I-32).
  */
 import { encode, type Fields, type Id, type TupleOf } from "@touchmark/core";
-import { isSameId } from "../../engine/checks.ts";
-import type { Context, EventDefinition } from "../../engine/module.ts";
+import { isSameId, type Context, type EventDefinition, addDependent, removeDependent } from "@touchmark/engine";
 import { extendThread } from "../../passports/digital-thread.ts";
 import { certificates } from "../../records/certificates.ts";
 import { unitCertificates } from "../../records/certification.ts";
@@ -17,7 +16,6 @@ import {
   unitEvents,
   units,
 } from "../../records/units.ts";
-import { addDependent, removeDependent } from "../identity/guards.ts";
 import { recordFormerOwner } from "../ownership/former-owners.ts";
 import { isComplete } from "./bills.ts";
 import { CHALLENGE_EVENTS, challengeHandle, problemsOf, publishAssembly } from "./passports.ts";

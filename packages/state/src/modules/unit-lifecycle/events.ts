@@ -14,14 +14,11 @@ import {
   text,
   trailing,
 } from "@touchmark/core";
-import { event } from "../../engine/module.ts";
-import { schemaOf } from "../../engine/registry.ts";
+import { event, schemaOf, choice, countSchema, currencyCode, measureSchema, acct, either, named, readersOf } from "@touchmark/engine";
 import { verdict } from "../../records/certification.ts";
 import { perCharacteristic, versionId } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
 import { serialFields } from "../../records/gtins.ts";
-import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
 import { orders } from "../../records/orders.ts";
 import { sealId, uidSchema } from "../../records/seals.ts";
@@ -37,7 +34,6 @@ import {
   unitId,
   units,
 } from "../../records/units.ts";
-import { either, named, readersOf } from "../../store/visibility.ts";
 import { LATER_LIFE_EVENTS } from "./later-life-events.ts";
 import { METER_THREAD_EVENTS } from "./meter-events.ts";
 import { openPassportEvent, passportEvent } from "./passport-event.ts";

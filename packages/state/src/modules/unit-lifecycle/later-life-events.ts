@@ -1,9 +1,7 @@
 /** The digital-thread events of remanufacture, recycling, core deposits and warranties. */
 import { Amount, digestSchema, idSchema, list, Nanos, optional, tuple } from "@touchmark/core";
-import { event } from "../../engine/module.ts";
+import { event, choice, countSchema, currencyCode, measureSchema, acct, named, readersOf } from "@touchmark/engine";
 import { perCharacteristic, VERSION_MATERIALS_MAX } from "../../records/designs.ts";
-import { choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
 import { lotId, priceSchema } from "../../records/materials.ts";
 import { coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
 import { unitId } from "../../records/units.ts";
@@ -14,7 +12,6 @@ import {
   warrantyClaims,
   warrantyFields,
 } from "../../records/warranties.ts";
-import { named, readersOf } from "../../store/visibility.ts";
 import { passportEvent } from "./passport-event.ts";
 
 /** `values` are in the order of the version's characteristics, and all are within tolerance. */

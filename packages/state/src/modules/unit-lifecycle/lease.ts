@@ -1,5 +1,4 @@
-import { hook } from "../../engine/hooks.ts";
-import type { Context } from "../../engine/module.ts";
+import { hook, type Context } from "@touchmark/engine";
 import type { Unit } from "../../records/units.ts";
 
 /** SC-5, SC-12: the facts about a unit's service contract that the rules of other domains need. */

@@ -1,10 +1,8 @@
 /** The events of meters and servicing that belong to a unit's digital thread (U-1). */
 import { digestSchema, Nanos, optional } from "@touchmark/core";
-import { event } from "../../engine/module.ts";
-import { acct, publicKey } from "../../records/identity.ts";
+import { event, acct, publicKey, either, named, readersOf } from "@touchmark/engine";
 import { inspectionReason, meterTotals, serviceFields, serviceId } from "../../records/meters.ts";
 import { UNIT_MAINTAINERS, unitId, units } from "../../records/units.ts";
-import { either, named, readersOf } from "../../store/visibility.ts";
 import { openPassportEvent, passportEvent } from "./passport-event.ts";
 
 export const meterBound = passportEvent(

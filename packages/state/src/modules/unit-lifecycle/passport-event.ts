@@ -1,9 +1,7 @@
 /** U-23: the readers of the events in a unit's digital thread. */
 import type { Fields, Id, TupleOf } from "@touchmark/core";
-import { type EventDefinition, event } from "../../engine/module.ts";
+import { type EventDefinition, event, type Parties, either } from "@touchmark/engine";
 import { isUnitParty, type unitId, units } from "../../records/units.ts";
-import type { Parties } from "../../store/keyspace.ts";
-import { either } from "../../store/visibility.ts";
 
 const UNIT_PARTIES: Parties<{ readonly unit: Id<"unit"> }> = {
   who: "parties to the `unit`",

@@ -3,7 +3,7 @@
  * ledger therefore copies problems up to the assemblies, and publishes an assembly's state under one-way handles.
  */
 import { type Digest, equalBytes, type Id } from "@touchmark/core";
-import { type ChainHasher, type Context, chainDigest } from "../../engine/module.ts";
+import { type ChainHasher, type Context, chainDigest, type Keyspace } from "@touchmark/engine";
 import { assemblyCounters, unitUsage } from "../../records/meters.ts";
 import { SEAL_PROBLEMS, sealSlots, seals } from "../../records/seals.ts";
 import {
@@ -14,7 +14,6 @@ import {
   type Unit,
   units,
 } from "../../records/units.ts";
-import type { Keyspace } from "../../store/keyspace.ts";
 
 /** There are two, because a restricted passport shows no usage. */
 export function handlesOf(chain: ChainHasher, id: Id<"unit">) {

@@ -1,11 +1,8 @@
 /** The events of recalls, scratch-off codes and markets that extend a unit's digital thread. */
 import { Amount, Nanos, optional, text } from "@touchmark/core";
-import { event } from "../../engine/module.ts";
-import { currencyCode } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
+import { event, currencyCode, acct, either, named, readersOf } from "@touchmark/engine";
 import { recallId, remedyKind } from "../../records/recalls.ts";
 import { unitId, units } from "../../records/units.ts";
-import { either, named, readersOf } from "../../store/visibility.ts";
 import { passportEvent } from "./passport-event.ts";
 
 /** The recall lists the unit. A recall of a lot, job, machine or version adds no event to each unit. */

@@ -1,7 +1,6 @@
 /** RT-2: nobody pays both a refund and the credit for a return without knowing it. An assembly's price includes its parts. */
 import type { Id, Nanos } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { type Context, check } from "@touchmark/engine";
 import { unitRepayments, units } from "../../records/units.ts";
 
 function withAssemblies(ctx: Context, id: Id<"unit"> | undefined): readonly Id<"unit">[] {

@@ -1,12 +1,10 @@
 /** What a unit's marks mean when it is sold or installed. See docs/spec/modules/recalls.md. */
 
 import type { Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { type Context, check, type StateView } from "@touchmark/engine";
 import { batches } from "../../records/materials.ts";
 import { INHERITED_MARKS_MAX, type RecallSubject, subjectsOfUnit } from "../../records/recalls.ts";
 import { type PublicUnit, units } from "../../records/units.ts";
-import type { StateView } from "../../store/keyspace.ts";
 import { countsOf, isRepaired, markOf, marksOf } from "../warnings/marks.ts";
 import { emitUnitEvent } from "./digital-thread.ts";
 import { recallAcknowledged } from "./recall-events.ts";

@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { gtinsManifest } from "../../records/gtins.ts";
 import { sealsManifest } from "../../records/seals.ts";
 import { unitsManifest } from "../../records/units.ts";
@@ -10,7 +10,7 @@ import { sealsModule } from "./seals/module.ts";
 export const unitsDomain = domain({
   name: "units",
   isOptional: false,
-  dependsOn: ["certification", "designs", "identity", "payments", "trade"],
+  dependsOn: ["certification", "designs", "trade"],
   modules: [unitsModule, sealsModule, gtinsModule],
   manifests: [unitsManifest, sealsManifest, gtinsManifest],
   parameters: unitsParameters,

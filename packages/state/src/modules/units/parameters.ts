@@ -1,5 +1,5 @@
 import { DAY, MINUTE } from "@touchmark/core";
-import { count, duration, waitingPeriod } from "../../records/parameter-definitions.ts";
+import { count, duration, waitingPeriod } from "@touchmark/engine";
 
 /** Numbers 120 to 129. */
 export const unitsParameters = {

@@ -1,11 +1,9 @@
 /** The events of notices and marks. */
 
 import { boolean, optional } from "@touchmark/core";
-import { event } from "../../engine/module.ts";
+import { event, acct, named, readersOf } from "@touchmark/engine";
 import { versionId } from "../../records/designs.ts";
-import { acct } from "../../records/identity.ts";
 import { markCause, recallId, recallReason, recallSubject, recalls } from "../../records/recalls.ts";
-import { named, readersOf } from "../../store/visibility.ts";
 
 export const recallOpened = event(
   "recall.opened",

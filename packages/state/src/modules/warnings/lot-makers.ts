@@ -1,9 +1,7 @@
 /** RC-1, Q-5: who made a lot. Holding, merging or counting goods does not make a company their maker. */
 import { type Id, must } from "@touchmark/core";
-import { includesId } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
+import { includesId, type Context, type StateView } from "@touchmark/engine";
 import { batches, lotMakers, lotProducers, lots } from "../../records/materials.ts";
-import type { StateView } from "../../store/keyspace.ts";
 
 /** Empty for found stock, and for a mixture of several makers' goods. */
 export function makersOfLot(state: StateView, id: Id<"lot">): readonly Id<"acct">[] {

@@ -1,7 +1,6 @@
 /** RC-13: an operation copies a bounded number of an input's marks, and the timer copies the rest. */
 import type { Id } from "@touchmark/core";
-import { isSameId } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
+import { isSameId, type Context } from "@touchmark/engine";
 import { batches, lots } from "../../records/materials.ts";
 import {
   blockWarnings,

@@ -4,9 +4,7 @@
  */
 
 import { DAY, HOUR, type Id } from "@touchmark/core";
-import { budgetLevel, chargeBudget } from "../../engine/limits/budgets.ts";
-import { companyBudgetOf } from "../../engine/limits/queued-work.ts";
-import type { Context } from "../../engine/module.ts";
+import { budgetLevel, chargeBudget, companyBudgetOf, type Context } from "@touchmark/engine";
 import {
   ISSUER_MARKS_MAX,
   issuerMarks,

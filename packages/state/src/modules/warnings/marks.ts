@@ -1,7 +1,7 @@
 /** RC-2, RC-5: adds and removes marks, and reports each change to the holders. */
 
 import { type Id, must } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+import type { Context, StateView } from "@touchmark/engine";
 import { jobs } from "../../records/fabrication.ts";
 import { lots } from "../../records/materials.ts";
 import {
@@ -18,7 +18,6 @@ import {
   remedies,
 } from "../../records/recalls.ts";
 import { holdersOf, installedParts, units } from "../../records/units.ts";
-import type { StateView } from "../../store/keyspace.ts";
 import { markAdded, markCleared } from "./events.ts";
 import { type ExcessPayer, releaseMark, reserveMark, stopWaiting } from "./mark-limit.ts";
 import { followLater } from "./spread-queue.ts";

@@ -1,6 +1,6 @@
 /** Creates notices. A timer can call these functions. */
 import type { Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+import { type Context, fundAccount } from "@touchmark/engine";
 import {
   issuedRecalls,
   qualitySources,
@@ -8,7 +8,6 @@ import {
   type RecallSubject,
   recalls,
 } from "../../records/recalls.ts";
-import { fundAccount } from "../payments/money.ts";
 import { applyRecall, setMayContain } from "./marks.ts";
 import { changeQueue, followLater, queueOf } from "./spread-queue.ts";
 

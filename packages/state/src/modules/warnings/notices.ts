@@ -1,11 +1,7 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
 
 import { assert, DAY, equalBytes, HOUR, type Id, must } from "@touchmark/core";
-import { isSameId, withoutId } from "../../engine/checks.ts";
-import { budgetLevel } from "../../engine/limits/budgets.ts";
-import { companyBudgetOf } from "../../engine/limits/queued-work.ts";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { isSameId, withoutId, budgetLevel, companyBudgetOf, type Context, check, fundAccount } from "@touchmark/engine";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { batchDetails, batches, lots, WARNED_LOTS_MAX, warnedLots } from "../../records/materials.ts";
@@ -26,7 +22,6 @@ import {
   type SpreadTask,
   subjectsOfSource,
 } from "../../records/recalls.ts";
-import { fundAccount } from "../payments/money.ts";
 import { recallOpened, recallWithdrawn } from "./events.ts";
 import { reachOfFailure } from "./inspection-reach.ts";
 import { currentLink, isClosedTo } from "./links.ts";

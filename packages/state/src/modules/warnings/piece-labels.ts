@@ -1,6 +1,6 @@
 /** PC-9: a label changes only with a warning or a lost certificate, because former holders can still read it. */
 import { equalBytes, type Id, must } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+import type { Context } from "@touchmark/engine";
 import {
   initialPositions,
   type LabelRun,

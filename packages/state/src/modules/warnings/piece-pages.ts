@@ -12,7 +12,7 @@ import {
   toDigest,
   u32ToBytes,
 } from "@touchmark/core";
-import { listRoot, listSiblings, sliceRoot } from "../../merkle/list-tree.ts";
+import { listRoot, listSiblings, sliceRoot } from "@touchmark/engine";
 import { type LabelProof, type LabelRun, PAGE_PIECES } from "../../records/materials.ts";
 
 export const PAIR_BYTES = 2 * DIGEST_BYTES;

@@ -1,9 +1,6 @@
 /** RC-12, CN-3: the work that waits for the spreading timer. Each participant has a queue, and the queues take turns. */
 import { addNanos, Duration, type Id, MILLISECOND } from "@touchmark/core";
-import { isSameId } from "../../engine/checks.ts";
-import { chargeBudget } from "../../engine/limits/budgets.ts";
-import { chargeAcceptedWork, companyBudgetOf } from "../../engine/limits/queued-work.ts";
-import type { Context, TimerName } from "../../engine/module.ts";
+import { isSameId, chargeBudget, chargeAcceptedWork, companyBudgetOf, type Context, type TimerName, SINGLETON_KEY } from "@touchmark/engine";
 import {
   isQualityCause,
   linkCounts,
@@ -19,7 +16,6 @@ import {
   spreadTasks,
   spreadTurns,
 } from "../../records/recalls.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
 
 /** The timer's name only. The handler is in the recalls module. */
 export const RECALL_SPREAD = { name: "recall.spread", fields: {} } as const satisfies TimerName;

@@ -1,8 +1,7 @@
 /** What a lot's marks mean when a job uses it. */
 
 import type { Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { type Context, check, refuse } from "@touchmark/engine";
 import { jobs } from "../../records/fabrication.ts";
 import { jobAcknowledgements, recallCounts, refusalOfMarks } from "../../records/recalls.ts";
 import { countsOf } from "./marks.ts";

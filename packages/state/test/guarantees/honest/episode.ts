@@ -1,6 +1,6 @@
 /** Honest companies enter their work in a ledger. They are slow, so other work happens between their steps. */
 import { DAY, HOUR, must, Prng } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { NETWORK } from "../network.ts";
 import type { Goods } from "../observe.ts";
 import type { Violation } from "../oracles/oracle.ts";

@@ -6,7 +6,7 @@
  * that they do.
  */
 import { DAY } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import type { Deal } from "../deal.ts";
 import { REPLACEMENT } from "../decisions.ts";
 import { Lineage } from "../lineage.ts";

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { bills, installedLine, materialLine, partLine, subOrders } from "../../../src/records/bills.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { orders } from "../../../src/records/orders.ts";
-import { allows } from "../../../src/store/visibility.ts";
+import { allows } from "@touchmark/engine";
 import { codeOf } from "../../support/ledger.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

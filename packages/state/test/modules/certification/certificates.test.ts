@@ -2,7 +2,7 @@ import { DAY, type Id, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { certificateStatus } from "../../../src/modules/certification/standing.ts";
 import { certificates } from "../../../src/records/certificates.ts";
-import { machines } from "../../../src/records/identity.ts";
+import { machines } from "@touchmark/engine";
 import { lots } from "../../../src/records/materials.ts";
 import { keyOf } from "../../support/parties.ts";
 import { shipLot } from "../../support/shipments.ts";

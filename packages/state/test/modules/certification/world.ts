@@ -11,7 +11,7 @@ import {
   toId,
 } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Receipt } from "../../../src/engine/receipt.ts";
+import { type Receipt, accountUsage, type Role, type StateView, readAll } from "@touchmark/engine";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import {
   accreditations,
@@ -20,10 +20,7 @@ import {
   standards,
   usedCapacity,
 } from "../../../src/records/certification.ts";
-import { accountUsage, type Role } from "../../../src/records/identity.ts";
 import { lots } from "../../../src/records/materials.ts";
-import type { StateView } from "../../../src/store/keyspace.ts";
-import { readAll } from "../../../src/store/store.ts";
 import { certificationViolations } from "../../invariants/certification.ts";
 import { materialViolations } from "../../invariants/materials.ts";
 import { type Account, accountOf, plantAccount } from "../../support/accounts.ts";

@@ -1,16 +1,8 @@
 import { DAY, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
 import { expect } from "vitest";
-import { channelIdOf } from "../../../src/engine/channel-genesis.ts";
+import { channelIdOf, balanceOf, type ChannelAnchor, type ChannelLink, type ChannelRegistration, channelAnchors, channelLink, currencies, supplies, SINGLETON_KEY } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
-import { balanceOf } from "../../../src/modules/payments/money.ts";
-import {
-  type ChannelAnchor,
-  type ChannelLink,
-  type ChannelRegistration,
-  channelAnchors,
-  channelLink,
-} from "../../../src/records/channel-link.ts";
 import {
   type Channel,
   channelPools,
@@ -18,8 +10,6 @@ import {
   type SentTransfer,
   sentTransfers,
 } from "../../../src/records/channels.ts";
-import { currencies, supplies } from "../../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { channelGenesisOf, mainAccountOf } from "../../support/channel-genesis.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";
 import { Ledger, type LedgerOptions } from "../../support/ledger.ts";

@@ -1,6 +1,6 @@
 /** Channel invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
-import { channelAnchors, channelLink } from "../../../src/records/channel-link.ts";
+import { channelAnchors, channelLink, participants, currencies, SINGLETON_KEY, type StateView } from "@touchmark/engine";
 import {
   type Channel,
   channelOutboxes,
@@ -11,9 +11,6 @@ import {
   payoutProposals,
   sentTransfers,
 } from "../../../src/records/channels.ts";
-import { participants } from "../../../src/records/identity.ts";
-import { currencies } from "../../../src/records/payments.ts";
-import { SINGLETON_KEY, type StateView } from "../../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 
 type Problem = string | false;

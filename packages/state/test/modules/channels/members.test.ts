@@ -1,8 +1,6 @@
 import { DAY } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { CHANNEL_ACCOUNTS_MAX, channelLink } from "../../../src/records/channel-link.ts";
-import { arbiterRoster } from "../../../src/records/governance.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { CHANNEL_ACCOUNTS_MAX, channelLink, arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import { accountOf, plantAccount } from "../../support/accounts.ts";
 import { mainAccountOf, memberAdditionOf } from "../../support/channel-genesis.ts";
 import { codeOf } from "../../support/ledger.ts";

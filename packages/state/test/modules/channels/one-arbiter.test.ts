@@ -1,7 +1,6 @@
 import { DAY, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { arbiterRoster } from "../../../src/records/governance.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { accountOf } from "../../support/accounts.ts";
 import { channelGenesisOf } from "../../support/channel-genesis.ts";

@@ -1,11 +1,10 @@
 import { DAY, HOUR, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import type { ChainCertificate } from "../../../src/engine/certificates.ts";
+import { type ChainCertificate, storeKey } from "@touchmark/engine";
 import { disclosureIdOf } from "../../../src/passports/disclosure-keys.ts";
 import { disclosedFiles, disclosures } from "../../../src/records/channels.ts";
 import { files } from "../../../src/records/files.ts";
 import { publicUnits, units } from "../../../src/records/units.ts";
-import { storeKey } from "../../../src/store/keyspace.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";

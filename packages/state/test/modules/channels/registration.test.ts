@@ -1,10 +1,7 @@
 import { DAY, Duration, HOUR, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { channelIdOf, type GenesisChannel } from "../../../src/engine/channel-genesis.ts";
-import { chainSpace, type GenesisBody } from "../../../src/engine/genesis.ts";
-import { CHANNEL_ACCOUNTS_MAX, type ChannelRegistration } from "../../../src/records/channel-link.ts";
+import { channelIdOf, type GenesisChannel, chainSpace, type GenesisBody, CHANNEL_ACCOUNTS_MAX, type ChannelRegistration, SINGLETON_KEY } from "@touchmark/engine";
 import { channels } from "../../../src/records/channels.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { accountOf } from "../../support/accounts.ts";
 import { channelGenesisOf, mainAccountOf } from "../../support/channel-genesis.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";

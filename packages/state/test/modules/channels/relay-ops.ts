@@ -1,7 +1,7 @@
 /** Builds the operations that carry proofs about the other chain, signed by its anchored validator set. */
 import { Amount, DAY, type Id, must, type Nanos } from "@touchmark/core";
 import { disclosedKey } from "../../../src/passports/disclosure-keys.ts";
-import { channelAnchors, channelLink } from "../../../src/records/channel-link.ts";
+import { channelAnchors, channelLink, balances, SINGLETON_KEY, type StateView, storeKey } from "@touchmark/engine";
 import {
   type Channel,
   channelInflows,
@@ -11,8 +11,6 @@ import {
   type SentTransfer,
   sentTransfers,
 } from "../../../src/records/channels.ts";
-import { balances } from "../../../src/records/payments.ts";
-import { SINGLETON_KEY, type StateView, storeKey } from "../../../src/store/keyspace.ts";
 import {
   type CertifiedBlock,
   certify,

@@ -5,10 +5,8 @@
 
 import { Amount, type Id, toId, utf8ToBytes } from "@touchmark/core";
 import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
-import { channelAnchors } from "../../../src/records/channel-link.ts";
+import { channelAnchors, storeKey, readAll } from "@touchmark/engine";
 import { channelPools, receivedTransfers, sentTransfers } from "../../../src/records/channels.ts";
-import { storeKey } from "../../../src/store/keyspace.ts";
-import { readAll } from "../../../src/store/store.ts";
 import type { StoryDomain } from "../../stories/domain.ts";
 import type { Fail } from "../../stories/literals.ts";
 import type { Names } from "../../stories/names.ts";

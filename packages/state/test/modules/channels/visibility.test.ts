@@ -10,8 +10,7 @@ import {
   receivedTransfers,
   sentTransfers,
 } from "../../../src/records/channels.ts";
-import type { Keyspace, Member } from "../../../src/store/keyspace.ts";
-import { allows } from "../../../src/store/visibility.ts";
+import { type Keyspace, type Member, allows } from "@touchmark/engine";
 import { amount } from "../../support/money.ts";
 import { ChannelFixture, type LinkFixture, MainFixture } from "./channel-fixture.ts";
 

@@ -2,7 +2,7 @@
 import { Amount, DAY, Duration, HOUR, type Id, Nanos, toId } from "@touchmark/core";
 import type { channelsModule } from "../../../src/modules/channels/module.ts";
 import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
-import { channelAnchors, channelLink } from "../../../src/records/channel-link.ts";
+import { channelAnchors, channelLink, type Action, arbiterRoster, balances, currencies, SINGLETON_KEY } from "@touchmark/engine";
 import {
   type Channel,
   type ChannelPayouts,
@@ -13,9 +13,6 @@ import {
   receivedTransfers,
   sentTransfers,
 } from "../../../src/records/channels.ts";
-import { type Action, arbiterRoster } from "../../../src/records/governance.ts";
-import { balances, currencies } from "../../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { memberAdditionOf } from "../../support/channel-genesis.ts";
 import {
   FOREIGN_VALIDATORS,

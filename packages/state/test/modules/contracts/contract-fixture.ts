@@ -1,9 +1,8 @@
 import { Amount, DAY, Duration, HOUR, type Id, must, Nanos } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Named } from "../../../src/engine/registry.ts";
+import { type Named, balances } from "@touchmark/engine";
 import { contractStatements, contracts, rightsOfUse } from "../../../src/modules/contracts/records.ts";
 import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
-import { balances } from "../../../src/records/payments.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";

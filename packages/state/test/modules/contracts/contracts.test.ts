@@ -1,9 +1,6 @@
 import { DAY, HOUR, Nanos, SECOND } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { budgetLevel } from "../../../src/engine/limits/budgets.ts";
-import { companyBudgetOf } from "../../../src/engine/limits/queued-work.ts";
-import { holds } from "../../../src/records/payments.ts";
-import { readAll } from "../../../src/store/store.ts";
+import { budgetLevel, companyBudgetOf, holds, readAll } from "@touchmark/engine";
 import { change } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { codeOf } from "../../support/ledger.ts";

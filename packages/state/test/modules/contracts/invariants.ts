@@ -1,15 +1,13 @@
 /** State invariants of service contracts (SC-2, SC-3, SC-6, SC-12). */
 import { bytesToHex, type Id } from "@touchmark/core";
-import { isSameId } from "../../../src/engine/checks.ts";
+import { isSameId, holds, type StateView } from "@touchmark/engine";
 import {
   type Contract,
   contractStatements,
   contracts,
   rightsOfUse,
 } from "../../../src/modules/contracts/records.ts";
-import { holds } from "../../../src/records/payments.ts";
 import { units } from "../../../src/records/units.ts";
-import type { StateView } from "../../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 
 /** The timer that ends each status of an open contract. */

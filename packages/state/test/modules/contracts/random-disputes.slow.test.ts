@@ -1,7 +1,6 @@
 import { DAY, HOUR, Prng } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { holds } from "../../../src/records/payments.ts";
-import { readAll } from "../../../src/store/store.ts";
+import { holds, readAll } from "@touchmark/engine";
 import { ContractFixture, disputeOp, op, RENTAL, ruleOp } from "./contract-fixture.ts";
 
 const SEEDS = 25;

@@ -1,6 +1,5 @@
 import { DAY, HOUR, Nanos, toId } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
-import { balances } from "../../../src/records/payments.ts";
+import { type Named, balances } from "@touchmark/engine";
 import { units } from "../../../src/records/units.ts";
 import {
   type Case,

@@ -6,11 +6,9 @@ import { type Contract, type ContractTerms, contracts } from "../../../src/modul
 import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { type Job, jobs } from "../../../src/records/fabrication.ts";
-import { arbiterRoster } from "../../../src/records/governance.ts";
+import { arbiterRoster, balances, SINGLETON_KEY } from "@touchmark/engine";
 import { meterStateOf, unitUsage } from "../../../src/records/meters.ts";
-import { balances } from "../../../src/records/payments.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { signerOf } from "../../walk/keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../../walk/world.ts";
 

@@ -1,10 +1,7 @@
 import { addNanos, DAY, Duration, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { contests, withheldRoyalties } from "../../../src/records/designs.ts";
-import { arbiterRoster } from "../../../src/records/governance.ts";
-import { balances, holds } from "../../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
-import { canRead } from "../../../src/store/visibility.ts";
+import { arbiterRoster, balances, holds, SINGLETON_KEY, canRead } from "@touchmark/engine";
 import { amount, free, held } from "../../support/money.ts";
 import { participantOf, plantSameLegalEntity } from "../certification/world.ts";
 import { DesignFixture } from "./design-fixture.ts";

@@ -10,9 +10,7 @@ import {
   partNumbers,
   partSources,
 } from "../../../src/records/designs.ts";
-import { usageOf } from "../../../src/records/identity.ts";
-import type { Keyspace } from "../../../src/store/keyspace.ts";
-import { allowsListing } from "../../../src/store/visibility.ts";
+import { usageOf, type Keyspace, allowsListing } from "@touchmark/engine";
 import { amount } from "../../support/money.ts";
 import { SALT } from "./design-fixture.ts";
 import { PartFixture, registerPartsOp } from "./part-fixture.ts";

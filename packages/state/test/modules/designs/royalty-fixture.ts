@@ -1,7 +1,6 @@
 import { addNanos, DAY, type Digest, Duration, type Id, toId } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import { type Named, machines } from "@touchmark/engine";
 import { type Job, jobs } from "../../../src/records/fabrication.ts";
-import { machines } from "../../../src/records/identity.ts";
 import { settingsAuthors } from "../../../src/records/kits.ts";
 import { type Order, orders } from "../../../src/records/orders.ts";
 import { codeOf, type LedgerOptions } from "../../support/ledger.ts";

@@ -1,6 +1,5 @@
 import { Amount, boolean, idSchema, integer, optional } from "@touchmark/core";
-import { type Module, operation } from "../../../src/engine/module.ts";
-import { createRegistry } from "../../../src/engine/registry.ts";
+import { type Module, operation, createRegistry, DEBIT_CODES, multiplyAmount, takeHold } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { feePaid, postKitFee } from "../../../src/modules/designs/kits/module.ts";
 import {
@@ -16,7 +15,6 @@ import {
   royaltiesWithheld,
   royaltyPerUnit,
 } from "../../../src/modules/designs/royalty-split.ts";
-import { DEBIT_CODES, multiplyAmount, takeHold } from "../../../src/modules/payments/money.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { kits } from "../../../src/records/kits.ts";
 import { TEST_RIGHTS } from "../../support/rights.ts";

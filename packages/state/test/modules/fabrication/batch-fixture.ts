@@ -1,5 +1,5 @@
 import { DAY, type Id, must } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import type { Version } from "../../../src/records/designs.ts";
 import {
   type Batch,

@@ -4,7 +4,7 @@ import { usedCapacity } from "../../../src/records/certification.ts";
 import { JOB_LOTS_MAX, JOB_UNITS_MAX, STOCK_PIECES_MAX } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { batchDetails, IMPORT_ROWS_MAX, lots } from "../../../src/records/materials.ts";
-import { allows } from "../../../src/store/visibility.ts";
+import { allows } from "@touchmark/engine";
 import { readAll } from "../../invariants/reader.ts";
 import { digestOf } from "../../support/parties.ts";
 import { lotDespatchOp } from "../../support/shipments.ts";

@@ -1,8 +1,6 @@
 import { Amount, DAY, Duration, HOUR, type Id, must, type Nanos, toId } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Module } from "../../../src/engine/module.ts";
-import type { Receipt } from "../../../src/engine/receipt.ts";
-import { createRegistry, type Named } from "../../../src/engine/registry.ts";
+import { type Module, type Receipt, createRegistry, type Named } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { fabricationModule } from "../../../src/modules/production/fabrication/module.ts";
 import { ordersModule } from "../../../src/modules/trade/orders/module.ts";

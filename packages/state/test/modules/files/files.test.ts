@@ -1,11 +1,9 @@
 /** The stories in `stories/files` cover the attacks on files. */
 import { DAY, encode, isRejection, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
-import { initialStateOf } from "../../../src/ledger/initial-state.ts";
+import { TRANSACTION_BYTES_MAX, initialStateOf, VALIDATORS_MAX, encryptionKeys, balances, ENTRY_VALUE_BYTES_MAX, type Keyspace, allows } from "@touchmark/engine";
 import { manufacturingLedger, registry } from "../../../src/modules/all.ts";
 import { designOffers, designVersions } from "../../../src/records/designs.ts";
-import { VALIDATORS_MAX } from "../../../src/records/engine.ts";
 import {
   contentDigestOf,
   ENCRYPTED_SHARE_BYTES_MAX,
@@ -18,12 +16,7 @@ import {
   firstRequests,
   versionOfFile,
 } from "../../../src/records/files.ts";
-import { encryptionKeys } from "../../../src/records/identity.ts";
 import { orders } from "../../../src/records/orders.ts";
-import { balances } from "../../../src/records/payments.ts";
-import { ENTRY_VALUE_BYTES_MAX } from "../../../src/snapshot/format.ts";
-import type { Keyspace } from "../../../src/store/keyspace.ts";
-import { allows } from "../../../src/store/visibility.ts";
 import { fileViolations } from "../../invariants/files.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { genesisBodyOf, genesisBytesOf } from "../../support/genesis.ts";

@@ -3,7 +3,7 @@
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import { type Advance, advances } from "../../../src/records/finance.ts";
 import { orders } from "../../../src/records/orders.ts";
-import type { StateView } from "../../../src/store/keyspace.ts";
+import type { StateView } from "@touchmark/engine";
 import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 
 function* advanceFaults(view: StateView, id: Id<"advn">, advance: Advance): Iterable<string> {

@@ -1,12 +1,9 @@
 import { DAY, Duration, must, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { businessTime } from "../../../src/engine/timers/outages.ts";
+import { businessTime, currencies, readAll, canRead } from "@touchmark/engine";
 import { amountDue } from "../../../src/modules/invoices/interest.ts";
 import { creditRecords, invoices, receivables } from "../../../src/records/finance.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
-import { currencies } from "../../../src/records/payments.ts";
-import { readAll } from "../../../src/store/store.ts";
-import { canRead } from "../../../src/store/visibility.ts";
 import { change, mergeLegalEntities, session } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { accountOf } from "../../support/accounts.ts";

@@ -9,9 +9,8 @@ import {
   type Receivable,
   receivables,
 } from "../../../src/records/finance.ts";
-import { hasRole } from "../../../src/records/identity.ts";
+import { hasRole, balances } from "@touchmark/engine";
 import { type Order, orderProposals, orders } from "../../../src/records/orders.ts";
-import { balances } from "../../../src/records/payments.ts";
 import {
   claimant,
   invoiceActions,

@@ -1,21 +1,8 @@
 import { Amount, addNanos, DAY, Duration, HOUR, MINUTE, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { createRegistry } from "../../../src/engine/registry.ts";
-import { withdrawn } from "../../../src/engine/versions.ts";
+import { createRegistry, withdrawn, possessionDigest, findParameterConflict, type ParameterName, type ParameterValue, type Action, arbiterRoster, participants, type Role, type StoredParameter, parameters, currencies, SINGLETON_KEY } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
-import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { catalog, PARAMETERS } from "../../../src/records/all.ts";
-import {
-  findParameterConflict,
-  type ParameterName,
-  type ParameterValue,
-} from "../../../src/records/catalog.ts";
-import { type Action, arbiterRoster } from "../../../src/records/governance.ts";
-import { participants, type Role } from "../../../src/records/identity.ts";
-import type { StoredParameter } from "../../../src/records/parameter-definitions.ts";
-import { parameters } from "../../../src/records/parameters.ts";
-import { currencies } from "../../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";

@@ -1,8 +1,7 @@
 /** Cert2 is a Byzantine validator, and so is Reg where the attack needs a registrar. */
 import { DAY, HOUR, MINUTE } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { versionsOf } from "../../../src/engine/versions.ts";
-import { type Action, proposals } from "../../../src/records/governance.ts";
+import { versionsOf, type Action, proposals } from "@touchmark/engine";
 import { plantAccount } from "../../support/accounts.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, free, fundedLedger } from "../../support/money.ts";

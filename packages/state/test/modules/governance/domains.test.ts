@@ -1,11 +1,7 @@
 import { expect, test } from "vitest";
-import { DOMAIN_PRESETS, type Domain, operation } from "../../../src/engine/module.ts";
-import { createRegistry } from "../../../src/engine/registry.ts";
-import { findDomainDefect } from "../../../src/ledger/optional-domains.ts";
+import { DOMAIN_PRESETS, type Domain, operation, createRegistry, findDomainDefect, enabledDomains, SINGLETON_KEY } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { OPTIONAL_DOMAINS } from "../../../src/modules/optional-domains.ts";
-import { enabledDomains } from "../../../src/records/enabled-domains.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { Company } from "../identity/staff-world.ts";
 import { enact, open } from "./support.ts";

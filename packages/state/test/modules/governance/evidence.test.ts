@@ -11,17 +11,8 @@ import {
   View,
 } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { envelopeSchema, signTransaction, TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
-import {
-  batchDigest,
-  type DoubleVote,
-  hasInvalidTimestamps,
-  type SignedBatch,
-} from "../../../src/modules/governance/consensus-messages.ts";
-import { DEPOSIT_TERM } from "../../../src/modules/governance/validators.ts";
-import { deposits } from "../../../src/records/governance.ts";
-import { usageOf } from "../../../src/records/identity.ts";
-import { readAll } from "../../../src/store/store.ts";
+import { envelopeSchema, signTransaction, TRANSACTION_BYTES_MAX, batchDigest, type DoubleVote, hasInvalidTimestamps, type SignedBatch, deposits, usageOf, readAll } from "@touchmark/engine";
+import { DEPOSIT_TERM } from "@touchmark/engine/internal";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import {

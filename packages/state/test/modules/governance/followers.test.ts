@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { type Action, FOLLOWERS_MAX, followerRoster } from "../../../src/records/governance.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { type Action, FOLLOWERS_MAX, followerRoster, SINGLETON_KEY } from "@touchmark/engine";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import { enact, open, rotate, validatorKey } from "./support.ts";

@@ -1,8 +1,6 @@
 import { must, portableHasher } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { newOperatorDigest } from "../../../src/modules/governance/operators.ts";
-import type { NewOperator } from "../../../src/records/governance.ts";
-import { participants } from "../../../src/records/identity.ts";
+import { newOperatorDigest, type NewOperator, participants } from "@touchmark/engine";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { enact, open, openedBy, recordOf, statusOf, vote } from "./support.ts";

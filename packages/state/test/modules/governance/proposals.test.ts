@@ -1,12 +1,6 @@
 import { addNanos, DAY, Duration, HOUR, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { validatorSet } from "../../../src/engine/validators.ts";
-import { ESSENTIAL_OBJECTS } from "../../../src/modules/identity/guards.ts";
-import { firstKeyBinding, possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { type Action, openProposals, proposals } from "../../../src/records/governance.ts";
-import { usageOf } from "../../../src/records/identity.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
-import { readAll } from "../../../src/store/store.ts";
+import { validatorSet, ESSENTIAL_OBJECTS, firstKeyBinding, possessionDigest, type Action, openProposals, proposals, usageOf, SINGLETON_KEY, readAll } from "@touchmark/engine";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { free, fundedLedger } from "../../support/money.ts";

@@ -1,7 +1,5 @@
 import { expect, test } from "vitest";
-import { laterSecretDigest, secretRotations } from "../../../src/engine/secret-rotation.ts";
-import { ZERO_SECRET } from "../../../src/merkle/ledger-secret.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { laterSecretDigest, secretRotations, ZERO_SECRET, SINGLETON_KEY } from "@touchmark/engine";
 import { Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import { code } from "../identity/world.ts";

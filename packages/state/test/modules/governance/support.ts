@@ -13,17 +13,7 @@ import {
   toTxid,
   View,
 } from "@touchmark/core";
-import type { Receipt } from "../../../src/engine/receipt.ts";
-import { laterSecretDigest } from "../../../src/engine/secret-rotation.ts";
-import { readValidatorSet, validators } from "../../../src/engine/validators.ts";
-import {
-  batchDigest,
-  type DoubleVote,
-  type SignedBatch,
-  voteDigest,
-} from "../../../src/modules/governance/consensus-messages.ts";
-import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { type Action, type Proposal, proposals } from "../../../src/records/governance.ts";
+import { type Receipt, laterSecretDigest, readValidatorSet, validators, batchDigest, type DoubleVote, type SignedBatch, voteDigest, possessionDigest, type Action, type Proposal, proposals } from "@touchmark/engine";
 import { endorsementDigest } from "../../support/certificates.ts";
 import { genesisBodyOf, LATER_SECRETS } from "../../support/genesis.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";

@@ -1,11 +1,7 @@
 import { Epoch, Height, type Id, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { quorumOf, validatorSet, validators } from "../../../src/engine/validators.ts";
-import { majorityOf, tallyOf } from "../../../src/modules/governance/proposals.ts";
-import { type Action, type ActionKind, actionRuleOf } from "../../../src/records/governance.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
-import { Overlay } from "../../../src/store/overlay.ts";
-import { MemoryStore } from "../../../src/store/store.ts";
+import { quorumOf, validatorSet, validators, type Action, type ActionKind, actionRuleOf, SINGLETON_KEY, MemoryStore } from "@touchmark/engine";
+import { majorityOf, tallyOf, Overlay } from "@touchmark/engine/internal";
 import { keyOf } from "../../support/parties.ts";
 import { ACTION_SAMPLES } from "../../wire/samples/governance.ts";
 

@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { companyPrefixes, gtinUnits, isGtinValid, unitGtins } from "../../../src/records/gtins.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";

@@ -1,14 +1,6 @@
 import { bytesToKey, DAY, Duration, HOUR, MINUTE, must } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { payerOf, resolveReader } from "../../../src/engine/actor.ts";
-import { acceptsSender, admissionChanges, allowanceOfSender } from "../../../src/engine/admission.ts";
-import { stateUsage } from "../../../src/engine/limits/budgets.ts";
-import type { Named } from "../../../src/engine/registry.ts";
-import { isIndependent } from "../../../src/modules/identity/guards.ts";
-import { delegations, participants } from "../../../src/records/identity.ts";
-import { managedAccounts, staffLog } from "../../../src/records/staff.ts";
-import { viewOf } from "../../../src/store/store.ts";
-import { allows } from "../../../src/store/visibility.ts";
+import { payerOf, resolveReader, acceptsSender, admissionChanges, allowanceOfSender, stateUsage, type Named, isIndependent, delegations, participants, managedAccounts, staffLog, viewOf, allows } from "@touchmark/engine";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

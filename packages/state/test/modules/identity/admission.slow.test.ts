@@ -1,13 +1,8 @@
 import { bytesToKey, encode } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import { acceptsSender, admissionChanges, allowanceOfSender } from "../../../src/engine/admission.ts";
-import { type Allowance, raisedLimits } from "../../../src/engine/limits/budgets.ts";
+import { acceptsSender, admissionChanges, allowanceOfSender, type Allowance, raisedLimits, keys, participants, parameters, numberOfKey, type StateView, storeKey, MemoryStore, viewOf } from "@touchmark/engine";
 import { parameterOf } from "../../../src/records/all.ts";
-import { keys, participants } from "../../../src/records/identity.ts";
-import { parameters } from "../../../src/records/parameters.ts";
-import { numberOfKey, type StateView, storeKey } from "../../../src/store/keyspace.ts";
-import { MemoryStore, viewOf } from "../../../src/store/store.ts";
 import { DecodedStore } from "../../support/decoded-store.ts";
 import { cachedInitialState, Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";

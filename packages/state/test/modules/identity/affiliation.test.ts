@@ -1,7 +1,6 @@
 import { DAY, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { isIndependent } from "../../../src/modules/identity/guards.ts";
-import { consentDigest } from "../../../src/modules/identity/participants.ts";
+import { isIndependent, consentDigest } from "@touchmark/engine";
 import { Ledger } from "../../support/ledger.ts";
 import { signerOf } from "../../support/parties.ts";
 import { plantRole } from "../certification/world.ts";

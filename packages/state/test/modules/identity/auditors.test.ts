@@ -1,7 +1,6 @@
 import { DAY } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { isIndependent } from "../../../src/modules/identity/guards.ts";
-import { AUDITOR_GRANTS_MAX, auditorGrantOf } from "../../../src/records/staff.ts";
+import { isIndependent, AUDITOR_GRANTS_MAX, auditorGrantOf } from "@touchmark/engine";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";

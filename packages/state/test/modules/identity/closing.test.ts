@@ -1,7 +1,6 @@
 import { DAY, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { addDependent, removeDependent } from "../../../src/modules/identity/guards.ts";
-import { confirmSuspension } from "../../../src/modules/identity/participants.ts";
+import { addDependent, removeDependent, confirmSuspension } from "@touchmark/engine";
 import type { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger, withoutMinimum } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

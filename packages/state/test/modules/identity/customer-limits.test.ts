@@ -1,8 +1,7 @@
 import { DAY, MILLISECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { allowanceUsage } from "../../../src/engine/limits/budgets.ts";
+import { allowanceUsage, parameters } from "@touchmark/engine";
 import { PARAMETERS } from "../../../src/records/all.ts";
-import { parameters } from "../../../src/records/parameters.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

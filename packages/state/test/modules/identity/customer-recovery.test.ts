@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { recoveryCodeDigest } from "../../../src/modules/identity/customer-recovery.ts";
-import { KEY_FINGERPRINT_BYTES } from "../../../src/records/payments.ts";
+import { recoveryCodeDigest, KEY_FINGERPRINT_BYTES } from "@touchmark/engine";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { admission, code, newCode, newKey, sendOk } from "./world.ts";

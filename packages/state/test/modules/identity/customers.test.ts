@@ -1,10 +1,8 @@
 import { DAY, HOUR } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { allowanceOf, storageLimitOf } from "../../../src/engine/limits/budgets.ts";
+import { allowanceOf, storageLimitOf, CUSTOMER_LIMITS, payingCustomers, parameters } from "@touchmark/engine";
 import { registry } from "../../../src/modules/all.ts";
 import { PARAMETERS } from "../../../src/records/all.ts";
-import { CUSTOMER_LIMITS, payingCustomers } from "../../../src/records/identity.ts";
-import { parameters } from "../../../src/records/parameters.ts";
 import { CASES } from "../../refusals/all.ts";
 import { REVIEWED_DOMAINS } from "../../reviewed/domains.ts";
 import { plantAccount } from "../../support/accounts.ts";

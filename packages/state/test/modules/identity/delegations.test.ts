@@ -1,7 +1,6 @@
 import { DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { isIndependent } from "../../../src/modules/identity/guards.ts";
-import { delegations } from "../../../src/records/identity.ts";
+import { isIndependent, delegations } from "@touchmark/engine";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { code, codeAt, expectInvariants, later, participantOf, registration, sendOk } from "./world.ts";

@@ -1,8 +1,6 @@
 import { addNanos, Duration, must, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { isIndependent, requireVerified } from "../../../src/modules/identity/guards.ts";
-import { claimKey, possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { delegations, hasRole, keys, type Participant, participants } from "../../../src/records/identity.ts";
+import { isIndependent, requireVerified, claimKey, possessionDigest, delegations, hasRole, keys, type Participant, participants } from "@touchmark/engine";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";

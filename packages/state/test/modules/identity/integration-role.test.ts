@@ -1,11 +1,8 @@
 import { DAY, valueAt } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { reserveShareOf } from "../../../src/engine/limits/essential-operations.ts";
-import { DEFAULT_VIA } from "../../../src/engine/module.ts";
-import { SUPPORTED_VERSION } from "../../../src/engine/versions.ts";
+import { reserveShareOf, DEFAULT_VIA, SUPPORTED_VERSION, staffAccess } from "@touchmark/engine";
 import { registry } from "../../../src/modules/all.ts";
 import { roleCovers } from "../../../src/modules/rights.ts";
-import { staffAccess } from "../../../src/store/rights.ts";
 import { REVIEWED_DOMAINS } from "../../reviewed/domains.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";

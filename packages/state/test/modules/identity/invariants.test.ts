@@ -1,15 +1,6 @@
 import { HOUR, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import {
-  credentials,
-  delegations,
-  keys,
-  machineSerials,
-  machines,
-  openJobCounts,
-  sessions,
-} from "../../../src/records/identity.ts";
-import { accountCurrencies } from "../../../src/records/payments.ts";
+import { credentials, delegations, keys, machineSerials, machines, openJobCounts, sessions, accountCurrencies } from "@touchmark/engine";
 import { identityViolations } from "../../invariants/identity.ts";
 import { type Account, plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";

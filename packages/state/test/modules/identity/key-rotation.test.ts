@@ -1,9 +1,7 @@
 import { DAY, Duration, HOUR, MINUTE, must, Nanos, SECOND, valueAt } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { SUPPORTED_VERSION } from "../../../src/engine/versions.ts";
+import { SUPPORTED_VERSION, machines, sessions, readAll } from "@touchmark/engine";
 import { registry } from "../../../src/index.ts";
-import { machines, sessions } from "../../../src/records/identity.ts";
-import { readAll } from "../../../src/store/store.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { keyOf } from "../../support/parties.ts";

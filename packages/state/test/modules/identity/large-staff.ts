@@ -1,12 +1,6 @@
 import { DAY, encode, MINUTE, must, SECOND } from "@touchmark/core";
 import { expect } from "vitest";
-import { allowanceOfSender } from "../../../src/engine/admission.ts";
-import { budgetLevel, CLIENT_LEVEL_MAX } from "../../../src/engine/limits/budgets.ts";
-import type { Named } from "../../../src/engine/registry.ts";
-import { isIndependent } from "../../../src/modules/identity/guards.ts";
-import { STAFF_MAX } from "../../../src/records/identity.ts";
-import { RENEWALS_MAX } from "../../../src/records/staff.ts";
-import type { StateView } from "../../../src/store/keyspace.ts";
+import { allowanceOfSender, budgetLevel, CLIENT_LEVEL_MAX, type Named, isIndependent, STAFF_MAX, RENEWALS_MAX, type StateView } from "@touchmark/engine";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import { BOUNDS, Company } from "./staff-world.ts";

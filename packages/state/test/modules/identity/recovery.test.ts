@@ -1,15 +1,7 @@
 import { DAY, HOUR, type Id, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import type { Context } from "../../../src/engine/module.ts";
-import { recoveryStopped, stopRecovery } from "../../../src/modules/identity/participant-keys.ts";
-import {
-  confirmSuspension,
-  executeRoleWithdraw,
-  participantSuspended,
-  roleWithdrawn,
-} from "../../../src/modules/identity/participants.ts";
-import { delegations } from "../../../src/records/identity.ts";
-import { KEY_FINGERPRINT_BYTES } from "../../../src/records/payments.ts";
+import { type Context, confirmSuspension, delegations, KEY_FINGERPRINT_BYTES } from "@touchmark/engine";
+import { recoveryStopped, stopRecovery, executeRoleWithdraw, participantSuspended, roleWithdrawn } from "@touchmark/engine/internal";
 import { plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";

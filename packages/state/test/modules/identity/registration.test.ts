@@ -1,8 +1,6 @@
 import { portableHasher, toDigest, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { nameKey } from "../../../src/engine/participant-names.ts";
-import { firstKeyBinding, possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { participantNames } from "../../../src/records/identity.ts";
+import { nameKey, firstKeyBinding, possessionDigest, participantNames } from "@touchmark/engine";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import {

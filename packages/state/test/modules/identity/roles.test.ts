@@ -1,12 +1,7 @@
 import { Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import {
-  executeRoleGrant,
-  executeRoleWithdraw,
-  roleGranted,
-  roleWithdrawn,
-} from "../../../src/modules/identity/participants.ts";
-import { hasRole, ROLES, type Role } from "../../../src/records/identity.ts";
+import { executeRoleGrant, executeRoleWithdraw, roleGranted, roleWithdrawn } from "@touchmark/engine/internal";
+import { hasRole, ROLES, type Role } from "@touchmark/engine";
 import { Ledger } from "../../support/ledger.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
 import { code, expectInvariants, later, participantOf, registration, sendOk } from "./world.ts";

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { isServerUrl, servers } from "../../../src/records/identity.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { isServerUrl, servers, SINGLETON_KEY } from "@touchmark/engine";
 import { plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { sendOk } from "./world.ts";

@@ -1,10 +1,6 @@
 import { DAY, Duration, encode, type Id, MINUTE, type Nanos } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Receipt } from "../../../src/engine/receipt.ts";
-import type { Named } from "../../../src/engine/registry.ts";
-import { requestedOperations } from "../../../src/engine/staff.ts";
-import type { GoodsEffectName } from "../../../src/records/identity.ts";
-import type { StaffRole } from "../../../src/store/staff-roles.ts";
+import { type Receipt, type Named, requestedOperations, type GoodsEffectName, type StaffRole } from "@touchmark/engine";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { keyOf } from "../../support/parties.ts";

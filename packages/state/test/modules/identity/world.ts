@@ -1,12 +1,7 @@
 import { addNanos, Duration, type Id, type Nanos } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Receipt } from "../../../src/engine/receipt.ts";
+import { type Receipt, firstKeyBinding, possessionDigest, recoveryKeyBinding } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
-import {
-  firstKeyBinding,
-  possessionDigest,
-  recoveryKeyBinding,
-} from "../../../src/modules/identity/key-registry.ts";
 import { identityViolations } from "../../invariants/identity.ts";
 import { type Account, accountOf } from "../../support/accounts.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";

@@ -1,6 +1,5 @@
 import { Nanos, Quantity } from "@touchmark/core";
-import { type Module, operation, timer } from "../../../src/engine/module.ts";
-import { createRegistry } from "../../../src/engine/registry.ts";
+import { type Module, operation, timer, createRegistry } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import {
   consumeLot,

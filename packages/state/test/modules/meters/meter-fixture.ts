@@ -11,8 +11,7 @@ import {
   toId,
 } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Receipt } from "../../../src/engine/receipt.ts";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Receipt, Named } from "@touchmark/engine";
 import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import {

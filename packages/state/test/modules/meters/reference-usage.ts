@@ -3,12 +3,10 @@
  * each part below the device one by one. The ledger stores offsets and summaries instead.
  */
 import { bytesToHex } from "@touchmark/core";
-import type { Receipt } from "../../../src/engine/receipt.ts";
-import type { Named } from "../../../src/engine/registry.ts";
+import { type Receipt, type Named, type Reader, readAll } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { unitUsage } from "../../../src/records/meters.ts";
 import { units } from "../../../src/records/units.ts";
-import { type Reader, readAll } from "../../../src/store/store.ts";
 
 const METER_NAMES = ["hours", "cycles", "kilometres", "days"] as const;
 const SECOND = 1_000_000_000n;

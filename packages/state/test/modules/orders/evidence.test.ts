@@ -1,14 +1,12 @@
 import { Amount, DAY, type Id, must, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import type { Named } from "../../../src/engine/registry.ts";
+import { type Named, type Keyspace, type Visibility, allows } from "@touchmark/engine";
 import { registry } from "../../../src/modules/all.ts";
 import { partShares } from "../../../src/records/designs.ts";
 import { hasFileGrant } from "../../../src/records/files.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { orderFacts, orders } from "../../../src/records/orders.ts";
-import type { Keyspace, Visibility } from "../../../src/store/keyspace.ts";
-import { allows } from "../../../src/store/visibility.ts";
 import type { Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { BillFixture } from "../bills/bill-fixture.ts";

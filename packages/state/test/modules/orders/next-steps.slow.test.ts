@@ -2,7 +2,7 @@
 import { equalBytes, must, Nanos, Prng, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import type { Named } from "../../../src/engine/registry.ts";
+import { type Named, holds, allows } from "@touchmark/engine";
 import { disputeExtensions } from "../../../src/modules/arbitration/records.ts";
 import {
   canTakeStep,
@@ -14,9 +14,7 @@ import {
 import { PAY_IN_FULL, type Settlement } from "../../../src/modules/trade/orders/outcome.ts";
 import { advances, invoices } from "../../../src/records/finance.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
-import { holds } from "../../../src/records/payments.ts";
 import { units } from "../../../src/records/units.ts";
-import { allows } from "../../../src/store/visibility.ts";
 import { readAll } from "../../invariants/reader.ts";
 import { free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

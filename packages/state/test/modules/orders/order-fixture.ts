@@ -1,7 +1,6 @@
 import { addNanos, DAY, Duration, type Id, must, Nanos, toId, ZERO_DIGEST } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Receipt } from "../../../src/engine/receipt.ts";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Receipt, Named } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { designs, designVersions, type Version } from "../../../src/records/designs.ts";
 import { type Kit, kits } from "../../../src/records/kits.ts";

@@ -1,5 +1,5 @@
 import { DAY, Duration, equalBytes, HOUR, type Id, must, type Prng } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { type Order, orderProposals, type Ruling } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
 import { plantAccount } from "../../support/accounts.ts";

@@ -4,11 +4,8 @@
  */
 
 import { bytesToHex, Height, integer, must, Nanos, optional, ZERO_DIGEST } from "@touchmark/core";
-import { isSameId } from "../../../src/engine/checks.ts";
-import { type Module, operation, timer } from "../../../src/engine/module.ts";
-import { createRegistry } from "../../../src/engine/registry.ts";
+import { isSameId, type Module, operation, timer, createRegistry, openObject, choice, acct, type Machine, machines, openJobCounts } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
-import { openObject } from "../../../src/modules/identity/guards.ts";
 import { JOB_OVERDUE } from "../../../src/modules/job-lifecycle/transitions.ts";
 import * as hooks from "../../../src/modules/trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../../src/modules/trade/orders/lifecycle.ts";
@@ -16,8 +13,6 @@ import { addUnit, changeUnit } from "../../../src/modules/unit-lifecycle/digital
 import { CUSTODY_EVENTS } from "../../../src/modules/unit-lifecycle/events.ts";
 import { offerExpires } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
-import { choice } from "../../../src/records/fields.ts";
-import { acct, type Machine, machines, openJobCounts } from "../../../src/records/identity.ts";
 import { orderId, orders } from "../../../src/records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../../src/records/seals.ts";
 import { type Unit, unitId, units } from "../../../src/records/units.ts";

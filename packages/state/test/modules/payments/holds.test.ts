@@ -1,24 +1,7 @@
 import { type Id, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import type { Context } from "../../../src/engine/module.ts";
-import {
-  currencyLicensed,
-  currencyPaused,
-  currencyResumed,
-  licenseCurrency,
-  pauseCurrency,
-  resumeCurrency,
-} from "../../../src/modules/payments/currency.ts";
-import {
-  addToHold,
-  DEBIT_CODES,
-  postHold,
-  releaseHold,
-  requireHeld,
-  takeHold,
-} from "../../../src/modules/payments/money.ts";
-import { currencies, holds } from "../../../src/records/payments.ts";
-import { readAll } from "../../../src/store/store.ts";
+import { type Context, currencyPaused, pauseCurrency, addToHold, DEBIT_CODES, postHold, releaseHold, takeHold, currencies, holds, readAll } from "@touchmark/engine";
+import { currencyLicensed, currencyResumed, licenseCurrency, resumeCurrency, requireHeld } from "@touchmark/engine/internal";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";

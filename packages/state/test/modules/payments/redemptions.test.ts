@@ -1,9 +1,6 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { readValidatorSet, recoveryCount } from "../../../src/engine/validators.ts";
-import { usageOf } from "../../../src/records/identity.ts";
-import { currencies, holds, supplies } from "../../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { readValidatorSet, recoveryCount, usageOf, currencies, holds, supplies, SINGLETON_KEY } from "@touchmark/engine";
 import { change, session } from "../../refusals/cases.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import {

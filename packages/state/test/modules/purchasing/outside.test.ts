@@ -1,14 +1,13 @@
 import { type Id, must, SECOND } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
 import { countsOf } from "../../../src/modules/warnings/marks.ts";
-import { participants } from "../../../src/records/identity.ts";
+import { participants, allows, allowsListing } from "@touchmark/engine";
 import {
   deliveryLinks,
   outsideDeliveries,
   partnerKeys,
   partnerLists,
 } from "../../../src/records/partners.ts";
-import { allows, allowsListing } from "../../../src/store/visibility.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";

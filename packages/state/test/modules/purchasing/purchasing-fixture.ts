@@ -1,5 +1,5 @@
 import { DAY, type Id, must } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts.ts";
 import {

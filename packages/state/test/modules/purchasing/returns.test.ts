@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { creditRecords } from "../../../src/records/finance.ts";
-import { balances } from "../../../src/records/payments.ts";
+import { balances } from "@touchmark/engine";
 import { reputations } from "../../../src/records/reputation.ts";
 import { readAll } from "../../invariants/reader.ts";
 import { amount } from "../../support/money.ts";

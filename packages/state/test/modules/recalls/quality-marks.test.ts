@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { batches } from "../../../src/records/materials.ts";
 import { type RecallSubject, recalls } from "../../../src/records/recalls.ts";
-import { audienceOf } from "../../../src/store/visibility.ts";
+import { audienceOf } from "@touchmark/engine";
 import { digestOf } from "../../support/parties.ts";
 import { enact } from "../governance/support.ts";
 import { difference, LOGGED, PurchasingFixture } from "../purchasing/purchasing-fixture.ts";

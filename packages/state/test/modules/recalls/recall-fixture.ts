@@ -1,8 +1,6 @@
 import { DAY, type Id, must, SECOND, toId } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Receipt } from "../../../src/engine/receipt.ts";
-import type { Named } from "../../../src/engine/registry.ts";
-import { balanceOf } from "../../../src/modules/payments/money.ts";
+import { type Receipt, type Named, balanceOf } from "@touchmark/engine";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
 import { isAffected } from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
 import { countsOf, isMarked } from "../../../src/modules/warnings/marks.ts";

@@ -1,8 +1,7 @@
 import { DAY, Duration, HOUR, type Id, must, Nanos, Prng } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import { budgetLevel, budgetUsage, levelOfBytes } from "../../../src/engine/limits/budgets.ts";
-import { companyBudgetOf } from "../../../src/engine/limits/queued-work.ts";
+import { budgetLevel, budgetUsage, levelOfBytes, companyBudgetOf, type Keyspace } from "@touchmark/engine";
 import { acknowledgementOfUnit } from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
 import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
@@ -15,7 +14,6 @@ import {
   recalls,
 } from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
-import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { recallViolations } from "../../invariants/recalls.ts";
 import { idIn, plantRole, quantity, REASON } from "../certification/world.ts";
 import { LARGE_BUDGETS, REPAIR, RecallFixture } from "./recall-fixture.ts";

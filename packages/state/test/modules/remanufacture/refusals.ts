@@ -1,10 +1,8 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
-import { arbiterRoster } from "../../../src/records/governance.ts";
+import { type Named, arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import { NO_UNIT_USAGE, unitUsage } from "../../../src/records/meters.ts";
 import { coreDeposits } from "../../../src/records/remanufacture.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type Case, casesOf, dropRoles, mergeLegalEntities } from "../../refusals/cases.ts";
 import { freeze, pause, setParameter } from "../../refusals/orders.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";

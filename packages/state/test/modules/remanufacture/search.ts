@@ -1,6 +1,6 @@
 /** The return and remanufacture of a core as a side deal in the search for broken guarantees. */
 import { DAY } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import type { Deal } from "../../guarantees/deal.ts";
 import type { Due, SearchDomain } from "../../guarantees/domain.ts";
 import { DOCUMENT, SIDE_CURRENCY, workshopOf } from "../../guarantees/network.ts";

@@ -1,13 +1,12 @@
 import { Amount, DAY, Duration, HOUR, type Id, must, Quantity } from "@touchmark/core";
 import type { remanufactureModule } from "../../../src/modules/remanufacture/module.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
-import { arbiterRoster } from "../../../src/records/governance.ts";
+import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import { licences } from "../../../src/records/licences.ts";
 import { servicePlans } from "../../../src/records/meters.ts";
 import { type CoreDeposit, coreDeposits, unitMaterials } from "../../../src/records/remanufacture.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { unitWarranties, type WarrantyTerms } from "../../../src/records/warranties.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { calibrate, ownMachine, registerMachine } from "../../walk/actions/fabrication.ts";
 import { handOver, isInHand, stockCurrency } from "../../walk/actions/stock.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../../walk/world.ts";

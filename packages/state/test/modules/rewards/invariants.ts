@@ -10,14 +10,12 @@ import {
 } from "../../../src/modules/rewards/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
-import { participants } from "../../../src/records/identity.ts";
+import { participants, holds, type StateView } from "@touchmark/engine";
 import { kits } from "../../../src/records/kits.ts";
 import { services } from "../../../src/records/meters.ts";
-import { holds } from "../../../src/records/payments.ts";
 import { jobPeriods } from "../../../src/records/recalls.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
 import { units } from "../../../src/records/units.ts";
-import type { StateView } from "../../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 
 type ClaimEntry = readonly [Id<"rwcl">, RewardClaim];

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";

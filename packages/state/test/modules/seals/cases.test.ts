@@ -1,8 +1,7 @@
 import { DAY, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { arbiterRoster } from "../../../src/records/governance.ts";
+import { arbiterRoster, readAll } from "@touchmark/engine";
 import { attestations, sealSlots, seals } from "../../../src/records/seals.ts";
-import { readAll } from "../../../src/store/store.ts";
 import { digestOf } from "../../support/parties.ts";
 import { plantParticipant, plantSameLegalEntity } from "../certification/world.ts";
 import { TestChip } from "./chips.ts";

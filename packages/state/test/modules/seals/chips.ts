@@ -1,6 +1,6 @@
 import { createECDH, createPrivateKey, type KeyObject, sign } from "node:crypto";
 import { must, normalizeP256, p256SignatureToDer, portableSigner } from "@touchmark/core";
-import type { Chain } from "../../../src/engine/module.ts";
+import type { Chain } from "@touchmark/engine";
 import { type ChipReading, type ChipResponse, counterDigest } from "../../../src/modules/units/seals/chip.ts";
 import type { Chip } from "../../../src/records/seals.ts";
 import { digestOf } from "../../support/parties.ts";

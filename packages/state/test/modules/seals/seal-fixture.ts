@@ -1,12 +1,9 @@
 import { type Height, type Id, must } from "@touchmark/core";
 import { expect } from "vitest";
-import { blocks } from "../../../src/engine/limits/block-ring.ts";
-import type { Receipt } from "../../../src/engine/receipt.ts";
+import { blocks, type Receipt, possessionDigest, participants } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
-import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { bindingDigest, deviceAttestationContext } from "../../../src/modules/units/seals/module.ts";
 import { challengeDigest, type ProofPurpose } from "../../../src/modules/units/seals/proofs.ts";
-import { participants } from "../../../src/records/identity.ts";
 import { type Seal, seals } from "../../../src/records/seals.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { sealViolations } from "../../invariants/seals.ts";

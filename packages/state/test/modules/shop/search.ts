@@ -1,6 +1,6 @@
 /** Orders from a rate card in the search for broken guarantees. */
 import { DAY } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import type { SearchDomain } from "../../guarantees/domain.ts";
 import { currency, DOCUMENT, NETWORK, PRICE } from "../../guarantees/network.ts";
 import * as ops from "../../guarantees/operations.ts";

@@ -14,7 +14,7 @@ import {
   units,
 } from "../../../src/index.ts";
 import { shipmentPrices } from "../../../src/modules/purchasing/records.ts";
-import { allows } from "../../../src/store/visibility.ts";
+import { allows } from "@touchmark/engine";
 import { despatchLot, lotReceiptOp, shipLot } from "../../support/shipments.ts";
 import { idIn, plantRole, REASON } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";

@@ -15,7 +15,7 @@ import {
   standards,
   usedCapacity,
 } from "../../../src/records/certification.ts";
-import { hasRole, machines } from "../../../src/records/identity.ts";
+import { hasRole, machines } from "@touchmark/engine";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { CLASSES, lotWith, UNIT } from "./materials.ts";
 

@@ -17,7 +17,7 @@ import {
   lapsedContests,
   type Version,
 } from "../../../src/records/designs.ts";
-import { balances } from "../../../src/records/payments.ts";
+import { balances } from "@touchmark/engine";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawAssembly } from "./bills.ts";
 import { CLASSES, UNIT } from "./materials.ts";

@@ -1,5 +1,5 @@
 import { DAY, type Id, must } from "@touchmark/core";
-import { readValidatorSet } from "../../../src/engine/validators.ts";
+import { readValidatorSet, encryptionKeys, machines, type StateView } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { REPORTED_FILES_MAX } from "../../../src/modules/files/expiry.ts";
 import type { filesModule } from "../../../src/modules/files/module.ts";
@@ -23,10 +23,8 @@ import {
   isRequestAccepted,
   subjectOwner,
 } from "../../../src/records/files.ts";
-import { encryptionKeys, machines } from "../../../src/records/identity.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { currentArbiter, orders } from "../../../src/records/orders.ts";
-import type { StateView } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { licenceOf } from "./orders.ts";
 

@@ -13,25 +13,8 @@ import {
   toTxid,
   View,
 } from "@touchmark/core";
-import { isSameId } from "../../../src/engine/checks.ts";
-import { laterSecretDigest, wasSecretUsed } from "../../../src/engine/secret-rotation.ts";
-import { readValidatorSet } from "../../../src/engine/validators.ts";
-import { versionsOf } from "../../../src/engine/versions.ts";
-import {
-  batchDigest,
-  type DoubleVote,
-  type SignedBatch,
-  voteDigest,
-} from "../../../src/modules/governance/consensus-messages.ts";
-import type { governanceModule } from "../../../src/modules/governance/module.ts";
-import {
-  actionRuleOf,
-  deposits,
-  memberVotes,
-  type Proposal,
-  proposals,
-} from "../../../src/records/governance.ts";
-import { participants } from "../../../src/records/identity.ts";
+import { isSameId, laterSecretDigest, wasSecretUsed, readValidatorSet, versionsOf, batchDigest, type DoubleVote, type SignedBatch, voteDigest, actionRuleOf, deposits, memberVotes, type Proposal, proposals, participants } from "@touchmark/engine";
+import type { governanceModule } from "@touchmark/engine/internal";
 import { endorsementDigest } from "../../support/certificates.ts";
 import { LATER_SECRETS } from "../../support/genesis.ts";
 import { signerOfKey } from "../keys.ts";

@@ -1,23 +1,9 @@
 import { DAY, Duration, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import { type Op, registry } from "../../../src/modules/all.ts";
-import { firstKeyBinding, recoveryKeyBinding } from "../../../src/modules/identity/key-registry.ts";
-import type { identityModule } from "../../../src/modules/identity/module.ts";
-import { consentDigest } from "../../../src/modules/identity/participants.ts";
+import { firstKeyBinding, recoveryKeyBinding, consentDigest, accountUsage, credentials, delegations, hasRole, type Participant, participants, type Role, type Scope, sessions, balances, countBalances, currencies, auditorGrants, managedAccounts } from "@touchmark/engine";
+import type { identityModule } from "@touchmark/engine/internal";
 import type { messagesModule } from "../../../src/modules/messages/module.ts";
 import { type machinesModule } from "../../../src/modules/production/machines/module.ts";
-import {
-  accountUsage,
-  credentials,
-  delegations,
-  hasRole,
-  type Participant,
-  participants,
-  type Role,
-  type Scope,
-  sessions,
-} from "../../../src/records/identity.ts";
-import { balances, countBalances, currencies } from "../../../src/records/payments.ts";
-import { auditorGrants, managedAccounts } from "../../../src/records/staff.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { machineActions } from "./machines.ts";

@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import { businessTime } from "../../../src/engine/timers/outages.ts";
+import { businessTime } from "@touchmark/engine";
 import { amountDue } from "../../../src/modules/invoices/interest.ts";
 import type { invoicesModule } from "../../../src/modules/invoices/module.ts";
 import { invoices, type Receivable, receivables } from "../../../src/records/finance.ts";

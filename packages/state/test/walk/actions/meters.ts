@@ -4,7 +4,7 @@ import type { metersModule } from "../../../src/modules/service/meters/module.ts
 import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
-import { hasRole } from "../../../src/records/identity.ts";
+import { hasRole } from "@touchmark/engine";
 import {
   faultsOf,
   SERVICE_WORK,

@@ -1,10 +1,8 @@
 import { Amount, DAY, Duration, equalBytes, type Id, must, Nanos, toId } from "@touchmark/core";
-import { isIndependent } from "../../../src/modules/identity/guards.ts";
+import { isIndependent, arbiterRoster, hasRole, keys, participants, type Role, balances, type Keyspace, SINGLETON_KEY } from "@touchmark/engine";
 import type { ordersModule } from "../../../src/modules/trade/orders/module.ts";
 import { designVersions, type Version } from "../../../src/records/designs.ts";
 import type { LateInterest, PaymentTerms } from "../../../src/records/finance.ts";
-import { arbiterRoster } from "../../../src/records/governance.ts";
-import { hasRole, keys, participants, type Role } from "../../../src/records/identity.ts";
 import { kits } from "../../../src/records/kits.ts";
 import { licences } from "../../../src/records/licences.ts";
 import {
@@ -20,8 +18,6 @@ import {
   type Ruling,
   type Terms,
 } from "../../../src/records/orders.ts";
-import { balances } from "../../../src/records/payments.ts";
-import { type Keyspace, SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { acknowledgementOf } from "./recalls.ts";
 

@@ -1,17 +1,7 @@
 import { Amount, type Id, ZERO_DIGEST } from "@touchmark/core";
-import { chainSpace } from "../../../src/engine/genesis.ts";
+import { chainSpace, type Balance, balances, type Currency, currencies, type Hold, holds, supplies, SINGLETON_KEY } from "@touchmark/engine";
+import type { paymentsModule } from "@touchmark/engine/internal";
 import type { Op } from "../../../src/modules/all.ts";
-import type { paymentsModule } from "../../../src/modules/payments/module.ts";
-import {
-  type Balance,
-  balances,
-  type Currency,
-  currencies,
-  type Hold,
-  holds,
-  supplies,
-} from "../../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 
 interface Money {

@@ -1,20 +1,7 @@
 import { Amount, addNanos, DAY, Duration, equalBytes, type Id } from "@touchmark/core";
-import { chainSpace } from "../../../src/engine/genesis.ts";
-import { type Member, readMembers } from "../../../src/engine/validators.ts";
-import { versionsOf, withdrawn } from "../../../src/engine/versions.ts";
+import { chainSpace, type Member, readMembers, versionsOf, withdrawn, newOperatorDigest, type Action, type ActionKind, arbiterRoster, followerRoster, hasRole, type Participant, participants, ROLES, type Role, type StoredParameter, balances, currencies, holds, SINGLETON_KEY } from "@touchmark/engine";
 import { registry } from "../../../src/modules/all.ts";
-import { newOperatorDigest } from "../../../src/modules/governance/operators.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../../src/records/all.ts";
-import {
-  type Action,
-  type ActionKind,
-  arbiterRoster,
-  followerRoster,
-} from "../../../src/records/governance.ts";
-import { hasRole, type Participant, participants, ROLES, type Role } from "../../../src/records/identity.ts";
-import type { StoredParameter } from "../../../src/records/parameter-definitions.ts";
-import { balances, currencies, holds } from "../../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { drawMemberAddition, drawMemberRemoval } from "../../modules/channels/walk-actions.ts";
 import { signerOfKey } from "../keys.ts";
 import type { World } from "../world.ts";

@@ -17,7 +17,7 @@ import {
 } from "../../../src/modules/purchasing/records.ts";
 import { type DespatchItem, loggerReadingDigest } from "../../../src/modules/purchasing/shipments.ts";
 import { lots } from "../../../src/records/materials.ts";
-import { balances } from "../../../src/records/payments.ts";
+import { balances } from "@touchmark/engine";
 import { recallCounts } from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
 import { signerOf } from "../keys.ts";

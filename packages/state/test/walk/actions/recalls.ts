@@ -11,7 +11,7 @@ import { certificates } from "../../../src/records/certificates.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lotProducers, lots } from "../../../src/records/materials.ts";
-import { balances } from "../../../src/records/payments.ts";
+import { balances, type StateView } from "@touchmark/engine";
 import {
   isQualityCause,
   type RecallSource,
@@ -22,7 +22,6 @@ import {
   scratchCodes,
 } from "../../../src/records/recalls.ts";
 import { holdersOf, type Unit, units } from "../../../src/records/units.ts";
-import type { StateView } from "../../../src/store/keyspace.ts";
 import { signerOf } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 

@@ -4,7 +4,7 @@ import { royaltyPerUnit } from "../../../src/modules/designs/royalty-split.ts";
 import { type Bid, bids, type Rfq, rfqs } from "../../../src/modules/trade/rfq-records.ts";
 import { bidCommitment, type rfqsModule } from "../../../src/modules/trade/rfqs/module.ts";
 import { designVersions } from "../../../src/records/designs.ts";
-import { machines } from "../../../src/records/identity.ts";
+import { machines } from "@touchmark/engine";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { drawDeal, drawMaxDues, licenceOf, pickBuyer } from "./orders.ts";
 

@@ -1,7 +1,6 @@
 import { type Digest, Height, type Id } from "@touchmark/core";
-import { blocks } from "../../../src/engine/limits/block-ring.ts";
+import { blocks, possessionDigest, arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
-import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { type ChipResponse, counterDigest } from "../../../src/modules/units/seals/chip.ts";
 import {
   bindingDigest,
@@ -9,11 +8,9 @@ import {
   type sealsModule,
 } from "../../../src/modules/units/seals/module.ts";
 import { challengeDigest, type ProofPurpose } from "../../../src/modules/units/seals/proofs.ts";
-import { arbiterRoster } from "../../../src/records/governance.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { type Chip, type Seal, seals } from "../../../src/records/seals.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { chipSignerOf, signerOfKey } from "../keys.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 

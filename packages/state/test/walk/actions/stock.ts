@@ -4,7 +4,7 @@ import { materialLine } from "../../../src/records/bills.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { servicePlans } from "../../../src/records/meters.ts";
-import { balances } from "../../../src/records/payments.ts";
+import { balances } from "@touchmark/engine";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { isSame, type WalkAction, type World } from "../world.ts";
 import { designActions } from "./designs.ts";

@@ -1,9 +1,8 @@
 /** Chooses the operations of a hostile walk. It knows schemas and valid operations, but no attack. */
 import { bytesToKey, DAY, type FieldShapes, HOUR, isRejection, type Shape, validate } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import { type Named, participants } from "@touchmark/engine";
 import { registry } from "../../../src/modules/all.ts";
 import { catalog } from "../../../src/records/all.ts";
-import { participants } from "../../../src/records/identity.ts";
 import { ALL_ACTIONS } from "../actions/all.ts";
 import { drawAction, drawRoute, PRELUDE } from "../generator.ts";
 import { isRecord, mayBeAltered, type Route } from "../mutations.ts";

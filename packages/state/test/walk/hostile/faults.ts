@@ -1,11 +1,9 @@
 /** Planted faults that each remove one defence against a hostile participant. Hostile walks must detect them all. */
 import { DAY, Duration } from "@touchmark/core";
-import type { Context, Module, Operation } from "../../../src/engine/module.ts";
-import { createRegistry } from "../../../src/engine/registry.ts";
+import { type Context, type Module, type Operation, createRegistry, type Keyspace } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";
-import type { Keyspace } from "../../../src/store/keyspace.ts";
 import {
   NO_PLANTED_FAULT,
   type PlantedFault,

@@ -1,8 +1,6 @@
 import { equalBytes, ID_BYTES, type Id, type Nanos } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import { type Named, type Keyspace, keyOf, numberOfKey, type Write } from "@touchmark/engine";
 import { catalog } from "../../../src/records/all.ts";
-import { type Keyspace, keyOf, numberOfKey } from "../../../src/store/keyspace.ts";
-import type { Write } from "../../../src/store/store.ts";
 import type { DecodedStore } from "../../support/decoded-store.ts";
 
 /** A block of a hostile walk. It has either one operation or only timers, so each change has a known cause. */

@@ -3,11 +3,9 @@
  * docs/spec/consent.md for every participant that did not sign it.
  */
 import { Amount, bytesToHex, DAY, Duration, HOUR, MILLISECOND, Nanos, Prng, SECOND } from "@touchmark/core";
-import type { GenesisBody } from "../../../src/engine/genesis.ts";
-import type { Registry } from "../../../src/engine/registry.ts";
-import { allEntries } from "../../../src/engine/state-store.ts";
+import { type GenesisBody, type Registry, participants, ROLES, type Role } from "@touchmark/engine";
+import { allEntries } from "@touchmark/engine/internal";
 import { standards } from "../../../src/records/certification.ts";
-import { participants, ROLES, type Role } from "../../../src/records/identity.ts";
 import { DecodedStore } from "../../support/decoded-store.ts";
 import { genesisBodyOf, VALIDATORS } from "../../support/genesis.ts";
 import { Ledger } from "../../support/ledger.ts";

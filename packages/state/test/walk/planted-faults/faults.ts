@@ -4,19 +4,11 @@
  */
 
 import { Amount, assert, Nanos, Quantity } from "@touchmark/core";
-import { Engine, type EngineOptions } from "../../../src/engine/engine.ts";
-import { RecentTransactions } from "../../../src/engine/recent-transactions.ts";
+import { Engine, type EngineOptions, releaseHold, transfer, memberVotes, openProposals, proposals, accountUsage, keys, NO_USAGE, participants, balances, currencies, holds, type Keyspace } from "@touchmark/engine";
+import { RecentTransactions, memberVote, openProposal, proposalExecutes, identityModule, rotateKey, closeParticipant, suspendParticipant, mint, paymentsModule, post, Overlay } from "@touchmark/engine/internal";
 import { grant as grantAccreditation } from "../../../src/modules/certification/accreditations.ts";
 import { amend, certify } from "../../../src/modules/certification/programmes.ts";
 import { register as registerDesign } from "../../../src/modules/designs/versions.ts";
-import { memberVote, openProposal, proposalExecutes } from "../../../src/modules/governance/proposals.ts";
-import { identityModule } from "../../../src/modules/identity/module.ts";
-import { rotateKey } from "../../../src/modules/identity/participant-keys.ts";
-import { closeParticipant, suspendParticipant } from "../../../src/modules/identity/participants.ts";
-import { mint } from "../../../src/modules/payments/currency.ts";
-import { paymentsModule } from "../../../src/modules/payments/module.ts";
-import { releaseHold } from "../../../src/modules/payments/money.ts";
-import { post, transfer } from "../../../src/modules/payments/transfers.ts";
 import { convertPiece } from "../../../src/modules/production/fabrication/conversion.ts";
 import { produce } from "../../../src/modules/production/fabrication/production.ts";
 import { register as registerLot, withdraw } from "../../../src/modules/production/materials/module.ts";
@@ -45,17 +37,12 @@ import {
   usedCapacity,
 } from "../../../src/records/certification.ts";
 import { contentDigests, designVersions } from "../../../src/records/designs.ts";
-import { memberVotes, openProposals, proposals } from "../../../src/records/governance.ts";
-import { accountUsage, keys, NO_USAGE, participants } from "../../../src/records/identity.ts";
 import { lots, piecePlaces, usedSerials } from "../../../src/records/materials.ts";
 import { type UnitUsage, unitUsage } from "../../../src/records/meters.ts";
 import { orders } from "../../../src/records/orders.ts";
-import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import { remedies } from "../../../src/records/recalls.ts";
 import { type SealSlots, sealSlots } from "../../../src/records/seals.ts";
 import { unitSerials, units } from "../../../src/records/units.ts";
-import type { Keyspace } from "../../../src/store/keyspace.ts";
-import { Overlay } from "../../../src/store/overlay.ts";
 import { WALK_DOMAINS } from "../domains.ts";
 import {
   NO_PLANTED_FAULT,

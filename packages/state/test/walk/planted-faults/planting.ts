@@ -1,9 +1,6 @@
 import type { Fields } from "@touchmark/core";
-import { Engine, type EngineOptions } from "../../../src/engine/engine.ts";
-import type { Context, Module, Operation, TimerDefinition } from "../../../src/engine/module.ts";
-import { createRegistry, type Registry } from "../../../src/engine/registry.ts";
+import { Engine, type EngineOptions, type Context, type Module, type Operation, type TimerDefinition, createRegistry, type Registry, type Keyspace } from "@touchmark/engine";
 import { registry as ledgerRegistry, MODULES } from "../../../src/modules/all.ts";
-import type { Keyspace } from "../../../src/store/keyspace.ts";
 
 /** The registry and engine that a walk runs on, with one check deliberately removed. */
 export interface PlantedFault {

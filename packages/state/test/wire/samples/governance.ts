@@ -1,5 +1,5 @@
 import { DAY, Epoch, Height, Nanos, Seq, toTxid, View } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 import { SAMPLE_AMOUNT, SAMPLE_TIME, type Samples, sampleDigest, sampleId } from "./sample.ts";
 
 const proposal = sampleId("prop", 5);

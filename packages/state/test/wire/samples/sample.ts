@@ -1,5 +1,5 @@
 import { Amount, type IdKind, Nanos, toDigest, toId } from "@touchmark/core";
-import type { Named } from "../../../src/engine/registry.ts";
+import type { Named } from "@touchmark/engine";
 
 /** One sample of each operation, timer and event of a module. golden.json pins their bytes. */
 export interface Samples {

@@ -16,18 +16,9 @@ import {
   must,
   text,
 } from "@touchmark/core";
-import { requireActing } from "../../../engine/checks.ts";
-import { type Context, event, type Module, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
+import { requireActing, type Context, event, type Module, operation, check, currencyCode, acct, machines, holds, type StateView, named, readersOf, closeObject, openObject, requireRole, multiplyAmount, payeeOrFund, postHold } from "@touchmark/engine";
 import { type Job, jobs } from "../../../records/fabrication.ts";
-import { currencyCode } from "../../../records/fields.ts";
-import { acct, machines } from "../../../records/identity.ts";
 import { firstKits, type Kit, kitId, kitSettings, kits, settingsAuthors } from "../../../records/kits.ts";
-import { holds } from "../../../records/payments.ts";
-import type { StateView } from "../../../store/keyspace.ts";
-import { named, readersOf } from "../../../store/visibility.ts";
-import { closeObject, openObject, requireRole } from "../../identity/guards.ts";
-import { multiplyAmount, payeeOrFund, postHold } from "../../payments/money.ts";
 import { requireAvailableVersion } from "../versions.ts";
 
 const price = { currency: currencyCode, fee: Amount.schema } as const;

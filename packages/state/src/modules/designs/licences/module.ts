@@ -5,10 +5,7 @@
  */
 
 import { boolean, equalBytes, type Id, idSchema, Nanos, optional } from "@touchmark/core";
-import { requireActing, requireWithin } from "../../../engine/checks.ts";
-import { type Context, event, type Module, operation, timer } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
-import type { RefusalCode } from "../../../records/catalog.ts";
+import { requireActing, requireWithin, type Context, event, type Module, operation, timer, check, refuse, type RefusalCode, countSchema, acct, machines, readersOf, closeObject, openObject, requireNotClosed, requireRole } from "@touchmark/engine";
 import {
   designs,
   designVersions,
@@ -17,13 +14,9 @@ import {
   versionId,
   versionReaders,
 } from "../../../records/designs.ts";
-import { countSchema } from "../../../records/fields.ts";
-import { acct, machines } from "../../../records/identity.ts";
 import { kits } from "../../../records/kits.ts";
 import { type Licence, licenceId, licenceSubject, licences } from "../../../records/licences.ts";
 import { orders } from "../../../records/orders.ts";
-import { readersOf } from "../../../store/visibility.ts";
-import { closeObject, openObject, requireNotClosed, requireRole } from "../../identity/guards.ts";
 import { fixUnit } from "../part-units.ts";
 import { requireAvailableVersion, requireNotOffered } from "../versions.ts";
 

@@ -1,8 +1,6 @@
 /** CO-8 to CO-12: corrects the inputs of a job that has ended. */
 import { bytesToKey, type Id, type Nanos, optional, Quantity } from "@touchmark/core";
-import { includesId, isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
-import { type Context, event, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
+import { includesId, isSameId, requireActing, requireDistinct, type Context, event, operation, check, acct, readersOf } from "@touchmark/engine";
 import {
   JOB_LOTS_MAX,
   jobCorrections,
@@ -12,7 +10,6 @@ import {
   lotQuantities,
   outputKeyOf,
 } from "../../../records/fabrication.ts";
-import { acct } from "../../../records/identity.ts";
 import {
   batchDetails,
   batchReversals,
@@ -24,7 +21,6 @@ import {
 } from "../../../records/materials.ts";
 import { deliveredLots } from "../../../records/partners.ts";
 import { failedSplits, jobPeriods } from "../../../records/recalls.ts";
-import { readersOf } from "../../../store/visibility.ts";
 import { changeJob, emitJobEvent, isJobOpen, withConsumption } from "../../job-lifecycle/transitions.ts";
 import {
   authorOf,

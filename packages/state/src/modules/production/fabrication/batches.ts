@@ -16,9 +16,7 @@ import {
   type ValueOf,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { distinctIds, isSameId, requireActing } from "../../../engine/checks.ts";
-import { type Context, event, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
+import { distinctIds, isSameId, requireActing, type Context, event, operation, check, acct, named, HOLDING_CODES } from "@touchmark/engine";
 import { programmeId, programmes } from "../../../records/certification.ts";
 import {
   designVersions,
@@ -28,7 +26,6 @@ import {
   versionId,
 } from "../../../records/designs.ts";
 import { type Job, jobId, jobs, type LotQuantities, passportOf } from "../../../records/fabrication.ts";
-import { acct } from "../../../records/identity.ts";
 import { licences } from "../../../records/licences.ts";
 import {
   BATCH_CLASS,
@@ -51,7 +48,6 @@ import {
   piecesSchema,
 } from "../../../records/materials.ts";
 import type { acknowledgedRecalls } from "../../../records/recalls.ts";
-import { named } from "../../../store/visibility.ts";
 import { inheritDeviation } from "../../bills/strict-output.ts";
 import { drawCapacity } from "../../certification/programmes.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
@@ -66,7 +62,6 @@ import {
   requireLotDates,
   requirePositiveQuantity,
 } from "../../lot-lifecycle/stock.ts";
-import { HOLDING_CODES } from "../../payments/money.ts";
 import { link, linkGoods, linkJob } from "../../warnings/links.ts";
 import { recordCertifiedInputs } from "./certified-inputs.ts";
 import { readReturnable, recordBatchInputs } from "./job-inputs.ts";

@@ -1,7 +1,6 @@
 /** U-21: the only source of the material certificates in a passport. Only consumption adds to it. */
 import { bytesToKey, Quantity } from "@touchmark/core";
-import { includesId } from "../../../engine/checks.ts";
-import type { Context } from "../../../engine/module.ts";
+import { includesId, type Context } from "@touchmark/engine";
 import { designVersions, unitOfVersion } from "../../../records/designs.ts";
 import {
   CERTIFIED_INPUTS_MAX,

@@ -1,11 +1,8 @@
 /** PC-4: a piece of a serialised batch becomes a unit. */
 import { must, Quantity } from "@touchmark/core";
-import { includesId } from "../../../engine/checks.ts";
-import { event, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
+import { includesId, event, operation, check, acct, named } from "@touchmark/engine";
 import { unitCertificates } from "../../../records/certification.ts";
 import { jobs } from "../../../records/fabrication.ts";
-import { acct } from "../../../records/identity.ts";
 import {
   batchDetails,
   batches,
@@ -17,7 +14,6 @@ import {
 } from "../../../records/materials.ts";
 import { returnedPieces } from "../../../records/recalls.ts";
 import { serialText, unitId, units } from "../../../records/units.ts";
-import { named } from "../../../store/visibility.ts";
 import { pieceSecret, unitOfPiece, verifyPieces } from "../../lot-lifecycle/piece-tokens.ts";
 import { movePieces } from "../../lot-lifecycle/pieces.ts";
 import { PIECE_CODES, removeFromLot, requireOpenLot } from "../../lot-lifecycle/stock.ts";

@@ -1,8 +1,6 @@
 /** DV-1 to DV-4: who may deviate from a bill, and the record of it. */
 import { type Id, must, optional, Quantity } from "@touchmark/core";
-import { isSameId, requireActing, requireWithin } from "../../../engine/checks.ts";
-import { type Context, event, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
+import { isSameId, requireActing, requireWithin, type Context, event, operation, check, acct, named } from "@touchmark/engine";
 import {
   designVersions,
   mayMakePart,
@@ -17,11 +15,9 @@ import {
   deviations,
 } from "../../../records/deviations.ts";
 import { JOB_UNITS_MAX, jobCorrections, jobId, jobs, outputKeyOf } from "../../../records/fabrication.ts";
-import { acct } from "../../../records/identity.ts";
 import { batches, lotId, lots } from "../../../records/materials.ts";
 import { forwardLinks, linkCounts } from "../../../records/recalls.ts";
 import { units } from "../../../records/units.ts";
-import { named } from "../../../store/visibility.ts";
 import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";
 import { changeUnit } from "../../unit-lifecycle/digital-thread.ts";
 

@@ -1,11 +1,7 @@
 /** Incoming inspections, and decisions about failed lots. See docs/spec/modules/quality.md. */
 import { digestSchema, equalBytes, type Id, list, must, optional, Quantity } from "@touchmark/core";
-import { isSameId } from "../../../engine/checks.ts";
-import { type Context, event, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
+import { isSameId, type Context, event, operation, check, choice, acct, either, named, readersOf } from "@touchmark/engine";
 import { verdict as verdictSchema } from "../../../records/certification.ts";
-import { choice } from "../../../records/fields.ts";
-import { acct } from "../../../records/identity.ts";
 import { type Lot, lotId, lots, sharesLabels, writeOffs } from "../../../records/materials.ts";
 import { deliveredLots } from "../../../records/partners.ts";
 import {
@@ -19,7 +15,6 @@ import {
   recallId,
   recalls,
 } from "../../../records/recalls.ts";
-import { either, named, readersOf } from "../../../store/visibility.ts";
 import { requireStandardsBody } from "../../certification/guards.ts";
 import { requireAccredited } from "../../certification/offices.ts";
 import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";

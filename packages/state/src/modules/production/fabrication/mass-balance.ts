@@ -1,8 +1,6 @@
 /** Checks the lots of a job against the bill of its version. */
 import { type Id, Quantity } from "@touchmark/core";
-import { requireActing } from "../../../engine/checks.ts";
-import type { Context } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
+import { requireActing, type Context, check, refuse } from "@touchmark/engine";
 import { type BillLines, bills } from "../../../records/bills.ts";
 import { mappedPart, ownerOfVersion } from "../../../records/designs.ts";
 import type { Job, LotQuantities } from "../../../records/fabrication.ts";

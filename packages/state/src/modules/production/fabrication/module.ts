@@ -7,9 +7,7 @@
  */
 
 import { addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos, text } from "@touchmark/core";
-import { fromNow, includesId, isSameId, requireActing, requireWithin } from "../../../engine/checks.ts";
-import { type Context, type Module, operation, timer } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
+import { fromNow, includesId, isSameId, requireActing, requireWithin, type Context, type Module, operation, timer, check, refuse, countSchema, machines, openObject, HOLDING_CODES } from "@touchmark/engine";
 import { designVersions } from "../../../records/designs.ts";
 import {
   type Job,
@@ -19,13 +17,10 @@ import {
   jobs,
   lotQuantities,
 } from "../../../records/fabrication.ts";
-import { countSchema } from "../../../records/fields.ts";
-import { machines } from "../../../records/identity.ts";
 import { kits } from "../../../records/kits.ts";
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
 import { recordSettingsUse } from "../../designs/kits/module.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
-import { openObject } from "../../identity/guards.ts";
 import { adjustJobCount, requireOwnMachine } from "../../job-lifecycle/machines.ts";
 import { recordJobStart } from "../../job-lifecycle/periods.ts";
 import {
@@ -41,7 +36,6 @@ import {
   stepRecorded,
 } from "../../job-lifecycle/transitions.ts";
 import { lotReserved, STOCK_CODES } from "../../lot-lifecycle/stock.ts";
-import { HOLDING_CODES } from "../../payments/money.ts";
 import { jobEnded } from "../../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../trade/orders/lifecycle.ts";
 import { markAdded } from "../../warnings/events.ts";

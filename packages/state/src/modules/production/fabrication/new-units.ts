@@ -1,5 +1,5 @@
 import { DAY, digestSchema, type Id, list, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
-import type { Context } from "../../../engine/module.ts";
+import type { Context } from "@touchmark/engine";
 import { EMPTY_THREAD } from "../../../passports/digital-thread.ts";
 import { designVersions, nameToRecord } from "../../../records/designs.ts";
 import { type Job, passportOf } from "../../../records/fabrication.ts";

@@ -1,9 +1,7 @@
 /** J-4: the material, licence quota and royalties that units and batches use. */
 
 import { bytesToKey, type Id, Quantity } from "@touchmark/core";
-import { isSameId, requireActing } from "../../../engine/checks.ts";
-import { type Context, event } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
+import { isSameId, requireActing, type Context, event, check, refuse, acct, named } from "@touchmark/engine";
 import {
   designVersions,
   mayMakePart,
@@ -13,10 +11,8 @@ import {
   versionId,
 } from "../../../records/designs.ts";
 import { type Job, jobs, type LotQuantities } from "../../../records/fabrication.ts";
-import { acct } from "../../../records/identity.ts";
 import { licences } from "../../../records/licences.ts";
 import { orders } from "../../../records/orders.ts";
-import { named } from "../../../store/visibility.ts";
 import { feePaid } from "../../designs/kits/module.ts";
 import { USE_QUOTA_CODES, useQuota } from "../../designs/licences/module.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../../designs/royalty-split.ts";

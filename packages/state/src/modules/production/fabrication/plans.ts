@@ -9,9 +9,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
-import type { Context } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
+import { isSameId, requireActing, requireDistinct, type Context, check, requireRole, requireVerified, addAmounts, holdFor, multiplyAmount } from "@touchmark/engine";
 import { EMPTY_THREAD } from "../../../passports/digital-thread.ts";
 import {
   designVersions,
@@ -40,9 +38,7 @@ import {
 } from "../../designs/licences/module.ts";
 import { royaltyPerUnit } from "../../designs/royalty-split.ts";
 import { requireAvailableVersion } from "../../designs/versions.ts";
-import { requireRole, requireVerified } from "../../identity/guards.ts";
 import { reserveLot } from "../../lot-lifecycle/stock.ts";
-import { addAmounts, holdFor, multiplyAmount } from "../../payments/money.ts";
 import { jobOpened } from "../../trade/orders/hooks.ts";
 import { type BillUse, requireLotsInBill } from "./mass-balance.ts";
 

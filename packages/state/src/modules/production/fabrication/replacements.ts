@@ -1,7 +1,6 @@
 /** CO-10: which lots can replace an input in an amendment. */
 import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
-import type { Context } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
+import { type Context, check, refuse } from "@touchmark/engine";
 import { certificates } from "../../../records/certificates.ts";
 import type { LotQuantities } from "../../../records/fabrication.ts";
 import { lots } from "../../../records/materials.ts";

@@ -1,13 +1,9 @@
 /** CO-3 to CO-6: reverses a batch that no machine signed, and returns its inputs. */
 
 import { boolean, bytesToKey, type Id, Quantity } from "@touchmark/core";
-import { requireActing, requireDistinct } from "../../../engine/checks.ts";
-import { hook } from "../../../engine/hooks.ts";
-import { type Context, event, operation } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
+import { requireActing, requireDistinct, hook, type Context, event, operation, check, refuse, acct, named } from "@touchmark/engine";
 import { designVersions } from "../../../records/designs.ts";
 import { type Job, jobs, type LotQuantities, lotQuantities } from "../../../records/fabrication.ts";
-import { acct } from "../../../records/identity.ts";
 import {
   batchDetails,
   batches,
@@ -21,7 +17,6 @@ import {
   portionFields,
   shareOfInput,
 } from "../../../records/materials.ts";
-import { named } from "../../../store/visibility.ts";
 import { changeJob, withConsumption } from "../../job-lifecycle/transitions.ts";
 import {
   authorOf,

@@ -9,11 +9,8 @@ import {
   trailing,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { type Context, event, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
+import { type Context, event, operation, check, countSchema, acct, named } from "@touchmark/engine";
 import { designVersions, partMappings } from "../../../records/designs.ts";
-import { countSchema } from "../../../records/fields.ts";
-import { acct } from "../../../records/identity.ts";
 import {
   batches,
   batchNumber,
@@ -30,7 +27,6 @@ import {
 } from "../../../records/materials.ts";
 import { deliveredLots } from "../../../records/partners.ts";
 import { failedSplits } from "../../../records/recalls.ts";
-import { named } from "../../../store/visibility.ts";
 import { inheritDeviation } from "../../bills/strict-output.ts";
 import {
   authorOf,

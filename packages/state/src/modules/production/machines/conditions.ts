@@ -1,15 +1,6 @@
 /** I-15: a machine reports its own warnings and faults to its owner. */
 import { idSchema, must } from "@touchmark/core";
-import { fromNow } from "../../../engine/checks.ts";
-import { event, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
-import {
-  acct,
-  conditionFields,
-  MACHINE_CONDITIONS_MAX,
-  machineConditions,
-} from "../../../records/identity.ts";
-import { named } from "../../../store/visibility.ts";
+import { fromNow, event, operation, check, acct, conditionFields, MACHINE_CONDITIONS_MAX, machineConditions, named } from "@touchmark/engine";
 
 const conditionReported = event(
   "machine.conditionReported",

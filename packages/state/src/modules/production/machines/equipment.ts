@@ -4,22 +4,8 @@
  */
 
 import { digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
-import { requireActing, requireWithin } from "../../../engine/checks.ts";
-import { event, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
-import { choice } from "../../../records/fields.ts";
-import {
-  acct,
-  MACHINE_KINDS,
-  machineSerials,
-  machines,
-  participants,
-  publicKey,
-} from "../../../records/identity.ts";
-import { staffOf } from "../../../records/staff.ts";
+import { requireActing, requireWithin, event, operation, check, choice, acct, MACHINE_KINDS, machineSerials, machines, participants, publicKey, staffOf, closeObject, openObject, requireIndependent, requireVerified, claimKey, proofSchema } from "@touchmark/engine";
 import { requireAccredited } from "../../certification/offices.ts";
-import { closeObject, openObject, requireIndependent, requireVerified } from "../../identity/guards.ts";
-import { claimKey, proofSchema } from "../../identity/key-registry.ts";
 import { requireIdle, requireOwnMachine } from "../../job-lifecycle/machines.ts";
 import { recordFormerOwner } from "../../ownership/former-owners.ts";
 

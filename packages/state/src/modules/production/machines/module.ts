@@ -1,4 +1,4 @@
-import type { Module } from "../../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import { reportCondition } from "./conditions.ts";
 import * as equipment from "./equipment.ts";
 

@@ -13,9 +13,7 @@ import {
   optional,
   Quantity,
 } from "@touchmark/core";
-import { distinctIds, isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
-import { type Context, event, type Module, operation } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
+import { distinctIds, isSameId, requireActing, requireDistinct, type Context, event, type Module, operation, check, refuse, BPS, acct, either, named, readersOf, closeObject, requireRole } from "@touchmark/engine";
 import {
   className,
   type Programme,
@@ -23,8 +21,6 @@ import {
   programmes,
   unitName,
 } from "../../../records/certification.ts";
-import { BPS } from "../../../records/fields.ts";
-import { acct } from "../../../records/identity.ts";
 import {
   CERTIFICATES_MAX,
   type Lot,
@@ -38,7 +34,6 @@ import {
 } from "../../../records/materials.ts";
 import { lotBlocks } from "../../../records/recalls.ts";
 import type { MaterialQuantity } from "../../../records/remanufacture.ts";
-import { either, named, readersOf } from "../../../store/visibility.ts";
 import { requireOverseer } from "../../certification/guards.ts";
 import {
   CAPACITY_CODES,
@@ -46,7 +41,6 @@ import {
   requireGoodStanding,
   returnCapacity,
 } from "../../certification/programmes.ts";
-import { closeObject, requireRole } from "../../identity/guards.ts";
 import { endBlock } from "../../lot-lifecycle/blocks.ts";
 import { putLot } from "../../lot-lifecycle/lot-writer.ts";
 import { movePieces, requireFewRanges } from "../../lot-lifecycle/pieces.ts";

@@ -1,12 +1,9 @@
 /** Who may work on a unit: the owner's authorisation (MT-9) and the design's certificate (MT-10). */
 import { equalBytes, type Id } from "@touchmark/core";
-import { isSameId } from "../../../engine/checks.ts";
-import type { Context } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
+import { isSameId, type Context, check, requireVerified } from "@touchmark/engine";
 import { servicePlanOf } from "../../../records/meters.ts";
 import { holdersOf, isServicer, type Unit, units } from "../../../records/units.ts";
 import { ownMachineCertificate } from "../../certification/standing.ts";
-import { requireVerified } from "../../identity/guards.ts";
 import { isHandedOver } from "../../unit-lifecycle/delivery.ts";
 import { isEndOfLife } from "../../unit-lifecycle/transitions.ts";
 

@@ -1,10 +1,7 @@
 /** Meter devices: binding (MT-2), signed readings (MT-3) and certified totals (MT-4). */
 
 import { Duration, digestSchema, durationBetween, type Id, must } from "@touchmark/core";
-import { isSameId, requireDistinct, requireWithin } from "../../../engine/checks.ts";
-import { type Context, operation } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
-import { keys, publicKey } from "../../../records/identity.ts";
+import { isSameId, requireDistinct, requireWithin, type Context, operation, check, refuse, keys, publicKey, requireIndependent, requireRole } from "@touchmark/engine";
 import {
   deviceOwners,
   faultsOf,
@@ -21,7 +18,6 @@ import {
 } from "../../../records/meters.ts";
 import { holdersOf, installedParts, type Unit, unitId, units } from "../../../records/units.ts";
 import { requireAppointed } from "../../certification/assessors.ts";
-import { requireIndependent, requireRole } from "../../identity/guards.ts";
 import { isFrozen } from "../../unit-lifecycle/delivery.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { leaseOf } from "../../unit-lifecycle/lease.ts";

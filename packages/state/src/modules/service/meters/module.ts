@@ -1,12 +1,9 @@
 /** Service plans, authorisations, service records and damage reports. See docs/spec/modules/meters.md. */
 import { boolean, digestSchema, equalBytes, type Id, Nanos, type TupleOf } from "@touchmark/core";
-import { isSameId, requireActing, requireDistinct, requireWithin } from "../../../engine/checks.ts";
-import { type Context, event, type Module, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
+import { isSameId, requireActing, requireDistinct, requireWithin, type Context, event, type Module, operation, check, acct, requireVerified } from "@touchmark/engine";
 import { standards } from "../../../records/certification.ts";
 import { designs, designVersions, versionId, versionParties } from "../../../records/designs.ts";
 import { contentDigestOf, files } from "../../../records/files.ts";
-import { acct } from "../../../records/identity.ts";
 import {
   inspectionReason,
   meterStateOf,
@@ -25,7 +22,6 @@ import {
   units,
 } from "../../../records/units.ts";
 import { requireNotOffered } from "../../designs/versions.ts";
-import { requireVerified } from "../../identity/guards.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import {
   damageReported,

@@ -1,5 +1,5 @@
 import { binary, type Digest, encode, Nanos, SIGNATURE_BYTES, type TupleOf, tuple } from "@touchmark/core";
-import { type ChainHasher, chainDigest } from "../../../engine/module.ts";
+import { type ChainHasher, chainDigest } from "@touchmark/engine";
 import { meterValues } from "../../../records/meters.ts";
 import { unitId } from "../../../records/units.ts";
 

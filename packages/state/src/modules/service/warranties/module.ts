@@ -10,11 +10,7 @@
  */
 
 import { boolean, type Digest, digestSchema, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { fromNow, requireActing } from "../../../engine/checks.ts";
-import { type Context, type Module, operation, timer } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
-import { businessTime, postponeUntil } from "../../../engine/timers/outages.ts";
-import { countSchema } from "../../../records/fields.ts";
+import { fromNow, requireActing, type Context, type Module, operation, timer, check, refuse, businessTime, postponeUntil, countSchema, canArbitrate, closeObject, ESSENTIAL_OBJECTS, openObject, DEBIT_CODES, HOLDING_CODES, postHold, releaseHold, takeHold, transferred } from "@touchmark/engine";
 import { priceSchema } from "../../../records/materials.ts";
 import { holdersOf, unitId, units } from "../../../records/units.ts";
 import {
@@ -46,11 +42,7 @@ import {
   requireAnyArbiter,
   startDraw,
 } from "../../arbitration/draws.ts";
-import { canArbitrate } from "../../identity/arbiters.ts";
-import { closeObject, ESSENTIAL_OBJECTS, openObject } from "../../identity/guards.ts";
 import { payPrice } from "../../ownership/offers.ts";
-import { DEBIT_CODES, HOLDING_CODES, postHold, releaseHold, takeHold } from "../../payments/money.ts";
-import { transferred } from "../../payments/transfers.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import {
   claimAnswered,

@@ -1,14 +1,8 @@
 /** Reviews of makers. See docs/spec/modules/reviews.md. */
 import { type Digest, equalBytes, type Id, optional } from "@touchmark/core";
-import { isSameId, requireActing } from "../../../engine/checks.ts";
-import { type Context, chainDigest, event, type Module, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
-import { countSchema } from "../../../records/fields.ts";
+import { isSameId, requireActing, type Context, chainDigest, event, type Module, operation, check, countSchema, acct, participants, payerAccounts, requireIndependent } from "@touchmark/engine";
 import { fileId, files } from "../../../records/files.ts";
-import { acct, participants } from "../../../records/identity.ts";
 import { orderId, orders, type Terms } from "../../../records/orders.ts";
-import { payerAccounts } from "../../../records/payments.ts";
-import { requireIndependent } from "../../identity/guards.ts";
 import {
   NO_RATING,
   orderReviews,

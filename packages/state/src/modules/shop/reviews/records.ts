@@ -1,11 +1,8 @@
 /** Buyers' reviews of makers. The ledger holds the rating, and the text is a public file. */
 import { boolean, digestSchema, integer, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
-import { countSchema } from "../../../records/fields.ts";
+import { countSchema, acct, type Manifest, keyspace } from "@touchmark/engine";
 import { fileId } from "../../../records/files.ts";
-import { acct } from "../../../records/identity.ts";
-import type { Manifest } from "../../../records/manifest.ts";
 import { orderId, orderReaders } from "../../../records/orders.ts";
-import { keyspace } from "../../../store/keyspace.ts";
 
 export const STARS_MAX = 5;
 export const REVIEW_FILE_BYTES_MAX = 16 * 1_024;

@@ -1,9 +1,6 @@
 /** The rejection of a drawn arbiter. See docs/spec/modules/arbitration.md. */
 
-import { requireActing } from "../../../engine/checks.ts";
-import { event, type Module, operation } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
-import { acct } from "../../../records/identity.ts";
+import { requireActing, event, type Module, operation, check, refuse, acct } from "@touchmark/engine";
 import { bothSides, drawFields } from "../../arbitration/draws.ts";
 import { arbiterDraws, arbitrationCase } from "../../arbitration/records.ts";
 

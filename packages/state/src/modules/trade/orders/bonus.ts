@@ -1,10 +1,7 @@
 /** RW-8: the early-bid bonus of an order that came from an RFQ. It stays on hold until the order ends. */
 import { Amount, type Id } from "@touchmark/core";
-import { type Context, event } from "../../../engine/module.ts";
-import { acct } from "../../../records/identity.ts";
+import { type Context, event, acct, readersOf, moneyFields, postHold, releaseHold } from "@touchmark/engine";
 import { orderBonuses, orderId, orders, type Terms } from "../../../records/orders.ts";
-import { readersOf } from "../../../store/visibility.ts";
-import { moneyFields, postHold, releaseHold } from "../../payments/money.ts";
 import { shareOfDelivery } from "./terms.ts";
 
 export const bonusPaid = event(

@@ -1,13 +1,12 @@
 /** A-10, A-19: the timer of an accepted order. It does what `nextSteps` has announced. */
 
 import { type Amount, assert, type Id, must } from "@touchmark/core";
-import { type Context, timer } from "../../../engine/module.ts";
+import { type Context, timer, releaseHold } from "@touchmark/engine";
 import { orders } from "../../../records/orders.ts";
 import { deadlineExtended, extendDispute } from "../../arbitration/disputes.ts";
 import { releaseQuota } from "../../designs/licences/module.ts";
 import { granted } from "../../file-lifecycle/grants.ts";
 import { endJob } from "../../job-lifecycle/transitions.ts";
-import { releaseHold } from "../../payments/money.ts";
 import { disputeOf, passToBackup } from "./disputes.ts";
 import {
   CANCELLATION_EVENTS,

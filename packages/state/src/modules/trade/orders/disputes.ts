@@ -1,10 +1,7 @@
 /** A-7: a party asks an arbiter to replace an order's pending outcome. */
 
 import { bytesToKey, digestSchema, equalBytes, type Id, must } from "@touchmark/core";
-import { fromNow, isSameId } from "../../../engine/checks.ts";
-import { type Context, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
-import { postponeUntil } from "../../../engine/timers/outages.ts";
+import { fromNow, isSameId, type Context, operation, check, postponeUntil, addDependent, removeDependent } from "@touchmark/engine";
 import { attachments, fileDigests, hasFileGrant } from "../../../records/files.ts";
 import {
   currentArbiter,
@@ -21,7 +18,6 @@ import { type Dispute, drawBackup, requireArbiter } from "../../arbitration/disp
 import { shareVersion } from "../../designs/versions.ts";
 import { addDocument } from "../../file-lifecycle/order-documents.ts";
 import { revealPart } from "../../files/unlisted-parts.ts";
-import { addDependent, removeDependent } from "../../identity/guards.ts";
 import { factsOf } from "./facts.ts";
 import { changeOrder, disputed, reassigned, ruled, statusChanged } from "./lifecycle.ts";
 import { requireStep } from "./next-steps.ts";

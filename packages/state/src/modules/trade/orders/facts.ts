@@ -1,6 +1,6 @@
 /** N-872: the facts from the maker's private records that the arbiter of a late order needs. They change no payment. */
 import type { Id, Nanos } from "@touchmark/core";
-import type { Context } from "../../../engine/module.ts";
+import type { Context } from "@touchmark/engine";
 import { type SubOrder, subOrders } from "../../../records/bills.ts";
 import { partShares } from "../../../records/designs.ts";
 import { attachments, fileRequests, files, firstRequests, refundedRequests } from "../../../records/files.ts";

@@ -5,12 +5,9 @@
  */
 
 import { Amount, equalBytes, type Id } from "@touchmark/core";
-import { includesId, isSameId, withoutId } from "../../../engine/checks.ts";
-import type { Context } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
+import { includesId, isSameId, withoutId, type Context, check, refuse, type StateView } from "@touchmark/engine";
 import { jobs } from "../../../records/fabrication.ts";
 import { isOrderEnded, ORDER_JOBS_MAX, type Order, orderProposals, orders } from "../../../records/orders.ts";
-import type { StateView } from "../../../store/keyspace.ts";
 import { needsConsent } from "./financing.ts";
 import { changeOrder, replaceOrder, requireOrder, unplannedUnits } from "./lifecycle.ts";
 import { requireStep } from "./next-steps.ts";

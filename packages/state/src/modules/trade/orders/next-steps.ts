@@ -4,14 +4,9 @@
  */
 
 import { type Amount, equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { requireActing } from "../../../engine/checks.ts";
-import type { Context } from "../../../engine/module.ts";
-import { refuse } from "../../../engine/refusal.ts";
-import { participants } from "../../../records/identity.ts";
+import { requireActing, type Context, refuse, participants, type StateView, dismissalReason } from "@touchmark/engine";
 import { currentArbiter, financierOf, namedParties, type Order, orders } from "../../../records/orders.ts";
-import type { StateView } from "../../../store/keyspace.ts";
 import { canExtend } from "../../arbitration/disputes.ts";
-import { dismissalReason } from "../../identity/arbiters.ts";
 import { isAdvanceHidden } from "./financing.ts";
 import { requireOrder } from "./lifecycle.ts";
 import {

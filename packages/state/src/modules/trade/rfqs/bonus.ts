@@ -1,8 +1,7 @@
 /** RW-7: a bonus for early bids. Only the winner receives it, so a bid that is meant to lose earns nothing. */
 import { Amount, type Id, type Nanos } from "@touchmark/core";
-import type { Context } from "../../../engine/module.ts";
+import { type Context, moveHold, releaseHold } from "@touchmark/engine";
 import { orderBonuses } from "../../../records/orders.ts";
-import { moveHold, releaseHold } from "../../payments/money.ts";
 import type { Bid, Rfq, RfqBonus } from "../rfq-records.ts";
 
 /** The bonus for a bid whose price was fixed at this time. It falls linearly and is rounded down. */

@@ -1,11 +1,8 @@
 /** the criteria that a bidder must meet. They only read, so a node can also apply them outside a block. */
 import { equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import type { Context } from "../../../engine/module.ts";
+import { type Context, BPS, machines, type StateView } from "@touchmark/engine";
 import { certificates } from "../../../records/certificates.ts";
 import { programmes } from "../../../records/certification.ts";
-import { BPS } from "../../../records/fields.ts";
-import { machines } from "../../../records/identity.ts";
-import type { StateView } from "../../../store/keyspace.ts";
 import { certificateStatus, programmeStatus } from "../../certification/standing.ts";
 import { reputationOf } from "../../reputation/counters.ts";
 import type { BidResources, Eligibility } from "../rfq-records.ts";

@@ -19,19 +19,11 @@ import {
   Nanos,
   optional,
 } from "@touchmark/core";
-import { requireActing } from "../../../engine/checks.ts";
-import { type Context, event, operation, type TimerName, timer } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
-import { split } from "../../../engine/split.ts";
+import { requireActing, type Context, event, operation, type TimerName, timer, check, split, choice, currencyCode, acct, readersOf, closeObject, isImpartial, requireRole, fundAccount } from "@touchmark/engine";
 import { versionId } from "../../../records/designs.ts";
-import { choice, currencyCode } from "../../../records/fields.ts";
-import { acct } from "../../../records/identity.ts";
 import { licences } from "../../../records/licences.ts";
 import { orderId, type Terms } from "../../../records/orders.ts";
-import { readersOf } from "../../../store/visibility.ts";
 import { stoppingOwner } from "../../designs/licences/module.ts";
-import { closeObject, isImpartial, requireRole } from "../../identity/guards.ts";
-import { fundAccount } from "../../payments/money.ts";
 import { holdBalance, payFromHold, placed, refundHold, releaseParties } from "../orders/lifecycle.ts";
 import { openOrder } from "../orders/placement.ts";
 import { recordAward } from "../orders/sub-orders.ts";

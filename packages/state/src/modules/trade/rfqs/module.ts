@@ -17,25 +17,13 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { includesId, isSameId, requireActing } from "../../../engine/checks.ts";
-import {
-  type ChainHasher,
-  type Context,
-  chainDigest,
-  type Module,
-  operation,
-} from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
-import type { RefusalCode } from "../../../records/catalog.ts";
-import { acct, hasRole, participants, type Role } from "../../../records/identity.ts";
+import { includesId, isSameId, requireActing, type ChainHasher, type Context, chainDigest, type Module, operation, check, refuse, type RefusalCode, acct, hasRole, participants, type Role, isIndependent, openObject, requireRole, addAmounts, DEBIT_CODES, HOLDING_CODES, takeHold } from "@touchmark/engine";
 import { licences } from "../../../records/licences.ts";
 import { agreementSchema } from "../../../records/orders.ts";
 import { requireArbiterFee } from "../../arbitration/disputes.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
 import { shareVersion } from "../../designs/versions.ts";
-import { isIndependent, openObject, requireRole } from "../../identity/guards.ts";
 import { requireCreditworthy } from "../../invoice-lifecycle/transitions.ts";
-import { addAmounts, DEBIT_CODES, HOLDING_CODES, takeHold } from "../../payments/money.ts";
 import { retainParties } from "../orders/lifecycle.ts";
 import {
   checkDues,

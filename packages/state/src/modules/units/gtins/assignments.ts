@@ -1,9 +1,6 @@
 /** Assigning GTINs to units and lots (GT-5), and removing wrong assignments (GT-7). */
 import { type Id, list, tuple } from "@touchmark/core";
-import { includesId, requireActing } from "../../../engine/checks.ts";
-import { type Context, event, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
-import type { RefusalCode } from "../../../records/catalog.ts";
+import { includesId, requireActing, type Context, event, operation, check, type RefusalCode, acct, either, named, readersOf } from "@touchmark/engine";
 import { isListedId } from "../../../records/designs.ts";
 import { JOB_UNITS_MAX } from "../../../records/fabrication.ts";
 import {
@@ -20,10 +17,8 @@ import {
   PRODUCT_VERSIONS_MAX,
   unitGtins,
 } from "../../../records/gtins.ts";
-import { acct } from "../../../records/identity.ts";
 import { lotId, lotProducers, lots } from "../../../records/materials.ts";
 import { holdersOf, unitId, units } from "../../../records/units.ts";
-import { either, named, readersOf } from "../../../store/visibility.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { gtinAssigned, gtinRemoved } from "../../unit-lifecycle/events.ts";
 import { isEndOfLife } from "../../unit-lifecycle/transitions.ts";

@@ -1,4 +1,4 @@
-import type { Module } from "../../../engine/module.ts";
+import type { Module } from "@touchmark/engine";
 import { assignLot, assignUnits, unassignLot, unassignUnit } from "./assignments.ts";
 import { authorize, confirmPrefix, deauthorize, revokePrefix } from "./prefixes.ts";
 

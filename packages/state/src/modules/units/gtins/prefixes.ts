@@ -1,9 +1,6 @@
 /** The right to use a GTIN: company prefixes (GT-2, GT-3) and authorised manufacturers (GT-4). */
 import { bytesToKey, equalBytes } from "@touchmark/core";
-import { requireActing, requireDistinct } from "../../../engine/checks.ts";
-import { addToCounter } from "../../../engine/counter.ts";
-import { type Context, event, operation } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
+import { requireActing, requireDistinct, addToCounter, type Context, event, operation, check, refuse, acct, hasRole, participants, named, requireIndependent, requireNotClosed, requireRole, requireVerified } from "@touchmark/engine";
 import {
   type CompanyPrefix,
   companyPrefixes,
@@ -16,10 +13,7 @@ import {
   prefixesOfGtin,
   prefixSchema,
 } from "../../../records/gtins.ts";
-import { acct, hasRole, participants } from "../../../records/identity.ts";
 
-import { named } from "../../../store/visibility.ts";
-import { requireIndependent, requireNotClosed, requireRole, requireVerified } from "../../identity/guards.ts";
 
 const confirmationFields = { prefix: prefixSchema, holder: acct, predecessors: predecessorsSchema } as const;
 const prefixConfirmed = event(

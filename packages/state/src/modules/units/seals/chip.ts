@@ -18,9 +18,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { type ChainHasher, type Context, chainDigest } from "../../../engine/module.ts";
-import { refuse } from "../../../engine/refusal.ts";
-import { countSchema } from "../../../records/fields.ts";
+import { type ChainHasher, type Context, chainDigest, refuse, countSchema } from "@touchmark/engine";
 import type { Chip } from "../../../records/seals.ts";
 
 /** Raw, or DER as most P-256 chips return it. */

@@ -1,0 +1,53 @@
+import { decode, isRejection, type Result, reject } from "@touchmark/core";
+import {
+  type GenesisBody,
+  type GenesisCode,
+  type GenesisPorts,
+  genesisSchema,
+  genesisWrites,
+  type InitialState,
+  verifyGenesis,
+} from "../execution/genesis.ts";
+import { parameterNamesAt } from "../execution/limits/parameter-versions.ts";
+import type { Ledger } from "../execution/registry.ts";
+import { type Catalog, findParameterConflict, type ParameterValue } from "../records/catalog.ts";
+import { CHAIN_PARAMETERS, isParameterValue, parameterAt } from "../records/parameters.ts";
+import { findDomainDefect, optionalDomainsAt } from "./optional-domains.ts";
+
+function hasValidParameters(catalog: Catalog, body: GenesisBody): boolean {
+  const overrides = new Map(body.parameters.map((it) => [it.number, it.value.value]));
+  const isFast = overrides.get(CHAIN_PARAMETERS.fastPeriods.number) === 1;
+  const names = parameterNamesAt(catalog, body.ledgerVersion);
+  const areValid = body.parameters.every(({ number, value }) => {
+    const name = names.find((it) => catalog.parameter(it).number === number);
+    return (
+      name !== undefined &&
+      isParameterValue(parameterAt(catalog.parameter(name), body.ledgerVersion), value, isFast)
+    );
+  });
+  const conflict = findParameterConflict(catalog, (name) => {
+    const { number, defaultValue } = parameterAt(catalog.parameter(name), body.ledgerVersion);
+    // biome-ignore lint/nursery/noUnsafeTypeAssertion: a good value has its parameter's unit
+    return (overrides.get(number) ?? defaultValue) as ParameterValue<typeof name>;
+  });
+  return areValid && conflict === undefined;
+}
+
+/** L-20: validates an encoded genesis file and builds the initial state. */
+export function initialStateOf(
+  { catalog, registry }: Ledger,
+  ports: GenesisPorts,
+  bytes: Uint8Array,
+): Result<InitialState, GenesisCode> {
+  const genesis = decode(genesisSchema, bytes);
+  if (isRejection(genesis)) return reject("GENESIS_MALFORMED", { code: genesis.code });
+  const verified = verifyGenesis(ports, genesis);
+  if (isRejection(verified)) return verified;
+  if (!hasValidParameters(catalog, genesis.body)) return reject("GENESIS_PARAMETER");
+  const detail = findDomainDefect(
+    genesis.body.domains,
+    optionalDomainsAt(registry, genesis.body.ledgerVersion),
+  );
+  if (detail !== undefined) return reject("GENESIS_DOMAIN", { detail });
+  return { ...verified, writes: genesisWrites(catalog, ports, genesis.body, verified.digest) };
+}
