@@ -80,7 +80,7 @@ class SignatureCollector {
   constructor({ overlay, registry, chain }: RunnerDependencies) {
     const verify = (item: SignedItem): never => {
       this.signatures.push(item);
-      return refuse("PROOF_INVALID");
+      return refuse("NOT_PERMITTED");
     };
     this.context = new RunContext(overlay, registry, {
       ...chain,

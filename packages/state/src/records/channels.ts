@@ -291,13 +291,7 @@ export const channelsManifest = {
     STATE_PROOF_INVALID: [2005, "State proof does not match the certificate", "Fetch a new proof."],
     ANCHOR_NOT_NEW: [2006, "Block or validator set is already anchored", "Anchor a later one."],
     NOT_BRIDGED: [2007, "Currency is not bridged to the channel", "Use a currency in the channel's terms."],
-    BRIDGED_CURRENCY: [
-      2008,
-      "A bridged currency is issued only on the main chain",
-      "Deposit to the channel, or withdraw from it.",
-    ],
     POOL_EXCEEDED: [2009, "Amount exceeds the channel's pool", "Check the channel's pool."],
-    STILL_WAITING: [2010, "A waiting period has not ended", "Try again after the time in the error details."],
     NO_FORK: [2011, "Certificates do not conflict", "Submit two different results for one height."],
     PAYOUTS_INVALID: [
       2012,

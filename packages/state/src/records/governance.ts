@@ -424,5 +424,6 @@ export const governanceManifest = {
     MEMBER_TOO_NEW: [1013, "Verified after the proposal opened", "Vote on later proposals instead."],
     MAIN_CHAIN_ONLY: [2000, "Operation runs only on the main chain", "Send it to the main chain."],
     CHANNEL_ONLY: [2001, "Operation runs only in a channel", "Send it to a channel."],
+    STILL_WAITING: [2010, "A waiting period has not ended", "Try again after the time in the error details."],
   },
 } as const satisfies Manifest;

@@ -321,6 +321,11 @@ export const paymentsManifest = {
     WITHDRAWAL_TOO_SMALL: [2704, "Withdrawal is below the issuer's minimum", "Enter a larger amount."],
     TOO_MANY_WITHDRAWALS: [2705, "Too many withdrawals are open", "Wait until the bank has paid one."],
     CREDIT_NOT_APPROVED: [2706, "Bank credit exceeds the daily limit", "Ask the attestor to approve it."],
+    BRIDGED_CURRENCY: [
+      2008,
+      "A bridged currency is issued only on the main chain",
+      "Deposit to the channel, or withdraw from it.",
+    ],
   },
   staffAreas: {
     funds: { reads: ["balances", "accountCurrencies", "holds"] },

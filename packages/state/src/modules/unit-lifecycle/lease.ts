@@ -1,3 +1,4 @@
+import type { Id } from "@touchmark/core";
 import { hook } from "../../engine/hooks.ts";
 import type { Context } from "../../engine/module.ts";
 import type { Unit } from "../../records/units.ts";
