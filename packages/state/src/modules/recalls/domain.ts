@@ -5,7 +5,7 @@ import { recallsModule } from "./module.ts";
 export const recallsDomain = domain({
   name: "recalls",
   isOptional: false,
-  dependsOn: ["identity", "payments", "trade"],
+  dependsOn: ["certification", "identity", "payments", "trade"],
   modules: [recallsModule],
   manifests: [recallsManifest],
   parameters: {},
