@@ -20,6 +20,8 @@ interface ReachedCode {
   readonly via: readonly string[];
 }
 
+export const ENGINE_INDEX = "engine/src/index.ts";
+
 const DECLARING = ["function", "const", "let", "class"];
 const STARTING = [...DECLARING, "import", "export", "type", "interface"];
 
@@ -56,9 +58,13 @@ class Sources {
   readonly declarations = new Map<string, Declaration>();
   /** From `path#name` to the imported or re-exported `path#name`. A namespace has the name `*`. */
   private readonly aliases = new Map<string, string>();
+  /** The files that the engine's entry point exports in full. */
+  private readonly exportedFiles: string[] = [];
 
   constructor(tree: Tree) {
     for (const file of tree) for (const tokens of statementsOf(file)) this.add(file.path, tokens);
+    for (const [key, { path, name }] of this.declarations)
+      if (this.exportedFiles.includes(path)) this.aliases.set(`${ENGINE_INDEX}#${name}`, key);
   }
 
   private add(path: string, tokens: readonly Token[]): void {
@@ -68,10 +74,9 @@ class Sources {
       const name = first === "*" ? second : first;
       this.declarations.set(`${path}#${name}`, { path, name, tokens });
     } else if (words.at(-1) === "from") {
-      const source = posix.join(
-        posix.dirname(path),
-        tokens.findLast((it) => it.kind === "text")?.value ?? "",
-      );
+      const specifier = tokens.findLast((it) => it.kind === "text")?.value ?? "";
+      const source = specifier === "@touchmark/engine" ? ENGINE_INDEX : posix.join(posix.dirname(path), specifier);
+      if (path === ENGINE_INDEX && words.includes("*")) this.exportedFiles.push(source);
       for (const [i, word] of words.entries())
         this.aliases.set(`${path}#${word}`, `${source}#${words[i - 1] === "as" ? words[i - 2] : word}`);
     }

@@ -8,7 +8,7 @@ export { addToCounter } from "./execution/counter.ts";
 export { type CustomModule, customModule, findIncompatibility, isCustomModule } from "./execution/custom-module.ts";
 export { type AppliedBlock, BLOCK_TIMERS_MAX, type BlockInput, Engine, type EngineOptions, type SenderAdmission } from "./execution/engine.ts";
 export * from "./execution/genesis.ts";
-export { hook } from "./execution/hooks.ts";
+export { type Hook, hook } from "./execution/hooks.ts";
 export * from "./execution/ledger-header.ts";
 export { blocks } from "./execution/limits/block-ring.ts";
 export * from "./execution/limits/budgets.ts";

@@ -32,10 +32,11 @@ export { closeParticipant, executeRoleGrant, executeRoleWithdraw, participantRei
 export { currencyLicensed, currencyResumed, licenseCurrency, mint, resumeCurrency } from "./modules/payments/currency.ts";
 export { paymentsModule } from "./modules/payments/module.ts";
 export { requireHeld } from "./modules/payments/money.ts";
-export { post } from "./modules/payments/transfers.ts";
+export { post, transfer as transferOperation } from "./modules/payments/transfers.ts";
 export { CUSTOM_NUMBERS, type CustomRefusalCode } from "./records/custom.ts";
 export { ENGINE_KEYSPACES } from "./records/engine.ts";
 export { engineParameters } from "./records/parameter-definitions.ts";
 export { type HashSecret, KeyBytes, KeyCache, KeyTable, NO_SECRET } from "./store/key-table.ts";
 export { Overlay } from "./store/overlay.ts";
 export { UndoLog } from "./store/undo-log.ts";
+export type { Member as ValidatorMember } from "./execution/validators.ts";

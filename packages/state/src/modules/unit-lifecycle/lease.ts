@@ -1,3 +1,4 @@
+import type { Id } from "@touchmark/core";
 import { hook, type Context } from "@touchmark/engine";
 import type { Unit } from "../../records/units.ts";
 

@@ -1,14 +1,15 @@
 import { Amount, addNanos, DAY, Duration, equalBytes, type Id } from "@touchmark/core";
-import { chainSpace, type Member, readMembers, versionsOf, withdrawn, newOperatorDigest, type Action, type ActionKind, arbiterRoster, followerRoster, hasRole, type Participant, participants, ROLES, type Role, type StoredParameter, balances, currencies, holds, SINGLETON_KEY } from "@touchmark/engine";
+import { chainSpace, readMembers, versionsOf, withdrawn, newOperatorDigest, type Action, type ActionKind, arbiterRoster, followerRoster, hasRole, type Participant, participants, ROLES, type Role, type StoredParameter, balances, currencies, holds, SINGLETON_KEY } from "@touchmark/engine";
 import { registry } from "../../../src/modules/all.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../../src/records/all.ts";
 import { drawMemberAddition, drawMemberRemoval } from "../../modules/channels/walk-actions.ts";
 import { signerOfKey } from "../keys.ts";
 import type { World } from "../world.ts";
 import { pickRecall } from "./recalls.ts";
+import type { ValidatorMember } from "@touchmark/engine/internal";
 
 /** All validators, including those that are still joining. */
-export function members(world: World): readonly Member[] {
+export function members(world: World): readonly ValidatorMember[] {
   return readMembers(world.store.view);
 }
 

@@ -4,8 +4,8 @@
  */
 
 import { Amount, assert, Nanos, Quantity } from "@touchmark/core";
-import { Engine, type EngineOptions, releaseHold, transfer, memberVotes, openProposals, proposals, accountUsage, keys, NO_USAGE, participants, balances, currencies, holds, type Keyspace } from "@touchmark/engine";
-import { RecentTransactions, memberVote, openProposal, proposalExecutes, identityModule, rotateKey, closeParticipant, suspendParticipant, mint, paymentsModule, post, Overlay } from "@touchmark/engine/internal";
+import { Engine, type EngineOptions, releaseHold, memberVotes, openProposals, proposals, accountUsage, keys, NO_USAGE, participants, balances, currencies, holds, type Keyspace } from "@touchmark/engine";
+import { RecentTransactions, memberVote, openProposal, proposalExecutes, identityModule, rotateKey, closeParticipant, suspendParticipant, mint, paymentsModule, post, Overlay, transferOperation } from "@touchmark/engine/internal";
 import { grant as grantAccreditation } from "../../../src/modules/certification/accreditations.ts";
 import { amend, certify } from "../../../src/modules/certification/programmes.ts";
 import { register as registerDesign } from "../../../src/modules/designs/versions.ts";
@@ -271,10 +271,10 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
   // L-22: a frozen account can pay.
   [
     "payments-freeze",
-    withOperation(transfer, (ctx, fields) => {
+    withOperation(transferOperation, (ctx, fields) => {
       const at = { account: ctx.acting, currency: fields.currency };
       const frozen = ctx.get(balances, at)?.frozen;
-      transfer.run(
+      transferOperation.run(
         withAlteredReads(ctx, balances, (it) => ({ ...it, frozen: undefined })),
         fields,
       );
