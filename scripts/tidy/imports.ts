@@ -91,7 +91,13 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
 ]);
 
 /** Packages that run in browsers and in the simulator. They must not use Node APIs. */
-export const PURE_PACKAGES: ReadonlySet<string> = new Set(["core", "consensus", "simulator", "engine", "state"]);
+export const PURE_PACKAGES: ReadonlySet<string> = new Set([
+  "core",
+  "consensus",
+  "simulator",
+  "engine",
+  "state",
+]);
 /** Libraries with native code. Among the pure packages, only `core/native` may import them. */
 const NATIVE_LIBRARIES = /^(?:sodium-native|@chainsafe\/hashtree)(?:\/|$)/;
 

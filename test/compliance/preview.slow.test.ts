@@ -102,7 +102,13 @@ function readAcrossHeights({ store, olderStore }: Case) {
 }
 
 async function previewOf({ chainId, transaction, time }: Case, read: ReadEntries, now = time) {
-  const request = { ...transaction, ledger: manufacturingLedger, chain: { ...PORTS, chainId }, now, validFor: VALID_FOR };
+  const request = {
+    ...transaction,
+    ledger: manufacturingLedger,
+    chain: { ...PORTS, chainId },
+    now,
+    validFor: VALID_FOR,
+  };
   return (await previewByReading(read, request, [])).result;
 }
 

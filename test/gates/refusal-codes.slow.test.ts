@@ -7,7 +7,14 @@ import type { Tree } from "../../scripts/tidy/tree.ts";
 import { ENGINE_INDEX, reachedCodes } from "./refusal-codes.ts";
 
 const SOURCE = join(import.meta.dirname, "../../packages");
-const TREE: Tree = globSync([ENGINE_INDEX, "{engine,state}/src/{modules/**,records}/*.ts", "engine/src/execution/{checks,actor,timers/outages}.ts"], { cwd: SOURCE }).map((path) => ({ path, text: readFileSync(join(SOURCE, path), "utf8") }));
+const TREE: Tree = globSync(
+  [
+    ENGINE_INDEX,
+    "{engine,state}/src/{modules/**,records}/*.ts",
+    "engine/src/execution/{checks,actor,timers/outages}.ts",
+  ],
+  { cwd: SOURCE },
+).map((path) => ({ path, text: readFileSync(join(SOURCE, path), "utf8") }));
 
 /** Lower numbers belong to the engine: its checks before an operation, and the common codes. */
 const MODULE_CODES_FROM = 100;

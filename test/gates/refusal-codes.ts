@@ -75,7 +75,8 @@ class Sources {
       this.declarations.set(`${path}#${name}`, { path, name, tokens });
     } else if (words.at(-1) === "from") {
       const specifier = tokens.findLast((it) => it.kind === "text")?.value ?? "";
-      const source = specifier === "@touchmark/engine" ? ENGINE_INDEX : posix.join(posix.dirname(path), specifier);
+      const source =
+        specifier === "@touchmark/engine" ? ENGINE_INDEX : posix.join(posix.dirname(path), specifier);
       if (path === ENGINE_INDEX && words.includes("*")) this.exportedFiles.push(source);
       for (const [i, word] of words.entries())
         this.aliases.set(`${path}#${word}`, `${source}#${words[i - 1] === "as" ? words[i - 2] : word}`);

@@ -4,6 +4,17 @@
  * imported here must not import an operation.
  */
 
+import {
+  governanceManifest,
+  governanceParameters,
+  identityManifest,
+  identityParameters,
+  messagesManifest,
+  paymentsManifest,
+  paymentsParameters,
+  serversManifest,
+  staffManifest,
+} from "@touchmark/engine";
 import { arbitrationParameters } from "./modules/arbitration/parameters.ts";
 import { arbitrationManifest } from "./modules/arbitration/records.ts";
 import { certificationParameters } from "./modules/certification/parameters.ts";
@@ -34,7 +45,6 @@ import { deviationsManifest } from "./records/deviations.ts";
 import { fabricationManifest } from "./records/fabrication.ts";
 import { filesManifest } from "./records/files.ts";
 import { financeManifest, invoicesManifest } from "./records/finance.ts";
-import { governanceManifest, governanceParameters, identityManifest, messagesManifest, serversManifest, identityParameters, paymentsManifest, paymentsParameters, staffManifest } from "@touchmark/engine";
 import { gtinsManifest } from "./records/gtins.ts";
 import { kitsManifest } from "./records/kits.ts";
 import { licencesManifest } from "./records/licences.ts";

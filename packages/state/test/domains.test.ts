@@ -1,7 +1,7 @@
-import { expect, test } from "vitest";
-import { DOMAINS } from "../src/domains.ts";
 import type { Domain } from "@touchmark/engine";
 import { engineParameters } from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
+import { DOMAINS } from "../src/domains.ts";
 import { ALL_MANIFESTS } from "../src/manifests.ts";
 import { PARAMETER_NAMES } from "../src/records/all.ts";
 

@@ -1,7 +1,7 @@
 import { bytesToHex, integer, Writer } from "@touchmark/core";
+import { type HashSecret, KeyBytes, KeyCache, KeyTable } from "@touchmark/engine/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type HashSecret, KeyBytes, KeyCache, KeyTable } from "@touchmark/engine/internal";
 
 const key = integer(0, 1_000_000);
 /** Two keyspaces whose keys differ only in their prefix. */

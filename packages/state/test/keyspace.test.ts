@@ -1,6 +1,6 @@
 import { Height, idSchema, toId } from "@touchmark/core";
+import { assertUnique, createRegistry, keyOf, keyspace, storeKey } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { createRegistry, assertUnique, keyOf, keyspace, storeKey } from "@touchmark/engine";
 import { MODULES } from "../src/modules/all.ts";
 import * as purchasing from "../src/modules/purchasing/records.ts";
 import * as rfqs from "../src/modules/trade/rfq-records.ts";

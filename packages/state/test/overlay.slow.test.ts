@@ -1,8 +1,8 @@
 import { binary, bytesToHex, compareBytes, integer, tuple } from "@touchmark/core";
-import fc from "fast-check";
-import { expect, test, vi } from "vitest";
 import { type Keyspace, keyspace, MemoryStore, type Write } from "@touchmark/engine";
 import { Overlay } from "@touchmark/engine/internal";
+import fc from "fast-check";
+import { expect, test, vi } from "vitest";
 
 const value = tuple({ n: integer(0, 1_000) });
 const SPACES: readonly Keyspace<number, { readonly n: number }>[] = [

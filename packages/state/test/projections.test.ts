@@ -1,8 +1,8 @@
 import { bytesToHex, integer, tuple } from "@touchmark/core";
+import { keyspace, MemoryStore, withProjection } from "@touchmark/engine";
+import { Overlay } from "@touchmark/engine/internal";
 import { expect, test, vi } from "vitest";
 import { publicJobs, publicLots, publicSeals, unitDetails } from "../src/records/all.ts";
-import { keyspace, withProjection, MemoryStore } from "@touchmark/engine";
-import { Overlay } from "@touchmark/engine/internal";
 import { FabricationFixture } from "./modules/fabrication/fabrication-fixture.ts";
 import { SealFixture } from "./modules/seals/seal-fixture.ts";
 

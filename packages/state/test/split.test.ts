@@ -1,7 +1,7 @@
 import { Amount } from "@touchmark/core";
+import { split } from "@touchmark/engine";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { split } from "@touchmark/engine";
 
 function amounts(amount: number, ...weights: readonly number[]): readonly number[] {
   return split(

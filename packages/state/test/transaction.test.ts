@@ -9,9 +9,21 @@ import {
   SIGNATURE_BYTES,
   toId,
 } from "@touchmark/core";
+import {
+  decodeTransaction,
+  envelopeSchema,
+  OPS_MAX,
+  senderOf,
+  signedItemOf,
+  signTransaction,
+  TRANSACTION_BYTES_MAX,
+  type TransactionCode,
+  toMetadata,
+  transactionPrefix,
+  validUntilOf,
+} from "@touchmark/engine";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { decodeTransaction, envelopeSchema, OPS_MAX, senderOf, signedItemOf, signTransaction, TRANSACTION_BYTES_MAX, type TransactionCode, toMetadata, transactionPrefix, validUntilOf } from "@touchmark/engine";
 import { registry } from "../src/modules/all.ts";
 import { keyOf, signerOf } from "./support/parties.ts";
 

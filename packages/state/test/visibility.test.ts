@@ -1,8 +1,8 @@
 import { Amount, must, type Shape } from "@touchmark/core";
+import { allows, listAudienceOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { manufacturingLedger, registry } from "../src/modules/all.ts";
 import { catalog } from "../src/records/all.ts";
-import { allows, listAudienceOf } from "@touchmark/engine";
 import { REVIEWED_DOMAINS } from "./reviewed/domains.ts";
 import { Ledger } from "./support/ledger.ts";
 import { SAMPLES } from "./wire/samples/all.ts";

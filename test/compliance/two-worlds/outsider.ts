@@ -20,7 +20,16 @@ import {
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { loadRoutes } from "@touchmark/services";
-import { catalog, decodeStored, manufacturingLedger, PIECE_SECRET_BYTES, pieceSecret, pieceSeeds, storeKey, tokenToText } from "@touchmark/state";
+import {
+  catalog,
+  decodeStored,
+  manufacturingLedger,
+  PIECE_SECRET_BYTES,
+  pieceSecret,
+  pieceSeeds,
+  storeKey,
+  tokenToText,
+} from "@touchmark/state";
 import { previewByReading, type ReadEntries } from "@touchmark/tasks/internal";
 import { ANONYMOUS, clientOf } from "../../../packages/services/test/api/handlers.ts";
 import { txidOf } from "../../../packages/services/test/api/node.ts";
@@ -274,7 +283,13 @@ export class Outsider {
         height,
       }));
     };
-    const request = { ledger: manufacturingLedger, chain: start.chain, for: undefined, now, validFor: DEFAULT_VALIDITY };
+    const request = {
+      ledger: manufacturingLedger,
+      chain: start.chain,
+      for: undefined,
+      now,
+      validFor: DEFAULT_VALIDITY,
+    };
     for (const { by, line, ops } of this.probes) {
       const { result } = await previewByReading(read, { ...request, sender: keyOf(by), ops }, []);
       this.answers.set(`${PREVIEWS} of line ${line}`, result);

@@ -1,5 +1,5 @@
+import { createLedger, type Ledger, type OpOf, type Registry } from "@touchmark/engine";
 import { DOMAINS } from "../domains.ts";
-import { type Ledger, type Registry, createLedger, type OpOf } from "@touchmark/engine";
 import { catalog } from "../records/all.ts";
 
 type BuiltInModule = (typeof DOMAINS)[number]["modules"][number];

@@ -1,6 +1,7 @@
 /** Which domain declares a name, so that user interfaces can omit what a network does not run. */
-import { DOMAINS } from "../domains.ts";
+
 import type { Domain } from "@touchmark/engine";
+import { DOMAINS } from "../domains.ts";
 import { isDomainEnabled } from "./optional-domains.ts";
 
 const NAMES = {

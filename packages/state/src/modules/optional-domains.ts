@@ -1,6 +1,7 @@
 /** L-60: the domains that a network may leave out. */
-import { DOMAINS } from "../domains.ts";
+
 import type { Domain } from "@touchmark/engine";
+import { DOMAINS } from "../domains.ts";
 
 export const OPTIONAL_DOMAINS: readonly Domain[] = DOMAINS.filter((it) => it.isOptional);
 export const OPTIONAL_DOMAIN_NAMES: readonly string[] = OPTIONAL_DOMAINS.map((it) => it.name);

@@ -1,6 +1,19 @@
 /** N-516: what a network lacks for trade. The founders check their genesis, and `doctor` the current state. */
 import { boolean, type Id, type Nanos, text, tuple, type ValueOf } from "@touchmark/core";
-import { channelLink, choice, arbiterRoster, hasRole, participants, type Role, servers, type Currency, SINGLETON_KEY, type StateView, isImpartial, isIndependent } from "@touchmark/engine";
+import {
+  arbiterRoster,
+  type Currency,
+  channelLink,
+  choice,
+  hasRole,
+  isImpartial,
+  isIndependent,
+  participants,
+  type Role,
+  SINGLETON_KEY,
+  type StateView,
+  servers,
+} from "@touchmark/engine";
 
 const MESSAGE_BYTES_MAX = 8_192;
 

@@ -1,7 +1,16 @@
 /** Answers questions about rights from the declarations of the ledger's operations and manifests. */
 import { valueAt } from "@touchmark/core";
+import {
+  AUDIT_READS,
+  type AuditArea,
+  type Rights,
+  type RoleRights,
+  STAFF_READS,
+  type StaffArea,
+  type StaffRole,
+  staffAccess,
+} from "@touchmark/engine";
 import { catalog, derived } from "../records/all.ts";
-import { type Rights, staffAccess, AUDIT_READS, type AuditArea, type RoleRights, STAFF_READS, type StaffArea, type StaffRole } from "@touchmark/engine";
 import { registry } from "./all.ts";
 
 /** Whether any of the roles may send the operation, alone or with an approval. */

@@ -1,7 +1,14 @@
 /** Exports the records that domains share, and builds the catalog of the manufacturing ledger. */
 
+import {
+  type Catalog,
+  CHAIN_PARAMETERS,
+  createCatalog,
+  type Parameter,
+  type ParameterName,
+  perCatalog,
+} from "@touchmark/engine";
 import { ALL_CONSTRAINTS, ALL_MANIFESTS, ALL_PARAMETERS } from "../manifests.ts";
-import { type Catalog, createCatalog, type ParameterName, perCatalog, type Parameter, CHAIN_PARAMETERS } from "@touchmark/engine";
 
 export * from "./bills.ts";
 export * from "./certificates.ts";

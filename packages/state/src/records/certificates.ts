@@ -1,5 +1,13 @@
 /** Certificates. Their readers depend on designs, lots and units, whose records import certification.ts. */
-import { keyspace, type Member, type StateView, canRead, isAmong, entity, type Manifest } from "@touchmark/engine";
+import {
+  canRead,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  type Member,
+  type StateView,
+} from "@touchmark/engine";
 import { type CertificateSubject, certificateId, certificateSchema, standards } from "./certification.ts";
 import { designVersions, isListedId } from "./designs.ts";
 import { kits } from "./kits.ts";

@@ -20,7 +20,34 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, type Member, type Parties, SINGLETON_KEY, isAmong, CHANNEL_ACCOUNTS_MAX, CHANNEL_CURRENCIES_MAX, channelId, channelLink, channelTermsFields, VALIDATORS_MAX, chainName, choice, countSchema, currencyCode, encryptionKeySchema, measureSchema, QUORUM_RULE, acct, publicKey, ROLES, roleSchema, type ActionOf, actionFormat, entity, type Manifest } from "@touchmark/engine";
+import {
+  type ActionOf,
+  acct,
+  actionFormat,
+  CHANNEL_ACCOUNTS_MAX,
+  CHANNEL_CURRENCIES_MAX,
+  chainName,
+  channelId,
+  channelLink,
+  channelTermsFields,
+  choice,
+  countSchema,
+  currencyCode,
+  encryptionKeySchema,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  type Member,
+  measureSchema,
+  type Parties,
+  publicKey,
+  QUORUM_RULE,
+  ROLES,
+  roleSchema,
+  SINGLETON_KEY,
+  VALIDATORS_MAX,
+} from "@touchmark/engine";
 import { fileId } from "./files.ts";
 
 export const disclosureId = idSchema("dscl");

@@ -25,7 +25,27 @@ import {
   variant,
   where,
 } from "@touchmark/core";
-import { type Audience, type Entry, type Keyspace, keyspace, type Member, type Parties, type StateView, isAmong, keyParties, BPS, choice, countSchema, currencyCode, measureSchema, acct, hasRole, participants, entity, type Manifest } from "@touchmark/engine";
+import {
+  type Audience,
+  acct,
+  BPS,
+  choice,
+  countSchema,
+  currencyCode,
+  type Entry,
+  entity,
+  hasRole,
+  isAmong,
+  type Keyspace,
+  keyParties,
+  keyspace,
+  type Manifest,
+  type Member,
+  measureSchema,
+  type Parties,
+  participants,
+  type StateView,
+} from "@touchmark/engine";
 import { className, unitName } from "./certification.ts";
 import { PART_NAME_BYTES_MAX, priceSchema, recordedPartName } from "./materials.ts";
 

@@ -1,6 +1,6 @@
 /** Output that differs from its bill. See docs/spec/modules/deviations.md. */
 import { boolean, Nanos, Quantity, text, tuple } from "@touchmark/core";
-import { keyspace, isAmong, acct, type Manifest } from "@touchmark/engine";
+import { acct, isAmong, keyspace, type Manifest } from "@touchmark/engine";
 import { ownerOfVersion, versionId } from "./designs.ts";
 import { originOfOutput, outputKey } from "./fabrication.ts";
 import { CORRECTION_REASON_BYTES_MAX } from "./materials.ts";

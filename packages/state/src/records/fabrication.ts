@@ -16,7 +16,21 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { type Keyspace, keyspace, type StateView, withProjection, canRead, isAmong, recordParties, choice, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
+import {
+  acct,
+  canRead,
+  choice,
+  countSchema,
+  currencyCode,
+  entity,
+  isAmong,
+  type Keyspace,
+  keyspace,
+  type Manifest,
+  recordParties,
+  type StateView,
+  withProjection,
+} from "@touchmark/engine";
 import { certificateId, unitName } from "./certification.ts";
 import { isListedId, payoutTable, REQUIRED_STEPS_MAX, versionId } from "./designs.ts";
 import { batches, CERTIFICATES_MAX, inputFields, lotId, lotQuantity } from "./materials.ts";

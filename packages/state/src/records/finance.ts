@@ -18,7 +18,20 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, canRead, isAmong, keyParties, membersAnd, recordParties, choice, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
+import {
+  acct,
+  canRead,
+  choice,
+  countSchema,
+  currencyCode,
+  entity,
+  isAmong,
+  keyParties,
+  keyspace,
+  type Manifest,
+  membersAnd,
+  recordParties,
+} from "@touchmark/engine";
 import { bps, versionId } from "./designs.ts";
 
 export const invoiceId = idSchema("inv");

@@ -1,6 +1,14 @@
 /** GS1 identifiers: company prefixes, and the GTINs that units and lots carry under them. */
 import { equalBytes, integer, list, text, tuple, type ValueOf, where } from "@touchmark/core";
-import { keyspace, canRead, isAmong, keyParties, recordParties, acct, type Manifest } from "@touchmark/engine";
+import {
+  acct,
+  canRead,
+  isAmong,
+  keyParties,
+  keyspace,
+  type Manifest,
+  recordParties,
+} from "@touchmark/engine";
 import { versionId } from "./designs.ts";
 import { batches, lotId, lotProducers, lots } from "./materials.ts";
 import { isUnitParty, namingConsents, unitId } from "./units.ts";

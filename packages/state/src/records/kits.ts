@@ -1,5 +1,15 @@
 import { Amount, digestSchema, idSchema, Nanos, text, tuple, type ValueOf } from "@touchmark/core";
-import { keyspace, canRead, isAmong, choice, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
+import {
+  acct,
+  canRead,
+  choice,
+  countSchema,
+  currencyCode,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+} from "@touchmark/engine";
 import { designVersions, isVersionParty, sharedIfListed, versionId } from "./designs.ts";
 
 export const kitId = idSchema("kit");

@@ -10,7 +10,17 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, isAmong, recordParties, choice, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
+import {
+  acct,
+  choice,
+  countSchema,
+  currencyCode,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  recordParties,
+} from "@touchmark/engine";
 import { ownerOfVersion, versionId } from "./designs.ts";
 
 export const licenceId = idSchema("licn");

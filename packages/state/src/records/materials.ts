@@ -16,7 +16,19 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, withProjection, isAmong, keyParties, recordParties, choice, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
+import {
+  acct,
+  choice,
+  countSchema,
+  currencyCode,
+  entity,
+  isAmong,
+  keyParties,
+  keyspace,
+  type Manifest,
+  recordParties,
+  withProjection,
+} from "@touchmark/engine";
 import { certificateId, className, programmeId, unitName } from "./certification.ts";
 
 export const lotId = idSchema("lot");

@@ -18,7 +18,19 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, type StateView, isAmong, recordParties, choice, countSchema, measureSchema, acct, publicKey, entity, type Manifest } from "@touchmark/engine";
+import {
+  acct,
+  choice,
+  countSchema,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  measureSchema,
+  publicKey,
+  recordParties,
+  type StateView,
+} from "@touchmark/engine";
 import { certificateId, standardId } from "./certification.ts";
 import { versionId } from "./designs.ts";
 import {

@@ -12,7 +12,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, keyParties, countSchema, acct, publicKey, type Manifest } from "@touchmark/engine";
+import { acct, countSchema, keyParties, keyspace, type Manifest, publicKey } from "@touchmark/engine";
 import { unitName } from "./certification.ts";
 import { versionId } from "./designs.ts";
 import { releasedKey } from "./files.ts";

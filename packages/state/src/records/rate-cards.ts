@@ -13,7 +13,18 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, keyParties, membersAnd, choice, countryCode, countSchema, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
+import {
+  acct,
+  choice,
+  countryCode,
+  countSchema,
+  currencyCode,
+  entity,
+  keyParties,
+  keyspace,
+  type Manifest,
+  membersAnd,
+} from "@touchmark/engine";
 import { bps } from "./designs.ts";
 
 export const rateCardId = idSchema("card");

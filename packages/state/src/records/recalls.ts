@@ -16,7 +16,25 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { type Entry, keyspace, type Parties, SINGLETON_SCHEMA, canRead, isAmong, keyParties, recordParties, choice, countSchema, currencyCode, URGENT_RULE, acct, type ActionOf, actionFormat, entity, type Manifest } from "@touchmark/engine";
+import {
+  type ActionOf,
+  acct,
+  actionFormat,
+  canRead,
+  choice,
+  countSchema,
+  currencyCode,
+  type Entry,
+  entity,
+  isAmong,
+  keyParties,
+  keyspace,
+  type Manifest,
+  type Parties,
+  recordParties,
+  SINGLETON_SCHEMA,
+  URGENT_RULE,
+} from "@touchmark/engine";
 import { versionId } from "./designs.ts";
 import { jobId, jobs } from "./fabrication.ts";
 import { lotId, portionFields } from "./materials.ts";

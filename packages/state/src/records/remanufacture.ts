@@ -11,7 +11,18 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, canRead, isAmong, recordParties, BPS, choice, currencyCode, acct, entity, type Manifest } from "@touchmark/engine";
+import {
+  acct,
+  BPS,
+  canRead,
+  choice,
+  currencyCode,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  recordParties,
+} from "@touchmark/engine";
 import { className, unitName } from "./certification.ts";
 import { designId, VERSION_MATERIALS_MAX } from "./designs.ts";
 import { passportReaders, unitId, units } from "./units.ts";

@@ -1,6 +1,14 @@
 /** What others have experienced with a participant: the outcomes of its orders. */
 import { boolean, digestSchema, tuple, type ValueOf } from "@touchmark/core";
-import { keyspace, keyParties, membersAnd, choice, countSchema, acct, type Manifest } from "@touchmark/engine";
+import {
+  acct,
+  choice,
+  countSchema,
+  keyParties,
+  keyspace,
+  type Manifest,
+  membersAnd,
+} from "@touchmark/engine";
 
 const sideSchema = choice(["maker", "buyer"]);
 export type Side = ValueOf<typeof sideSchema>;

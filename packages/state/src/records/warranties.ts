@@ -12,7 +12,17 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, isAmong, keyParties, recordParties, choice, countSchema, acct, entity, type Manifest } from "@touchmark/engine";
+import {
+  acct,
+  choice,
+  countSchema,
+  entity,
+  isAmong,
+  keyParties,
+  keyspace,
+  type Manifest,
+  recordParties,
+} from "@touchmark/engine";
 import { priceSchema } from "./materials.ts";
 import { passportReaders, unitId } from "./units.ts";
 

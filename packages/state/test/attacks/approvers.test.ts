@@ -1,6 +1,7 @@
 /** A clerk and an approver together try to take their company's goods, with Cy as their accomplice. */
+
+import type { GoodsEffectName, Named } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import type { Named, GoodsEffectName } from "@touchmark/engine";
 import { partLine } from "../../src/records/bills.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { Company } from "../modules/identity/staff-world.ts";

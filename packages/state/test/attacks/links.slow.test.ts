@@ -1,7 +1,7 @@
 /** Attacks that use a correction or a mixture to harm bought goods, to drop a warning or to multiply a claim. */
 import { DAY, type Id, must } from "@touchmark/core";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Named } from "@touchmark/engine";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { marksOf } from "../../src/modules/warnings/marks.ts";
 import { publicJobs } from "../../src/records/fabrication.ts";
 import { batchDetails, pieceLabels } from "../../src/records/materials.ts";

@@ -1,7 +1,7 @@
 /** Attacks that queue unpaid work, or that use up something which another company needs. */
 import { DAY, HOUR, type Id } from "@touchmark/core";
-import { beforeEach, describe, expect, test } from "vitest";
 import { budgetLevel, budgetUsage, companyBudgetOf, type Named, parameters } from "@touchmark/engine";
+import { beforeEach, describe, expect, test } from "vitest";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { QualityFixture } from "../modules/fabrication/quality-fixture.ts";

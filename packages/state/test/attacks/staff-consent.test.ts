@@ -1,7 +1,7 @@
 /** Staff and capped API keys try to give an accomplice a claim on their company's goods, or a key that can spoil them. */
 import { HOUR } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
 import type { Named, StaffRole } from "@touchmark/engine";
+import { describe, expect, test } from "vitest";
 import { Company } from "../modules/identity/staff-world.ts";
 import { hours, MeterFixture } from "../modules/meters/meter-fixture.ts";
 import { LOGGED, PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";

@@ -1,7 +1,7 @@
 /** Staff and capped API keys try to take or spoil their company's goods, with Cy as their accomplice. */
 import { DAY, type Digest, type Id, must } from "@touchmark/core";
+import type { GoodsEffectName, Named } from "@touchmark/engine";
 import { beforeEach, describe, expect, test } from "vitest";
-import type { Named, GoodsEffectName } from "@touchmark/engine";
 import { type BillLine, installedLine, partLine } from "../../src/records/bills.ts";
 import { lots } from "../../src/records/materials.ts";
 import { units } from "../../src/records/units.ts";

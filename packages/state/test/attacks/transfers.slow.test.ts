@@ -1,7 +1,7 @@
 /** Attempts to escape an assessor by a transfer, and to pass on a damaged unit unnoticed. */
 import { DAY, Duration, ID_BYTES, type Id, must, Nanos, toId } from "@touchmark/core";
+import { type Named, numberOfKey, previewOperations } from "@touchmark/engine";
 import { beforeEach, describe, expect, test } from "vitest";
-import { previewOperations, type Named, numberOfKey } from "@touchmark/engine";
 import { manufacturingLedger } from "../../src/modules/all.ts";
 import { acknowledgementOfUnit } from "../../src/modules/unit-lifecycle/unit-warnings.ts";
 import { type CertificateSubject, formerOwners, RAPID_OWNERS_MAX } from "../../src/records/certification.ts";

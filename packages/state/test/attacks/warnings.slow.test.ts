@@ -1,7 +1,7 @@
 /** Attempts to harm goods after selling them, to hide a warning, and to prevent a failure report. */
 import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Named } from "@touchmark/engine";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { marksOf } from "../../src/modules/warnings/marks.ts";
 import { batches, pieceLabels } from "../../src/records/materials.ts";
 import { qualitySources, type RecallSubject, recalls } from "../../src/records/recalls.ts";

@@ -1,6 +1,16 @@
 /** Makes the largest inputs of an operation from its format, so that a new list is measured without more code. */
 import { encode, isRejection, Nanos, type Shape, validate } from "@touchmark/core";
-import { type CertificateVerifier, type Chain, TRANSACTION_BYTES_MAX, VALIDATORS_MAX, BPS, accountUsage, decodeStored, numberOfKey, type Write } from "@touchmark/engine";
+import {
+  accountUsage,
+  BPS,
+  type CertificateVerifier,
+  type Chain,
+  decodeStored,
+  numberOfKey,
+  TRANSACTION_BYTES_MAX,
+  VALIDATORS_MAX,
+  type Write,
+} from "@touchmark/engine";
 import { registry } from "../../src/modules/all.ts";
 import { certify, validatorSetOf } from "../support/foreign-chain.ts";
 import { digestOf, keyOf } from "../support/parties.ts";

@@ -1,8 +1,8 @@
 import { encode, must } from "@touchmark/core";
 import { allEntries } from "@touchmark/engine/internal";
+import { catalog } from "../../src/records/all.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { envelope, type Sample } from "./trial.ts";
-import { catalog } from "../../src/records/all.ts";
 
 /** Keeps one sample of each operation. It prefers few operations, then a large input, then many events. */
 export class Recorder {

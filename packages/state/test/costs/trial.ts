@@ -1,11 +1,21 @@
 /** Runs one transaction any number of times on a copy of a ledger, for `pnpm bench costs`. */
 import { encode, Height, must, Nanos, toTxid } from "@touchmark/core";
-import { type BlockInput, Engine, type Chain, decodeTransaction, envelopeSchema, type Transaction, TreeCommitment, MemoryStore, type Write } from "@touchmark/engine";
+import {
+  type BlockInput,
+  type Chain,
+  decodeTransaction,
+  Engine,
+  envelopeSchema,
+  MemoryStore,
+  type Transaction,
+  TreeCommitment,
+  type Write,
+} from "@touchmark/engine";
 import { allEntries } from "@touchmark/engine/internal";
 import { manufacturingLedger, registry } from "../../src/modules/all.ts";
+import { catalog } from "../../src/records/all.ts";
 import { codeOf, lastCostOf } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
-import { catalog } from "../../src/records/all.ts";
 
 export const envelope = envelopeSchema(registry);
 

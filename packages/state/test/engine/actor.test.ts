@@ -1,6 +1,15 @@
 import { addNanos, Duration, type Id, must, type Nanos, SECOND, toId, valueAt } from "@touchmark/core";
+import {
+  delegations,
+  keys,
+  machines,
+  type Participant,
+  participants,
+  type Scope,
+  SUPPORTED_VERSION,
+  sessions,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { SUPPORTED_VERSION, delegations, keys, machines, type Participant, participants, type Scope, sessions } from "@touchmark/engine";
 import { registry } from "../../src/modules/all.ts";
 import { isDelegable } from "../support/delegable.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";

@@ -1,7 +1,7 @@
 import { decode, isRejection, MILLISECOND, MINUTE, must } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { recentList } from "@touchmark/engine/internal";
 import { parameters } from "@touchmark/engine";
+import { recentList } from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { later, rotation, sendOk, sessionGrant } from "../modules/identity/world.ts";
 import { change } from "../refusals/cases.ts";

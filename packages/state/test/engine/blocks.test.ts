@@ -12,9 +12,18 @@ import {
   u64ToBytes,
   utf8ToBytes,
 } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { blocks, receiptsRoot, withdrawn, isParameterValue, parameters, TIMESTAMP_TTL, SINGLETON_KEY, readAll } from "@touchmark/engine";
+import {
+  blocks,
+  isParameterValue,
+  parameters,
+  readAll,
+  receiptsRoot,
+  SINGLETON_KEY,
+  TIMESTAMP_TTL,
+  withdrawn,
+} from "@touchmark/engine";
 import { RING_BLOCKS } from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
 import { PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";

@@ -1,6 +1,14 @@
 import { DAY, HOUR, MILLISECOND, MINUTE, must, toId, valueAt } from "@touchmark/core";
+import {
+  accountUsage,
+  budgetUsage,
+  numberOfKey,
+  parameters,
+  raisedLimits,
+  SUPPORTED_VERSION,
+  stateUsage,
+} from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { budgetUsage, raisedLimits, stateUsage, SUPPORTED_VERSION, accountUsage, parameters, numberOfKey } from "@touchmark/engine";
 import { type Op, registry } from "../../src/modules/all.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { enact } from "../modules/governance/support.ts";

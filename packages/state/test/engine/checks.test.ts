@@ -1,6 +1,6 @@
 import { addNanos, Duration, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { recent, TIMESTAMP_TTL } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { codeOf, Ledger, type Sent } from "../support/ledger.ts";
 import { rings, toyRegistry } from "../support/toy.ts";

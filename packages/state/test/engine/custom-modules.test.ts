@@ -2,9 +2,20 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { encode, type Fields, isRejection, must, type Result } from "@touchmark/core";
+import {
+  diffStores,
+  holds,
+  MemoryStore,
+  type Named,
+  routeOf,
+  Snapshot,
+  SnapshotImport,
+  StateStore,
+  setCustomModules,
+  storeKey,
+} from "@touchmark/engine";
+import { CUSTOM_NUMBERS, versionOfNumber } from "@touchmark/engine/internal";
 import { afterEach, expect, onTestFinished, test } from "vitest";
-import { type Named, diffStores, StateStore, setCustomModules, routeOf, holds, Snapshot, SnapshotImport, storeKey, MemoryStore } from "@touchmark/engine";
-import { versionOfNumber, CUSTOM_NUMBERS } from "@touchmark/engine/internal";
 import * as tm from "../../src/module-api.ts";
 import { manufacturingLedger, registry } from "../../src/modules/all.ts";
 import { catalog } from "../../src/records/all.ts";

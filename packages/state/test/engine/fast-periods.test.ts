@@ -1,7 +1,7 @@
 import { DAY, Duration, SECOND } from "@touchmark/core";
+import type { Action, DurationName, ParameterName, StoredParameter } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { PARAMETER_NAMES, parameterOf } from "../../src/records/all.ts";
-import type { DurationName, ParameterName, Action, StoredParameter } from "@touchmark/engine";
 import { enact, open, ready, rotate } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 

@@ -1,6 +1,17 @@
 import { Amount, addNanos, DAY, type Id, must, Nanos } from "@touchmark/core";
+import {
+  balanceOf,
+  balances,
+  type Context,
+  holds,
+  parkedTimers,
+  parkingOf,
+  readAll,
+  refuse,
+  setCustomModules,
+  transferred,
+} from "@touchmark/engine";
 import { afterEach, expect, test, vi } from "vitest";
-import { type Context, refuse, parkedTimers, parkingOf, setCustomModules, balanceOf, transferred, balances, holds, readAll } from "@touchmark/engine";
 import * as tm from "../../src/module-api.ts";
 import { manufacturingLedger, type Op, registry } from "../../src/modules/all.ts";
 import { moneyViolations } from "../invariants/payments.ts";

@@ -1,7 +1,14 @@
 import { Duration, encode, equalBytes, isRejection, must, Nanos, portableHasher } from "@touchmark/core";
 import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import {
+  type GenesisBody,
+  genesisSchema,
+  initialStateOf,
+  MemoryStore,
+  participants,
+  readAll,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { type GenesisBody, genesisSchema, initialStateOf, participants, MemoryStore, readAll } from "@touchmark/engine";
 import { manufacturingLedger } from "../../src/modules/all.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
 import { digestOf, keyOf } from "../support/parties.ts";

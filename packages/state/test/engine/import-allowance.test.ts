@@ -1,7 +1,7 @@
 import { DAY, HOUR, MINUTE, Quantity } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { budgetLevel, budgetOf, limitOf, importAllowanceOf, parameters } from "@touchmark/engine";
+import { budgetLevel, budgetOf, importAllowanceOf, limitOf, parameters } from "@touchmark/engine";
 import { importGrants } from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
 import type { Op } from "../../src/modules/all.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { idIn } from "../modules/certification/world.ts";

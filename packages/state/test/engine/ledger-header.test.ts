@@ -1,7 +1,26 @@
 import { concatBytes, type Digest, must, portableHasher, u64ToBytes, ZERO_DIGEST } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import {
+  type AppendedLeaf,
+  appendLeaf,
+  EMPTY_RANGE,
+  headerDigest,
+  isInRange,
+  ledgerHead,
+  listRoot,
+  listSiblings,
+  mountainPath,
+  type Receipt,
+  rangeOfHead,
+  receiptDigest,
+  SINGLETON_KEY,
+  sliceRoot,
+  summarise,
+  toLedgerSecret,
+  txidsDigest,
+  ZERO_SECRET,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { headerDigest, ledgerHead, rangeOfHead, txidsDigest, type Receipt, receiptDigest, summarise, toLedgerSecret, ZERO_SECRET, listRoot, listSiblings, sliceRoot, type AppendedLeaf, appendLeaf, EMPTY_RANGE, isInRange, mountainPath, SINGLETON_KEY } from "@touchmark/engine";
 import { manufacturingLedger } from "../../src/modules/all.ts";
 import { catalog } from "../../src/records/all.ts";
 import { amount, fundedLedger } from "../support/money.ts";

@@ -1,7 +1,7 @@
 import { must, Nanos, portableVerifier, SECOND } from "@touchmark/core";
+import { parameters } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { PARAMETERS } from "../../src/records/all.ts";
-import { parameters } from "@touchmark/engine";
 import { TestChip } from "../modules/seals/chips.ts";
 import { SealFixture } from "../modules/seals/seal-fixture.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";

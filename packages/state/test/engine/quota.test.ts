@@ -1,7 +1,7 @@
 import { must, Nanos, Prng, SECOND, toId } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
-import { type Payer, QuotaUsage, NO_SECRET } from "@touchmark/engine/internal";
 import { QUOTA_PERIOD } from "@touchmark/engine";
+import { NO_SECRET, type Payer, QuotaUsage } from "@touchmark/engine/internal";
+import { describe, expect, test } from "vitest";
 
 const account = toId("acct", new Uint8Array(20));
 const START = Nanos.of(1_000n * SECOND);

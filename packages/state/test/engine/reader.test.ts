@@ -1,6 +1,6 @@
 import { DAY, isRejection, Nanos, toId } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { resolveReader } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import {
   code,
   createdId,

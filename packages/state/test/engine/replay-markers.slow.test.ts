@@ -1,6 +1,6 @@
 import { must, Nanos, Prng } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { ReplayMarkers, SEGMENT_MARKERS } from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
 
 const BLOCKS = 60;
 /** Enough markers to span several segments and to make the table grow. */

@@ -1,6 +1,6 @@
 import { bytesToHex, Prng, portableHasher } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { eventDigest, eventSalt, saltOf, ZERO_SECRET } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { SECRET } from "../support/genesis.ts";
 import { digestOf } from "../support/parties.ts";
 

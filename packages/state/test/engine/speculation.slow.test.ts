@@ -1,8 +1,21 @@
 import { Height, MINUTE, must, Nanos, Prng, SECOND, toId } from "@touchmark/core";
+import {
+  type AppliedBlock,
+  type BlockInput,
+  createRegistry,
+  type Named,
+  parameters as parameterSpace,
+} from "@touchmark/engine";
+import {
+  FatalError,
+  NO_SECRET,
+  QuotaUsage,
+  ReplayMarkers,
+  SEGMENT_MARKERS,
+  UndoLog,
+} from "@touchmark/engine/internal";
 import { afterEach, expect, test, vi } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
-import { type AppliedBlock, type BlockInput, createRegistry, type Named, parameters as parameterSpace } from "@touchmark/engine";
-import { FatalError, QuotaUsage, ReplayMarkers, SEGMENT_MARKERS, NO_SECRET, UndoLog } from "@touchmark/engine/internal";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { recordWalk } from "../replay/record-walk.ts";
 import { ROOT_PREFIX_BYTES, replayOf } from "../replay/recording.ts";

@@ -1,7 +1,28 @@
 import { addNanos, bytesToHex, Epoch, Height, must, Nanos } from "@touchmark/core";
+import {
+  MemoryStore,
+  Refusal,
+  SINGLETON_KEY,
+  TIMESTAMP_TTL,
+  validatorSet,
+  validators,
+} from "@touchmark/engine";
+import {
+  admitValidator,
+  advanceEpoch,
+  assignJoinerSlots,
+  JOINER_SLOTS,
+  joinersOf,
+  markReady,
+  maxChangesPerEpoch,
+  nextValidatorSet,
+  Overlay,
+  removeValidator,
+  suspendedOf,
+  suspendsAt,
+  suspendValidator,
+} from "@touchmark/engine/internal";
 import { expect, test } from "vitest";
-import { Refusal, validatorSet, validators, TIMESTAMP_TTL, SINGLETON_KEY, MemoryStore } from "@touchmark/engine";
-import { admitValidator, advanceEpoch, assignJoinerSlots, JOINER_SLOTS, joinersOf, markReady, maxChangesPerEpoch, nextValidatorSet, removeValidator, suspendedOf, suspendsAt, suspendValidator, Overlay } from "@touchmark/engine/internal";
 import { Ledger } from "../support/ledger.ts";
 import { keyOf } from "../support/parties.ts";
 

@@ -1,7 +1,21 @@
 import { AssertionFailed, added, integer, MINUTE, Nanos, text, tuple, versioned } from "@touchmark/core";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { type Context, event, type Operation, operation, timer, refuse, createRegistry, SUPPORTED_VERSION, count, duration, parameterAt, parameters, keyspace } from "@touchmark/engine";
+import {
+  type Context,
+  count,
+  createRegistry,
+  duration,
+  event,
+  keyspace,
+  type Operation,
+  operation,
+  parameterAt,
+  parameters,
+  refuse,
+  SUPPORTED_VERSION,
+  timer,
+} from "@touchmark/engine";
 import { versionOfNumber } from "@touchmark/engine/internal";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { registry as ledgerRegistry, MODULES } from "../../src/modules/all.ts";
 import { catalog, PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
 import { open } from "../modules/governance/support.ts";

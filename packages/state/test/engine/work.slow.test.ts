@@ -1,6 +1,6 @@
 import { MILLISECOND, MINUTE, toId } from "@touchmark/core";
+import { type Context, catchRefusal, parameters, participants } from "@touchmark/engine";
 import { afterEach, expect, test, vi } from "vitest";
-import { type Context, catchRefusal, participants, parameters } from "@touchmark/engine";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { JOB_UNITS_MAX } from "../../src/records/fabrication.ts";
 import { orders } from "../../src/records/orders.ts";

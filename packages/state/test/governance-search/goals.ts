@@ -1,9 +1,26 @@
 /** For each kind of proposal: an action, what the documentation promises for it, and how a user sees its effect. */
 
 import { DAY, equalBytes, HOUR, MINUTE, must } from "@touchmark/core";
-import { vi } from "vitest";
-import { includesId, raisedLimits, pauses, versionsOf, newOperatorDigest, enabledDomains, type Action, type ActionKind, arbiterRoster, followerRoster, hasRole, participants, parameters, currencies, holds, SINGLETON_KEY } from "@touchmark/engine";
+import {
+  type Action,
+  type ActionKind,
+  arbiterRoster,
+  currencies,
+  enabledDomains,
+  followerRoster,
+  hasRole,
+  holds,
+  includesId,
+  newOperatorDigest,
+  parameters,
+  participants,
+  pauses,
+  raisedLimits,
+  SINGLETON_KEY,
+  versionsOf,
+} from "@touchmark/engine";
 import { isWithdrawn } from "@touchmark/engine/internal";
+import { vi } from "vitest";
 import { OPTIONAL_DOMAIN_NAMES } from "../../src/modules/optional-domains.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { recalls } from "../../src/records/recalls.ts";

@@ -1,6 +1,6 @@
+import type { ActionKind } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
-import type { ActionKind } from "@touchmark/engine";
 import { GOALS } from "./goals.ts";
 import { GovernanceRun } from "./search.ts";
 

@@ -3,7 +3,14 @@
  * and that nothing else does. The oracle knows only who wanted what, and the promises in `goals.ts`.
  */
 import { DAY, encode, equalBytes, HOUR, MINUTE, must, Prng, SECOND } from "@touchmark/core";
-import { includesId, versionsOf, type Action, type ActionKind, actionSchema, proposals } from "@touchmark/engine";
+import {
+  type Action,
+  type ActionKind,
+  actionSchema,
+  includesId,
+  proposals,
+  versionsOf,
+} from "@touchmark/engine";
 import type { Op } from "../../src/modules/all.ts";
 import { currentSet, enact, recordOf, rotate, validatorKey } from "../modules/governance/support.ts";
 import { later } from "../modules/identity/world.ts";

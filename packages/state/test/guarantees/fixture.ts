@@ -1,6 +1,7 @@
 /** A simple sale, and the faults that the tests of the oracles plant in it. */
-import { expect, onTestFinished, vi } from "vitest";
+
 import { type Context, Refusal } from "@touchmark/engine";
+import { expect, onTestFinished, vi } from "vitest";
 import { registry } from "../../src/index.ts";
 import { check, replay } from "./episode.ts";
 import type { Scenario } from "./scenario.ts";

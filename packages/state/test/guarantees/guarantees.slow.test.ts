@@ -1,6 +1,6 @@
 import { Amount, Quantity, SECOND, toId } from "@touchmark/core";
+import { budgetOf, type Context, chargeBudget } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { budgetOf, chargeBudget, type Context } from "@touchmark/engine";
 import { balances, type Lot, lots } from "../../src/index.ts";
 import { RULINGS } from "./attacker.ts";
 import type { Deal } from "./deal.ts";

@@ -1,6 +1,6 @@
 /** What a company can see: its stock, passports, warnings, money and budgets. The oracles read no other records. */
 import { DAY, toId } from "@touchmark/core";
-import { budgetUsage, stateUsage, levelAt, viewOf } from "@touchmark/engine";
+import { budgetUsage, levelAt, stateUsage, viewOf } from "@touchmark/engine";
 import { importUsage } from "@touchmark/engine/internal";
 import * as records from "../../src/index.ts";
 import type { State } from "./state.ts";

@@ -1,5 +1,12 @@
 import { bytesToKey } from "@touchmark/core";
-import { decodeStored, type Keyspace, keyOf, numberOfKey, type StoredEntry, type Write } from "@touchmark/engine";
+import {
+  decodeStored,
+  type Keyspace,
+  keyOf,
+  numberOfKey,
+  type StoredEntry,
+  type Write,
+} from "@touchmark/engine";
 import { type Plain, toPlain } from "./values.ts";
 
 type Table = Map<string, StoredEntry & { decoded?: readonly [unknown, unknown] }>;

@@ -13,8 +13,8 @@ import {
   toTxid,
   validate,
 } from "@touchmark/core";
+import { type BlockInput, type Chain, Engine, type Named, type Receipt } from "@touchmark/engine";
 import { manufacturingLedger } from "@touchmark/state";
-import { type BlockInput, Engine, type Chain, type Receipt, type Named } from "@touchmark/engine";
 import { type EventName, type EventOf, registry } from "../../src/index.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 import { View } from "./observe.ts";

@@ -1,5 +1,6 @@
 /** Certification invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
+import { type Keyspace, machines, participants } from "@touchmark/engine";
 import { certificates } from "../../src/records/certificates.ts";
 import {
   accreditationHolders,
@@ -13,7 +14,6 @@ import {
   standards,
   usedCapacity,
 } from "../../src/records/certification.ts";
-import { machines, participants, type Keyspace } from "@touchmark/engine";
 import { lots } from "../../src/records/materials.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 

@@ -1,5 +1,6 @@
 /** State invariants of designs, kits and licences. */
 import { bytesToHex, bytesToKey, compareBytes, equalBytes, type Id } from "@touchmark/core";
+import { BPS, holds, type StateView } from "@touchmark/engine";
 import { isAvailable } from "../../src/modules/designs/versions.ts";
 import {
   contentDigests,
@@ -9,7 +10,6 @@ import {
   type Version,
   withheldRoyalties,
 } from "../../src/records/designs.ts";
-import { BPS, holds, type StateView } from "@touchmark/engine";
 import { kitSettings, kits, settingsAuthors } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";

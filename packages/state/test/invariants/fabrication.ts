@@ -1,9 +1,9 @@
 /** State invariants of jobs (J-1, J-4). */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
+import { holds, machines, openJobCounts } from "@touchmark/engine";
 import { royaltyPerUnit } from "../../src/modules/designs/royalty-split.ts";
 import { isJobOpen } from "../../src/modules/job-lifecycle/transitions.ts";
 import { type Job, jobs } from "../../src/records/fabrication.ts";
-import { machines, openJobCounts, holds } from "@touchmark/engine";
 import { licences } from "../../src/records/licences.ts";
 import { batchDetails, lots } from "../../src/records/materials.ts";
 import { offerSales, offers, orders } from "../../src/records/orders.ts";

@@ -1,5 +1,6 @@
 /** State invariants of files. */
 import { bytesToHex, equalBytes } from "@touchmark/core";
+import { holds, storageUsage } from "@touchmark/engine";
 import {
   attachments,
   ciphertexts,
@@ -18,7 +19,6 @@ import {
   machineStorageUsage,
   storedFiles,
 } from "../../src/records/files.ts";
-import { storageUsage, holds } from "@touchmark/engine";
 import { orders } from "../../src/records/orders.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 

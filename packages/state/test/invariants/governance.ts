@@ -1,6 +1,18 @@
 /** Governance invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
-import { includesId, readMembers, readValidatorSet, VALIDATORS_MAX, isVetoed, memberVotes, openProposalKey, openProposals, proposals, keys, participants } from "@touchmark/engine";
+import {
+  includesId,
+  isVetoed,
+  keys,
+  memberVotes,
+  openProposalKey,
+  openProposals,
+  participants,
+  proposals,
+  readMembers,
+  readValidatorSet,
+  VALIDATORS_MAX,
+} from "@touchmark/engine";
 import { JOINER_SLOTS, joinersOf, maxChangesPerEpoch, nextValidatorSet } from "@touchmark/engine/internal";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 

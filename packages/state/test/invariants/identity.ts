@@ -1,6 +1,25 @@
 /** Identity invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { includesId, type Registry, credentials, delegations, keys, machineSerials, machines, openJobCounts, type Participant, participants, sessions, usageOf, accountCurrencies, balances, countBalances, employers, managedAccounts, type StateView } from "@touchmark/engine";
+import {
+  accountCurrencies,
+  balances,
+  countBalances,
+  credentials,
+  delegations,
+  employers,
+  includesId,
+  keys,
+  machineSerials,
+  machines,
+  managedAccounts,
+  openJobCounts,
+  type Participant,
+  participants,
+  type Registry,
+  type StateView,
+  sessions,
+  usageOf,
+} from "@touchmark/engine";
 import { registry as ledger } from "../../src/modules/all.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 

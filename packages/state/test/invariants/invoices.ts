@@ -1,5 +1,6 @@
 /** State invariants of invoices and receivables (FI-4, FI-7 to FI-11). */
 import { bytesToHex, bytesToKey, equalBytes, type Id, must } from "@touchmark/core";
+import { holds, type StateView } from "@touchmark/engine";
 import {
   creditRecords,
   type Invoice,
@@ -7,7 +8,6 @@ import {
   type Receivable,
   receivables,
 } from "../../src/records/finance.ts";
-import { holds, type StateView } from "@touchmark/engine";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 function isOwed({ status }: Invoice): boolean {

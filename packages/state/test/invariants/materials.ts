@@ -1,8 +1,8 @@
 /** Lot invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, type Id, must } from "@touchmark/core";
+import { participants } from "@touchmark/engine";
 import { certificates } from "../../src/records/certificates.ts";
 import { programmes, usedCapacity } from "../../src/records/certification.ts";
-import { participants } from "@touchmark/engine";
 import { type Lot, lotProducers, lots } from "../../src/records/materials.ts";
 import { deliveredLots } from "../../src/records/partners.ts";
 import { failedSplits } from "../../src/records/recalls.ts";

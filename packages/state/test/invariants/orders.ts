@@ -1,6 +1,7 @@
 /** State invariants of offers and orders. */
 
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
+import { holds, type StateView } from "@touchmark/engine";
 import { designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { licences } from "../../src/records/licences.ts";
@@ -13,7 +14,6 @@ import {
   orderOutcomes,
   orders,
 } from "../../src/records/orders.ts";
-import { holds, type StateView } from "@touchmark/engine";
 import { units } from "../../src/records/units.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 

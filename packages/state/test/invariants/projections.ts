@@ -1,7 +1,7 @@
 /** L-36: every record's projection is stored and up to date. */
 import { bytesToHex, equalBytes } from "@touchmark/core";
-import { catalog } from "../../src/records/all.ts";
 import { projectedKey, storeKey } from "@touchmark/engine";
+import { catalog } from "../../src/records/all.ts";
 import { type Reader, readAll } from "./reader.ts";
 
 export function projectionViolations(reader: Reader): readonly string[] {

@@ -1,6 +1,6 @@
 /** State invariants of recalls (RC-2, RC-5, RC-8, RC-9). */
 import { bytesToHex, type Id, must, toId } from "@touchmark/core";
-import { isSameId, holds } from "@touchmark/engine";
+import { holds, isSameId } from "@touchmark/engine";
 import { hasReachedUnit } from "../../src/modules/unit-lifecycle/unit-warnings.ts";
 import {
   ISSUER_MARKS_MAX,

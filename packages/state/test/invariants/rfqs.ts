@@ -1,7 +1,7 @@
 /** State invariants of RFQs. */
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
-import { bids, type Rfq, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { holds, type StateView } from "@touchmark/engine";
+import { bids, type Rfq, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function rfqViolations(reader: Reader): readonly string[] {

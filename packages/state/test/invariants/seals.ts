@@ -1,6 +1,6 @@
 /** State invariants of seals (SE-1, SE-3, SE-6). */
 import { bytesToHex, bytesToKey, equalBytes, type Id } from "@touchmark/core";
-import { keys, holds, type StateView } from "@touchmark/engine";
+import { holds, keys, type StateView } from "@touchmark/engine";
 import { attestations, type Seal, sealCases, sealSlots, seals, sealUids } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";

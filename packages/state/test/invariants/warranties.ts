@@ -1,6 +1,6 @@
 /** State invariants of warranty claims. */
 import { bytesToHex, type Id } from "@touchmark/core";
-import { isSameId, holds } from "@touchmark/engine";
+import { holds, isSameId } from "@touchmark/engine";
 import type { Price } from "../../src/records/materials.ts";
 import { openWarrantyClaims, unhonouredWarranties, warrantyClaims } from "../../src/records/warranties.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";

@@ -1,4 +1,5 @@
 import { concatBytes, decode, encode, type Hasher, isRejection, Prng, toDigest } from "@touchmark/core";
+import type { PathProof } from "@touchmark/engine/internal";
 import {
   type Claim,
   type StateRoot,
@@ -8,7 +9,6 @@ import {
   toValueHash,
   verifyProof,
 } from "@touchmark/state";
-import type { PathProof } from "@touchmark/engine/internal";
 import {
   bytesOf,
   type Change,

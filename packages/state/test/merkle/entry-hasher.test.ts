@@ -1,8 +1,8 @@
 import { Prng, portableHasher } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { expect, test } from "vitest";
-import { valueHashOf, entrySalt, positionOf } from "@touchmark/engine";
+import { entrySalt, positionOf, valueHashOf } from "@touchmark/engine";
 import { EntryHasher } from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
 import { SECRET } from "../support/genesis.ts";
 
 const KEYING = { hasher: portableHasher, secret: SECRET };

@@ -1,5 +1,6 @@
 import { encode, must, Prng } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
+import { buildTree } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import {
@@ -11,7 +12,6 @@ import {
   toLedgerSecret,
   type Write,
 } from "../../src/index.ts";
-import { buildTree } from "@touchmark/engine";
 import { MemoryPages } from "./memory-pages.ts";
 import { modelProofBytes, modelRoot } from "./model.ts";
 import { bytesOf, type Change, drawHash, drawKey, keyOf, SALT, toHex, valueHashOfHex } from "./world.ts";

@@ -1,8 +1,8 @@
 import { equalBytes, Prng } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
-import { expect, test } from "vitest";
 import { keyHashOf } from "@touchmark/engine";
 import { PositionCache } from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
 
 test("keys that share a slot get their own hashes, and most repeated keys are not hashed again", () => {
   const prng = new Prng(1);

@@ -1,7 +1,7 @@
 import { DIGEST_BYTES, type Digest } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { bitAt, EMPTY, leafDigest, nodeDigest, toPath, toPrefix } from "@touchmark/engine/internal";
 import type { Chunk, Leaf, StateTree } from "@touchmark/state";
-import { toPrefix, bitAt, EMPTY, leafDigest, nodeDigest, toPath } from "@touchmark/engine/internal";
 
 function side(leaves: readonly Leaf[], depth: number, bit: number): readonly Leaf[] {
   return leaves.filter((it) => bitAt(it.keyHash, depth) === bit);

@@ -10,8 +10,18 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import {
+  decodeTransaction,
+  envelopeSchema,
+  type GenesisBody,
+  type GenesisCode,
+  genesisSchema,
+  initialStateOf,
+  signTransaction,
+  TRANSACTION_BYTES_MAX,
+  type TransactionCode,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { type GenesisBody, type GenesisCode, genesisSchema, decodeTransaction, envelopeSchema, signTransaction, TRANSACTION_BYTES_MAX, type TransactionCode, initialStateOf } from "@touchmark/engine";
 import { manufacturingLedger, registry } from "../../src/modules/all.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";

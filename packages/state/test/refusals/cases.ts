@@ -1,5 +1,5 @@
 import { DAY, type Id, must } from "@touchmark/core";
-import { ESSENTIAL_OBJECTS, type RefusalCode, participants, parameters } from "@touchmark/engine";
+import { ESSENTIAL_OBJECTS, parameters, participants, type RefusalCode } from "@touchmark/engine";
 import type { CustomRefusalCode } from "@touchmark/engine/internal";
 import { later, proofOf, sendOk } from "../modules/identity/world.ts";
 import { type Account, plantAccount } from "../support/accounts.ts";

@@ -1,5 +1,18 @@
 import { DAY, MINUTE, must, Nanos, toId, valueAt } from "@touchmark/core";
-import { budgetUsage, stateUsage, DEFAULT_VIA, type Module, type Operation, type Via, createRegistry, type Named, SUPPORTED_VERSION, withdrawn, parameters, SINGLETON_KEY } from "@touchmark/engine";
+import {
+  budgetUsage,
+  createRegistry,
+  DEFAULT_VIA,
+  type Module,
+  type Named,
+  type Operation,
+  parameters,
+  SINGLETON_KEY,
+  SUPPORTED_VERSION,
+  stateUsage,
+  type Via,
+  withdrawn,
+} from "@touchmark/engine";
 import { MODULES, registry } from "../../src/modules/all.ts";
 import { OPTIONAL_DOMAINS } from "../../src/modules/optional-domains.ts";
 import { later, machineRegistration, sendOk, sessionGrant } from "../modules/identity/world.ts";

@@ -1,5 +1,5 @@
 import { DAY, type Id, toId } from "@touchmark/core";
-import { openJobCounts, SERVERS_MAX, servers, SINGLETON_KEY } from "@touchmark/engine";
+import { openJobCounts, SERVERS_MAX, SINGLETON_KEY, servers } from "@touchmark/engine";
 import { CertificationWorld, YEAR } from "../modules/certification/world.ts";
 import {
   code,

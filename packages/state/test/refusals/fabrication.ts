@@ -1,5 +1,5 @@
 import { Amount, DAY, type Id, must, Nanos, toId } from "@touchmark/core";
-import { type Named, currencies } from "@touchmark/engine";
+import { currencies, type Named } from "@touchmark/engine";
 import { kitSettings, kits } from "../../src/records/kits.ts";
 import { quantity } from "../modules/certification/world.ts";
 import { FabricationFixture, NO_JOB, NO_UNIT, SETTINGS } from "../modules/fabrication/fabrication-fixture.ts";

@@ -1,4 +1,5 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
+import { arbiterRoster, balances, currencies, customerStorageUsage, SINGLETON_KEY } from "@touchmark/engine";
 import type { Op } from "../../src/modules/all.ts";
 import {
   FILE_BYTES_MAX,
@@ -7,7 +8,6 @@ import {
   fileGrants,
   VERSION_IMAGES_MAX,
 } from "../../src/records/files.ts";
-import { arbiterRoster, customerStorageUsage, balances, currencies, SINGLETON_KEY } from "@touchmark/engine";
 import { PARTY_DOCUMENTS_MAX } from "../../src/records/orders.ts";
 import { evidenceOp } from "../modules/files/evidence-fixture.ts";
 import { FEE, FileFixture } from "../modules/files/file-fixture.ts";

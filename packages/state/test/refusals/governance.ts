@@ -1,5 +1,16 @@
 import { DAY, Duration, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
-import { validators, type SignedBatch, type Action, ARBITERS_MAX, arbiterRoster, balances, currencies, type HoldOwner, holds, SINGLETON_KEY } from "@touchmark/engine";
+import {
+  type Action,
+  ARBITERS_MAX,
+  arbiterRoster,
+  balances,
+  currencies,
+  type HoldOwner,
+  holds,
+  SINGLETON_KEY,
+  type SignedBatch,
+  validators,
+} from "@touchmark/engine";
 import {
   activation,
   addValidatorAction,

@@ -1,6 +1,6 @@
 import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
-import { lotProducers, PRODUCERS_MAX } from "../../src/records/materials.ts";
 import { balances, currencies } from "@touchmark/engine";
+import { lotProducers, PRODUCERS_MAX } from "../../src/records/materials.ts";
 import { CertificationWorld, plantRole, quantity, REASON } from "../modules/certification/world.ts";
 import { mergeOp, splitOp } from "../modules/materials/helpers.ts";
 import { workshopRegistry } from "../modules/materials/workshop.ts";

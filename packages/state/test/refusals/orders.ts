@@ -1,8 +1,8 @@
 import { DAY, Duration, type Id, must, Nanos, toId } from "@touchmark/core";
+import { currencies, type ParameterName, parameters } from "@touchmark/engine";
 import { expect } from "vitest";
 import type { Op } from "../../src/modules/all.ts";
 import { parameterOf } from "../../src/records/all.ts";
-import { type ParameterName, parameters, currencies } from "@touchmark/engine";
 import type { Ruling } from "../../src/records/orders.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";

@@ -1,6 +1,16 @@
 /** L-95: repeats an operation as a verified business that knows its ids, but is a party to nothing. */
 import { bytesToKey, Duration, encode, must, toId } from "@touchmark/core";
-import { previewOperations, keys, participants, keyOf as decodeKey, decodeStored, numberOfKey, storeKey, viewOf, allows } from "@touchmark/engine";
+import {
+  allows,
+  keyOf as decodeKey,
+  decodeStored,
+  keys,
+  numberOfKey,
+  participants,
+  previewOperations,
+  storeKey,
+  viewOf,
+} from "@touchmark/engine";
 import { manufacturingLedger } from "../../src/modules/all.ts";
 import type { Ledger, Sent } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";

@@ -1,5 +1,5 @@
 import { DAY, Nanos, SECOND, toId } from "@touchmark/core";
-import { consentDigest, admissionUsage } from "@touchmark/engine";
+import { admissionUsage, consentDigest } from "@touchmark/engine";
 import {
   admission,
   code,

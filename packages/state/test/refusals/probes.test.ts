@@ -1,8 +1,8 @@
 /** Each attack runs on ledgers that differ only in a quantity that the attacker may not read. */
 
 import { must } from "@touchmark/core";
+import { DEBIT_CODES, debit, stateUsage } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { stateUsage, DEBIT_CODES, debit } from "@touchmark/engine";
 import { lots } from "../../src/records/materials.ts";
 import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";

@@ -1,7 +1,7 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
+import { parameters } from "@touchmark/engine";
 import type { Op } from "../../src/modules/all.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
-import { parameters } from "@touchmark/engine";
 import { sealSlots } from "../../src/records/seals.ts";
 import { plantRole, plantSameLegalEntity } from "../modules/certification/world.ts";
 import { TestChip } from "../modules/seals/chips.ts";

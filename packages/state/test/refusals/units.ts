@@ -1,5 +1,5 @@
 import { DAY, type Id, must, Nanos } from "@touchmark/core";
-import { type Named, balances } from "@touchmark/engine";
+import { balances, type Named } from "@touchmark/engine";
 import { units } from "../../src/records/units.ts";
 import { plantRole } from "../modules/certification/world.ts";
 import { FabricationFixture, NO_UNIT } from "../modules/fabrication/fabrication-fixture.ts";

@@ -4,8 +4,8 @@
  */
 import { createHash } from "node:crypto";
 import { bytesToHex, Height, isRejection } from "@touchmark/core";
-import { type Actor, RunContext, runAll, Overlay } from "@touchmark/engine/internal";
 import { resolveActor, type StaffRole } from "@touchmark/engine";
+import { type Actor, Overlay, RunContext, runAll } from "@touchmark/engine/internal";
 import { manufacturingLedger } from "../../src/modules/all.ts";
 import type { Ledger, Sent } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";

@@ -19,7 +19,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { TRANSACTION_BYTES_MAX, initialStateOf, MemoryStore } from "@touchmark/engine";
+import { initialStateOf, MemoryStore, TRANSACTION_BYTES_MAX } from "@touchmark/engine";
 import { manufacturingLedger } from "../../src/modules/all.ts";
 import { chainOf, PORTS } from "../support/ledger.ts";
 import { MerkleLedger } from "../support/merkle-ledger.ts";

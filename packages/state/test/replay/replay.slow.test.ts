@@ -1,8 +1,8 @@
 import { globSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
 import { SUPPORTED_VERSION } from "@touchmark/engine";
+import { expect, onTestFinished, test } from "vitest";
 import { recordWalk } from "./record-walk.ts";
 import { firstDivergence, readRecording, writeRecording } from "./recording.ts";
 

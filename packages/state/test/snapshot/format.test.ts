@@ -1,6 +1,6 @@
+import { ENTRY_KEY_BYTES_MAX, ENTRY_VALUE_BYTES_MAX } from "@touchmark/engine";
 import * as state from "@touchmark/state";
 import { expect, test } from "vitest";
-import { ENTRY_KEY_BYTES_MAX, ENTRY_VALUE_BYTES_MAX } from "@touchmark/engine";
 
 test("T-10 the largest entry of every keyspace fits the entry size limits", () => {
   const spaces = Object.values<unknown>(state).filter(

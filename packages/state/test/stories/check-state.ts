@@ -1,7 +1,24 @@
 /** Checks `expect` rows against the current state. */
 
 import { toId } from "@touchmark/core";
-import { validators, balanceOf, type Entity, parameters, type Keyspace, deposits, holds, currencies, delegations, machines, accountUsage, sessions, credentials, proposals, supplies, participants } from "@touchmark/engine";
+import {
+  accountUsage,
+  balanceOf,
+  credentials,
+  currencies,
+  delegations,
+  deposits,
+  type Entity,
+  holds,
+  type Keyspace,
+  machines,
+  parameters,
+  participants,
+  proposals,
+  sessions,
+  supplies,
+  validators,
+} from "@touchmark/engine";
 import { certificateStatus } from "../../src/modules/certification/standing.ts";
 import * as rfqs from "../../src/modules/trade/rfq-records.ts";
 import { catalog } from "../../src/records/all.ts";

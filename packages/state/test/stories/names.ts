@@ -19,7 +19,7 @@ import {
   toId,
   utf8ToBytes,
 } from "@touchmark/core";
-import { requestedOperations, possessionDigest, consentDigest } from "@touchmark/engine";
+import { consentDigest, possessionDigest, requestedOperations } from "@touchmark/engine";
 import { profileSchema } from "@touchmark/engine/internal";
 import { claimDigest } from "../../src/modules/designs/versions.ts";
 import { PieceTree } from "../../src/modules/lot-lifecycle/piece-tokens.ts";

@@ -3,7 +3,7 @@
  */
 
 import { Duration, deriveId, must, type Nanos, subtractNanos, toTxid, tuple } from "@touchmark/core";
-import { type Receipt, type Named, OPS_MAX, isRefusalCode } from "@touchmark/engine";
+import { isRefusalCode, type Named, OPS_MAX, type Receipt } from "@touchmark/engine";
 import { catalog } from "../../src/records/all.ts";
 import { billViolations } from "../invariants/bills.ts";
 import { certificationViolations } from "../invariants/certification.ts";

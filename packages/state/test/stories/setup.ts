@@ -1,6 +1,6 @@
 /** Builds a story's initial state from its headers: participants, balances, parameters and named times. */
 import { Amount, addNanos, DAY, Duration, must, NANOSECOND } from "@touchmark/core";
-import { type GenesisBody, SUPPORTED_VERSION, ROLES, type StoredParameter } from "@touchmark/engine";
+import { type GenesisBody, ROLES, type StoredParameter, SUPPORTED_VERSION } from "@touchmark/engine";
 import { isParameterName, parameterOf } from "../../src/records/all.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf } from "../support/genesis.ts";

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { SUPPORTED_VERSION } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
-import { SUPPORTED_VERSION } from "@touchmark/engine";
 import { recordedStories, replayStory } from "../replay/story-roots.ts";
 import { load, STORIES } from "./files.ts";
 import { headAndFields } from "./literals.ts";

@@ -1,6 +1,14 @@
 /** Reads and plants a participant's record together with its usage counts. */
 import { type Id, must } from "@touchmark/core";
-import { type AccountUsage, accountUsage, type Participant, participants, usageOf, countBalances, type StateView } from "@touchmark/engine";
+import {
+  type AccountUsage,
+  accountUsage,
+  countBalances,
+  type Participant,
+  participants,
+  type StateView,
+  usageOf,
+} from "@touchmark/engine";
 import type { Ledger } from "./ledger.ts";
 
 export type Account = Participant & AccountUsage & { readonly balances: number };

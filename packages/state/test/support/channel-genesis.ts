@@ -1,6 +1,6 @@
 /** The genesis of a test channel. Its members are the four validators of the test genesis. */
 import { DAY, Duration, Epoch, type Id, portableHasher, toId } from "@touchmark/core";
-import { type GenesisChannel, type GenesisBody, ledgerSecretDigest } from "@touchmark/engine";
+import { type GenesisBody, type GenesisChannel, ledgerSecretDigest } from "@touchmark/engine";
 import { memberRequestDigest } from "../../src/modules/channels/members.ts";
 import type { MemberRequest } from "../../src/records/channels.ts";
 import { FOREIGN_VALIDATORS, validatorSetOf } from "./foreign-chain.ts";

@@ -1,5 +1,15 @@
 import { bytesToKey, compareBytes } from "@touchmark/core";
-import { decodeStored, type Keyspace, keyOf, numberOfKey, type StateView, storeKey, MemoryStore, type StoredEntry, type Write } from "@touchmark/engine";
+import {
+  decodeStored,
+  type Keyspace,
+  keyOf,
+  MemoryStore,
+  numberOfKey,
+  type StateView,
+  type StoredEntry,
+  storeKey,
+  type Write,
+} from "@touchmark/engine";
 
 interface CachedEntry extends StoredEntry {
   /** Filled in on first use. */

@@ -11,7 +11,19 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { type ChainCertificate, type LedgerHead, ledgerHead, ChangeList, keyHashOf, valueHashOf, type StateProof, StateTree, type Keyspace, SINGLETON_KEY, storeKey } from "@touchmark/engine";
+import {
+  type ChainCertificate,
+  ChangeList,
+  type Keyspace,
+  keyHashOf,
+  type LedgerHead,
+  ledgerHead,
+  SINGLETON_KEY,
+  type StateProof,
+  StateTree,
+  storeKey,
+  valueHashOf,
+} from "@touchmark/engine";
 import {
   endorsementDigest,
   finalDigest,

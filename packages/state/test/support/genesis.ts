@@ -1,5 +1,15 @@
 import { encode, Nanos, portableHasher } from "@touchmark/core";
-import { CHAIN_FORMAT, type Genesis, type GenesisBody, genesisEntryDigest, genesisSchema, SUPPORTED_VERSION, optionalDomainsAt, toLedgerSecret, type Role } from "@touchmark/engine";
+import {
+  CHAIN_FORMAT,
+  type Genesis,
+  type GenesisBody,
+  genesisEntryDigest,
+  genesisSchema,
+  optionalDomainsAt,
+  type Role,
+  SUPPORTED_VERSION,
+  toLedgerSecret,
+} from "@touchmark/engine";
 import { registry } from "../../src/modules/all.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";

@@ -16,7 +16,29 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { type AppliedBlock, type BlockInput, Engine, type EngineOptions, type GenesisBody, type InitialState, raisedLimits, type Chain, type Receipt, type Named, type Registry, type Transaction, initialStateOf, type LedgerSecret, keys, participants, type LimitName, type Keyspace, storeKey, viewOf, type Write } from "@touchmark/engine";
+import {
+  type AppliedBlock,
+  type BlockInput,
+  type Chain,
+  Engine,
+  type EngineOptions,
+  type GenesisBody,
+  type InitialState,
+  initialStateOf,
+  type Keyspace,
+  keys,
+  type LedgerSecret,
+  type LimitName,
+  type Named,
+  participants,
+  type Receipt,
+  type Registry,
+  raisedLimits,
+  storeKey,
+  type Transaction,
+  viewOf,
+  type Write,
+} from "@touchmark/engine";
 import { recentList as recentListSchema } from "@touchmark/engine/internal";
 import { registry as ledgerRegistry, manufacturingLedger, type Op } from "../../src/modules/all.ts";
 import { referenceCertificates } from "./certificates.ts";

@@ -1,5 +1,16 @@
 import { bytesToHex, type Height, isRejection } from "@touchmark/core";
-import { type AppliedBlock, type BlockInput, Engine, type EngineOptions, type Chain, type Registry, StateStore, type MemoryStore, type SnapshotStore, type Write } from "@touchmark/engine";
+import {
+  type AppliedBlock,
+  type BlockInput,
+  type Chain,
+  Engine,
+  type EngineOptions,
+  type MemoryStore,
+  type Registry,
+  type SnapshotStore,
+  StateStore,
+  type Write,
+} from "@touchmark/engine";
 import { manufacturingLedger, registry } from "../../src/modules/all.ts";
 import { catalog } from "../../src/records/all.ts";
 

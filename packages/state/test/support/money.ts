@@ -1,6 +1,6 @@
 import { Amount, addNanos, DAY, Duration } from "@touchmark/core";
-import { expect } from "vitest";
 import { balanceOf } from "@touchmark/engine";
+import { expect } from "vitest";
 import { moneyViolations } from "../invariants/payments.ts";
 import { codeOf, Ledger, type LedgerOptions } from "./ledger.ts";
 import { digestOf } from "./parties.ts";

@@ -1,5 +1,12 @@
 import { digestSchema } from "@touchmark/core";
-import { type Context, type EventDefinition, operation, createRegistry, type Registry, type RefusalCode } from "@touchmark/engine";
+import {
+  type Context,
+  createRegistry,
+  type EventDefinition,
+  operation,
+  type RefusalCode,
+  type Registry,
+} from "@touchmark/engine";
 import { MODULES } from "../../src/modules/all.ts";
 import { codeOf, type Ledger } from "./ledger.ts";
 import { digestOf } from "./parties.ts";

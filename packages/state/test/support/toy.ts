@@ -1,5 +1,5 @@
 import { integer, Nanos } from "@touchmark/core";
-import { operation, timer, refuse, createRegistry, keyspace } from "@touchmark/engine";
+import { createRegistry, keyspace, operation, refuse, timer } from "@touchmark/engine";
 import { TEST_RIGHTS } from "./rights.ts";
 
 /** A minimal module for testing the engine's timers, quotas and checks. */

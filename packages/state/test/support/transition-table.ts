@@ -1,5 +1,5 @@
 import { must } from "@touchmark/core";
-import type { Module, Receipt, Named } from "@touchmark/engine";
+import type { Module, Named, Receipt } from "@touchmark/engine";
 import { catalog } from "../../src/records/all.ts";
 
 /** How often an operation or timer succeeded, and how often it was refused with each code. */

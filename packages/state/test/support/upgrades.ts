@@ -1,5 +1,5 @@
 import { Nanos } from "@touchmark/core";
-import { readValidatorSet, versions, versionsOf, SINGLETON_KEY } from "@touchmark/engine";
+import { readValidatorSet, SINGLETON_KEY, versions, versionsOf } from "@touchmark/engine";
 import type { Ledger } from "./ledger.ts";
 
 /** Makes the next block the first of this ledger version, without a vote. */

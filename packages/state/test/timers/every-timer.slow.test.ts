@@ -1,9 +1,9 @@
 /** Takes every kind of timer through an outage, a retry and a refund. */
 
 import { DAY, equalBytes, must } from "@touchmark/core";
-import { afterEach, expect, test, vi } from "vitest";
-import { parkedTimers, parkingOf, holds, readAll } from "@touchmark/engine";
+import { holds, parkedTimers, parkingOf, readAll } from "@touchmark/engine";
 import { governanceModule } from "@touchmark/engine/internal";
+import { afterEach, expect, test, vi } from "vitest";
 import { registry } from "../../src/modules/all.ts";
 import { enact, open as propose } from "../modules/governance/support.ts";
 import { REVIEWED_DOMAINS } from "../reviewed/domains.ts";

@@ -11,8 +11,8 @@ import {
   SECOND,
   toId,
 } from "@touchmark/core";
+import { holds, pauses, readAll, versionsOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { pauses, versionsOf, holds, readAll } from "@touchmark/engine";
 import type { Op } from "../../src/modules/all.ts";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { orderOutcomes, orders } from "../../src/records/orders.ts";

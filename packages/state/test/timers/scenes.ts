@@ -1,7 +1,7 @@
 /** Copies of the ledger from the story tests: one for each kind of timer in each status of its record. */
 import { type Epoch, equalBytes, type Nanos } from "@touchmark/core";
 import type { Named, StoredEntry } from "@touchmark/engine";
-import { type TimerKey, allEntries } from "@touchmark/engine/internal";
+import { allEntries, type TimerKey } from "@touchmark/engine/internal";
 import { registry } from "../../src/modules/all.ts";
 import { catalog } from "../../src/records/all.ts";
 import { load, STORIES } from "../stories/files.ts";
@@ -62,7 +62,12 @@ function collectScenes(): readonly Scene[] {
         const name = nameOf(ledger, timer);
         if (found.has(name)) continue;
         const { now, epoch } = ledger;
-        const copy = { entries: [...allEntries(catalog, ledger.store)], lists: new Map(ledger.lists), now, epoch };
+        const copy = {
+          entries: [...allEntries(catalog, ledger.store)],
+          lists: new Map(ledger.lists),
+          now,
+          epoch,
+        };
         const scene: Scene = { name, key, timer, open: (more) => restore(copy, { ...options, ...more }) };
         if (runsWhenDue(scene)) found.set(name, scene);
       }

@@ -11,9 +11,28 @@ import {
   SECOND,
   tuple,
 } from "@touchmark/core";
+import {
+  check,
+  createRegistry,
+  deadlinesToMove,
+  keyspace,
+  operation,
+  postponeUntil,
+  type Receipt,
+  timer,
+} from "@touchmark/engine";
+import {
+  EMPTY_PAGE,
+  firstKey,
+  insertKey,
+  type Page,
+  type Pages,
+  removeKey,
+  SORT_KEY_BYTES,
+  timerPages,
+  timerQueues,
+} from "@touchmark/engine/internal";
 import { afterEach, expect, test, vi } from "vitest";
-import { operation, timer, type Receipt, check, createRegistry, postponeUntil, deadlinesToMove, keyspace } from "@touchmark/engine";
-import { EMPTY_PAGE, firstKey, insertKey, type Page, type Pages, removeKey, SORT_KEY_BYTES, timerPages, timerQueues } from "@touchmark/engine/internal";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";

@@ -1,7 +1,13 @@
 import { must, Nanos } from "@touchmark/core";
+import {
+  BLOCK_TIMERS_MAX,
+  type LedgerSecret,
+  type Named,
+  type Receipt,
+  ZERO_SECRET,
+} from "@touchmark/engine";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { BLOCK_TIMERS_MAX, type Receipt, type Named, type LedgerSecret, ZERO_SECRET } from "@touchmark/engine";
 import { SECRET } from "../support/genesis.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { HEAVY_READER, rings, toyRegistry } from "../support/toy.ts";

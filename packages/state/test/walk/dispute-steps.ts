@@ -1,7 +1,7 @@
 /** One timer and one operation serve several steps of an order's dispute, so the coverage table names each step. */
 
 import { must } from "@touchmark/core";
-import type { Receipt, Named } from "@touchmark/engine";
+import type { Named, Receipt } from "@touchmark/engine";
 import { orders } from "../../src/records/orders.ts";
 import type { DecodedStore } from "../support/decoded-store.ts";
 import { isSame } from "./world.ts";

@@ -1,5 +1,21 @@
 import { bytesToHex, must } from "@touchmark/core";
-import { chainSpace, type Registry, validators, arbiterRoster, deposits, proposals, accountUsage, delegations, machines, NO_USAGE, participants, sessions, currencies, holds, SINGLETON_KEY } from "@touchmark/engine";
+import {
+  accountUsage,
+  arbiterRoster,
+  chainSpace,
+  currencies,
+  delegations,
+  deposits,
+  holds,
+  machines,
+  NO_USAGE,
+  participants,
+  proposals,
+  type Registry,
+  SINGLETON_KEY,
+  sessions,
+  validators,
+} from "@touchmark/engine";
 import { purchaseOrders, shipments } from "../../src/modules/purchasing/records.ts";
 import { bids, type Rfq, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { accreditations, programmes, standards } from "../../src/records/certification.ts";

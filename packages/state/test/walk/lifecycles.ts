@@ -4,7 +4,17 @@
  */
 
 import { bytesToHex, equalBytes } from "@touchmark/core";
-import { validators, proposals, credentials, keys, machines, participants, sessions, numberOfKey, type Write } from "@touchmark/engine";
+import {
+  credentials,
+  keys,
+  machines,
+  numberOfKey,
+  participants,
+  proposals,
+  sessions,
+  validators,
+  type Write,
+} from "@touchmark/engine";
 import { bids, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { certificates } from "../../src/records/certificates.ts";
 import { accreditations, programmes, standards } from "../../src/records/certification.ts";

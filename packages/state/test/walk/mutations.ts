@@ -9,7 +9,19 @@ import {
   type Nanos,
   validate,
 } from "@touchmark/core";
-import { type Named, type Registry, proposals, credentials, delegations, machines, participants, sessions, holds, managedAccounts, type Keyspace } from "@touchmark/engine";
+import {
+  credentials,
+  delegations,
+  holds,
+  type Keyspace,
+  machines,
+  managedAccounts,
+  type Named,
+  participants,
+  proposals,
+  type Registry,
+  sessions,
+} from "@touchmark/engine";
 import { purchaseOrders, shipments } from "../../src/modules/purchasing/records.ts";
 import { bids, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { certificates } from "../../src/records/certificates.ts";

@@ -1,5 +1,5 @@
 import { equalBytes } from "@touchmark/core";
-import { secretRotations, type LedgerSecret } from "@touchmark/engine";
+import { type LedgerSecret, secretRotations } from "@touchmark/engine";
 import type { DecodedStore } from "../support/decoded-store.ts";
 import { LATER_SECRETS, SECRET } from "../support/genesis.ts";
 import { digest } from "../support/threads.ts";

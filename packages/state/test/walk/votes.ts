@@ -1,5 +1,5 @@
 import { bytesToHex, must } from "@touchmark/core";
-import { type Receipt, type Named, validators } from "@touchmark/engine";
+import { type Named, type Receipt, validators } from "@touchmark/engine";
 import type { DecodedStore } from "../support/decoded-store.ts";
 
 /** G-5: proposal kinds that need a quorum of validators. The others need a simple majority. */

@@ -24,7 +24,26 @@ import {
   SECOND,
   type Txid,
 } from "@touchmark/core";
-import { type AppliedBlock, type BlockInput, type GenesisBody, type Receipt, type Named, type Registry, decodeTransaction, type Envelope, envelopeSchema, type Transaction, readValidatorSet, ChangeList, valueHashOf, entrySalt, positionOf, StateTree, proposals, type Role } from "@touchmark/engine";
+import {
+  type AppliedBlock,
+  type BlockInput,
+  ChangeList,
+  decodeTransaction,
+  type Envelope,
+  entrySalt,
+  envelopeSchema,
+  type GenesisBody,
+  type Named,
+  positionOf,
+  proposals,
+  type Receipt,
+  type Registry,
+  type Role,
+  readValidatorSet,
+  StateTree,
+  type Transaction,
+  valueHashOf,
+} from "@touchmark/engine";
 import { allEntries } from "@touchmark/engine/internal";
 import { catalog } from "../../src/records/all.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";

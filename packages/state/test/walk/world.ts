@@ -17,7 +17,19 @@ import {
   toDigest,
   toId,
 } from "@touchmark/core";
-import { type Chain, possessionDigest, type ParameterName, type ParameterValue, hasRole, type Participant, participants, type Role, parameters, currencies, type Keyspace } from "@touchmark/engine";
+import {
+  type Chain,
+  currencies,
+  hasRole,
+  type Keyspace,
+  type ParameterName,
+  type ParameterValue,
+  type Participant,
+  parameters,
+  participants,
+  possessionDigest,
+  type Role,
+} from "@touchmark/engine";
 import type { Op } from "../../src/modules/all.ts";
 import type { PieceTree } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { parameterOf } from "../../src/records/all.ts";

@@ -1,8 +1,19 @@
 import { bytesToHex, decode, encode, portableHasher, type Schema, toTxid } from "@touchmark/core";
+import {
+  chainIdOf,
+  decodeTransaction,
+  envelopeSchema,
+  genesisDigest,
+  type Named,
+  type Receipt,
+  receiptDigests,
+  receiptsRoot,
+  signTransaction,
+  ZERO_SECRET,
+} from "@touchmark/engine";
+import { receiptSchema, recentList } from "@touchmark/engine/internal";
 import { describe, expect, test } from "vitest";
 import { expectGolden } from "../../../../test/support/golden.ts";
-import { chainIdOf, genesisDigest, type Receipt, receiptDigests, receiptsRoot, type Named, decodeTransaction, envelopeSchema, signTransaction, ZERO_SECRET } from "@touchmark/engine";
-import { receiptSchema, recentList } from "@touchmark/engine/internal";
 import { manufacturingLedger, registry } from "../../src/modules/all.ts";
 import { catalog } from "../../src/records/all.ts";
 import { genesisBodyOf } from "../support/genesis.ts";

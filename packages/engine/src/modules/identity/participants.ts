@@ -23,7 +23,14 @@ import {
 } from "@touchmark/core";
 import { includesId, isSameId, requireActing, withoutId } from "../../execution/checks.ts";
 import { scheduleImportAllowance } from "../../execution/limits/import-allowance.ts";
-import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../execution/module.ts";
+import {
+  type ChainHasher,
+  type Context,
+  chainDigest,
+  event,
+  operation,
+  timer,
+} from "../../execution/module.ts";
 import { indexName } from "../../execution/participant-names.ts";
 import { check } from "../../execution/refusal.ts";
 import { readMembers } from "../../execution/validators.ts";

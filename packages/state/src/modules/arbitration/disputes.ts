@@ -15,7 +15,18 @@ import {
   type TupleOf,
   type ValueOf,
 } from "@touchmark/core";
-import { includesId, requireActing, type Context, event, type TimerDefinition, check, acct, type StateView, named, dismissalOf } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  dismissalOf,
+  event,
+  includesId,
+  named,
+  requireActing,
+  type StateView,
+  type TimerDefinition,
+} from "@touchmark/engine";
 import { type DrawTerms, eligibleArbiters, type Selection, selectionOf, shareDocuments } from "./draws.ts";
 import { arbiterDraws, disputeCase, disputeExtensions } from "./records.ts";
 

@@ -8,7 +8,22 @@
  */
 
 import { compareBytes, concatBytes, type Digest, type Duration, type Id, Nanos } from "@touchmark/core";
-import { fromNow, includesId, isSameId, type Context, chainDigest, event, check, postponeUntil, arbiterRoster, acct, SINGLETON_KEY, named, canArbitrate, isImpartial } from "@touchmark/engine";
+import {
+  acct,
+  arbiterRoster,
+  type Context,
+  canArbitrate,
+  chainDigest,
+  check,
+  event,
+  fromNow,
+  includesId,
+  isImpartial,
+  isSameId,
+  named,
+  postponeUntil,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import { fileDigests, files } from "../../records/files.ts";
 import { addGrant, granted } from "../file-lifecycle/grants.ts";
 import { type ArbitrationCase, arbiterDraws, arbitrationCase } from "./records.ts";

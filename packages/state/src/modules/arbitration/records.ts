@@ -11,7 +11,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { acct, type Manifest, keyspace, isAmong, recordParties } from "@touchmark/engine";
+import { acct, isAmong, keyspace, type Manifest, recordParties } from "@touchmark/engine";
 
 const DRAWN_CASES = {
   contest: [1, { id: idSchema("vers") }],

@@ -1,6 +1,6 @@
 /** I-33: the bills within which staff may put a company's goods into its products, and ship them. */
 import { type Id, Nanos } from "@touchmark/core";
-import { isSameId, type Context, hasOutrightGrant, staffRecord } from "@touchmark/engine";
+import { type Context, hasOutrightGrant, isSameId, staffRecord } from "@touchmark/engine";
 import { type Bill, type BillLines, billApprovals, bills } from "../../records/bills.ts";
 import { ownerOfVersion } from "../../records/designs.ts";
 import { lots } from "../../records/materials.ts";

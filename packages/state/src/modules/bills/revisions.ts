@@ -1,6 +1,6 @@
 /** DV-6: lines that accept later revisions of their part. */
 import { bytesToKey, type Id, Nanos } from "@touchmark/core";
-import { distinctIds, type Context } from "@touchmark/engine";
+import { type Context, distinctIds } from "@touchmark/engine";
 import type { BillLine, BillLines } from "../../records/bills.ts";
 import { designVersions, type Version } from "../../records/designs.ts";
 import { orders } from "../../records/orders.ts";

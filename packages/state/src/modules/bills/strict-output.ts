@@ -1,6 +1,6 @@
 /** DV-3: keeps goods with a deviation out of certificates and escrow orders. */
 import type { Id } from "@touchmark/core";
-import { isSameId, type Context, check } from "@touchmark/engine";
+import { type Context, check, isSameId } from "@touchmark/engine";
 import { designVersions } from "../../records/designs.ts";
 import { certifiedOutputs, deviations } from "../../records/deviations.ts";
 import { type OutputKey, outputKeyOf } from "../../records/fabrication.ts";

@@ -1,7 +1,17 @@
 /** an accreditation shows competence, and an appointment shows the consent of the assessed company (ADR 161). */
 
 import { equalBytes, type Id, Nanos } from "@touchmark/core";
-import { type Context, event, operation, check, refuse, acct, type StateView, named, requireVerified } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  event,
+  named,
+  operation,
+  refuse,
+  requireVerified,
+  type StateView,
+} from "@touchmark/engine";
 import { assessors, type FormerOwner, REPORTING_TERM } from "../../records/certification.ts";
 import { lotAcquisitions, lots } from "../../records/materials.ts";
 import { makersOfLot } from "../warnings/lot-makers.ts";

@@ -1,6 +1,6 @@
 /** Who may act under a standard. */
 import type { Id } from "@touchmark/core";
-import { isSameId, requireActing, type Context, requireRole } from "@touchmark/engine";
+import { type Context, isSameId, requireActing, requireRole } from "@touchmark/engine";
 import { type Programme, type Standard, standards } from "../../records/certification.ts";
 
 /** Returns the standard if the acting participant published it and still has the `standards` role. */

@@ -1,6 +1,6 @@
 /** Which participants hold an accreditation. */
 import type { Id, Nanos } from "@touchmark/core";
-import { type Context, refuse, hasRole, participants, type StateView } from "@touchmark/engine";
+import { type Context, hasRole, participants, refuse, type StateView } from "@touchmark/engine";
 import {
   type Accreditation,
   accreditationHolders,

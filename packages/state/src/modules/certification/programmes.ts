@@ -6,7 +6,24 @@
  */
 
 import { addNanos, digestSchema, equalBytes, type Id, Nanos, optional, Quantity } from "@touchmark/core";
-import { fromNow, isSameId, requireActing, type Context, event, operation, timer, check, refuse, type RefusalCode, acct, readersOf, closeObject, openObject, requireIndependent, requireVerified } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  closeObject,
+  event,
+  fromNow,
+  isSameId,
+  openObject,
+  operation,
+  type RefusalCode,
+  readersOf,
+  refuse,
+  requireActing,
+  requireIndependent,
+  requireVerified,
+  timer,
+} from "@touchmark/engine";
 import {
   accreditationHolders,
   auditId,

@@ -12,7 +12,21 @@ import {
   variant,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { type ChainCertificate, chainCertificate, includesId, type Context, event, operation, check, refuse, channelAnchors, channelId, validatorKeys, countSchema, acct } from "@touchmark/engine";
+import {
+  acct,
+  type ChainCertificate,
+  type Context,
+  chainCertificate,
+  channelAnchors,
+  channelId,
+  check,
+  countSchema,
+  event,
+  includesId,
+  operation,
+  refuse,
+  validatorKeys,
+} from "@touchmark/engine";
 import { channels } from "../../records/channels.ts";
 import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
 import { acceptsClaims, requireSide, type Side } from "./guards.ts";

@@ -1,6 +1,21 @@
 /** H-17: the members' balances in a closed channel, proven under one state root, decide the default payout. */
 import { equalBytes, Height, type Id, list, optional, type TupleOf, tuple } from "@touchmark/core";
-import { chainCertificate, includesId, withoutId, event, operation, check, refuse, stateProof, CHANNEL_ACCOUNTS_MAX, channelId, channelLink, currencyCode, balances, SINGLETON_KEY } from "@touchmark/engine";
+import {
+  balances,
+  CHANNEL_ACCOUNTS_MAX,
+  chainCertificate,
+  channelId,
+  channelLink,
+  check,
+  currencyCode,
+  event,
+  includesId,
+  operation,
+  refuse,
+  SINGLETON_KEY,
+  stateProof,
+  withoutId,
+} from "@touchmark/engine";
 import { type ChannelPool, channelInflows, channelParties, channelPools } from "../../records/channels.ts";
 import { acceptsClaims, requireChannel } from "./guards.ts";
 import { requireUnpaid } from "./payout.ts";

@@ -1,6 +1,26 @@
 /** H-11, H-12, H-14: a channel closes by agreement, by timeout or on proof of a fork. */
 import { addNanos, boolean, equalBytes, type Id, must, Nanos, optional } from "@touchmark/core";
-import { chainCertificate, fromNow, includesId, withoutId, type Context, event, operation, timer, check, stateProof, type ChannelAnchor, channelAnchors, channelId, channelLink, acct, currencies, SINGLETON_KEY, currencyPaused, pauseCurrency } from "@touchmark/engine";
+import {
+  acct,
+  type ChannelAnchor,
+  type Context,
+  chainCertificate,
+  channelAnchors,
+  channelId,
+  channelLink,
+  check,
+  currencies,
+  currencyPaused,
+  event,
+  fromNow,
+  includesId,
+  operation,
+  pauseCurrency,
+  SINGLETON_KEY,
+  stateProof,
+  timer,
+  withoutId,
+} from "@touchmark/engine";
 import { type Channel, channelOutboxes, channels, closureReason } from "../../records/channels.ts";
 import { isUnanimous, requireLink, requireLive, requireMember } from "./guards.ts";
 import { PAYOUT_EVENTS, startPayout } from "./payout.ts";

@@ -1,6 +1,16 @@
 /** H-15: a member publishes one record of a channel on the main chain. */
 import { binary, type Id, optional } from "@touchmark/core";
-import { chainCertificate, includesId, type Context, event, operation, check, stateProof, channelId, acct } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  chainCertificate,
+  channelId,
+  check,
+  event,
+  includesId,
+  operation,
+  stateProof,
+} from "@touchmark/engine";
 import { disclosedKey, disclosureIdOf } from "../../passports/disclosure-keys.ts";
 import {
   DISCLOSED_BYTES_MAX,

@@ -1,6 +1,15 @@
 /** Checks on a channel and its members. */
 import { equalBytes, type Id } from "@touchmark/core";
-import { isSameId, type Context, check, refuse, type ChannelLink, channelAnchors, channelLink, SINGLETON_KEY } from "@touchmark/engine";
+import {
+  type ChannelLink,
+  type Context,
+  channelAnchors,
+  channelLink,
+  check,
+  isSameId,
+  refuse,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import { type Channel, channels } from "../../records/channels.ts";
 
 /** Undefined on the main chain. */

@@ -1,7 +1,36 @@
 /** H-4: the proposals that add and remove the members of a channel. */
 
 import { type Digest, encode, equalBytes, type Hasher, type Id, type TupleOf } from "@touchmark/core";
-import { requireDistinct, chainSpace, actionHandler, type Context, chainDigest, event, indexName, check, refuse, readMembers, CHANNEL_ACCOUNTS_MAX, channelLink, isUsableEncryptionKey, acct, encryptionKeys, newParticipant, participants, createAccount, SINGLETON_KEY, addArbiter, dropFollowers, admitKey, executeValidatorRemove, requireNotClosed, addKey, confirmSuspension, endSuspension, participantRegistered } from "@touchmark/engine";
+import {
+  acct,
+  actionHandler,
+  addArbiter,
+  addKey,
+  admitKey,
+  CHANNEL_ACCOUNTS_MAX,
+  type Context,
+  chainDigest,
+  chainSpace,
+  channelLink,
+  check,
+  confirmSuspension,
+  createAccount,
+  dropFollowers,
+  encryptionKeys,
+  endSuspension,
+  event,
+  executeValidatorRemove,
+  indexName,
+  isUsableEncryptionKey,
+  newParticipant,
+  participantRegistered,
+  participants,
+  readMembers,
+  refuse,
+  requireDistinct,
+  requireNotClosed,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import {
   addMemberAction,
   type MemberRequest,

@@ -9,7 +9,23 @@ import {
   must,
   type Nanos,
 } from "@touchmark/core";
-import { includesId, type Context, event, operation, timer, check, refuse, split, channelId, choice, acct, removeDependent, credit, moneyFields, payeeOrFund } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  channelId,
+  check,
+  choice,
+  credit,
+  event,
+  includesId,
+  moneyFields,
+  operation,
+  payeeOrFund,
+  refuse,
+  removeDependent,
+  split,
+  timer,
+} from "@touchmark/engine";
 import {
   type Channel,
   type ChannelPayouts,

@@ -1,6 +1,6 @@
 /** H-7: the money that the main chain holds for a channel. */
 import { Amount, equalBytes, type Id } from "@touchmark/core";
-import { type Context, check, type StateView, addAmounts } from "@touchmark/engine";
+import { addAmounts, type Context, check, type StateView } from "@touchmark/engine";
 import { type ChannelPool, channelPools } from "../../records/channels.ts";
 
 const EMPTY_POOL: ChannelPool = { amount: Amount.of(0), deposits: [] };

@@ -1,6 +1,22 @@
 /** H-6: proofs about the other chain. Nodes prove only their newest state, so each proof has its own certificate. */
 import { encode, type Id, isRejection, type Nanos, tuple, type ValueOf } from "@touchmark/core";
-import { type ChainCertificate, ledgerHead, type Context, check, toStateRoot, type Claim, type StateProof, stateProof, type RefusalCode, type ChannelAnchor, channelAnchors, type Keyspace, SINGLETON_KEY, storeKey, verifyEntryProof } from "@touchmark/engine";
+import {
+  type ChainCertificate,
+  type ChannelAnchor,
+  type Claim,
+  type Context,
+  channelAnchors,
+  check,
+  type Keyspace,
+  ledgerHead,
+  type RefusalCode,
+  SINGLETON_KEY,
+  type StateProof,
+  stateProof,
+  storeKey,
+  toStateRoot,
+  verifyEntryProof,
+} from "@touchmark/engine";
 
 export const PROOF_CODES: readonly RefusalCode[] = ["CERTIFICATE_INVALID", "STATE_PROOF_INVALID"];
 

@@ -9,7 +9,35 @@ import {
   type Id,
   SIGNATURE_BYTES,
 } from "@touchmark/core";
-import { channelIdOf, firstAnchor, isAscending, includesId, chainIdOf, type ChainHasher, type Context, chainDigest, event, operation, check, CHANNEL_ACCOUNTS_MAX, type ChannelRegistration, channelAnchors, channelId, channelRegistration, chainName, arbiterRoster, acct, participants, publicKey, currencies, SINGLETON_KEY, addDependent, removeDependent, requireImpartial, requireVerified } from "@touchmark/engine";
+import {
+  acct,
+  addDependent,
+  arbiterRoster,
+  CHANNEL_ACCOUNTS_MAX,
+  type ChainHasher,
+  type ChannelRegistration,
+  type Context,
+  chainDigest,
+  chainIdOf,
+  chainName,
+  channelAnchors,
+  channelId,
+  channelIdOf,
+  channelRegistration,
+  check,
+  currencies,
+  event,
+  firstAnchor,
+  includesId,
+  isAscending,
+  operation,
+  participants,
+  publicKey,
+  removeDependent,
+  requireImpartial,
+  requireVerified,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import { type Channel, channels, channelValidators } from "../../records/channels.ts";
 import { requireChannel, requireLive, requireMainChain } from "./guards.ts";
 

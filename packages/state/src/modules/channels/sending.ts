@@ -1,6 +1,20 @@
 /** H-7: starts a transfer to the other chain. */
 import { equalBytes, type Id, Nanos, type TupleOf } from "@touchmark/core";
-import { fromNow, requireWithin, type Context, event, check, refuse, type ChannelLink, acct, addDependent, balanceOf, changeSupply, debit, moneyFields } from "@touchmark/engine";
+import {
+  acct,
+  addDependent,
+  balanceOf,
+  type ChannelLink,
+  type Context,
+  changeSupply,
+  check,
+  debit,
+  event,
+  fromNow,
+  moneyFields,
+  refuse,
+  requireWithin,
+} from "@touchmark/engine";
 import {
   channelInflows,
   channelOutboxes,

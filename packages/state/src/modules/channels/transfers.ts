@@ -3,7 +3,24 @@
  * destination applies it once, before its deadline. A proof of either outcome ends the transfer at the source.
  */
 import { equalBytes, type Id, must, Nanos, type TupleOf, tuple } from "@touchmark/core";
-import { chainCertificate, includesId, type Context, event, operation, check, refuse, stateProof, channelId, acct, currencies, removeDependent, balanceOf, credit, DEBIT_CODES, moneyFields } from "@touchmark/engine";
+import {
+  acct,
+  balanceOf,
+  type Context,
+  chainCertificate,
+  channelId,
+  check,
+  credit,
+  currencies,
+  DEBIT_CODES,
+  event,
+  includesId,
+  moneyFields,
+  operation,
+  refuse,
+  removeDependent,
+  stateProof,
+} from "@touchmark/engine";
 import {
   channelOutboxes,
   channelParties,

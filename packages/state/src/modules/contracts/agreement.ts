@@ -1,6 +1,29 @@
 /** SC-1: offering, cancelling and accepting a service contract. */
 import { Amount, Duration, durationToText, equalBytes, Nanos, optional } from "@touchmark/core";
-import { includesId, isSameId, requireActing, requireWithin, repeatedTimerBytes, type Context, operation, timer, check, countSchema, arbiterRoster, currencies, SINGLETON_KEY, addDependent, openObject, requireImpartial, requireRole, requireVerified, addAmounts, HOLDING_CODES, holdFor, multiplyAmount } from "@touchmark/engine";
+import {
+  addAmounts,
+  addDependent,
+  arbiterRoster,
+  type Context,
+  check,
+  countSchema,
+  currencies,
+  HOLDING_CODES,
+  holdFor,
+  includesId,
+  isSameId,
+  multiplyAmount,
+  openObject,
+  operation,
+  repeatedTimerBytes,
+  requireActing,
+  requireImpartial,
+  requireRole,
+  requireVerified,
+  requireWithin,
+  SINGLETON_KEY,
+  timer,
+} from "@touchmark/engine";
 import type { Unit } from "../../records/units.ts";
 import { requireArbiterFee } from "../arbitration/disputes.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";

@@ -1,6 +1,17 @@
 /** The end of a contract: the final reading, the return of the unit, and the release of the escrow. */
 import { Amount, type Digest, must, trailing } from "@touchmark/core";
-import { fromNow, requireActing, type Context, operation, timer, check, postponeUntil, countSchema, postHold, releaseHold } from "@touchmark/engine";
+import {
+  type Context,
+  check,
+  countSchema,
+  fromNow,
+  operation,
+  postHold,
+  postponeUntil,
+  releaseHold,
+  requireActing,
+  timer,
+} from "@touchmark/engine";
 import { units } from "../../records/units.ts";
 import { resetExtensions } from "../arbitration/disputes.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";

@@ -12,7 +12,20 @@ import {
   must,
   optional,
 } from "@touchmark/core";
-import { fromNow, requireActing, type Context, operation, timer, check, postponeUntil, choice, addDependent, removeDependent, HOLDING_CODES, holdFor } from "@touchmark/engine";
+import {
+  addDependent,
+  type Context,
+  check,
+  choice,
+  fromNow,
+  HOLDING_CODES,
+  holdFor,
+  operation,
+  postponeUntil,
+  removeDependent,
+  requireActing,
+  timer,
+} from "@touchmark/engine";
 import { deadlineExtended, drawBackup, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { granted } from "../file-lifecycle/grants.ts";
 import { clampAmount, unreadCharges } from "./billing.ts";

@@ -3,7 +3,24 @@
  * open dispute has its own timer. All updates go through `changeContract`, which keeps both timers in sync.
  */
 import { Amount, Duration, digestSchema, type Id, must, Nanos, optional } from "@touchmark/core";
-import { requireActing, type Context, event, type TimerName, check, refuse, choice, countSchema, currencyCode, acct, holds, type StateView, readersOf, closeObject, removeDependent, releaseHold } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  choice,
+  closeObject,
+  countSchema,
+  currencyCode,
+  event,
+  holds,
+  readersOf,
+  refuse,
+  releaseHold,
+  removeDependent,
+  requireActing,
+  type StateView,
+  type TimerName,
+} from "@touchmark/engine";
 import { unitId } from "../../records/units.ts";
 import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import {

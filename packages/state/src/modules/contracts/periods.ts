@@ -1,7 +1,24 @@
 /** A running contract: its funds, the settlement of each period, the right of use, outages and termination. */
 
 import { Amount, Duration, durationBetween, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { fromNow, isSameId, requireActing, chargeBudget, repeatedTimerBytes, companyBudgetOf, type Context, operation, timer, check, type StateView, addAmounts, addToHold, DEBIT_CODES, postHold, takeHold } from "@touchmark/engine";
+import {
+  addAmounts,
+  addToHold,
+  type Context,
+  chargeBudget,
+  check,
+  companyBudgetOf,
+  DEBIT_CODES,
+  fromNow,
+  isSameId,
+  operation,
+  postHold,
+  repeatedTimerBytes,
+  requireActing,
+  type StateView,
+  takeHold,
+  timer,
+} from "@touchmark/engine";
 import { meterStateOf, NO_UNIT_USAGE, unitUsage } from "../../records/meters.ts";
 import { units } from "../../records/units.ts";
 import {

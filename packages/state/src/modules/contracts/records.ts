@@ -15,7 +15,18 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { choice, countSchema, currencyCode, acct, entity, type Manifest, keyspace, canRead, isAmong, recordParties } from "@touchmark/engine";
+import {
+  acct,
+  canRead,
+  choice,
+  countSchema,
+  currencyCode,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  recordParties,
+} from "@touchmark/engine";
 import { meterSchema } from "../../records/meters.ts";
 import { unitId } from "../../records/units.ts";
 

@@ -18,7 +18,37 @@
  */
 
 import { Amount, boolean, type Digest, digestSchema, type Id, Nanos } from "@touchmark/core";
-import { fromNow, requireActing, withoutId, type Context, event, operation, timer, check, refuse, postponeUntil, BPS, currencyCode, acct, holds, either, named, addDependent, closeObject, ESSENTIAL_OBJECTS, openObject, removeDependent, requireImpartial, requireVerified, addAmounts, fundAccount, HOLDING_CODES, postHold, releaseHold, takeHold } from "@touchmark/engine";
+import {
+  acct,
+  addAmounts,
+  addDependent,
+  BPS,
+  type Context,
+  check,
+  closeObject,
+  currencyCode,
+  ESSENTIAL_OBJECTS,
+  either,
+  event,
+  fromNow,
+  fundAccount,
+  HOLDING_CODES,
+  holds,
+  named,
+  openObject,
+  operation,
+  postHold,
+  postponeUntil,
+  refuse,
+  releaseHold,
+  removeDependent,
+  requireActing,
+  requireImpartial,
+  requireVerified,
+  takeHold,
+  timer,
+  withoutId,
+} from "@touchmark/engine";
 import {
   type Contest,
   contests,

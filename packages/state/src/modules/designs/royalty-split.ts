@@ -6,7 +6,23 @@
  */
 
 import { Amount, bytesToKey, compareBytes, type Id, idSchema, list, must, tuple } from "@touchmark/core";
-import { type Context, event, check, refuse, split, BPS, currencyCode, acct, holds, type StateView, isAmong, addAmounts, moveHold, multiplyAmount, postHold } from "@touchmark/engine";
+import {
+  acct,
+  addAmounts,
+  BPS,
+  type Context,
+  check,
+  currencyCode,
+  event,
+  holds,
+  isAmong,
+  moveHold,
+  multiplyAmount,
+  postHold,
+  refuse,
+  type StateView,
+  split,
+} from "@touchmark/engine";
 import {
   ANCESTORS_MAX,
   AUTHORS_MAX,

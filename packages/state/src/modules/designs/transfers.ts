@@ -4,7 +4,25 @@
  */
 
 import { compareBytes, equalBytes, type Id, Nanos, trailing } from "@touchmark/core";
-import { includesId, requireActing, withoutId, event, operation, check, refuse, countSchema, acct, either, named, addDependent, closeObject, openObject, removeDependent, HOLDING_CODES, transferred } from "@touchmark/engine";
+import {
+  acct,
+  addDependent,
+  check,
+  closeObject,
+  countSchema,
+  either,
+  event,
+  HOLDING_CODES,
+  includesId,
+  named,
+  openObject,
+  operation,
+  refuse,
+  removeDependent,
+  requireActing,
+  transferred,
+  withoutId,
+} from "@touchmark/engine";
 import {
   bps,
   designId,

@@ -25,7 +25,35 @@ import {
   tuple,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { fromNow, isSameId, requireActing, requireDistinct, type ChainHasher, type Context, chainDigest, event, operation, timer, check, postponeUntil, type RefusalCode, BPS, countSchema, currencyCode, acct, participants, currencies, type StateView, isAmong, named, addDependent, closeObject, openObject, requireRole, addAmounts } from "@touchmark/engine";
+import {
+  acct,
+  addAmounts,
+  addDependent,
+  BPS,
+  type ChainHasher,
+  type Context,
+  chainDigest,
+  check,
+  closeObject,
+  countSchema,
+  currencies,
+  currencyCode,
+  event,
+  fromNow,
+  isAmong,
+  isSameId,
+  named,
+  openObject,
+  operation,
+  participants,
+  postponeUntil,
+  type RefusalCode,
+  requireActing,
+  requireDistinct,
+  requireRole,
+  type StateView,
+  timer,
+} from "@touchmark/engine";
 import { billLines, bills, versionsOfLine } from "../../records/bills.ts";
 import {
   AUTHORS_MAX,

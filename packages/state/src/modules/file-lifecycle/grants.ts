@@ -1,7 +1,7 @@
 /** F-6: the grants of a file. Its owner makes them, and so does a case in which the owner filed it (AR-3). */
 
 import type { Id } from "@touchmark/core";
-import { includesId, withoutId, type Context, event, acct, either, named } from "@touchmark/engine";
+import { acct, type Context, either, event, includesId, named, withoutId } from "@touchmark/engine";
 import {
   FILE_GRANTS_MAX,
   fileGrantees,

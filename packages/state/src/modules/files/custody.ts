@@ -1,7 +1,18 @@
 /** Custodians' encryption keys (F-4), and the checks on a file's key shares. */
 
 import { bytesToKey, type Id, type TupleOf } from "@touchmark/core";
-import { requireDistinct, type Context, event, operation, check, type RefusalCode, encryptionKeySchema, isUsableEncryptionKey, acct, encryptionKeys } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  encryptionKeySchema,
+  encryptionKeys,
+  event,
+  isUsableEncryptionKey,
+  operation,
+  type RefusalCode,
+  requireDistinct,
+} from "@touchmark/engine";
 import { type custodyFields, fileCustody } from "../../records/files.ts";
 
 const keySet = event("custodian.keySet", 1120, { custodian: acct, key: encryptionKeySchema }, "public");

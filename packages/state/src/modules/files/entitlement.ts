@@ -1,7 +1,7 @@
 /** F-6: decides whether the acting participant may have a file's key. */
 
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { isSameId, type Context, check, type RefusalCode, type StateView } from "@touchmark/engine";
+import { type Context, check, isSameId, type RefusalCode, type StateView } from "@touchmark/engine";
 import { contests } from "../../records/designs.ts";
 import {
   type AccessReason,

@@ -1,7 +1,7 @@
 /** I-5: a suspension must not decide a dispute by silencing one party. */
 
 import { equalBytes } from "@touchmark/core";
-import { requireActing, withoutId, addToCounter, operation, check, participants } from "@touchmark/engine";
+import { addToCounter, check, operation, participants, requireActing, withoutId } from "@touchmark/engine";
 import { evidenceCounts, evidenceFiles } from "../../records/files.ts";
 import {
   currentArbiter,

@@ -1,6 +1,14 @@
 /** F-12: the ledger cannot see an upload, so the validators report the customers' files that they never received. */
 import { DAY, list, type Nanos } from "@touchmark/core";
-import { includesId, operation, check, readValidatorSet, participants, parameters, type StateView } from "@touchmark/engine";
+import {
+  check,
+  includesId,
+  operation,
+  parameters,
+  participants,
+  readValidatorSet,
+  type StateView,
+} from "@touchmark/engine";
 import { type FileRecord, fileId, files, missingReports } from "../../records/files.ts";
 import { filesParameters } from "./parameters.ts";
 import { removed, removeUnusedFile } from "./storage.ts";

@@ -1,7 +1,19 @@
 /** The owner's control over who may read an encrypted file: grants and restrictions (F-6), and the fee (F-7). */
 
 import { type Id, optional, trailing } from "@touchmark/core";
-import { requireActing, withoutId, type Context, event, operation, check, currencies, either, named, readersOf, requireNotClosed } from "@touchmark/engine";
+import {
+  type Context,
+  check,
+  currencies,
+  either,
+  event,
+  named,
+  operation,
+  readersOf,
+  requireActing,
+  requireNotClosed,
+  withoutId,
+} from "@touchmark/engine";
 import { standards } from "../../records/certification.ts";
 import {
   type AccessTerms,

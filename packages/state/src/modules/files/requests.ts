@@ -12,7 +12,27 @@
  */
 
 import { addNanos, boolean, type Digest, digestSchema, type Id, Nanos, optional } from "@touchmark/core";
-import { fromNow, isSameId, requireActing, type Context, event, operation, timer, check, encryptionKeySchema, isUsableEncryptionKey, acct, readersOf, closeObject, openObject, HOLDING_CODES, payeeOrFund, postHold, releaseHold, takeHold } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  closeObject,
+  encryptionKeySchema,
+  event,
+  fromNow,
+  HOLDING_CODES,
+  isSameId,
+  isUsableEncryptionKey,
+  openObject,
+  operation,
+  payeeOrFund,
+  postHold,
+  readersOf,
+  releaseHold,
+  requireActing,
+  takeHold,
+  timer,
+} from "@touchmark/engine";
 import {
   accessFee,
   accessReason,

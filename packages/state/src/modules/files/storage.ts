@@ -10,7 +10,24 @@ import {
   type TupleOf,
   tuple,
 } from "@touchmark/core";
-import { isSameId, requireActing, addToCounter, type Context, event, operation, check, acct, limitFor, type Participant, storageUsage, readersOf, addCustomerStorage, chargeCustomerStorage, requireCustomer, requireVerified } from "@touchmark/engine";
+import {
+  acct,
+  addCustomerStorage,
+  addToCounter,
+  type Context,
+  chargeCustomerStorage,
+  check,
+  event,
+  isSameId,
+  limitFor,
+  operation,
+  type Participant,
+  readersOf,
+  requireActing,
+  requireCustomer,
+  requireVerified,
+  storageUsage,
+} from "@touchmark/engine";
 import { designOffers, designVersions } from "../../records/designs.ts";
 import {
   type Attachment,

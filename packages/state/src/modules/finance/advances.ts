@@ -1,6 +1,19 @@
 /** FI-12, FI-13: a maker borrows against its share of an order. `trade/orders/financing.ts` repays it. */
 import { Amount, equalBytes, type Id } from "@touchmark/core";
-import { requireActing, type Context, operation, check, refuse, acct, addDependent, requireIndependent, requireRole, requireVerified, HOLDING_CODES, transfer } from "@touchmark/engine";
+import {
+  acct,
+  addDependent,
+  type Context,
+  check,
+  HOLDING_CODES,
+  operation,
+  refuse,
+  requireActing,
+  requireIndependent,
+  requireRole,
+  requireVerified,
+  transfer,
+} from "@touchmark/engine";
 import { type Advance, advanceId, advances, lateInterestSchema } from "../../records/finance.ts";
 import { orderId, orderProposal, orders } from "../../records/orders.ts";
 import {

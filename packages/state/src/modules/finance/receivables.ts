@@ -3,7 +3,21 @@
  * offer or pledge, and acceptance changes it in the same step as the payment. It therefore cannot be used twice.
  */
 import { Amount, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { requireActing, type Context, operation, check, refuse, acct, requireIndependent, requireNotClosed, requireRole, requireVerified, balanceOf, HOLDING_CODES, transfer } from "@touchmark/engine";
+import {
+  acct,
+  balanceOf,
+  type Context,
+  check,
+  HOLDING_CODES,
+  operation,
+  refuse,
+  requireActing,
+  requireIndependent,
+  requireNotClosed,
+  requireRole,
+  requireVerified,
+  transfer,
+} from "@touchmark/engine";
 import {
   type Invoice,
   invoices,

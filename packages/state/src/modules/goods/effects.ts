@@ -4,7 +4,14 @@
  */
 
 import { bytesToKey, type Id } from "@touchmark/core";
-import { includesId, isSameId, type GoodsEffect, type GoodsReport, type Context, type GoodsEffectName } from "@touchmark/engine";
+import {
+  type Context,
+  type GoodsEffect,
+  type GoodsEffectName,
+  type GoodsReport,
+  includesId,
+  isSameId,
+} from "@touchmark/engine";
 import { batches, foundStock, type Lot, lotProducers, lots } from "../../records/materials.ts";
 import { recallCounts } from "../../records/recalls.ts";
 import { holdersOf, installedParts, type Unit, units } from "../../records/units.ts";

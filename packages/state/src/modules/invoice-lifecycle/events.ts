@@ -1,6 +1,6 @@
 /** The events of invoices, receivables and advances. No event that a debtor can read names a later holder. */
 import { Amount, boolean, digestSchema, Nanos, optional } from "@touchmark/core";
-import { event, choice, acct, named, readersOf, moneyFields } from "@touchmark/engine";
+import { acct, choice, event, moneyFields, named, readersOf } from "@touchmark/engine";
 import {
   advanceId,
   invoiceId,

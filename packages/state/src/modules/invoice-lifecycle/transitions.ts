@@ -1,6 +1,14 @@
 /** Issuing invoices and storing receivables. Orders, advances and recourse claims all create invoices. */
 import { Amount, addNanos, Duration, durationToText, type Id } from "@touchmark/core";
-import { includesId, type Context, check, bpsOf, addDependent, removeDependent, requireOwnKey } from "@touchmark/engine";
+import {
+  addDependent,
+  bpsOf,
+  type Context,
+  check,
+  includesId,
+  removeDependent,
+  requireOwnKey,
+} from "@touchmark/engine";
 import {
   creditRecords,
   INVOICE_PARTS_MAX,

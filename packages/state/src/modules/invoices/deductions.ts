@@ -1,6 +1,6 @@
 /** RT-7: deducting a credit note from an invoice. */
 import { Amount, equalBytes, type Id } from "@touchmark/core";
-import { type Context, event, acct, named, moneyFields } from "@touchmark/engine";
+import { acct, type Context, event, moneyFields, named } from "@touchmark/engine";
 import { invoiceId, invoices, type Receivable, receivableId, receivables } from "../../records/finance.ts";
 import { putReceivable } from "../invoice-lifecycle/transitions.ts";
 import { chargeInterest, closeIfNothingOwed, distributePool } from "./payments.ts";

@@ -1,7 +1,7 @@
 /** FI-9: what the debtor of an invoice owes at a given time. Nothing here reads state. */
 
 import { Amount, DAY } from "@touchmark/core";
-import { type BusinessTime, withoutPauses, BPS } from "@touchmark/engine";
+import { BPS, type BusinessTime, withoutPauses } from "@touchmark/engine";
 import type { Invoice } from "../../records/finance.ts";
 
 const DAYS_PER_YEAR = 365n;

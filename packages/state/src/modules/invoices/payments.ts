@@ -4,7 +4,26 @@
  */
 
 import { Amount, addNanos, DAY, Duration, type Id, must, type Nanos } from "@touchmark/core";
-import { fromNow, requireActing, type Context, operation, timer, check, bpsOf, split, businessTime, currencies, removeDependent, refundHold, balanceOf, creditHold, DEBIT_CODES, debit, passOnHold, holdReleased } from "@touchmark/engine";
+import {
+  balanceOf,
+  bpsOf,
+  businessTime,
+  type Context,
+  check,
+  creditHold,
+  currencies,
+  DEBIT_CODES,
+  debit,
+  fromNow,
+  holdReleased,
+  operation,
+  passOnHold,
+  refundHold,
+  removeDependent,
+  requireActing,
+  split,
+  timer,
+} from "@touchmark/engine";
 import {
   creditRecords,
   type Invoice,

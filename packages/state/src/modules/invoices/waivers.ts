@@ -1,6 +1,6 @@
 /** FI-11: giving up a claim on an invoice in default. */
 import { Amount, type Id } from "@touchmark/core";
-import { isSameId, requireActing, type Context, operation, check } from "@touchmark/engine";
+import { type Context, check, isSameId, operation, requireActing } from "@touchmark/engine";
 import { type Invoice, invoices, type Receivable, receivableId, receivables } from "../../records/finance.ts";
 import { invoiceClosed, receivableWaived } from "../invoice-lifecycle/events.ts";
 import { putReceivable } from "../invoice-lifecycle/transitions.ts";

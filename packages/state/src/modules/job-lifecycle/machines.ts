@@ -1,6 +1,6 @@
 /** Checks and updates on machines. */
 import type { Id } from "@touchmark/core";
-import { requireActing, type Context, check, type Machine, machines, openJobCounts } from "@touchmark/engine";
+import { type Context, check, type Machine, machines, openJobCounts, requireActing } from "@touchmark/engine";
 
 /** Returns the machine if the acting participant owns it and it is not retired. */
 export function requireOwnMachine(ctx: Context, id: Id<"mach">): Machine {

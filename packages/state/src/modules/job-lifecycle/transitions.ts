@@ -14,7 +14,19 @@ import {
   text,
   withEncoded,
 } from "@touchmark/core";
-import { type Context, type EventDefinition, event, type TimerName, choice, countSchema, acct, holds, readersOf, closeObject, releaseHold } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  choice,
+  closeObject,
+  countSchema,
+  type EventDefinition,
+  event,
+  holds,
+  readersOf,
+  releaseHold,
+  type TimerName,
+} from "@touchmark/engine";
 import { extendThread } from "../../passports/digital-thread.ts";
 import { versionId } from "../../records/designs.ts";
 import { JOB_TYPES, type Job, jobId, jobs, type LotQuantities } from "../../records/fabrication.ts";

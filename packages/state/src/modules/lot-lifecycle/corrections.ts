@@ -1,6 +1,15 @@
 /** What all corrections of goods share. See docs/spec/modules/corrections.md. */
 import { boolean, equalBytes, type Id, idSchema, optional, Quantity, text, trailing } from "@touchmark/core";
-import { includesId, withoutId, type Context, event, check, acct, SINGLETON_KEY, named } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  event,
+  includesId,
+  named,
+  SINGLETON_KEY,
+  withoutId,
+} from "@touchmark/engine";
 import {
   batchDetails,
   batches,

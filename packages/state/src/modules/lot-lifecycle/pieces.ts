@@ -1,6 +1,6 @@
 /** PC-1, PC-3: keeps each piece of a serialised batch in exactly one place. See docs/spec/modules/pieces.md. */
 import { equalBytes, type Id } from "@touchmark/core";
-import { requireActing, type Context, check, refuse, type StateView } from "@touchmark/engine";
+import { type Context, check, refuse, requireActing, type StateView } from "@touchmark/engine";
 import { files } from "../../records/files.ts";
 import {
   PAGE_PIECES,

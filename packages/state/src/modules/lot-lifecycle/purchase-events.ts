@@ -1,6 +1,6 @@
 /** CO-3: `batch.reverse` must declare this event, and production cannot import purchasing. */
 import { idSchema, optional } from "@touchmark/core";
-import { event, acct, named } from "@touchmark/engine";
+import { acct, event, named } from "@touchmark/engine";
 
 export const purchaseChanged = event(
   "purchase.changed",

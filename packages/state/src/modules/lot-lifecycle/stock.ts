@@ -1,7 +1,18 @@
 /** The changes to lots that several modules make: creation, splitting, change of owner and reservations. */
 
 import { equalBytes, type Id, idSchema, Quantity, text, trailing } from "@touchmark/core";
-import { requireActing, type Context, event, check, refuse, type RefusalCode, acct, named, closeObject, openObject } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  closeObject,
+  event,
+  named,
+  openObject,
+  type RefusalCode,
+  refuse,
+  requireActing,
+} from "@touchmark/engine";
 import {
   batches,
   CORRECTION_REASON_BYTES_MAX,

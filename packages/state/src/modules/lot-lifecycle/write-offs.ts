@@ -1,6 +1,6 @@
 /** CO-14: write-offs, and their reversal. The caller checks that the acting participant owns the lot. */
 import { type Id, Quantity } from "@touchmark/core";
-import { type Context, event, check, refuse, acct, named } from "@touchmark/engine";
+import { acct, type Context, check, event, named, refuse } from "@touchmark/engine";
 import {
   lotId,
   lots,

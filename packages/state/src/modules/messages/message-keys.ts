@@ -1,4 +1,15 @@
-import { event, operation, check, countSchema, isUsableEncryptionKey, acct, messageKeyFields, messageKeys, replacedMessageKeys, requireNotClosed } from "@touchmark/engine";
+import {
+  acct,
+  check,
+  countSchema,
+  event,
+  isUsableEncryptionKey,
+  messageKeyFields,
+  messageKeys,
+  operation,
+  replacedMessageKeys,
+  requireNotClosed,
+} from "@touchmark/engine";
 
 const messageKeySet = event(
   "participant.messageKeySet",

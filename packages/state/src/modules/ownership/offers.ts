@@ -1,6 +1,14 @@
 /** The price of an offer to transfer a design or a unit. */
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { requireWithin, type Context, check, currencies, requireNotClosed, transfer, transferred } from "@touchmark/engine";
+import {
+  type Context,
+  check,
+  currencies,
+  requireNotClosed,
+  requireWithin,
+  transfer,
+  transferred,
+} from "@touchmark/engine";
 import type { Price } from "../../records/materials.ts";
 
 /** The checks shared by offers of designs and units. */

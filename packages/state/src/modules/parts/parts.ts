@@ -11,7 +11,23 @@ import {
   tuple,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { requireActing, type Context, event, operation, check, BPS, currencyCode, acct, hasRole, PART_OWNER_ROLES, currencies, named, changeUsage, requireNotClosed, requireVerified } from "@touchmark/engine";
+import {
+  acct,
+  BPS,
+  type Context,
+  changeUsage,
+  check,
+  currencies,
+  currencyCode,
+  event,
+  hasRole,
+  named,
+  operation,
+  PART_OWNER_ROLES,
+  requireActing,
+  requireNotClosed,
+  requireVerified,
+} from "@touchmark/engine";
 import { billLines, bills, fixedBills } from "../../records/bills.ts";
 import { unitName } from "../../records/certification.ts";
 import {

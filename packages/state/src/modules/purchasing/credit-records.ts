@@ -12,8 +12,16 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
+import {
+  acct,
+  currencyCode,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  recordParties,
+} from "@touchmark/engine";
 import { versionId } from "../../records/designs.ts";
-import { currencyCode, acct, entity, type Manifest, keyspace, isAmong, recordParties } from "@touchmark/engine";
 import { invoiceId } from "../../records/finance.ts";
 import { partChangesField } from "../../records/units.ts";
 import {

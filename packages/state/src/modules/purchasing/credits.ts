@@ -1,6 +1,16 @@
 /** RT-5 to RT-8: the charge of a receipt, and credit notes. See docs/spec/modules/returns.md. */
 import { Amount, type Id, list, must, optional, Quantity, variant } from "@touchmark/core";
-import { requireActing, type Context, event, operation, check, refuse, acct, named, HOLDING_CODES } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  event,
+  HOLDING_CODES,
+  named,
+  operation,
+  refuse,
+  requireActing,
+} from "@touchmark/engine";
 import { invoiceId } from "../../records/finance.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { addQuantities, ZERO } from "../lot-lifecycle/stock.ts";

@@ -10,7 +10,16 @@ import {
   Quantity,
   tuple,
 } from "@touchmark/core";
-import { type Context, event, operation, check, acct, named, openObject, requireVerified } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  event,
+  named,
+  openObject,
+  operation,
+  requireVerified,
+} from "@touchmark/engine";
 import { type LotQuantity, lotId, lots, partnerReference, portionFields } from "../../records/materials.ts";
 import {
   DELIVERY_ITEMS_MAX,

@@ -1,6 +1,6 @@
 /** SH-5, CO-17: what a logger can still mark after its shipment has ended. */
 import { addNanos, equalBytes, type Id } from "@touchmark/core";
-import { type Context, timer, check } from "@touchmark/engine";
+import { type Context, check, timer } from "@touchmark/engine";
 import {
   linkCounts,
   QUALITY_SUBJECTS_MAX,

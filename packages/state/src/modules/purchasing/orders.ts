@@ -1,6 +1,23 @@
 /** PO-1 to PO-6: purchase orders. See docs/spec/modules/purchasing.md. */
 import { Amount, equalBytes, type Id, list, optional, Quantity, trailing, tuple } from "@touchmark/core";
-import { isSameId, requireActing, type Context, event, operation, check, refuse, choice, countSchema, acct, currencies, named, changeUsage, closeObject, openObject, requireVerified } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  changeUsage,
+  check,
+  choice,
+  closeObject,
+  countSchema,
+  currencies,
+  event,
+  isSameId,
+  named,
+  openObject,
+  operation,
+  refuse,
+  requireActing,
+  requireVerified,
+} from "@touchmark/engine";
 import { approveBill } from "../bills/approved-bills.ts";
 import { fixUnit } from "../designs/part-units.ts";
 import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";

@@ -1,6 +1,15 @@
 /** OP-1, OP-2: a company's encrypted list of partners outside the network. */
 import { digestSchema, equalBytes, list, trailing } from "@touchmark/core";
-import { isSameId, event, operation, check, acct, participants, named, requireVerified } from "@touchmark/engine";
+import {
+  acct,
+  check,
+  event,
+  isSameId,
+  named,
+  operation,
+  participants,
+  requireVerified,
+} from "@touchmark/engine";
 import { grantedKey } from "../../records/files.ts";
 import {
   encryptedPartner,

@@ -11,7 +11,19 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { requireActing, requireDistinct, type Context, event, operation, check, refuse, acct, named, closeObject, HOLDING_CODES } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  closeObject,
+  event,
+  HOLDING_CODES,
+  named,
+  operation,
+  refuse,
+  requireActing,
+  requireDistinct,
+} from "@touchmark/engine";
 import { mayMakePart } from "../../records/designs.ts";
 import { batchNumber, lotId, lots, moneySchema, positionsSchema } from "../../records/materials.ts";
 import { recallAcknowledgement } from "../../records/recalls.ts";

@@ -21,9 +21,24 @@ import {
   variant,
   where,
 } from "@touchmark/core";
+import {
+  acct,
+  BPS,
+  canRead,
+  choice,
+  countSchema,
+  currencyCode,
+  entity,
+  isAmong,
+  keyParties,
+  keyspace,
+  type Manifest,
+  measureSchema,
+  publicKey,
+  recordParties,
+} from "@touchmark/engine";
 import { unitName } from "../../records/certification.ts";
 import { bps, versionId } from "../../records/designs.ts";
-import { BPS, choice, countSchema, currencyCode, measureSchema, acct, publicKey, entity, type Manifest, keyspace, canRead, isAmong, keyParties, recordParties } from "@touchmark/engine";
 import { fileId } from "../../records/files.ts";
 import { paymentTermsSchema } from "../../records/finance.ts";
 import { gtinCheckDigit } from "../../records/gtins.ts";

@@ -15,7 +15,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { requireActing, type Context, event, operation, check, refuse, named } from "@touchmark/engine";
+import { type Context, check, event, named, operation, refuse, requireActing } from "@touchmark/engine";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
 import { unitDepartures } from "../../records/units.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";

@@ -17,7 +17,29 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { includesId, isSameId, requireActing, requireDistinct, requireWithin, type ChainHasher, type Context, chainDigest, event, operation, check, refuse, acct, keys, named, readersOf, closeObject, openObject, requireNotClosed, requireRole, requireVerified } from "@touchmark/engine";
+import {
+  acct,
+  type ChainHasher,
+  type Context,
+  chainDigest,
+  check,
+  closeObject,
+  event,
+  includesId,
+  isSameId,
+  keys,
+  named,
+  openObject,
+  operation,
+  readersOf,
+  refuse,
+  requireActing,
+  requireDistinct,
+  requireNotClosed,
+  requireRole,
+  requireVerified,
+  requireWithin,
+} from "@touchmark/engine";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
 import { deliveredLots } from "../../records/partners.ts";
 import { unitId } from "../../records/units.ts";

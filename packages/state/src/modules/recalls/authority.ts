@@ -1,7 +1,18 @@
 /** RC-1, CN-2: who may recall what. */
 
 import { equalBytes, type Id } from "@touchmark/core";
-import { includesId, isSameId, requireActing, type Context, event, operation, check, acct, machines, named } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  event,
+  includesId,
+  isSameId,
+  machines,
+  named,
+  operation,
+  requireActing,
+} from "@touchmark/engine";
 import { certificates } from "../../records/certificates.ts";
 import { type CertificateSubject, certificateId, programmes } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";

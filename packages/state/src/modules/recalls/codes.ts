@@ -10,7 +10,15 @@ import {
   text,
   tuple,
 } from "@touchmark/core";
-import { isSameId, requireActing, type ChainHasher, type Context, chainDigest, operation, check } from "@touchmark/engine";
+import {
+  type ChainHasher,
+  type Context,
+  chainDigest,
+  check,
+  isSameId,
+  operation,
+  requireActing,
+} from "@touchmark/engine";
 import { codeNonce, scratchCodes } from "../../records/recalls.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
 import { isInDelivery } from "../trade/orders/hooks.ts";

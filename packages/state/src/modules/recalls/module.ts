@@ -1,7 +1,18 @@
 /** Opening and withdrawing recalls. See docs/spec/modules/recalls.md and ADR 137. */
 
 import { bytesToKey, digestSchema, type Id, list, optional } from "@touchmark/core";
-import { requireActing, requireDistinct, actionHandler, type Context, type Module, operation, timer, check, SINGLETON_KEY, fundAccount } from "@touchmark/engine";
+import {
+  actionHandler,
+  type Context,
+  check,
+  fundAccount,
+  type Module,
+  operation,
+  requireActing,
+  requireDistinct,
+  SINGLETON_KEY,
+  timer,
+} from "@touchmark/engine";
 import { certificateId } from "../../records/certification.ts";
 import { designVersions, isListed } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";

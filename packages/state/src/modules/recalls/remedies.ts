@@ -1,7 +1,21 @@
 /** RC-8, RC-9: remedies. The owner can ask for a refund, the issuer offers a remedy, and the owner accepts it. */
 
 import { addNanos, DAY, Duration, encode, equalBytes, type Id, must, Nanos } from "@touchmark/core";
-import { isSameId, requireActing, requireWithin, type Context, operation, timer, check, refuse, postponeUntil, DEBIT_CODES, postHold, releaseHold, takeHold } from "@touchmark/engine";
+import {
+  type Context,
+  check,
+  DEBIT_CODES,
+  isSameId,
+  operation,
+  postHold,
+  postponeUntil,
+  refuse,
+  releaseHold,
+  requireActing,
+  requireWithin,
+  takeHold,
+  timer,
+} from "@touchmark/engine";
 import {
   ISSUER_MARKS_MAX,
   type Recall,

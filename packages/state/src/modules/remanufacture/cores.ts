@@ -19,7 +19,22 @@ import {
   Nanos,
   optional,
 } from "@touchmark/core";
-import { fromNow, requireActing, type Context, event, operation, timer, check, refuse, postponeUntil, choice, closeObject, removeDependent, postHold, releaseHold } from "@touchmark/engine";
+import {
+  type Context,
+  check,
+  choice,
+  closeObject,
+  event,
+  fromNow,
+  operation,
+  postHold,
+  postponeUntil,
+  refuse,
+  releaseHold,
+  removeDependent,
+  requireActing,
+  timer,
+} from "@touchmark/engine";
 import { designVersions } from "../../records/designs.ts";
 import { type CoreDeposit, coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
 import { unitId } from "../../records/units.ts";

@@ -1,6 +1,6 @@
 /** Remanufacture, core deposits and recycling (RM-8). See docs/spec/modules/remanufacture.md. */
 import { digestSchema } from "@touchmark/core";
-import { requireDistinct, type Module, operation, check, requireRole } from "@touchmark/engine";
+import { check, type Module, operation, requireDistinct, requireRole } from "@touchmark/engine";
 import { materialQuantities, unitMaterials } from "../../records/remanufacture.ts";
 import { unitId } from "../../records/units.ts";
 import { addRecycledLot, lotRegistered } from "../production/materials/module.ts";

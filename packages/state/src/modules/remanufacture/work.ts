@@ -11,7 +11,28 @@ import {
   integer,
   Nanos,
 } from "@touchmark/core";
-import { includesId, isSameId, requireActing, type Context, event, operation, check, refuse, currencyCode, arbiterRoster, acct, currencies, SINGLETON_KEY, readersOf, requireImpartial, requireNotClosed, requireRole, requireVerified, HOLDING_CODES, takeHold } from "@touchmark/engine";
+import {
+  acct,
+  arbiterRoster,
+  type Context,
+  check,
+  currencies,
+  currencyCode,
+  event,
+  HOLDING_CODES,
+  includesId,
+  isSameId,
+  operation,
+  readersOf,
+  refuse,
+  requireActing,
+  requireImpartial,
+  requireNotClosed,
+  requireRole,
+  requireVerified,
+  SINGLETON_KEY,
+  takeHold,
+} from "@touchmark/engine";
 import { designs, designVersions, versionId } from "../../records/designs.ts";
 import { licenceId, licences, remanufactureQuotaAt } from "../../records/licences.ts";
 import { faultsOf, servicePlanOf, usageChainOf } from "../../records/meters.ts";

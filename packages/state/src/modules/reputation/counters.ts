@@ -5,7 +5,7 @@
  * independent. Orders below a minimum value are ignored. Later good orders never erase a negative outcome.
  */
 import type { Digest, Id } from "@touchmark/core";
-import { type Context, participants, type StateView, isIndependent } from "@touchmark/engine";
+import { type Context, isIndependent, participants, type StateView } from "@touchmark/engine";
 import {
   type CountedOutcomes,
   type Reputation,

@@ -1,6 +1,6 @@
 /** RW-3: the ledger records that prove each kind of work, and the conditions that a programme sets on them. */
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { includesId, isSameId, type Context, check, refuse } from "@touchmark/engine";
+import { type Context, check, includesId, isSameId, refuse } from "@touchmark/engine";
 import { designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { firstKits, kits } from "../../records/kits.ts";

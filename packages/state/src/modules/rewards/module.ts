@@ -5,7 +5,33 @@
  *   claim:  claim → PENDING → approve → PAID, reject → REJECTED, or no decision → LAPSED
  */
 import { Amount, addNanos, bytesToKey, type Id, Nanos, optional, type TupleOf, text } from "@touchmark/core";
-import { requireActing, requireDistinct, requireDomain, requireWithin, type Context, event, type Module, operation, timer, check, postponeUntil, choice, acct, participants, readersOf, closeObject, openObject, requireIndependent, requireVerified, addAmounts, HOLDING_CODES, moneyFields, postHold, releaseHold, takeHold } from "@touchmark/engine";
+import {
+  acct,
+  addAmounts,
+  type Context,
+  check,
+  choice,
+  closeObject,
+  event,
+  HOLDING_CODES,
+  type Module,
+  moneyFields,
+  openObject,
+  operation,
+  participants,
+  postHold,
+  postponeUntil,
+  readersOf,
+  releaseHold,
+  requireActing,
+  requireDistinct,
+  requireDomain,
+  requireIndependent,
+  requireVerified,
+  requireWithin,
+  takeHold,
+  timer,
+} from "@touchmark/engine";
 import { designs } from "../../records/designs.ts";
 import { serviceId } from "../../records/meters.ts";
 import { requireEligibleWork } from "./eligibility.ts";

@@ -17,8 +17,20 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
+import {
+  acct,
+  canRead,
+  choice,
+  currencyCode,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  type Member,
+  participants,
+  recordParties,
+} from "@touchmark/engine";
 import { designId, designs, isListedId } from "../../records/designs.ts";
-import { choice, currencyCode, acct, participants, entity, type Manifest, keyspace, type Member, canRead, isAmong, recordParties } from "@touchmark/engine";
 import { kitId } from "../../records/kits.ts";
 import { serviceId } from "../../records/meters.ts";
 import { unitId } from "../../records/units.ts";

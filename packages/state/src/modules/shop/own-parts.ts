@@ -1,6 +1,23 @@
 /** D-12: a buyer registers its own encrypted file as an unlisted part, and orders it. */
 import { Amount, concatBytes, equalBytes, type Id, must } from "@touchmark/core";
-import { requireActing, type Context, chainDigest, event, operation, check, BPS, currencyCode, acct, currencies, staffActions, staffOf, named, addDependent, requireCustomer, fundAccount } from "@touchmark/engine";
+import {
+  acct,
+  addDependent,
+  BPS,
+  type Context,
+  chainDigest,
+  check,
+  currencies,
+  currencyCode,
+  event,
+  fundAccount,
+  named,
+  operation,
+  requireActing,
+  requireCustomer,
+  staffActions,
+  staffOf,
+} from "@touchmark/engine";
 import { designs, designVersions, versionId } from "../../records/designs.ts";
 import { attachments, fileId, files, firstRequests } from "../../records/files.ts";
 import { BLANK_VERSION } from "../designs/versions.ts";

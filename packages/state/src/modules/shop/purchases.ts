@@ -3,7 +3,16 @@
  * The maker declines an order whose price is wrong, or leaves it once it has seen the file.
  */
 import { Amount, digestSchema, type Id, integer } from "@touchmark/core";
-import { requireActing, addToCounter, type Context, operation, check, countryCode, countSchema, HOLDING_CODES } from "@touchmark/engine";
+import {
+  addToCounter,
+  type Context,
+  check,
+  countryCode,
+  countSchema,
+  HOLDING_CODES,
+  operation,
+  requireActing,
+} from "@touchmark/engine";
 import { designVersions, isUnlisted, type Version, versionId } from "../../records/designs.ts";
 import { ORDER_UNITS_MAX, orderId, type Terms } from "../../records/orders.ts";
 import {

@@ -12,9 +12,22 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
+import {
+  acct,
+  choice,
+  countSchema,
+  entity,
+  hasRole,
+  isAmong,
+  keyspace,
+  type Manifest,
+  type Member,
+  participants,
+  recordParties,
+  roleSchema,
+} from "@touchmark/engine";
 import { certificateId, programmeId, standardId } from "../../records/certification.ts";
 import { bps, payoutTable } from "../../records/designs.ts";
-import { choice, countSchema, acct, hasRole, participants, roleSchema, entity, type Manifest, keyspace, type Member, isAmong, recordParties } from "@touchmark/engine";
 import { kitId } from "../../records/kits.ts";
 import { licenceId } from "../../records/licences.ts";
 import { agreementSchema, orderId } from "../../records/orders.ts";

@@ -1,7 +1,7 @@
 /** SC-12: a unit under a service contract stays whole, and stays its provider's, until the contract ends. */
 
 import type { Id } from "@touchmark/core";
-import { isSameId, type Context, check } from "@touchmark/engine";
+import { type Context, check, isSameId } from "@touchmark/engine";
 import type { Unit } from "../../records/units.ts";
 import { leaseOf } from "./lease.ts";
 

@@ -1,6 +1,15 @@
 /** The start of a core deposit (RM-5), which is part of a sale. The rest is in `remanufacture/cores.ts`. */
 import { addNanos, type Id } from "@touchmark/core";
-import { requireDomain, type Context, type TimerName, check, currencies, addDependent, openObject, takeHold } from "@touchmark/engine";
+import {
+  addDependent,
+  type Context,
+  check,
+  currencies,
+  openObject,
+  requireDomain,
+  type TimerName,
+  takeHold,
+} from "@touchmark/engine";
 import { designVersions } from "../../records/designs.ts";
 import { coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
 import type { CoreCharge, Unit } from "../../records/units.ts";

@@ -1,6 +1,6 @@
 /** U-3, MT-9: the maker owns an order's unit until the order settles, but must not change what its buyer pays for. */
 import type { Id } from "@touchmark/core";
-import { includesId, isSameId, type Context } from "@touchmark/engine";
+import { type Context, includesId, isSameId } from "@touchmark/engine";
 import { orders } from "../../records/orders.ts";
 import { holdersOf, units } from "../../records/units.ts";
 

@@ -3,7 +3,13 @@
  * that names the unit, from any module, in receipt order, and that the engine can derive the effects (I-32).
  */
 import { encode, type Fields, type Id, type TupleOf } from "@touchmark/core";
-import { isSameId, type Context, type EventDefinition, addDependent, removeDependent } from "@touchmark/engine";
+import {
+  addDependent,
+  type Context,
+  type EventDefinition,
+  isSameId,
+  removeDependent,
+} from "@touchmark/engine";
 import { extendThread } from "../../passports/digital-thread.ts";
 import { certificates } from "../../records/certificates.ts";
 import { unitCertificates } from "../../records/certification.ts";

@@ -14,7 +14,18 @@ import {
   text,
   trailing,
 } from "@touchmark/core";
-import { event, schemaOf, choice, countSchema, currencyCode, measureSchema, acct, either, named, readersOf } from "@touchmark/engine";
+import {
+  acct,
+  choice,
+  countSchema,
+  currencyCode,
+  either,
+  event,
+  measureSchema,
+  named,
+  readersOf,
+  schemaOf,
+} from "@touchmark/engine";
 import { verdict } from "../../records/certification.ts";
 import { perCharacteristic, versionId } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";

@@ -1,6 +1,15 @@
 /** The digital-thread events of remanufacture, recycling, core deposits and warranties. */
 import { Amount, digestSchema, idSchema, list, Nanos, optional, tuple } from "@touchmark/core";
-import { event, choice, countSchema, currencyCode, measureSchema, acct, named, readersOf } from "@touchmark/engine";
+import {
+  acct,
+  choice,
+  countSchema,
+  currencyCode,
+  event,
+  measureSchema,
+  named,
+  readersOf,
+} from "@touchmark/engine";
 import { perCharacteristic, VERSION_MATERIALS_MAX } from "../../records/designs.ts";
 import { lotId, priceSchema } from "../../records/materials.ts";
 import { coreDepositId, coreDeposits } from "../../records/remanufacture.ts";

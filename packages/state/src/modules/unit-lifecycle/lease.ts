@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import { hook, type Context } from "@touchmark/engine";
+import { type Context, hook } from "@touchmark/engine";
 import type { Unit } from "../../records/units.ts";
 
 /** SC-5, SC-12: the facts about a unit's service contract that the rules of other domains need. */

@@ -1,6 +1,6 @@
 /** The events of meters and servicing that belong to a unit's digital thread (U-1). */
 import { digestSchema, Nanos, optional } from "@touchmark/core";
-import { event, acct, publicKey, either, named, readersOf } from "@touchmark/engine";
+import { acct, either, event, named, publicKey, readersOf } from "@touchmark/engine";
 import { inspectionReason, meterTotals, serviceFields, serviceId } from "../../records/meters.ts";
 import { UNIT_MAINTAINERS, unitId, units } from "../../records/units.ts";
 import { openPassportEvent, passportEvent } from "./passport-event.ts";

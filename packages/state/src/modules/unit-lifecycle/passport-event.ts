@@ -1,6 +1,6 @@
 /** U-23: the readers of the events in a unit's digital thread. */
 import type { Fields, Id, TupleOf } from "@touchmark/core";
-import { type EventDefinition, event, type Parties, either } from "@touchmark/engine";
+import { type EventDefinition, either, event, type Parties } from "@touchmark/engine";
 import { isUnitParty, type unitId, units } from "../../records/units.ts";
 
 const UNIT_PARTIES: Parties<{ readonly unit: Id<"unit"> }> = {

@@ -1,6 +1,6 @@
 /** The events of recalls, scratch-off codes and markets that extend a unit's digital thread. */
 import { Amount, Nanos, optional, text } from "@touchmark/core";
-import { event, currencyCode, acct, either, named, readersOf } from "@touchmark/engine";
+import { acct, currencyCode, either, event, named, readersOf } from "@touchmark/engine";
 import { recallId, remedyKind } from "../../records/recalls.ts";
 import { unitId, units } from "../../records/units.ts";
 import { passportEvent } from "./passport-event.ts";

@@ -1,6 +1,6 @@
 /** SE-6, SE-7: a chip's key can be in anyone's hands, so its bad results have an author, and a vote can undo them. */
 import { equalBytes, type Id, must } from "@touchmark/core";
-import { includesId, isSameId, type Context, check } from "@touchmark/engine";
+import { type Context, check, includesId, isSameId } from "@touchmark/engine";
 import { type Seal, seals } from "../../records/seals.ts";
 import { holdersOf, units } from "../../records/units.ts";
 import { openQualityNotice } from "../warnings/notices.ts";

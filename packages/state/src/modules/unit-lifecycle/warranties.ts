@@ -1,7 +1,7 @@
 /** Starting warranties (RM-10, RM-11). Sales and order settlement start the original one. */
 
 import { Amount, addNanos, Duration, type Id, type Nanos } from "@touchmark/core";
-import { isSameId, type Context, type BusinessTime, businessTime, withoutPauses } from "@touchmark/engine";
+import { type BusinessTime, businessTime, type Context, isSameId, withoutPauses } from "@touchmark/engine";
 import { designVersions } from "../../records/designs.ts";
 import { servicePlans } from "../../records/meters.ts";
 import type { Order } from "../../records/orders.ts";

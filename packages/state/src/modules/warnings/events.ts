@@ -1,7 +1,7 @@
 /** The events of notices and marks. */
 
 import { boolean, optional } from "@touchmark/core";
-import { event, acct, named, readersOf } from "@touchmark/engine";
+import { acct, event, named, readersOf } from "@touchmark/engine";
 import { versionId } from "../../records/designs.ts";
 import { markCause, recallId, recallReason, recallSubject, recalls } from "../../records/recalls.ts";
 

@@ -1,6 +1,6 @@
 /** QU-2, Q-5: a company that has its own lot tested cannot warn everyone to whom it ever passed such goods. */
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { isSameId, type Context } from "@touchmark/engine";
+import { type Context, isSameId } from "@touchmark/engine";
 import { foundStock, type Lot, lotAcquisitions, lots } from "../../records/materials.ts";
 import { deliveredLots, outsideDeliveries } from "../../records/partners.ts";
 import { forwardLinks, qualitySources, type RecallSubject, recalls } from "../../records/recalls.ts";

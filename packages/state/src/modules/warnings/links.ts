@@ -1,7 +1,7 @@
 /** Links goods to the records that they were made from. See docs/spec/modules/recalls.md. */
 
 import { bytesToKey, equalBytes, type Id, must } from "@touchmark/core";
-import { includesId, type Context } from "@touchmark/engine";
+import { type Context, includesId } from "@touchmark/engine";
 import { jobCorrections, jobs } from "../../records/fabrication.ts";
 import { lots } from "../../records/materials.ts";
 import {

@@ -1,6 +1,6 @@
 /** RC-1, Q-5: who made a lot. Holding, merging or counting goods does not make a company their maker. */
 import { type Id, must } from "@touchmark/core";
-import { includesId, type Context, type StateView } from "@touchmark/engine";
+import { type Context, includesId, type StateView } from "@touchmark/engine";
 import { batches, lotMakers, lotProducers, lots } from "../../records/materials.ts";
 
 /** Empty for found stock, and for a mixture of several makers' goods. */

@@ -1,6 +1,6 @@
 /** RC-13: an operation copies a bounded number of an input's marks, and the timer copies the rest. */
 import type { Id } from "@touchmark/core";
-import { isSameId, type Context } from "@touchmark/engine";
+import { type Context, isSameId } from "@touchmark/engine";
 import { batches, lots } from "../../records/materials.ts";
 import {
   blockWarnings,

@@ -4,7 +4,7 @@
  */
 
 import { DAY, HOUR, type Id } from "@touchmark/core";
-import { budgetLevel, chargeBudget, companyBudgetOf, type Context } from "@touchmark/engine";
+import { budgetLevel, type Context, chargeBudget, companyBudgetOf } from "@touchmark/engine";
 import {
   ISSUER_MARKS_MAX,
   issuerMarks,

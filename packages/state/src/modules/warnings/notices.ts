@@ -1,7 +1,15 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
 
 import { assert, DAY, equalBytes, HOUR, type Id, must } from "@touchmark/core";
-import { isSameId, withoutId, budgetLevel, companyBudgetOf, type Context, check, fundAccount } from "@touchmark/engine";
+import {
+  budgetLevel,
+  type Context,
+  check,
+  companyBudgetOf,
+  fundAccount,
+  isSameId,
+  withoutId,
+} from "@touchmark/engine";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { batchDetails, batches, lots, WARNED_LOTS_MAX, warnedLots } from "../../records/materials.ts";

@@ -1,6 +1,14 @@
 /** RC-12, CN-3: the work that waits for the spreading timer. Each participant has a queue, and the queues take turns. */
 import { addNanos, Duration, type Id, MILLISECOND } from "@touchmark/core";
-import { isSameId, chargeBudget, chargeAcceptedWork, companyBudgetOf, type Context, type TimerName, SINGLETON_KEY } from "@touchmark/engine";
+import {
+  type Context,
+  chargeAcceptedWork,
+  chargeBudget,
+  companyBudgetOf,
+  isSameId,
+  SINGLETON_KEY,
+  type TimerName,
+} from "@touchmark/engine";
 import {
   isQualityCause,
   linkCounts,

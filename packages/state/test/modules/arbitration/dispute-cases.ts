@@ -1,7 +1,7 @@
 /** The tests that every kind of dispute must pass. */
 import { DAY } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
 import type { Named } from "@touchmark/engine";
+import { describe, expect, test } from "vitest";
 import { plantAccount } from "../../support/accounts.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";

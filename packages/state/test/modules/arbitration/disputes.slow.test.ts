@@ -1,8 +1,8 @@
 import { DAY, ZERO_DIGEST } from "@touchmark/core";
+import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import { versionReaders } from "../../../src/records/designs.ts";
-import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import { plantAccount } from "../../support/accounts.ts";
 import type { Ledger } from "../../support/ledger.ts";
 import { plantRole, plantSameLegalEntity } from "../certification/world.ts";

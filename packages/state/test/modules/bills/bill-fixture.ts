@@ -1,6 +1,6 @@
 import { DAY, Duration, HOUR, type Id, must, toId, ZERO_DIGEST } from "@touchmark/core";
-import { expect } from "vitest";
 import type { Receipt } from "@touchmark/engine";
+import { expect } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
 import {
   type BillLines,

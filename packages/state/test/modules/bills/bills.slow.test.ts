@@ -1,9 +1,9 @@
 import { DAY, Duration, HOUR, type Id, must, toId } from "@touchmark/core";
+import { allows } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { bills, installedLine, materialLine, partLine, subOrders } from "../../../src/records/bills.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { orders } from "../../../src/records/orders.ts";
-import { allows } from "@touchmark/engine";
 import { codeOf } from "../../support/ledger.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

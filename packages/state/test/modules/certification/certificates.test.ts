@@ -1,8 +1,8 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
+import { machines } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { certificateStatus } from "../../../src/modules/certification/standing.ts";
 import { certificates } from "../../../src/records/certificates.ts";
-import { machines } from "@touchmark/engine";
 import { lots } from "../../../src/records/materials.ts";
 import { keyOf } from "../../support/parties.ts";
 import { shipLot } from "../../support/shipments.ts";

@@ -10,8 +10,8 @@ import {
   Quantity,
   toId,
 } from "@touchmark/core";
+import { accountUsage, type Receipt, type Role, readAll, type StateView } from "@touchmark/engine";
 import { expect } from "vitest";
-import { type Receipt, accountUsage, type Role, type StateView, readAll } from "@touchmark/engine";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import {
   accreditations,

@@ -1,6 +1,17 @@
 import { DAY, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
+import {
+  balanceOf,
+  type ChannelAnchor,
+  type ChannelLink,
+  type ChannelRegistration,
+  channelAnchors,
+  channelIdOf,
+  channelLink,
+  currencies,
+  SINGLETON_KEY,
+  supplies,
+} from "@touchmark/engine";
 import { expect } from "vitest";
-import { channelIdOf, balanceOf, type ChannelAnchor, type ChannelLink, type ChannelRegistration, channelAnchors, channelLink, currencies, supplies, SINGLETON_KEY } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
 import {

@@ -1,6 +1,6 @@
 import { DAY, Nanos } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
 import { CHANNEL_ACCOUNTS_MAX } from "@touchmark/engine";
+import { describe, expect, test } from "vitest";
 import { mainAccountOf } from "../../support/channel-genesis.ts";
 import { amount } from "../../support/money.ts";
 import { lastEvents } from "../identity/world.ts";

@@ -1,6 +1,13 @@
 /** Channel invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
-import { channelAnchors, channelLink, participants, currencies, SINGLETON_KEY, type StateView } from "@touchmark/engine";
+import {
+  channelAnchors,
+  channelLink,
+  currencies,
+  participants,
+  SINGLETON_KEY,
+  type StateView,
+} from "@touchmark/engine";
 import {
   type Channel,
   channelOutboxes,

@@ -1,6 +1,6 @@
 import { DAY } from "@touchmark/core";
+import { arbiterRoster, CHANNEL_ACCOUNTS_MAX, channelLink, SINGLETON_KEY } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { CHANNEL_ACCOUNTS_MAX, channelLink, arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import { accountOf, plantAccount } from "../../support/accounts.ts";
 import { mainAccountOf, memberAdditionOf } from "../../support/channel-genesis.ts";
 import { codeOf } from "../../support/ledger.ts";

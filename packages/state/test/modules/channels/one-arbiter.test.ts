@@ -1,6 +1,6 @@
 import { DAY, must } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { accountOf } from "../../support/accounts.ts";
 import { channelGenesisOf } from "../../support/channel-genesis.ts";

@@ -1,6 +1,6 @@
 import { DAY, HOUR, must, toId } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
 import { type ChainCertificate, storeKey } from "@touchmark/engine";
+import { describe, expect, test } from "vitest";
 import { disclosureIdOf } from "../../../src/passports/disclosure-keys.ts";
 import { disclosedFiles, disclosures } from "../../../src/records/channels.ts";
 import { files } from "../../../src/records/files.ts";

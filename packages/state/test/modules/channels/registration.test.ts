@@ -1,6 +1,14 @@
 import { DAY, Duration, HOUR, must, toId } from "@touchmark/core";
+import {
+  CHANNEL_ACCOUNTS_MAX,
+  type ChannelRegistration,
+  chainSpace,
+  channelIdOf,
+  type GenesisBody,
+  type GenesisChannel,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { channelIdOf, type GenesisChannel, chainSpace, type GenesisBody, CHANNEL_ACCOUNTS_MAX, type ChannelRegistration, SINGLETON_KEY } from "@touchmark/engine";
 import { channels } from "../../../src/records/channels.ts";
 import { accountOf } from "../../support/accounts.ts";
 import { channelGenesisOf, mainAccountOf } from "../../support/channel-genesis.ts";

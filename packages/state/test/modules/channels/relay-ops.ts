@@ -1,7 +1,14 @@
 /** Builds the operations that carry proofs about the other chain, signed by its anchored validator set. */
 import { Amount, DAY, type Id, must, type Nanos } from "@touchmark/core";
+import {
+  balances,
+  channelAnchors,
+  channelLink,
+  SINGLETON_KEY,
+  type StateView,
+  storeKey,
+} from "@touchmark/engine";
 import { disclosedKey } from "../../../src/passports/disclosure-keys.ts";
-import { channelAnchors, channelLink, balances, SINGLETON_KEY, type StateView, storeKey } from "@touchmark/engine";
 import {
   type Channel,
   channelInflows,

@@ -1,6 +1,6 @@
 import { DAY, HOUR, Nanos, SECOND } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
 import { channelIdOf } from "@touchmark/engine";
+import { describe, expect, test } from "vitest";
 import { channelPools, receivedTransfers, sentTransfers } from "../../../src/records/channels.ts";
 import { session } from "../../refusals/cases.ts";
 import { accountOf } from "../../support/accounts.ts";

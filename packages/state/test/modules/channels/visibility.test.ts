@@ -1,4 +1,5 @@
 import { must } from "@touchmark/core";
+import { allows, type Keyspace, type Member } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { registry } from "../../../src/modules/all.ts";
 import {
@@ -10,7 +11,6 @@ import {
   receivedTransfers,
   sentTransfers,
 } from "../../../src/records/channels.ts";
-import { type Keyspace, type Member, allows } from "@touchmark/engine";
 import { amount } from "../../support/money.ts";
 import { ChannelFixture, type LinkFixture, MainFixture } from "./channel-fixture.ts";
 

@@ -1,8 +1,16 @@
 /** The walk plays the other chain. Its validators certify whatever a draw needs, including lies about money. */
 import { Amount, DAY, Duration, HOUR, type Id, Nanos, toId } from "@touchmark/core";
+import {
+  type Action,
+  arbiterRoster,
+  balances,
+  channelAnchors,
+  channelLink,
+  currencies,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import type { channelsModule } from "../../../src/modules/channels/module.ts";
 import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
-import { channelAnchors, channelLink, type Action, arbiterRoster, balances, currencies, SINGLETON_KEY } from "@touchmark/engine";
 import {
   type Channel,
   type ChannelPayouts,

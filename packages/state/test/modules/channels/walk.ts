@@ -1,5 +1,5 @@
-import { channelsModule } from "../../../src/modules/channels/module.ts";
 import { channelAnchors, channelLink } from "@touchmark/engine";
+import { channelsModule } from "../../../src/modules/channels/module.ts";
 import { channels, disclosures, receivedTransfers, sentTransfers } from "../../../src/records/channels.ts";
 import { timerName, type WalkDomain } from "../../walk/domain.ts";
 import { isSame, lifecycle, permanent } from "../../walk/lifecycle.ts";

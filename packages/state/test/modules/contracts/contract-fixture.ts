@@ -1,6 +1,6 @@
 import { Amount, DAY, Duration, HOUR, type Id, must, Nanos } from "@touchmark/core";
+import { balances, type Named } from "@touchmark/engine";
 import { expect } from "vitest";
-import { type Named, balances } from "@touchmark/engine";
 import { contractStatements, contracts, rightsOfUse } from "../../../src/modules/contracts/records.ts";
 import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";

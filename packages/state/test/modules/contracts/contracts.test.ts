@@ -1,6 +1,6 @@
 import { DAY, HOUR, Nanos, SECOND } from "@touchmark/core";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { budgetLevel, companyBudgetOf, holds, readAll } from "@touchmark/engine";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { change } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { codeOf } from "../../support/ledger.ts";

@@ -1,6 +1,6 @@
 /** State invariants of service contracts (SC-2, SC-3, SC-6, SC-12). */
 import { bytesToHex, type Id } from "@touchmark/core";
-import { isSameId, holds, type StateView } from "@touchmark/engine";
+import { holds, isSameId, type StateView } from "@touchmark/engine";
 import {
   type Contract,
   contractStatements,

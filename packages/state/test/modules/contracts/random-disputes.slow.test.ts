@@ -1,6 +1,6 @@
 import { DAY, HOUR, Prng } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { holds, readAll } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { ContractFixture, disputeOp, op, RENTAL, ruleOp } from "./contract-fixture.ts";
 
 const SEEDS = 25;

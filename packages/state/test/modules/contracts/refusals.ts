@@ -1,5 +1,5 @@
 import { DAY, HOUR, Nanos, toId } from "@touchmark/core";
-import { type Named, balances } from "@touchmark/engine";
+import { balances, type Named } from "@touchmark/engine";
 import { units } from "../../../src/records/units.ts";
 import {
   type Case,

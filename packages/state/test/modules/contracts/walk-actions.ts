@@ -1,4 +1,5 @@
 import { Amount, addNanos, DAY, Duration, HOUR, type Id, Nanos } from "@touchmark/core";
+import { arbiterRoster, balances, SINGLETON_KEY } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import type { contractsModule } from "../../../src/modules/contracts/module.ts";
 import { readingOf } from "../../../src/modules/contracts/periods.ts";
@@ -6,7 +7,6 @@ import { type Contract, type ContractTerms, contracts } from "../../../src/modul
 import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { type Job, jobs } from "../../../src/records/fabrication.ts";
-import { arbiterRoster, balances, SINGLETON_KEY } from "@touchmark/engine";
 import { meterStateOf, unitUsage } from "../../../src/records/meters.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { signerOf } from "../../walk/keys.ts";

@@ -1,7 +1,7 @@
 import { addNanos, DAY, Duration, must } from "@touchmark/core";
+import { arbiterRoster, balances, canRead, holds, SINGLETON_KEY } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { contests, withheldRoyalties } from "../../../src/records/designs.ts";
-import { arbiterRoster, balances, holds, SINGLETON_KEY, canRead } from "@touchmark/engine";
 import { amount, free, held } from "../../support/money.ts";
 import { participantOf, plantSameLegalEntity } from "../certification/world.ts";
 import { DesignFixture } from "./design-fixture.ts";

@@ -1,7 +1,7 @@
 import { addNanos, DAY, Duration, NANOSECOND, SECOND } from "@touchmark/core";
+import { allows } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { contentDigests } from "../../../src/records/designs.ts";
-import { allows } from "@touchmark/engine";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,4 +1,5 @@
 import { DAY } from "@touchmark/core";
+import { allowsListing, type Keyspace, usageOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { bills, partLine } from "../../../src/records/bills.ts";
 import {
@@ -10,7 +11,6 @@ import {
   partNumbers,
   partSources,
 } from "../../../src/records/designs.ts";
-import { usageOf, type Keyspace, allowsListing } from "@touchmark/engine";
 import { amount } from "../../support/money.ts";
 import { SALT } from "./design-fixture.ts";
 import { PartFixture, registerPartsOp } from "./part-fixture.ts";

@@ -1,5 +1,5 @@
 import { addNanos, DAY, type Digest, Duration, type Id, toId } from "@touchmark/core";
-import { type Named, machines } from "@touchmark/engine";
+import { machines, type Named } from "@touchmark/engine";
 import { type Job, jobs } from "../../../src/records/fabrication.ts";
 import { settingsAuthors } from "../../../src/records/kits.ts";
 import { type Order, orders } from "../../../src/records/orders.ts";

@@ -1,5 +1,12 @@
 import { Amount, boolean, idSchema, integer, optional } from "@touchmark/core";
-import { type Module, operation, createRegistry, DEBIT_CODES, multiplyAmount, takeHold } from "@touchmark/engine";
+import {
+  createRegistry,
+  DEBIT_CODES,
+  type Module,
+  multiplyAmount,
+  operation,
+  takeHold,
+} from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { feePaid, postKitFee } from "../../../src/modules/designs/kits/module.ts";
 import {

@@ -1,6 +1,6 @@
 import { DAY, type Id } from "@touchmark/core";
-import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Named } from "@touchmark/engine";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { accept, register, rotate } from "../../../src/modules/production/machines/equipment.ts";
 import { partLine } from "../../../src/records/bills.ts";
 import { lots } from "../../../src/records/materials.ts";

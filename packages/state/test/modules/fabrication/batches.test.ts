@@ -1,10 +1,10 @@
 import { type Id, Nanos } from "@touchmark/core";
+import { allows } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { usedCapacity } from "../../../src/records/certification.ts";
 import { JOB_LOTS_MAX, JOB_UNITS_MAX, STOCK_PIECES_MAX } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { batchDetails, IMPORT_ROWS_MAX, lots } from "../../../src/records/materials.ts";
-import { allows } from "@touchmark/engine";
 import { readAll } from "../../invariants/reader.ts";
 import { digestOf } from "../../support/parties.ts";
 import { lotDespatchOp } from "../../support/shipments.ts";

@@ -1,6 +1,6 @@
 import { Amount, DAY, Duration, HOUR, type Id, must, type Nanos, toId } from "@touchmark/core";
+import { createRegistry, type Module, type Named, type Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
-import { type Module, type Receipt, createRegistry, type Named } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { fabricationModule } from "../../../src/modules/production/fabrication/module.ts";
 import { ordersModule } from "../../../src/modules/trade/orders/module.ts";

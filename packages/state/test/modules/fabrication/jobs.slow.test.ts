@@ -1,7 +1,7 @@
 import { DAY, must } from "@touchmark/core";
+import { openJobCounts } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { publicJobs } from "../../../src/records/fabrication.ts";
-import { openJobCounts } from "@touchmark/engine";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { free, held } from "../../support/money.ts";

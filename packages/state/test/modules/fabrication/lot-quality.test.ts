@@ -1,6 +1,6 @@
 import { type Id, must } from "@touchmark/core";
-import { afterEach, beforeEach, expect, test } from "vitest";
 import { stateUsage } from "@touchmark/engine";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { pieceLabels } from "../../../src/records/materials.ts";
 import { despatchLot, lotReceiptOp } from "../../support/shipments.ts";
 import { idIn } from "../certification/world.ts";

@@ -1,9 +1,9 @@
 import { must } from "@touchmark/core";
+import { allows, canRead, MACHINE_CONDITIONS_MAX, machineConditions } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { CHARACTERISTICS_MAX } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { fileDigests, files } from "../../../src/records/files.ts";
-import { MACHINE_CONDITIONS_MAX, machineConditions, allows, canRead } from "@touchmark/engine";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { FabricationFixture } from "./fabrication-fixture.ts";

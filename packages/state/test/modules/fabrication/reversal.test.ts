@@ -1,6 +1,6 @@
 import type { Id } from "@touchmark/core";
-import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Named } from "@touchmark/engine";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { toPositions } from "../../../src/modules/lot-lifecycle/positions.ts";
 import { JOB_LOTS_MAX } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";

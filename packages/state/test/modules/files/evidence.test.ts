@@ -1,6 +1,6 @@
 import { must } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { participants } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { PARTY_DOCUMENTS_MAX } from "../../../src/records/orders.ts";
 import { digestOf } from "../../support/parties.ts";
 import { evidenceOp } from "./evidence-fixture.ts";

@@ -1,9 +1,9 @@
 import { DAY, HOUR } from "@touchmark/core";
+import { parameters } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { REPORTED_FILES_MAX } from "../../../src/modules/files/expiry.ts";
 import { PARAMETERS } from "../../../src/records/all.ts";
 import { files, missingReports } from "../../../src/records/files.ts";
-import { parameters } from "@touchmark/engine";
 import { fileViolations } from "../../invariants/files.ts";
 import { readAll } from "../../invariants/reader.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,7 +1,16 @@
 /** The stories in `stories/files` cover the attacks on files. */
 import { DAY, encode, isRejection, must, toId } from "@touchmark/core";
+import {
+  allows,
+  balances,
+  ENTRY_VALUE_BYTES_MAX,
+  encryptionKeys,
+  initialStateOf,
+  type Keyspace,
+  TRANSACTION_BYTES_MAX,
+  VALIDATORS_MAX,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { TRANSACTION_BYTES_MAX, initialStateOf, VALIDATORS_MAX, encryptionKeys, balances, ENTRY_VALUE_BYTES_MAX, type Keyspace, allows } from "@touchmark/engine";
 import { manufacturingLedger, registry } from "../../../src/modules/all.ts";
 import { designOffers, designVersions } from "../../../src/records/designs.ts";
 import {

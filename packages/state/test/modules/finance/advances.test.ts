@@ -1,7 +1,7 @@
 import { DAY, type Id } from "@touchmark/core";
+import { canRead } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { type OrderProposal, orders, type Ruling } from "../../../src/records/orders.ts";
-import { canRead } from "@touchmark/engine";
 import { change, mergeLegalEntities } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { amount } from "../../support/money.ts";

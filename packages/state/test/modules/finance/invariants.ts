@@ -1,9 +1,9 @@
 /** State invariants of advances (FI-12 to FI-14). */
 
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
+import type { StateView } from "@touchmark/engine";
 import { type Advance, advances } from "../../../src/records/finance.ts";
 import { orders } from "../../../src/records/orders.ts";
-import type { StateView } from "@touchmark/engine";
 import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 
 function* advanceFaults(view: StateView, id: Id<"advn">, advance: Advance): Iterable<string> {

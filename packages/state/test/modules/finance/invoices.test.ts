@@ -1,6 +1,6 @@
 import { DAY, Duration, must, SECOND } from "@touchmark/core";
+import { businessTime, canRead, currencies, readAll } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { businessTime, currencies, readAll, canRead } from "@touchmark/engine";
 import { amountDue } from "../../../src/modules/invoices/interest.ts";
 import { creditRecords, invoices, receivables } from "../../../src/records/finance.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";

@@ -1,4 +1,5 @@
 import { Amount, DAY, type Id } from "@touchmark/core";
+import { balances, hasRole } from "@touchmark/engine";
 import { ADVANCE_ORDER_STATUSES } from "../../../src/modules/finance/advances.ts";
 import type { financeModule } from "../../../src/modules/finance/module.ts";
 import { makerShare } from "../../../src/modules/trade/orders/terms.ts";
@@ -9,7 +10,6 @@ import {
   type Receivable,
   receivables,
 } from "../../../src/records/finance.ts";
-import { hasRole, balances } from "@touchmark/engine";
 import { type Order, orderProposals, orders } from "../../../src/records/orders.ts";
 import {
   claimant,

@@ -1,6 +1,21 @@
 import { Amount, addNanos, DAY, Duration, HOUR, MINUTE, must } from "@touchmark/core";
+import {
+  type Action,
+  arbiterRoster,
+  createRegistry,
+  currencies,
+  findParameterConflict,
+  type ParameterName,
+  type ParameterValue,
+  parameters,
+  participants,
+  possessionDigest,
+  type Role,
+  SINGLETON_KEY,
+  type StoredParameter,
+  withdrawn,
+} from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { createRegistry, withdrawn, possessionDigest, findParameterConflict, type ParameterName, type ParameterValue, type Action, arbiterRoster, participants, type Role, type StoredParameter, parameters, currencies, SINGLETON_KEY } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { catalog, PARAMETERS } from "../../../src/records/all.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";

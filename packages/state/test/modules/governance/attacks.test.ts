@@ -1,7 +1,7 @@
 /** Cert2 is a Byzantine validator, and so is Reg where the attack needs a registrar. */
 import { DAY, HOUR, MINUTE } from "@touchmark/core";
+import { type Action, proposals, versionsOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { versionsOf, type Action, proposals } from "@touchmark/engine";
 import { plantAccount } from "../../support/accounts.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, free, fundedLedger } from "../../support/money.ts";

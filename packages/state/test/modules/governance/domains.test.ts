@@ -1,5 +1,13 @@
+import {
+  createRegistry,
+  DOMAIN_PRESETS,
+  type Domain,
+  enabledDomains,
+  findDomainDefect,
+  operation,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { DOMAIN_PRESETS, type Domain, operation, createRegistry, findDomainDefect, enabledDomains, SINGLETON_KEY } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { OPTIONAL_DOMAINS } from "../../../src/modules/optional-domains.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";

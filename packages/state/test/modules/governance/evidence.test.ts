@@ -10,9 +10,20 @@ import {
   toDigest,
   View,
 } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
-import { envelopeSchema, signTransaction, TRANSACTION_BYTES_MAX, batchDigest, type DoubleVote, hasInvalidTimestamps, type SignedBatch, deposits, usageOf, readAll } from "@touchmark/engine";
+import {
+  batchDigest,
+  type DoubleVote,
+  deposits,
+  envelopeSchema,
+  hasInvalidTimestamps,
+  readAll,
+  type SignedBatch,
+  signTransaction,
+  TRANSACTION_BYTES_MAX,
+  usageOf,
+} from "@touchmark/engine";
 import { DEPOSIT_TERM } from "@touchmark/engine/internal";
+import { describe, expect, test } from "vitest";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import {

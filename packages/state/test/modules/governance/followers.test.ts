@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
 import { type Action, FOLLOWERS_MAX, followerRoster, SINGLETON_KEY } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import { enact, open, rotate, validatorKey } from "./support.ts";

@@ -1,8 +1,8 @@
 import { bytesToHex, decode, encode } from "@touchmark/core";
+import { actionSchema } from "@touchmark/engine";
+import { evidenceSchema } from "@touchmark/engine/internal";
 import { expect, test } from "vitest";
 import { expectGolden } from "../../../../../test/support/golden.ts";
-import { evidenceSchema } from "@touchmark/engine/internal";
-import { actionSchema } from "@touchmark/engine";
 import { ACTION_SAMPLES, PROOF_SAMPLES } from "../../wire/samples/governance.ts";
 
 const GOLDEN = new URL("golden.json", import.meta.url);

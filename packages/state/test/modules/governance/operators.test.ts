@@ -1,6 +1,6 @@
 import { must, portableHasher } from "@touchmark/core";
+import { type NewOperator, newOperatorDigest, participants } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { newOperatorDigest, type NewOperator, participants } from "@touchmark/engine";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { enact, open, openedBy, recordOf, statusOf, vote } from "./support.ts";

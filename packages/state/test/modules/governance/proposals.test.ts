@@ -1,6 +1,17 @@
 import { addNanos, DAY, Duration, HOUR, must, Nanos } from "@touchmark/core";
+import {
+  type Action,
+  ESSENTIAL_OBJECTS,
+  firstKeyBinding,
+  openProposals,
+  possessionDigest,
+  proposals,
+  readAll,
+  SINGLETON_KEY,
+  usageOf,
+  validatorSet,
+} from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { validatorSet, ESSENTIAL_OBJECTS, firstKeyBinding, possessionDigest, type Action, openProposals, proposals, usageOf, SINGLETON_KEY, readAll } from "@touchmark/engine";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { free, fundedLedger } from "../../support/money.ts";

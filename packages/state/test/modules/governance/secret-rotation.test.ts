@@ -1,5 +1,5 @@
+import { laterSecretDigest, SINGLETON_KEY, secretRotations, ZERO_SECRET } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { laterSecretDigest, secretRotations, ZERO_SECRET, SINGLETON_KEY } from "@touchmark/engine";
 import { Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import { code } from "../identity/world.ts";

@@ -13,7 +13,20 @@ import {
   toTxid,
   View,
 } from "@touchmark/core";
-import { type Receipt, laterSecretDigest, readValidatorSet, validators, batchDigest, type DoubleVote, type SignedBatch, voteDigest, possessionDigest, type Action, type Proposal, proposals } from "@touchmark/engine";
+import {
+  type Action,
+  batchDigest,
+  type DoubleVote,
+  laterSecretDigest,
+  type Proposal,
+  possessionDigest,
+  proposals,
+  type Receipt,
+  readValidatorSet,
+  type SignedBatch,
+  validators,
+  voteDigest,
+} from "@touchmark/engine";
 import { endorsementDigest } from "../../support/certificates.ts";
 import { genesisBodyOf, LATER_SECRETS } from "../../support/genesis.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";

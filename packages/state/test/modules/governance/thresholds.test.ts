@@ -1,7 +1,16 @@
 import { Epoch, Height, type Id, Nanos, toId } from "@touchmark/core";
+import {
+  type Action,
+  type ActionKind,
+  actionRuleOf,
+  MemoryStore,
+  quorumOf,
+  SINGLETON_KEY,
+  validatorSet,
+  validators,
+} from "@touchmark/engine";
+import { majorityOf, Overlay, tallyOf } from "@touchmark/engine/internal";
 import { expect, test } from "vitest";
-import { quorumOf, validatorSet, validators, type Action, type ActionKind, actionRuleOf, SINGLETON_KEY, MemoryStore } from "@touchmark/engine";
-import { majorityOf, tallyOf, Overlay } from "@touchmark/engine/internal";
 import { keyOf } from "../../support/parties.ts";
 import { ACTION_SAMPLES } from "../../wire/samples/governance.ts";
 

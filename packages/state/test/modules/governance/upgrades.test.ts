@@ -1,6 +1,6 @@
 import { DAY, Duration, HOUR, MINUTE } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { previewOperations, versionsIn, versionsOf } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { manufacturingLedger } from "../../../src/modules/all.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

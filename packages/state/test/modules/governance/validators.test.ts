@@ -1,7 +1,7 @@
 import { bytesToKey, DAY, must, Nanos } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
-import { JOINING_TERM } from "@touchmark/engine/internal";
 import { keys, type Role, readAll } from "@touchmark/engine";
+import { JOINING_TERM } from "@touchmark/engine/internal";
+import { describe, expect, test } from "vitest";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

@@ -1,6 +1,21 @@
 import { bytesToKey, DAY, Duration, HOUR, MINUTE, must } from "@touchmark/core";
+import {
+  acceptsSender,
+  admissionChanges,
+  allowanceOfSender,
+  allows,
+  delegations,
+  isIndependent,
+  managedAccounts,
+  type Named,
+  participants,
+  payerOf,
+  resolveReader,
+  staffLog,
+  stateUsage,
+  viewOf,
+} from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { payerOf, resolveReader, acceptsSender, admissionChanges, allowanceOfSender, stateUsage, type Named, isIndependent, delegations, participants, managedAccounts, staffLog, viewOf, allows } from "@touchmark/engine";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

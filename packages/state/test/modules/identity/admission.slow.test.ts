@@ -1,7 +1,21 @@
 import { bytesToKey, encode } from "@touchmark/core";
+import {
+  type Allowance,
+  acceptsSender,
+  admissionChanges,
+  allowanceOfSender,
+  keys,
+  MemoryStore,
+  numberOfKey,
+  parameters,
+  participants,
+  raisedLimits,
+  type StateView,
+  storeKey,
+  viewOf,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import { acceptsSender, admissionChanges, allowanceOfSender, type Allowance, raisedLimits, keys, participants, parameters, numberOfKey, type StateView, storeKey, MemoryStore, viewOf } from "@touchmark/engine";
 import { parameterOf } from "../../../src/records/all.ts";
 import { DecodedStore } from "../../support/decoded-store.ts";
 import { cachedInitialState, Ledger } from "../../support/ledger.ts";

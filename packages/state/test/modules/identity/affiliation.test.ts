@@ -1,6 +1,6 @@
 import { DAY, Nanos } from "@touchmark/core";
+import { consentDigest, isIndependent } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { isIndependent, consentDigest } from "@touchmark/engine";
 import { Ledger } from "../../support/ledger.ts";
 import { signerOf } from "../../support/parties.ts";
 import { plantRole } from "../certification/world.ts";

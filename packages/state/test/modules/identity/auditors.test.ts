@@ -1,6 +1,6 @@
 import { DAY } from "@touchmark/core";
+import { AUDITOR_GRANTS_MAX, auditorGrantOf, isIndependent } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { isIndependent, AUDITOR_GRANTS_MAX, auditorGrantOf } from "@touchmark/engine";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";

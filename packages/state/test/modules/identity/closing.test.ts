@@ -1,6 +1,6 @@
 import { DAY, Nanos, toId } from "@touchmark/core";
+import { addDependent, confirmSuspension, removeDependent } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { addDependent, removeDependent, confirmSuspension } from "@touchmark/engine";
 import type { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger, withoutMinimum } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

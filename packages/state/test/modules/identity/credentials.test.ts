@@ -1,7 +1,7 @@
 import { DAY, Nanos, toId } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { executeRoleWithdraw, roleWithdrawn } from "@touchmark/engine/internal";
 import { credentials } from "@touchmark/engine";
+import { executeRoleWithdraw, roleWithdrawn } from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";

@@ -1,6 +1,6 @@
 import { DAY, MILLISECOND } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { allowanceUsage, parameters } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { PARAMETERS } from "../../../src/records/all.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";

@@ -1,5 +1,5 @@
+import { KEY_FINGERPRINT_BYTES, recoveryCodeDigest } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { recoveryCodeDigest, KEY_FINGERPRINT_BYTES } from "@touchmark/engine";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { admission, code, newCode, newKey, sendOk } from "./world.ts";

@@ -1,6 +1,6 @@
 import { DAY, HOUR } from "@touchmark/core";
+import { allowanceOf, CUSTOMER_LIMITS, parameters, payingCustomers, storageLimitOf } from "@touchmark/engine";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { allowanceOf, storageLimitOf, CUSTOMER_LIMITS, payingCustomers, parameters } from "@touchmark/engine";
 import { registry } from "../../../src/modules/all.ts";
 import { PARAMETERS } from "../../../src/records/all.ts";
 import { CASES } from "../../refusals/all.ts";

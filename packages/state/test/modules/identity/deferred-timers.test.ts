@@ -1,7 +1,7 @@
 /** Deadlines must hold even when their timer is deferred to a later block (L-11). */
 import { addNanos, DAY, Duration, HOUR, must, type Nanos, SECOND, toId } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { delegations } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import {

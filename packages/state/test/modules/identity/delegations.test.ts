@@ -1,6 +1,6 @@
 import { DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
+import { delegations, isIndependent } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { isIndependent, delegations } from "@touchmark/engine";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { code, codeAt, expectInvariants, later, participantOf, registration, sendOk } from "./world.ts";

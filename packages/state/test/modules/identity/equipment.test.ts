@@ -1,7 +1,7 @@
 import { DAY, Duration, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
+import { type Machine, machines, openJobCounts } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
-import { type Machine, machines, openJobCounts } from "@touchmark/engine";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import {

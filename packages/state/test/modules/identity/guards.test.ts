@@ -1,6 +1,16 @@
 import { addNanos, Duration, must, SECOND, toId } from "@touchmark/core";
+import {
+  claimKey,
+  delegations,
+  hasRole,
+  isIndependent,
+  keys,
+  type Participant,
+  participants,
+  possessionDigest,
+  requireVerified,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { isIndependent, requireVerified, claimKey, possessionDigest, delegations, hasRole, keys, type Participant, participants } from "@touchmark/engine";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";

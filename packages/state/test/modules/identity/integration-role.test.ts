@@ -1,6 +1,6 @@
 import { DAY, valueAt } from "@touchmark/core";
+import { DEFAULT_VIA, reserveShareOf, SUPPORTED_VERSION, staffAccess } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { reserveShareOf, DEFAULT_VIA, SUPPORTED_VERSION, staffAccess } from "@touchmark/engine";
 import { registry } from "../../../src/modules/all.ts";
 import { roleCovers } from "../../../src/modules/rights.ts";
 import { REVIEWED_DOMAINS } from "../../reviewed/domains.ts";

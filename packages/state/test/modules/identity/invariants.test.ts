@@ -1,6 +1,15 @@
 import { HOUR, must, toId } from "@touchmark/core";
+import {
+  accountCurrencies,
+  credentials,
+  delegations,
+  keys,
+  machineSerials,
+  machines,
+  openJobCounts,
+  sessions,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { credentials, delegations, keys, machineSerials, machines, openJobCounts, sessions, accountCurrencies } from "@touchmark/engine";
 import { identityViolations } from "../../invariants/identity.ts";
 import { type Account, plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";

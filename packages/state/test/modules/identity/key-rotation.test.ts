@@ -1,6 +1,6 @@
 import { DAY, Duration, HOUR, MINUTE, must, Nanos, SECOND, valueAt } from "@touchmark/core";
+import { machines, readAll, SUPPORTED_VERSION, sessions } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { SUPPORTED_VERSION, machines, sessions, readAll } from "@touchmark/engine";
 import { registry } from "../../../src/index.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";

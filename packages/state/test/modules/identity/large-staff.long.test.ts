@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
 import { STAFF_MAX } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { LargeStaff } from "./large-staff.ts";
 
 test("I-31 10,000 staff and their renewals fit the default limits, and make no check more expensive", () => {

@@ -1,6 +1,15 @@
 import { DAY, encode, MINUTE, must, SECOND } from "@touchmark/core";
+import {
+  allowanceOfSender,
+  budgetLevel,
+  CLIENT_LEVEL_MAX,
+  isIndependent,
+  type Named,
+  RENEWALS_MAX,
+  STAFF_MAX,
+  type StateView,
+} from "@touchmark/engine";
 import { expect } from "vitest";
-import { allowanceOfSender, budgetLevel, CLIENT_LEVEL_MAX, type Named, isIndependent, STAFF_MAX, RENEWALS_MAX, type StateView } from "@touchmark/engine";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import { BOUNDS, Company } from "./staff-world.ts";

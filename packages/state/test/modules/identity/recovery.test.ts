@@ -1,7 +1,13 @@
 import { DAY, HOUR, type Id, Nanos, SECOND } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { type Context, confirmSuspension, delegations, KEY_FINGERPRINT_BYTES } from "@touchmark/engine";
-import { recoveryStopped, stopRecovery, executeRoleWithdraw, participantSuspended, roleWithdrawn } from "@touchmark/engine/internal";
+import {
+  executeRoleWithdraw,
+  participantSuspended,
+  recoveryStopped,
+  roleWithdrawn,
+  stopRecovery,
+} from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
 import { plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";

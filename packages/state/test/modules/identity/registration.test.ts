@@ -1,6 +1,6 @@
 import { portableHasher, toDigest, toId } from "@touchmark/core";
+import { firstKeyBinding, nameKey, participantNames, possessionDigest } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { nameKey, firstKeyBinding, possessionDigest, participantNames } from "@touchmark/engine";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import {

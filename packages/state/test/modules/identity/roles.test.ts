@@ -1,7 +1,12 @@
 import { Nanos } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { executeRoleGrant, executeRoleWithdraw, roleGranted, roleWithdrawn } from "@touchmark/engine/internal";
 import { hasRole, ROLES, type Role } from "@touchmark/engine";
+import {
+  executeRoleGrant,
+  executeRoleWithdraw,
+  roleGranted,
+  roleWithdrawn,
+} from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
 import { Ledger } from "../../support/ledger.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
 import { code, expectInvariants, later, participantOf, registration, sendOk } from "./world.ts";

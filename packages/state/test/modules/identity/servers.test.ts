@@ -1,5 +1,5 @@
+import { isServerUrl, SINGLETON_KEY, servers } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { isServerUrl, servers, SINGLETON_KEY } from "@touchmark/engine";
 import { plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { sendOk } from "./world.ts";

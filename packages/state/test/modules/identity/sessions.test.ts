@@ -1,6 +1,6 @@
 import { DAY, Nanos, SECOND, toId } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { sessions } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, free, fundedLedger } from "../../support/money.ts";
 import {

@@ -1,6 +1,12 @@
 import { DAY, Duration, encode, type Id, MINUTE, type Nanos } from "@touchmark/core";
+import {
+  type GoodsEffectName,
+  type Named,
+  type Receipt,
+  requestedOperations,
+  type StaffRole,
+} from "@touchmark/engine";
 import { expect } from "vitest";
-import { type Receipt, type Named, requestedOperations, type GoodsEffectName, type StaffRole } from "@touchmark/engine";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { keyOf } from "../../support/parties.ts";

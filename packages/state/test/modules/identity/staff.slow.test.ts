@@ -1,8 +1,16 @@
 import { DAY, HOUR, must, type Nanos, SECOND } from "@touchmark/core";
+import {
+  approvalRequests,
+  delegations,
+  employers,
+  SPENDING_STEPS,
+  STAFF_ROLES,
+  staffActions,
+  staffLog,
+} from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { manufacturingLedger, registry } from "../../../src/modules/all.ts";
 import { rightsOf } from "../../../src/modules/rights.ts";
-import { delegations, SPENDING_STEPS, approvalRequests, employers, staffActions, staffLog, STAFF_ROLES } from "@touchmark/engine";
 import { plantAccount } from "../../support/accounts.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";

@@ -1,7 +1,7 @@
 import { DAY, Nanos } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { confirmSuspension, endSuspension } from "@touchmark/engine";
 import { participantReinstated, participantSuspended } from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, free, fundedLedger } from "../../support/money.ts";
 import { keyOf } from "../../support/parties.ts";

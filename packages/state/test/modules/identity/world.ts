@@ -1,6 +1,6 @@
 import { addNanos, Duration, type Id, type Nanos } from "@touchmark/core";
+import { firstKeyBinding, possessionDigest, type Receipt, recoveryKeyBinding } from "@touchmark/engine";
 import { expect } from "vitest";
-import { type Receipt, firstKeyBinding, possessionDigest, recoveryKeyBinding } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { identityViolations } from "../../invariants/identity.ts";
 import { type Account, accountOf } from "../../support/accounts.ts";

@@ -1,5 +1,5 @@
 import { Nanos, Quantity } from "@touchmark/core";
-import { type Module, operation, timer, createRegistry } from "@touchmark/engine";
+import { createRegistry, type Module, operation, timer } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import {
   consumeLot,

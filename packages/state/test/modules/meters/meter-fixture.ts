@@ -10,8 +10,8 @@ import {
   SECOND,
   toId,
 } from "@touchmark/core";
+import type { Named, Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
-import type { Receipt, Named } from "@touchmark/engine";
 import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import {

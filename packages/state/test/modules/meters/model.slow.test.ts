@@ -1,7 +1,7 @@
 import { HOUR, type Id, MINUTE, Prng } from "@touchmark/core";
+import type { Named } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import type { Named } from "@touchmark/engine";
 import { usageChainOf } from "../../../src/records/meters.ts";
 import { installedParts } from "../../../src/records/units.ts";
 import { HOUR_METER, hours, installOp, MeterFixture, planned } from "./meter-fixture.ts";

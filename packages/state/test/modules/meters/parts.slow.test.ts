@@ -1,8 +1,8 @@
 import { DAY, HOUR, type Id, MINUTE, must } from "@touchmark/core";
+import { numberOfKey } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { unitUsage } from "../../../src/records/meters.ts";
 import { ASSEMBLY_DEPTH_MAX } from "../../../src/records/units.ts";
-import { numberOfKey } from "@touchmark/engine";
 import { HOUR_METER, hours, installOp, MeterFixture, planned } from "./meter-fixture.ts";
 
 type Unit = Id<"unit">;

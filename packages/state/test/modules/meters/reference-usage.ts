@@ -3,7 +3,7 @@
  * each part below the device one by one. The ledger stores offsets and summaries instead.
  */
 import { bytesToHex } from "@touchmark/core";
-import { type Receipt, type Named, type Reader, readAll } from "@touchmark/engine";
+import { type Named, type Reader, type Receipt, readAll } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { unitUsage } from "../../../src/records/meters.ts";
 import { units } from "../../../src/records/units.ts";

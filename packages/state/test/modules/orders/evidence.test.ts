@@ -1,6 +1,6 @@
 import { Amount, DAY, type Id, must, SECOND } from "@touchmark/core";
+import { allows, type Keyspace, type Named, type Visibility } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { type Named, type Keyspace, type Visibility, allows } from "@touchmark/engine";
 import { registry } from "../../../src/modules/all.ts";
 import { partShares } from "../../../src/records/designs.ts";
 import { hasFileGrant } from "../../../src/records/files.ts";

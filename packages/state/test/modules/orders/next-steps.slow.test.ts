@@ -1,8 +1,8 @@
 /** A-19: compares what `nextSteps` shows each party with what the ledger then does. */
 import { equalBytes, must, Nanos, Prng, toId } from "@touchmark/core";
+import { allows, holds, type Named } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import { type Named, holds, allows } from "@touchmark/engine";
 import { disputeExtensions } from "../../../src/modules/arbitration/records.ts";
 import {
   canTakeStep,

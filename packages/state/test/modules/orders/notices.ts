@@ -1,10 +1,10 @@
 /** What the parties of an order are shown, and how they react. These helpers work with every fixture's ledger. */
 import { type Id, must } from "@touchmark/core";
+import { allows, type StateView } from "@touchmark/engine";
 import { expect } from "vitest";
 import { canTakeStep, type NextSteps, nextSteps } from "../../../src/modules/trade/orders/next-steps.ts";
 import { PAY_IN_FULL, type Settlement } from "../../../src/modules/trade/orders/outcome.ts";
 import { type Order, orders, type Ruling } from "../../../src/records/orders.ts";
-import { type StateView, allows } from "@touchmark/engine";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { expectMoneyConserved, free, held } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,6 +1,6 @@
 import { addNanos, DAY, Duration, type Id, must, Nanos, toId, ZERO_DIGEST } from "@touchmark/core";
+import type { Named, Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
-import type { Receipt, Named } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { designs, designVersions, type Version } from "../../../src/records/designs.ts";
 import { type Kit, kits } from "../../../src/records/kits.ts";

@@ -4,7 +4,19 @@
  */
 
 import { bytesToHex, Height, integer, must, Nanos, optional, ZERO_DIGEST } from "@touchmark/core";
-import { isSameId, type Module, operation, timer, createRegistry, openObject, choice, acct, type Machine, machines, openJobCounts } from "@touchmark/engine";
+import {
+  acct,
+  choice,
+  createRegistry,
+  isSameId,
+  type Machine,
+  type Module,
+  machines,
+  openJobCounts,
+  openObject,
+  operation,
+  timer,
+} from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { JOB_OVERDUE } from "../../../src/modules/job-lifecycle/transitions.ts";
 import * as hooks from "../../../src/modules/trade/orders/hooks.ts";

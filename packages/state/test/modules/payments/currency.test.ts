@@ -1,7 +1,7 @@
 import { addNanos, DAY, Duration, must, SECOND } from "@touchmark/core";
+import { currencies, participants, payerAccounts, supplies } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { PARAMETERS } from "../../../src/records/all.ts";
-import { participants, currencies, payerAccounts, supplies } from "@touchmark/engine";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,7 +1,25 @@
 import { type Id, must, Nanos } from "@touchmark/core";
+import {
+  addToHold,
+  type Context,
+  currencies,
+  currencyPaused,
+  DEBIT_CODES,
+  holds,
+  pauseCurrency,
+  postHold,
+  readAll,
+  releaseHold,
+  takeHold,
+} from "@touchmark/engine";
+import {
+  currencyLicensed,
+  currencyResumed,
+  licenseCurrency,
+  requireHeld,
+  resumeCurrency,
+} from "@touchmark/engine/internal";
 import { expect, test } from "vitest";
-import { type Context, currencyPaused, pauseCurrency, addToHold, DEBIT_CODES, postHold, releaseHold, takeHold, currencies, holds, readAll } from "@touchmark/engine";
-import { currencyLicensed, currencyResumed, licenseCurrency, resumeCurrency, requireHeld } from "@touchmark/engine/internal";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";

@@ -1,6 +1,14 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
+import {
+  currencies,
+  holds,
+  readValidatorSet,
+  recoveryCount,
+  SINGLETON_KEY,
+  supplies,
+  usageOf,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { readValidatorSet, recoveryCount, usageOf, currencies, holds, supplies, SINGLETON_KEY } from "@touchmark/engine";
 import { change, session } from "../../refusals/cases.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import {

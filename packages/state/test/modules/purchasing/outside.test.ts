@@ -1,7 +1,7 @@
 import { type Id, must, SECOND } from "@touchmark/core";
+import { allows, allowsListing, participants } from "@touchmark/engine";
 import { beforeEach, expect, test } from "vitest";
 import { countsOf } from "../../../src/modules/warnings/marks.ts";
-import { participants, allows, allowsListing } from "@touchmark/engine";
 import {
   deliveryLinks,
   outsideDeliveries,

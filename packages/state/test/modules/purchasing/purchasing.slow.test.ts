@@ -1,9 +1,9 @@
 import { Amount, DAY, SECOND } from "@touchmark/core";
+import { canRead, usageOf } from "@touchmark/engine";
 import { beforeEach, expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
 import { PURCHASE_LINES_MAX, purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
 import { invoices } from "../../../src/records/finance.ts";
-import { usageOf, canRead } from "@touchmark/engine";
 import { batchDetails } from "../../../src/records/materials.ts";
 import { change, session } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";

@@ -1,9 +1,9 @@
 import { DAY, type Id } from "@touchmark/core";
+import { balances } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { creditRecords } from "../../../src/records/finance.ts";
-import { balances } from "@touchmark/engine";
 import { reputations } from "../../../src/records/reputation.ts";
 import { readAll } from "../../invariants/reader.ts";
 import { amount } from "../../support/money.ts";

@@ -1,7 +1,7 @@
 /** Attacks on recalls and batches by members that hold a valid role. */
 import { DAY, type Id, MINUTE, must, Nanos } from "@touchmark/core";
-import { afterEach, beforeEach, expect, test } from "vitest";
 import { budgetUsage, companyBudgetOf } from "@touchmark/engine";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { recalls, spreadQueues } from "../../../src/records/recalls.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,11 +1,11 @@
 /** Attempts to pass on goods after a failed inspection or a transport breach without a warning. */
 
 import { DAY, type Id, must } from "@touchmark/core";
+import { audienceOf } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { batches } from "../../../src/records/materials.ts";
 import { type RecallSubject, recalls } from "../../../src/records/recalls.ts";
-import { audienceOf } from "@touchmark/engine";
 import { digestOf } from "../../support/parties.ts";
 import { enact } from "../governance/support.ts";
 import { difference, LOGGED, PurchasingFixture } from "../purchasing/purchasing-fixture.ts";

@@ -1,6 +1,6 @@
 import { DAY, type Id, must, SECOND, toId } from "@touchmark/core";
+import { balanceOf, type Named, type Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
-import { type Receipt, type Named, balanceOf } from "@touchmark/engine";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
 import { isAffected } from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
 import { countsOf, isMarked } from "../../../src/modules/warnings/marks.ts";

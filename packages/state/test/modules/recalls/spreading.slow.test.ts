@@ -1,7 +1,7 @@
 import { DAY, Duration, HOUR, type Id, must, Nanos, Prng } from "@touchmark/core";
+import { budgetLevel, budgetUsage, companyBudgetOf, type Keyspace, levelOfBytes } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import { budgetLevel, budgetUsage, levelOfBytes, companyBudgetOf, type Keyspace } from "@touchmark/engine";
 import { acknowledgementOfUnit } from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
 import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { jobs } from "../../../src/records/fabrication.ts";

@@ -1,6 +1,6 @@
 import { bytesToHex, type Id, must } from "@touchmark/core";
-import { expect, onTestFinished, vi } from "vitest";
 import { BLOCK_TIMER_COST_MAX } from "@touchmark/engine/internal";
+import { expect, onTestFinished, vi } from "vitest";
 import { registry } from "../../../src/modules/all.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { LARGE_BUDGETS, RecallFixture } from "./recall-fixture.ts";

@@ -1,6 +1,6 @@
 import { DAY } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { ARBITERS, describeDisputes, digest, RULING_TERM, send } from "../arbitration/dispute-cases.ts";
 import { plantSameLegalEntity } from "../certification/world.ts";
 import { LaterLifeFixture } from "./later-life-fixture.ts";

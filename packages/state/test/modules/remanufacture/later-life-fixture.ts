@@ -1,6 +1,6 @@
 import { DAY, Duration, type Id, must, Nanos } from "@touchmark/core";
-import { expect } from "vitest";
 import type { Named } from "@touchmark/engine";
+import { expect } from "vitest";
 import { lots } from "../../../src/records/materials.ts";
 import { coreDeposits } from "../../../src/records/remanufacture.ts";
 import { unitWarranties, warrantyClaims } from "../../../src/records/warranties.ts";

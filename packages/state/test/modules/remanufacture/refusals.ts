@@ -1,5 +1,5 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
-import { type Named, arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
+import { arbiterRoster, type Named, SINGLETON_KEY } from "@touchmark/engine";
 import { NO_UNIT_USAGE, unitUsage } from "../../../src/records/meters.ts";
 import { coreDeposits } from "../../../src/records/remanufacture.ts";
 import { type Unit, units } from "../../../src/records/units.ts";

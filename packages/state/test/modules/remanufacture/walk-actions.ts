@@ -1,7 +1,7 @@
 import { Amount, DAY, Duration, HOUR, type Id, must, Quantity } from "@touchmark/core";
+import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import type { remanufactureModule } from "../../../src/modules/remanufacture/module.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
-import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
 import { licences } from "../../../src/records/licences.ts";
 import { servicePlans } from "../../../src/records/meters.ts";
 import { type CoreDeposit, coreDeposits, unitMaterials } from "../../../src/records/remanufacture.ts";

@@ -1,8 +1,8 @@
 import { DAY, must } from "@touchmark/core";
+import { enabledDomains, SINGLETON_KEY } from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { arbiterDraws } from "../../../src/modules/arbitration/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
-import { enabledDomains, SINGLETON_KEY } from "@touchmark/engine";
 import { licences } from "../../../src/records/licences.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
 import { change } from "../../refusals/cases.ts";

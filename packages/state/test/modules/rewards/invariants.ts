@@ -1,5 +1,6 @@
 /** State invariants of reward programmes (RW-1 to RW-5). */
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
+import { holds, participants, type StateView } from "@touchmark/engine";
 import {
   claimedWork,
   type Reward,
@@ -10,7 +11,6 @@ import {
 } from "../../../src/modules/rewards/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
-import { participants, holds, type StateView } from "@touchmark/engine";
 import { kits } from "../../../src/records/kits.ts";
 import { services } from "../../../src/records/meters.ts";
 import { jobPeriods } from "../../../src/records/recalls.ts";

@@ -1,8 +1,8 @@
 import { DAY, type Id, must, Nanos, toId } from "@touchmark/core";
+import { canRead, enabledDomains, participants, SINGLETON_KEY } from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type RewardWork, rewardClaims, rewardTotals } from "../../../src/modules/rewards/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
-import { enabledDomains, participants, SINGLETON_KEY, canRead } from "@touchmark/engine";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
 import { change, mergeLegalEntities, unverify } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";

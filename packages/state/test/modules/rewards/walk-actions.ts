@@ -1,4 +1,5 @@
 import { Amount, DAY, Duration, HOUR, type Id, type Nanos } from "@touchmark/core";
+import { balances } from "@touchmark/engine";
 import type { rewardsModule } from "../../../src/modules/rewards/module.ts";
 import {
   claimedWork,
@@ -10,7 +11,6 @@ import {
 import { designs } from "../../../src/records/designs.ts";
 import { kits } from "../../../src/records/kits.ts";
 import { services } from "../../../src/records/meters.ts";
-import { balances } from "@touchmark/engine";
 import { jobPeriods } from "../../../src/records/recalls.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
 import { units } from "../../../src/records/units.ts";

@@ -1,7 +1,7 @@
 import { DAY, HOUR, Nanos } from "@touchmark/core";
+import { readAll } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { orders } from "../../../src/records/orders.ts";
-import { readAll } from "@touchmark/engine";
 import { exhaustOpenObjects, unverify } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { eventsOf } from "../../support/ledger.ts";

@@ -1,9 +1,9 @@
 import { DAY, HOUR, type Id, must, Nanos } from "@touchmark/core";
+import { readAll } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import { orderBonuses, orders, type Ruling } from "../../../src/records/orders.ts";
-import { readAll } from "@touchmark/engine";
 import { bonusViolations } from "../../invariants/bonuses.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { amount } from "../../support/money.ts";

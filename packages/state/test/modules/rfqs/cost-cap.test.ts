@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
 import type { Named } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";

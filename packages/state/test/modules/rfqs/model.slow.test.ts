@@ -1,7 +1,7 @@
 import { bytesToHex, DAY, type Id, must, Prng } from "@touchmark/core";
+import { createRegistry, type Registry } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import { createRegistry, type Registry } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { bids, rfqs } from "../../../src/modules/trade/rfq-records.ts";
 import { revealingEnds } from "../../../src/modules/trade/rfqs/lifecycle.ts";

@@ -1,6 +1,6 @@
 import { DAY, must } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
 import { arbiterRoster, readAll } from "@touchmark/engine";
+import { describe, expect, test } from "vitest";
 import { attestations, sealSlots, seals } from "../../../src/records/seals.ts";
 import { digestOf } from "../../support/parties.ts";
 import { plantParticipant, plantSameLegalEntity } from "../certification/world.ts";

@@ -1,6 +1,6 @@
 import { Height, Prng, SECOND } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { createRegistry, type Registry } from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { prove } from "../../../src/modules/units/seals/proofs.ts";
 import { seals } from "../../../src/records/seals.ts";
 import { modulesWith } from "../../walk/planted-faults/planting.ts";

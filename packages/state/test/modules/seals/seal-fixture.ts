@@ -1,6 +1,6 @@
 import { type Height, type Id, must } from "@touchmark/core";
+import { blocks, participants, possessionDigest, type Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
-import { blocks, type Receipt, possessionDigest, participants } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { bindingDigest, deviceAttestationContext } from "../../../src/modules/units/seals/module.ts";
 import { challengeDigest, type ProofPurpose } from "../../../src/modules/units/seals/proofs.ts";

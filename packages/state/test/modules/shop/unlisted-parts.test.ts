@@ -1,10 +1,10 @@
 import { bytesToHex, DAY, encode, type Id, must, SECOND, ZERO_DIGEST } from "@touchmark/core";
+import { arbiterRoster, payingCustomers, SINGLETON_KEY } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
 import { installedLine } from "../../../src/records/bills.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { attachments, fileCustody, files } from "../../../src/records/files.ts";
-import { arbiterRoster, payingCustomers, SINGLETON_KEY } from "@touchmark/engine";
 import { licences } from "../../../src/records/licences.ts";
 import { fileViolations } from "../../invariants/files.ts";
 import { amount } from "../../support/money.ts";

@@ -1,5 +1,6 @@
 /** What a sale shows to the buyer and to the seller. */
 import { encode, must } from "@touchmark/core";
+import { allows } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import {
   isPassportEvent,
@@ -14,7 +15,6 @@ import {
   units,
 } from "../../../src/index.ts";
 import { shipmentPrices } from "../../../src/modules/purchasing/records.ts";
-import { allows } from "@touchmark/engine";
 import { despatchLot, lotReceiptOp, shipLot } from "../../support/shipments.ts";
 import { idIn, plantRole, REASON } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";

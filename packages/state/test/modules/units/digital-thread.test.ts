@@ -1,6 +1,6 @@
 import { decode, encode, type Id, must, Nanos, toId } from "@touchmark/core";
+import { budgetUsage, type Context, stateUsage } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { budgetUsage, stateUsage, type Context } from "@touchmark/engine";
 import { addUnit, changeUnit, emitUnitEvent } from "../../../src/modules/unit-lifecycle/digital-thread.ts";
 import { noted, offerLapsed, threadEventSchema } from "../../../src/modules/unit-lifecycle/events.ts";
 import { EMPTY_THREAD } from "../../../src/passports/digital-thread.ts";

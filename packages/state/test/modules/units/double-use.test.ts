@@ -1,7 +1,7 @@
 import { addNanos, Duration, type Id, must } from "@touchmark/core";
+import type { Named } from "@touchmark/engine";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Named } from "@touchmark/engine";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { amount, free } from "../../support/money.ts";

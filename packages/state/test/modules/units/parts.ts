@@ -1,6 +1,6 @@
 import { encode, type Id, toId } from "@touchmark/core";
-import { units } from "../../../src/records/units.ts";
 import { storeKey } from "@touchmark/engine";
+import { units } from "../../../src/records/units.ts";
 import { digestOf } from "../../support/parties.ts";
 import type { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
 

@@ -1,9 +1,9 @@
 import { DAY, type Id, must } from "@touchmark/core";
+import { allows, usageOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { registry } from "../../../src/modules/all.ts";
 import { unitCertificates } from "../../../src/records/certification.ts";
 import { JOB_UNITS_MAX } from "../../../src/records/fabrication.ts";
-import { usageOf, allows } from "@touchmark/engine";
 import { hiddenParts, MADE_CHILDREN_MAX, unitDetails, units } from "../../../src/records/units.ts";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { amount, free } from "../../support/money.ts";

@@ -1,4 +1,5 @@
 import { DAY, Duration, type Id, Nanos, Quantity } from "@touchmark/core";
+import { hasRole, machines } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import type { certificationModule } from "../../../src/modules/certification/module.ts";
 import { certificates } from "../../../src/records/certificates.ts";
@@ -15,7 +16,6 @@ import {
   standards,
   usedCapacity,
 } from "../../../src/records/certification.ts";
-import { hasRole, machines } from "@touchmark/engine";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { CLASSES, lotWith, UNIT } from "./materials.ts";
 

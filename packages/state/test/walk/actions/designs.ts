@@ -1,4 +1,5 @@
 import { bytesToHex, type Digest, type Id, Quantity } from "@touchmark/core";
+import { balances } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { arbiterDraws } from "../../../src/modules/arbitration/records.ts";
 import { minContestBond } from "../../../src/modules/designs/contests.ts";
@@ -17,7 +18,6 @@ import {
   lapsedContests,
   type Version,
 } from "../../../src/records/designs.ts";
-import { balances } from "@touchmark/engine";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawAssembly } from "./bills.ts";
 import { CLASSES, UNIT } from "./materials.ts";

@@ -1,4 +1,5 @@
 import { DAY, type Digest, type Id, must, Quantity, toDigest } from "@touchmark/core";
+import { type Machine, machines } from "@touchmark/engine";
 import { materialsOf } from "../../../src/modules/bills/matching.ts";
 import type { fabricationModule } from "../../../src/modules/production/fabrication/module.ts";
 import { type Shipment, shipments } from "../../../src/modules/purchasing/records.ts";
@@ -6,7 +7,6 @@ import { bills } from "../../../src/records/bills.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { CHARACTERISTICS_MAX, designVersions, type Version } from "../../../src/records/designs.ts";
 import { JOB_UNITS_MAX, type Job, jobs } from "../../../src/records/fabrication.ts";
-import { type Machine, machines } from "@touchmark/engine";
 import { kits } from "../../../src/records/kits.ts";
 import { type Licence, licences } from "../../../src/records/licences.ts";
 import { type Lot, lots } from "../../../src/records/materials.ts";

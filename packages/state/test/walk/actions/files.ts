@@ -1,5 +1,5 @@
 import { DAY, type Id, must } from "@touchmark/core";
-import { readValidatorSet, encryptionKeys, machines, type StateView } from "@touchmark/engine";
+import { encryptionKeys, machines, readValidatorSet, type StateView } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { REPORTED_FILES_MAX } from "../../../src/modules/files/expiry.ts";
 import type { filesModule } from "../../../src/modules/files/module.ts";

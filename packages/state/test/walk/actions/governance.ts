@@ -13,7 +13,23 @@ import {
   toTxid,
   View,
 } from "@touchmark/core";
-import { isSameId, laterSecretDigest, wasSecretUsed, readValidatorSet, versionsOf, batchDigest, type DoubleVote, type SignedBatch, voteDigest, actionRuleOf, deposits, memberVotes, type Proposal, proposals, participants } from "@touchmark/engine";
+import {
+  actionRuleOf,
+  batchDigest,
+  type DoubleVote,
+  deposits,
+  isSameId,
+  laterSecretDigest,
+  memberVotes,
+  type Proposal,
+  participants,
+  proposals,
+  readValidatorSet,
+  type SignedBatch,
+  versionsOf,
+  voteDigest,
+  wasSecretUsed,
+} from "@touchmark/engine";
 import type { governanceModule } from "@touchmark/engine/internal";
 import { endorsementDigest } from "../../support/certificates.ts";
 import { LATER_SECRETS } from "../../support/genesis.ts";

@@ -1,7 +1,25 @@
 import { DAY, Duration, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { type Op, registry } from "../../../src/modules/all.ts";
-import { firstKeyBinding, recoveryKeyBinding, consentDigest, accountUsage, credentials, delegations, hasRole, type Participant, participants, type Role, type Scope, sessions, balances, countBalances, currencies, auditorGrants, managedAccounts } from "@touchmark/engine";
+import {
+  accountUsage,
+  auditorGrants,
+  balances,
+  consentDigest,
+  countBalances,
+  credentials,
+  currencies,
+  delegations,
+  firstKeyBinding,
+  hasRole,
+  managedAccounts,
+  type Participant,
+  participants,
+  type Role,
+  recoveryKeyBinding,
+  type Scope,
+  sessions,
+} from "@touchmark/engine";
 import type { identityModule } from "@touchmark/engine/internal";
+import { type Op, registry } from "../../../src/modules/all.ts";
 import type { messagesModule } from "../../../src/modules/messages/module.ts";
 import { type machinesModule } from "../../../src/modules/production/machines/module.ts";
 import { signerOfKey } from "../keys.ts";

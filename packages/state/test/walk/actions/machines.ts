@@ -1,7 +1,7 @@
 import { HOUR, type Id } from "@touchmark/core";
+import { MACHINE_KINDS, type Machine, machines } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { standards } from "../../../src/records/certification.ts";
-import { MACHINE_KINDS, type Machine, machines } from "@touchmark/engine";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { accreditedHolder } from "./certification.ts";
 

@@ -1,10 +1,10 @@
 import { DAY, Duration, HOUR, type Id, MINUTE, Nanos } from "@touchmark/core";
+import { hasRole } from "@touchmark/engine";
 import { contracts } from "../../../src/modules/contracts/records.ts";
 import type { metersModule } from "../../../src/modules/service/meters/module.ts";
 import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
-import { hasRole } from "@touchmark/engine";
 import {
   faultsOf,
   SERVICE_WORK,

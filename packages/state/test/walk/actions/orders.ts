@@ -1,5 +1,15 @@
 import { Amount, DAY, Duration, equalBytes, type Id, must, Nanos, toId } from "@touchmark/core";
-import { isIndependent, arbiterRoster, hasRole, keys, participants, type Role, balances, type Keyspace, SINGLETON_KEY } from "@touchmark/engine";
+import {
+  arbiterRoster,
+  balances,
+  hasRole,
+  isIndependent,
+  type Keyspace,
+  keys,
+  participants,
+  type Role,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import type { ordersModule } from "../../../src/modules/trade/orders/module.ts";
 import { designVersions, type Version } from "../../../src/records/designs.ts";
 import type { LateInterest, PaymentTerms } from "../../../src/records/finance.ts";

@@ -1,5 +1,15 @@
 import { Amount, type Id, ZERO_DIGEST } from "@touchmark/core";
-import { chainSpace, type Balance, balances, type Currency, currencies, type Hold, holds, supplies, SINGLETON_KEY } from "@touchmark/engine";
+import {
+  type Balance,
+  balances,
+  type Currency,
+  chainSpace,
+  currencies,
+  type Hold,
+  holds,
+  SINGLETON_KEY,
+  supplies,
+} from "@touchmark/engine";
 import type { paymentsModule } from "@touchmark/engine/internal";
 import type { Op } from "../../../src/modules/all.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";

@@ -1,12 +1,32 @@
 import { Amount, addNanos, DAY, Duration, equalBytes, type Id } from "@touchmark/core";
-import { chainSpace, readMembers, versionsOf, withdrawn, newOperatorDigest, type Action, type ActionKind, arbiterRoster, followerRoster, hasRole, type Participant, participants, ROLES, type Role, type StoredParameter, balances, currencies, holds, SINGLETON_KEY } from "@touchmark/engine";
+import {
+  type Action,
+  type ActionKind,
+  arbiterRoster,
+  balances,
+  chainSpace,
+  currencies,
+  followerRoster,
+  hasRole,
+  holds,
+  newOperatorDigest,
+  type Participant,
+  participants,
+  ROLES,
+  type Role,
+  readMembers,
+  SINGLETON_KEY,
+  type StoredParameter,
+  versionsOf,
+  withdrawn,
+} from "@touchmark/engine";
+import type { ValidatorMember } from "@touchmark/engine/internal";
 import { registry } from "../../../src/modules/all.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../../src/records/all.ts";
 import { drawMemberAddition, drawMemberRemoval } from "../../modules/channels/walk-actions.ts";
 import { signerOfKey } from "../keys.ts";
 import type { World } from "../world.ts";
 import { pickRecall } from "./recalls.ts";
-import type { ValidatorMember } from "@touchmark/engine/internal";
 
 /** All validators, including those that are still joining. */
 export function members(world: World): readonly ValidatorMember[] {

@@ -1,4 +1,5 @@
 import { DAY, Duration, type Id, Quantity, ZERO_DIGEST } from "@touchmark/core";
+import { balances } from "@touchmark/engine";
 import { chargedTotal, receiptCharges } from "../../../src/modules/purchasing/credit-records.ts";
 import type { purchasingModule } from "../../../src/modules/purchasing/module.ts";
 import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts.ts";
@@ -17,7 +18,6 @@ import {
 } from "../../../src/modules/purchasing/records.ts";
 import { type DespatchItem, loggerReadingDigest } from "../../../src/modules/purchasing/shipments.ts";
 import { lots } from "../../../src/records/materials.ts";
-import { balances } from "@touchmark/engine";
 import { recallCounts } from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
 import { signerOf } from "../keys.ts";

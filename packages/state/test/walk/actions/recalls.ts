@@ -1,4 +1,5 @@
 import { bytesToHex, DAY, type Id, Nanos } from "@touchmark/core";
+import { balances, type StateView } from "@touchmark/engine";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
 import type { recallsModule } from "../../../src/modules/recalls/module.ts";
 import {
@@ -11,7 +12,6 @@ import { certificates } from "../../../src/records/certificates.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lotProducers, lots } from "../../../src/records/materials.ts";
-import { balances, type StateView } from "@touchmark/engine";
 import {
   isQualityCause,
   type RecallSource,

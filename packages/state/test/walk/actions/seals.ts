@@ -1,5 +1,5 @@
 import { type Digest, Height, type Id } from "@touchmark/core";
-import { blocks, possessionDigest, arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
+import { arbiterRoster, blocks, possessionDigest, SINGLETON_KEY } from "@touchmark/engine";
 import type { Op } from "../../../src/modules/all.ts";
 import { type ChipResponse, counterDigest } from "../../../src/modules/units/seals/chip.ts";
 import {

@@ -1,10 +1,10 @@
 /** Actions that keep units in circulation and pass them between owners. */
 import { Amount, DAY, Duration, HOUR, type Id, must, Quantity } from "@touchmark/core";
+import { balances } from "@touchmark/engine";
 import { materialLine } from "../../../src/records/bills.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { servicePlans } from "../../../src/records/meters.ts";
-import { balances } from "@touchmark/engine";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { isSame, type WalkAction, type World } from "../world.ts";
 import { designActions } from "./designs.ts";

@@ -1,9 +1,9 @@
 import type { Id } from "@touchmark/core";
+import { balances } from "@touchmark/engine";
 import type { unitsModule } from "../../../src/modules/units/module.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import type { Price } from "../../../src/records/materials.ts";
 import { orders } from "../../../src/records/orders.ts";
-import { balances } from "@touchmark/engine";
 import { holdersOf, type Unit, units } from "../../../src/records/units.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { ownMachine, registerMachine } from "./fabrication.ts";

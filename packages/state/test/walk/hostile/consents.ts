@@ -1,11 +1,11 @@
 /** CN-1: finds losses without consent. It reads records, and calls no code of the ledger's modules. */
 
 import { bytesToHex as hex, type Id, must, type Nanos } from "@touchmark/core";
+import type { Keyspace } from "@touchmark/engine";
 import { registry } from "../../../src/modules/all.ts";
 import { creditNotes } from "../../../src/modules/purchasing/credit-records.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";
-import type { Keyspace } from "@touchmark/engine";
 import type { DecodedStore } from "../../support/decoded-store.ts";
 import { WALK_DOMAINS } from "../domains.ts";
 import { type Violation, violationsNamed } from "../invariants.ts";

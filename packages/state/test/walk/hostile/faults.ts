@@ -1,6 +1,6 @@
 /** Planted faults that each remove one defence against a hostile participant. Hostile walks must detect them all. */
 import { DAY, Duration } from "@touchmark/core";
-import { type Context, type Module, type Operation, createRegistry, type Keyspace } from "@touchmark/engine";
+import { type Context, createRegistry, type Keyspace, type Module, type Operation } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";

@@ -1,5 +1,5 @@
 import { equalBytes, ID_BYTES, type Id, type Nanos } from "@touchmark/core";
-import { type Named, type Keyspace, keyOf, numberOfKey, type Write } from "@touchmark/engine";
+import { type Keyspace, keyOf, type Named, numberOfKey, type Write } from "@touchmark/engine";
 import { catalog } from "../../../src/records/all.ts";
 import type { DecodedStore } from "../../support/decoded-store.ts";
 

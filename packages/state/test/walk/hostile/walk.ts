@@ -3,8 +3,9 @@
  * docs/spec/consent.md for every participant that did not sign it.
  */
 import { Amount, bytesToHex, DAY, Duration, HOUR, MILLISECOND, Nanos, Prng, SECOND } from "@touchmark/core";
-import { type GenesisBody, type Registry, participants, ROLES, type Role } from "@touchmark/engine";
+import { type GenesisBody, participants, type Registry, ROLES, type Role } from "@touchmark/engine";
 import { allEntries } from "@touchmark/engine/internal";
+import { catalog } from "../../../src/records/all.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { DecodedStore } from "../../support/decoded-store.ts";
 import { genesisBodyOf, VALIDATORS } from "../../support/genesis.ts";
@@ -17,7 +18,6 @@ import { catchAssertion, REPORT_BOND, WARRANTY_FEE, type WalkOptions, type WalkR
 import { AREA_NAMES, areaOf } from "./areas.ts";
 import { Attackers, type Attempt } from "./attackers.ts";
 import { ConsentOracle, signerOf } from "./consents.ts";
-import { catalog } from "../../../src/records/all.ts";
 
 /** Mia is no arbiter, so that a registrar can suspend her. */
 const CAST = new Map<string | undefined, readonly Role[]>([

@@ -4,8 +4,37 @@
  */
 
 import { Amount, assert, Nanos, Quantity } from "@touchmark/core";
-import { Engine, type EngineOptions, releaseHold, memberVotes, openProposals, proposals, accountUsage, keys, NO_USAGE, participants, balances, currencies, holds, type Keyspace } from "@touchmark/engine";
-import { RecentTransactions, memberVote, openProposal, proposalExecutes, identityModule, rotateKey, closeParticipant, suspendParticipant, mint, paymentsModule, post, Overlay, transferOperation } from "@touchmark/engine/internal";
+import {
+  accountUsage,
+  balances,
+  currencies,
+  Engine,
+  type EngineOptions,
+  holds,
+  type Keyspace,
+  keys,
+  memberVotes,
+  NO_USAGE,
+  openProposals,
+  participants,
+  proposals,
+  releaseHold,
+} from "@touchmark/engine";
+import {
+  closeParticipant,
+  identityModule,
+  memberVote,
+  mint,
+  Overlay,
+  openProposal,
+  paymentsModule,
+  post,
+  proposalExecutes,
+  RecentTransactions,
+  rotateKey,
+  suspendParticipant,
+  transferOperation,
+} from "@touchmark/engine/internal";
 import { grant as grantAccreditation } from "../../../src/modules/certification/accreditations.ts";
 import { amend, certify } from "../../../src/modules/certification/programmes.ts";
 import { register as registerDesign } from "../../../src/modules/designs/versions.ts";

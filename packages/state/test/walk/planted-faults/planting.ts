@@ -1,5 +1,15 @@
 import type { Fields } from "@touchmark/core";
-import { Engine, type EngineOptions, type Context, type Module, type Operation, type TimerDefinition, createRegistry, type Registry, type Keyspace } from "@touchmark/engine";
+import {
+  type Context,
+  createRegistry,
+  Engine,
+  type EngineOptions,
+  type Keyspace,
+  type Module,
+  type Operation,
+  type Registry,
+  type TimerDefinition,
+} from "@touchmark/engine";
 import { registry as ledgerRegistry, MODULES } from "../../../src/modules/all.ts";
 
 /** The registry and engine that a walk runs on, with one check deliberately removed. */

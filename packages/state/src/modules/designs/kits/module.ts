@@ -16,7 +16,27 @@ import {
   must,
   text,
 } from "@touchmark/core";
-import { requireActing, type Context, event, type Module, operation, check, currencyCode, acct, machines, holds, type StateView, named, readersOf, closeObject, openObject, requireRole, multiplyAmount, payeeOrFund, postHold } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  closeObject,
+  currencyCode,
+  event,
+  holds,
+  type Module,
+  machines,
+  multiplyAmount,
+  named,
+  openObject,
+  operation,
+  payeeOrFund,
+  postHold,
+  readersOf,
+  requireActing,
+  requireRole,
+  type StateView,
+} from "@touchmark/engine";
 import { type Job, jobs } from "../../../records/fabrication.ts";
 import { firstKits, type Kit, kitId, kitSettings, kits, settingsAuthors } from "../../../records/kits.ts";
 import { requireAvailableVersion } from "../versions.ts";

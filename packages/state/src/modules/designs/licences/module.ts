@@ -5,7 +5,26 @@
  */
 
 import { boolean, equalBytes, type Id, idSchema, Nanos, optional } from "@touchmark/core";
-import { requireActing, requireWithin, type Context, event, type Module, operation, timer, check, refuse, type RefusalCode, countSchema, acct, machines, readersOf, closeObject, openObject, requireNotClosed, requireRole } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  closeObject,
+  countSchema,
+  event,
+  type Module,
+  machines,
+  openObject,
+  operation,
+  type RefusalCode,
+  readersOf,
+  refuse,
+  requireActing,
+  requireNotClosed,
+  requireRole,
+  requireWithin,
+  timer,
+} from "@touchmark/engine";
 import {
   designs,
   designVersions,

@@ -1,6 +1,17 @@
 /** CO-8 to CO-12: corrects the inputs of a job that has ended. */
 import { bytesToKey, type Id, type Nanos, optional, Quantity } from "@touchmark/core";
-import { includesId, isSameId, requireActing, requireDistinct, type Context, event, operation, check, acct, readersOf } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  event,
+  includesId,
+  isSameId,
+  operation,
+  readersOf,
+  requireActing,
+  requireDistinct,
+} from "@touchmark/engine";
 import {
   JOB_LOTS_MAX,
   jobCorrections,

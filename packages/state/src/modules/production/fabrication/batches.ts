@@ -16,7 +16,18 @@ import {
   type ValueOf,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { distinctIds, isSameId, requireActing, type Context, event, operation, check, acct, named, HOLDING_CODES } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  distinctIds,
+  event,
+  HOLDING_CODES,
+  isSameId,
+  named,
+  operation,
+  requireActing,
+} from "@touchmark/engine";
 import { programmeId, programmes } from "../../../records/certification.ts";
 import {
   designVersions,

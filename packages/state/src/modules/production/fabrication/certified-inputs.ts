@@ -1,6 +1,6 @@
 /** U-21: the only source of the material certificates in a passport. Only consumption adds to it. */
 import { bytesToKey, Quantity } from "@touchmark/core";
-import { includesId, type Context } from "@touchmark/engine";
+import { type Context, includesId } from "@touchmark/engine";
 import { designVersions, unitOfVersion } from "../../../records/designs.ts";
 import {
   CERTIFIED_INPUTS_MAX,

@@ -1,6 +1,6 @@
 /** PC-4: a piece of a serialised batch becomes a unit. */
 import { must, Quantity } from "@touchmark/core";
-import { includesId, event, operation, check, acct, named } from "@touchmark/engine";
+import { acct, check, event, includesId, named, operation } from "@touchmark/engine";
 import { unitCertificates } from "../../../records/certification.ts";
 import { jobs } from "../../../records/fabrication.ts";
 import {

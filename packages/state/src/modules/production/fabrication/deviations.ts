@@ -1,6 +1,16 @@
 /** DV-1 to DV-4: who may deviate from a bill, and the record of it. */
 import { type Id, must, optional, Quantity } from "@touchmark/core";
-import { isSameId, requireActing, requireWithin, type Context, event, operation, check, acct, named } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  event,
+  isSameId,
+  named,
+  operation,
+  requireActing,
+  requireWithin,
+} from "@touchmark/engine";
 import {
   designVersions,
   mayMakePart,

@@ -1,6 +1,6 @@
 /** CO-4, CO-8: records the inputs that a correction can return. */
 import { type Id, Quantity } from "@touchmark/core";
-import { distinctIds, type Context, check } from "@touchmark/engine";
+import { type Context, check, distinctIds } from "@touchmark/engine";
 import { jobCorrections, jobInputs, jobs, type LotQuantities } from "../../../records/fabrication.ts";
 import { batchInputs, type Lot, type LotQuantity, lots } from "../../../records/materials.ts";
 import type { RecallSubject } from "../../../records/recalls.ts";

@@ -1,10 +1,10 @@
 import type { Id } from "@touchmark/core";
+import type { StateView } from "@touchmark/engine";
 import { bills } from "../../../records/bills.ts";
 import { designVersions } from "../../../records/designs.ts";
 import { accessTerms } from "../../../records/files.ts";
 import { licences } from "../../../records/licences.ts";
 import type { Order } from "../../../records/orders.ts";
-import type { StateView } from "@touchmark/engine";
 import { materialsOf } from "../../bills/matching.ts";
 
 /** Only ASCII letters, because the case of other letters depends on the runtime's version of Unicode. */

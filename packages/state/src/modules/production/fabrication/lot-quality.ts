@@ -1,6 +1,17 @@
 /** Incoming inspections, and decisions about failed lots. See docs/spec/modules/quality.md. */
 import { digestSchema, equalBytes, type Id, list, must, optional, Quantity } from "@touchmark/core";
-import { isSameId, type Context, event, operation, check, choice, acct, either, named, readersOf } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  choice,
+  either,
+  event,
+  isSameId,
+  named,
+  operation,
+  readersOf,
+} from "@touchmark/engine";
 import { verdict as verdictSchema } from "../../../records/certification.ts";
 import { type Lot, lotId, lots, sharesLabels, writeOffs } from "../../../records/materials.ts";
 import { deliveredLots } from "../../../records/partners.ts";

@@ -1,6 +1,6 @@
 /** Checks the lots of a job against the bill of its version. */
 import { type Id, Quantity } from "@touchmark/core";
-import { requireActing, type Context, check, refuse } from "@touchmark/engine";
+import { type Context, check, refuse, requireActing } from "@touchmark/engine";
 import { type BillLines, bills } from "../../../records/bills.ts";
 import { mappedPart, ownerOfVersion } from "../../../records/designs.ts";
 import type { Job, LotQuantities } from "../../../records/fabrication.ts";

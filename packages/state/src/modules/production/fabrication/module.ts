@@ -7,7 +7,23 @@
  */
 
 import { addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos, text } from "@touchmark/core";
-import { fromNow, includesId, isSameId, requireActing, requireWithin, type Context, type Module, operation, timer, check, refuse, countSchema, machines, openObject, HOLDING_CODES } from "@touchmark/engine";
+import {
+  type Context,
+  check,
+  countSchema,
+  fromNow,
+  HOLDING_CODES,
+  includesId,
+  isSameId,
+  type Module,
+  machines,
+  openObject,
+  operation,
+  refuse,
+  requireActing,
+  requireWithin,
+  timer,
+} from "@touchmark/engine";
 import { designVersions } from "../../../records/designs.ts";
 import {
   type Job,

@@ -1,7 +1,7 @@
 /** J-4: the material, licence quota and royalties that units and batches use. */
 
 import { bytesToKey, type Id, Quantity } from "@touchmark/core";
-import { isSameId, requireActing, type Context, event, check, refuse, acct, named } from "@touchmark/engine";
+import { acct, type Context, check, event, isSameId, named, refuse, requireActing } from "@touchmark/engine";
 import {
   designVersions,
   mayMakePart,

@@ -9,7 +9,18 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { isSameId, requireActing, requireDistinct, type Context, check, requireRole, requireVerified, addAmounts, holdFor, multiplyAmount } from "@touchmark/engine";
+import {
+  addAmounts,
+  type Context,
+  check,
+  holdFor,
+  isSameId,
+  multiplyAmount,
+  requireActing,
+  requireDistinct,
+  requireRole,
+  requireVerified,
+} from "@touchmark/engine";
 import { EMPTY_THREAD } from "../../../passports/digital-thread.ts";
 import {
   designVersions,

@@ -3,7 +3,7 @@
  * which checks quota and mass (J-4).
  */
 import { type Id, idSchema, integer, list, Quantity, trailing, tuple, variant } from "@touchmark/core";
-import { requireActing, type Context, operation, check } from "@touchmark/engine";
+import { type Context, check, operation, requireActing } from "@touchmark/engine";
 import { designVersions, unitOfVersion } from "../../../records/designs.ts";
 import { deviationReason } from "../../../records/deviations.ts";
 import {

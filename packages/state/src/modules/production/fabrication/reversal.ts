@@ -1,7 +1,18 @@
 /** CO-3 to CO-6: reverses a batch that no machine signed, and returns its inputs. */
 
 import { boolean, bytesToKey, type Id, Quantity } from "@touchmark/core";
-import { requireActing, requireDistinct, hook, type Context, event, operation, check, refuse, acct, named } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  event,
+  hook,
+  named,
+  operation,
+  refuse,
+  requireActing,
+  requireDistinct,
+} from "@touchmark/engine";
 import { designVersions } from "../../../records/designs.ts";
 import { type Job, jobs, type LotQuantities, lotQuantities } from "../../../records/fabrication.ts";
 import {

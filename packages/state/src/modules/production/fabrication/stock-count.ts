@@ -9,7 +9,7 @@ import {
   trailing,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { type Context, event, operation, check, countSchema, acct, named } from "@touchmark/engine";
+import { acct, type Context, check, countSchema, event, named, operation } from "@touchmark/engine";
 import { designVersions, partMappings } from "../../../records/designs.ts";
 import {
   batches,

@@ -1,6 +1,16 @@
 /** I-15: a machine reports its own warnings and faults to its owner. */
 import { idSchema, must } from "@touchmark/core";
-import { fromNow, event, operation, check, acct, conditionFields, MACHINE_CONDITIONS_MAX, machineConditions, named } from "@touchmark/engine";
+import {
+  acct,
+  check,
+  conditionFields,
+  event,
+  fromNow,
+  MACHINE_CONDITIONS_MAX,
+  machineConditions,
+  named,
+  operation,
+} from "@touchmark/engine";
 
 const conditionReported = event(
   "machine.conditionReported",

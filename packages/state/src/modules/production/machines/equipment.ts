@@ -4,7 +4,27 @@
  */
 
 import { digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
-import { requireActing, requireWithin, event, operation, check, choice, acct, MACHINE_KINDS, machineSerials, machines, participants, publicKey, staffOf, closeObject, openObject, requireIndependent, requireVerified, claimKey, proofSchema } from "@touchmark/engine";
+import {
+  acct,
+  check,
+  choice,
+  claimKey,
+  closeObject,
+  event,
+  MACHINE_KINDS,
+  machineSerials,
+  machines,
+  openObject,
+  operation,
+  participants,
+  proofSchema,
+  publicKey,
+  requireActing,
+  requireIndependent,
+  requireVerified,
+  requireWithin,
+  staffOf,
+} from "@touchmark/engine";
 import { requireAccredited } from "../../certification/offices.ts";
 import { requireIdle, requireOwnMachine } from "../../job-lifecycle/machines.ts";
 import { recordFormerOwner } from "../../ownership/former-owners.ts";

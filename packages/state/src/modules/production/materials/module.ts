@@ -13,7 +13,25 @@ import {
   optional,
   Quantity,
 } from "@touchmark/core";
-import { distinctIds, isSameId, requireActing, requireDistinct, type Context, event, type Module, operation, check, refuse, BPS, acct, either, named, readersOf, closeObject, requireRole } from "@touchmark/engine";
+import {
+  acct,
+  BPS,
+  type Context,
+  check,
+  closeObject,
+  distinctIds,
+  either,
+  event,
+  isSameId,
+  type Module,
+  named,
+  operation,
+  readersOf,
+  refuse,
+  requireActing,
+  requireDistinct,
+  requireRole,
+} from "@touchmark/engine";
 import {
   className,
   type Programme,

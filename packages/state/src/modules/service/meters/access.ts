@@ -1,6 +1,6 @@
 /** Who may work on a unit: the owner's authorisation (MT-9) and the design's certificate (MT-10). */
 import { equalBytes, type Id } from "@touchmark/core";
-import { isSameId, type Context, check, requireVerified } from "@touchmark/engine";
+import { type Context, check, isSameId, requireVerified } from "@touchmark/engine";
 import { servicePlanOf } from "../../../records/meters.ts";
 import { holdersOf, isServicer, type Unit, units } from "../../../records/units.ts";
 import { ownMachineCertificate } from "../../certification/standing.ts";

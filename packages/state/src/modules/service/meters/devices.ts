@@ -1,7 +1,19 @@
 /** Meter devices: binding (MT-2), signed readings (MT-3) and certified totals (MT-4). */
 
 import { Duration, digestSchema, durationBetween, type Id, must } from "@touchmark/core";
-import { isSameId, requireDistinct, requireWithin, type Context, operation, check, refuse, keys, publicKey, requireIndependent, requireRole } from "@touchmark/engine";
+import {
+  type Context,
+  check,
+  isSameId,
+  keys,
+  operation,
+  publicKey,
+  refuse,
+  requireDistinct,
+  requireIndependent,
+  requireRole,
+  requireWithin,
+} from "@touchmark/engine";
 import {
   deviceOwners,
   faultsOf,

@@ -1,6 +1,18 @@
 /** Service plans, authorisations, service records and damage reports. See docs/spec/modules/meters.md. */
 import { boolean, digestSchema, equalBytes, type Id, Nanos, type TupleOf } from "@touchmark/core";
-import { isSameId, requireActing, requireDistinct, requireWithin, type Context, event, type Module, operation, check, acct, requireVerified } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  event,
+  isSameId,
+  type Module,
+  operation,
+  requireActing,
+  requireDistinct,
+  requireVerified,
+  requireWithin,
+} from "@touchmark/engine";
 import { standards } from "../../../records/certification.ts";
 import { designs, designVersions, versionId, versionParties } from "../../../records/designs.ts";
 import { contentDigestOf, files } from "../../../records/files.ts";

@@ -10,7 +10,29 @@
  */
 
 import { boolean, type Digest, digestSchema, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { fromNow, requireActing, type Context, type Module, operation, timer, check, refuse, businessTime, postponeUntil, countSchema, canArbitrate, closeObject, ESSENTIAL_OBJECTS, openObject, DEBIT_CODES, HOLDING_CODES, postHold, releaseHold, takeHold, transferred } from "@touchmark/engine";
+import {
+  businessTime,
+  type Context,
+  canArbitrate,
+  check,
+  closeObject,
+  countSchema,
+  DEBIT_CODES,
+  ESSENTIAL_OBJECTS,
+  fromNow,
+  HOLDING_CODES,
+  type Module,
+  openObject,
+  operation,
+  postHold,
+  postponeUntil,
+  refuse,
+  releaseHold,
+  requireActing,
+  takeHold,
+  timer,
+  transferred,
+} from "@touchmark/engine";
 import { priceSchema } from "../../../records/materials.ts";
 import { holdersOf, unitId, units } from "../../../records/units.ts";
 import {

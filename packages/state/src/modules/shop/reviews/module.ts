@@ -1,6 +1,20 @@
 /** Reviews of makers. See docs/spec/modules/reviews.md. */
 import { type Digest, equalBytes, type Id, optional } from "@touchmark/core";
-import { isSameId, requireActing, type Context, chainDigest, event, type Module, operation, check, countSchema, acct, participants, payerAccounts, requireIndependent } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  chainDigest,
+  check,
+  countSchema,
+  event,
+  isSameId,
+  type Module,
+  operation,
+  participants,
+  payerAccounts,
+  requireActing,
+  requireIndependent,
+} from "@touchmark/engine";
 import { fileId, files } from "../../../records/files.ts";
 import { orderId, orders, type Terms } from "../../../records/orders.ts";
 import {

@@ -1,6 +1,6 @@
 /** Buyers' reviews of makers. The ledger holds the rating, and the text is a public file. */
 import { boolean, digestSchema, integer, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
-import { countSchema, acct, type Manifest, keyspace } from "@touchmark/engine";
+import { acct, countSchema, keyspace, type Manifest } from "@touchmark/engine";
 import { fileId } from "../../../records/files.ts";
 import { orderId, orderReaders } from "../../../records/orders.ts";
 

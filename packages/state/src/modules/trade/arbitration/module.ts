@@ -1,6 +1,6 @@
 /** The rejection of a drawn arbiter. See docs/spec/modules/arbitration.md. */
 
-import { requireActing, event, type Module, operation, check, refuse, acct } from "@touchmark/engine";
+import { acct, check, event, type Module, operation, refuse, requireActing } from "@touchmark/engine";
 import { bothSides, drawFields } from "../../arbitration/draws.ts";
 import { arbiterDraws, arbitrationCase } from "../../arbitration/records.ts";
 

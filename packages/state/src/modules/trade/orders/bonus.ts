@@ -1,6 +1,6 @@
 /** RW-8: the early-bid bonus of an order that came from an RFQ. It stays on hold until the order ends. */
 import { Amount, type Id } from "@touchmark/core";
-import { type Context, event, acct, readersOf, moneyFields, postHold, releaseHold } from "@touchmark/engine";
+import { acct, type Context, event, moneyFields, postHold, readersOf, releaseHold } from "@touchmark/engine";
 import { orderBonuses, orderId, orders, type Terms } from "../../../records/orders.ts";
 import { shareOfDelivery } from "./terms.ts";
 

@@ -1,7 +1,7 @@
 /** A-10, A-19: the timer of an accepted order. It does what `nextSteps` has announced. */
 
 import { type Amount, assert, type Id, must } from "@touchmark/core";
-import { type Context, timer, releaseHold } from "@touchmark/engine";
+import { type Context, releaseHold, timer } from "@touchmark/engine";
 import { orders } from "../../../records/orders.ts";
 import { deadlineExtended, extendDispute } from "../../arbitration/disputes.ts";
 import { releaseQuota } from "../../designs/licences/module.ts";

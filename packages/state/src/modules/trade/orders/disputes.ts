@@ -1,7 +1,16 @@
 /** a party asks an arbiter to replace an order's pending outcome. */
 
 import { bytesToKey, digestSchema, equalBytes, type Id, must } from "@touchmark/core";
-import { fromNow, isSameId, type Context, operation, check, postponeUntil, addDependent, removeDependent } from "@touchmark/engine";
+import {
+  addDependent,
+  type Context,
+  check,
+  fromNow,
+  isSameId,
+  operation,
+  postponeUntil,
+  removeDependent,
+} from "@touchmark/engine";
 import { attachments, fileDigests, hasFileGrant } from "../../../records/files.ts";
 import {
   currentArbiter,

@@ -5,7 +5,15 @@
  */
 
 import { Amount, equalBytes, type Id } from "@touchmark/core";
-import { includesId, isSameId, withoutId, type Context, check, refuse, type StateView } from "@touchmark/engine";
+import {
+  type Context,
+  check,
+  includesId,
+  isSameId,
+  refuse,
+  type StateView,
+  withoutId,
+} from "@touchmark/engine";
 import { jobs } from "../../../records/fabrication.ts";
 import { isOrderEnded, ORDER_JOBS_MAX, type Order, orderProposals, orders } from "../../../records/orders.ts";
 import { needsConsent } from "./financing.ts";

@@ -4,7 +4,14 @@
  */
 
 import { type Amount, equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { requireActing, type Context, refuse, participants, type StateView, dismissalReason } from "@touchmark/engine";
+import {
+  type Context,
+  dismissalReason,
+  participants,
+  refuse,
+  requireActing,
+  type StateView,
+} from "@touchmark/engine";
 import { currentArbiter, financierOf, namedParties, type Order, orders } from "../../../records/orders.ts";
 import { canExtend } from "../../arbitration/disputes.ts";
 import { isAdvanceHidden } from "./financing.ts";

@@ -1,7 +1,7 @@
 /** the possible outcomes of an order, and their amounts. These functions read only the order's record. */
 
 import { Amount, bytesToKey, type Id, type Nanos } from "@touchmark/core";
-import { bpsOf, BPS } from "@touchmark/engine";
+import { BPS, bpsOf } from "@touchmark/engine";
 import type { Order, Ruling } from "../../../records/orders.ts";
 import { type Division, dividePayment, escrowTotal, finalDeadline } from "./terms.ts";
 

@@ -1,6 +1,6 @@
 /** an order for an unlisted part licenses its maker from acceptance until the order ends. */
 import type { Id } from "@touchmark/core";
-import { fromNow, type Context } from "@touchmark/engine";
+import { type Context, fromNow } from "@touchmark/engine";
 import { isUnlisted } from "../../../records/designs.ts";
 import { licences } from "../../../records/licences.ts";
 import { ORDER_UNITS_MAX, type Order } from "../../../records/orders.ts";

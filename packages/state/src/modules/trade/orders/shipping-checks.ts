@@ -1,7 +1,7 @@
 /** the inspections, seals, certificates and parts that an order's units need before they can ship. */
 
 import { bytesToKey, type Id } from "@touchmark/core";
-import { distinctIds, type Context } from "@touchmark/engine";
+import { type Context, distinctIds } from "@touchmark/engine";
 import { certificates } from "../../../records/certificates.ts";
 import { unitCertificates } from "../../../records/certification.ts";
 import { jobs } from "../../../records/fabrication.ts";

@@ -1,6 +1,6 @@
 /** the criteria that a bidder must meet. They only read, so a node can also apply them outside a block. */
 import { equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { type Context, BPS, machines, type StateView } from "@touchmark/engine";
+import { BPS, type Context, machines, type StateView } from "@touchmark/engine";
 import { certificates } from "../../../records/certificates.ts";
 import { programmes } from "../../../records/certification.ts";
 import { certificateStatus, programmeStatus } from "../../certification/standing.ts";

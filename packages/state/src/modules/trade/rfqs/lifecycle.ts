@@ -19,7 +19,24 @@ import {
   Nanos,
   optional,
 } from "@touchmark/core";
-import { requireActing, type Context, event, operation, type TimerName, timer, check, split, choice, currencyCode, acct, readersOf, closeObject, isImpartial, requireRole, fundAccount } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  choice,
+  closeObject,
+  currencyCode,
+  event,
+  fundAccount,
+  isImpartial,
+  operation,
+  readersOf,
+  requireActing,
+  requireRole,
+  split,
+  type TimerName,
+  timer,
+} from "@touchmark/engine";
 import { versionId } from "../../../records/designs.ts";
 import { licences } from "../../../records/licences.ts";
 import { orderId, type Terms } from "../../../records/orders.ts";

@@ -17,7 +17,30 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { includesId, isSameId, requireActing, type ChainHasher, type Context, chainDigest, type Module, operation, check, refuse, type RefusalCode, acct, hasRole, participants, type Role, isIndependent, openObject, requireRole, addAmounts, DEBIT_CODES, HOLDING_CODES, takeHold } from "@touchmark/engine";
+import {
+  acct,
+  addAmounts,
+  type ChainHasher,
+  type Context,
+  chainDigest,
+  check,
+  DEBIT_CODES,
+  HOLDING_CODES,
+  hasRole,
+  includesId,
+  isIndependent,
+  isSameId,
+  type Module,
+  openObject,
+  operation,
+  participants,
+  type RefusalCode,
+  type Role,
+  refuse,
+  requireActing,
+  requireRole,
+  takeHold,
+} from "@touchmark/engine";
 import { licences } from "../../../records/licences.ts";
 import { agreementSchema } from "../../../records/orders.ts";
 import { requireArbiterFee } from "../../arbitration/disputes.ts";

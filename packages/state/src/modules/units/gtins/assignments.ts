@@ -1,6 +1,18 @@
 /** Assigning GTINs to units and lots (GT-5), and removing wrong assignments (GT-7). */
 import { type Id, list, tuple } from "@touchmark/core";
-import { includesId, requireActing, type Context, event, operation, check, type RefusalCode, acct, either, named, readersOf } from "@touchmark/engine";
+import {
+  acct,
+  type Context,
+  check,
+  either,
+  event,
+  includesId,
+  named,
+  operation,
+  type RefusalCode,
+  readersOf,
+  requireActing,
+} from "@touchmark/engine";
 import { isListedId } from "../../../records/designs.ts";
 import { JOB_UNITS_MAX } from "../../../records/fabrication.ts";
 import {

@@ -1,6 +1,23 @@
 /** The right to use a GTIN: company prefixes (GT-2, GT-3) and authorised manufacturers (GT-4). */
 import { bytesToKey, equalBytes } from "@touchmark/core";
-import { requireActing, requireDistinct, addToCounter, type Context, event, operation, check, refuse, acct, hasRole, participants, named, requireIndependent, requireNotClosed, requireRole, requireVerified } from "@touchmark/engine";
+import {
+  acct,
+  addToCounter,
+  type Context,
+  check,
+  event,
+  hasRole,
+  named,
+  operation,
+  participants,
+  refuse,
+  requireActing,
+  requireDistinct,
+  requireIndependent,
+  requireNotClosed,
+  requireRole,
+  requireVerified,
+} from "@touchmark/engine";
 import {
   type CompanyPrefix,
   companyPrefixes,
@@ -13,7 +30,6 @@ import {
   prefixesOfGtin,
   prefixSchema,
 } from "../../../records/gtins.ts";
-
 
 const confirmationFields = { prefix: prefixSchema, holder: acct, predecessors: predecessorsSchema } as const;
 const prefixConfirmed = event(

@@ -18,7 +18,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { type ChainHasher, type Context, chainDigest, refuse, countSchema } from "@touchmark/engine";
+import { type ChainHasher, type Context, chainDigest, countSchema, refuse } from "@touchmark/engine";
 import type { Chip } from "../../../records/seals.ts";
 
 /** Raw, or DER as most P-256 chips return it. */
