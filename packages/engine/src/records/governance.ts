@@ -116,7 +116,8 @@ export type ChainAction = VariantOf<typeof ACTION_KINDS>;
 export interface Actions {
   readonly chain: ChainAction;
 }
-export type Action = Actions[keyof Actions];
+// Written as a union, so that declaration files keep this name and do not replace it with `ChainAction`.
+export type Action = ChainAction | Actions[Exclude<keyof Actions, "chain">];
 export type ActionKind = Action["kind"];
 
 const ACTION_BYTES_MAX = 512;
