@@ -58,7 +58,9 @@ function checkKeyword(code: readonly Token[], at: number): string | undefined {
   if (kind !== "word" || before === "." || before === "?." || next?.value === ":") return undefined;
   if (value === "async" || value === "await") return "pure code must be synchronous: return an effect";
   const isDeclared = value === "declare" && next?.kind === "word" && DECLARATION_KEYWORDS.has(next.value);
-  if (!isDeclared || isUniqueSymbol(code, at)) return undefined;
+  // `declare module "NAME"` only adds to the types of another module of the repository.
+  const isAugmentation = next?.value === "module" && /^(?:\.|@touchmark\/)/.test(code[at + 2]?.value ?? "");
+  if (!isDeclared || isAugmentation || isUniqueSymbol(code, at)) return undefined;
   return "declare hides the use of a global: pass the value as an argument";
 }
 

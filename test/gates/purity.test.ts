@@ -41,6 +41,7 @@ describe("purity check", () => {
 
   test.each([
     ["packages/core/src/a.ts", "declare const brandMark: unique symbol;"],
+    ["packages/state/src/a.ts", 'declare module "./b.ts" { interface B {} }'],
     ["packages/core/src/a.ts", "class A { declare readonly kind: string }"],
     ["packages/core/src/a.ts", "shell.await({ async: true }); // async, await; declare const a"],
     ["packages/core/native/a.ts", "declare const process: unknown;"],

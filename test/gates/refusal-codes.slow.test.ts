@@ -173,7 +173,7 @@ test("L-6 a code planted in a shared function is found for the operations and ti
 test("L-94 only reviewed code reads a balance without the check in `money.ts`", () => {
   const readers = TREE.filter(({ text }) => /\b(?:balanceOf\(|(?:get|require)\(\s*balances\b)/.test(text));
   expect(readers.map((it) => it.path).sort()).toEqual([
-    "modules/channel-lifecycle/sending.ts", // The payout of a removed member.
+    "modules/channels/sending.ts", // The payout of a removed member.
     "modules/channels/transfers.ts", // A freeze.
     "modules/finance/receivables.ts", // A freeze.
     "modules/identity/customer-recovery.ts", // I-28.

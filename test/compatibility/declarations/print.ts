@@ -5,7 +5,7 @@
 import { registerHooks } from "node:module";
 import { valueAt } from "@touchmark/core";
 
-const RULE_FILES = /\/packages\/state\/src\/(engine|modules|records|store\/staff-roles)/;
+const RULE_FILES = /\/packages\/state\/src\/(engine|modules|passports|records|store\/staff-roles)/;
 /** Their constants decide no result. */
 const LOCAL_FILES = /\/(state-store|replay-markers|preview|declarations|chain-format)\.ts$/;
 const CONSTANT = /(?<=^(?:export )?const )[A-Z][A-Z_0-9]+\b/gm;

@@ -58,7 +58,7 @@ import {
 import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
 import { domainVersion, type Named, type Registry, type TimerEntry, type TimerKey } from "./registry.ts";
-import { type StaffEffect, TRACKED_ID_KINDS } from "./staff.ts";
+import type { StaffEffect } from "./staff.ts";
 import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
 import type { Transaction } from "./transaction.ts";
@@ -292,8 +292,12 @@ export class RunContext implements Context {
 
   newId<Kind extends IdKind>(kind: Kind): Id<Kind> {
     const seed = idSeed(this.cause, this.signature ?? this.chain.secret);
-    const id = deriveId(this.chain.hasher, kind, seed, this.opIndex, this.idCount++);
-    if (this.actor?.staffRoles !== undefined && TRACKED_ID_KINDS.includes(kind))
+    return deriveId(this.chain.hasher, kind, seed, this.opIndex, this.idCount++);
+  }
+
+  newTrackedId<Kind extends IdKind>(kind: Kind): Id<Kind> {
+    const id = this.newId(kind);
+    if (this.actor?.staffRoles !== undefined)
       this.staffEffects.push({ kind: "created", opIndex: this.opIndex, id });
     return id;
   }

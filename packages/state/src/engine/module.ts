@@ -151,6 +151,8 @@ export interface Context {
   chargeLaterWork(company: Id<"acct">, bytes: number): void;
   /** W-10: returns a new deterministic id. */
   newId<Kind extends IdKind>(kind: Kind): Id<Kind>;
+  /** I-23: like `newId`, and starts the record's list of staff actions. Others get one when an operation names them. */
+  newTrackedId<Kind extends IdKind>(kind: Kind): Id<Kind>;
   /** The event must be listed in the `events` of the running operation or timer. */
   emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): void;
   /** L-10: schedules the timer. Setting it again with the same due time and fields has no effect. */
@@ -250,6 +252,10 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   readonly isDisposal?: Versioned<boolean>;
   /** I-23: it costs nothing, and many requests or sign-ins must not push payments out of the staff log. */
   readonly isUnlogged?: Versioned<boolean>;
+  /** L-100: a business's import allowance can pay for it. */
+  readonly isImport?: boolean;
+  /** L-102: the work that it queues can use the reserve, although the operation is not essential. */
+  readonly usesQueueReserve?: boolean;
   /** Its fields hold a file's key, which the recipient could use even if the operation is never signed. */
   readonly carriesFileKey?: boolean;
   /** L-18: suspended participants can run the operation, and governance cannot disable it. */

@@ -56,9 +56,6 @@ export type StaffEffect =
   | { readonly kind: "cap"; readonly cost: Outflow | undefined }
   | { readonly kind: "created"; readonly opIndex: number; readonly id: Uint8Array };
 
-/** The kinds of new record that get a list of actions. Other records get one when an operation names them. */
-export const TRACKED_ID_KINDS: readonly string[] = ["ordr", "pord", "ship", "crdn", "rfq", "job", "file"];
-
 /** The encoding of the operations in an approval request. The approval itself is one more operation. */
 export function requestedOperations(registry: Pick<Registry, "operationSchema">): Schema<readonly Named[]> {
   return list(registry.operationSchema, 0, OPS_MAX - 1);

@@ -11,16 +11,6 @@ import { type Budget, budgetUsage } from "./budgets.ts";
 
 const MIB = 1_048_576;
 
-/** An import stores its lists of serial numbers and of outside partners as files. */
-export const IMPORT_OPERATIONS: ReadonlySet<string> = new Set([
-  "part.register",
-  "part.map",
-  "part.setBill",
-  "lot.import",
-  "purchase.create",
-  "file.register",
-]);
-
 const importAmounts = tuple({ bytes: countSchema, objects: countSchema });
 type ImportAmounts = ValueOf<typeof importAmounts>;
 const NOTHING: ImportAmounts = { bytes: 0, objects: 0 };

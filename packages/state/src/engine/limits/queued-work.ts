@@ -8,13 +8,6 @@ import { type Budget, budgetLevel, chargeBudget, LEVEL_MAX, storageLimitOf } fro
 
 const QUEUE_RESERVE_LEVEL_MAX = DAY;
 
-/** These can use the reserve, like the operations of L-57. */
-const DELIVERY_OPERATIONS: ReadonlySet<string> = new Set([
-  "shipment.despatch",
-  "shipment.receive",
-  "delivery.send",
-]);
-
 /** A suspension does not shrink these budgets, because the debt would last long after it. */
 export function companyBudgetOf(
   state: StateView,
@@ -38,14 +31,14 @@ export function chargeAcceptedWork(state: StateWriter, account: Id<"acct">, byte
 /** Charges for the work that an operation has queued, or refuses it. The size of that work never refuses it. */
 export function admitQueuedWork(
   ctx: Context,
-  { name, rights }: Operation,
+  { rights, usesQueueReserve }: Operation,
   bytes: number,
 ): Refusal | undefined {
   const { acting, now, version } = ctx;
   const levelOf = (isReserve: boolean) =>
     budgetLevel(ctx, companyBudgetOf(ctx, acting, "queue", isReserve), now);
   let wait = levelOf(false) - LEVEL_MAX;
-  if (valueAt(rights, version).essential !== false || DELIVERY_OPERATIONS.has(name)) {
+  if (valueAt(rights, version).essential !== false || usesQueueReserve) {
     const reserveWait = levelOf(true) - QUEUE_RESERVE_LEVEL_MAX;
     if (reserveWait < wait) wait = reserveWait;
   }

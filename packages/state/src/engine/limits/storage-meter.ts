@@ -28,7 +28,7 @@ import {
   storageLimitOf,
 } from "./budgets.ts";
 import { reserveShareOf } from "./essential-operations.ts";
-import { chargeImport, IMPORT_OPERATIONS, importRefunds, refundedBytes } from "./import-allowance.ts";
+import { chargeImport, importRefunds, refundedBytes } from "./import-allowance.ts";
 import type { Charged } from "./quota.ts";
 import type { WorkMeter } from "./work-meter.ts";
 
@@ -98,7 +98,7 @@ export class StorageMeter {
   start(ops: readonly Named[], account: Id<"acct"> | undefined): void {
     // A machine's routine uploads must not use up its owner's allowance.
     if (account === undefined || this.payer?.by === "machine") return;
-    if (ops.every((it) => IMPORT_OPERATIONS.has(it.kind)))
+    if (ops.every((it) => this.registry.operation(it.kind).isImport))
       this.importer = { account, openObjects: usageOf(this.overlay, account).openObjects };
   }
 

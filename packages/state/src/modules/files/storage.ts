@@ -87,7 +87,7 @@ export function addFile(
   { size, mediaType, digest, encryption }: TupleOf<typeof registrationFields>,
 ): Id<"file"> {
   const { acting: registrant, machine } = ctx;
-  const id = ctx.newId("file");
+  const id = ctx.newTrackedId("file");
   if (encryption !== undefined) {
     check(ctx.get(ciphertexts, { registrant, digest }) === undefined, "DUPLICATE");
     ctx.put(ciphertexts, { registrant, digest }, id);
@@ -134,6 +134,8 @@ export const register = operation({
     session: "daily",
     essential: true,
   },
+  // An import stores its lists of serial numbers and of outside partners as files.
+  isImport: true,
   description:
     "Register a file, so that nodes accept its bytes. `size` and `digest` describe the stored bytes. The size counts against the `storageQuotaMiB` parameter. An encrypted file also has the digest of its plaintext and one key share per custodian, and a copy of the key for its owner. Without shares, only the owner can release the key.",
   codes: ["STORAGE_QUOTA", "CUSTOMER_STORAGE_FULL", ...CUSTODY_CODES],

@@ -63,6 +63,7 @@ export const registerParts = operation({
   fields: { parts: list(partSchema, 1, PARTS_PER_OPERATION_MAX), currency: currencyCode },
   who: "A maker, supplier or designer",
   rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
+  isImport: true,
   description:
     "Register up to 256 parts or revisions of parts. Each number and revision must be new for the sender. A part has no file and earns no royalty. `currency` applies to its warranty and remanufacturing fees.",
   codes: ["PART_EXISTS"],
@@ -157,6 +158,7 @@ export const mapParts = operation({
   fields: { mappings: list(tuple(mappingFields), 1, PARTS_PER_OPERATION_MAX) },
   who: "The owner of the parts",
   rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
+  isImport: true,
   description:
     "Record where parts are bought: as another company's part with the same unit, or under an outside supplier's number. Lots of that version then count as the part in the sender's bills. Repeating a mapping changes nothing.",
   codes: ["SAME_PARTY", "LIST_FULL", "PART_UNIT_MISMATCH", "ALREADY_MAPPED"],
@@ -219,6 +221,7 @@ export const setBill = operation({
   fields: { version: versionId, lines: billLines },
   who: "The part's owner",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  isImport: true,
   description:
     "Replace a part's bill of materials with up to 256 lines. This is possible until the part's first job, escrow order, offer or RFQ. Staff need an approval, except for a first bill. Setting that bill again approves it, at any time.",
   codes: [...BILL_CODES, "BILL_FIXED"],

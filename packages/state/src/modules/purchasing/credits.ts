@@ -103,7 +103,7 @@ export function issueCreditNote(
     { currency, payment, lines: prices },
     amount - settlement.covered - settlement.refunded,
   );
-  const credit = ctx.newId("crdn");
+  const credit = ctx.newTrackedId("crdn");
   const subject = { supplier, buyer, purchase, shipment, invoice, reason };
   const money = { hiddenPrices, currency, amount, ...settlement };
   ctx.put(creditNotes, credit, { ...subject, ...money, reference, lines, issuedAt: ctx.now });

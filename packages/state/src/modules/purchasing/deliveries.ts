@@ -111,6 +111,7 @@ export const sendDelivery = operation({
   },
   who: "The verified owner of the goods",
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
+  usesQueueReserve: true,
   description:
     "Deliver quantities of OPEN lots to one of your outside partners. They leave your stock, and recalls still reach them. Anyone who knows the random `token` can read the delivery note. A delivery to a subcontractor has none.",
   codes: ["REFERENCE_USED", "LOT_BLOCKED", "RECALLS_PENDING", ...PIECE_CODES, ...STOCK_CODES],

@@ -172,6 +172,7 @@ export const create = operation({
   who: "A verified participant, as the buyer",
   // PO-2: not daily work, because no session's limit bounds what the order commits the buyer to.
   rights: { staff: ["buyer", "integration"], session: "scoped", essential: false },
+  isImport: true,
   description:
     "Place a purchase order. Payment on the ledger needs your own key or a staff member within its limit, and no invoice in default. An order with an outside supplier is confirmed at once, and can start with received quantities. With `endedAs`, it records a past order.",
   codes: ["REFERENCE_USED", "PURCHASE_TERMS", "LINE_EXCEEDED", "QUANTITY_ZERO", "SAME_PARTY", "IN_DEFAULT"],
@@ -206,7 +207,7 @@ export const create = operation({
     commitBuyer(ctx, order, committedTotal(lines));
     // PO-1: nothing is counted against the supplier, so unwanted orders cost it nothing.
     if (endedAs === undefined) openObject(ctx, buyer);
-    const id = ctx.newId("pord");
+    const id = ctx.newTrackedId("pord");
     ctx.put(purchaseReferences, { buyer, reference }, id);
     ctx.emit(created, { ...eventOf(id, order), reference });
     putPurchase(ctx, id, order);

@@ -262,6 +262,7 @@ export const despatch = operation({
   fields: despatchFields,
   who: "The owner of the goods. For a purchase order, its supplier",
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
+  usesQueueReserve: true,
   description:
     "Send quantities of OPEN lots, and units that you hold and could sell, to any participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line. Without one, `price` can state an amount for each item.",
   codes: [...DESPATCH_CODES, "SSCC_USED", "SAME_PARTY", "LINE_MISMATCH"],
@@ -305,7 +306,7 @@ export function sendShipment(
     // I-32: the holder of the key can mark the goods later.
     ctx.reportGoods({ kind: "effect", effect: "warning" });
   }
-  const id = ctx.newId("ship");
+  const id = ctx.newTrackedId("ship");
   const locked = items.map((it) => lockGoods(ctx, it, adjusts));
   const shipment: Shipment = {
     ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey, adjusts },

@@ -264,7 +264,7 @@ export function addDeclaredJob(
   plan: Plan,
   { quantity, consumed, passport, acknowledged }: Declaration,
 ) {
-  const [maker, id] = [ctx.acting, ctx.newId("job")];
+  const [maker, id] = [ctx.acting, ctx.newTrackedId("job")];
   const { version, order } = plan;
   reserveLicence(ctx, plan, { maker, version, order, test: false }, id, quantity);
   const job: Job = {
@@ -349,6 +349,7 @@ export const importStock = operation({
   fields: { rows: list(importRow, 1, IMPORT_ROWS_MAX) },
   who: "A maker, or a company that may make the parts",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
+  isImport: true,
   description:
     "Record opening stock, or goods from outside the network, as one batch per row. Another owner's version needs its consent, or the licence and royalties of making it. A row is skipped if its `reference` has already imported the same version and quantity.",
   codes: [...IMPORT_CODES, "PIECES_MISMATCH"],

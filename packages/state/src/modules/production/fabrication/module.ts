@@ -102,7 +102,7 @@ const open = operation({
     const equipment = requireOwnMachine(ctx, machine);
     check(equipment.status === "ACTIVE" && equipment.kind === "fabricator", "MACHINE_UNSUITABLE");
     requireWithin(ctx, dueBy, "deadlineMax");
-    const job = ctx.newId("job");
+    const job = ctx.newTrackedId("job");
     const plan = planOf(ctx, purpose, settingsDigest);
     if (plan.kit !== undefined) {
       const tested = ctx.require(kits, plan.kit);

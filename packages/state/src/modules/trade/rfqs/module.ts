@@ -153,7 +153,7 @@ const publish = operation({
     openObject(ctx, buyer);
     // otherwise an arbiter or carrier could close its account, so that no order could be created.
     retainParties(ctx, agreement);
-    const id = ctx.newId("rfq");
+    const id = ctx.newTrackedId("rfq");
     const owner = { kind: "object", id } as const;
     // FI-1: the budget ignores payment terms, because the kit fee in the escrow depends on the winning bid.
     const maxTotal = addAmounts(orderTotal(maxTerms), agreement.arbiterFee);
