@@ -182,7 +182,7 @@ test("L-94 only reviewed code reads a balance without the check in `money.ts`", 
     "engine/src/modules/payments/money.ts",
     "engine/src/modules/payments/transfers.ts", // A freeze.
     "engine/src/records/payments.ts", // I-12: the sender closes its own account.
-    "state/src/modules/channel-lifecycle/sending.ts", // The payout of a removed member.
+    "state/src/modules/channels/sending.ts", // The payout of a removed member.
     "state/src/modules/channels/transfers.ts", // A freeze.
     "state/src/modules/finance/receivables.ts", // A freeze.
     "state/src/modules/invoices/payments.ts", // A timer.
