@@ -1,6 +1,6 @@
 import { bytesToKey, DAY, bytesToHex as hex, type Id, must, type Nanos } from "@touchmark/core";
 import type { Keyspace } from "@touchmark/engine";
-import * as records from "../../../src/records/all.ts";
+import * as records from "../../../src/index.ts";
 import { changesOf, type Step } from "./step.ts";
 
 /** AR-5 */

@@ -3,7 +3,7 @@ import { DAY, Duration } from "@touchmark/core";
 import { type Context, createRegistry, type Keyspace, type Module, type Operation } from "@touchmark/engine";
 import { MODULES } from "../../../src/modules/all.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
-import * as records from "../../../src/records/all.ts";
+import * as records from "../../../src/index.ts";
 import {
   NO_PLANTED_FAULT,
   type PlantedFault,
