@@ -156,6 +156,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/light':
+        specifier: workspace:*
+        version: link:../light
       '@touchmark/state':
         specifier: workspace:*
         version: link:../state
@@ -195,13 +198,7 @@ importers:
 
   packages/client:
     dependencies:
-      '@noble/curves':
-        specifier: 2.4.0
-        version: 2.4.0
       '@noble/hashes':
-        specifier: 2.4.0
-        version: 2.4.0
-      '@scure/base':
         specifier: 2.4.0
         version: 2.4.0
       '@touchmark/api':
@@ -213,15 +210,15 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/light':
+        specifier: workspace:*
+        version: link:../light
       '@touchmark/state':
         specifier: workspace:*
         version: link:../state
       '@zip.js/zip.js':
         specifier: 2.25.1
         version: 2.25.1
-      age-encryption:
-        specifier: 0.3.1
-        version: 0.3.1
       eventsource-parser:
         specifier: 4.1.5
         version: 4.1.5
@@ -240,10 +237,6 @@ importers:
       yaml:
         specifier: 2.9.1
         version: 2.9.1
-    optionalDependencies:
-      koffi:
-        specifier: 3.3.6
-        version: 3.3.6
 
   packages/consensus:
     dependencies:
@@ -389,6 +382,34 @@ importers:
         specifier: 1.4.2
         version: 1.4.2
 
+  packages/light:
+    dependencies:
+      '@noble/curves':
+        specifier: 2.4.0
+        version: 2.4.0
+      '@noble/hashes':
+        specifier: 2.4.0
+        version: 2.4.0
+      '@scure/base':
+        specifier: 2.4.0
+        version: 2.4.0
+      '@touchmark/consensus':
+        specifier: workspace:*
+        version: link:../consensus
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
+      age-encryption:
+        specifier: 0.3.1
+        version: 0.3.1
+    optionalDependencies:
+      koffi:
+        specifier: 3.3.6
+        version: 3.3.6
+
   packages/node:
     dependencies:
       '@chainsafe/libp2p-noise':
@@ -415,9 +436,6 @@ importers:
       '@multiformats/multiaddr':
         specifier: 13.0.3
         version: 13.0.3
-      '@touchmark/api':
-        specifier: workspace:*
-        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
@@ -427,6 +445,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/light':
+        specifier: workspace:*
+        version: link:../light
       '@touchmark/state':
         specifier: workspace:*
         version: link:../state

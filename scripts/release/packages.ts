@@ -28,6 +28,7 @@ const PACKAGES = [
   "consensus",
   "simulator",
   "state",
+  "light",
   "api",
   "client",
   "standards",
@@ -143,8 +144,8 @@ async function bundleBinary(name: "cli" | "operator", manifest: Manifest): Promi
   const native = bundled
     .flatMap((it) => Object.entries(manifestOf(it).dependencies ?? {}))
     .filter(([it]) => NATIVE_PACKAGES.includes(it));
-  // Both bundles include the client's code for HSMs, whose package may be missing.
-  const { optionalDependencies = {} } = manifestOf("client");
+  // Both bundles include the code for HSMs, whose package may be missing.
+  const { optionalDependencies = {} } = manifestOf("light");
   return {
     ...manifest,
     dependencies: { ...manifest.dependencies, ...Object.fromEntries(native) },

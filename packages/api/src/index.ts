@@ -1,4 +1,14 @@
 /** The endpoints of a node's HTTP API, with their schemas and error codes. */
+export {
+  PROOF_KEY_MAX,
+  PROOF_KEY_MIN,
+  type ProofResponse,
+  proofResponse,
+  SET_CHANGES_PAGE,
+  type SetChangesResponse,
+  setChangesResponse,
+  VIEW_CHANGES_MAX,
+} from "@touchmark/light";
 export { type BodyFormats, jsonBytesMax } from "./declaration/body.ts";
 export {
   BYTES_TYPE,

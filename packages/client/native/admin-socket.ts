@@ -2,10 +2,12 @@
  * The client side of a node's admin socket. A connection carries one request and one response, each a line of
  * JSON. The response is `{ result }` or `{ error: { code, at, detail } }`. Lines of `{ progress }` may precede it.
  */
+
 import { existsSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import type { Json } from "@touchmark/core";
+import { adminSocketPath } from "@touchmark/light/native";
 
 const RESPONSE_BYTES_MAX = 64 * 1024 * 1024;
 /** Admits no control characters, because the text is printed to a terminal. */
@@ -27,10 +29,6 @@ export function findNodeHome(defaultHome: string, serviceHome = SERVICE_HOME): s
 /** The file to which a node writes the URL of its API when it starts. */
 export function apiUrlPath(home: string): string {
   return join(home, "data", "api.url");
-}
-
-export function adminSocketPath(home: string): string {
-  return join(home, "data", "admin.sock");
 }
 
 /** Reads the first line that `skip` does not consume, up to a newline, the end of the stream or the size limit. */

@@ -6,14 +6,26 @@ import {
   parseChipRecord,
   SoftwareChip,
 } from "@touchmark/client";
-import { createJsonFile, errnoOf, KeyFileError, syncParentDirectory } from "./files.ts";
+import { createJsonFile, errnoOf, KeyFileError, syncParentDirectory } from "@touchmark/light/native";
+
+/** The message and the advice for each error code. */
+const MESSAGES = {
+  CHIP_FILE_EXISTS: ["chip file already exists", "Choose another name."],
+  CHIP_FILE_BUSY: ["chip file is locked", "If the chip is not in use, delete its .next lock file."],
+  CHIP_FILE_FORMAT: ["invalid or corrupt chip file", "Check the path, or create a new chip."],
+  CHIP_FILE_IO: ["cannot access chip file", "Check the path and its permissions."],
+} as const;
+
+function chipFileError(code: keyof typeof MESSAGES, path: string, cause?: unknown): KeyFileError {
+  return new KeyFileError([code, ...MESSAGES[code]], { path, cause });
+}
 
 async function readRecord(path: string): Promise<ChipRecord> {
   const text = await readFile(path, "utf8").catch((cause: unknown) => {
-    throw new KeyFileError("CHIP_FILE_IO", { path, cause });
+    throw chipFileError("CHIP_FILE_IO", path, cause);
   });
   const record = parseChipRecord(text);
-  if (record === undefined) throw new KeyFileError("CHIP_FILE_FORMAT", { path });
+  if (record === undefined) throw chipFileError("CHIP_FILE_FORMAT", path);
   return record;
 }
 
@@ -24,7 +36,7 @@ function toChipFileError(
   existsCode: "CHIP_FILE_EXISTS" | "CHIP_FILE_BUSY",
 ): KeyFileError {
   if (cause instanceof KeyFileError) return cause;
-  return new KeyFileError(errnoOf(cause) === "EEXIST" ? existsCode : "CHIP_FILE_IO", { path, cause });
+  return chipFileError(errnoOf(cause) === "EEXIST" ? existsCode : "CHIP_FILE_IO", path, cause);
 }
 
 /** The next version of the file is also its lock. */

@@ -1,7 +1,7 @@
 import { open, readdir, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Spool } from "@touchmark/client/files";
-import { createDirectory, errnoOf, syncParentDirectory } from "./files.ts";
+import { createDirectory, errnoOf, syncParentDirectory } from "@touchmark/light/native";
 import { pathSource } from "./path-source.ts";
 
 /** A transfer that has not been resumed for a week is assumed to be abandoned. */

@@ -1,8 +1,8 @@
 /** A lock between processes. Node has no call for file locks, so it uses those of SQLite. */
 import { dirname } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { createDirectory } from "@touchmark/light/native";
 import { InputError, inputErrorFrom } from "../src/errors.ts";
-import { createDirectory } from "./files.ts";
 import { Sqlite } from "./sqlite.ts";
 
 /** A process holds a lock for one disk write, so a wait of 30 seconds means that it is suspended. */

@@ -1,6 +1,6 @@
 /** The parts of a user's home directory that both the CLI and the devnet write. */
 import { join } from "node:path";
-import { writeDurably } from "./durable-files.ts";
+import { writeDurably } from "@touchmark/light/native";
 
 /** Marks a home as the directory of a devnet. */
 export const DEVNET_FILE = "devnet.json";

@@ -1,24 +1,49 @@
 /** The Node-only part of the client: key files, chip files, custom modules and native signing. */
 
 export { nativeSigner } from "@touchmark/core/native";
+export {
+  addEncryptionKey,
+  checkPassphrase,
+  createDirectory,
+  currentEncryptionKey,
+  encryptionKeyPathOf,
+  encryptionKeysNeedPassphrase,
+  formatEncryptionKeys,
+  type HsmKeyOrigin,
+  hasCode,
+  isHsmKeyFile,
+  type KeyFileCode,
+  KeyFileError,
+  keyNeedsPassphrase,
+  NATIVE_CRYPTO,
+  nativeSignerOf,
+  openSigner,
+  parseEncryptionKeys,
+  passphraseIdentity,
+  passphraseRecipient,
+  probeSigner,
+  readEncryptionKeys,
+  readKeyFile,
+  readPublicKey,
+  syncDirectory,
+  type TlsFiles,
+  tlsProblem,
+  validityOf,
+  writeDurably,
+  writeEncryptionKeys,
+  writeHsmKeyFile,
+  writeKeyFile,
+} from "@touchmark/light/native";
 export * from "./admin-socket.ts";
-export { passphraseIdentity, passphraseRecipient } from "./age-passphrase.ts";
 export { openChips } from "./chip-directory.ts";
 export { ChipFile } from "./chip-file.ts";
 export { directorySpool } from "./directory-spool.ts";
-export { hasCode, syncDirectory, writeDurably } from "./durable-files.ts";
-export * from "./encryption-key-file.ts";
 export { tryLock } from "./file-lock.ts";
-export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
 export { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, saveChannel } from "./home.ts";
 export { becomeUser, type User, unprivilegedOwnerOf } from "./home-owner.ts";
-export { type HsmKeyOrigin, probeSigner } from "./hsm-key.ts";
 export { Journal } from "./journal.ts";
-export * from "./key-file.ts";
-export { NATIVE_CRYPTO } from "./light-crypto.ts";
 export { LISTENER_LIMITS, type ListenerLimits } from "./listener/limits.ts";
 export { Listener } from "./listener/listener.ts";
-export { type TlsFiles, tlsProblem, validityOf } from "./listener/tls-files.ts";
 export {
   isModuleSaved,
   moduleLabel,

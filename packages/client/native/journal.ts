@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:
 import { join } from "node:path";
 import type { OutboxEntry } from "@touchmark/client";
 import { bytesToHex, hexToBytes, type Json } from "@touchmark/core";
+import { hasCode, writeDurably } from "@touchmark/light/native";
 import { InputError, inputErrorFrom } from "../src/errors.ts";
 import {
   equalEntries,
@@ -11,7 +12,6 @@ import {
   type RunOutbox,
   type RunStore,
 } from "../src/submission/run-store.ts";
-import { hasCode, writeDurably } from "./durable-files.ts";
 import { withFileLock } from "./file-lock.ts";
 
 const EXTENSION = ".json";

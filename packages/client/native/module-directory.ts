@@ -4,8 +4,8 @@ import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { createDirectory, syncParentDirectory } from "@touchmark/light/native";
 import type { CustomModuleEntry } from "@touchmark/state";
-import { createDirectory, syncParentDirectory } from "./files.ts";
 import { ModuleError } from "./module-error.ts";
 import type { ModulePackage } from "./module-package.ts";
 

@@ -1,14 +1,14 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
-import { ClientError } from "@touchmark/client";
 import type { FileSource } from "@touchmark/client/files";
+import { ContentError } from "../src/errors.ts";
 
 const READ_BYTES = 256 * 1_024;
 
 /** Reads a regular file. Throws a Node system error if there is none. */
 export async function pathSource(path: string): Promise<FileSource> {
   const found = await stat(path);
-  if (!found.isFile()) throw new ClientError("FILE_NOT_REGULAR", path);
+  if (!found.isFile()) throw new ContentError("FILE_NOT_REGULAR", path);
   return { size: found.size, stream: (offset) => streamOf(path, offset) };
 }
 

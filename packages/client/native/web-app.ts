@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { WEB_CONFIG_PATH, type WebConfig, webConfig } from "@touchmark/client/light";
 import { toJson } from "@touchmark/core";
-import { hasCode } from "./durable-files.ts";
+import { hasCode } from "@touchmark/light/native";
 
 /** The web package is next to this package, in a clone and in an installation. */
 const BUILT_APP = join(dirname(fileURLToPath(new URL("./web-app.ts", import.meta.url))), "../../web/dist");

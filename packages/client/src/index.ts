@@ -1,10 +1,12 @@
 /** Calls a node, builds and submits transactions, and reads seals. README.md lists the other entry points. */
 
+export { requireGenesisFormat } from "@touchmark/light";
 export { ConfigSection } from "./config-file.ts";
 export {
   ApiError,
   ClientError,
   type ClientErrorCode,
+  ContentError,
   InputError,
   ignoreDenial,
   inputErrorFrom,
@@ -29,7 +31,6 @@ export {
   GenesisDraft,
   genesisParameter,
 } from "./genesis/genesis-draft.ts";
-export { requireGenesisFormat } from "./genesis-format.ts";
 export { Api, type ApiOptions, type Credentials, type ListingOptions, type Wait } from "./http/api.ts";
 export type { FetchResponse, TokenNeed, TokenSource } from "./http/authorizer.ts";
 export { BusyRetries, backoffMs, type RetryTimer, systemTimer } from "./http/backoff.ts";

@@ -1,5 +1,6 @@
 import { proofResponse, stateExcerpt, threadEntry } from "@touchmark/api";
 import { idToText, type Prng, toId } from "@touchmark/core";
+import { encryptionKeyPairOf } from "@touchmark/light";
 import {
   jsonFile,
   jsonIn,
@@ -17,7 +18,6 @@ import { readModel } from "../src/files/catalogue/read-model.ts";
 import { parseMaterial, parseTolerances } from "../src/files/catalogue/specification.ts";
 import type { Tessellator } from "../src/files/catalogue/step.ts";
 import { decryptBytes, encryptBytes } from "../src/files/custody/age.ts";
-import { encryptionKeyPairOf } from "../src/files/custody/encryption-keys.ts";
 import { bytesSource } from "../src/files/file-source.ts";
 import { parseEvidence } from "../src/light/disclosure/formats.ts";
 import { PassportProof } from "../src/light/passport-proof.ts";

@@ -1,9 +1,8 @@
 import { isRejection, must, Nanos, portableHasher, type Signer, utf8ToBytes } from "@touchmark/core";
+import { keyFromSeed, signerOf, trustGenesis } from "@touchmark/light";
 import type { Role } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { type CurrencyDuties, GenesisDraft, genesisParameter } from "../src/genesis/genesis-draft.ts";
-import { keyFromSeed, signerOf } from "../src/keys/keys.ts";
-import { trustGenesis } from "../src/light/light-client.ts";
 
 const signers = Array.from({ length: 12 }, (_, i) => signerOf(keyFromSeed(new Uint8Array(32).fill(i + 1))));
 

@@ -1,7 +1,7 @@
 import { Amount, Nanos, portableHasher, portableVerifier, toId, utf8ToBytes } from "@touchmark/core";
+import { keyFromSeed, signerOf } from "@touchmark/light";
 import { firstKeyBinding, possessionDigest } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { keyFromSeed, signerOf } from "../src/keys/keys.ts";
 import { ProofBuilder } from "../src/light/proof-builder.ts";
 
 const CHAIN = { chainId: "mint-0123456789abcdef", hasher: portableHasher };

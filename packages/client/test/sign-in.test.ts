@@ -1,9 +1,9 @@
 import { listBlocks, listClocks, listValidators } from "@touchmark/api";
 import { must, toTxid } from "@touchmark/core";
+import { newKey, signerOf } from "@touchmark/light";
 import { expect, test } from "vitest";
 import { Api, type Credentials } from "../src/http/api.ts";
 import { readEvents } from "../src/http/events.ts";
-import { newKey, signerOf } from "../src/keys/keys.ts";
 
 const ZERO = "00".repeat(32);
 const ACCOUNT = "acct1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqmy2f2x";

@@ -1,8 +1,8 @@
 import { Amount, Duration, ID_BYTES, Nanos, Prng, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
+import { keyFromSeed, signerOf } from "@touchmark/light";
 import { afterEach, expect, test } from "vitest";
 import { Api } from "../src/http/api.ts";
 import type { Fetch } from "../src/http/light-api.ts";
-import { keyFromSeed, signerOf } from "../src/keys/keys.ts";
 import { Submitter } from "../src/submission/submit.ts";
 import { type Outbox, type OutboxEntry, submitOnce } from "../src/submission/submit-once.ts";
 import { op, TransactionBuilder } from "../src/submission/transaction.ts";

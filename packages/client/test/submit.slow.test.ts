@@ -13,12 +13,12 @@ import {
   toId,
   utf8ToBytes,
 } from "@touchmark/core";
+import type { TrustPoint } from "@touchmark/light";
+import { keyFromSeed, signerOf } from "@touchmark/light";
 import { afterEach, expect, test, vi } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
 import { ApiError, isOutcomeUnknown } from "../src/errors.ts";
 import { Api, type Wait } from "../src/http/api.ts";
-import { keyFromSeed, signerOf } from "../src/keys/keys.ts";
-import type { TrustPoint } from "../src/light/trust-point.ts";
 import { type Outcome, Submitter } from "../src/submission/submit.ts";
 import { op, type SignedTransaction, TransactionBuilder } from "../src/submission/transaction.ts";
 import { FakeLedger, FakeNode } from "./fake-nodes.ts";

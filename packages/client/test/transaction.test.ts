@@ -1,9 +1,9 @@
 import { Amount, encode, fromJson, isRejection, Nanos, portableHasher, toId } from "@touchmark/core";
 import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import { keyFromSeed, newKey, signerOf } from "@touchmark/light";
 import { genesisSchema, initialStateOf } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { buildGenesis } from "../src/genesis/genesis-builder.ts";
-import { keyFromSeed, newKey, signerOf } from "../src/keys/keys.ts";
 import {
   describeTransaction,
   op,

@@ -1,4 +1,5 @@
 import { portableHasher, toId } from "@touchmark/core";
+import { newKey, signerOf } from "@touchmark/light";
 import { expect, test } from "vitest";
 import { ApiError, ClientError } from "../src/errors.ts";
 import { waitForCopies } from "../src/files/copies.ts";
@@ -7,7 +8,6 @@ import { bytesSource, readAllBytes } from "../src/files/file-source.ts";
 import { uploadFile } from "../src/files/upload.ts";
 import type { Api } from "../src/http/api.ts";
 import type { RetryTimer } from "../src/http/backoff.ts";
-import { newKey, signerOf } from "../src/keys/keys.ts";
 
 const BYTES = Uint8Array.from({ length: 10 }, (_, i) => i + 1);
 const FILE = { id: toId("file", new Uint8Array(20)), digest: portableHasher.sha256(BYTES), size: 10 };

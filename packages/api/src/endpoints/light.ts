@@ -3,18 +3,9 @@
  * which would triple the size of the passport page.
  */
 
-import { finalityCertificate, setChange } from "@touchmark/consensus";
-import {
-  binary,
-  digestSchema,
-  Epoch,
-  Height,
-  idSchema,
-  list,
-  optional,
-  tuple,
-  type ValueOf,
-} from "@touchmark/core";
+import { finalityCertificate } from "@touchmark/consensus";
+import { binary, digestSchema, Epoch, idSchema, list, optional, tuple, type ValueOf } from "@touchmark/core";
+import { PROOF_KEY_MAX, PROOF_KEY_MIN, proofResponse, setChangesResponse } from "@touchmark/light";
 import {
   labelProof,
   pieceSiblings,
@@ -27,23 +18,6 @@ import { BYTES_TYPE, get, jsonResponse } from "../declaration/endpoint.ts";
 import { afterOffset, nextCursor, PAGE_MAX, pageLimit } from "../declaration/pages.ts";
 import { hexParameter, idParameter, integerParameter, requiredText } from "../declaration/parameters.ts";
 
-export const SET_CHANGES_PAGE = 64;
-export const PROOF_KEY_MIN = 3;
-export const PROOF_KEY_MAX = 1_024;
-const PROOF_VALUE_MAX = 1_024 * 1_024;
-
-/** A Merkle proof of one state entry, with the finality certificate that signs the state root. */
-export const proofResponse = tuple({
-  height: Height.schema,
-  stateRoot: digestSchema,
-  key: binary(PROOF_KEY_MIN, PROOF_KEY_MAX),
-  /** Absent in a proof of non-existence. */
-  value: optional(binary(0, PROOF_VALUE_MAX)),
-  proof: stateProof,
-  finality: finalityCertificate,
-});
-export type ProofResponse = ValueOf<typeof proofResponse>;
-
 export const getProof = get("/v1/proofs/{key}", {
   visibility: "public",
   description:
@@ -54,10 +28,6 @@ export const getProof = get("/v1/proofs/{key}", {
   response: jsonResponse("The proof.", proofResponse),
   problems: ["SIGN_IN_REQUIRED", "ACCESS_DENIED", "PROOF_PENDING", "NODE_UNRESPONSIVE"],
 });
-
-/** N-86: The certificates that lead a light client from one validator set to the next. */
-export const setChangesResponse = tuple({ items: list(setChange, 0, SET_CHANGES_PAGE) });
-export type SetChangesResponse = ValueOf<typeof setChangesResponse>;
 
 export const listSetChanges = get("/v1/validators/changes", {
   visibility: "public",

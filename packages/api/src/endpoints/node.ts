@@ -18,6 +18,7 @@ import {
   type ValueOf,
   View,
 } from "@touchmark/core";
+import { VIEW_CHANGES_MAX } from "@touchmark/light";
 import {
   CUSTOM_MODULES_MAX,
   choice,
@@ -34,8 +35,6 @@ const MEMBERS_MAX = 64;
 const PEERS_MAX = 1_024;
 const BANS_MAX = 4_096;
 const ACTIVITY_INTERVALS_MAX = 100;
-/** N-536: how many of its latest view changes a node remembers. */
-export const VIEW_CHANGES_MAX = 20;
 
 const publicKey = binary(32);
 

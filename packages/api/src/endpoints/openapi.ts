@@ -1,5 +1,6 @@
 import { finalityCertificate } from "@touchmark/consensus";
 import { assert, type Schema, type Shape } from "@touchmark/core";
+import { proofResponse } from "@touchmark/light";
 import {
   balances,
   ENTITIES,
@@ -31,7 +32,7 @@ import { PROBLEMS, problemDocument } from "../declaration/problems.ts";
 import { createToken } from "../identity/endpoints.ts";
 import { feedEvent } from "./blocks.ts";
 import { withoutDomains } from "./disabled-domains.ts";
-import { proofResponse } from "./light.ts";
+
 import { signedEnvelope, submitResponse, submitTransaction } from "./transactions.ts";
 
 /** An endpoint as a node serves it. */

@@ -11,6 +11,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
+import { proofResponse } from "@touchmark/light";
 import {
   CUSTOM_EVENT_BYTES_MAX,
   EVENTS_MAX,
@@ -25,7 +26,7 @@ import { schemaBody } from "../declaration/body.ts";
 import { get, jsonResponse, post } from "../declaration/endpoint.ts";
 import { PAGE_MAX } from "../declaration/pages.ts";
 import { integerParameter, textParameter, txidParameter, writtenAs } from "../declaration/parameters.ts";
-import { EXCERPT_ENTRIES_MAX, excerptKeys, proofResponse, stateExcerpt } from "./light.ts";
+import { EXCERPT_ENTRIES_MAX, excerptKeys, stateExcerpt } from "./light.ts";
 
 /** Enough for keys of 128 bytes in hex. */
 const KEYS_BYTES_MAX = EXCERPT_ENTRIES_MAX * 260;

@@ -70,7 +70,7 @@ export function didYouMean(name: string, known: readonly string[]): string {
   return similar === undefined ? "" : ` (did you mean ${similar}?)`;
 }
 
-const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
+const CLIENT_EXITS: Readonly<Record<string, ExitCode>> = {
   NODE_UNREACHABLE: EXIT.unreachable,
   NODE_TIMEOUT: EXIT.unreachable,
   TLS_CERTIFICATE: EXIT.unreachable,
@@ -102,9 +102,9 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
   FILE_CORRUPT: EXIT.unproven,
   FILE_UNDER_REPLICATED: EXIT.unreachable,
   ABORTED: EXIT.unreachable,
-};
+} satisfies Record<ClientErrorCode, ExitCode>;
 
-const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
+const CLIENT_ADVICE: Readonly<Record<string, string>> = {
   NODE_UNREACHABLE:
     "Check that the node is running, or choose another with --node URL. To start a local network, run `touchmark devnet`.",
   NODE_TIMEOUT: "Raise the limit, such as with --timeout 2m, or choose another node with --node URL.",
@@ -123,7 +123,7 @@ const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
   TRUST_STORE_DAMAGED: "Delete it, and run `touchmark config network trust FINGERPRINT`.",
   IDEMPOTENCY_KEY_REUSED: "Use a new --once value for a new request.",
   EVENTS_WITHHELD: "Sign in as a reader who may see them, use another node, or leave out --complete.",
-};
+} satisfies Partial<Record<ClientErrorCode, string>>;
 
 const PORT_ADVICE =
   "Check that the URL has the API's port. By default that is 7702, while 7701 is for peers and 7703 for metrics.";
@@ -210,7 +210,7 @@ export function toCliError(error: unknown): CliError | undefined {
   }
   if (error instanceof ClientError) {
     const advice = protocolAdvice(error) ?? CLIENT_ADVICE[error.code] ?? error.advice;
-    return new CliError(error.code, CLIENT_EXITS[error.code], error.message, advice);
+    return new CliError(error.code, CLIENT_EXITS[error.code] ?? EXIT.usage, error.message, advice);
   }
   if (error instanceof ApiError) {
     const advice =

@@ -2,8 +2,8 @@
 import { constants } from "node:crypto";
 import type { RequestListener, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import type { TlsFiles } from "@touchmark/light/native";
 import { ConnectionLimiter, type ConnectionOptions } from "./connections.ts";
-import type { TlsFiles } from "./tls-files.ts";
 import { UnsentResponses } from "./unsent-responses.ts";
 
 interface ListenerOptions extends ConnectionOptions {

@@ -17,14 +17,12 @@ import {
   toJson,
   tuple,
 } from "@touchmark/core";
+import type { AsyncSigner, LightCrypto, TrustPoint } from "@touchmark/light";
+import { type LightSource, PORTABLE_CRYPTO } from "@touchmark/light";
 import { chainDigest, type Keyspace, participants, storeKey, unitId } from "@touchmark/state";
 import { type RightOfUse, rightsOfUse } from "@touchmark/state/contracts";
 import { ClientError, InputError } from "../errors.ts";
-import type { AsyncSigner } from "../keys/keys.ts";
-import { type LightSource, PORTABLE_CRYPTO } from "../light/light-client.ts";
 import { fetchProof, verifyProofFile } from "../light/proof-file.ts";
-import type { TrustPoint } from "../light/trust-point.ts";
-import type { LightCrypto } from "../light/trusted-set.ts";
 import { timeToText } from "../text/time-text.ts";
 
 export const RIGHT_CHALLENGE_BYTES_MAX = 128;

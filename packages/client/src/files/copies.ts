@@ -1,6 +1,6 @@
 import type { CopiesResponse } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
-import { ClientError } from "../errors.ts";
+import { ContentError } from "../errors.ts";
 import type { Api } from "../http/api.ts";
 import { systemTimer } from "../http/backoff.ts";
 import { Retries, type StoredFile, type TransferOptions } from "./transfer.ts";
@@ -33,7 +33,7 @@ export async function waitForCopies(
     if (found.copies >= found.required) return found;
     if (waitedMs >= timeoutMs) {
       const detail = `${found.copies} of the required ${found.required}`;
-      throw new ClientError("FILE_UNDER_REPLICATED", idToText("file", id), detail);
+      throw new ContentError("FILE_UNDER_REPLICATED", idToText("file", id), detail);
     }
     const pauseMs = Math.min(POLL_MAX_MS, POLL_MIN_MS + waitedMs / 4);
     await timer.sleep(pauseMs, signal);

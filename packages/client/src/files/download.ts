@@ -1,5 +1,6 @@
 import { equalBytes, idToText, portableHasher } from "@touchmark/core";
-import { ClientError, type ClientErrorCode } from "../errors.ts";
+import type { LightErrorCode } from "@touchmark/light";
+import { ClientError, ContentError } from "../errors.ts";
 import type { Api } from "../http/api.ts";
 import type { FileSource } from "./file-source.ts";
 import { Retries, type StoredFile, type TransferOptions } from "./transfer.ts";
@@ -58,7 +59,7 @@ async function* verifiedChunks(
     else last = chunk;
   }
   if (!equalBytes(hash.digest(), file.digest))
-    throw new ClientError("FILE_CORRUPT", idToText("file", file.id), `downloaded from ${api.url}`);
+    throw new ContentError("FILE_CORRUPT", idToText("file", file.id), `downloaded from ${api.url}`);
   if (last !== undefined) yield last;
 }
 
@@ -100,7 +101,7 @@ async function* responseChunks(
   const idle = new AbortController();
   const signal = caller === undefined ? idle.signal : AbortSignal.any([caller, idle.signal]);
   const startTimer = () => setTimeout(() => idle.abort(), IDLE_MS);
-  const networkError = (code: ClientErrorCode, options: ErrorOptions) =>
+  const networkError = (code: LightErrorCode, options: ErrorOptions) =>
     new ClientError(code, api.url, undefined, options);
   let timer = startTimer();
   let body: ReadableStream<Uint8Array> | undefined;

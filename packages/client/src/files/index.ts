@@ -1,5 +1,17 @@
 /** Transfers, encrypts and decrypts files, and reads design models and their metadata. */
 
+export {
+  ENCRYPTION_KEY_BYTES,
+  type EncryptionKeyPair,
+  encryptionKeyPairOf,
+  identityFromText,
+  identityToText,
+  loadAge,
+  newEncryptionKeyPair,
+  recipientFromText,
+  recipientOfSigningKey,
+  recipientToText,
+} from "@touchmark/light";
 export type { MeasuredModel } from "./catalogue/geometry.ts";
 export { IMAGE_BYTES_MAX, imageBlob, imageMediaType } from "./catalogue/image.ts";
 export {
@@ -22,17 +34,6 @@ export type { Sheet, SheetRow } from "./catalogue/xlsx.ts";
 export { type WaitForCopiesOptions, waitForCopies } from "./copies.ts";
 export * from "./custody/age.ts";
 export { type CustodianOutcome, collectShares } from "./custody/collect-shares.ts";
-export {
-  ENCRYPTION_KEY_BYTES,
-  type EncryptionKeyPair,
-  encryptionKeyPairOf,
-  identityFromText,
-  identityToText,
-  newEncryptionKeyPair,
-  recipientFromText,
-  recipientOfSigningKey,
-  recipientToText,
-} from "./custody/encryption-keys.ts";
 export * from "./custody/shares.ts";
 export { type DownloadOptions, downloadFile } from "./download.ts";
 export * from "./file-source.ts";

@@ -1,8 +1,8 @@
 import { UPLOAD_CHUNK_BYTES, uploadChunkDigest } from "@touchmark/api";
 import { idToText, portableHasher } from "@touchmark/core";
-import { ApiError, ClientError } from "../errors.ts";
+import type { AsyncSigner } from "@touchmark/light";
+import { ApiError, ClientError, ContentError } from "../errors.ts";
 import type { Api } from "../http/api.ts";
-import type { AsyncSigner } from "../keys/keys.ts";
 import type { FileSource } from "./file-source.ts";
 import { Retries, type StoredFile, type TransferOptions } from "./transfer.ts";
 
@@ -28,7 +28,7 @@ export async function uploadFile(
   const { chainId, signer, signal, onProgress, hasher = portableHasher } = options;
   const name = idToText("file", file.id);
   if (source.size !== file.size)
-    throw new ClientError("FILE_CHANGED", name, `expected ${file.size} bytes, got ${source.size}`);
+    throw new ContentError("FILE_CHANGED", name, `expected ${file.size} bytes, got ${source.size}`);
   const retries = new Retries(options);
   let furthest = 0;
   let hasRestarted = false;
@@ -52,7 +52,7 @@ export async function uploadFile(
       ({ received, isStored } = await send(received, bytes));
       if (isStored || received !== expected) return isStored;
     }
-    if (received < file.size) throw new ClientError("FILE_CHANGED", name, `it ends after ${received} bytes`);
+    if (received < file.size) throw new ContentError("FILE_CHANGED", name, `it ends after ${received} bytes`);
     return false;
   }
 

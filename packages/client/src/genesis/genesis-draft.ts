@@ -35,6 +35,7 @@ import {
   utf8ToBytes,
   type ValueOf,
 } from "@touchmark/core";
+import { newKey, requireGenesisFormat, signerOf } from "@touchmark/light";
 import {
   CHAIN_FORMAT,
   chainName,
@@ -66,8 +67,6 @@ import {
   viewOf,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import { requireGenesisFormat } from "../genesis-format.ts";
-import { newKey, signerOf } from "../keys/keys.ts";
 import { parseParameter } from "../text/parameter-text.ts";
 
 /** A loose bound for drafts. The real limits are checked when the genesis is complete. */

@@ -68,8 +68,8 @@ import {
   type Txid,
   toId,
 } from "@touchmark/core";
+import type { AsyncSigner } from "@touchmark/light";
 import type { Entity, ListedEntity } from "@touchmark/state";
-import type { AsyncSigner } from "../keys/keys.ts";
 import { Authorizer, discard, type TokenSource, UNAUTHORIZED } from "./authorizer.ts";
 import { Combiner } from "./combiner.ts";
 import { withoutUnknownKinds } from "./custom-kinds.ts";

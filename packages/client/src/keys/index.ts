@@ -1,6 +1,35 @@
 /** Signing keys and the format of key files. */
 
-export * from "./key-file.ts";
-export * from "./keys.ts";
-export * from "./web-crypto-signer.ts";
-export { credentialIdSchema, unwrapKey, type WrappedKey, wrapKey, wrappedKeySchema } from "./wrapped-key.ts";
+export {
+  type AsyncSigner,
+  credentialIdSchema,
+  decryptKeyFile,
+  encryptKeyFile,
+  importWebCryptoKey,
+  isKeyFileEncrypted,
+  isSealedSecret,
+  KEY_FILE_BYTES_MAX,
+  type KeyFile,
+  type KeyFileCrypto,
+  keyFromRecoveryCode,
+  keyFromSeed,
+  newKey,
+  newLedgerSecret,
+  newWebCryptoKey,
+  parseKeyFile,
+  publicKeyOfFile,
+  RECOVERY_CODE_BYTES,
+  SEED_BYTES,
+  type SealedSecret,
+  scryptCostOf,
+  sealSecret,
+  signerOf,
+  unsealSecret,
+  unwrapKey,
+  type WebCryptoKey,
+  type WrappedKey,
+  webCryptoSigner,
+  withDecryptionKey,
+  wrapKey,
+  wrappedKeySchema,
+} from "@touchmark/light";

@@ -1,7 +1,7 @@
 /** N-215: downloads catalogue files and checks them against their proven digests. */
 import { concatBytes, equalBytes, idToText, portableHasher } from "@touchmark/core";
 import type { Attachment } from "@touchmark/state";
-import { ApiError, ClientError } from "../errors.ts";
+import { ApiError, ClientError, ContentError } from "../errors.ts";
 import { chunksOf, type LightApi } from "../http/light-api.ts";
 
 const DOWNLOAD_TIMEOUT_MS = 30_000;
@@ -34,7 +34,7 @@ export async function readAttachment(
   }
   const bytes = concatBytes(...chunks);
   if (equalBytes(portableHasher.sha256(bytes), digest)) return bytes;
-  throw new ClientError("FILE_CORRUPT", idToText("file", file), `downloaded from ${api.url}`);
+  throw new ContentError("FILE_CORRUPT", idToText("file", file), `downloaded from ${api.url}`);
 }
 
 /** For a role that also accepts an encrypted file, whose bytes differ from the digest through no fault of the node. */

@@ -3,6 +3,7 @@
  * trust in the node. Only a unit with an unpaid royalty needs more. See docs/spec/authenticity.md.
  */
 import { equalBytes, type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
+import type { Proven, Viewer } from "@touchmark/light";
 import {
   assemblyFlags,
   describeReport,
@@ -27,7 +28,7 @@ import {
 } from "@touchmark/state";
 import { ApiError, ClientError, ignoreDenial } from "../errors.ts";
 import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
-import type { LightClient, Proven, Viewer } from "./light-client.ts";
+import type { LightClient } from "./light-client.ts";
 import { type BatchItem, type BatchSubject, batchSubjectIn } from "./pieces.ts";
 import { isUnrepaired, openRecallsOn, type UnitRecall } from "./recalls.ts";
 

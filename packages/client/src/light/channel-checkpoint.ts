@@ -1,8 +1,8 @@
 import { isValidatorKey } from "@touchmark/consensus";
 import type { Id } from "@touchmark/core";
+import type { Checkpoint } from "@touchmark/light";
 import { channelAnchors } from "@touchmark/state";
 import type { LightClient } from "./light-client.ts";
-import type { Checkpoint } from "./trust-point.ts";
 
 /** N-157: a channel's validators, as the main chain has anchored them. Undefined for an unregistered channel. */
 export async function readAnchoredSet(main: LightClient, id: Id<"chan">): Promise<Checkpoint | undefined> {

@@ -26,7 +26,7 @@ import {
   type UnitDetails,
   unitDetails,
 } from "@touchmark/state";
-import { ClientError } from "../errors.ts";
+import { ClientError, ContentError } from "../errors.ts";
 import type { LightClient } from "./light-client.ts";
 
 /** INCOMPLETE: there are fewer events than the unit has. ALTERED: the events do not match its hash. */
@@ -118,7 +118,7 @@ export async function readThread(
     const fault = verifyThread(light.chain, value, items);
     if (fault === undefined) return { unit: value, height, items };
     if (fault === "ALTERED") throw unproven("the events do not match the unit's hash");
-    throw new ClientError("THREAD_UNAVAILABLE", source.url, `got ${items.length} of ${value.seq} events`);
+    throw new ContentError("THREAD_UNAVAILABLE", source.url, `got ${items.length} of ${value.seq} events`);
   }
 }
 

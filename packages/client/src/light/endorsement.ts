@@ -12,8 +12,8 @@ import {
   SIGNATURE_BYTES,
   tuple,
 } from "@touchmark/core";
+import type { AsyncSigner } from "@touchmark/light";
 import { type ChainHasher, chainDigestOfParts } from "@touchmark/state";
-import type { AsyncSigner } from "../keys/keys.ts";
 
 const endorsementSchema = tuple({ until: Nanos.schema, signature: binary(SIGNATURE_BYTES) });
 

@@ -1,5 +1,32 @@
 /** The light client: reads state, digital threads, passports and disclosures, and verifies their proofs. */
 
+export type { LightCrypto } from "@touchmark/light";
+export {
+  type Checkpoint,
+  certificateVerifier,
+  followSetChanges,
+  HEAD_KEY,
+  jsonTrustStore,
+  type LightOptions,
+  type LightSource,
+  memoryTrustStore,
+  PORTABLE_CRYPTO,
+  type Proven,
+  type ReadOptions,
+  TrustedSet,
+  type TrustPoint,
+  type TrustState,
+  type TrustStorage,
+  type TrustStore,
+  trustGenesis,
+  trustPoint,
+  trustState,
+  verifyHeaders,
+  WITNESSES_MAX,
+  type Witnesses,
+  withSharedStore,
+  witnesses,
+} from "@touchmark/light";
 export { ignoreDigestMismatch, readAttachment } from "./attachments.ts";
 export {
   type Authenticity,
@@ -23,7 +50,6 @@ export {
   subjectToText,
   verifyAuthenticity,
 } from "./authenticity.ts";
-export { certificateVerifier } from "./certificate-verifier.ts";
 export { readAnchoredSet } from "./channel-checkpoint.ts";
 export * from "./delivery.ts";
 export * from "./digital-thread.ts";
@@ -49,18 +75,8 @@ export {
 } from "./disclosure/verification.ts";
 export { endorse, isEndorsed } from "./endorsement.ts";
 export * from "./gtins.ts";
-export { verifyHeaders } from "./headers.ts";
 export * from "./later-life.ts";
-export {
-  HEAD_KEY,
-  LightClient,
-  type LightOptions,
-  PORTABLE_CRYPTO,
-  type Proven,
-  type ReadOptions,
-  refreshTrust,
-  trustGenesis,
-} from "./light-client.ts";
+export { LightClient, refreshTrust } from "./light-client.ts";
 export * from "./outcomes.ts";
 export { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
 export * from "./passport.ts";
@@ -87,25 +103,7 @@ export { ProofBuilder } from "./proof-builder.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
 export { digestOfEvent, valueOfEvent } from "./proven-event.ts";
 export { isUnrepaired, type OpenRecall, openRecallsOn, type UnitRecall } from "./recalls.ts";
-export { followSetChanges, type LightSource } from "./set-changes.ts";
 export * from "./static-passport.ts";
-export {
-  type Checkpoint,
-  jsonTrustStore,
-  memoryTrustStore,
-  type TrustPoint,
-  type TrustState,
-  type TrustStorage,
-  type TrustStore,
-  trustPoint,
-  trustState,
-  WITNESSES_MAX,
-  type Witnesses,
-  withSharedStore,
-  witnesses,
-} from "./trust-point.ts";
-export type { LightCrypto } from "./trusted-set.ts";
-export { TrustedSet } from "./trusted-set.ts";
 export { readUnitLinks, unlessRestricted } from "./unit-access.ts";
 export * from "./unit-label.ts";
 export {

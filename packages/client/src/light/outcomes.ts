@@ -2,6 +2,7 @@
 
 import type { ReceiptProofResponse, TxidsProofResponse } from "@touchmark/api";
 import { equalBytes, type Height, type Nanos, subtractNanos, type Txid } from "@touchmark/core";
+import { verifyHeaders, verifyReceipts } from "@touchmark/light";
 import {
   type LedgerHeader,
   PARAMETERS,
@@ -12,7 +13,6 @@ import {
 import { ApiError } from "../errors.ts";
 import type { Api } from "../http/api.ts";
 import type { CallOptions } from "../http/light-api.ts";
-import { verifyHeaders, verifyReceipts } from "./headers.ts";
 import type { LightClient } from "./light-client.ts";
 
 export interface ProvenOutcome {

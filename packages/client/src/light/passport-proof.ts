@@ -30,6 +30,8 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
+import type { LightCrypto, TrustPoint } from "@touchmark/light";
+import { fetchSetChanges, HEAD_KEY, type LightOptions, PORTABLE_CRYPTO, type Proven } from "@touchmark/light";
 import {
   type Attachment,
   isPassportEvent,
@@ -41,13 +43,10 @@ import {
 } from "@touchmark/state";
 import { type PassportSubject, parsePassportSubject, subjectToText } from "./authenticity.ts";
 import { type ProvenThread, verifyThread } from "./digital-thread.ts";
-import { HEAD_KEY, LightClient, type LightOptions, PORTABLE_CRYPTO, type Proven } from "./light-client.ts";
+import { LightClient } from "./light-client.ts";
 import { readPassport } from "./passport.ts";
 import { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
 import { headerOf, unproven, verifyOffline } from "./proof-file.ts";
-import { fetchSetChanges } from "./set-changes.ts";
-import type { TrustPoint } from "./trust-point.ts";
-import type { LightCrypto } from "./trusted-set.ts";
 
 const FORMAT = "touchmark.passport/1";
 /** A larger picture is left out of the file. */

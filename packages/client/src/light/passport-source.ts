@@ -2,6 +2,7 @@
 
 import type { PieceProof } from "@touchmark/api";
 import { bytesToHex, type Id } from "@touchmark/core";
+import type { Proven, Viewer } from "@touchmark/light";
 import {
   type Attachment,
   type Keyspace,
@@ -15,7 +16,7 @@ import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import type { LightApi } from "../http/light-api.ts";
 import { readAttachment } from "./attachments.ts";
 import { type ProvenThread, readThread } from "./digital-thread.ts";
-import type { LightClient, Proven, Viewer } from "./light-client.ts";
+import type { LightClient } from "./light-client.ts";
 import type { PieceSource } from "./pieces.ts";
 
 export interface PassportSource extends PieceSource {

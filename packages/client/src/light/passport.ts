@@ -1,5 +1,6 @@
 /** Reads the passport of a unit, a piece or a batch. Either everything in it is proven, or it shows no product at all. */
 import { durationBetween, type Id, MINUTE } from "@touchmark/core";
+import type { ReadOptions } from "@touchmark/light";
 import {
   CHALLENGE_EVENTS,
   type Keyspace,
@@ -21,7 +22,6 @@ import {
   verifyBatchItem,
   withUnprovenRecord,
 } from "./authenticity.ts";
-import type { ReadOptions } from "./light-client.ts";
 import { type Product, type ProductRequest, readProduct } from "./passport-product.ts";
 import type { PassportSource } from "./passport-source.ts";
 import { proveBatchItem } from "./pieces.ts";

@@ -4,6 +4,7 @@
  * them.
  */
 import { type Digest, type Id, portableHasher } from "@touchmark/core";
+import type { AsyncSigner } from "@touchmark/light";
 import {
   type Applicant,
   bidCommitment,
@@ -12,7 +13,6 @@ import {
   possessionDigest,
   recoveryKeyBinding,
 } from "@touchmark/state";
-import type { AsyncSigner } from "../keys/keys.ts";
 
 type Bid = Parameters<typeof bidCommitment>[1];
 

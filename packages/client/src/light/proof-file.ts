@@ -16,14 +16,22 @@ import {
   toJson,
   tuple,
 } from "@touchmark/core";
+import type { TrustPoint } from "@touchmark/light";
+import {
+  FILE_CHANGES_MAX,
+  fetchSetChanges,
+  followSetChanges,
+  HEAD_KEY,
+  type LightCrypto,
+  type LightSource,
+  offlineError,
+  PORTABLE_CRYPTO,
+  TrustedSet,
+} from "@touchmark/light";
 import { type LedgerHeader, ledgerHead } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 import { describeEntry, type EntryDescription } from "../text/state-entries.ts";
 import { timeToText } from "../text/time-text.ts";
-import { HEAD_KEY, type LightSource, PORTABLE_CRYPTO } from "./light-client.ts";
-import { FILE_CHANGES_MAX, fetchSetChanges, followSetChanges, offlineError } from "./set-changes.ts";
-import type { TrustPoint } from "./trust-point.ts";
-import { type LightCrypto, TrustedSet } from "./trusted-set.ts";
 
 const proofFile = tuple({
   chainId: text(1, 64),

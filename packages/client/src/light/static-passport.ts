@@ -1,6 +1,6 @@
 /** The configuration that is built into a static passport. */
 import { list, text, tuple, type ValueOf } from "@touchmark/core";
-import { trustPoint } from "./trust-point.ts";
+import { trustPoint } from "@touchmark/light";
 
 /** The id of the element that holds the configuration as JSON. */
 export const STATIC_CONFIG_ID = "passport-config";

@@ -2,15 +2,20 @@
 
 import type { EventsProofResponse, FeedEvent, ProvenEvent } from "@touchmark/api";
 import { toTxid } from "@touchmark/core";
+import {
+  type LightOptions,
+  type TrustPoint,
+  verifyHeaders,
+  verifyReceipts,
+  withSharedStore,
+} from "@touchmark/light";
 import { type LedgerHeader, receiptDigest } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
 import type { Api } from "../http/api.ts";
 import { backoffMs, systemTimer } from "../http/backoff.ts";
 import { type FeedOptions, parseCursor } from "../http/events.ts";
-import { verifyHeaders, verifyReceipts } from "./headers.ts";
-import { LightClient, type LightOptions } from "./light-client.ts";
+import { LightClient } from "./light-client.ts";
 import { digestOfEvent, valueOfEvent } from "./proven-event.ts";
-import { type TrustPoint, withSharedStore } from "./trust-point.ts";
 
 export interface VerifiedFeedOptions extends Omit<FeedOptions, "idleTimeoutMs"> {
   readonly trusted: TrustPoint;

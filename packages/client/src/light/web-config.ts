@@ -1,7 +1,7 @@
 /** What a node or an integration server tells the pages that it serves. */
 import { idSchema, optional, text, trailing, tuple, type ValueOf } from "@touchmark/core";
+import { trustPoint } from "@touchmark/light";
 import { chainName, choice } from "@touchmark/state";
-import { trustPoint } from "./trust-point.ts";
 
 export const WEB_CONFIG_PATH = "/web.json";
 

@@ -12,9 +12,9 @@ import {
   secretKeyFromSeed,
   toSecretKey,
 } from "@touchmark/core";
+import { SEED_BYTES } from "@touchmark/light";
 import { type ChipResponse, counterDigest } from "@touchmark/state";
 import { InputError } from "../errors.ts";
-import { SEED_BYTES } from "../keys/keys.ts";
 import type { ChipIdentity, SealChip } from "./seals.ts";
 
 /** The contents of a chip file. */

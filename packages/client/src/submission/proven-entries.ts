@@ -1,7 +1,8 @@
 import { equalBytes } from "@touchmark/core";
+import { HEAD_KEY } from "@touchmark/light";
 import { ClientError } from "../errors.ts";
 import type { Api } from "../http/api.ts";
-import { HEAD_KEY, type LightClient } from "../light/light-client.ts";
+import type { LightClient } from "../light/light-client.ts";
 
 export interface ProofReader {
   readonly api: Api;

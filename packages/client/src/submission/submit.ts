@@ -10,14 +10,14 @@
 import type { TransactionStatus } from "@touchmark/api";
 import { faultsTolerated } from "@touchmark/consensus";
 import { bytesToHex, decode, type Height, isRejection, must, type Txid } from "@touchmark/core";
+import { type LightOptions, type TrustPoint, withSharedStore } from "@touchmark/light";
 import { envelopeSchema, REFUSALS, registry } from "@touchmark/state";
 import { ApiError, ClientError, isTrustError } from "../errors.ts";
 import type { Api, Wait } from "../http/api.ts";
 import { backoffMs, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import { withTimeout } from "../http/light-api.ts";
-import { LightClient, type LightOptions } from "../light/light-client.ts";
+import { LightClient } from "../light/light-client.ts";
 import { proveOutcome } from "../light/outcomes.ts";
-import { type TrustPoint, withSharedStore } from "../light/trust-point.ts";
 import { budgetWaitText, readSenderStorage } from "./sender-storage.ts";
 import { type Defect, defectOf, type SignedTransaction } from "./transaction.ts";
 

@@ -21,6 +21,7 @@ import {
   toTxid,
   validate,
 } from "@touchmark/core";
+import type { AsyncSigner } from "@touchmark/light";
 import {
   decodeTransaction,
   draftTransaction,
@@ -34,7 +35,6 @@ import {
   type TransactionCode,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import type { AsyncSigner } from "../keys/keys.ts";
 
 const schema = envelopeSchema(registry);
 

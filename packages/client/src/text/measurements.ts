@@ -5,7 +5,7 @@
 
 import { Quantity, utf8ToBytes } from "@touchmark/core";
 import type { MeterValues } from "@touchmark/state";
-import { ClientError } from "../errors.ts";
+import { type ClientError, ContentError } from "../errors.ts";
 
 /** The value is `digits` × 10^-`decimals` of `unit`. The unit is empty if the text had none. */
 export interface Measurement {
@@ -111,20 +111,20 @@ export function decimalText(digits: bigint, decimals: number): string {
 }
 
 function invalid({ digits, decimals, unit }: Measurement, detail: string): ClientError {
-  return new ClientError("MEASUREMENT_INVALID", `${decimalText(digits, decimals)}${unit}`, detail);
+  return new ContentError("MEASUREMENT_INVALID", `${decimalText(digits, decimals)}${unit}`, detail);
 }
 
 /** Parses a decimal number with an optional unit. Throws MEASUREMENT_INVALID. */
 export function parseMeasurement(text: string): Measurement {
   const [, whole, fraction = "", unit = ""] = MEASUREMENT.exec(text.trim()) ?? [];
-  if (whole === undefined) throw new ClientError("MEASUREMENT_INVALID", `"${text}"`);
+  if (whole === undefined) throw new ContentError("MEASUREMENT_INVALID", `"${text}"`);
   return { digits: BigInt(whole + fraction), decimals: fraction.length, unit: canonicalUnit(unit) };
 }
 
 /** Parses `NAME=VALUE`. Throws MEASUREMENT_INVALID. */
 export function parseNamedMeasurement(text: string): NamedMeasurement {
   const at = text.lastIndexOf("=");
-  if (at < 1) throw new ClientError("MEASUREMENT_INVALID", `"${text}"`, "expected NAME=VALUE");
+  if (at < 1) throw new ContentError("MEASUREMENT_INVALID", `"${text}"`, "expected NAME=VALUE");
   return { name: text.slice(0, at), measurement: parseMeasurement(text.slice(at + 1)) };
 }
 
@@ -142,7 +142,7 @@ export function partUnitOf(written: string, isDivisible = false): string {
   if (familyOf(unit) !== undefined || (unit === "pcs" && !isDivisible)) return storageUnitOf(unit);
   const scaled = wholeUnitOf(unit) + MILLIONTHS;
   if (utf8ToBytes(scaled).length <= UNIT_BYTES_MAX) return scaled;
-  throw new ClientError("MEASUREMENT_INVALID", `"${written}"`, "the unit's name is too long");
+  throw new ContentError("MEASUREMENT_INVALID", `"${written}"`, "the unit's name is too long");
 }
 
 function wholeUnitOf(unit: string): string {

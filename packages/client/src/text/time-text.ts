@@ -1,9 +1,7 @@
 /** Times as people write them on the command line. */
 import {
   addNanos,
-  type Duration,
   durationFromText,
-  durationToText,
   type FieldShapes,
   isRejection,
   MILLISECOND,
@@ -12,6 +10,9 @@ import {
   SECOND,
   type Shape,
 } from "@touchmark/core";
+import { timeToText } from "@touchmark/light";
+
+export { durationInWords, timeToText } from "@touchmark/light";
 
 export const TIME_FORMAT = "time, such as 2027-01-31, 2027-01-31T12:00:00Z, or +30m for 30 minutes from now";
 
@@ -88,23 +89,6 @@ function resolveFields(fields: FieldShapes, json: unknown, nowMs: number, path: 
     resolved[name] = value;
   }
   return resolved;
-}
-
-/** Formats a time to the second, such as `2027-01-31T12:00:00Z`. */
-export function timeToText(time: Nanos): string {
-  return new Date(Number(time / MILLISECOND)).toISOString().replace(/\.\d+Z$/, "Z");
-}
-
-const UNIT_WORDS: Readonly<Record<string, string>> = { d: "day", h: "hour", m: "minute", s: "second" };
-
-/** Formats a duration for a sentence, such as "1 day 12 hours". Parts of a second keep their symbols. */
-export function durationInWords(duration: Duration): string {
-  return [...durationToText(duration).matchAll(/(\d+)(\D+)/g)]
-    .map(([, count, unit = ""]) => {
-      const word = UNIT_WORDS[unit];
-      return word === undefined ? `${count} ${unit}` : `${count} ${word}${count === "1" ? "" : "s"}`;
-    })
-    .join(" ");
 }
 
 /** Formats a time to the nanosecond, such as `2027-01-31T12:00:00.000000001Z`. */

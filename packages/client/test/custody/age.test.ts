@@ -1,6 +1,6 @@
+import { newEncryptionKeyPair } from "@touchmark/light";
 import { expect, test } from "vitest";
 import { decryptStream, encryptStream } from "../../src/files/custody/age.ts";
-import { newEncryptionKeyPair } from "../../src/files/custody/encryption-keys.ts";
 import { bytesSource, readAllBytes } from "../../src/files/file-source.ts";
 
 const key = newEncryptionKeyPair();

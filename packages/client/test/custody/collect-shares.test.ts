@@ -1,9 +1,9 @@
 import type { SharesResponse } from "@touchmark/api";
 import { type Id, must, toId, ZERO_DIGEST } from "@touchmark/core";
+import { newEncryptionKeyPair } from "@touchmark/light";
 import { expect, test } from "vitest";
 import { ApiError, ClientError } from "../../src/errors.ts";
 import { collectShares } from "../../src/files/custody/collect-shares.ts";
-import { newEncryptionKeyPair } from "../../src/files/custody/encryption-keys.ts";
 import { decryptShare, respondWith, splitKey } from "../../src/files/custody/shares.ts";
 import type { RetryTimer } from "../../src/http/backoff.ts";
 

@@ -1,14 +1,16 @@
 import { ID_BYTES, must, toDigest, toId } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { decryptBytes, encryptBytes } from "../../src/files/custody/age.ts";
 import {
   encryptionKeyPairOf,
   identityFromText,
   identityToText,
   newEncryptionKeyPair,
+  newKey,
   recipientFromText,
   recipientToText,
-} from "../../src/files/custody/encryption-keys.ts";
+  signerOf,
+} from "@touchmark/light";
+import { expect, test } from "vitest";
+import { decryptBytes, encryptBytes } from "../../src/files/custody/age.ts";
 import {
   combineShares,
   decryptOwnerCopy,
@@ -22,7 +24,6 @@ import {
   type ShareBinding,
   splitKey,
 } from "../../src/files/custody/shares.ts";
-import { newKey, signerOf } from "../../src/keys/keys.ts";
 
 const account = (fill: number) => toId("acct", new Uint8Array(ID_BYTES).fill(fill));
 const digest = (fill: number) => toDigest(new Uint8Array(32).fill(fill));

@@ -1,11 +1,11 @@
 import type { SetChange } from "@touchmark/consensus";
 import { Epoch, Height, must, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import type { LightSource } from "@touchmark/light";
+import { newLedgerSecret } from "@touchmark/light";
 import { currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { newLedgerSecret } from "../../src/keys/keys.ts";
 import { LightClient } from "../../src/light/light-client.ts";
-import type { LightSource } from "../../src/light/set-changes.ts";
 import { CHAIN, certify, changeOf, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };

@@ -1,11 +1,11 @@
 import type { Json } from "@touchmark/core";
 import { Epoch, Height, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import type { LightSource } from "@touchmark/light";
+import { newLedgerSecret } from "@touchmark/light";
 import { currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { newLedgerSecret } from "../../src/keys/keys.ts";
 import { fetchProof, verifyProofFile } from "../../src/light/proof-file.ts";
-import type { LightSource } from "../../src/light/set-changes.ts";
 import { describeEntry, parseEntryKey } from "../../src/text/state-entries.ts";
 import { CHAIN, certify, changeOf, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";
 

@@ -1,12 +1,12 @@
 import type { ThreadEntry as Item } from "@touchmark/api";
 import { Epoch, encode, Height, Nanos, toId, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import type { LightSource } from "@touchmark/light";
+import { newLedgerSecret } from "@touchmark/light";
 import { MemoryStore, StateStore, storeKey, type UnitDetails, unitDetails } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { newLedgerSecret } from "../../src/keys/keys.ts";
 import { readThread, type ThreadSource } from "../../src/light/digital-thread.ts";
 import { LightClient } from "../../src/light/light-client.ts";
-import type { LightSource } from "../../src/light/set-changes.ts";
 import { CHAIN, certify, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";
 import { noted as notedAt, threadOf } from "./thread-items.ts";
 

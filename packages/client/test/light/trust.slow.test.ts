@@ -20,13 +20,13 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import type { LightSource } from "@touchmark/light";
+import { jsonTrustStore, memoryTrustStore, type TrustPoint } from "@touchmark/light";
 import { currencies, MemoryStore, StateStore, storeKey, ZERO_SECRET } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
 import { ClientError } from "../../src/errors.ts";
 import { LightClient, refreshTrust } from "../../src/light/light-client.ts";
 import { fetchProof, verifyProofFile } from "../../src/light/proof-file.ts";
-import type { LightSource } from "../../src/light/set-changes.ts";
-import { jsonTrustStore, memoryTrustStore, type TrustPoint } from "../../src/light/trust-point.ts";
 import {
   CHAIN,
   certify,

@@ -1,9 +1,8 @@
 import { Epoch, Height, isRejection, portableHasher, portableVerifier, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { newLedgerSecret, TrustedSet } from "@touchmark/light";
 import { MemoryStore, StateStore } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { newLedgerSecret } from "../../src/keys/keys.ts";
-import { TrustedSet } from "../../src/light/trusted-set.ts";
 import { CHAIN, certify, changeOf, keysOf, validatorsOf } from "./signed-chain.ts";
 
 const FIRST = validatorsOf(1, 2, 3, 4);

@@ -1,4 +1,4 @@
-import { scheduleToText } from "@touchmark/api";
+import { scheduleToText } from "@touchmark/light";
 import { type StateView, versionsOf } from "@touchmark/state";
 import { upgradeObstacle } from "../execution/supported-version.ts";
 import type { Log } from "../telemetry/log.ts";

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
-import { durationInWords } from "@touchmark/client/text";
 import { type Committee, type Params, type PeerKey, ROUND_TRIP_MAX } from "@touchmark/consensus";
 import { bytesToHex, bytesToKey, Duration, equalBytes, must, type Nanos, SECOND } from "@touchmark/core";
+import { durationInWords } from "@touchmark/light";
 import type { Log, LogFields } from "../telemetry/log.ts";
 
 /** The state of the system clock according to chrony. */

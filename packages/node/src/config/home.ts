@@ -13,7 +13,20 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { type EncryptionKeyPair, newEncryptionKeyPair } from "@touchmark/client/files";
+import {
+  bytesToHex,
+  type Digest,
+  encode,
+  fromJson,
+  hexToBytes,
+  isRejection,
+  must,
+  type SecretKey,
+  secretKeyFromSeed,
+  toDigest,
+} from "@touchmark/core";
+import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import { type EncryptionKeyPair, newEncryptionKeyPair } from "@touchmark/light";
 import {
   adminSocketPath,
   checkPassphrase,
@@ -29,20 +42,7 @@ import {
   type TlsFiles,
   writeEncryptionKeys,
   writeKeyFile,
-} from "@touchmark/client/native";
-import {
-  bytesToHex,
-  type Digest,
-  encode,
-  fromJson,
-  hexToBytes,
-  isRejection,
-  must,
-  type SecretKey,
-  secretKeyFromSeed,
-  toDigest,
-} from "@touchmark/core";
-import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+} from "@touchmark/light/native";
 import { type GenesisBody, genesisFormatMismatch, genesisSchema, initialStateOf } from "@touchmark/state";
 import { syncDirectoryOf, syncPath, syncTree } from "../runtime/durable-file.ts";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";

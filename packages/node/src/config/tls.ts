@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { type TlsFiles, tlsProblem } from "@touchmark/client/native";
+import { type TlsFiles, tlsProblem } from "@touchmark/light/native";
 import { isLoopback } from "../p2p/addresses.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { splitList } from "./config.ts";

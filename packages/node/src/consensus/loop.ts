@@ -4,7 +4,7 @@
  * records are durable (P-7). A "body" is a transaction's signed bytes, which the mempool stores. A
  * "checkpoint" is a WAL record from which consensus can restart.
  */
-import { VIEW_CHANGES_MAX, type ViewChange } from "@touchmark/api";
+
 import {
   type Admission,
   type Block,
@@ -41,7 +41,9 @@ import {
   must,
   type Nanos,
   type SignatureVerifier,
+  type View,
 } from "@touchmark/core";
+import { VIEW_CHANGES_MAX } from "@touchmark/light";
 import type { Clock } from "../clock/clock.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { CommitteeRegistry, PeerHeights } from "./committees.ts";
@@ -115,8 +117,14 @@ const AGREEMENT_KINDS: ReadonlySet<Message["kind"]> = new Set([
   "newView",
 ]);
 
-export interface ObservedViewChange extends Omit<ViewChange, "previousLeader"> {
+/** N-536: this node left a view. */
+export interface ObservedViewChange {
+  readonly time: Nanos;
+  readonly epoch: Epoch;
+  readonly height: Height;
+  readonly view: View;
   readonly previousLeader: PeerKey;
+  readonly reason: string;
 }
 
 export class ConsensusLoop {

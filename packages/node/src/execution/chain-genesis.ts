@@ -1,7 +1,7 @@
-import { certificateVerifier } from "@touchmark/client/light";
 import { type Genesis, isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
 import { assert, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import { certificateVerifier } from "@touchmark/light";
 import {
   type Chain,
   genesisSettingsOf,

@@ -1,7 +1,4 @@
 import { readFileSync } from "node:fs";
-import { SET_CHANGES_PAGE, setChangesResponse } from "@touchmark/api";
-import { followSetChanges, TrustedSet, type TrustPoint } from "@touchmark/client/light";
-import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { type PeerKey, validatorKey } from "@touchmark/consensus";
 import {
   decode,
@@ -13,6 +10,14 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
+import {
+  followSetChanges,
+  SET_CHANGES_PAGE,
+  setChangesResponse,
+  TrustedSet,
+  type TrustPoint,
+} from "@touchmark/light";
+import { NATIVE_CRYPTO } from "@touchmark/light/native";
 import { type ConfiguredPeer, PEERS_MAX } from "../config/config.ts";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { writePrivateFile } from "../runtime/durable-file.ts";

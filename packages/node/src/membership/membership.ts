@@ -4,7 +4,6 @@
  * transactions, such as evidence of equivocation.
  */
 import { join } from "node:path";
-import type { TrustPoint } from "@touchmark/client/light";
 import { type Chain, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import {
   assert,
@@ -21,6 +20,7 @@ import {
   type Signer,
 } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
+import type { TrustPoint } from "@touchmark/light";
 import { laterSecretDigest, SINGLETON_KEY, validatorSet } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
 import type { ConfiguredPeer } from "../config/config.ts";

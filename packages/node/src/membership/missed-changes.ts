@@ -1,6 +1,3 @@
-import { SET_CHANGES_PAGE, setChangesResponse } from "@touchmark/api";
-import { TrustedSet, type TrustPoint } from "@touchmark/client/light";
-import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import {
   Committee,
   type FinalityCertificate,
@@ -9,6 +6,8 @@ import {
   SET_CHANGES_MAX,
 } from "@touchmark/consensus";
 import { bytesToKey, decode, type Epoch, isRejection } from "@touchmark/core";
+import { SET_CHANGES_PAGE, setChangesResponse, TrustedSet, type TrustPoint } from "@touchmark/light";
+import { NATIVE_CRYPTO } from "@touchmark/light/native";
 import type { FetchChanges } from "../p2p/handshake.ts";
 
 /** N-64: the request for a page of validator set changes. Its body is the first epoch. */

@@ -1,7 +1,7 @@
-import { KeyFileError, probeSigner } from "@touchmark/client/native";
 import { batchDigest, type Chain, messageDigest, type WalEntry } from "@touchmark/consensus";
 import { equalBytes, type Hasher, type Signer } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { KeyFileError, probeSigner } from "@touchmark/light/native";
 import type { WalPort } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { isSignerAvailable, RemoteSigner } from "./remote-signer.ts";

@@ -2,8 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { createDirectory, readKeyFile, readPublicKey, writeKeyFile } from "@touchmark/client/native";
 import { bytesToHex, type SecretKey, secretKeyFromSeed } from "@touchmark/core";
+import { createDirectory, readKeyFile, readPublicKey, writeKeyFile } from "@touchmark/light/native";
 import { NodeError } from "../runtime/errors.ts";
 
 /** N-574: In the home of a node or a signer. It is unencrypted, and signs only TLS handshakes. */

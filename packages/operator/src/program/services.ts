@@ -1,5 +1,4 @@
 import type { TouchmarkNode } from "@touchmark/node/app/node";
-import { publishApiUrl } from "@touchmark/node/config/api-url";
 import { apiConfigOf } from "@touchmark/services/api/api-config";
 import { type ApiHost, ApiThread } from "@touchmark/services/api/api-thread";
 import { PEER_REQUEST_MS } from "@touchmark/services/api/node-link";
@@ -8,6 +7,7 @@ import { startAdminServer } from "../admin/admin-server.ts";
 import { ApiKeyStore } from "../admin/api-keys.ts";
 import type { HostMonitor } from "../admin/host-monitor.ts";
 import type { Reloader } from "../admin/reloader.ts";
+import { publishApiUrl } from "./api-url.ts";
 import { serveStandbyMetrics } from "./standby.ts";
 
 /** N-3: connects the API thread and the admin socket to a node. They close before the node does. */

@@ -2,7 +2,6 @@
 
 import { setTimeout } from "node:timers/promises";
 import { type NodeOptions, TouchmarkNode } from "@touchmark/node/app/node";
-import { publishApiUrl } from "@touchmark/node/config/api-url";
 import type { OpenedHome } from "@touchmark/node/config/home";
 import type { Overrides } from "@touchmark/node/config/reload";
 import { causeOf, NodeError } from "@touchmark/node/runtime/errors";
@@ -13,6 +12,7 @@ import type { Log } from "@touchmark/node/telemetry/log";
 import { HostMonitor } from "../admin/host-monitor.ts";
 import { migrateData } from "../admin/migrate.ts";
 import { Reloader } from "../admin/reloader.ts";
+import { publishApiUrl } from "./api-url.ts";
 import { startServices } from "./services.ts";
 import { servePausedNode } from "./standby.ts";
 

@@ -1,6 +1,6 @@
 /** N-198: downloads a file, decrypts it if necessary, and checks it against its record. */
 
-import { ClientError } from "@touchmark/client";
+import { ClientError, ContentError } from "@touchmark/client";
 import {
   bytesSource,
   decryptStream,
@@ -190,7 +190,7 @@ async function* checked(
     yield chunk;
   }
   if (!equalBytes(hash.digest(), record.digest))
-    throw new ClientError("FILE_CORRUPT", shortId("file", id), "the downloaded copy changed");
+    throw new ContentError("FILE_CORRUPT", shortId("file", id), "the downloaded copy changed");
 }
 
 /** The ledger cannot check that the ciphertext holds the plaintext that the owner claims. */

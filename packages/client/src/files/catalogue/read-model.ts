@@ -1,5 +1,5 @@
 /** Identifies a design file by its extension, and checks and measures it if it is STL, 3MF or STEP. */
-import { ClientError, InputError } from "../../errors.ts";
+import { ContentError, InputError } from "../../errors.ts";
 import type { FileInput } from "../file-source.ts";
 import type { MeasuredModel } from "./geometry.ts";
 import type { ModelMeasurements } from "./measurements.ts";
@@ -36,7 +36,7 @@ export async function readModel(file: FileInput, tessellator?: Tessellator): Pro
   try {
     return await read(file, tessellator);
   } catch (cause) {
-    throw cause instanceof ModelDefect ? new ClientError("MODEL_INVALID", file.name, cause.message) : cause;
+    throw cause instanceof ModelDefect ? new ContentError("MODEL_INVALID", file.name, cause.message) : cause;
   }
 }
 

@@ -1,8 +1,5 @@
 /** N-190: encryption in the `age` format, so that the standard `age` tool can decrypt every stored file. */
-import { type EncryptionKeyPair, identityToText, recipientToText } from "./encryption-keys.ts";
-
-/** Loaded on first use, so that commands and pages that encrypt nothing do not pay for it. */
-export const loadAge = () => import("age-encryption");
+import { type EncryptionKeyPair, identityToText, loadAge, recipientToText } from "@touchmark/light";
 
 async function encrypterFor(...publicKeys: readonly Uint8Array[]) {
   const encrypter = new (await loadAge()).Encrypter();

@@ -1,10 +1,10 @@
 /** N-196: obtains a threshold of valid shares through nodes that are not trusted. */
 import type { Id } from "@touchmark/core";
+import type { EncryptionKeyPair } from "@touchmark/light";
 import type { FileCustody, KeyShare } from "@touchmark/state";
 import { ApiError, ClientError } from "../../errors.ts";
 import type { Api } from "../../http/api.ts";
 import { type RetryTimer, systemTimer } from "../../http/backoff.ts";
-import type { EncryptionKeyPair } from "./encryption-keys.ts";
 import { receiveShare, type ShareBinding, type ShareOutcome } from "./shares.ts";
 
 export interface ShareCollection {

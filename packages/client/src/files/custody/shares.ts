@@ -15,16 +15,16 @@ import {
   portableHasher,
   utf8ToBytes,
 } from "@touchmark/core";
-import type { OwnerCopy } from "@touchmark/state";
-import { combine, split } from "shamir-secret-sharing";
-import { decryptBytes, encryptBytes } from "./age.ts";
 import {
   ENCRYPTION_KEY_BYTES,
   type EncryptionKeyPair,
   encryptionKeyPairOf,
   recipientOfSigningKey,
   sharedSecret,
-} from "./encryption-keys.ts";
+} from "@touchmark/light";
+import type { OwnerCopy } from "@touchmark/state";
+import { combine, split } from "shamir-secret-sharing";
+import { decryptBytes, encryptBytes } from "./age.ts";
 
 /** The file record that a share belongs to. These fields change only together with the shares (F-11). */
 export interface ShareBinding {

@@ -2,6 +2,8 @@
 
 import type { StateExcerpt } from "@touchmark/api";
 import { assert, type Id, type Json, utf8Length } from "@touchmark/core";
+import type { LightCrypto } from "@touchmark/light";
+import { fetchSetChanges, PORTABLE_CRYPTO } from "@touchmark/light";
 import {
   accreditations,
   assemblyFlags,
@@ -34,10 +36,7 @@ import {
 } from "@touchmark/state";
 import { InputError } from "../../errors.ts";
 import type { ProvenReader } from "../authenticity.ts";
-import { PORTABLE_CRYPTO } from "../light-client.ts";
 import { NodePassportSource } from "../passport-source.ts";
-import { fetchSetChanges } from "../set-changes.ts";
-import type { LightCrypto } from "../trusted-set.ts";
 import { type DisclosedContents, readContents } from "./contents.ts";
 import { decodeEntry, type ExcerptNode, proveReads } from "./excerpts.ts";
 import {

@@ -2,6 +2,7 @@
 
 import { EXCERPT_ENTRIES_MAX, type StateExcerpt } from "@touchmark/api";
 import { bytesToKey, type Digest, decode, equalBytes, type Hasher, isRejection } from "@touchmark/core";
+import type { Proven } from "@touchmark/light";
 import {
   type Keyspace,
   type LedgerHeader,
@@ -14,7 +15,7 @@ import {
 import { ClientError } from "../../errors.ts";
 import type { Api } from "../../http/api.ts";
 import type { ProvenReader } from "../authenticity.ts";
-import type { LightClient, Proven } from "../light-client.ts";
+import type { LightClient } from "../light-client.ts";
 import { NodePassportSource, type PassportApi } from "../passport-source.ts";
 
 type Entry = StateExcerpt["entries"][number];

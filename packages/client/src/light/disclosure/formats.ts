@@ -14,8 +14,8 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
+import { FILE_CHANGES_MAX } from "@touchmark/light";
 import { channelId, choice, disclosureSubject } from "@touchmark/state";
-import { FILE_CHANGES_MAX } from "../set-changes.ts";
 import { unproven } from "./excerpts.ts";
 import { DISCLOSURE_PROOF_FORMAT, isDisclosureProof } from "./recognition.ts";
 

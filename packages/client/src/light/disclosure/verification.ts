@@ -12,6 +12,15 @@ import {
   MINUTE,
   type Nanos,
 } from "@touchmark/core";
+import type { TrustPoint } from "@touchmark/light";
+import {
+  followSetChanges,
+  type LightCrypto,
+  offlineError,
+  PORTABLE_CRYPTO,
+  type Proven,
+  TrustedSet,
+} from "@touchmark/light";
 import {
   type Channel,
   certificates,
@@ -30,12 +39,8 @@ import {
 } from "@touchmark/state";
 import { ApiError, ClientError, InputError } from "../../errors.ts";
 import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
-import { PORTABLE_CRYPTO, type Proven } from "../light-client.ts";
 import { provenName } from "../participant-names.ts";
 import type { PassportSource } from "../passport-source.ts";
-import { followSetChanges, offlineError } from "../set-changes.ts";
-import type { TrustPoint } from "../trust-point.ts";
-import { type LightCrypto, TrustedSet } from "../trusted-set.ts";
 import { type DisclosedContents, readContents } from "./contents.ts";
 import { decodeEntry, ExcerptReader, isUnproven, unproven } from "./excerpts.ts";
 import { certificateFindings, type Finding, lotFindings, unitFindings } from "./findings.ts";

@@ -1,6 +1,5 @@
 /** N-151: verifies ledger headers and their receipts against a certified state. */
 
-import type { Anchor } from "@touchmark/api";
 import { type Digest, equalBytes } from "@touchmark/core";
 import {
   headerDigest,
@@ -12,12 +11,13 @@ import {
   sliceRoot,
 } from "@touchmark/state";
 import type { LightClient } from "./light-client.ts";
+import type { ProofResponse } from "./responses.ts";
 
 /** Verifies consecutive headers, oldest first. Returns the header of the certified state. */
 export async function verifyHeaders(
   light: LightClient,
   headers: readonly LedgerHeader[],
-  { head: headProof, path }: Anchor,
+  { head: headProof, path }: { readonly head: ProofResponse; readonly path: readonly Digest[] },
 ): Promise<LedgerHeader> {
   const { chain } = light;
   const head = await light.verifyHead(headProof);

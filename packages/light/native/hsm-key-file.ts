@@ -2,8 +2,9 @@
  * N-570: A key file for a key in an HSM. It holds the key's location, and the token's PIN encrypted like the
  * secret of any key file. A wrong passphrase therefore never reaches the token.
  */
-import { isSealedSecret, type SealedSecret } from "@touchmark/client/keys";
+
 import { hexToBytes } from "@touchmark/core";
+import { isSealedSecret, type SealedSecret } from "@touchmark/light";
 import type { HsmLocation } from "./hsm-key.ts";
 
 export const HSM_KEY_FILE_VERSION = 1;

@@ -40,8 +40,8 @@ import {
   type SignatureVerifier,
 } from "@touchmark/core";
 import { type ProofCode, type StateProof, toStateRoot, verifyEntryProof } from "@touchmark/state";
-import { ClientError } from "../errors.ts";
-import { timeToText } from "../text/time-text.ts";
+import { ClientError } from "./errors.ts";
+import { timeToText } from "./text.ts";
 import {
   type Checkpoint,
   type EpochSet,

@@ -4,7 +4,7 @@
  */
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from "node:crypto";
 import { base64nopad } from "@scure/base";
-import { scryptCostOf } from "@touchmark/client/keys";
+import { scryptCostOf } from "@touchmark/light";
 import type { Identity, Recipient } from "age-encryption";
 
 const LABEL = Buffer.from("age-encryption.org/v1/scrypt");

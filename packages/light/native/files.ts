@@ -1,7 +1,9 @@
-/** Errors, directories and durable writes shared by key files and chip files. */
+/** The errors of key files, and the safe creation of files and directories. */
+
 import { existsSync, mkdirSync, statSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
 import { dirname } from "node:path";
+import type { ErrorKind } from "@touchmark/light";
 
 /** The message and the advice for each error code. */
 const MESSAGES = {
@@ -42,10 +44,6 @@ const MESSAGES = {
     "the HSM returned an invalid signature",
     "Check that the key in the token has not been replaced, and that the HSM is healthy.",
   ],
-  CHIP_FILE_EXISTS: ["chip file already exists", "Choose another name."],
-  CHIP_FILE_BUSY: ["chip file is locked", "If the chip is not in use, delete its .next lock file."],
-  CHIP_FILE_FORMAT: ["invalid or corrupt chip file", "Check the path, or create a new chip."],
-  CHIP_FILE_IO: ["cannot access chip file", "Check the path and its permissions."],
 } as const;
 
 const OWNER_ONLY = 0o600;
@@ -60,19 +58,20 @@ interface KeyFileErrorDetails {
   readonly cause?: unknown;
 }
 
-/** A problem with a key file, an HSM or a chip file. */
+/** A problem with a key file or an HSM. */
 export class KeyFileError extends Error {
   override readonly name = "KeyFileError";
-  readonly code: KeyFileCode;
+  readonly code: string;
   readonly path: string;
   /** What to do next. */
   readonly advice: string;
 
-  constructor(code: KeyFileCode, { path, detail, cause }: KeyFileErrorDetails) {
-    super(`${MESSAGES[code][0]}: ${path}${detail === undefined ? "" : ` (${detail})`}`, { cause });
+  constructor(kind: KeyFileCode | ErrorKind, { path, detail, cause }: KeyFileErrorDetails) {
+    const [code, message, advice] = typeof kind === "string" ? [kind, ...MESSAGES[kind]] : kind;
+    super(`${message}: ${path}${detail === undefined ? "" : ` (${detail})`}`, { cause });
     this.code = code;
     this.path = path;
-    this.advice = MESSAGES[code][1];
+    this.advice = advice;
   }
 }
 

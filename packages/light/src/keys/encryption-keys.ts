@@ -6,6 +6,9 @@ export const ENCRYPTION_KEY_BYTES = 32;
 const SECRET_PREFIX = "age-secret-key-";
 const PUBLIC_PREFIX = "age";
 
+/** Loaded on first use, so that commands and pages that encrypt nothing do not pay for it. */
+export const loadAge = () => import("age-encryption");
+
 export interface EncryptionKeyPair {
   readonly secret: Uint8Array;
   readonly publicKey: Uint8Array;

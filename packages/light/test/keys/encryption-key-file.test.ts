@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { armor, Decrypter, Encrypter } from "age-encryption";
 import { afterAll, expect, test } from "vitest";
 import { addEncryptionKey, currentEncryptionKey, readEncryptionKeys } from "../../native/index.ts";
-import { identityToText, newEncryptionKeyPair } from "../../src/files/index.ts";
+import { identityToText, newEncryptionKeyPair } from "../../src/index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
 afterAll(() => rmSync(directory, { recursive: true }));

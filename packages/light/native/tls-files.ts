@@ -1,4 +1,4 @@
-/** Checks of a server's TLS files, for the node and the integration server. */
+/** Checks of a server's TLS files. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 
 /** A certificate chain and its private key, in PEM format. */

@@ -15,7 +15,7 @@ export const SEED_BYTES = 32;
 /** A key that may sign asynchronously, such as one in WebCrypto. Every `Signer` is one. */
 export interface AsyncSigner<Signature = Uint8Array | Promise<Uint8Array>> extends Omit<Signer, "sign"> {
   sign(message: Uint8Array): Signature;
-  /** N-199: the X25519 secret that opens the owner's copies of file keys. Without it, only custodians can. */
+  /** N-199: the X25519 secret that opens what was encrypted to this key. */
   decryptionKey?(): Uint8Array;
 }
 

@@ -12,7 +12,7 @@ import {
   loadAge,
   newEncryptionKeyPair,
   recipientToText,
-} from "@touchmark/client/files";
+} from "@touchmark/light";
 import { passphraseIdentity, passphraseRecipient } from "./age-passphrase.ts";
 import { writeDurably } from "./durable-files.ts";
 import { errnoOf, KeyFileError, requireOwnerOnlyKey } from "./files.ts";

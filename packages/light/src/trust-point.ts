@@ -17,7 +17,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { ClientError } from "../errors.ts";
+import { ClientError } from "./errors.ts";
 
 export const WITNESSES_MAX = 16;
 const URL_BYTES_MAX = 512;

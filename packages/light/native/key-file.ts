@@ -1,6 +1,8 @@
 /** N-80: key files on disk. Storing a key unencrypted must be requested explicitly. */
 import { scrypt } from "node:crypto";
 import { type FileHandle, open } from "node:fs/promises";
+import { bytesToHex, type SecretKey, type Signer } from "@touchmark/core";
+import { nativeSigner } from "@touchmark/core/native";
 import {
   type AsyncSigner,
   decryptKeyFile,
@@ -14,9 +16,7 @@ import {
   sealSecret,
   unsealSecret,
   withDecryptionKey,
-} from "@touchmark/client/keys";
-import { bytesToHex, type SecretKey, type Signer } from "@touchmark/core";
-import { nativeSigner } from "@touchmark/core/native";
+} from "@touchmark/light";
 import { createJsonFile, errnoOf, KeyFileError, requireOwnerOnlyKey, syncParentDirectory } from "./files.ts";
 import {
   type HsmKeyOrigin,

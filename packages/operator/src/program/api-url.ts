@@ -1,8 +1,8 @@
 import { isIP } from "node:net";
 import { apiUrlPath } from "@touchmark/client/native";
-import { writePrivateFile } from "../runtime/durable-file.ts";
-import { splitList } from "./config.ts";
-import { type OpenedHome, toHomeError } from "./home.ts";
+import { splitList } from "@touchmark/node/config/config";
+import { type OpenedHome, toHomeError } from "@touchmark/node/config/home";
+import { writePrivateFile } from "@touchmark/node/runtime/durable-file";
 
 const LOOPBACK_OF_WILDCARD: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "::1" };
 

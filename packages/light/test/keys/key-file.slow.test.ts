@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bytesToHex, secretKeyFromSeed } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { passphraseRecipient } from "../native/age-passphrase.ts";
-import { readKeyFile, readPublicKey, writeKeyFile } from "../native/index.ts";
+import { passphraseRecipient } from "../../native/age-passphrase.ts";
+import { readKeyFile, readPublicKey, writeKeyFile } from "../../native/index.ts";
 
 const SECRET = secretKeyFromSeed("ed25519", new Uint8Array(32).fill(7));
 let directory = "";

@@ -1,12 +1,12 @@
 /** N-122: the validator set changes that a proof file carries, to lead a reader from genesis to its entries. */
 
-import type { ProofResponse, SetChangesResponse } from "@touchmark/api";
 import type { SetChange } from "@touchmark/consensus";
 import { Epoch, isRejection, type Rejection, type Result } from "@touchmark/core";
-import { ClientError } from "../errors.ts";
+import { ClientError } from "./errors.ts";
+import type { ProofResponse, SetChangesResponse } from "./responses.ts";
 import type { LightCode, TrustedSet } from "./trusted-set.ts";
 
-/** The part of `Api` that a light client uses. */
+/** A node that serves proofs, over any transport. `url` names it in errors. */
 export interface LightSource {
   readonly url: string;
   setChanges(from: Epoch): Promise<SetChangesResponse>;
