@@ -91,7 +91,7 @@ jobs:
       - run: npx -y pnpm install --frozen-lockfile
       - name: Test the SDK
         run: >-
-          npx -y pnpm test compatibility/platforms packages/core/test client/test/light
+          npx -y pnpm test compatibility/platforms packages/core/test light/test client/test/light
           client/test/{http,sign-in,sqlite,submit.slow,transaction}.test.ts
       - name: Create a key and a genesis with the CLI, and read the key
         env:

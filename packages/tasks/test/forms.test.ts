@@ -1,4 +1,4 @@
-import { ClientError, InputError } from "@touchmark/client";
+import { ContentError, InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import {
   ROLES,
@@ -62,7 +62,7 @@ test.each([
 
 test("an error about a quantity belongs to the field that has it, and a refusal belongs to none", () => {
   const [{ input }, entries] = [taskNamed("production.lot.write-off"), { quantity: "5", reason: "5" }];
-  const error = new ClientError("MEASUREMENT_INVALID", "5", "expected the unit kg");
+  const error = new ContentError("MEASUREMENT_INVALID", "5", "expected the unit kg");
   expect(fieldErrorOf(input, entries, error)?.field).toBe("quantity");
   expect(fieldErrorOf(input, entries, new InputError("the lot is blocked", ""))).toBeUndefined();
 });
