@@ -10,6 +10,7 @@ const ALL_ENTRIES = [
   "consensus",
   "simulator",
   "simulator/native",
+  "engine",
   "light",
   "light/native",
   "state",
@@ -54,7 +55,8 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["consensus", ["core"]],
   ["simulator", ["core", "consensus"]],
   ["simulator/native", ["core", "consensus"]],
-  ["state", ["core"]],
+  ["engine", ["core"]],
+  ["state", ["core", "engine"]],
   ["light", ["core", "consensus", "state"]],
   ["light/native", ["core", "core/native", "light"]],
   ["api", ["core", "consensus", "light", "state"]],
@@ -93,7 +95,13 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
 ]);
 
 /** Packages that run in browsers and in the simulator. They must not use Node APIs. */
-export const PURE_PACKAGES: ReadonlySet<string> = new Set(["core", "consensus", "simulator", "state"]);
+export const PURE_PACKAGES: ReadonlySet<string> = new Set([
+  "core",
+  "consensus",
+  "simulator",
+  "engine",
+  "state",
+]);
 /** Libraries with native code. Among the pure packages, only `core/native` may import them. */
 const NATIVE_LIBRARIES = /^(?:sodium-native|@chainsafe\/hashtree)(?:\/|$)/;
 

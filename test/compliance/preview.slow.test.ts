@@ -7,9 +7,9 @@ import {
   decodeTransaction,
   envelopeSchema,
   isBusiness,
-  KEYSPACE_DEFINITIONS,
   keyOf,
   MemoryStore,
+  manufacturingLedger,
   numberOfKey,
   type Preview,
   type Receipt,
@@ -83,7 +83,7 @@ function readAsMember({ store, transaction, time: now }: Case): ReadEntries {
   const id = resolveReader(state, now, transaction.sender);
   const mayRead = (key: Uint8Array) => {
     const space = must(
-      KEYSPACE_DEFINITIONS.find((it) => it.number === numberOfKey(key)),
+      manufacturingLedger.keyspaces.find((it) => it.number === numberOfKey(key)),
       "a keyspace",
     );
     if (isRejection(id)) return space.visibility === "public";
@@ -102,7 +102,13 @@ function readAcrossHeights({ store, olderStore }: Case) {
 }
 
 async function previewOf({ chainId, transaction, time }: Case, read: ReadEntries, now = time) {
-  const request = { ...transaction, registry, chain: { ...PORTS, chainId }, now, validFor: VALID_FOR };
+  const request = {
+    ...transaction,
+    ledger: manufacturingLedger,
+    chain: { ...PORTS, chainId },
+    now,
+    validFor: VALID_FOR,
+  };
   return (await previewByReading(read, request, [])).result;
 }
 

@@ -1,19 +1,24 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { REFUSALS, registry } from "@touchmark/state";
+import { catalog, registry } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { REVIEWED_DOMAINS } from "../../packages/state/test/reviewed/domains.ts";
 import type { Tree } from "../../scripts/tidy/tree.ts";
-import { reachedCodes } from "./refusal-codes.ts";
+import { ENGINE_INDEX, reachedCodes } from "./refusal-codes.ts";
 
-const SOURCE = join(import.meta.dirname, "../../packages/state/src");
-const TREE: Tree = globSync(["modules/**/*.ts", "records/*.ts", "engine/{checks,actor,timers/outages}.ts"], {
-  cwd: SOURCE,
-}).map((path) => ({ path, text: readFileSync(join(SOURCE, path), "utf8") }));
+const SOURCE = join(import.meta.dirname, "../../packages");
+const TREE: Tree = globSync(
+  [
+    ENGINE_INDEX,
+    "{engine,state}/src/{modules/**,records}/*.ts",
+    "engine/src/execution/{checks,actor,timers/outages}.ts",
+  ],
+  { cwd: SOURCE },
+).map((path) => ({ path, text: readFileSync(join(SOURCE, path), "utf8") }));
 
 /** Lower numbers belong to the engine: its checks before an operation, and the common codes. */
 const MODULE_CODES_FROM = 100;
-const CODES = new Set(REFUSALS.filter((it) => it.number >= MODULE_CODES_FROM).map((it) => it.code));
+const CODES = new Set(catalog.refusals.filter((it) => it.number >= MODULE_CODES_FROM).map((it) => it.code));
 
 /** Codes that a handler reaches only behind a condition that it cannot meet. */
 const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: string])[] = [
@@ -173,13 +178,13 @@ test("L-6 a code planted in a shared function is found for the operations and ti
 test("L-94 only reviewed code reads a balance without the check in `money.ts`", () => {
   const readers = TREE.filter(({ text }) => /\b(?:balanceOf\(|(?:get|require)\(\s*balances\b)/.test(text));
   expect(readers.map((it) => it.path).sort()).toEqual([
-    "modules/channels/sending.ts", // The payout of a removed member.
-    "modules/channels/transfers.ts", // A freeze.
-    "modules/finance/receivables.ts", // A freeze.
-    "modules/identity/customer-recovery.ts", // I-28.
-    "modules/invoices/payments.ts", // A timer.
-    "modules/payments/money.ts",
-    "modules/payments/transfers.ts", // A freeze.
-    "records/payments.ts", // I-12: the sender closes its own account.
+    "engine/src/modules/identity/customer-recovery.ts", // I-28.
+    "engine/src/modules/payments/money.ts",
+    "engine/src/modules/payments/transfers.ts", // A freeze.
+    "engine/src/records/payments.ts", // I-12: the sender closes its own account.
+    "state/src/modules/channels/sending.ts", // The payout of a removed member.
+    "state/src/modules/channels/transfers.ts", // A freeze.
+    "state/src/modules/finance/receivables.ts", // A freeze.
+    "state/src/modules/invoices/payments.ts", // A timer.
   ]);
 });

@@ -9,8 +9,6 @@ import {
   SIGNATURE_BYTES,
   toId,
 } from "@touchmark/core";
-import fc from "fast-check";
-import { expect, test } from "vitest";
 import {
   decodeTransaction,
   envelopeSchema,
@@ -23,7 +21,9 @@ import {
   toMetadata,
   transactionPrefix,
   validUntilOf,
-} from "../src/engine/transaction.ts";
+} from "@touchmark/engine";
+import fc from "fast-check";
+import { expect, test } from "vitest";
 import { registry } from "../src/modules/all.ts";
 import { keyOf, signerOf } from "./support/parties.ts";
 

@@ -1,7 +1,7 @@
 import { Epoch, Height, isRejection, portableHasher, portableVerifier, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { newLedgerSecret, TrustedSet } from "@touchmark/light";
-import { MemoryStore, StateStore } from "@touchmark/state";
+import { catalog, MemoryStore, StateStore } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { CHAIN, certify, changeOf, keysOf, validatorsOf } from "./signed-chain.ts";
 
@@ -72,6 +72,7 @@ test("N-86 inclusion and absence proofs verify only against a certified root of 
     value: utf8ToBytes(`value ${it}`),
   }));
   const { commitment, head, store } = StateStore.create(
+    catalog,
     { ...CRYPTO, secret: newLedgerSecret() },
     new MemoryStore(),
     writes,

@@ -1,15 +1,16 @@
 /** Answers questions about rights from the declarations of the ledger's operations and manifests. */
 import { valueAt } from "@touchmark/core";
-import { derived, MANIFESTS } from "../records/all.ts";
-import { type Rights, staffAccess } from "../store/rights.ts";
 import {
   AUDIT_READS,
   type AuditArea,
+  type Rights,
   type RoleRights,
   STAFF_READS,
   type StaffArea,
   type StaffRole,
-} from "../store/staff-roles.ts";
+  staffAccess,
+} from "@touchmark/engine";
+import { catalog, derived } from "../records/all.ts";
 import { registry } from "./all.ts";
 
 /** Whether any of the roles may send the operation, alone or with an approval. */
@@ -37,7 +38,7 @@ function rightsIn(areas: readonly StaffArea[]): RoleRights {
   const key = distinct.join();
   const rights =
     rightsByAreas().get(key) ??
-    combined(distinct.flatMap((area) => MANIFESTS.map((it) => it.staffAreas?.[area])));
+    combined(distinct.flatMap((area) => catalog.manifests.map((it) => it.staffAreas?.[area])));
   rightsByAreas().set(key, rights);
   return rights;
 }

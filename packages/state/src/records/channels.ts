@@ -20,28 +20,35 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, type Member, type Parties, SINGLETON_KEY } from "../store/keyspace.ts";
-import { isAmong } from "../store/visibility.ts";
 import {
+  type ActionOf,
+  acct,
+  actionFormat,
   CHANNEL_ACCOUNTS_MAX,
   CHANNEL_CURRENCIES_MAX,
+  chainName,
   channelId,
   channelLink,
   channelTermsFields,
-} from "./channel-link.ts";
-import { VALIDATORS_MAX } from "./engine.ts";
-import {
-  chainName,
   choice,
   countSchema,
   currencyCode,
   encryptionKeySchema,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  type Member,
   measureSchema,
-} from "./fields.ts";
+  type Parties,
+  publicKey,
+  QUORUM_RULE,
+  ROLES,
+  roleSchema,
+  SINGLETON_KEY,
+  VALIDATORS_MAX,
+} from "@touchmark/engine";
 import { fileId } from "./files.ts";
-import { QUORUM_RULE } from "./governance.ts";
-import { acct, publicKey, ROLES, roleSchema } from "./identity.ts";
-import { type ActionOf, actionFormat, entity, type Manifest } from "./manifest.ts";
 
 export const disclosureId = idSchema("dscl");
 
@@ -251,7 +258,7 @@ export const removeMemberAction = actionFormat({
   removesValidator: true,
 });
 
-declare module "./governance.ts" {
+declare module "@touchmark/engine" {
   interface Actions {
     readonly channels: ActionOf<typeof addMemberAction | typeof removeMemberAction>;
   }

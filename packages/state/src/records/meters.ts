@@ -18,13 +18,21 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, type StateView } from "../store/keyspace.ts";
-import { isAmong, recordParties } from "../store/visibility.ts";
+import {
+  acct,
+  choice,
+  countSchema,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  measureSchema,
+  publicKey,
+  recordParties,
+  type StateView,
+} from "@touchmark/engine";
 import { certificateId, standardId } from "./certification.ts";
 import { versionId } from "./designs.ts";
-import { choice, countSchema, measureSchema } from "./fields.ts";
-import { acct, publicKey } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 import {
   isUnitParty,
   passportReaders,

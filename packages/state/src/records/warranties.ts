@@ -12,11 +12,17 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
-import { choice, countSchema } from "./fields.ts";
-import { acct } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
+import {
+  acct,
+  choice,
+  countSchema,
+  entity,
+  isAmong,
+  keyParties,
+  keyspace,
+  type Manifest,
+  recordParties,
+} from "@touchmark/engine";
 import { priceSchema } from "./materials.ts";
 import { passportReaders, unitId } from "./units.ts";
 

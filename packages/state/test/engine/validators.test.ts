@@ -1,6 +1,12 @@
 import { addNanos, bytesToHex, Epoch, Height, must, Nanos } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { Refusal } from "../../src/engine/refusal.ts";
+import {
+  MemoryStore,
+  Refusal,
+  SINGLETON_KEY,
+  TIMESTAMP_TTL,
+  validatorSet,
+  validators,
+} from "@touchmark/engine";
 import {
   admitValidator,
   advanceEpoch,
@@ -10,17 +16,13 @@ import {
   markReady,
   maxChangesPerEpoch,
   nextValidatorSet,
+  Overlay,
   removeValidator,
   suspendedOf,
   suspendsAt,
   suspendValidator,
-  validatorSet,
-  validators,
-} from "../../src/engine/validators.ts";
-import { TIMESTAMP_TTL } from "../../src/records/parameters.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
-import { Overlay } from "../../src/store/overlay.ts";
-import { MemoryStore } from "../../src/store/store.ts";
+} from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
 import { Ledger } from "../support/ledger.ts";
 import { keyOf } from "../support/parties.ts";
 

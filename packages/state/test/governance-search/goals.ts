@@ -1,20 +1,29 @@
 /** For each kind of proposal: an action, what the documentation promises for it, and how a user sees its effect. */
 
 import { DAY, equalBytes, HOUR, MINUTE, must } from "@touchmark/core";
+import {
+  type Action,
+  type ActionKind,
+  arbiterRoster,
+  currencies,
+  enabledDomains,
+  followerRoster,
+  hasRole,
+  holds,
+  includesId,
+  newOperatorDigest,
+  parameters,
+  participants,
+  pauses,
+  raisedLimits,
+  SINGLETON_KEY,
+  versionsOf,
+} from "@touchmark/engine";
+import { isWithdrawn } from "@touchmark/engine/internal";
 import { vi } from "vitest";
-import { includesId } from "../../src/engine/checks.ts";
-import { raisedLimits } from "../../src/engine/limits/budgets.ts";
-import { pauses } from "../../src/engine/timers/outages.ts";
-import { isWithdrawn, versionsOf } from "../../src/engine/versions.ts";
-import { newOperatorDigest } from "../../src/modules/governance/operators.ts";
 import { OPTIONAL_DOMAIN_NAMES } from "../../src/modules/optional-domains.ts";
-import { enabledDomains } from "../../src/records/enabled-domains.ts";
-import { type Action, type ActionKind, arbiterRoster, followerRoster } from "../../src/records/governance.ts";
-import { hasRole, participants } from "../../src/records/identity.ts";
-import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
-import { currencies, holds } from "../../src/records/payments.ts";
+import { PARAMETERS } from "../../src/records/all.ts";
 import { recalls } from "../../src/records/recalls.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { idIn, quantity } from "../modules/certification/world.ts";
 import { activation, addValidatorAction, currentSet, recordOf } from "../modules/governance/support.ts";
 import { later, newKey, sendOk } from "../modules/identity/world.ts";

@@ -13,10 +13,8 @@ import {
   toTxid,
   validate,
 } from "@touchmark/core";
-import { type BlockInput, Engine } from "../../src/engine/engine.ts";
-import type { Chain } from "../../src/engine/module.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import type { Named } from "../../src/engine/registry.ts";
+import { type BlockInput, type Chain, Engine, type Named, type Receipt } from "@touchmark/engine";
+import { manufacturingLedger } from "@touchmark/state";
 import { type EventName, type EventOf, registry } from "../../src/index.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 import { View } from "./observe.ts";
@@ -146,7 +144,7 @@ export class World {
   /** The transactions are one nanosecond apart, so they can overtake queued work. */
   block(requests: readonly Request[], duration = BigInt(requests.length)): readonly Receipt[] {
     this.engine ??= new Engine({
-      registry,
+      ledger: manufacturingLedger,
       chain: this.chain,
       reader: { get: (key) => this.view.state.get(key) },
       commitment: NO_COMMITMENT,

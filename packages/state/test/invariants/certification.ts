@@ -1,5 +1,6 @@
 /** Certification invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
+import { type Keyspace, machines, participants } from "@touchmark/engine";
 import { certificates } from "../../src/records/certificates.ts";
 import {
   accreditationHolders,
@@ -13,9 +14,7 @@ import {
   standards,
   usedCapacity,
 } from "../../src/records/certification.ts";
-import { machines, participants } from "../../src/records/identity.ts";
 import { lots } from "../../src/records/materials.ts";
-import type { Keyspace } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */

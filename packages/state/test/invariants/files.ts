@@ -1,5 +1,6 @@
 /** State invariants of files. */
 import { bytesToHex, equalBytes } from "@touchmark/core";
+import { holds, storageUsage } from "@touchmark/engine";
 import {
   attachments,
   ciphertexts,
@@ -18,9 +19,7 @@ import {
   machineStorageUsage,
   storedFiles,
 } from "../../src/records/files.ts";
-import { storageUsage } from "../../src/records/identity.ts";
 import { orders } from "../../src/records/orders.ts";
-import { holds } from "../../src/records/payments.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Checks F-1, F-4, F-6, F-7, F-9, F-11, F-13 and F-14. */

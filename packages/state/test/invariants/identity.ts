@@ -1,23 +1,26 @@
 /** Identity invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { includesId } from "../../src/engine/checks.ts";
-import type { Registry } from "../../src/engine/registry.ts";
-import { registry as ledger } from "../../src/modules/all.ts";
 import {
+  accountCurrencies,
+  balances,
+  countBalances,
   credentials,
   delegations,
+  employers,
+  includesId,
   keys,
   machineSerials,
   machines,
+  managedAccounts,
   openJobCounts,
   type Participant,
   participants,
+  type Registry,
+  type StateView,
   sessions,
   usageOf,
-} from "../../src/records/identity.ts";
-import { accountCurrencies, balances, countBalances } from "../../src/records/payments.ts";
-import { employers, managedAccounts } from "../../src/records/staff.ts";
-import type { StateView } from "../../src/store/keyspace.ts";
+} from "@touchmark/engine";
+import { registry as ledger } from "../../src/modules/all.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */

@@ -19,15 +19,14 @@ import {
   toId,
   utf8ToBytes,
 } from "@touchmark/core";
-import { requestedOperations } from "../../src/engine/staff.ts";
+import { consentDigest, possessionDigest, requestedOperations } from "@touchmark/engine";
+import { profileSchema } from "@touchmark/engine/internal";
 import { claimDigest } from "../../src/modules/designs/versions.ts";
-import { possessionDigest, profileSchema } from "../../src/modules/identity/key-registry.ts";
-import { consentDigest } from "../../src/modules/identity/participants.ts";
 import { PieceTree } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { loggerReadingDigest } from "../../src/modules/purchasing/shipments.ts";
 import { meterReadingDigest } from "../../src/modules/service/meters/reading-digest.ts";
 import { bidCommitment } from "../../src/modules/trade/rfqs/module.ts";
-import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
+import { isParameterName, parameterOf } from "../../src/records/all.ts";
 import { doubleVote, nextSecretOp, recoveryKeyOp, signedBatch } from "../modules/governance/support.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";

@@ -3,11 +3,13 @@ import {
   decodeStored,
   type Keyspace,
   keyOf,
+  MemoryStore,
   numberOfKey,
   type StateView,
+  type StoredEntry,
   storeKey,
-} from "../../src/store/keyspace.ts";
-import { MemoryStore, type StoredEntry, type Write } from "../../src/store/store.ts";
+  type Write,
+} from "@touchmark/engine";
 
 interface CachedEntry extends StoredEntry {
   /** Filled in on first use. */

@@ -1,5 +1,5 @@
-import type { AppliedBlock } from "../../src/engine/engine.ts";
-import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
+import { type AppliedBlock, parameters } from "@touchmark/engine";
+import { PARAMETERS } from "../../src/records/all.ts";
 import type { Ledger } from "./ledger.ts";
 
 const { number, defaultValue, max } = PARAMETERS.outageGap;

@@ -11,12 +11,16 @@ import {
   SECOND,
   tuple,
 } from "@touchmark/core";
-import { afterEach, expect, test, vi } from "vitest";
-import { operation, timer } from "../../src/engine/module.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import { check } from "../../src/engine/refusal.ts";
-import { createRegistry } from "../../src/engine/registry.ts";
-import { postponeUntil } from "../../src/engine/timers/outages.ts";
+import {
+  check,
+  createRegistry,
+  deadlinesToMove,
+  keyspace,
+  operation,
+  postponeUntil,
+  type Receipt,
+  timer,
+} from "@touchmark/engine";
 import {
   EMPTY_PAGE,
   firstKey,
@@ -25,10 +29,11 @@ import {
   type Pages,
   removeKey,
   SORT_KEY_BYTES,
-} from "../../src/engine/timers/timer-pages.ts";
-import { deadlinesToMove, timerPages, timerQueues } from "../../src/engine/timers/timer-queue.ts";
-import { PARAMETERS } from "../../src/records/parameters.ts";
-import { keyspace } from "../../src/store/keyspace.ts";
+  timerPages,
+  timerQueues,
+} from "@touchmark/engine/internal";
+import { afterEach, expect, test, vi } from "vitest";
+import { PARAMETERS } from "../../src/records/all.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
 import { TEST_RIGHTS } from "../support/rights.ts";

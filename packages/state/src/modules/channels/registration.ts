@@ -9,25 +9,36 @@ import {
   type Id,
   SIGNATURE_BYTES,
 } from "@touchmark/core";
-import { channelIdOf, firstAnchor, isAscending } from "../../engine/channel-genesis.ts";
-import { includesId } from "../../engine/checks.ts";
-import { chainIdOf } from "../../engine/genesis.ts";
-import { type ChainHasher, type Context, chainDigest, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
 import {
+  acct,
+  addDependent,
+  arbiterRoster,
   CHANNEL_ACCOUNTS_MAX,
+  type ChainHasher,
   type ChannelRegistration,
+  type Context,
+  chainDigest,
+  chainIdOf,
+  chainName,
   channelAnchors,
   channelId,
+  channelIdOf,
   channelRegistration,
-} from "../../records/channel-link.ts";
+  check,
+  currencies,
+  event,
+  firstAnchor,
+  includesId,
+  isAscending,
+  operation,
+  participants,
+  publicKey,
+  removeDependent,
+  requireImpartial,
+  requireVerified,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import { type Channel, channels, channelValidators } from "../../records/channels.ts";
-import { chainName } from "../../records/fields.ts";
-import { arbiterRoster } from "../../records/governance.ts";
-import { acct, participants, publicKey } from "../../records/identity.ts";
-import { currencies } from "../../records/payments.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { addDependent, removeDependent, requireImpartial, requireVerified } from "../identity/guards.ts";
 import { requireChannel, requireLive, requireMainChain } from "./guards.ts";
 
 /** Limits how long a member's money can be locked in a channel that has stopped. */

@@ -6,9 +6,23 @@
  */
 
 import { Amount, bytesToKey, compareBytes, type Id, idSchema, list, must, tuple } from "@touchmark/core";
-import { type Context, event } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { split } from "../../engine/split.ts";
+import {
+  acct,
+  addAmounts,
+  BPS,
+  type Context,
+  check,
+  currencyCode,
+  event,
+  holds,
+  isAmong,
+  moveHold,
+  multiplyAmount,
+  postHold,
+  refuse,
+  type StateView,
+  split,
+} from "@touchmark/engine";
 import {
   ANCESTORS_MAX,
   AUTHORS_MAX,
@@ -20,12 +34,6 @@ import {
   versionId,
   withheldRoyalties,
 } from "../../records/designs.ts";
-import { BPS, currencyCode } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
-import { holds } from "../../records/payments.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { isAmong } from "../../store/visibility.ts";
-import { addAmounts, moveHold, multiplyAmount, postHold } from "../payments/money.ts";
 
 const royaltyFields = { version: versionId, hold: idSchema("hold"), currency: currencyCode } as const;
 export const royaltiesPaid = event(

@@ -25,11 +25,35 @@ import {
   tuple,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { fromNow, isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
-import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { postponeUntil } from "../../engine/timers/outages.ts";
-import type { RefusalCode } from "../../records/all.ts";
+import {
+  acct,
+  addAmounts,
+  addDependent,
+  BPS,
+  type ChainHasher,
+  type Context,
+  chainDigest,
+  check,
+  closeObject,
+  countSchema,
+  currencies,
+  currencyCode,
+  event,
+  fromNow,
+  isAmong,
+  isSameId,
+  named,
+  openObject,
+  operation,
+  participants,
+  postponeUntil,
+  type RefusalCode,
+  requireActing,
+  requireDistinct,
+  requireRole,
+  type StateView,
+  timer,
+} from "@touchmark/engine";
 import { billLines, bills, versionsOfLine } from "../../records/bills.ts";
 import {
   AUTHORS_MAX,
@@ -62,14 +86,7 @@ import {
   versionParties,
   versionReaders,
 } from "../../records/designs.ts";
-import { BPS, countSchema, currencyCode } from "../../records/fields.ts";
-import { acct, participants } from "../../records/identity.ts";
 import type { Terms } from "../../records/orders.ts";
-import { currencies } from "../../records/payments.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { isAmong, named } from "../../store/visibility.ts";
-import { addDependent, closeObject, openObject, requireRole } from "../identity/guards.ts";
-import { addAmounts } from "../payments/money.ts";
 import { BILL_CODES, storeBill } from "./bills.ts";
 import { computePayoutTable, depthOf } from "./royalty-split.ts";
 

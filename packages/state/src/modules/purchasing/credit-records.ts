@@ -12,14 +12,18 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
+import {
+  acct,
+  currencyCode,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  recordParties,
+} from "@touchmark/engine";
 import { versionId } from "../../records/designs.ts";
-import { currencyCode } from "../../records/fields.ts";
 import { invoiceId } from "../../records/finance.ts";
-import { acct } from "../../records/identity.ts";
-import { entity, type Manifest } from "../../records/manifest.ts";
 import { partChangesField } from "../../records/units.ts";
-import { keyspace } from "../../store/keyspace.ts";
-import { isAmong, recordParties } from "../../store/visibility.ts";
 import {
   addedAmount,
   adjustmentReason,

@@ -1,9 +1,14 @@
 /** RC-12, CN-3: the work that waits for the spreading timer. Each participant has a queue, and the queues take turns. */
 import { addNanos, Duration, type Id, MILLISECOND } from "@touchmark/core";
-import { isSameId } from "../../engine/checks.ts";
-import { chargeBudget } from "../../engine/limits/budgets.ts";
-import { chargeAcceptedWork, companyBudgetOf } from "../../engine/limits/queued-work.ts";
-import type { Context, TimerName } from "../../engine/module.ts";
+import {
+  type Context,
+  chargeAcceptedWork,
+  chargeBudget,
+  companyBudgetOf,
+  isSameId,
+  SINGLETON_KEY,
+  type TimerName,
+} from "@touchmark/engine";
 import {
   isQualityCause,
   linkCounts,
@@ -19,7 +24,6 @@ import {
   spreadTasks,
   spreadTurns,
 } from "../../records/recalls.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
 
 /** The timer's name only. The handler is in the recalls module. */
 export const RECALL_SPREAD = { name: "recall.spread", fields: {} } as const satisfies TimerName;

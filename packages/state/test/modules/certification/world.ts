@@ -10,8 +10,8 @@ import {
   Quantity,
   toId,
 } from "@touchmark/core";
+import { accountUsage, type Receipt, type Role, readAll, type StateView } from "@touchmark/engine";
 import { expect } from "vitest";
-import type { Receipt } from "../../../src/engine/receipt.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import {
   accreditations,
@@ -20,10 +20,7 @@ import {
   standards,
   usedCapacity,
 } from "../../../src/records/certification.ts";
-import { accountUsage, type Role } from "../../../src/records/identity.ts";
 import { lots } from "../../../src/records/materials.ts";
-import type { StateView } from "../../../src/store/keyspace.ts";
-import { readAll } from "../../../src/store/store.ts";
 import { certificationViolations } from "../../invariants/certification.ts";
 import { materialViolations } from "../../invariants/materials.ts";
 import { type Account, accountOf, plantAccount } from "../../support/accounts.ts";

@@ -1,4 +1,5 @@
 import { must } from "@touchmark/core";
+import { allows, type Keyspace, type Member } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { registry } from "../../../src/modules/all.ts";
 import {
@@ -10,8 +11,6 @@ import {
   receivedTransfers,
   sentTransfers,
 } from "../../../src/records/channels.ts";
-import type { Keyspace, Member } from "../../../src/store/keyspace.ts";
-import { allows } from "../../../src/store/visibility.ts";
 import { amount } from "../../support/money.ts";
 import { ChannelFixture, type LinkFixture, MainFixture } from "./channel-fixture.ts";
 

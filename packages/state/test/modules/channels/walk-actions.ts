@@ -1,8 +1,16 @@
 /** The walk plays the other chain. Its validators certify whatever a draw needs, including lies about money. */
 import { Amount, DAY, Duration, HOUR, type Id, Nanos, toId } from "@touchmark/core";
+import {
+  type Action,
+  arbiterRoster,
+  balances,
+  channelAnchors,
+  channelLink,
+  currencies,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import type { channelsModule } from "../../../src/modules/channels/module.ts";
 import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
-import { channelAnchors, channelLink } from "../../../src/records/channel-link.ts";
 import {
   type Channel,
   type ChannelPayouts,
@@ -13,9 +21,6 @@ import {
   receivedTransfers,
   sentTransfers,
 } from "../../../src/records/channels.ts";
-import { type Action, arbiterRoster } from "../../../src/records/governance.ts";
-import { balances, currencies } from "../../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { memberAdditionOf } from "../../support/channel-genesis.ts";
 import {
   FOREIGN_VALIDATORS,

@@ -1,11 +1,18 @@
 /** The stories in `stories/files` cover the attacks on files. */
 import { DAY, encode, isRejection, must, toId } from "@touchmark/core";
+import {
+  allows,
+  balances,
+  ENTRY_VALUE_BYTES_MAX,
+  encryptionKeys,
+  initialStateOf,
+  type Keyspace,
+  TRANSACTION_BYTES_MAX,
+  VALIDATORS_MAX,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
-import { registry } from "../../../src/modules/all.ts";
-import { initialStateOf } from "../../../src/modules/initial-state.ts";
+import { manufacturingLedger, registry } from "../../../src/modules/all.ts";
 import { designOffers, designVersions } from "../../../src/records/designs.ts";
-import { VALIDATORS_MAX } from "../../../src/records/engine.ts";
 import {
   contentDigestOf,
   ENCRYPTED_SHARE_BYTES_MAX,
@@ -18,12 +25,7 @@ import {
   firstRequests,
   versionOfFile,
 } from "../../../src/records/files.ts";
-import { encryptionKeys } from "../../../src/records/identity.ts";
 import { orders } from "../../../src/records/orders.ts";
-import { balances } from "../../../src/records/payments.ts";
-import { ENTRY_VALUE_BYTES_MAX } from "../../../src/snapshot/format.ts";
-import type { Keyspace } from "../../../src/store/keyspace.ts";
-import { allows } from "../../../src/store/visibility.ts";
 import { fileViolations } from "../../invariants/files.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { genesisBodyOf, genesisBytesOf } from "../../support/genesis.ts";
@@ -56,7 +58,11 @@ test("F-4 the genesis registers validators' encryption keys, and refuses one of 
   });
   const ledger = new Ledger({ genesis: withKey(keyOf("box")) });
   expect(ledger.view.get(encryptionKeys, ledger.id("Reg"))).toEqual(keyOf("box"));
-  const refused = initialStateOf(ledger.chain, genesisBytesOf(withKey(new Uint8Array(32))));
+  const refused = initialStateOf(
+    manufacturingLedger,
+    ledger.chain,
+    genesisBytesOf(withKey(new Uint8Array(32))),
+  );
   expect(isRejection(refused) && refused.code).toBe("GENESIS_KEY");
 });
 

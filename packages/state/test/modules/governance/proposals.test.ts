@@ -1,12 +1,17 @@
 import { addNanos, DAY, Duration, HOUR, must, Nanos } from "@touchmark/core";
+import {
+  type Action,
+  ESSENTIAL_OBJECTS,
+  firstKeyBinding,
+  openProposals,
+  possessionDigest,
+  proposals,
+  readAll,
+  SINGLETON_KEY,
+  usageOf,
+  validatorSet,
+} from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { validatorSet } from "../../../src/engine/validators.ts";
-import { ESSENTIAL_OBJECTS } from "../../../src/modules/identity/guards.ts";
-import { firstKeyBinding, possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { type Action, openProposals, proposals } from "../../../src/records/governance.ts";
-import { usageOf } from "../../../src/records/identity.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
-import { readAll } from "../../../src/store/store.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { free, fundedLedger } from "../../support/money.ts";

@@ -13,17 +13,20 @@ import {
   toTxid,
   View,
 } from "@touchmark/core";
-import type { Receipt } from "../../../src/engine/receipt.ts";
-import { laterSecretDigest } from "../../../src/engine/secret-rotation.ts";
-import { readValidatorSet, validators } from "../../../src/engine/validators.ts";
 import {
+  type Action,
   batchDigest,
   type DoubleVote,
+  laterSecretDigest,
+  type Proposal,
+  possessionDigest,
+  proposals,
+  type Receipt,
+  readValidatorSet,
   type SignedBatch,
+  validators,
   voteDigest,
-} from "../../../src/modules/governance/consensus-messages.ts";
-import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { type Action, type Proposal, proposals } from "../../../src/records/governance.ts";
+} from "@touchmark/engine";
 import { endorsementDigest } from "../../support/certificates.ts";
 import { genesisBodyOf, LATER_SECRETS } from "../../support/genesis.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";

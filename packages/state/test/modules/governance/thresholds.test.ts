@@ -1,11 +1,16 @@
 import { Epoch, Height, type Id, Nanos, toId } from "@touchmark/core";
+import {
+  type Action,
+  type ActionKind,
+  actionRuleOf,
+  MemoryStore,
+  quorumOf,
+  SINGLETON_KEY,
+  validatorSet,
+  validators,
+} from "@touchmark/engine";
+import { majorityOf, Overlay, tallyOf } from "@touchmark/engine/internal";
 import { expect, test } from "vitest";
-import { quorumOf, validatorSet, validators } from "../../../src/engine/validators.ts";
-import { majorityOf, tallyOf } from "../../../src/modules/governance/proposals.ts";
-import { type Action, type ActionKind, actionRuleOf } from "../../../src/records/governance.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
-import { Overlay } from "../../../src/store/overlay.ts";
-import { MemoryStore } from "../../../src/store/store.ts";
 import { keyOf } from "../../support/parties.ts";
 import { ACTION_SAMPLES } from "../../wire/samples/governance.ts";
 

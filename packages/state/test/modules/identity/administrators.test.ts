@@ -1,14 +1,21 @@
 import { bytesToKey, DAY, Duration, HOUR, MINUTE, must } from "@touchmark/core";
+import {
+  acceptsSender,
+  admissionChanges,
+  allowanceOfSender,
+  allows,
+  delegations,
+  isIndependent,
+  managedAccounts,
+  type Named,
+  participants,
+  payerOf,
+  resolveReader,
+  staffLog,
+  stateUsage,
+  viewOf,
+} from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { payerOf, resolveReader } from "../../../src/engine/actor.ts";
-import { acceptsSender, admissionChanges, allowanceOfSender } from "../../../src/engine/admission.ts";
-import { stateUsage } from "../../../src/engine/limits/budgets.ts";
-import type { Named } from "../../../src/engine/registry.ts";
-import { isIndependent } from "../../../src/modules/identity/guards.ts";
-import { delegations, participants } from "../../../src/records/identity.ts";
-import { managedAccounts, staffLog } from "../../../src/records/staff.ts";
-import { viewOf } from "../../../src/store/store.ts";
-import { allows } from "../../../src/store/visibility.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

@@ -1,7 +1,6 @@
 import { DAY, Nanos, toId } from "@touchmark/core";
+import { addDependent, confirmSuspension, removeDependent } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { addDependent, removeDependent } from "../../../src/modules/identity/guards.ts";
-import { confirmSuspension } from "../../../src/modules/identity/participants.ts";
 import type { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger, withoutMinimum } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,9 +1,8 @@
 import { DAY, HOUR } from "@touchmark/core";
+import { allowanceOf, CUSTOMER_LIMITS, parameters, payingCustomers, storageLimitOf } from "@touchmark/engine";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { allowanceOf, storageLimitOf } from "../../../src/engine/limits/budgets.ts";
 import { registry } from "../../../src/modules/all.ts";
-import { CUSTOMER_LIMITS, payingCustomers } from "../../../src/records/identity.ts";
-import { PARAMETERS, parameters } from "../../../src/records/parameters.ts";
+import { PARAMETERS } from "../../../src/records/all.ts";
 import { CASES } from "../../refusals/all.ts";
 import { REVIEWED_DOMAINS } from "../../reviewed/domains.ts";
 import { plantAccount } from "../../support/accounts.ts";

@@ -1,6 +1,6 @@
 import { HOUR, must, toId } from "@touchmark/core";
-import { expect, test } from "vitest";
 import {
+  accountCurrencies,
   credentials,
   delegations,
   keys,
@@ -8,8 +8,8 @@ import {
   machines,
   openJobCounts,
   sessions,
-} from "../../../src/records/identity.ts";
-import { accountCurrencies } from "../../../src/records/payments.ts";
+} from "@touchmark/engine";
+import { expect, test } from "vitest";
 import { identityViolations } from "../../invariants/identity.ts";
 import { type Account, plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";

@@ -1,8 +1,7 @@
 import { addNanos, DAY, Duration, must, SECOND } from "@touchmark/core";
+import { currencies, participants, payerAccounts, supplies } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { participants } from "../../../src/records/identity.ts";
-import { PARAMETERS } from "../../../src/records/parameters.ts";
-import { currencies, payerAccounts, supplies } from "../../../src/records/payments.ts";
+import { PARAMETERS } from "../../../src/records/all.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

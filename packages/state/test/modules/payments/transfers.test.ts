@@ -1,9 +1,7 @@
 import { addNanos, Duration, HOUR, must, toId } from "@touchmark/core";
+import { balances, holds, participants, readAll, usageOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { participants, usageOf } from "../../../src/records/identity.ts";
-import { PARAMETERS } from "../../../src/records/parameters.ts";
-import { balances, holds } from "../../../src/records/payments.ts";
-import { readAll } from "../../../src/store/store.ts";
+import { PARAMETERS } from "../../../src/records/all.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";

@@ -1,12 +1,9 @@
 import { DAY, type Id, must, Nanos, toId } from "@touchmark/core";
+import { canRead, enabledDomains, participants, SINGLETON_KEY } from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type RewardWork, rewardClaims, rewardTotals } from "../../../src/modules/rewards/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
-import { enabledDomains } from "../../../src/records/enabled-domains.ts";
-import { participants } from "../../../src/records/identity.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
-import { canRead } from "../../../src/store/visibility.ts";
 import { change, mergeLegalEntities, unverify } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { codeOf } from "../../support/ledger.ts";

@@ -13,25 +13,24 @@ import {
   toTxid,
   View,
 } from "@touchmark/core";
-import { isSameId } from "../../../src/engine/checks.ts";
-import { laterSecretDigest, wasSecretUsed } from "../../../src/engine/secret-rotation.ts";
-import { readValidatorSet } from "../../../src/engine/validators.ts";
-import { versionsOf } from "../../../src/engine/versions.ts";
-import {
-  batchDigest,
-  type DoubleVote,
-  type SignedBatch,
-  voteDigest,
-} from "../../../src/modules/governance/consensus-messages.ts";
-import type { governanceModule } from "../../../src/modules/governance/module.ts";
 import {
   actionRuleOf,
+  batchDigest,
+  type DoubleVote,
   deposits,
+  isSameId,
+  laterSecretDigest,
   memberVotes,
   type Proposal,
+  participants,
   proposals,
-} from "../../../src/records/governance.ts";
-import { participants } from "../../../src/records/identity.ts";
+  readValidatorSet,
+  type SignedBatch,
+  versionsOf,
+  voteDigest,
+  wasSecretUsed,
+} from "@touchmark/engine";
+import type { governanceModule } from "@touchmark/engine/internal";
 import { endorsementDigest } from "../../support/certificates.ts";
 import { LATER_SECRETS } from "../../support/genesis.ts";
 import { signerOfKey } from "../keys.ts";

@@ -1,23 +1,27 @@
 import { DAY, Duration, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { type Op, registry } from "../../../src/modules/all.ts";
-import { firstKeyBinding, recoveryKeyBinding } from "../../../src/modules/identity/key-registry.ts";
-import type { identityModule } from "../../../src/modules/identity/module.ts";
-import { consentDigest } from "../../../src/modules/identity/participants.ts";
-import type { messagesModule } from "../../../src/modules/messages/module.ts";
-import { type machinesModule } from "../../../src/modules/production/machines/module.ts";
 import {
   accountUsage,
+  auditorGrants,
+  balances,
+  consentDigest,
+  countBalances,
   credentials,
+  currencies,
   delegations,
+  firstKeyBinding,
   hasRole,
+  managedAccounts,
   type Participant,
   participants,
   type Role,
+  recoveryKeyBinding,
   type Scope,
   sessions,
-} from "../../../src/records/identity.ts";
-import { balances, countBalances, currencies } from "../../../src/records/payments.ts";
-import { auditorGrants, managedAccounts } from "../../../src/records/staff.ts";
+} from "@touchmark/engine";
+import type { identityModule } from "@touchmark/engine/internal";
+import { type Op, registry } from "../../../src/modules/all.ts";
+import type { messagesModule } from "../../../src/modules/messages/module.ts";
+import { type machinesModule } from "../../../src/modules/production/machines/module.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { machineActions } from "./machines.ts";

@@ -1,17 +1,17 @@
 import { Amount, type Id, ZERO_DIGEST } from "@touchmark/core";
-import { chainSpace } from "../../../src/engine/genesis.ts";
-import type { Op } from "../../../src/modules/all.ts";
-import type { paymentsModule } from "../../../src/modules/payments/module.ts";
 import {
   type Balance,
   balances,
   type Currency,
+  chainSpace,
   currencies,
   type Hold,
   holds,
+  SINGLETON_KEY,
   supplies,
-} from "../../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+} from "@touchmark/engine";
+import type { paymentsModule } from "@touchmark/engine/internal";
+import type { Op } from "../../../src/modules/all.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 
 interface Money {

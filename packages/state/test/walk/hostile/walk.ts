@@ -3,11 +3,10 @@
  * docs/spec/consent.md for every participant that did not sign it.
  */
 import { Amount, bytesToHex, DAY, Duration, HOUR, MILLISECOND, Nanos, Prng, SECOND } from "@touchmark/core";
-import { allEntries } from "../../../src/engine/all-entries.ts";
-import type { GenesisBody } from "../../../src/engine/genesis.ts";
-import type { Registry } from "../../../src/engine/registry.ts";
+import { type GenesisBody, participants, type Registry, ROLES, type Role } from "@touchmark/engine";
+import { allEntries } from "@touchmark/engine/internal";
+import { catalog } from "../../../src/records/all.ts";
 import { standards } from "../../../src/records/certification.ts";
-import { participants, ROLES, type Role } from "../../../src/records/identity.ts";
 import { DecodedStore } from "../../support/decoded-store.ts";
 import { genesisBodyOf, VALIDATORS } from "../../support/genesis.ts";
 import { Ledger } from "../../support/ledger.ts";
@@ -100,7 +99,7 @@ class HostileWalk {
   constructor(seed: number, registry: Registry) {
     this.ledger = preparedLedger(registry, this.coverage);
     const { store, chain, now } = this.ledger;
-    this.before.write([...allEntries(store)]);
+    this.before.write([...allEntries(catalog, store)]);
     this.attackers = new Attackers(new Prng(seed).fork("hostile"), store, chain, now);
     this.longGapChance = this.attackers.pick(LONG_GAP_CHANCES);
     this.attackers.area = areaOf(seed);

@@ -4,19 +4,40 @@
  */
 
 import { Amount, assert, Nanos, Quantity } from "@touchmark/core";
-import { Engine, type EngineOptions } from "../../../src/engine/engine.ts";
-import { RecentTransactions } from "../../../src/engine/recent-transactions.ts";
+import {
+  accountUsage,
+  balances,
+  currencies,
+  Engine,
+  type EngineOptions,
+  holds,
+  type Keyspace,
+  keys,
+  memberVotes,
+  NO_USAGE,
+  openProposals,
+  participants,
+  proposals,
+  releaseHold,
+} from "@touchmark/engine";
+import {
+  closeParticipant,
+  identityModule,
+  memberVote,
+  mint,
+  Overlay,
+  openProposal,
+  paymentsModule,
+  post,
+  proposalExecutes,
+  RecentTransactions,
+  rotateKey,
+  suspendParticipant,
+  transferOperation,
+} from "@touchmark/engine/internal";
 import { grant as grantAccreditation } from "../../../src/modules/certification/accreditations.ts";
 import { amend, certify } from "../../../src/modules/certification/programmes.ts";
 import { register as registerDesign } from "../../../src/modules/designs/versions.ts";
-import { memberVote, openProposal, proposalExecutes } from "../../../src/modules/governance/proposals.ts";
-import { identityModule } from "../../../src/modules/identity/module.ts";
-import { rotateKey } from "../../../src/modules/identity/participant-keys.ts";
-import { closeParticipant, suspendParticipant } from "../../../src/modules/identity/participants.ts";
-import { mint } from "../../../src/modules/payments/currency.ts";
-import { paymentsModule } from "../../../src/modules/payments/module.ts";
-import { releaseHold } from "../../../src/modules/payments/money.ts";
-import { post, transfer } from "../../../src/modules/payments/transfers.ts";
 import { convertPiece } from "../../../src/modules/production/fabrication/conversion.ts";
 import { produce } from "../../../src/modules/production/fabrication/production.ts";
 import { register as registerLot, withdraw } from "../../../src/modules/production/materials/module.ts";
@@ -45,17 +66,12 @@ import {
   usedCapacity,
 } from "../../../src/records/certification.ts";
 import { contentDigests, designVersions } from "../../../src/records/designs.ts";
-import { memberVotes, openProposals, proposals } from "../../../src/records/governance.ts";
-import { accountUsage, keys, NO_USAGE, participants } from "../../../src/records/identity.ts";
 import { lots, piecePlaces, usedSerials } from "../../../src/records/materials.ts";
 import { type UnitUsage, unitUsage } from "../../../src/records/meters.ts";
 import { orders } from "../../../src/records/orders.ts";
-import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import { remedies } from "../../../src/records/recalls.ts";
 import { type SealSlots, sealSlots } from "../../../src/records/seals.ts";
 import { unitSerials, units } from "../../../src/records/units.ts";
-import type { Keyspace } from "../../../src/store/keyspace.ts";
-import { Overlay } from "../../../src/store/overlay.ts";
 import { WALK_DOMAINS } from "../domains.ts";
 import {
   NO_PLANTED_FAULT,
@@ -284,10 +300,10 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
   // L-22: a frozen account can pay.
   [
     "payments-freeze",
-    withOperation(transfer, (ctx, fields) => {
+    withOperation(transferOperation, (ctx, fields) => {
       const at = { account: ctx.acting, currency: fields.currency };
       const frozen = ctx.get(balances, at)?.frozen;
-      transfer.run(
+      transferOperation.run(
         withAlteredReads(ctx, balances, (it) => ({ ...it, frozen: undefined })),
         fields,
       );

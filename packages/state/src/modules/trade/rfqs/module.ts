@@ -17,25 +17,36 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { includesId, isSameId, requireActing } from "../../../engine/checks.ts";
 import {
+  acct,
+  addAmounts,
   type ChainHasher,
   type Context,
   chainDigest,
+  check,
+  DEBIT_CODES,
+  HOLDING_CODES,
+  hasRole,
+  includesId,
+  isIndependent,
+  isSameId,
   type Module,
+  openObject,
   operation,
-} from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
-import type { RefusalCode } from "../../../records/all.ts";
-import { acct, hasRole, participants, type Role } from "../../../records/identity.ts";
+  participants,
+  type RefusalCode,
+  type Role,
+  refuse,
+  requireActing,
+  requireRole,
+  takeHold,
+} from "@touchmark/engine";
 import { licences } from "../../../records/licences.ts";
 import { agreementSchema } from "../../../records/orders.ts";
 import { requireArbiterFee } from "../../arbitration/disputes.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
 import { shareVersion } from "../../designs/versions.ts";
-import { isIndependent, openObject, requireRole } from "../../identity/guards.ts";
 import { requireCreditworthy } from "../../invoice-lifecycle/transitions.ts";
-import { addAmounts, DEBIT_CODES, HOLDING_CODES, takeHold } from "../../payments/money.ts";
 import { retainParties } from "../orders/lifecycle.ts";
 import {
   checkDues,
