@@ -2,10 +2,10 @@
 
 import { bytesToHex as hex, type Id, must, type Nanos } from "@touchmark/core";
 import type { Keyspace } from "@touchmark/engine";
+import * as records from "../../../src/index.ts";
 import { registry } from "../../../src/modules/all.ts";
 import { creditNotes } from "../../../src/modules/purchasing/credit-records.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
-import * as records from "../../../src/index.ts";
 import type { DecodedStore } from "../../support/decoded-store.ts";
 import { WALK_DOMAINS } from "../domains.ts";
 import { type Violation, violationsNamed } from "../invariants.ts";

@@ -1,9 +1,9 @@
 /** Planted faults that each remove one defence against a hostile participant. Hostile walks must detect them all. */
 import { DAY, Duration } from "@touchmark/core";
 import { type Context, createRegistry, type Keyspace, type Module, type Operation } from "@touchmark/engine";
+import * as records from "../../../src/index.ts";
 import { MODULES } from "../../../src/modules/all.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
-import * as records from "../../../src/index.ts";
 import {
   NO_PLANTED_FAULT,
   type PlantedFault,
