@@ -384,6 +384,16 @@ export const blockWarnings = keyspace(
   "blinded",
 );
 
+/** QU-2: the lots that an open failure has reached through a recycled product. */
+export const recycledFailures = keyspace(
+  "recycledFailures",
+  854,
+  tuple({ recall: recallId, lot: idSchema("lot") }),
+  boolean,
+  "operator",
+  "blinded",
+);
+
 /** A spreading recall's waiting tasks, those of them that its issuer pays for, and the steps charged to the issuer. */
 const progress = tuple({
   tasks: countSchema,
@@ -542,6 +552,7 @@ export const recallsManifest = {
     spreadTasks,
     spreadProgress,
     blockWarnings,
+    recycledFailures,
     pendingCopies,
     waitingCopies,
     waitingCopyCounts,

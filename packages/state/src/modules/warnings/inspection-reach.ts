@@ -4,16 +4,19 @@ import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { foundStock, type Lot, lotAcquisitions, lots } from "../../records/materials.ts";
 import { deliveredLots, outsideDeliveries } from "../../records/partners.ts";
-import { forwardLinks, qualitySources, type RecallSubject, recalls } from "../../records/recalls.ts";
+import {
+  forwardLinks,
+  qualitySources,
+  type RecallSubject,
+  recalls,
+  recycledFailures,
+} from "../../records/recalls.ts";
 import { unitDepartures, unitEvents, units } from "../../records/units.ts";
 import { isMarked } from "./marks.ts";
 import { showLotOnLabels } from "./piece-labels.ts";
 
 /** What a failure marks at the target of a link. `returns` skips a delivered lot, and marks what came back from it. */
 type Reach = "target" | "returns" | "nothing";
-
-/** The nearest marked sources of a lot that are searched for material recycled from a marked product. */
-const RECYCLED_SOURCES_MAX = 16;
 
 /** An owner's failed inspection. */
 interface Failure {
@@ -33,23 +36,37 @@ function creationOf(ctx: Context, { kind, id }: RecallSubject): Nanos {
   return kind === "lot" ? ctx.require(lots, id).registeredAt : ctx.now;
 }
 
-/** Whether the failure reached this lot through a product that was recycled. */
-function isRecycled(ctx: Context, recall: Id<"rcll">, lot: Lot): boolean {
-  const queue = [lot];
-  for (const { recycledFrom, parents } of queue) {
-    if (recycledFrom !== undefined && isMarked(ctx, recall, { kind: "unit", id: recycledFrom })) return true;
-    for (const id of parents)
-      if (queue.length <= RECYCLED_SOURCES_MAX && isMarked(ctx, recall, { kind: "lot", id }))
-        queue.push(ctx.require(lots, id));
+function isRecycled(ctx: Context, recall: Id<"rcll">, lot: Id<"lot">): boolean {
+  return ctx.get(recycledFailures, { recall, lot }) !== undefined;
+}
+
+/**
+ * Records that a failure reaches `to` through a recycled product, and returns whether that is new. A blend can
+ * already have the mark from another source. Its links must then be followed a second time, but never a third.
+ */
+export function passRecycling(
+  ctx: Context,
+  recall: Id<"rcll">,
+  from: RecallSubject,
+  to: RecallSubject,
+): boolean {
+  if (to.kind !== "lot") return false;
+  const isOpen = ctx.require(recalls, recall).status === "OPEN";
+  if (isRecycled(ctx, recall, to.id)) {
+    if (!isOpen) ctx.remove(recycledFailures, { recall, lot: to.id });
+    return false;
   }
-  return false;
+  const isNew = isOpen && (from.kind === "lot" ? isRecycled(ctx, recall, from.id) : from.kind === "unit");
+  if (isNew) ctx.put(recycledFailures, { recall, lot: to.id }, true);
+  return isNew;
 }
 
 /** Whether the lot is the company's and holds the inspected goods, and not something made from them. */
-function isOwnUnchanged(ctx: Context, { recall, company }: Failure, lot: Lot, inspected: Lot): boolean {
+function isOwnUnchanged(ctx: Context, { recall, company }: Failure, id: Id<"lot">, inspected: Lot): boolean {
+  const lot = ctx.require(lots, id);
   if (!equalBytes(lot.owner, company)) return false;
   if (inspected.batch !== undefined) return isSameId(lot.batch, inspected.batch);
-  return lot.batch === undefined && !isRecycled(ctx, recall, lot);
+  return lot.batch === undefined && !isRecycled(ctx, recall, id);
 }
 
 /** Whether the company has owned the unit since the failure, or has made an assembly that contains it. */
@@ -101,12 +118,7 @@ export function reachOfFailure(ctx: Context, recall: Id<"rcll">, from: RecallSub
     return subjects.some((it) => equalBytes(it.id, from.id)) ? "target" : "nothing";
   if (inspected.since === undefined) {
     const failure = { recall, company, openedAt };
-    const isUnchanged = isOwnUnchanged(
-      ctx,
-      failure,
-      ctx.require(lots, from.id),
-      ctx.require(lots, inspected.lot),
-    );
+    const isUnchanged = isOwnUnchanged(ctx, failure, from.id, ctx.require(lots, inspected.lot));
     return isInspected || isUnchanged ? reachOfOwner(ctx, failure, to) : "target";
   }
   // Q-5: a laboratory's failure reaches the holder's jobs, and the goods that have left since its appointment.

@@ -28,7 +28,7 @@ import {
 } from "../../records/recalls.ts";
 import { fundAccount } from "../payments/money.ts";
 import { recallOpened, recallWithdrawn } from "./events.ts";
-import { reachOfFailure } from "./inspection-reach.ts";
+import { passRecycling, reachOfFailure } from "./inspection-reach.ts";
 import { currentLink, isClosedTo } from "./links.ts";
 import { advanceCopy, passRecall, updatePending } from "./mark-copies.ts";
 import { isAtMarkLimit, isWaiting, releaseMark, reserveMark } from "./mark-limit.ts";
@@ -261,8 +261,10 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   // PC-9: none of the earlier lots of returned pieces gets this mark, or the warning that replaces a block.
   if (isOpen && (isNew || cause === "block") && link.kind === "mayContainNow" && to.kind === "lot")
     showLotOnLabels(ctx, to.id, must(link.author, "the author of a correction"));
+  const isNewlyRecycled = cause === "failure" && passRecycling(ctx, recall, from, to);
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
-  if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
+  const isIncomplete = isNewlyRecycled || to.kind === "unit";
+  if (isNew || (isIncomplete && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
 }
 
 /** RC-30: the jobs can have several products, and the issuer may write only on the pages of its own. */

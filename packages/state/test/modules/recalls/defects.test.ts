@@ -153,6 +153,19 @@ describe("an owner's failed inspection", () => {
     },
   );
 
+  test("QU-2 it reaches a sold blend even if it arrives at the blend before its recycled source", () => {
+    const receipt = it.giveLot("Mia", 100);
+    let input = it.split(receipt, 40);
+    for (let left = 39; left > 30; left--) input = it.split(input, left);
+    const blend = it.merge(it.split(receipt, 50), recycledFrom(input));
+    const sold = it.pass(it.split(blend, 5), "Mia", "Cy");
+    const failed = it.failed(receipt);
+    expect(warnings(sold)).toEqual([1]);
+    enact(it.ledger, { kind: "recall.withdraw", recall: must(it.failuresOn(failed)[0], "a failure") });
+    it.spread();
+    expect(warnings(blend, sold)).toEqual([0, 0]);
+  });
+
   test("QU-2 it reaches sold material that the owner recycled from a product of recycled material", () => {
     const receipt = it.merge(recycledFrom(it.giveLot("Mia", 100)), recycledFrom(it.giveLot("Mia", 100)));
     const sold = it.pass(it.split(recycledFrom(receipt), 1), "Mia", "Cy");
