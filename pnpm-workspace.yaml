@@ -6,7 +6,7 @@ packages:
 # Scripts run on the `node` package of package.json, so engines are checked against it instead of the system's Node.
 nodeVersion: 24.21.0
 verifyDepsBeforeRun: install
-# .npmrc selects the version of pnpm. Its own switch fails on a registry mirror without signatures (ADR 3).
+# .npmrc selects the version of pnpm. Its own switch fails on a registry mirror without signatures.
 pmOnFail: ignore
 # `node` unpacks its own binary; msgpackr's accelerator is not needed by the tests that use msgpackr;
 # classic-level and koffi bring their binaries along and find the right one when they are loaded.

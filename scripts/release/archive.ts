@@ -1,4 +1,7 @@
-/** Builds the self-contained archive from the built npm packages (ADR 113). */
+/**
+ * Builds the self-contained archive from the built npm packages. It is a directory, because a single executable
+ * would have to unpack its native modules and worker threads at run time.
+ */
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { distinctPackages, licencesOf, readLicences } from "../licences.ts";

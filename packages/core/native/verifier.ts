@@ -14,7 +14,7 @@ import { sodium } from "./sodium.ts";
 /**
  * Size of the FIFO cache of parsed public keys. In node:crypto, parsing a key takes longer than verifying
  * with it. A key is cached only on its second use, because cached keys fragment OpenSSL's heap and most
- * seals' keys are used only once (ADR 21).
+ * seals' keys are used only once.
  */
 export const PARSED_KEYS_MAX = 1_024;
 

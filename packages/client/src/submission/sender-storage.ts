@@ -1,4 +1,4 @@
-/** L-55, L-56: reads how much of its storage limits a sender has used, from proven state (ADR 122). */
+/** L-55, L-56: reads how much of its storage limits a sender has used, from proven state. */
 import { bytesToKey, Duration, encode, type Id, MILLISECOND, MINUTE, SECOND } from "@touchmark/core";
 import {
   allowanceOf,

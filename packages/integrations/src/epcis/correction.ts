@@ -1,4 +1,7 @@
-/** Turns a correction on the ledger into error declarations and corrective events. */
+/**
+ * Turns a correction on the ledger into error declarations and corrective events. An event's id is the hash of its
+ * content, and other systems use it to remove duplicates, so no event is ever rewritten.
+ */
 import type { FeedEvent } from "@touchmark/api";
 import { equalBytes, type Id, must } from "@touchmark/core";
 import {

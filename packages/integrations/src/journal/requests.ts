@@ -1,4 +1,4 @@
-/** Runs each stored request to its end, on whichever replica is free (ADR 152). */
+/** Runs each stored request to its end, on whichever replica is free. */
 import { EventEmitter } from "node:events";
 import { readTransaction, systemTimer } from "@touchmark/client";
 import { assert, isRejection, type Json, must } from "@touchmark/core";

@@ -1,4 +1,4 @@
-/** Only the primary replica runs the features that keep their data in its own directory (ADR 152). */
+/** Only the primary replica runs the features that keep their data in its own directory. */
 import { randomUUID } from "node:crypto";
 import { InputError } from "@touchmark/client";
 import type { Database } from "./database.ts";

@@ -1,4 +1,7 @@
-/** Staff sign in through the company's provider. A device key works only while the provider keeps confirming them. */
+/**
+ * Staff sign in through the company's provider. A device key works only while the provider keeps confirming them.
+ * Revocation alone would fail while this server is down.
+ */
 import { systemTimer } from "@touchmark/client";
 import { equalBytes, type Id, idToText, type ValueOf } from "@touchmark/core";
 import { keys } from "@touchmark/state";

@@ -1,4 +1,4 @@
-/** Every task and record as a JSON endpoint (ADR 151). */
+/** Every task and record as a JSON endpoint. */
 
 import { JSON_TYPE } from "@touchmark/api";
 import { InputError } from "@touchmark/client";

@@ -1,4 +1,8 @@
-/** Keeps an index database in step with the final blocks, and answers queries on it. */
+/**
+ * Keeps an index database in step with the final blocks, and answers queries on it. An event says only which records
+ * changed, and their rows come from the state. Deriving rows from events would repeat the ledger's logic, and would
+ * need old blocks.
+ */
 import { existsSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";

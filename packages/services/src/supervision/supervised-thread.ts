@@ -22,7 +22,10 @@ const MEMORY_MIB_MAX = 512;
 const STOPPING_MEMORY_MIB_MAX = 1_024;
 const MEMORY_CHECK_MS = 200;
 
-/** Resolves when the worker exceeds the limit, even in an endless loop. Rejects if it exits first. */
+/**
+ * Resolves when the worker exceeds the limit, even in an endless loop. Rejects if it exits first. V8's own limit
+ * ignores buffers, and aborts the process if a large allocation crosses it.
+ */
 async function exceedsMemoryLimit(worker: Worker, mib: number): Promise<void> {
   for (;;) {
     await sleep(MEMORY_CHECK_MS, undefined, { ref: false });

@@ -1,6 +1,6 @@
 /**
  * L-4: the set of replay markers, each a sender and an `at`. It holds every transaction of the last five
- * minutes, so it lives in typed arrays and takes about 28 bytes per marker (ADR 72).
+ * minutes, so it lives in typed arrays and takes about 28 bytes per marker.
  *
  * Markers expire in the order in which they were added, so they form a log in which each has a position.
  * A hash table holds the position of the newest marker of each bucket, and each marker links to the one

@@ -1,6 +1,6 @@
 /**
  * Service plans, usage and service records. See docs/spec/modules/meters.md. A part stores only the difference
- * between its totals and its assembly's, so a reading is one write for an assembly of any size (ADR 51).
+ * between its totals and its assembly's, so a reading is one write for an assembly of any size.
  */
 import {
   Duration,

@@ -198,7 +198,7 @@ export class Overlay implements StateView {
    * Evicts entries. Call between blocks, after the store has all writes.
    *
    * Once the cache has been full, an entry stays decoded only if a second block reads it. Most entries of a
-   * large ledger are read rarely, and caching their decoded values would slow garbage collection (ADR 25).
+   * large ledger are read rarely, and caching their decoded values would slow garbage collection.
    */
   evict(): void {
     const young = this.tables.reduce((sum, table) => sum + table.entries.size, 0);

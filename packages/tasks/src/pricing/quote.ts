@@ -1,4 +1,7 @@
-/** Computes a part's price from a rate card. The same inputs give the same price for the buyer and for the maker. */
+/**
+ * Computes a part's price from a rate card. The same inputs give the same price for the buyer and for the maker. It
+ * runs in the client, because a quoting service would see the buyer's file and location, and could favour a maker.
+ */
 import type { Dimensions } from "@touchmark/client/files";
 import { Amount, addNanos, Duration, MILLISECOND, Nanos } from "@touchmark/core";
 import {

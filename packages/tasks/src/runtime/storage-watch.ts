@@ -1,4 +1,4 @@
-/** Checks the sender's storage limits before a step is signed (ADR 122). */
+/** Checks the sender's storage limits before a step is signed. */
 
 import { readSenderStorage, type SenderStorage, unsignedError } from "@touchmark/client";
 import type { Id } from "@touchmark/core";

@@ -1,5 +1,5 @@
 /**
- * A checkout that any of the buyer's devices can finish (ADR 156). Its contents are a secret in the buyer's mailbox.
+ * A checkout that any of the buyer's devices can finish. Its contents are a secret in the buyer's mailbox.
  * Its ticket is a file that the order's transaction removes, so the ledger refuses a second order.
  */
 

@@ -17,7 +17,7 @@ async function readKeys(): Promise<void> {
 
 /** Reads the keys, and reads them again whenever another tab changes them. */
 export async function watchStoredKeys(): Promise<void> {
-  // ADR 153: a key from before sign-on was turned on must not be unlocked here.
+  // A key from before sign-on was turned on must not be unlocked here.
   if (signOnCompany() !== undefined) return;
   otherTabs.onmessage = readKeys;
   await readKeys();

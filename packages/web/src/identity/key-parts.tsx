@@ -15,7 +15,7 @@ const FINGERPRINT_DIGITS = 2 * KEY_FINGERPRINT_BYTES;
 
 /** Browsers offer WebCrypto only to pages that the network cannot alter. */
 export function SecureContext({ children }: { readonly children: ComponentChildren }) {
-  // ADR 153: an intruder on a server that acts for staff must not also get the keys that approve their requests.
+  // An intruder on a server that acts for staff must not also get the keys that approve their requests.
   if (signOnCompany() !== undefined)
     return (
       <Notice title="This site is only for company accounts">

@@ -1,4 +1,4 @@
-/** L-99: limits the work of one block's transactions, and divides it between companies (ADR 157). */
+/** L-99: limits the work of one block's transactions, and divides it between companies. */
 import { bytesToKey } from "@touchmark/core";
 import type { Participant } from "../../records/identity.ts";
 import type { Charged } from "./quota.ts";

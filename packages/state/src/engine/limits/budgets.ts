@@ -1,4 +1,4 @@
-/** L-55, L-56: limits on the bytes that a participant adds to each node's disk (ADR 95, ADR 122). */
+/** L-55, L-56: limits on the bytes that a participant adds to each node's disk. */
 
 import {
   binary,

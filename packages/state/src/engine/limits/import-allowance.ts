@@ -1,4 +1,4 @@
-/** L-100, L-101: the one-time allowance of storage and open objects for a business's first import (ADR 165). */
+/** L-100, L-101: the one-time allowance of storage and open objects for a business's first import. */
 import { addNanos, DAY, Duration, type Id, type Nanos, tuple, type ValueOf } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../../records/engine.ts";
 import { countSchema, rateUsage, withCharge } from "../../records/fields.ts";

@@ -1,4 +1,4 @@
-/** L-102: the budgets for work that runs after its transaction. All keys of a company share them (ADR 180). */
+/** L-102: the budgets for work that runs after its transaction. All keys of a company share them. */
 import { DAY, type Id, type Nanos, SECOND, valueAt } from "@touchmark/core";
 import type { StateView } from "../../store/keyspace.ts";
 import type { Context, Operation } from "../module.ts";

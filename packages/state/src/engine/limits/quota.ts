@@ -1,4 +1,4 @@
-/** L-9: what each payer has spent within a window that slides with consensus time (ADR 39). */
+/** L-9: what each payer has spent within a window that slides with consensus time. */
 import { binary, must, Nanos, optional, subtractNanos, tuple, type ValueOf } from "@touchmark/core";
 import { choice } from "../../records/fields.ts";
 import { acct, type Participant } from "../../records/identity.ts";

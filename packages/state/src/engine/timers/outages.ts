@@ -1,6 +1,6 @@
 /**
  * L-54, L-58: periods for a response pause during an outage, or by a vote. Records keep their deadlines in consensus
- * time, and the engine moves each deadline, so that readers of the state need no second clock (ADR 98).
+ * time, and the engine moves each deadline, so that readers of the state need no second clock.
  */
 import { addNanos, Duration, durationBetween, must, Nanos, tuple, type ValueOf } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../../records/engine.ts";

@@ -1,6 +1,6 @@
 /**
  * L-90: the order of the pending timers. It is part of the state, so the engine finds the next timer with a few
- * point reads, which a node checks against the Merkle tree. A range read could omit a timer unnoticed (ADR 135).
+ * point reads, which a node checks against the Merkle tree. A range read could omit a timer unnoticed.
  */
 import {
   compareBytes,

@@ -1,4 +1,4 @@
-/** an accreditation shows competence, and an appointment shows the consent of the assessed company (ADR 161). */
+/** an accreditation shows competence, and an appointment shows the consent of the assessed company. */
 
 import { equalBytes, type Id, Nanos } from "@touchmark/core";
 import { type Context, event, operation } from "../../engine/module.ts";

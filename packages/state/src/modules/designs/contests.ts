@@ -14,7 +14,7 @@
  * contests on purpose, get their money back from the owner, and so raise the bond for real challengers.
  *
  * An undecided contest returns the bond. It doubles the next bond of the same contester only: the owner's
- * friends must not be able to raise everyone's bond without losing their own (ADR 38).
+ * friends must not be able to raise everyone's bond without losing their own.
  */
 
 import { Amount, boolean, type Digest, digestSchema, type Id, Nanos } from "@touchmark/core";

@@ -70,11 +70,11 @@ export function depthOf(parents: readonly Pick<Version, "depth">[]): number {
 
 /**
  * Splits the price among the version and its ancestors. Descendants are processed before their parents, so
- * each version is visited once, after all of its income is known (ADR 19). Refuses with PARENT_TERMS_UNMET if
+ * each version is visited once, after all of its income is known. Refuses with PARENT_TERMS_UNMET if
  * the price does not cover the ancestors' minimums.
  *
  * An ancestor that receives less than its `remixBps` of the price gets the difference from the priced version.
- * Otherwise a remixer could put an empty version in between and give that version no share (ADR 38).
+ * Otherwise a remixer could put an empty version in between and give that version no share.
  */
 export function computePayoutTable(
   state: StateView,

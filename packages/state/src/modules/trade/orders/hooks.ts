@@ -145,7 +145,7 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   const isVoid = status === "RULED" && ruling !== undefined && includesId(ruling.ruling.voidUnits, unit);
   const isNewReceipt = equalBytes(by, terms.buyer) && !includesId(received, unit);
   check(!(isVoid && isNewReceipt), "WRONG_STATUS", { reason: "the unit was voided" });
-  // A unit still counts as received if the buyer passes it on, unless it goes back to the maker (ADR 16).
+  // A unit still counts as received if the buyer passes it on, unless it goes back to the maker.
   if (equalBytes(by, terms.maker)) {
     check(status !== "RULED" || isVoid, "WRONG_STATUS", { reason: "the buyer must pay for the unit" });
     dropDelivery(ctx, id, unit);

@@ -209,7 +209,7 @@ export const cancel = operation({
 //
 // A sealed bid hides only its price and date. Its other inputs (a kit fee, a role, a programme) are checked
 // once, when the bid is committed. A rival therefore cannot invalidate the bid by changing them before the
-// reveal (ADR 17).
+// reveal.
 
 const BID_CODES: readonly RefusalCode[] = [
   ...PRICE_CODES,
