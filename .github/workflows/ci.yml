@@ -64,6 +64,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
+          # Otherwise the action looks for a global pnpm.
           package-manager-cache: false
       - run: npx -y pnpm install --frozen-lockfile
       - name: Add the loopback addresses from which tests connect

@@ -1,7 +1,4 @@
-/**
- * Reads one model part of a 3MF file into objects and build items. `sax` is not hardened against malicious input, so
- * this reader sets its own limits.
- */
+/** Reads one model part of a 3MF file into objects and build items. */
 import { type LengthUnit, MILLIMETRES_PER_UNIT } from "./measurements.ts";
 import type { Point } from "./mesh.ts";
 import { decimalOf, ModelDefect, quote } from "./model-defect.ts";
