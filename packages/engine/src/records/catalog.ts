@@ -9,7 +9,7 @@ import { addActions, type governanceManifest } from "./governance.ts";
 import type { identityManifest, serversManifest } from "./identity.ts";
 import { assertUnique, type Entity, isLinked, type Manifest } from "./manifest.ts";
 import { type DurationParameter, engineParameters, type Parameter } from "./parameter-definitions.ts";
-import type { CHAIN_PARAMETERS } from "./parameters.ts";
+import { type CHAIN_PARAMETERS, TIMESTAMP_TTL } from "./parameters.ts";
 import type { paymentsManifest } from "./payments.ts";
 import type { staffManifest } from "./staff.ts";
 
@@ -80,7 +80,13 @@ export interface Catalog {
   parameter(name: ParameterName): Parameter;
 }
 
-const ENGINE_PART: CatalogPart = { manifests: [engineManifest], parameters: engineParameters };
+const ENGINE_PART: CatalogPart = {
+  manifests: [engineManifest],
+  parameters: engineParameters,
+  constraints: [
+    { name: "window + skew ≤ timestamp TTL", holds: (get) => get("window") + get("skew") <= TIMESTAMP_TTL },
+  ],
+};
 
 export function isRefusalCode({ manifests }: Pick<Catalog, "manifests">, name: string): name is RefusalCode {
   return manifests.some((it) => Object.hasOwn(it.refusals, name));
@@ -141,5 +147,5 @@ export function perCatalog<T>(compute: (catalog: Catalog) => T): (catalog: Catal
 
 /** L-17: the name of the first violated constraint, if any. */
 export function findParameterConflict({ parts }: Catalog, get: ParameterLookup): string | undefined {
-  return parts.flatMap((it) => it.constraints ?? []).find((it) => !it.holds(get))?.name;
+  return [ENGINE_PART, ...parts].flatMap((it) => it.constraints ?? []).find((it) => !it.holds(get))?.name;
 }
