@@ -87,8 +87,8 @@ export function setCustomModules(ledger: Ledger, custom: readonly CustomModule[]
     manifests: custom.map((it) => it.manifest),
     parameters: {},
   };
-  const updated = createLedger([...domains, added], createCatalog([...catalog.parts, added]));
-  Object.assign(catalog, updated.catalog, { parts: catalog.parts });
+  const updated = createLedger([...domains, added], catalog);
+  Object.assign(catalog, createCatalog([...catalog.parts, added]), { parts: catalog.parts });
   updateRegistry(registry, updated.registry);
   Object.assign(ledger, { keyspaces: keyspacesOf(catalog, registry) });
 }
