@@ -1,5 +1,5 @@
 /** For the tests of other packages. It is not a stable interface. */
-export { type Actor } from "./execution/actor.ts";
+export type { Actor } from "./execution/actor.ts";
 export { RunContext } from "./execution/context.ts";
 export { BLOCK_TIMER_COST_MAX } from "./execution/engine.ts";
 export { FatalError } from "./execution/fault.ts";
@@ -8,7 +8,7 @@ export { importGrants, importUsage } from "./execution/limits/import-allowance.t
 export { type Payer, QuotaUsage } from "./execution/limits/quota.ts";
 export { receiptSchema } from "./execution/receipt.ts";
 export { RecentTransactions, recentList } from "./execution/recent-transactions.ts";
-export { type TimerKey } from "./execution/registry.ts";
+export type { TimerKey } from "./execution/registry.ts";
 export { ReplayMarkers, SEGMENT_MARKERS } from "./execution/replay-markers.ts";
 export { runAll } from "./execution/runner.ts";
 export { allEntries } from "./execution/state-store.ts";

@@ -35,7 +35,7 @@ import {
   versionOf,
 } from "@touchmark/core";
 import { type LedgerSecret, ZERO_SECRET } from "../merkle/ledger-secret.ts";
-import { type Catalog } from "../records/catalog.ts";
+import type { Catalog } from "../records/catalog.ts";
 import { channelAnchors, channelLink } from "../records/channel-link.ts";
 import { domainListSchema, enabledDomains } from "../records/enabled-domains.ts";
 import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";

@@ -32,7 +32,7 @@ import type { Keyspace, Visibility } from "../store/keyspace.ts";
 import type { Rights } from "../store/rights.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { CertificateVerifier } from "./certificates.ts";
-import { type HookHandler } from "./hooks.ts";
+import type { HookHandler } from "./hooks.ts";
 import type { GoodsReport } from "./limits/goods-effects.ts";
 import type { Refusal } from "./refusal.ts";
 import { type Named, schemaOf } from "./registry.ts";
