@@ -67,16 +67,16 @@ function outcomeOf({ description, codes, events }: Operation | TimerDefinition):
 /** Of the modules that emit an event, the one whose operations have the nearest numbers at or below its own. */
 function ownerOf(event: EventDefinition): Module | undefined {
   const start = (module: Module) => Math.min(...Object.values(module.operations).map((it) => it.number));
-  const emitters = MODULES.filter(({ operations, timers }: Module) =>
-    [...Object.values(operations), ...timers].some((it) => it.events.includes(event)),
+  const emitters = MODULES.filter(({ operations, timers, actions = [] }: Module) =>
+    [...Object.values(operations), ...timers, ...actions].some((it) => it.events.includes(event)),
   ).sort((a, b) => start(a) - start(b));
   return emitters.findLast((it) => start(it) <= event.number) ?? emitters[0];
 }
 
 function sectionOf({ name, refusals }: Manifest): readonly string[] {
   const module: Module | undefined = MODULES.find((it) => it.name === name);
-  const operations = registry.operations.filter((it) => module?.operations[it.name] === it);
-  const timers = registry.timers.filter((it) => module?.timers.includes(it));
+  const operations = registry.operations.filter((it) => module?.operations[it.name] !== undefined);
+  const timers = registry.timers.filter((it) => module?.timers.some((own) => own.name === it.name));
   const events = registry.events.filter((it) => ownerOf(it)?.name === name);
   const tables = [
     ...table(

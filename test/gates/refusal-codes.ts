@@ -89,6 +89,11 @@ function isHandler({ tokens }: Declaration): boolean {
   return tokens[at + 2]?.value === "(" && ["operation", "timer"].includes(tokens[at + 1]?.value ?? "");
 }
 
+/** `Context.runAction` can call any handler of an action. */
+function hasActions({ tokens }: Declaration): boolean {
+  return tokens.some((it) => it.value === "actionHandler");
+}
+
 /** Leaves out the declared codes, and the steps whose refusal `attempt` returns and the caller does not repeat. */
 function codeOf({ tokens }: Declaration): readonly Token[] {
   const repeats = tokens.some((it, i) => it.value === "refuse" && tokens[i + 4]?.value === "code");
@@ -114,6 +119,7 @@ function findReferences(sources: Sources, declaration: Declaration, codes: Reado
     const [previous, next] = [tokens[at - 1]?.value, tokens[at + 1]?.value];
     const isCode = kind === "text" && codes.has(value) && previous !== "===" && previous !== "!==";
     if (isCode) found.codes.push(value);
+    if (value === "runAction") found.targets.push(...[...sources.declarations.values()].filter(hasActions));
     const isProperty = previous === "." || previous === "?." || (next === ":" && previous !== "?");
     if (kind !== "word" || isProperty) continue;
     const target = sources.resolve(`${declaration.path}#${value}`, tokens[at + 2]?.value);

@@ -43,6 +43,7 @@ import { gtinsManifest } from "./records/gtins.ts";
 import { identityManifest, messagesManifest, serversManifest } from "./records/identity.ts";
 import { kitsManifest } from "./records/kits.ts";
 import { licencesManifest } from "./records/licences.ts";
+import { machinesManifest } from "./records/machines.ts";
 import { materialsManifest } from "./records/materials.ts";
 import { metersManifest } from "./records/meters.ts";
 import { ordersManifest } from "./records/orders.ts";
@@ -63,6 +64,7 @@ export const ALL_MANIFESTS = [
   identityManifest,
   serversManifest,
   staffManifest,
+  machinesManifest,
   certificationManifest,
   certificatesManifest,
   materialsManifest,

@@ -20,6 +20,7 @@ export * from "./gtins.ts";
 export * from "./identity.ts";
 export * from "./kits.ts";
 export * from "./licences.ts";
+export * from "./machines.ts";
 export * from "./materials.ts";
 export * from "./meters.ts";
 export * from "./orders.ts";

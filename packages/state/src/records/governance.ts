@@ -144,7 +144,7 @@ export function isChainAction(action: Action): action is ChainAction {
   return !domainActions.has(action.kind);
 }
 
-function formatOf({ kind }: Pick<Action, "kind">): ActionFormat {
+function formatOf({ kind }: { readonly kind: string }): ActionFormat {
   return must(domainActions.get(kind), "the format of an action");
 }
 
@@ -186,7 +186,7 @@ const ACTION_RULES: Readonly<Record<ChainAction["kind"], ActionRule>> = {
   "timer.pause": QUORUM_RULE,
 };
 
-export function actionRuleOf({ kind }: Pick<Action, "kind">): ActionRule {
+export function actionRuleOf({ kind }: { readonly kind: string }): ActionRule {
   const rules: Readonly<Record<string, ActionRule>> = ACTION_RULES;
   return rules[kind] ?? formatOf({ kind }).rule;
 }

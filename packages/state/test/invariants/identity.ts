@@ -7,14 +7,13 @@ import {
   credentials,
   delegations,
   keys,
-  machineSerials,
   machines,
-  openJobCounts,
   type Participant,
   participants,
   sessions,
   usageOf,
 } from "../../src/records/identity.ts";
+import { machineSerials, openJobCounts } from "../../src/records/machines.ts";
 import { accountCurrencies, balances, countBalances } from "../../src/records/payments.ts";
 import { employers, managedAccounts } from "../../src/records/staff.ts";
 import type { StateView } from "../../src/store/keyspace.ts";

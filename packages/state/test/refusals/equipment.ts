@@ -1,5 +1,6 @@
 import { DAY, type Id, toId } from "@touchmark/core";
-import { openJobCounts, SERVERS_MAX, servers } from "../../src/records/identity.ts";
+import { SERVERS_MAX, servers } from "../../src/records/identity.ts";
+import { openJobCounts } from "../../src/records/machines.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { CertificationWorld, YEAR } from "../modules/certification/world.ts";
 import {

@@ -76,11 +76,14 @@ const NEVER_SUCCEEDS = /^approval\.|^pay\.cap$/;
 
 function transitionsOf(focus: Focus): readonly string[] {
   if (focus === "series") return Object.keys(SERIES_ACTIONS);
-  const { operations, timers } = must(
-    MODULES.find((it) => it.name === focus),
-    focus,
-  );
-  return [...Object.keys(operations), ...timers.map((it) => it.name)];
+  // The walk of identity also acts on machines.
+  return (focus === "identity" ? [focus, "machines"] : [focus]).flatMap((name) => {
+    const { operations, timers } = must(
+      MODULES.find((it) => it.name === name),
+      name,
+    );
+    return [...Object.keys(operations), ...timers.map((it) => it.name)];
+  });
 }
 
 test.each([

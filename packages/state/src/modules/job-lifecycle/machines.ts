@@ -3,7 +3,8 @@ import type { Id } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { type Machine, machines, openJobCounts } from "../../records/identity.ts";
+import { type Machine, machines } from "../../records/identity.ts";
+import { openJobCounts } from "../../records/machines.ts";
 
 /** Returns the machine if the acting participant owns it and it is not retired. */
 export function requireOwnMachine(ctx: Context, id: Id<"mach">): Machine {

@@ -1,6 +1,7 @@
 import { domain } from "../../engine/module.ts";
 import { deviationsManifest } from "../../records/deviations.ts";
 import { fabricationManifest } from "../../records/fabrication.ts";
+import { machinesManifest } from "../../records/machines.ts";
 import { materialsManifest } from "../../records/materials.ts";
 import { fabricationModule } from "./fabrication/module.ts";
 import { machinesModule } from "./machines/module.ts";
@@ -12,6 +13,6 @@ export const productionDomain = domain({
   isOptional: false,
   dependsOn: ["certification", "designs", "identity", "payments", "trade"],
   modules: [machinesModule, materialsModule, fabricationModule],
-  manifests: [materialsManifest, fabricationManifest, deviationsManifest],
+  manifests: [machinesManifest, materialsManifest, fabricationManifest, deviationsManifest],
   parameters: productionParameters,
 });

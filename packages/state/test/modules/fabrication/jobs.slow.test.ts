@@ -1,8 +1,8 @@
 import { DAY, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { publicJobs } from "../../../src/records/fabrication.ts";
-import { openJobCounts } from "../../../src/records/identity.ts";
 import { licences } from "../../../src/records/licences.ts";
+import { openJobCounts } from "../../../src/records/machines.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { free, held } from "../../support/money.ts";
 import { idIn, quantity } from "../certification/world.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { CHARACTERISTICS_MAX } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { fileDigests, files } from "../../../src/records/files.ts";
-import { MACHINE_CONDITIONS_MAX, machineConditions } from "../../../src/records/identity.ts";
+import { MACHINE_CONDITIONS_MAX, machineConditions } from "../../../src/records/machines.ts";
 import { allows, canRead } from "../../../src/store/visibility.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";

@@ -1,7 +1,8 @@
 import { DAY, Duration, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
-import { type Machine, machines, openJobCounts } from "../../../src/records/identity.ts";
+import { type Machine, machines } from "../../../src/records/identity.ts";
+import { openJobCounts } from "../../../src/records/machines.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import {

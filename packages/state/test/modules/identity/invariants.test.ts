@@ -1,14 +1,7 @@
 import { HOUR, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import {
-  credentials,
-  delegations,
-  keys,
-  machineSerials,
-  machines,
-  openJobCounts,
-  sessions,
-} from "../../../src/records/identity.ts";
+import { credentials, delegations, keys, machines, sessions } from "../../../src/records/identity.ts";
+import { machineSerials, openJobCounts } from "../../../src/records/machines.ts";
 import { accountCurrencies } from "../../../src/records/payments.ts";
 import { identityViolations } from "../../invariants/identity.ts";
 import { type Account, plantAccount } from "../../support/accounts.ts";

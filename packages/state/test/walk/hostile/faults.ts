@@ -1,8 +1,10 @@
 /** Planted faults that each remove one defence against a hostile participant. Hostile walks must detect them all. */
+
 import { DAY, Duration } from "@touchmark/core";
 import type { Context, Module, Operation } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
+import { disputeExtensions } from "../../../src/modules/arbitration/records.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
@@ -52,7 +54,7 @@ function reading<K, V>(space: Keyspace<K, V>, value: NoInfer<V> | undefined): Wr
 
 /** A registrar can suspend an arbiter, and no dispute waits for one. */
 function withSuspendableArbiters(ctx: Context): Context {
-  if (ctx.via === "timer") return reading(records.disputeExtensions, Duration.of(1_000n * DAY))(ctx);
+  if (ctx.via === "timer") return reading(disputeExtensions, Duration.of(1_000n * DAY))(ctx);
   const registrar = ctx.require(records.participants, ctx.acting);
   let reads = 0;
   // The first read is for the check. Later ones are written back, so they must keep the roles.

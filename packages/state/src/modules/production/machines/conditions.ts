@@ -3,12 +3,8 @@ import { idSchema, must } from "@touchmark/core";
 import { fromNow } from "../../../engine/checks.ts";
 import { event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
-import {
-  acct,
-  conditionFields,
-  MACHINE_CONDITIONS_MAX,
-  machineConditions,
-} from "../../../records/identity.ts";
+import { acct } from "../../../records/identity.ts";
+import { conditionFields, MACHINE_CONDITIONS_MAX, machineConditions } from "../../../records/machines.ts";
 import { named } from "../../../store/visibility.ts";
 
 const conditionReported = event(

@@ -8,14 +8,8 @@ import { requireActing, requireWithin } from "../../../engine/checks.ts";
 import { event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { choice } from "../../../records/fields.ts";
-import {
-  acct,
-  MACHINE_KINDS,
-  machineSerials,
-  machines,
-  participants,
-  publicKey,
-} from "../../../records/identity.ts";
+import { acct, MACHINE_KINDS, machines, participants, publicKey } from "../../../records/identity.ts";
+import { machineSerials } from "../../../records/machines.ts";
 import { staffOf } from "../../../records/staff.ts";
 import { requireAccredited } from "../../certification/offices.ts";
 import { closeObject, openObject, requireIndependent, requireVerified } from "../../identity/guards.ts";
