@@ -39,7 +39,7 @@ import { encodePooled } from "../store/pooled-encoding.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
-import { type HookHandler } from "./hooks.ts";
+import type { HookHandler } from "./hooks.ts";
 import { type GoodsReport, unpermittedEffects } from "./limits/goods-effects.ts";
 import { chargeAcceptedWork } from "./limits/queued-work.ts";
 import { meteredChain, WorkMeter } from "./limits/work-meter.ts";

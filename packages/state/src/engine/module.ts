@@ -26,8 +26,7 @@ import {
 } from "@touchmark/core";
 import type { LedgerSecret } from "../merkle/ledger-secret.ts";
 import type { RefusalCode } from "../records/all.ts";
-import type { Manifest } from "../records/manifest.ts";
-import { type ActionFormat } from "../records/manifest.ts";
+import type { ActionFormat, Manifest } from "../records/manifest.ts";
 import type { Parameter } from "../records/parameter-definitions.ts";
 import type { ParameterName, ParameterValue } from "../records/parameters.ts";
 import type { ApprovalRequest, Outflow } from "../records/staff.ts";
@@ -35,7 +34,7 @@ import type { Keyspace, Visibility } from "../store/keyspace.ts";
 import type { Rights } from "../store/rights.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { CertificateVerifier } from "./certificates.ts";
-import { type HookHandler } from "./hooks.ts";
+import type { HookHandler } from "./hooks.ts";
 import type { GoodsReport } from "./limits/goods-effects.ts";
 import type { Refusal } from "./refusal.ts";
 import { type Named, schemaOf } from "./registry.ts";

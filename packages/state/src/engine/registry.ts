@@ -23,9 +23,16 @@ import { countSchema } from "../records/fields.ts";
 import { assertUnique } from "../records/manifest.ts";
 import { type Keyspace, keyspace } from "../store/keyspace.ts";
 import type { Rights } from "../store/rights.ts";
-import { type HookHandler } from "./hooks.ts";
-import type { Domain, EventDefinition, Module, Operation, TimerDefinition, Via } from "./module.ts";
-import { type ActionHandler } from "./module.ts";
+import type { HookHandler } from "./hooks.ts";
+import type {
+  ActionHandler,
+  Domain,
+  EventDefinition,
+  Module,
+  Operation,
+  TimerDefinition,
+  Via,
+} from "./module.ts";
 import { LATER_VERSIONS, type VersionStart } from "./version-numbers.ts";
 
 /** A decoded operation, timer or event: its name in `kind`, plus its fields. */

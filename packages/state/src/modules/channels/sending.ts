@@ -3,7 +3,7 @@ import { equalBytes, type Id, Nanos, type TupleOf } from "@touchmark/core";
 import { fromNow, requireWithin } from "../../engine/checks.ts";
 import { type Context, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { type ChannelLink } from "../../records/channel-link.ts";
+import type { ChannelLink } from "../../records/channel-link.ts";
 import {
   channelInflows,
   channelOutboxes,

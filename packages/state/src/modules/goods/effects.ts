@@ -5,7 +5,7 @@
 
 import { bytesToKey, type Id } from "@touchmark/core";
 import { includesId, isSameId } from "../../engine/checks.ts";
-import { type GoodsEffect, type GoodsReport } from "../../engine/limits/goods-effects.ts";
+import type { GoodsEffect, GoodsReport } from "../../engine/limits/goods-effects.ts";
 import type { Context } from "../../engine/module.ts";
 import type { GoodsEffectName } from "../../records/identity.ts";
 import { batches, foundStock, type Lot, lotProducers, lots } from "../../records/materials.ts";

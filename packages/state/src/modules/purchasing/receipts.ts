@@ -33,7 +33,7 @@ import {
 } from "../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { IMPORT_EVENTS, importLot } from "../production/fabrication/batches.ts";
-import { type Reversal } from "../production/fabrication/reversal.ts";
+import type { Reversal } from "../production/fabrication/reversal.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted as unitAccepted } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";

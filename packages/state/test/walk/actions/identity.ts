@@ -4,7 +4,7 @@ import { firstKeyBinding, recoveryKeyBinding } from "../../../src/modules/identi
 import type { identityModule } from "../../../src/modules/identity/module.ts";
 import { consentDigest } from "../../../src/modules/identity/participants.ts";
 import type { messagesModule } from "../../../src/modules/messages/module.ts";
-import { type machinesModule } from "../../../src/modules/production/machines/module.ts";
+import type { machinesModule } from "../../../src/modules/production/machines/module.ts";
 import {
   accountUsage,
   credentials,
