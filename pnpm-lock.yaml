@@ -305,6 +305,12 @@ importers:
         specifier: 3.21.7
         version: 3.21.7
 
+  packages/engine:
+    dependencies:
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+
   packages/gateway:
     dependencies:
       '@touchmark/client':
@@ -613,6 +619,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/engine':
+        specifier: workspace:*
+        version: link:../engine
     devDependencies:
       fast-check:
         specifier: 4.10.2

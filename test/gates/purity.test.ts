@@ -34,7 +34,7 @@ describe("purity check", () => {
     ['(() => 1).constructor("return 1")();', "constructor"],
     ['(() => 1)["constructor"]("return 1")();', "constructor"],
   ])("reports %s", (text, message) => {
-    for (const name of ["core", "consensus", "state"]) {
+    for (const name of ["core", "consensus", "engine", "state"]) {
       expect(find(`packages/${name}/src/a.ts`, `${text}\n`)).toEqual([expect.stringContaining(message)]);
     }
   });

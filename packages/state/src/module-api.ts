@@ -27,31 +27,55 @@ export {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-export { isSameId, requireActing, requireWithin } from "./engine/checks.ts";
-export { type CustomModule, customModule } from "./engine/custom-module.ts";
-export { type Context, event, operation, timer } from "./engine/module.ts";
-export { check, refuse } from "./engine/refusal.ts";
-export { split } from "./engine/split.ts";
-export { postponeUntil } from "./engine/timers/outages.ts";
 export {
+  acct,
+  addAmounts,
   addDependent,
+  balanceOf,
+  type Context,
+  type CustomModule,
+  check,
+  choice,
   closeObject,
+  codesOf,
+  currencies,
+  currencyCode,
+  customModule,
+  DEBIT_CODES,
+  either,
+  entity,
+  event,
+  isAmong,
+  isSameId,
+  keyParties,
+  keyspace,
+  type Manifest,
+  MONEY_EVENTS,
+  machines,
+  multiplyAmount,
+  named,
   openObject,
+  operation,
+  participants,
+  pay,
+  payFromEscrow,
+  postponeUntil,
+  readersOf,
+  recordParties,
+  refundEscrow,
+  refuse,
   removeDependent,
+  requireActing,
   requireIndependent,
   requireRole,
   requireVerified,
-} from "./modules/identity/guards.ts";
-export { MONEY_EVENTS, pay, payFromEscrow, refundEscrow, takeEscrow } from "./modules/payments/escrow.ts";
-export { addAmounts, balanceOf, DEBIT_CODES, multiplyAmount } from "./modules/payments/money.ts";
-export { codesOf } from "./records/custom.ts";
+  requireWithin,
+  split,
+  takeEscrow,
+  timer,
+} from "@touchmark/engine";
+export type { ManufacturingNames } from "./manifests.ts";
 export { designVersions } from "./records/designs.ts";
-export { choice, currencyCode } from "./records/fields.ts";
-export { acct, machines, participants } from "./records/identity.ts";
-export { entity, type Manifest } from "./records/manifest.ts";
 export { lots } from "./records/materials.ts";
 export { orders } from "./records/orders.ts";
-export { currencies } from "./records/payments.ts";
 export { units } from "./records/units.ts";
-export { keyspace } from "./store/keyspace.ts";
-export { either, isAmong, keyParties, named, readersOf, recordParties } from "./store/visibility.ts";

@@ -3,7 +3,7 @@ import { assert, type Schema, type Shape } from "@touchmark/core";
 import { proofResponse } from "@touchmark/light";
 import {
   balances,
-  ENTITIES,
+  catalog,
   type Entity,
   hasColumns,
   isCustomNumber,
@@ -201,7 +201,7 @@ function operationOf(route: Route, names: ShapeNames): JsonSchema {
 export function openApi(table: readonly Route[], disabled: readonly string[] = []): JsonSchema {
   const routes = table.filter(({ domain = "" }) => !disabled.includes(domain));
   const omitted = namesOnlyIn(disabled, "keyspace");
-  const entities = ENTITIES.filter((it) => !omitted.includes(it.name));
+  const entities = catalog.entities.filter((it) => !omitted.includes(it.name));
   const names = componentNames(routes, entities);
   const byPath = Map.groupBy(routes, ({ path }) => path);
   const paths = [...byPath].map(([path, all]) => {

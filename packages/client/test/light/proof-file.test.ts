@@ -3,7 +3,7 @@ import { Epoch, Height, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import type { LightSource } from "@touchmark/light";
 import { newLedgerSecret } from "@touchmark/light";
-import { currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
+import { catalog, currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { fetchProof, verifyProofFile } from "../../src/light/proof-file.ts";
 import { describeEntry, parseEntryKey } from "../../src/text/state-entries.ts";
@@ -31,6 +31,7 @@ const CHANGES = [
 function source(by = FOURTH, signerIndexes?: readonly number[]): LightSource {
   const entries = [{ key: KEY, value: utf8ToBytes("money") }, headEntry(120, Date.UTC(2027, 0, 31))];
   const { commitment, head, store } = StateStore.create(
+    catalog,
     { ...CRYPTO, secret: newLedgerSecret() },
     new MemoryStore(),
     entries,

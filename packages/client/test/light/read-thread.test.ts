@@ -3,7 +3,7 @@ import { Epoch, encode, Height, Nanos, toId, utf8ToBytes } from "@touchmark/core
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import type { LightSource } from "@touchmark/light";
 import { newLedgerSecret } from "@touchmark/light";
-import { MemoryStore, StateStore, storeKey, type UnitDetails, unitDetails } from "@touchmark/state";
+import { catalog, MemoryStore, StateStore, storeKey, type UnitDetails, unitDetails } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { readThread, type ThreadSource } from "../../src/light/digital-thread.ts";
 import { LightClient } from "../../src/light/light-client.ts";
@@ -52,7 +52,7 @@ function nodeWith(
   const key = storeKey(unitDetails, unit);
   const value = encode(unitDetails.value, entryOf(actual));
   const store = new MemoryStore();
-  const { commitment, head } = StateStore.create({ ...CRYPTO, secret: newLedgerSecret() }, store, [
+  const { commitment, head } = StateStore.create(catalog, { ...CRYPTO, secret: newLedgerSecret() }, store, [
     { key, value },
     headEntry(12),
   ]);

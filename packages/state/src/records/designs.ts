@@ -27,18 +27,26 @@ import {
 } from "@touchmark/core";
 import {
   type Audience,
+  acct,
+  BPS,
+  choice,
+  countSchema,
+  currencyCode,
   type Entry,
+  entity,
+  hasRole,
+  isAmong,
   type Keyspace,
+  keyParties,
   keyspace,
+  type Manifest,
   type Member,
+  measureSchema,
   type Parties,
+  participants,
   type StateView,
-} from "../store/keyspace.ts";
-import { isAmong, keyParties } from "../store/visibility.ts";
+} from "@touchmark/engine";
 import { className, unitName } from "./certification.ts";
-import { BPS, choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
-import { acct, hasRole, participants } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 import { PART_NAME_BYTES_MAX, priceSchema, recordedPartName } from "./materials.ts";
 
 export const designId = idSchema("dsgn");

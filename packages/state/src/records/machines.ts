@@ -1,10 +1,6 @@
 /** What production records about a machine. The machine itself, with its key, is an identity record. */
 import { idSchema, integer, list, Nanos, text, tuple } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { isAmong, keyParties } from "../store/visibility.ts";
-import { choice } from "./fields.ts";
-import { acct, machines } from "./identity.ts";
-import type { Manifest } from "./manifest.ts";
+import { acct, choice, isAmong, keyParties, keyspace, type Manifest, machines } from "@touchmark/engine";
 
 const machineId = idSchema("mach");
 

@@ -1,6 +1,6 @@
 /**
  * Service plans, usage and service records. See docs/spec/modules/meters.md. A part stores only the difference
- * between its totals and its assembly's, so a reading is one write for an assembly of any size (ADR 51).
+ * between its totals and its assembly's, so a reading is one write for an assembly of any size.
  */
 import {
   Duration,
@@ -18,13 +18,21 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, type StateView } from "../store/keyspace.ts";
-import { isAmong, recordParties } from "../store/visibility.ts";
+import {
+  acct,
+  choice,
+  countSchema,
+  entity,
+  isAmong,
+  keyspace,
+  type Manifest,
+  measureSchema,
+  publicKey,
+  recordParties,
+  type StateView,
+} from "@touchmark/engine";
 import { certificateId, standardId } from "./certification.ts";
 import { versionId } from "./designs.ts";
-import { choice, countSchema, measureSchema } from "./fields.ts";
-import { acct, publicKey } from "./identity.ts";
-import { entity, type Manifest } from "./manifest.ts";
 import {
   isUnitParty,
   passportReaders,

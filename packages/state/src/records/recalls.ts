@@ -16,14 +16,27 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { type Entry, keyspace, type Parties, SINGLETON_SCHEMA } from "../store/keyspace.ts";
-import { canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";
+import {
+  type ActionOf,
+  acct,
+  actionFormat,
+  canRead,
+  choice,
+  countSchema,
+  currencyCode,
+  type Entry,
+  entity,
+  isAmong,
+  keyParties,
+  keyspace,
+  type Manifest,
+  type Parties,
+  recordParties,
+  SINGLETON_SCHEMA,
+  URGENT_RULE,
+} from "@touchmark/engine";
 import { versionId } from "./designs.ts";
 import { jobId, jobs } from "./fabrication.ts";
-import { choice, countSchema, currencyCode } from "./fields.ts";
-import { URGENT_RULE } from "./governance.ts";
-import { acct } from "./identity.ts";
-import { type ActionOf, actionFormat, entity, type Manifest } from "./manifest.ts";
 import { lotId, portionFields } from "./materials.ts";
 import { partChangesField, unitId, units } from "./units.ts";
 
@@ -386,6 +399,16 @@ export const blockWarnings = keyspace(
   "blinded",
 );
 
+/** QU-2: the lots that an open failure has reached through a recycled product. */
+export const recycledFailures = keyspace(
+  "recycledFailures",
+  854,
+  tuple({ recall: recallId, lot: idSchema("lot") }),
+  boolean,
+  "operator",
+  "blinded",
+);
+
 /** A spreading recall's waiting tasks, those of them that its issuer pays for, and the steps charged to the issuer. */
 const progress = tuple({
   tasks: countSchema,
@@ -535,7 +558,7 @@ export const withdrawAllRecallsAction = actionFormat({
   target: (it) => it.participant,
 });
 
-declare module "./governance.ts" {
+declare module "@touchmark/engine" {
   interface Actions {
     readonly recalls: ActionOf<typeof withdrawRecallAction | typeof withdrawAllRecallsAction>;
   }
@@ -566,6 +589,7 @@ export const recallsManifest = {
     spreadTasks,
     spreadProgress,
     blockWarnings,
+    recycledFailures,
     pendingCopies,
     waitingCopies,
     waitingCopyCounts,

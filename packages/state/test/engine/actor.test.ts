@@ -1,7 +1,4 @@
 import { addNanos, Duration, type Id, must, type Nanos, SECOND, toId, valueAt } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
-import { registry } from "../../src/modules/all.ts";
 import {
   delegations,
   keys,
@@ -9,8 +6,11 @@ import {
   type Participant,
   participants,
   type Scope,
+  SUPPORTED_VERSION,
   sessions,
-} from "../../src/records/identity.ts";
+} from "@touchmark/engine";
+import { expect, test } from "vitest";
+import { registry } from "../../src/modules/all.ts";
 import { isDelegable } from "../support/delegable.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, free, fundedLedger } from "../support/money.ts";

@@ -12,20 +12,19 @@ import {
   u64ToBytes,
   utf8ToBytes,
 } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { blocks, RING_BLOCKS } from "../../src/engine/limits/block-ring.ts";
-import { receiptsRoot } from "../../src/engine/receipt-digest.ts";
-import { withdrawn } from "../../src/engine/versions.ts";
 import {
+  blocks,
   isParameterValue,
-  PARAMETER_NAMES,
-  PARAMETERS,
-  parameterOf,
   parameters,
+  readAll,
+  receiptsRoot,
+  SINGLETON_KEY,
   TIMESTAMP_TTL,
-} from "../../src/records/parameters.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
-import { readAll } from "../../src/store/store.ts";
+  withdrawn,
+} from "@touchmark/engine";
+import { RING_BLOCKS } from "@touchmark/engine/internal";
+import { expect, test } from "vitest";
+import { PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";

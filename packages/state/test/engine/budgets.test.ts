@@ -1,11 +1,16 @@
 import { DAY, HOUR, MILLISECOND, MINUTE, must, toId, valueAt } from "@touchmark/core";
+import {
+  accountUsage,
+  budgetUsage,
+  numberOfKey,
+  parameters,
+  raisedLimits,
+  SUPPORTED_VERSION,
+  stateUsage,
+} from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { budgetUsage, raisedLimits, stateUsage } from "../../src/engine/limits/budgets.ts";
-import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { type Op, registry } from "../../src/modules/all.ts";
-import { accountUsage } from "../../src/records/identity.ts";
-import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
-import { numberOfKey } from "../../src/store/keyspace.ts";
+import { PARAMETERS } from "../../src/records/all.ts";
 import { enact } from "../modules/governance/support.ts";
 import {
   code,

@@ -1,20 +1,28 @@
 import { concatBytes, type Digest, must, portableHasher, u64ToBytes, ZERO_DIGEST } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { expect, test } from "vitest";
-import { headerDigest, ledgerHead, rangeOfHead, txidsDigest } from "../../src/engine/ledger-header.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import { receiptDigest, summarise } from "../../src/engine/receipt-digest.ts";
-import { toLedgerSecret, ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
-import { listRoot, listSiblings, sliceRoot } from "../../src/merkle/list-tree.ts";
 import {
   type AppendedLeaf,
   appendLeaf,
   EMPTY_RANGE,
+  headerDigest,
   isInRange,
+  ledgerHead,
+  listRoot,
+  listSiblings,
   mountainPath,
-} from "../../src/merkle/mountain-range.ts";
-import { registry } from "../../src/modules/all.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
+  type Receipt,
+  rangeOfHead,
+  receiptDigest,
+  SINGLETON_KEY,
+  sliceRoot,
+  summarise,
+  toLedgerSecret,
+  txidsDigest,
+  ZERO_SECRET,
+} from "@touchmark/engine";
+import { expect, test } from "vitest";
+import { manufacturingLedger } from "../../src/modules/all.ts";
+import { catalog } from "../../src/records/all.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 
 const hasher = nativeHasher;
@@ -105,7 +113,7 @@ test("L-33 the digests of a receipt's events and refusal details depend on the l
   const { paid, refused } = paidLedger();
   const chain = { chainId: "story-0011223344556677", hasher: portableHasher };
   const digestWith = (secret: typeof ZERO_SECRET, receipt: Receipt) =>
-    receiptDigest(chain, summarise({ ...chain, secret }, registry, receipt));
+    receiptDigest(chain, catalog, summarise({ ...chain, secret }, manufacturingLedger, receipt));
   for (const receipt of [paid, refused])
     expect(digestWith(toLedgerSecret(leafOf(1)), receipt)).not.toEqual(digestWith(ZERO_SECRET, receipt));
 });

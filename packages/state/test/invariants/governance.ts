@@ -1,23 +1,19 @@
 /** Governance invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
-import { includesId } from "../../src/engine/checks.ts";
 import {
-  JOINER_SLOTS,
-  joinersOf,
-  maxChangesPerEpoch,
-  nextValidatorSet,
-  readMembers,
-  readValidatorSet,
-} from "../../src/engine/validators.ts";
-import { VALIDATORS_MAX } from "../../src/records/engine.ts";
-import {
+  includesId,
   isVetoed,
+  keys,
   memberVotes,
   openProposalKey,
   openProposals,
+  participants,
   proposals,
-} from "../../src/records/governance.ts";
-import { keys, participants } from "../../src/records/identity.ts";
+  readMembers,
+  readValidatorSet,
+  VALIDATORS_MAX,
+} from "@touchmark/engine";
+import { JOINER_SLOTS, joinersOf, maxChangesPerEpoch, nextValidatorSet } from "@touchmark/engine/internal";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 type Violation = string;

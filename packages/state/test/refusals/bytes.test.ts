@@ -10,17 +10,19 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { expect, test } from "vitest";
-import { type GenesisBody, type GenesisCode, genesisSchema } from "../../src/engine/genesis.ts";
 import {
   decodeTransaction,
   envelopeSchema,
+  type GenesisBody,
+  type GenesisCode,
+  genesisSchema,
+  initialStateOf,
   signTransaction,
   TRANSACTION_BYTES_MAX,
   type TransactionCode,
-} from "../../src/engine/transaction.ts";
-import { registry } from "../../src/modules/all.ts";
-import { initialStateOf } from "../../src/modules/initial-state.ts";
+} from "@touchmark/engine";
+import { expect, test } from "vitest";
+import { manufacturingLedger, registry } from "../../src/modules/all.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
 import { keyOf, signerOf } from "../support/parties.ts";
@@ -113,6 +115,6 @@ const GENESES: Readonly<Record<GenesisCode, () => Uint8Array>> = {
 };
 
 test.each(entriesOf(GENESES))("L-20 an invalid genesis is rejected with $code", ({ code, bytes }) => {
-  expect(codeOf(initialStateOf(ports, genesisBytesOf()))).toBe("ok");
-  expect(codeOf(initialStateOf(ports, bytes()))).toBe(code);
+  expect(codeOf(initialStateOf(manufacturingLedger, ports, genesisBytesOf()))).toBe("ok");
+  expect(codeOf(initialStateOf(manufacturingLedger, ports, bytes()))).toBe(code);
 });

@@ -1,7 +1,6 @@
 import { DAY, type Id, toId } from "@touchmark/core";
-import { SERVERS_MAX, servers } from "../../src/records/identity.ts";
+import { SERVERS_MAX, SINGLETON_KEY, servers } from "@touchmark/engine";
 import { openJobCounts } from "../../src/records/machines.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { CertificationWorld, YEAR } from "../modules/certification/world.ts";
 import {
   code,

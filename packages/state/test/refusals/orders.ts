@@ -1,9 +1,9 @@
 import { DAY, Duration, type Id, must, Nanos, toId } from "@touchmark/core";
+import { currencies, type ParameterName, parameters } from "@touchmark/engine";
 import { expect } from "vitest";
 import type { Op } from "../../src/modules/all.ts";
+import { parameterOf } from "../../src/records/all.ts";
 import type { Ruling } from "../../src/records/orders.ts";
-import { type ParameterName, parameterOf, parameters } from "../../src/records/parameters.ts";
-import { currencies } from "../../src/records/payments.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";

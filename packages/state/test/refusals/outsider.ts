@@ -1,11 +1,17 @@
 /** L-95: repeats an operation as a verified business that knows its ids, but is a party to nothing. */
 import { bytesToKey, Duration, encode, must, toId } from "@touchmark/core";
-import { previewOperations } from "../../src/engine/preview.ts";
-import { KEYSPACE_DEFINITIONS } from "../../src/index.ts";
-import { keys, participants } from "../../src/records/identity.ts";
-import { keyOf as decodeKey, decodeStored, numberOfKey, storeKey } from "../../src/store/keyspace.ts";
-import { viewOf } from "../../src/store/store.ts";
-import { allows } from "../../src/store/visibility.ts";
+import {
+  allows,
+  keyOf as decodeKey,
+  decodeStored,
+  keys,
+  numberOfKey,
+  participants,
+  previewOperations,
+  storeKey,
+  viewOf,
+} from "@touchmark/engine";
+import { manufacturingLedger } from "../../src/modules/all.ts";
 import type { Ledger, Sent } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 
@@ -20,9 +26,9 @@ const roles = (["designer", "maker", "supplier", "financier"] as const).map((rol
 /** Many operations update these for other participants. L-94 covers them. */
 const COUNTERS = ["balances", "accountCurrencies", "accountUsage"];
 const PRIVATE = new Map(
-  KEYSPACE_DEFINITIONS.filter((it) => typeof it.visibility !== "string" && !COUNTERS.includes(it.name)).map(
-    (it) => [it.number, it],
-  ),
+  manufacturingLedger.keyspaces
+    .filter((it) => typeof it.visibility !== "string" && !COUNTERS.includes(it.name))
+    .map((it) => [it.number, it]),
 );
 
 /** The result, with its details, if the handler has read a record that is hidden from the outsider. */
@@ -52,7 +58,15 @@ export function outsiderResult(
   };
   const result = previewOperations(
     { get },
-    { registry, chain, sender, for: undefined, ops, now, validFor: Duration.of(0n) },
+    {
+      ledger: { ...manufacturingLedger, registry },
+      chain,
+      sender,
+      for: undefined,
+      ops,
+      now,
+      validFor: Duration.of(0n),
+    },
   );
   if (!hasReadHidden || result.kind === "unknown") return undefined;
   return result.kind === "ok"

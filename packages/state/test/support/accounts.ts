@@ -3,12 +3,12 @@ import { type Id, must } from "@touchmark/core";
 import {
   type AccountUsage,
   accountUsage,
+  countBalances,
   type Participant,
   participants,
+  type StateView,
   usageOf,
-} from "../../src/records/identity.ts";
-import { countBalances } from "../../src/records/payments.ts";
-import type { StateView } from "../../src/store/keyspace.ts";
+} from "@touchmark/engine";
 import type { Ledger } from "./ledger.ts";
 
 export type Account = Participant & AccountUsage & { readonly balances: number };

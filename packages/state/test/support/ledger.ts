@@ -16,21 +16,31 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { type AppliedBlock, type BlockInput, Engine, type EngineOptions } from "../../src/engine/engine.ts";
-import type { GenesisBody, InitialState } from "../../src/engine/genesis.ts";
-import { raisedLimits } from "../../src/engine/limits/budgets.ts";
-import type { Chain } from "../../src/engine/module.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
-import { recentList as recentListSchema } from "../../src/engine/recent-transactions.ts";
-import type { Named, Registry } from "../../src/engine/registry.ts";
-import type { Transaction } from "../../src/engine/transaction.ts";
-import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
-import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
-import { initialStateOf } from "../../src/modules/initial-state.ts";
-import { keys, participants } from "../../src/records/identity.ts";
-import type { LimitName } from "../../src/records/parameter-definitions.ts";
-import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
-import { viewOf, type Write } from "../../src/store/store.ts";
+import {
+  type AppliedBlock,
+  type BlockInput,
+  type Chain,
+  Engine,
+  type EngineOptions,
+  type GenesisBody,
+  type InitialState,
+  initialStateOf,
+  type Keyspace,
+  keys,
+  type LedgerSecret,
+  type LimitName,
+  type Named,
+  participants,
+  type Receipt,
+  type Registry,
+  raisedLimits,
+  storeKey,
+  type Transaction,
+  viewOf,
+  type Write,
+} from "@touchmark/engine";
+import { recentList as recentListSchema } from "@touchmark/engine/internal";
+import { registry as ledgerRegistry, manufacturingLedger, type Op } from "../../src/modules/all.ts";
 import { referenceCertificates } from "./certificates.ts";
 import { DecodedStore } from "./decoded-store.ts";
 import { genesisBytesOf, genesisName, LATER_SECRETS, SECRET } from "./genesis.ts";
@@ -83,7 +93,8 @@ const initialStates = new Map<string, InitialState>();
 /** Cached, because building a genesis takes forty signatures. */
 export function cachedInitialState(genesis: Partial<GenesisBody>): InitialState {
   const name = genesisName(genesis);
-  const state = initialStates.get(name) ?? initialStateOf(PORTS, genesisBytesOf(genesis));
+  const state =
+    initialStates.get(name) ?? initialStateOf(manufacturingLedger, PORTS, genesisBytesOf(genesis));
   if (isRejection(state)) throw new Error(`genesis: ${state}`);
   initialStates.set(name, state);
   return state;
@@ -183,7 +194,7 @@ export class Ledger {
     const preverify = (items: readonly SignedItem[]): unknown => this.preverified.push(...items);
     const preverification = this.preverifies ? { preverify } : {};
     return this.createEngine({
-      registry,
+      ledger: { ...manufacturingLedger, registry },
       chain,
       reader: store,
       commitment,

@@ -15,13 +15,18 @@ import {
   type TupleOf,
   type ValueOf,
 } from "@touchmark/core";
-import { includesId, requireActing } from "../../engine/checks.ts";
-import { type Context, event, type TimerDefinition } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { acct } from "../../records/identity.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { named } from "../../store/visibility.ts";
-import { dismissalOf } from "../identity/arbiters.ts";
+import {
+  acct,
+  type Context,
+  check,
+  dismissalOf,
+  event,
+  includesId,
+  named,
+  requireActing,
+  type StateView,
+  type TimerDefinition,
+} from "@touchmark/engine";
 import { type DrawTerms, eligibleArbiters, type Selection, selectionOf, shareDocuments } from "./draws.ts";
 import { arbiterDraws, disputeCase, disputeExtensions } from "./records.ts";
 

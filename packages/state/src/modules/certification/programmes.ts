@@ -6,10 +6,24 @@
  */
 
 import { addNanos, digestSchema, equalBytes, type Id, Nanos, optional, Quantity } from "@touchmark/core";
-import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/all.ts";
+import {
+  acct,
+  type Context,
+  check,
+  closeObject,
+  event,
+  fromNow,
+  isSameId,
+  openObject,
+  operation,
+  type RefusalCode,
+  readersOf,
+  refuse,
+  requireActing,
+  requireIndependent,
+  requireVerified,
+  timer,
+} from "@touchmark/engine";
 import {
   accreditationHolders,
   auditId,
@@ -25,9 +39,6 @@ import {
   usedCapacity,
   verdict,
 } from "../../records/certification.ts";
-import { acct } from "../../records/identity.ts";
-import { readersOf } from "../../store/visibility.ts";
-import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
 import { requireAppointed } from "./assessors.ts";
 import { requireOverseer } from "./guards.ts";
 import { requireAccredited } from "./offices.ts";

@@ -1,9 +1,20 @@
 /** H-7: starts a transfer to the other chain. */
 import { equalBytes, type Id, Nanos, type TupleOf } from "@touchmark/core";
-import { fromNow, requireWithin } from "../../engine/checks.ts";
-import { type Context, event } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import type { ChannelLink } from "../../records/channel-link.ts";
+import {
+  acct,
+  addDependent,
+  balanceOf,
+  type ChannelLink,
+  type Context,
+  changeSupply,
+  check,
+  debit,
+  event,
+  fromNow,
+  moneyFields,
+  refuse,
+  requireWithin,
+} from "@touchmark/engine";
 import {
   channelInflows,
   channelOutboxes,
@@ -14,9 +25,6 @@ import {
   type transferFields,
   transferKeyFields,
 } from "../../records/channels.ts";
-import { acct } from "../../records/identity.ts";
-import { addDependent } from "../identity/guards.ts";
-import { balanceOf, changeSupply, debit, moneyFields } from "../payments/money.ts";
 import { requireLink, type Side } from "./guards.ts";
 import { changePool } from "./pool.ts";
 

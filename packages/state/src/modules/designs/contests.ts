@@ -14,14 +14,41 @@
  * contests on purpose, get their money back from the owner, and so raise the bond for real challengers.
  *
  * An undecided contest returns the bond. It doubles the next bond of the same contester only: the owner's
- * friends must not be able to raise everyone's bond without losing their own (ADR 38).
+ * friends must not be able to raise everyone's bond without losing their own.
  */
 
 import { Amount, boolean, type Digest, digestSchema, type Id, Nanos } from "@touchmark/core";
-import { fromNow, requireActing, withoutId } from "../../engine/checks.ts";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
-import { postponeUntil } from "../../engine/timers/outages.ts";
+import {
+  acct,
+  addAmounts,
+  addDependent,
+  BPS,
+  type Context,
+  check,
+  closeObject,
+  currencyCode,
+  ESSENTIAL_OBJECTS,
+  either,
+  event,
+  fromNow,
+  fundAccount,
+  HOLDING_CODES,
+  holds,
+  named,
+  openObject,
+  operation,
+  postHold,
+  postponeUntil,
+  refuse,
+  releaseHold,
+  removeDependent,
+  requireActing,
+  requireImpartial,
+  requireVerified,
+  takeHold,
+  timer,
+  withoutId,
+} from "@touchmark/engine";
 import {
   type Contest,
   contests,
@@ -33,10 +60,6 @@ import {
   versionParties,
   withheldRoyalties,
 } from "../../records/designs.ts";
-import { BPS, currencyCode } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
-import { holds } from "../../records/payments.ts";
-import { either, named } from "../../store/visibility.ts";
 import {
   type Dispute,
   deadlineExtended,
@@ -56,23 +79,6 @@ import {
   requireAnyArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
-import {
-  addDependent,
-  closeObject,
-  ESSENTIAL_OBJECTS,
-  openObject,
-  removeDependent,
-  requireImpartial,
-  requireVerified,
-} from "../identity/guards.ts";
-import {
-  addAmounts,
-  fundAccount,
-  HOLDING_CODES,
-  postHold,
-  releaseHold,
-  takeHold,
-} from "../payments/money.ts";
 import { payAuthors, royaltiesPaid } from "./royalty-split.ts";
 import { adjustAvailableVersions, requireNotPart } from "./versions.ts";
 

@@ -1,13 +1,16 @@
 /** F-12: the ledger cannot see an upload, so the validators report the customers' files that they never received. */
 import { DAY, list, type Nanos } from "@touchmark/core";
-import { includesId } from "../../engine/checks.ts";
-import { operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { readValidatorSet } from "../../engine/validators.ts";
+import {
+  check,
+  includesId,
+  operation,
+  parameters,
+  participants,
+  readValidatorSet,
+  type StateView,
+} from "@touchmark/engine";
 import { type FileRecord, fileId, files, missingReports } from "../../records/files.ts";
-import { participants } from "../../records/identity.ts";
-import { PARAMETERS, parameters } from "../../records/parameters.ts";
-import type { StateView } from "../../store/keyspace.ts";
+import { filesParameters } from "./parameters.ts";
 import { removed, removeUnusedFile } from "./storage.ts";
 
 export const REPORTED_FILES_MAX = 32;
@@ -16,7 +19,7 @@ const REPORTING_PERIOD = 7n * DAY;
 
 /** Uploads close one whole term before the reports start, so that no report can precede an upload. */
 export function uploadStage(state: StateView, file: FileRecord, now: Nanos): "open" | "closed" | "overdue" {
-  const { number, defaultValue } = PARAMETERS.uploadTerm;
+  const { number, defaultValue } = filesParameters.uploadTerm;
   const term = BigInt(state.get(parameters, number)?.value ?? defaultValue);
   const age = now - file.registeredAt;
   if (file.status !== "LIVE" || age <= term || age > 2n * term + REPORTING_PERIOD) return "open";

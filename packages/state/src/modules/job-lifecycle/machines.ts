@@ -1,9 +1,6 @@
 /** Checks and updates on machines. */
 import type { Id } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { type Machine, machines } from "../../records/identity.ts";
+import { type Context, check, type Machine, machines, requireActing } from "@touchmark/engine";
 import { openJobCounts } from "../../records/machines.ts";
 
 /** Returns the machine if the acting participant owns it and it is not retired. */

@@ -1,4 +1,4 @@
-import { domain } from "../../engine/module.ts";
+import { domain } from "@touchmark/engine";
 import { ordersManifest } from "../../records/orders.ts";
 import { reputationManifest } from "../../records/reputation.ts";
 import { arbitrationParameters } from "../arbitration/parameters.ts";
@@ -6,15 +6,16 @@ import { arbitrationManifest } from "../arbitration/records.ts";
 import { reputationParameters } from "../reputation/parameters.ts";
 import { arbitrationModule } from "./arbitration/module.ts";
 import { ordersModule } from "./orders/module.ts";
-import { tradeParameters } from "./parameters.ts";
+import { tradeConstraints, tradeParameters } from "./parameters.ts";
 import { rfqsManifest } from "./rfq-records.ts";
 import { rfqsModule } from "./rfqs/module.ts";
 
 export const tradeDomain = domain({
   name: "trade",
   isOptional: false,
-  dependsOn: ["certification", "designs", "files", "identity", "payments"],
+  dependsOn: ["certification", "designs", "files"],
   modules: [ordersModule, rfqsModule, arbitrationModule],
   manifests: [arbitrationManifest, ordersManifest, rfqsManifest, reputationManifest],
   parameters: { ...arbitrationParameters, ...tradeParameters, ...reputationParameters },
+  constraints: tradeConstraints,
 });

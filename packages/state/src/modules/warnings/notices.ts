@@ -1,11 +1,15 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
 
 import { assert, DAY, equalBytes, HOUR, type Id, must } from "@touchmark/core";
-import { isSameId, withoutId } from "../../engine/checks.ts";
-import { budgetLevel } from "../../engine/limits/budgets.ts";
-import { companyBudgetOf } from "../../engine/limits/queued-work.ts";
-import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import {
+  budgetLevel,
+  type Context,
+  check,
+  companyBudgetOf,
+  fundAccount,
+  isSameId,
+  withoutId,
+} from "@touchmark/engine";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { batchDetails, batches, lots, WARNED_LOTS_MAX, warnedLots } from "../../records/materials.ts";
@@ -26,9 +30,8 @@ import {
   type SpreadTask,
   subjectsOfSource,
 } from "../../records/recalls.ts";
-import { fundAccount } from "../payments/money.ts";
 import { recallOpened, recallWithdrawn } from "./events.ts";
-import { reachOfFailure } from "./inspection-reach.ts";
+import { passRecycling, reachOfFailure } from "./inspection-reach.ts";
 import { currentLink, isClosedTo } from "./links.ts";
 import { advanceCopy, passRecall, updatePending } from "./mark-copies.ts";
 import { isAtMarkLimit, isWaiting, releaseMark, reserveMark } from "./mark-limit.ts";
@@ -261,8 +264,10 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   // PC-9: none of the earlier lots of returned pieces gets this mark, or the warning that replaces a block.
   if (isOpen && (isNew || cause === "block") && link.kind === "mayContainNow" && to.kind === "lot")
     showLotOnLabels(ctx, to.id, must(link.author, "the author of a correction"));
+  const isNewlyRecycled = cause === "failure" && passRecycling(ctx, recall, from, to);
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
-  if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
+  const isIncomplete = isNewlyRecycled || to.kind === "unit";
+  if (isNew || (isIncomplete && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
 }
 
 /** RC-30: the jobs can have several products, and the issuer may write only on the pages of its own. */

@@ -1,10 +1,15 @@
 import { DAY, Duration, HOUR, must, toId } from "@touchmark/core";
+import {
+  CHANNEL_ACCOUNTS_MAX,
+  type ChannelRegistration,
+  chainSpace,
+  channelIdOf,
+  type GenesisBody,
+  type GenesisChannel,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { channelIdOf, type GenesisChannel } from "../../../src/engine/channel-genesis.ts";
-import { chainSpace, type GenesisBody } from "../../../src/engine/genesis.ts";
-import { CHANNEL_ACCOUNTS_MAX, type ChannelRegistration } from "../../../src/records/channel-link.ts";
 import { channels } from "../../../src/records/channels.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { accountOf } from "../../support/accounts.ts";
 import { channelGenesisOf, mainAccountOf } from "../../support/channel-genesis.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";

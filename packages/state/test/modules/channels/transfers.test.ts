@@ -1,6 +1,6 @@
 import { DAY, HOUR, Nanos, SECOND } from "@touchmark/core";
+import { channelIdOf } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { channelIdOf } from "../../../src/engine/channel-genesis.ts";
 import { channelPools, receivedTransfers, sentTransfers } from "../../../src/records/channels.ts";
 import { session } from "../../refusals/cases.ts";
 import { accountOf } from "../../support/accounts.ts";

@@ -1,10 +1,15 @@
+import {
+  createRegistry,
+  DOMAIN_PRESETS,
+  type Domain,
+  enabledDomains,
+  findDomainDefect,
+  operation,
+  SINGLETON_KEY,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { DOMAIN_PRESETS, type Domain, operation } from "../../../src/engine/module.ts";
-import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
-import { findDomainDefect, OPTIONAL_DOMAINS } from "../../../src/modules/optional-domains.ts";
-import { enabledDomains } from "../../../src/records/enabled-domains.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { OPTIONAL_DOMAINS } from "../../../src/modules/optional-domains.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { Company } from "../identity/staff-world.ts";
 import { enact, open } from "./support.ts";
@@ -74,5 +79,5 @@ test.each([
 
 test.each(DOMAIN_PRESETS)("L-60 the preset %s includes the dependencies of its domains", (preset) => {
   const names = OPTIONAL_DOMAINS.filter((it) => it.presets?.includes(preset)).map((it) => it.name);
-  expect(findDomainDefect(names)).toBeUndefined();
+  expect(findDomainDefect(names, OPTIONAL_DOMAINS)).toBeUndefined();
 });

@@ -10,18 +10,20 @@ import {
   toDigest,
   View,
 } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
-import { envelopeSchema, signTransaction, TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
 import {
   batchDigest,
   type DoubleVote,
+  deposits,
+  envelopeSchema,
   hasInvalidTimestamps,
+  readAll,
   type SignedBatch,
-} from "../../../src/modules/governance/consensus-messages.ts";
-import { DEPOSIT_TERM } from "../../../src/modules/governance/validators.ts";
-import { deposits } from "../../../src/records/governance.ts";
-import { usageOf } from "../../../src/records/identity.ts";
-import { readAll } from "../../../src/store/store.ts";
+  signTransaction,
+  TRANSACTION_BYTES_MAX,
+  usageOf,
+} from "@touchmark/engine";
+import { DEPOSIT_TERM } from "@touchmark/engine/internal";
+import { describe, expect, test } from "vitest";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import {

@@ -1,12 +1,22 @@
 import { bytesToKey, encode } from "@touchmark/core";
+import {
+  type Allowance,
+  acceptsSender,
+  admissionChanges,
+  allowanceOfSender,
+  keys,
+  MemoryStore,
+  numberOfKey,
+  parameters,
+  participants,
+  raisedLimits,
+  type StateView,
+  storeKey,
+  viewOf,
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import { acceptsSender, admissionChanges, allowanceOfSender } from "../../../src/engine/admission.ts";
-import { type Allowance, raisedLimits } from "../../../src/engine/limits/budgets.ts";
-import { keys, participants } from "../../../src/records/identity.ts";
-import { parameterOf, parameters } from "../../../src/records/parameters.ts";
-import { numberOfKey, type StateView, storeKey } from "../../../src/store/keyspace.ts";
-import { MemoryStore, viewOf } from "../../../src/store/store.ts";
+import { parameterOf } from "../../../src/records/all.ts";
 import { DecodedStore } from "../../support/decoded-store.ts";
 import { cachedInitialState, Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";

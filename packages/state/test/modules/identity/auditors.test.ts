@@ -1,7 +1,6 @@
 import { DAY } from "@touchmark/core";
+import { AUDITOR_GRANTS_MAX, auditorGrantOf, isIndependent } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { isIndependent } from "../../../src/modules/identity/guards.ts";
-import { AUDITOR_GRANTS_MAX, auditorGrantOf } from "../../../src/records/staff.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";

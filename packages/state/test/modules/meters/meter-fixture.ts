@@ -10,9 +10,8 @@ import {
   SECOND,
   toId,
 } from "@touchmark/core";
+import type { Named, Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
-import type { Receipt } from "../../../src/engine/receipt.ts";
-import type { Named } from "../../../src/engine/registry.ts";
 import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import {

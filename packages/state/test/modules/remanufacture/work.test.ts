@@ -1,11 +1,10 @@
 import { DAY, must } from "@touchmark/core";
+import { enabledDomains, SINGLETON_KEY } from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { arbiterDraws } from "../../../src/modules/arbitration/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
-import { enabledDomains } from "../../../src/records/enabled-domains.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { change } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { YEAR } from "../certification/world.ts";

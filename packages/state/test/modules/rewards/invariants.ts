@@ -1,5 +1,6 @@
 /** State invariants of reward programmes (RW-1 to RW-5). */
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
+import { holds, participants, type StateView } from "@touchmark/engine";
 import {
   claimedWork,
   type Reward,
@@ -10,14 +11,11 @@ import {
 } from "../../../src/modules/rewards/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
-import { participants } from "../../../src/records/identity.ts";
 import { kits } from "../../../src/records/kits.ts";
 import { services } from "../../../src/records/meters.ts";
-import { holds } from "../../../src/records/payments.ts";
 import { jobPeriods } from "../../../src/records/recalls.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
 import { units } from "../../../src/records/units.ts";
-import type { StateView } from "../../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 
 type ClaimEntry = readonly [Id<"rwcl">, RewardClaim];

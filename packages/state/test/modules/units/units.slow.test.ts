@@ -1,11 +1,10 @@
 import { DAY, type Id, must } from "@touchmark/core";
+import { allows, usageOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { registry } from "../../../src/modules/all.ts";
 import { unitCertificates } from "../../../src/records/certification.ts";
 import { JOB_UNITS_MAX } from "../../../src/records/fabrication.ts";
-import { usageOf } from "../../../src/records/identity.ts";
 import { hiddenParts, MADE_CHILDREN_MAX, unitDetails, units } from "../../../src/records/units.ts";
-import { allows } from "../../../src/store/visibility.ts";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

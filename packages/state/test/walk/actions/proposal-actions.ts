@@ -1,27 +1,35 @@
 import { Amount, addNanos, DAY, Duration, equalBytes, type Id } from "@touchmark/core";
-import { chainSpace } from "../../../src/engine/genesis.ts";
-import { type Member, readMembers } from "../../../src/engine/validators.ts";
-import { versionsOf, withdrawn } from "../../../src/engine/versions.ts";
-import { registry } from "../../../src/modules/all.ts";
-import { newOperatorDigest } from "../../../src/modules/governance/operators.ts";
 import {
   type Action,
   type ActionKind,
   arbiterRoster,
+  balances,
+  chainSpace,
+  currencies,
   followerRoster,
-} from "../../../src/records/governance.ts";
-import { hasRole, type Participant, participants, ROLES, type Role } from "../../../src/records/identity.ts";
-import type { StoredParameter } from "../../../src/records/parameter-definitions.ts";
-import { PARAMETER_NAMES, parameterOf } from "../../../src/records/parameters.ts";
-import { balances, currencies, holds } from "../../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+  hasRole,
+  holds,
+  newOperatorDigest,
+  type Participant,
+  participants,
+  ROLES,
+  type Role,
+  readMembers,
+  SINGLETON_KEY,
+  type StoredParameter,
+  versionsOf,
+  withdrawn,
+} from "@touchmark/engine";
+import type { ValidatorMember } from "@touchmark/engine/internal";
+import { registry } from "../../../src/modules/all.ts";
+import { PARAMETER_NAMES, parameterOf } from "../../../src/records/all.ts";
 import { drawMemberAddition, drawMemberRemoval } from "../../modules/channels/walk-actions.ts";
 import { signerOfKey } from "../keys.ts";
 import type { World } from "../world.ts";
 import { pickRecall } from "./recalls.ts";
 
 /** All validators, including those that are still joining. */
-export function members(world: World): readonly Member[] {
+export function members(world: World): readonly ValidatorMember[] {
   return readMembers(world.store.view);
 }
 

@@ -1,9 +1,16 @@
 import type { Fields } from "@touchmark/core";
-import { Engine, type EngineOptions } from "../../../src/engine/engine.ts";
-import type { Context, Module, Operation, TimerDefinition } from "../../../src/engine/module.ts";
-import { createRegistry, type Registry } from "../../../src/engine/registry.ts";
+import {
+  type Context,
+  createRegistry,
+  Engine,
+  type EngineOptions,
+  type Keyspace,
+  type Module,
+  type Operation,
+  type Registry,
+  type TimerDefinition,
+} from "@touchmark/engine";
 import { registry as ledgerRegistry, MODULES } from "../../../src/modules/all.ts";
-import type { Keyspace } from "../../../src/store/keyspace.ts";
 
 /** The registry and engine that a walk runs on, with one check deliberately removed. */
 export interface PlantedFault {

@@ -7,9 +7,23 @@
  */
 
 import { addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos, text } from "@touchmark/core";
-import { fromNow, includesId, isSameId, requireActing, requireWithin } from "../../../engine/checks.ts";
-import { type Context, type Module, operation, timer } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
+import {
+  type Context,
+  check,
+  countSchema,
+  fromNow,
+  HOLDING_CODES,
+  includesId,
+  isSameId,
+  type Module,
+  machines,
+  openObject,
+  operation,
+  refuse,
+  requireActing,
+  requireWithin,
+  timer,
+} from "@touchmark/engine";
 import { designVersions } from "../../../records/designs.ts";
 import {
   type Job,
@@ -19,13 +33,10 @@ import {
   jobs,
   lotQuantities,
 } from "../../../records/fabrication.ts";
-import { countSchema } from "../../../records/fields.ts";
-import { machines } from "../../../records/identity.ts";
 import { kits } from "../../../records/kits.ts";
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
 import { recordSettingsUse } from "../../designs/kits/module.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
-import { openObject } from "../../identity/guards.ts";
 import { adjustJobCount, requireOwnMachine } from "../../job-lifecycle/machines.ts";
 import { recordJobStart } from "../../job-lifecycle/periods.ts";
 import {
@@ -41,7 +52,6 @@ import {
   stepRecorded,
 } from "../../job-lifecycle/transitions.ts";
 import { lotReserved, STOCK_CODES } from "../../lot-lifecycle/stock.ts";
-import { HOLDING_CODES } from "../../payments/money.ts";
 import { jobEnded } from "../../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../trade/orders/lifecycle.ts";
 import { markAdded } from "../../warnings/events.ts";

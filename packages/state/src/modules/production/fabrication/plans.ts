@@ -9,9 +9,18 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
-import type { Context } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
+import {
+  addAmounts,
+  type Context,
+  check,
+  holdFor,
+  isSameId,
+  multiplyAmount,
+  requireActing,
+  requireDistinct,
+  requireRole,
+  requireVerified,
+} from "@touchmark/engine";
 import { EMPTY_THREAD } from "../../../passports/digital-thread.ts";
 import {
   designVersions,
@@ -40,9 +49,7 @@ import {
 } from "../../designs/licences/module.ts";
 import { royaltyPerUnit } from "../../designs/royalty-split.ts";
 import { requireAvailableVersion } from "../../designs/versions.ts";
-import { requireRole, requireVerified } from "../../identity/guards.ts";
 import { reserveLot } from "../../lot-lifecycle/stock.ts";
-import { addAmounts, holdFor, multiplyAmount } from "../../payments/money.ts";
 import { jobOpened } from "../../trade/orders/hooks.ts";
 import { type BillUse, requireLotsInBill } from "./mass-balance.ts";
 

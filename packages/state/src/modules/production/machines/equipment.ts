@@ -4,16 +4,28 @@
  */
 
 import { digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
-import { requireActing, requireWithin } from "../../../engine/checks.ts";
-import { event, operation } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
-import { choice } from "../../../records/fields.ts";
-import { acct, MACHINE_KINDS, machines, participants, publicKey } from "../../../records/identity.ts";
+import {
+  acct,
+  check,
+  choice,
+  claimKey,
+  closeObject,
+  event,
+  MACHINE_KINDS,
+  machines,
+  openObject,
+  operation,
+  participants,
+  proofSchema,
+  publicKey,
+  requireActing,
+  requireIndependent,
+  requireVerified,
+  requireWithin,
+  staffOf,
+} from "@touchmark/engine";
 import { machineSerials } from "../../../records/machines.ts";
-import { staffOf } from "../../../records/staff.ts";
 import { requireAccredited } from "../../certification/offices.ts";
-import { closeObject, openObject, requireIndependent, requireVerified } from "../../identity/guards.ts";
-import { claimKey, proofSchema } from "../../identity/key-registry.ts";
 import { requireIdle, requireOwnMachine } from "../../job-lifecycle/machines.ts";
 import { recordFormerOwner } from "../../ownership/former-owners.ts";
 

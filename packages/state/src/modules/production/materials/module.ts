@@ -13,9 +13,25 @@ import {
   optional,
   Quantity,
 } from "@touchmark/core";
-import { distinctIds, isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
-import { type Context, event, type Module, operation } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
+import {
+  acct,
+  BPS,
+  type Context,
+  check,
+  closeObject,
+  distinctIds,
+  either,
+  event,
+  isSameId,
+  type Module,
+  named,
+  operation,
+  readersOf,
+  refuse,
+  requireActing,
+  requireDistinct,
+  requireRole,
+} from "@touchmark/engine";
 import {
   className,
   type Programme,
@@ -23,8 +39,6 @@ import {
   programmes,
   unitName,
 } from "../../../records/certification.ts";
-import { BPS } from "../../../records/fields.ts";
-import { acct } from "../../../records/identity.ts";
 import {
   CERTIFICATES_MAX,
   type Lot,
@@ -38,7 +52,6 @@ import {
 } from "../../../records/materials.ts";
 import { lotBlocks } from "../../../records/recalls.ts";
 import type { MaterialQuantity } from "../../../records/remanufacture.ts";
-import { either, named, readersOf } from "../../../store/visibility.ts";
 import { requireOverseer } from "../../certification/guards.ts";
 import {
   CAPACITY_CODES,
@@ -46,7 +59,6 @@ import {
   requireGoodStanding,
   returnCapacity,
 } from "../../certification/programmes.ts";
-import { closeObject, requireRole } from "../../identity/guards.ts";
 import { endBlock } from "../../lot-lifecycle/blocks.ts";
 import { putLot } from "../../lot-lifecycle/lot-writer.ts";
 import { movePieces, requireFewRanges } from "../../lot-lifecycle/pieces.ts";

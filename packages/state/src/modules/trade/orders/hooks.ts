@@ -5,12 +5,17 @@
  */
 
 import { Amount, equalBytes, type Id } from "@touchmark/core";
-import { includesId, isSameId, withoutId } from "../../../engine/checks.ts";
-import type { Context } from "../../../engine/module.ts";
-import { check, refuse } from "../../../engine/refusal.ts";
+import {
+  type Context,
+  check,
+  includesId,
+  isSameId,
+  refuse,
+  type StateView,
+  withoutId,
+} from "@touchmark/engine";
 import { jobs } from "../../../records/fabrication.ts";
 import { isOrderEnded, ORDER_JOBS_MAX, type Order, orderProposals, orders } from "../../../records/orders.ts";
-import type { StateView } from "../../../store/keyspace.ts";
 import { needsConsent } from "./financing.ts";
 import { changeOrder, replaceOrder, requireOrder, unplannedUnits } from "./lifecycle.ts";
 import { requireStep } from "./next-steps.ts";
@@ -145,7 +150,7 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   const isVoid = status === "RULED" && ruling !== undefined && includesId(ruling.ruling.voidUnits, unit);
   const isNewReceipt = equalBytes(by, terms.buyer) && !includesId(received, unit);
   check(!(isVoid && isNewReceipt), "WRONG_STATUS", { reason: "the unit was voided" });
-  // A unit still counts as received if the buyer passes it on, unless it goes back to the maker (ADR 16).
+  // A unit still counts as received if the buyer passes it on, unless it goes back to the maker.
   if (equalBytes(by, terms.maker)) {
     check(status !== "RULED" || isVoid, "WRONG_STATUS", { reason: "the buyer must pay for the unit" });
     dropDelivery(ctx, id, unit);

@@ -1,0 +1,277 @@
+import { assert, must } from "@touchmark/core";
+import { CachedRecord } from "./cached-record.ts";
+import { type Change, encodeChanges } from "./changes.ts";
+import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "./key-table.ts";
+import { decodeStored, type Keyspace, type StateView } from "./keyspace.ts";
+import type { Reader, Write } from "./store.ts";
+import { UndoLog } from "./undo-log.ts";
+
+/**
+ * A write-back cache of decoded state entries on top of a store, with an undo journal for rolling back
+ * transactions.
+ *
+ * An entry is decoded on first read and encoded when its size is needed or the block ends. Values are
+ * immutable, so the journal only has to remember the previous object.
+ *
+ * L-12: the cache never affects results. Every write loads the entry first, so a block produces the same
+ * writes regardless of what was cached.
+ */
+interface UndoRecord {
+  readonly table: Table;
+  readonly index: number;
+  readonly before: CachedRecord | undefined;
+  readonly written: CachedRecord | undefined;
+  readonly wasChanged: boolean;
+  /** The journal is a linked list, because emptying an array after each transaction would reallocate it. */
+  readonly previous: UndoRecord | undefined;
+}
+
+/** Marks an entry whose decoded value was evicted and must be reloaded from the store. */
+const EVICTED = new CachedRecord(undefined, 0);
+
+/** The cached entries of one keyspace. */
+class Table {
+  readonly space: Pick<Keyspace<unknown, unknown>, "number" | "value" | "projections">;
+  readonly entries = new KeyCache<CachedRecord | undefined>();
+  /** The last key looked up, compared by identity. A `put` usually follows a `get` of the same key. */
+  lastKey: unknown;
+  lastIndex = -1;
+  /** Incremented by every write and every rollback. */
+  revision = 0;
+  /** Maps the index of each entry written in this block to whether the entry already exists in the store. */
+  readonly changed = new Map<number, boolean>();
+  /** The indexes of entries first loaded in this block. `evict` drops their decoded values. */
+  firstLoads: number[] = [];
+
+  constructor(space: Table["space"]) {
+    this.space = space;
+  }
+
+  /** Returns a function that makes the entries changed so far load from the store again. */
+  undoOfChanges(): () => void {
+    const indexes = [...this.changed.keys()];
+    return () => {
+      for (const index of indexes) this.entries.values[index] = EVICTED;
+      this.lastIndex = -1;
+      this.revision++;
+    };
+  }
+}
+
+/** L-56: what an entry takes in the Merkle tree and the database, apart from its key and value. */
+const ENTRY_OVERHEAD_BYTES = 64;
+
+function entryBytes({ space, entries }: Table, index: number, record: CachedRecord | undefined): number {
+  if (record === undefined) return 0;
+  const entryCount = 1 + (space.projections?.length ?? 0);
+  const overhead = entryCount * (ENTRY_OVERHEAD_BYTES + entries.keys.lengthAt(index));
+  return overhead + record.sizeIn(space) + record.projectedSizeIn(space);
+}
+
+/** The number of decoded entries to keep. Each takes up to about 1 kB of the JavaScript heap. */
+export const DEFAULT_CACHE_SIZE = 50_000;
+
+export class Overlay implements StateView {
+  private readonly reader: Pick<Reader, "get">;
+  private readonly cacheSize: number;
+  private readonly tables: Table[] = [];
+  private readonly tableByNumber: (Table | undefined)[] = [];
+  private journal: UndoRecord | undefined;
+  private journalLength = 0;
+  private readonly lookupKey: KeyBytes;
+  private readonly undo: UndoLog;
+  private hasBeenFull = false;
+  private readFailure: { readonly error: unknown } | undefined;
+
+  constructor(
+    reader: Pick<Reader, "get">,
+    cacheSize: number = DEFAULT_CACHE_SIZE,
+    secret: HashSecret = NO_SECRET,
+    undo: UndoLog = new UndoLog(),
+  ) {
+    this.undo = undo;
+    this.reader = reader;
+    this.cacheSize = cacheSize;
+    this.lookupKey = new KeyBytes(secret);
+  }
+
+  get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {
+    // biome-ignore lint/nursery/noUnsafeTypeAssertion: a table of a keyspace holds what its schema read, or what was put
+    return this.recordAt(keyspace, key)?.value as V | undefined;
+  }
+
+  /** The encoded size of the entry's value, or 0 if it is absent. */
+  sizeOf<K, V>(keyspace: Keyspace<K, V>, key: K): number {
+    return this.recordAt(keyspace, key)?.sizeIn(keyspace) ?? 0;
+  }
+
+  /** The caller must not modify the value afterwards. `bytes` is its encoding, if the caller has that. */
+  put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V, bytes?: Uint8Array): void {
+    this.set(keyspace, key, value === undefined ? undefined : new CachedRecord(value, bytes?.length, bytes));
+  }
+
+  remove<K>(keyspace: Keyspace<K, unknown>, key: K): void {
+    this.set(keyspace, key, undefined);
+  }
+
+  /** Changes whenever the keyspace is written, so that callers can invalidate derived values. */
+  revision<K, V>(keyspace: Keyspace<K, V>): number {
+    return this.tableOf(keyspace).revision;
+  }
+
+  /** L-51: throws the error of a failed read again, also if a handler has caught or replaced it. */
+  rethrowReadFailure(): void {
+    if (this.readFailure !== undefined) throw this.readFailure.error;
+  }
+
+  /** Returns a savepoint for `revert`. Savepoints can be nested. */
+  mark(): number {
+    return this.journalLength;
+  }
+
+  /** L-5: rolls back every write since the savepoint. */
+  revert(mark: number): void {
+    assert(mark >= 0 && mark <= this.journalLength, "the savepoint must be within the journal");
+    for (; this.journalLength > mark; this.journalLength--) {
+      const { table, index, before, wasChanged, previous } = must(this.journal, "a journal entry");
+      this.journal = previous;
+      table.entries.values[index] = before;
+      table.revision++;
+      if (!wasChanged) table.changed.delete(index);
+    }
+  }
+
+  /** L-56: the bytes that the writes since the savepoint added to the state. Negative if they freed bytes. */
+  growthSince(mark: number, isCounted: (keyspace: number) => boolean): number {
+    let growth = 0;
+    // A record that was written and then replaced adds nothing, and measuring it would encode it.
+    const replaced = new Map<CachedRecord, UndoRecord>();
+    let record = this.journal;
+    for (let length = this.journalLength; length > mark; length--) {
+      const current = must(record, "a journal entry");
+      const { table, index, before, written, previous } = current;
+      if (isCounted(table.space.number)) {
+        if (written !== undefined && !replaced.delete(written)) growth += entryBytes(table, index, written);
+        if (before !== undefined) replaced.set(before, current);
+      }
+      record = previous;
+    }
+    for (const [before, { table, index }] of replaced) {
+      growth -= entryBytes(table, index, before);
+      before.release();
+    }
+    return growth;
+  }
+
+  /** Makes all writes so far permanent and discards the savepoints. */
+  commit(): void {
+    this.journal = undefined;
+    this.journalLength = 0;
+  }
+
+  /**
+   * Returns the writes since the last call, in ascending key order, with each key once. An entry that was
+   * created and then removed produces no write.
+   *
+   * The caller must store the writes before the next block. They share one buffer, so copy any that you keep.
+   */
+  takeChanges(): readonly Write[] {
+    assert(this.journalLength === 0, "changes cannot be taken during a transaction");
+    const changes: Change[] = [];
+    for (const table of this.tables) {
+      const { space, entries, changed } = table;
+      if (changed.size === 0) continue;
+      this.undo.recorder?.push(table.undoOfChanges());
+      const isProjectionUsed = space.projections?.some((it) => this.tableByNumber[it.number] !== undefined);
+      assert(isProjectionUsed !== true, "a module must not access a projection");
+      changed.forEach((wasStored, index) => {
+        const record = entries.values[index];
+        if (wasStored || record !== undefined)
+          changes.push({ space, keys: entries.keys, index, record, wasStored });
+      });
+      changed.clear();
+    }
+    return encodeChanges(changes, { get: (key) => this.read(() => this.reader.get(key)) });
+  }
+
+  /**
+   * Evicts entries. Call between blocks, after the store has all writes.
+   *
+   * Once the cache has been full, an entry stays decoded only if a second block reads it. Most entries of a
+   * large ledger are read rarely, and caching their decoded values would slow garbage collection.
+   */
+  evict(): void {
+    const young = this.tables.reduce((sum, table) => sum + table.entries.size, 0);
+    const isFull = young > this.cacheSize / 2;
+    this.hasBeenFull ||= isFull;
+    for (const table of this.tables) {
+      assert(table.changed.size === 0, "unwritten changes must not be evicted");
+      for (const index of table.firstLoads) table.entries.values[index] = EVICTED;
+      table.firstLoads = [];
+      if (isFull) table.entries.rotate();
+      table.lastKey = undefined;
+      table.lastIndex = -1;
+    }
+  }
+
+  private recordAt<K>(keyspace: Keyspace<K, unknown>, key: K): CachedRecord | undefined {
+    const table = this.tableOf(keyspace);
+    const index = this.indexOf(table, keyspace, key);
+    return table.entries.values[index];
+  }
+
+  private set<K>(keyspace: Keyspace<K, unknown>, key: K, written: CachedRecord | undefined): void {
+    const table = this.tableOf(keyspace);
+    const index = this.indexOf(table, keyspace, key);
+    const { values } = table.entries;
+    const before = values[index];
+    const wasChanged = table.changed.has(index);
+    this.journal = { table, index, before, written, wasChanged, previous: this.journal };
+    this.journalLength++;
+    // Before its first write in this block, the cached value is the stored value.
+    if (!wasChanged) table.changed.set(index, before !== undefined);
+    before?.release();
+    values[index] = written;
+    table.revision++;
+  }
+
+  private tableOf<K, V>(keyspace: Keyspace<K, V>): Table {
+    const existing = this.tableByNumber[keyspace.number];
+    if (existing !== undefined) return existing;
+    const created = new Table(keyspace);
+    this.tableByNumber[keyspace.number] = created;
+    this.tables.push(created);
+    return created;
+  }
+
+  private indexOf<K>(table: Table, keyspace: Keyspace<K, unknown>, key: K): number {
+    if (table.lastIndex >= 0 && table.lastKey === key) return table.lastIndex;
+    const { lookupKey } = this;
+    lookupKey.set(keyspace.number, keyspace.key, key, keyspace.position === "blinded");
+    let index = table.entries.find(lookupKey);
+    if (index < 0) {
+      const value = this.load(keyspace);
+      index = table.entries.add(lookupKey, value);
+      if (this.hasBeenFull && value !== undefined) table.firstLoads.push(index);
+    } else if (table.entries.values[index] === EVICTED) table.entries.values[index] = this.load(keyspace);
+    table.lastKey = key;
+    table.lastIndex = index;
+    return index;
+  }
+
+  private load(keyspace: Pick<Keyspace<unknown, unknown>, "name" | "value">): CachedRecord | undefined {
+    return this.read(() => {
+      const bytes = this.reader.get(this.lookupKey.copy());
+      return bytes && new CachedRecord(decodeStored(keyspace.value, bytes, keyspace.name), bytes.length);
+    });
+  }
+
+  private read<T>(fromStore: () => T): T {
+    try {
+      return fromStore();
+    } catch (error) {
+      this.readFailure ??= { error };
+      throw error;
+    }
+  }
+}
