@@ -19,7 +19,7 @@ import {
   usageOf,
 } from "@touchmark/engine";
 import { registry as ledger } from "../../src/modules/all.ts";
-import { openJobCounts } from "../../src/records/machines.ts";
+import { machineSerials, openJobCounts } from "../../src/records/machines.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
