@@ -21,7 +21,7 @@ import {
 import type { identityModule } from "@touchmark/engine/internal";
 import { type Op, registry } from "../../../src/modules/all.ts";
 import type { messagesModule } from "../../../src/modules/messages/module.ts";
-import { type machinesModule } from "../../../src/modules/production/machines/module.ts";
+import type { machinesModule } from "../../../src/modules/production/machines/module.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { machineActions } from "./machines.ts";
