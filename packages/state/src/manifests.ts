@@ -48,6 +48,7 @@ import { financeManifest, invoicesManifest } from "./records/finance.ts";
 import { gtinsManifest } from "./records/gtins.ts";
 import { kitsManifest } from "./records/kits.ts";
 import { licencesManifest } from "./records/licences.ts";
+import { machinesManifest } from "./records/machines.ts";
 import { materialsManifest } from "./records/materials.ts";
 import { metersManifest } from "./records/meters.ts";
 import { ordersManifest } from "./records/orders.ts";
@@ -64,6 +65,7 @@ export const ALL_MANIFESTS = [
   identityManifest,
   serversManifest,
   staffManifest,
+  machinesManifest,
   certificationManifest,
   certificatesManifest,
   materialsManifest,

@@ -22,6 +22,7 @@ export * from "./finance.ts";
 export * from "./gtins.ts";
 export * from "./kits.ts";
 export * from "./licences.ts";
+export * from "./machines.ts";
 export * from "./materials.ts";
 export * from "./meters.ts";
 export * from "./orders.ts";

@@ -9,10 +9,8 @@ import {
   employers,
   includesId,
   keys,
-  machineSerials,
   machines,
   managedAccounts,
-  openJobCounts,
   type Participant,
   participants,
   type Registry,
@@ -21,6 +19,7 @@ import {
   usageOf,
 } from "@touchmark/engine";
 import { registry as ledger } from "../../src/modules/all.ts";
+import { machineSerials, openJobCounts } from "../../src/records/machines.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */

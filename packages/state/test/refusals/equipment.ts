@@ -1,5 +1,6 @@
 import { DAY, type Id, toId } from "@touchmark/core";
-import { openJobCounts, SERVERS_MAX, SINGLETON_KEY, servers } from "@touchmark/engine";
+import { SERVERS_MAX, SINGLETON_KEY, servers } from "@touchmark/engine";
+import { openJobCounts } from "../../src/records/machines.ts";
 import { CertificationWorld, YEAR } from "../modules/certification/world.ts";
 import {
   code,

@@ -1,15 +1,7 @@
 import { HOUR, must, toId } from "@touchmark/core";
-import {
-  accountCurrencies,
-  credentials,
-  delegations,
-  keys,
-  machineSerials,
-  machines,
-  openJobCounts,
-  sessions,
-} from "@touchmark/engine";
+import { accountCurrencies, credentials, delegations, keys, machines, sessions } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import { machineSerials, openJobCounts } from "../../../src/records/machines.ts";
 import { identityViolations } from "../../invariants/identity.ts";
 import { type Account, plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";

@@ -12,7 +12,6 @@ import {
   type Machine,
   type Module,
   machines,
-  openJobCounts,
   openObject,
   operation,
   timer,
@@ -25,6 +24,7 @@ import { addUnit, changeUnit } from "../../../src/modules/unit-lifecycle/digital
 import { CUSTODY_EVENTS } from "../../../src/modules/unit-lifecycle/events.ts";
 import { offerExpires } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
+import { openJobCounts } from "../../../src/records/machines.ts";
 import { orderId, orders } from "../../../src/records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../../src/records/seals.ts";
 import { type Unit, unitId, units } from "../../../src/records/units.ts";

@@ -12,7 +12,6 @@ import {
   closeObject,
   event,
   MACHINE_KINDS,
-  machineSerials,
   machines,
   openObject,
   operation,
@@ -25,6 +24,7 @@ import {
   requireWithin,
   staffOf,
 } from "@touchmark/engine";
+import { machineSerials } from "../../../records/machines.ts";
 import { requireAccredited } from "../../certification/offices.ts";
 import { requireIdle, requireOwnMachine } from "../../job-lifecycle/machines.ts";
 import { recordFormerOwner } from "../../ownership/former-owners.ts";
