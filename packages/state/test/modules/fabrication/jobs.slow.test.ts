@@ -1,5 +1,4 @@
 import { DAY, must } from "@touchmark/core";
-import {} from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { publicJobs } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";
