@@ -22,7 +22,7 @@ import { applyEvent } from "./withdrawals.ts";
 import { BankWorker } from "./worker.ts";
 
 const EVENTS_PER_TRANSACTION = 1_000;
-const BANK_FILE_LIMITS: JobLimits = { secondsMax: 120, memoryMiBMax: 1_024 };
+const BANK_FILE_LIMITS: JobLimits = { cpuSecondsMax: 120, memoryMiBMax: 1_024 };
 
 async function openBank(server: ServerContext, settings: BankSettings): Promise<Bank> {
   const { client, db, log, organisation } = server;

@@ -3,7 +3,7 @@ import type { ServerContext } from "../server/integration.ts";
 import { type JobLimits, WorkerPool } from "../workers/worker-pool.ts";
 import type { EpcisJobs } from "./epcis-pool-worker.ts";
 
-const EPCIS_LIMITS: JobLimits = { secondsMax: 10, memoryMiBMax: 512 };
+const EPCIS_LIMITS: JobLimits = { cpuSecondsMax: 10, memoryMiBMax: 512 };
 
 export interface EpcisContext extends ServerContext {
   readonly pool: WorkerPool<EpcisJobs>;

@@ -5,7 +5,7 @@ import { type JobLimits, WorkerPool } from "../workers/worker-pool.ts";
 import type { FileJobs } from "./file-pool-worker.ts";
 
 /** A STEP file needs about 30 times its size, and an upload has up to 32 MiB. */
-const FILE_LIMITS: JobLimits = { secondsMax: 60, memoryMiBMax: 1_280 };
+const FILE_LIMITS: JobLimits = { cpuSecondsMax: 60, memoryMiBMax: 1_280 };
 
 export type ParsersOf = (caller: string) => Pick<TaskClientOptions, "readModel" | "parsers">;
 

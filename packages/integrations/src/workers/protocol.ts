@@ -20,6 +20,9 @@ interface SerializedError {
 export type JobOutcome = { readonly result: Uint8Array } | { readonly error: SerializedError };
 export type JobResponse = JobOutcome & { readonly residentBytes: number };
 
+/** Ends a worker whose job has used its CPU time. Unlike SIGXCPU, it writes no core dump. */
+export const CPU_LIMIT_SIGNAL = "SIGVTALRM";
+
 const TOO_COMPLEX = "TOO_COMPLEX";
 
 /** Whether a job has exceeded a limit. */

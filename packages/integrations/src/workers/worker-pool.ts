@@ -1,5 +1,5 @@
 /**
- * Runs work whose cost a caller chooses, with limits on time and memory. The workers are processes, because a thread
+ * Runs work whose cost a caller chooses, with limits on CPU time and memory. The workers are processes, because a thread
  * cannot be stopped inside SQLite and its memory cannot be measured.
  */
 import { type ChildProcess, fork } from "node:child_process";
@@ -7,20 +7,29 @@ import { deserialize } from "node:v8";
 import { formatSize } from "@touchmark/client/text";
 import pLimit, { type LimitFunction } from "p-limit";
 import { HttpError } from "../server/http-error.ts";
-import { deserializeError, type JobRequest, type JobResponse, type Jobs, tooComplex } from "./protocol.ts";
+import {
+  CPU_LIMIT_SIGNAL,
+  deserializeError,
+  type JobRequest,
+  type JobResponse,
+  type Jobs,
+  tooComplex,
+} from "./protocol.ts";
 
 /** One caller uses at most one worker, so the second is free for the others. */
 const WORKERS_MAX = 2;
 export const JOBS_PER_CALLER_MAX = 32;
 /** An idle worker exits after this time, which releases its memory. */
 const IDLE_MS = 60_000;
+/** A job also ends after this multiple of its CPU limit in wall time, in case it hangs or the host is overloaded. */
+export const WALL_TIME_FACTOR = 6;
 const MIB = 2 ** 20;
 
 /** The caller of the server's own jobs. No API key can have this name. */
 export const SERVER_CALLER = "(server)";
 
 export interface JobLimits {
-  readonly secondsMax: number;
+  readonly cpuSecondsMax: number;
   /** The resident size of the worker, including about 150 MiB for Node and the code. */
   readonly memoryMiBMax: number;
 }
@@ -72,21 +81,20 @@ export class WorkerPool<T extends Jobs<T>> {
   }
 
   private async execute(request: JobRequest): Promise<Uint8Array> {
-    const { secondsMax, memoryMiBMax } = this.limits;
+    const { cpuSecondsMax, memoryMiBMax } = this.limits;
     const worker = this.takeIdle() ?? (await this.start());
-    const timer = setTimeout(() => worker.kill("SIGKILL"), secondsMax * 1_000);
+    const timer = setTimeout(() => worker.kill("SIGKILL"), WALL_TIME_FACTOR * cpuSecondsMax * 1_000);
     worker.send(request);
     const response = await nextMessage<JobResponse>(worker);
     clearTimeout(timer);
     if (response === undefined) {
       this.requireRunning();
       if (worker.signalCode === null) throw new Error(`a worker exited with code ${worker.exitCode}`);
-      // Unless the timer has killed it, its watchdog, V8 or the operating system has done so.
-      throw tooComplex(
-        worker.killed
-          ? `takes more than ${secondsMax} seconds`
-          : `needs more than ${formatSize(memoryMiBMax * MIB)} of memory`,
-      );
+      if (worker.signalCode === CPU_LIMIT_SIGNAL)
+        throw tooComplex(`needs more than ${cpuSecondsMax} s of CPU time`);
+      if (worker.killed) throw unavailable("The server is too busy to finish this file or query");
+      // Its watchdog, V8 or the operating system has killed it.
+      throw tooComplex(`needs more than ${formatSize(memoryMiBMax * MIB)} of memory`);
     }
     // Memory that one job leaves behind would count against the next caller.
     if (response.residentBytes > (memoryMiBMax * MIB) / 2) worker.kill("SIGKILL");
@@ -97,8 +105,8 @@ export class WorkerPool<T extends Jobs<T>> {
 
   private async start(): Promise<ChildProcess> {
     this.requireRunning();
-    const { memoryMiBMax } = this.limits;
-    const worker = fork(this.entry, [`${memoryMiBMax * MIB}`], {
+    const { cpuSecondsMax, memoryMiBMax } = this.limits;
+    const worker = fork(this.entry, [`${memoryMiBMax * MIB}`, `${cpuSecondsMax}`], {
       execArgv: [`--max-old-space-size=${memoryMiBMax}`],
       serialization: "advanced",
       stdio: ["ignore", "ignore", "inherit", "ipc"],

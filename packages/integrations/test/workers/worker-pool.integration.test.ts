@@ -1,10 +1,11 @@
+import { setImmediate } from "node:timers/promises";
 import { InputError } from "@touchmark/client";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { JOBS_PER_CALLER_MAX, WorkerPool } from "../../src/workers/worker-pool.ts";
+import { JOBS_PER_CALLER_MAX, WALL_TIME_FACTOR, WorkerPool } from "../../src/workers/worker-pool.ts";
 import type { TestJobs } from "./test-pool-worker.ts";
 
-/** The clock stands still, so a job reaches its time limit only when the test says so. */
-function startPool() {
+/** The clock stands still, so a job reaches its limit on wall time only when the test says so. */
+function startPool(cpuSecondsMax = 600) {
   const stopped = new AbortController();
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => {
@@ -12,31 +13,39 @@ function startPool() {
     vi.useRealTimers();
   });
   const entry = new URL("./test-pool-worker.ts", import.meta.url);
-  const pool = new WorkerPool<TestJobs>(entry, { secondsMax: 5, memoryMiBMax: 512 }, stopped.signal);
+  const pool = new WorkerPool<TestJobs>(entry, { cpuSecondsMax, memoryMiBMax: 512 }, stopped.signal);
   return { pool, stop: () => stopped.abort() };
 }
 
 test("while one caller fills its queue with endless queries, another is served, and each query is stopped", async () => {
-  const { pool, stop } = startPool();
+  const { pool, stop } = startPool(1);
   await pool.run("rival", "echo", "started");
   const [first, ...waiting] = Array.from({ length: JOBS_PER_CALLER_MAX + 1 }, () =>
     pool.run("rival", "query").catch((error: unknown) => error),
   );
   expect(await waiting.pop()).toMatchObject({ status: 503, message: expect.stringContaining("in progress") });
   expect(await pool.run("erp", "echo", "served")).toBe("served");
-  vi.advanceTimersByTime(5_000);
-  expect(await first).toMatchObject({ status: 413, message: expect.stringContaining("than 5 seconds") });
+  expect(await first).toMatchObject({
+    status: 413,
+    message: expect.stringContaining("than 1 s of CPU time"),
+  });
   stop();
   for (const it of waiting) expect(await it).toMatchObject({ status: 503 });
 });
 
-test("callers take turns when all workers are busy", async () => {
-  const { pool } = startPool();
-  const served: string[] = [];
-  const callers = [...Array<string>(10).fill("a"), ...Array<string>(10).fill("b"), "c"];
-  await Promise.all(callers.map(async (it) => served.push(await pool.run(it, "echo", it))));
-  const before = served.slice(0, served.indexOf("c"));
-  expect(before.length).toBeLessThan(10);
+test("when two callers occupy all workers, a third waits for only one job of each, which ends at the wall limit", async () => {
+  const cpuSecondsMax = 600;
+  const { pool } = startPool(cpuSecondsMax);
+  await Promise.all(["a", "b"].map((it) => pool.run(it, "echo", "started")));
+  const [first] = ["a", "a", "a", "b", "b", "b"].map((it) =>
+    pool.run(it, "wait").catch((error: unknown) => error),
+  );
+  await setImmediate();
+  const third = pool.run("c", "echo", "served");
+  await setImmediate();
+  vi.advanceTimersByTime(WALL_TIME_FACTOR * cpuSecondsMax * 1_000);
+  expect(await first).toMatchObject({ status: 503, message: expect.stringContaining("too busy") });
+  expect(await third).toBe("served");
 });
 
 test("a job that exceeds a memory limit or fails gets a clear error, and the next job runs", async () => {
