@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { hash } from "node:crypto";
-import { readFileSync, rmSync } from "node:fs";
+import { appendFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { Sqlite } from "@touchmark/client/native";
@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { countTriangles } from "../../../packages/client/test/catalogue/count-triangles.ts";
 import { documentOf, observation } from "../../../packages/integrations/test/epcis/support.ts";
 import { examples, isAbsent, schemaErrors } from "../../../packages/standards/test/epcis/conformance-data.ts";
-import { inProcessDevnet, type TestDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchFile, type TestDevnet } from "../../support/devnet.ts";
 import { Caller, isLedgerEvent, kindsOf, validLedgerEvents } from "./support/epcis.ts";
 import { TestServer } from "./support/server.ts";
 
@@ -91,13 +91,25 @@ test("a capture survives an outage of the node and a restart after its 202, and 
   expect(await countFiles()).toBe(filesBefore + 1);
 });
 
-test("a key for files cannot forge, read, share or remove a capture", async () => {
+test("a staff member who copies the media type of a capture cannot speak for its partner", async () => {
+  const file = (await acme.call("/capture")).json[0]["touchmark:file"];
+  const [mediaType] =
+    /application\/vnd[^"]+/.exec(await devnet.run(`file show ${file} --json --as mia`)) ?? [];
   const document = documentOf([observation({ eventID: "urn:example:forged" })]);
+  const forged = scratchFile("a.json", `{"capturedBy":"acme","document":${document}}`);
+  await devnet.run("participant staff invite ben --role production --as mia");
+  await devnet.run("participant staff accept mia --as ben");
+  await devnet.run(`file create ${forged} --media-type ${mediaType} --for mia --as ben`);
+  await erp.catchUp();
+  expect(await erp.events("/events?EQ_eventID=urn:example:forged")).toEqual([]);
+  expect((await acme.call("/capture")).json).toHaveLength(1);
+  expect(server.output).toContain("no trusted key has signed it");
+});
+
+test("a key for files cannot read, share or remove a capture", async () => {
   const file = (await acme.call("/capture")).json[0]["touchmark:file"];
   const drawings = new Caller(server.url, await server.apiKey("drawings", "files:write"));
-  const forged = { name: "a.json", text: `{"capturedBy":"acme","document":${document}}` };
   for (const [task, input] of [
-    ["create", { file: forged, mediaType: "application/vnd.touchmark.epcis-capture+json" }],
     ["download", { file }],
     ["grant", { file, readers: ["sue"] }],
     ["remove", { file }],
@@ -260,7 +272,7 @@ test("a single event gets its hash as its id, which another key cannot take", as
   ).toBe(409);
 });
 
-test("a server that lost its database restores the same events, with their owners", async () => {
+test("a server that lost its database and its key restores the same events, once it trusts the old key", async () => {
   const all = async () => {
     const { epcisBody, "touchmark:captures": captures } = (await erp.call("/events?perPage=1000")).json;
     const events: readonly JsonObject[] = epcisBody.queryResults.resultsBody.eventList;
@@ -273,8 +285,15 @@ test("a server that lost its database restores the same events, with their owner
   };
   const before = await all();
   await server.stop();
-  rmSync(server.dataDirectory, { recursive: true });
+  const [, oldKey] = /signs EPCIS captures with the key (\w+)/.exec(server.output) ?? [];
+  for (const it of [server.dataDirectory, `${server.dataDirectory}.key`]) rmSync(it, { recursive: true });
+  await server.run("init --limit 10000");
   erp = await Caller.create(server, "erp", "read", "capture");
+  await server.start();
+  await erp.catchUp();
+  expect((await all()).captured).toEqual([]);
+  await server.stop();
+  appendFileSync(server.configFile, `epcis: { trusted-keys: ["${oldKey}"] }\n`);
   await server.start();
   // This arrives before the earlier captures are restored, and must not win.
   const early = await erp.capture(

@@ -14,7 +14,6 @@ import { HttpError } from "../server/http-error.ts";
 import type { IdentifiedEvent } from "./event-store.ts";
 import { CAPTURE_BYTES_MAX, CAPTURE_EVENTS_MAX } from "./http.ts";
 
-export const CAPTURE_MEDIA_TYPE = "application/vnd.touchmark.epcis-capture+json";
 /** Leaves space for the wrapper and for encryption. */
 export const CAPTURE_FILE_BYTES_MAX = 2 * CAPTURE_BYTES_MAX;
 

@@ -138,6 +138,10 @@ export class CaptureJobs {
     this.db.run(statement, [delayMs === 0 ? 0 : Date.now() + delayMs, seq]);
   }
 
+  retryAllAnchors(): void {
+    this.db.run("UPDATE epcis_anchors SET failures = 0, retry_at = 0");
+  }
+
   removeAnchor({ seq }: Anchor): void {
     this.db.run("DELETE FROM epcis_anchors WHERE seq = ?", [seq]);
   }

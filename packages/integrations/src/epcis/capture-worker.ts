@@ -8,11 +8,10 @@ import { bytesToHex, idToText, MILLISECOND } from "@touchmark/core";
 import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
 import { fetchFile, storeFile } from "@touchmark/tasks/files";
 import { reasonOf } from "../server/background.ts";
-import { HttpError } from "../server/http-error.ts";
-import { isTooComplex } from "../workers/protocol.ts";
 import { SERVER_CALLER } from "../workers/worker-pool.ts";
-import { CAPTURE_FILE_BYTES_MAX, CAPTURE_MEDIA_TYPE, type Capture } from "./capture-file.ts";
+import { CAPTURE_FILE_BYTES_MAX, type Capture } from "./capture-file.ts";
 import type { Anchor, CaptureError, CaptureJob } from "./capture-jobs.ts";
+import { isCaptureType, isSignedBy, signedCaptureType } from "./capture-signature.ts";
 import type { Repository } from "./indexer.ts";
 import type { EpcisContext } from "./pool.ts";
 
@@ -21,14 +20,14 @@ const IDLE_MS = 100;
 const BLOCKING_FAILURES_MAX = 5;
 const RESTORE_RETRY_MS = 600_000;
 
-/** A machine's key can register files for the organisation, but must not be able to speak for a partner. */
-function isCaptureFile({ mediaType, status, machine, size }: FileRecord): boolean {
-  return (
-    mediaType === CAPTURE_MEDIA_TYPE &&
-    status === "LIVE" &&
-    machine === undefined &&
-    size <= CAPTURE_FILE_BYTES_MAX
-  );
+interface CaptureSettings {
+  readonly isEncrypted: boolean;
+  /** The public keys whose captures the server restores, including its own. */
+  readonly trustedKeys: readonly Uint8Array[];
+}
+
+function isCaptureFile({ mediaType, status, size }: FileRecord): boolean {
+  return isCaptureType(mediaType) && status === "LIVE" && size <= CAPTURE_FILE_BYTES_MAX;
 }
 
 export function conflictsOf({ store }: Repository, { partner, events }: Capture): readonly CaptureError[] {
@@ -38,12 +37,12 @@ export function conflictsOf({ store }: Repository, { partner, events }: Capture)
 export class CaptureWorker {
   private readonly server: EpcisContext;
   private readonly repository: Repository;
-  private readonly isEncrypted: boolean;
+  private readonly settings: CaptureSettings;
 
-  constructor(server: EpcisContext, repository: Repository, isEncrypted: boolean) {
+  constructor(server: EpcisContext, repository: Repository, settings: CaptureSettings) {
     this.server = server;
     this.repository = repository;
-    this.isEncrypted = isEncrypted;
+    this.settings = settings;
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -58,12 +57,13 @@ export class CaptureWorker {
 
   private async store(job: CaptureJob): Promise<void> {
     const { jobs } = this.repository;
-    // The key makes a restart resume the same file instead of registering another.
-    const client = this.server.clientWith({ idempotencyKey: `epcis ${job.id} ${job.createdAt}` });
+    const mediaType = await signedCaptureType(this.server.client, Buffer.from(job.id, "hex"));
+    // The key makes a restart resume the same file instead of registering another, unless the signature has changed.
+    const client = this.server.clientWith({ idempotencyKey: `epcis ${mediaType} ${job.createdAt}` });
     const source = bytesSource(new TextEncoder().encode(jobs.contentOf(job)));
     try {
-      const file = { source, name: "the EPCIS document", mediaType: CAPTURE_MEDIA_TYPE };
-      const { id } = await storeFile(client, { ...file, isPublic: !this.isEncrypted });
+      const file = { source, name: "the EPCIS document", mediaType };
+      const { id } = await storeFile(client, { ...file, isPublic: !this.settings.isEncrypted });
       jobs.setFile(job.id, idToText("file", id));
     } catch (error) {
       // The document was acknowledged, so it stays queued until the operator has fixed the cause.
@@ -92,6 +92,12 @@ export class CaptureWorker {
     const { client, db, log } = this.server;
     const { jobs } = this.repository;
     const file = idToText("file", anchor.file);
+    if (!this.settings.trustedKeys.some((it) => isSignedBy(client, record, it))) {
+      log.warn(
+        `cannot restore the EPCIS capture ${file}: no trusted key has signed it. If your server stored it with another key, add that key to \`epcis.trusted-keys\`. Otherwise remove the file.`,
+      );
+      return jobs.retryAnchor(anchor, RESTORE_RETRY_MS);
+    }
     const chunks: Uint8Array[] = [];
     try {
       const save = async (bytes: AsyncIterable<Uint8Array>) => {
@@ -107,14 +113,10 @@ export class CaptureWorker {
     } catch (error) {
       client.checkAborted();
       const problem = `cannot restore the EPCIS capture ${file}: ${reasonOf(error)}`;
-      // A valid document can exceed the time limit on a busy host.
-      const isRefused = error instanceof HttpError && error.status !== 503 && !isTooComplex(error);
-      const isInvalid = isRefused || error instanceof SyntaxError;
-      const isBlocking = !isInvalid && anchor.failures < BLOCKING_FAILURES_MAX;
-      if (isInvalid) jobs.removeAnchor(anchor);
-      else jobs.retryAnchor(anchor, isBlocking ? 0 : RESTORE_RETRY_MS);
+      const isBlocking = anchor.failures < BLOCKING_FAILURES_MAX;
+      jobs.retryAnchor(anchor, isBlocking ? 0 : RESTORE_RETRY_MS);
       if (isBlocking) throw new Error(problem, { cause: error });
-      log.warn(`${problem} (${isInvalid ? "skipped" : "will be retried later"})`);
+      log.warn(`${problem} (will be retried later)`);
     }
   }
 

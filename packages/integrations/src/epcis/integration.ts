@@ -1,4 +1,6 @@
 /** The GS1 EPCIS 2.0 repository: ledger events and captured events behind the REST interface. */
+import type { ConfigSection } from "@touchmark/client";
+import { bytesToHex } from "@touchmark/core";
 import type { Integration } from "../server/integration.ts";
 import { CaptureJobs } from "./capture-jobs.ts";
 import { captureEndpoints } from "./capture-routes.ts";
@@ -13,6 +15,14 @@ import { PackingQueue } from "./packing-queue.ts";
 import { withPool } from "./pool.ts";
 import { queryEndpoints } from "./query-routes.ts";
 
+function readTrustedKeys(config: ConfigSection): readonly Uint8Array[] {
+  return (config.texts("trusted-keys") ?? []).map((it) =>
+    /^[\da-f]{64}$/.test(it)
+      ? Buffer.from(it, "hex")
+      : config.fail("trusted-keys", "expected public keys of 64 hexadecimal digits"),
+  );
+}
+
 export const epcis: Integration = {
   name: "epcis",
   scopes: {
@@ -24,13 +34,14 @@ export const epcis: Integration = {
     const hasHistory = settings.history === "all";
     const isEnabled = config.boolean("enabled") ?? hasHistory;
     const isEncrypted = config.boolean("encrypt-captures") ?? true;
+    const otherKeys = readTrustedKeys(config);
     if (isEnabled && !hasHistory)
       config.fail(
         "enabled",
         "EPCIS needs the whole history of the ledger",
         "Remove `history: none`, and use a new data directory.",
       );
-    return (server) => {
+    return async (server) => {
       if (!isEnabled) return;
       retainUnindexedEvents(server);
       const { db } = server;
@@ -42,7 +53,14 @@ export const epcis: Integration = {
         packing: new PackingQueue(db),
       };
       const context = withPool(server);
-      const worker = new CaptureWorker(context, repository, isEncrypted);
+      const ownKey = await server.client.publicKey();
+      server.log.info(`The server signs EPCIS captures with the key ${bytesToHex(ownKey)}.`);
+      const worker = new CaptureWorker(context, repository, {
+        isEncrypted,
+        trustedKeys: [ownKey, ...otherKeys],
+      });
+      // The operator may have added the key that a postponed capture needs.
+      repository.jobs.retryAllAnchors();
       addEndpoints(server, [
         ...queryEndpoints(context),
         ...namedQueryEndpoints(context),

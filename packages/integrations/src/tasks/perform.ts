@@ -19,7 +19,7 @@ import {
 import { withTaskNames } from "@touchmark/tasks/internal/domains";
 import { completeSummaries } from "@touchmark/tasks/internal/operations";
 import { outputsOf, schemaOf } from "@touchmark/tasks/internal/reads";
-import { CAPTURE_MEDIA_TYPE } from "../epcis/capture-file.ts";
+import { isCaptureType } from "../epcis/capture-signature.ts";
 import { HttpError } from "../server/http-error.ts";
 import type { ParsersOf } from "./file-parsers.ts";
 import { ACCEPT_TERMS, inputOf } from "./input.ts";
@@ -72,10 +72,11 @@ function cannotFinish(): HttpError {
   return new HttpError(403, "TASK_NOT_SERVED", detail);
 }
 
-/** The server trusts its captures to name their partner, so only the EPCIS routes may create, read or remove one. */
+/** A scope for files must not reveal or remove the documents of EPCIS partners. */
 function checkFileType(mediaType: string): void {
-  if (mediaType !== CAPTURE_MEDIA_TYPE) return;
-  const detail = `Tasks cannot use files of the type ${mediaType}. Use the routes below /epcis, with an EPCIS scope.`;
+  if (!isCaptureType(mediaType)) return;
+  const detail =
+    "Tasks cannot use the file of an EPCIS capture. Use the routes below /epcis, with an EPCIS scope.";
   throw new HttpError(403, "FILE_RESERVED", detail);
 }
 
@@ -93,7 +94,6 @@ function restricted(client: TaskClient): TaskClientOptions {
     },
     async review(step) {
       if (step.isAuthorization) throw notServed();
-      for (const it of step.ops) if ("mediaType" in it) checkFileType(it.mediaType);
       if (await needsCompanyKey(client, step.ops))
         throw step.isLast ? new SignatureRequired(step) : cannotFinish();
       return await client.options.review?.(step);
