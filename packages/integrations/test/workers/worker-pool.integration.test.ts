@@ -1,6 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import { InputError } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { workerParsers } from "../../src/tasks/file-parsers.ts";
 import { JOBS_PER_CALLER_MAX, WALL_TIME_FACTOR, WorkerPool } from "../../src/workers/worker-pool.ts";
 import type { TestJobs } from "./test-pool-worker.ts";
 
@@ -56,4 +58,15 @@ test("a job that exceeds a memory limit or fails gets a clear error, and the nex
   expect(refusal).toBeInstanceOf(InputError);
   expect(refusal).toMatchObject({ message: "a.csv is empty", advice: "Export it again.", code: "EMPTY" });
   expect(await pool.run("cad", "echo", "next")).toBe("next");
+});
+
+test("a table with too many rows or cells for the server's thread does not leave the worker", async () => {
+  const stopped = new AbortController();
+  onTestFinished(() => stopped.abort());
+  const { parsers } = workerParsers(stopped.signal)("erp");
+  const countRows = async (text: string) =>
+    (await parsers?.readSheets({ name: "a.csv", source: bytesSource(Buffer.from(text)) }))?.[0].rows.length;
+  await expect(countRows("a\n".repeat(60_001))).rejects.toMatchObject({ status: 413 });
+  await expect(countRows(`a${",".repeat(999)}\n`.repeat(1_001))).rejects.toMatchObject({ status: 413 });
+  expect(await countRows("a\n".repeat(60_000))).toBe(60_000);
 });
