@@ -250,20 +250,34 @@ describe("the archive", () => {
     for (const { stdout } of await Promise.all(runs)) expect(stdout).toContain("ok: 2");
   });
 
-  test("the integration server hosts the web app from the archive's files", async () => {
-    const [cwd, port] = [scratchDirectory(), (await claimPorts()) + 1];
-    writeFileSync(
-      join(cwd, "integrations.yaml"),
-      `port: ${port}\ndata: data\nhistory: none\nweb: { enabled: true }\n`,
-    );
-    const touchmark = join(archive, "bin/touchmark");
-    await run(touchmark, ["integrations", "init", "--yes", "--as", "mia", "--home", home], { cwd });
-    const server = spawn(touchmark, ["integrations", "serve", "--home", home], { cwd, stdio: "ignore" });
-    onTestFinished(() => void server.kill("SIGKILL"));
-    await expect
-      .poll(async () => await (await fetch(`http://127.0.0.1:${port}`)).text(), WAIT)
-      .toBe(read("lib/web/dist/index.html"));
-  });
+  test.each([
+    ["archive", join(archive, "bin/touchmark")],
+    ["npm packages", TOUCHMARK],
+  ])(
+    "the integration server of the %s hosts the web app, and parses a file in a worker",
+    async (_, touchmark) => {
+      const [cwd, port] = [scratchDirectory(), (await claimPorts()) + 1];
+      writeFileSync(
+        join(cwd, "integrations.yaml"),
+        `port: ${port}\ndata: data\nhistory: none\nweb: { enabled: true }\n`,
+      );
+      const argsOf = (line: string) => ["integrations", ...line.split(" "), "--home", home];
+      await run(touchmark, argsOf("init --yes --as mia"), { cwd });
+      const { stdout: key } = await run(touchmark, argsOf("key create erp --scope tasks:write"), { cwd });
+      const server = spawn(touchmark, argsOf("serve"), { cwd, stdio: "ignore" });
+      onTestFinished(() => void server.kill("SIGKILL"));
+      const url = `http://127.0.0.1:${port + 1}`;
+      await expect
+        .poll(async () => await (await fetch(url)).text(), WAIT)
+        .toBe(read("lib/web/dist/index.html"));
+      const response = await fetch(`${url}/v1/tasks/import/parts?dryRun=true`, {
+        method: "POST",
+        headers: { authorization: `Bearer ${key.trim()}`, "content-type": "application/json" },
+        body: JSON.stringify({ file: { name: "parts.csv", text: "number,unit\nPIN,pcs\n" } }),
+      });
+      expect(await response.json()).toMatchObject({ result: { imported: 1 } });
+    },
+  );
 
   test("the image's command runs a node with a fork that becomes healthy, and SIGTERM stops it cleanly", async () => {
     const image = readImage(archive);
