@@ -250,6 +250,8 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   readonly isUnlogged?: Versioned<boolean>;
   /** Its fields hold a file's key, which the recipient could use even if the operation is never signed. */
   readonly carriesFileKey?: boolean;
+  /** T-19: it ends a grant. A node can falsely deny that the grant exists, so clients send it all the same. */
+  readonly isRevocation?: boolean;
   /** L-18: suspended participants can run the operation, and governance cannot disable it. */
   readonly alwaysAllowed?: Versioned<boolean>;
   /** L-18: the first ledger version that supports the operation. Defaults to 1. */

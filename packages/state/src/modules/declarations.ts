@@ -26,6 +26,7 @@ const IGNORED: ReadonlySet<string> = new Set([
     "visibility",
     "onPassports",
     "carriesFileKey",
+    "isRevocation",
   ],
   ...["noun", "namedBy", "path", "columns", "linkIndex", "idKind"],
   // These span all versions. Recorded chains and stories cover their effects.

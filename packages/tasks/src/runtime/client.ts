@@ -71,6 +71,7 @@ import {
   pausedUpTo,
   pauses,
   QUOTA_PERIOD,
+  registry,
   SINGLETON_KEY,
   SUPPORTED_VERSION,
   sessions,
@@ -770,7 +771,7 @@ export class TaskClient {
     const result = await this.preview(ops, signer);
     // T-19: a node can falsely deny that a grant exists, so only the ledger may refuse its revocation.
     const isMissing = result.kind === "refused" && result.refusal.code === "NOT_FOUND";
-    if (isMissing && ops.some((it) => /\.(?:revoke|deauthorize|dismiss|removeDevice)$/.test(it.kind))) return;
+    if (isMissing && ops.some((it) => registry.operation(it.kind).isRevocation)) return;
     // If a concurrent call has signed this step, its own effect may be the cause of the refusal.
     if (result.kind === "refused" && !(await isSigned()))
       throw await explainRefusal(this, previewError(ops, result.refusal));

@@ -45,6 +45,7 @@ export const dismiss = operation({
   fields: { assessor: acct },
   who: "The participant that appointed the assessor",
   rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
+  isRevocation: true,
   description:
     "End an appointment. For 90 days, the assessor can still report a failure, except of later goods. A certifier keeps its programmes.",
   events: [dismissed],

@@ -294,6 +294,7 @@ export const revoke = operation({
   fields: { programme: programmeId, reason: digestSchema },
   who: "The programme's certifier or the standards body",
   rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
+  isRevocation: true,
   description:
     "Revoke an active or suspended programme permanently. A certifier whose accreditation is suspended or revoked cannot do this.",
   codes: ["NOT_ACCREDITED"],

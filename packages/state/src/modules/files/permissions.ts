@@ -87,6 +87,7 @@ export const revoke = operation({
   fields: grantFields,
   who: "The file's owner",
   rights: { staff: ["integration"], session: "daily", essential: true },
+  isRevocation: true,
   description: "End a grant. Requests that the grantee has already made stay valid until they expire.",
   events: [revoked],
   objects: (fields) => [fields.file],

@@ -93,6 +93,7 @@ export const revoke = operation({
   fields: pairFields,
   who: "The company or the auditor",
   rights: { staff: [], session: "never", essential: true },
+  isRevocation: true,
   description: "End an auditor's read access at once.",
   events: [revoked],
   alwaysAllowed: true,

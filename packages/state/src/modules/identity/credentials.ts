@@ -68,6 +68,7 @@ export const revoke = operation({
   fields: { credential: idSchema("cred") },
   who: "The credential's issuer, even after losing its role",
   rights: { staff: [], session: "never", essential: true },
+  isRevocation: true,
   description: "Revoke a credential that is valid and has not expired.",
   events: [credentialRevoked],
   by: ["key"],

@@ -148,6 +148,7 @@ export const revoke = operation({
   fields: { from: acct, to: acct },
   who: "Either party to the delegation",
   rights: { staff: [], session: "never", essential: true },
+  isRevocation: true,
   description: "Remove a delegation, whether offered or accepted.",
   events: [delegationRevoked],
   // A suspended participant's delegates can still send the always-allowed operations, some of which pay money.

@@ -82,6 +82,7 @@ export const removeDevice = operation({
   fields: { key: publicKey },
   who: MANAGER,
   rights: { staff: ["administrator"], session: "scoped", essential: true },
+  isRevocation: true,
   isUnlogged: true,
   description: "Remove a key from a managed account permanently.",
   events: [removed],

@@ -83,6 +83,7 @@ export const revoke = operation({
   fields: { session: sess },
   who: "The grantor, or the session itself regardless of its scope",
   rights: { staff: [], session: "scoped", essential: true },
+  isRevocation: true,
   description: "Revoke a session that has not ended yet.",
   events: [sessionRevoked],
   by: ["key", "session"],

@@ -179,6 +179,7 @@ export const dismiss = operation({
   fields: { to: acct },
   who: "The company with its own key, or the administrator that appointed the member",
   rights: { staff: ["administrator"], session: "scoped", essential: true },
+  isRevocation: true,
   description:
     "Remove a staff member. A managed account ends permanently, and so do an administrator's appointees.",
   events: [delegationRevoked],

@@ -193,6 +193,7 @@ const revoke = operation({
   fields: { licence: licenceId },
   who: "The design's owner, the kit's author or the grantee",
   rights: { staff: [], withApproval: ["integration"], session: "scoped", essential: true },
+  isRevocation: true,
   description:
     "End an active licence. Units that are already reserved can still be made. A design's new owner stops those too, and can do so after the licence has ended.",
   events: [licenceEnded],

@@ -126,6 +126,7 @@ const revoke = operation({
   fields: { unit: unitId, organisation: acct },
   who: "The unit's owner",
   rights: { staff: [], session: "scoped", essential: true },
+  isRevocation: true,
   description: "End an organisation's authorisation to work on a unit.",
   events: [serviceAuthorised],
   alwaysAllowed: true,

@@ -155,6 +155,7 @@ export const deauthorize = operation({
   fields: authorizationFields,
   who: "The brand that authorised the manufacturer",
   rights: { staff: [], session: "scoped", essential: true },
+  isRevocation: true,
   description: "End a manufacturer's right to assign a GTIN. Its earlier assignments stay valid.",
   events: [deauthorized],
   run(ctx, { gtin, manufacturer }) {
