@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { brotliDecompressSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { interfaceNames } from "./interfaces.ts";
 import { CURRENT_RELEASE, INTERFACES_FILE, RELEASES_DIRECTORY, recordedReleases } from "./releases.ts";
@@ -19,7 +18,12 @@ test("the interfaces include the task and read routes with their inputs, and no 
 });
 
 test.each(recordedReleases())("every name in the interfaces of release %s still exists", async (release) => {
-  const recorded = brotliDecompressSync(readFileSync(join(RELEASES_DIRECTORY, release, INTERFACES_FILE)));
+  const recorded = readFileSync(join(RELEASES_DIRECTORY, release, INTERFACES_FILE), "utf8");
   const current = await interfaceNames();
-  expect(`${recorded}`.split("\n").filter((it) => !current.has(it))).toEqual([]);
+  expect(
+    recorded
+      .trimEnd()
+      .split("\n")
+      .filter((it) => !current.has(it)),
+  ).toEqual([]);
 });

@@ -11,7 +11,7 @@ const HELP = `Usage: pnpm record [PART...]
 Records the test fixtures again, except those of release 1.0 or later. The default is every part:
   vectors   the golden.json files, Vitest snapshots and the cost record
   chains    the random walks, the stories' results and the declarations of the latest ledger version
-  release   the interface names, and a node's home, backup and snapshot (needs age and tar)`;
+  release   the interface names`;
 
 /** Filters for the test files that call `expectGolden` or have a Vitest snapshot. */
 const VECTOR_TESTS = ["golden.test.ts", "wire/wal-codec.test.ts", "gates/cost-record.slow.test.ts"];

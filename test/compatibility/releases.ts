@@ -1,7 +1,5 @@
-import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { brotliDecompressSync } from "node:zlib";
 import { RELEASE } from "@touchmark/node";
 
 /** A patch release changes no format, so only minor releases are recorded. */
@@ -10,20 +8,10 @@ const MINOR_RELEASE = RELEASE.split(".").slice(0, 2).join(".");
 const CANDIDATE = `${MINOR_RELEASE}-rc`;
 export const CURRENT_RELEASE = RELEASE.includes(".0-rc.") ? CANDIDATE : MINOR_RELEASE;
 export const RELEASES_DIRECTORY = join(import.meta.dirname, "releases");
-/** The lines of `interfaceNames`, compressed with Brotli. */
-export const INTERFACES_FILE = "interfaces.txt.br";
+/** The lines of `interfaceNames`. */
+export const INTERFACES_FILE = "interfaces.txt";
 /** The latest ledger version that the release supports. */
 export const LEDGER_VERSION_FILE = "ledger-version.txt";
-/** A tar file, compressed with Brotli. It has the entries below. */
-export const FILES_ARCHIVE = "files.tar.br";
-export const ENTRIES = {
-  home: "node-0",
-
-  /** Decrypted, because an encrypted file does not compress. */
-  backup: "backup.tar",
-  snapshot: "snapshot",
-  proof: "proof.json",
-} as const;
 
 export function recordedReleases(): readonly string[] {
   return readdirSync(RELEASES_DIRECTORY);
@@ -45,17 +33,4 @@ export function releasedFixtures(directory: string, release: string, ledgerVersi
     chains: versions.some((it) => it >= ledgerVersion),
     release: released.includes(release),
   };
-}
-
-/** Unpacks a `FILES_ARCHIVE`, and returns a function that gives the path of each entry. */
-export function unpack(archive: string, directory: string): (entry: keyof typeof ENTRIES) => string {
-  const input = brotliDecompressSync(readFileSync(archive));
-  execFileSync("tar", ["--extract", "--no-same-owner"], { cwd: directory, input });
-  return (entry) => join(directory, ENTRIES[entry]);
-}
-
-/** Writes a new `age` identity, and returns its recipient. */
-export function createIdentity(path: string): string {
-  execFileSync("age-keygen", ["-o", path], { stdio: "ignore" });
-  return execFileSync("age-keygen", ["-y", path], { encoding: "utf8" }).trim();
 }

@@ -4,20 +4,15 @@
  */
 export const CHAIN_FORMAT = 15;
 
-/** The genesis files of this format have no `format` field. */
-const WITHDRAWN_FORMAT = 1;
-
 /** Describes the mismatch for an error message. Undefined if this version reads the format. */
 export function formatMismatch(format: number): string | undefined {
   if (format === CHAIN_FORMAT) return undefined;
   const age = format < CHAIN_FORMAT ? "an earlier" : "a later";
-  const origin = format === WITHDRAWN_FORMAT ? "the withdrawn version 1.0.0" : `${age} version`;
-  return `it has format ${format}, from ${origin}, but this version reads only format ${CHAIN_FORMAT}`;
+  return `it has format ${format}, from ${age} version, but this version reads only format ${CHAIN_FORMAT}`;
 }
 
 /** Call this before decoding, because another format can have other fields. Undefined if `json` is no genesis. */
 export function genesisFormatMismatch(json: unknown): string | undefined {
-  if (typeof json !== "object" || json === null || !("body" in json)) return undefined;
-  const format = "format" in json ? json.format : WITHDRAWN_FORMAT;
-  return typeof format === "number" ? formatMismatch(format) : undefined;
+  if (typeof json !== "object" || json === null || !("body" in json && "format" in json)) return undefined;
+  return typeof json.format === "number" ? formatMismatch(json.format) : undefined;
 }
