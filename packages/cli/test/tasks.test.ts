@@ -1,4 +1,7 @@
-/** Checks every task's declaration. The stories in test/tasks run the examples, and test/e2e/web/tasks.test.ts renders the forms. */
+/**
+ * Checks every task's declaration. The stories in packages/tasks/test/stories run the examples, and
+ * test/e2e/web/tasks.test.ts renders the forms.
+ */
 import { INBOX_ACTIONS } from "@touchmark/api";
 import { shellQuote } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";

@@ -29,7 +29,7 @@ test.each([
   ["packages/web/src/domains.ts", 0],
   ["packages/state/src/manifests.ts", 0],
   ["packages/state/test/refusals/all.ts", 0],
-  ["test/tasks/moulds.integration.test.ts", 0],
+  ["packages/tasks/test/stories/moulds.integration.test.ts", 0],
   ["packages/web/src/trade/a.ts", 1],
   ["packages/state/src/records/moulds.ts", 1],
   ["packages/state/src/records/all.ts", 1],

@@ -211,7 +211,7 @@ export function hasGeneratedForm({ name }: AnyTask): boolean {
 
 /**
  * Checks that a task's generated form has one labelled control for each field, and submits its variants.
- * The stories in test/tasks run the tasks themselves.
+ * The stories in packages/tasks/test/stories run the tasks themselves.
  */
 export async function checkGeneratedForm(
   screen: Screen,

@@ -1,4 +1,4 @@
-/** The stories in test/tasks have one chain, so the help examples of the channel tasks run on real nodes. */
+/** The stories of the tasks have one chain, so the help examples of the channel tasks run on real nodes. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { run } from "@touchmark/cli";
 import { Api, ClientError } from "@touchmark/client";
@@ -7,7 +7,7 @@ import { decodeTransaction, envelopeSchema, registry, type Transaction } from "@
 import type { AnyTask } from "@touchmark/tasks";
 import { expect, vi } from "vitest";
 import { wordsOf } from "../../../support/devnet.ts";
-import { type Attempt, repeatUntilFinished } from "../../../tasks/support/signed-once.ts";
+import { type Attempt, repeatUntilFinished } from "../../../support/stories/signed-once.ts";
 import { silentIo } from "./channel-network.ts";
 
 interface Network {
