@@ -71,11 +71,8 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "order.approve",
     "An amendment changes neither the bond nor the licence.",
   ],
-  ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "order.place order.buy", "It has no licence."],
+  ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "order.place", "It has no licence."],
   ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "offer.take", "`offer.publish` reserved the quota."],
-  ["TERMS_INCOMPLETE", "rateCard.set order.buy", "A rate card needs no inspector."],
-  ["KIT_MISMATCH IN_DEFAULT", "order.buy", "It has no kit and no payment terms."],
-  ["BOND_TOO_LOW", "order.buy", "`rateCard.set` checked the bond."],
   [
     "QUANTITY_EXCEEDED",
     "job.close job.abort job.overdue order.decline order.withdraw order.leaveAfterCheck order.confirm order.acceptanceEnds order.periodEnds",
@@ -112,20 +109,6 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "Publication checked the lineage, which is fixed.",
   ],
   ["AUDIT_NOT_NEW", "programme.certify", "It is the programme's first decision."],
-  [
-    "MAIN_CHAIN_ONLY",
-    "channel.anchor channel.withdraw channel.receive channel.acknowledge channel.refund",
-    "`requireSide` checks the chain first.",
-  ],
-  ["NOT_A_MEMBER", "channel.graceEnds channel.reportFork", "The main chain looks up no member."],
-  ["NOT_A_MEMBER", "channel.acknowledge channel.refund", "A removed member stays in the list."],
-  ["POOL_EXCEEDED", "channel.deposit channel.withdraw", "Sending never takes from the pool."],
-  ["NOT_BRIDGED POOL_EXCEEDED", "proposal.open channel.payOut", "`withdrawAll` ignores refusals."],
-  [
-    "AMOUNT_ZERO CURRENCY_PAUSED FROZEN INSUFFICIENT_FUNDS",
-    "channel.payOut",
-    "`withdrawAll` ignores refusals.",
-  ],
 ];
 
 const EXCUSED = new Set(

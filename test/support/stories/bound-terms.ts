@@ -5,16 +5,12 @@ import { REVIEWED_DOMAINS } from "../../../packages/state/test/reviewed/domains.
 import type { Attempt } from "./signed-once.ts";
 
 const ACCEPTANCES: readonly string[] = [
-  "advance.consent",
-  "advance.fund",
   "offer.take",
   "order.accept",
   "order.approve",
-  "order.buy",
   "purchase.agree",
   "purchase.confirm",
   "recall.acceptRemedy",
-  "receivable.accept",
   "rfq.bid",
   "rfq.choose",
   "rfq.commit",

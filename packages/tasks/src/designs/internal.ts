@@ -4,4 +4,3 @@ export * from "./design-page.ts";
 export { mayRemix, type Royalty } from "./design-royalties.ts";
 export * from "./index.ts";
 export * from "./reads.ts";
-export * from "./unlisted-part.ts";

@@ -5,7 +5,6 @@ import { LENGTH_UNITS } from "@touchmark/client/files";
 import { durationInWords } from "@touchmark/client/text";
 import { Amount, type Digest, equalBytes, type Id } from "@touchmark/core";
 import { type Op, ORDER_UNITS_MAX, type RateCard, rateCards } from "@touchmark/state";
-import { registerPart } from "../designs/unlisted-part.ts";
 import { field } from "../fields/field.ts";
 import { versionField } from "../fields/version.ts";
 import { checkStorable } from "../files/store-file.ts";
@@ -37,6 +36,7 @@ import { describeOwnGoods, designGoods, type Goods, type OwnGoods, ownGoods } fr
 import { type MakerQuote, Market, noQuoteError } from "./market.ts";
 import { parseCountry } from "./rate-card-text.ts";
 import { forgetCheckout, ticketRemoval } from "./shared-checkout.ts";
+import { registerPart } from "./unlisted-part.ts";
 
 const PAYMENT_STEP = "buy";
 const OTHER_OPTIONS = "Other options";

@@ -21,3 +21,4 @@ export * from "./rate-card-text.ts";
 export * from "./rate-cards.ts";
 export * from "./reviews.ts";
 export * from "./shared-checkout.ts";
+export * from "./unlisted-part.ts";

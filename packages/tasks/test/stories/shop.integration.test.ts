@@ -4,15 +4,14 @@ import { bytesSource } from "@touchmark/client/files";
 import { Amount, assert, DAY, idToText, must, ZERO_DIGEST } from "@touchmark/core";
 import { orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
-import { registerPart } from "@touchmark/tasks/internal/designs";
 import { readTracking, sendPartDetails } from "@touchmark/tasks/internal/messages";
 import * as shop from "@touchmark/tasks/internal/shop";
 import * as trade from "@touchmark/tasks/trade";
 import { expect } from "vitest";
 import { pdfText } from "../../../../test/support/pdf.ts";
+import { type Story, taskStories } from "../../../../test/support/stories/story.ts";
 import { BUYING_STORIES } from "./shop/buying-stories.ts";
 import { CHECKOUT_STORIES } from "./shop/checkout-stories.ts";
-import { type Story, taskStories } from "../../../../test/support/stories/story.ts";
 
 const ADDRESS = '--name "Cy Young" --street "Torstr. 1" --town Berlin --country DE';
 
@@ -29,7 +28,9 @@ async function orderUnderstatedPart(story: Story): Promise<string> {
   assert(price.kind === "quote", "the card has a price");
   const { material, colour, unitPrice, lines } = price;
   const file = { name: "hub.stl", source: bytesSource(readFileSync("hub.stl")) };
-  const { version } = await cy.run("part", "hub", (run) => registerPart(cy, run, { file, currency: "EUR" }));
+  const { version } = await cy.run("part", "hub", (run) =>
+    shop.registerPart(cy, run, { file, currency: "EUR" }),
+  );
   const receipt = await cy.submit("buy", "hub", () =>
     op("order.buy", {
       ...{

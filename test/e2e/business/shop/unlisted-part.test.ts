@@ -8,7 +8,7 @@ import { bytesSource } from "@touchmark/client/files";
 import { Amount, idFromText, idToText, isRejection, must, ZERO_DIGEST } from "@touchmark/core";
 import { designs, designVersions, type Op } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
-import { registerPart } from "@touchmark/tasks/internal/designs";
+import { registerPart } from "@touchmark/tasks/internal/shop";
 import { afterAll, expect, test } from "vitest";
 import { inProcessDevnet, scratchDirectory } from "../../../support/devnet.ts";
 

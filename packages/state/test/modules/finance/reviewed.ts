@@ -6,5 +6,6 @@ export const financeReviewed: ReviewedDomain = {
   deniedToIntegrations: {},
   unmeasuredOperations: ["receivable.offer", "advance.consent"],
   impossibleCodes: [],
+  acceptances: ["advance.consent", "advance.fund", "receivable.accept"],
   privateIds: [],
 };
