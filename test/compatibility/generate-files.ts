@@ -8,6 +8,8 @@ import { startDevnetWith } from "../support/devnet-process.ts";
 export interface NodeFiles {
   /** The home of the only validator, which has stopped. */
   readonly home: string;
+  /** The home of the `touchmark` command, with the keys of the devnet's participants. */
+  readonly clientHome: string;
   readonly backup: string;
   /** The `age` identity that decrypts the backup. */
   readonly identity: string;
@@ -29,7 +31,8 @@ export async function generateFiles(program: string, directory: string): Promise
   const backup = join(directory, "backup.age");
   const identity = join(directory, "identity");
   const proof = join(directory, "proof.json");
-  const touchmark = (...args: readonly string[]) => execFileSync(process.execPath, [program, ...args]);
+  const touchmark = (...args: readonly string[]) =>
+    execFileSync(process.execPath, [program, ...args], { stdio: "pipe" });
   const devnet = await startDevnetWith(program, directory, ["--no-servers"]);
   try {
     execFileSync("age-keygen", ["-o", identity], { stdio: "ignore" });
@@ -41,5 +44,5 @@ export async function generateFiles(program: string, directory: string): Promise
   } finally {
     await devnet.stop();
   }
-  return { home, backup, identity, proof };
+  return { home, clientHome: directory, backup, identity, proof };
 }

@@ -54,15 +54,13 @@ test("a node's home, backup and proof can be read, and its chain continues", asy
   const portBase = await claimPorts();
   const running = touchmark("node", "start", ...home, "--port-base", `${portBase}`);
   onTestFinished(() => interrupt.abort("SIGINT"));
-  const api = new Api({ url: `http://127.0.0.1:${portBase + 2}` });
-  const continued = vi.waitFor(
-    async () => expect((await api.status()).finalHeight).toBeGreaterThan(height),
-    WAIT,
-  );
-  await Promise.race([running, continued]);
+  const url = `http://127.0.0.1:${portBase + 2}`;
+  // Without a transaction, the next block could take a minute.
+  const payment = [..."pay transfer ben 1.00 --as cy --yes".split(" "), "--home", files.clientHome];
+  await Promise.race([running, vi.waitFor(() => touchmark(...payment, "--node", url), WAIT)]);
+  expect((await new Api({ url }).status()).finalHeight).toBeGreaterThan(height);
   interrupt.abort("SIGINT");
   await running;
-  await continued;
 });
 
 describe("files of another format", () => {
