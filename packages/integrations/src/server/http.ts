@@ -23,6 +23,7 @@ const BODY_BYTES_MAX = 64 * 1_024;
 const PATH_PARAMETER_MAX = 2_048;
 /** Above this, anonymous requests get 503, so that they cannot use up the server's rate limit at the node. */
 const ANONYMOUS_REQUESTS_MAX = 64;
+const ANONYMOUS_REQUESTS_PER_ADDRESS_MAX = 16;
 /** Responses contain text from the ledger. It must never run on this origin, where the web app keeps its keys. */
 const SECURITY_HEADERS = {
   "x-content-type-options": "nosniff",
@@ -83,15 +84,30 @@ async function listenOn({ app }: Port, host: string, port: number, prefix: strin
   }
 }
 
+function isLocal({ ip, headers }: FastifyRequest): boolean {
+  return isLoopback(ip) && headers["x-forwarded-for"] === undefined;
+}
+
+/** Whether the request can hold more memory than an anonymous one. The size of a chunked body is unknown. */
+function isTransfer(
+  { holdsFile, bodyBytesMax = BODY_BYTES_MAX }: Route,
+  { headers }: FastifyRequest,
+): boolean {
+  const declared = "transfer-encoding" in headers ? bodyBytesMax : Number(headers["content-length"] ?? 0);
+  return holdsFile === true || declared > BODY_BYTES_MAX;
+}
+
 export class HttpServer {
   readonly routes: Route[] = [];
   private readonly options: HttpOptions;
   private readonly publicPort: Port;
   private readonly privatePort: Port;
   private readonly rateLimit: RateLimit;
-  private readonly anonymousRequests = new Set<FastifyRequest>();
+  /** The address of each anonymous request in progress. */
+  private readonly anonymousRequests = new Map<FastifyRequest, string>();
   private readonly anonymousPaths = new Set<string | undefined>();
   private readonly transfers = new ConcurrencyLimit("uploads and downloads");
+  private readonly handlers = new WeakMap<FastifyRequest, Promise<unknown>>();
   private tls: TlsFiles | undefined;
   private webApp: WebApp | undefined;
 
@@ -199,11 +215,24 @@ export class HttpServer {
         reply.headers(headers);
         if (access === "anonymous") return this.limitRate(request, reply);
         const { name } = await this.authorise(request, reply, access);
-        if (route.holdsFile) finished(reply.raw, this.transfers.enter(name));
+        if (isTransfer(route, request)) this.startTransfer(name, reply);
       },
       errorHandler: (error, _, reply) => this.sendError(reply, error, route.problemType),
-      handler: async (request, reply) => (await this.handle(route, request, reply)) ?? reply.send(),
+      handler: async (request, reply) => {
+        const handler = this.handle(route, request, reply);
+        this.handlers.set(request, handler);
+        return (await handler) ?? reply.send();
+      },
     });
+  }
+
+  /** A handler outlives a closed connection, so the transfer lasts until both it and the response have ended. */
+  private startTransfer(caller: string, { request, raw }: FastifyReply): void {
+    // A pipelined request has no socket yet, and its response would never report that the client has left.
+    if (raw.socket === null)
+      throw new HttpError(429, "RATE_LIMITED", "Wait for the previous response before you transfer a file.");
+    const leave = this.transfers.enter(caller);
+    finished(raw, () => void Promise.allSettled([this.handlers.get(request)]).then(leave));
   }
 
   /** The private port has no configured name, so its links repeat the name that the caller used. */
@@ -247,9 +276,7 @@ export class HttpServer {
       reply.header("cache-control", "no-store");
       return await route.handle(this.callOf(request, reply, this.options.organisation), caller);
     }
-    if (this.anonymousRequests.size >= ANONYMOUS_REQUESTS_MAX)
-      throw new HttpError(503, "BUSY", "The server is busy. Try again later.");
-    this.anonymousRequests.add(request);
+    this.admitAnonymous(request);
     const liftLimits = (): void => {
       if (this.anonymousRequests.delete(request)) this.rateLimit.refund(request.ip);
     };
@@ -260,9 +287,18 @@ export class HttpServer {
     }
   }
 
-  private limitRate({ ip, headers }: FastifyRequest, reply: FastifyReply): void {
-    const isLocal = isLoopback(ip) && headers["x-forwarded-for"] === undefined;
-    if (isLocal || this.rateLimit.allows(ip, Date.now())) return;
+  private admitAnonymous(request: FastifyRequest): void {
+    const network = networkOf(request.ip);
+    const own = [...this.anonymousRequests.values()].filter((it) => it === network);
+    if (own.length >= ANONYMOUS_REQUESTS_PER_ADDRESS_MAX && !isLocal(request))
+      throw new HttpError(429, "RATE_LIMITED", "Your address has too many requests in progress. Try again.");
+    if (this.anonymousRequests.size >= ANONYMOUS_REQUESTS_MAX)
+      throw new HttpError(503, "BUSY", "The server is busy. Try again later.");
+    this.anonymousRequests.set(request, network);
+  }
+
+  private limitRate(request: FastifyRequest, reply: FastifyReply): void {
+    if (isLocal(request) || this.rateLimit.allows(request.ip, Date.now())) return;
     reply.header("retry-after", RATE_WINDOW_MS / 1_000);
     throw new HttpError(429, "RATE_LIMITED", "Too many requests from your address. Try again in a minute.");
   }
