@@ -1,6 +1,9 @@
-# An integration server behind nginx, on a Linux host. Build the image from deploy/Dockerfile, edit nginx.conf, and run:
+# An integration server behind nginx, on a Linux host. Build the image from deploy/Dockerfile, edit nginx.conf, and put
+# genesis.json into /var/lib/touchmark-integrations. User 10001 must own that directory and the passphrase file. Then:
 #
-#   TOUCHMARK_NODE=https://api.example.com docker compose --file deploy/integrations/compose.yaml up --detach
+#   export TOUCHMARK_NODE=https://api.example.com COMPOSE_FILE=deploy/integrations/compose.yaml
+#   docker compose run --rm -T server integrations request COMPANY > server.json
+#   docker compose up --detach    # after the company has appointed the server
 #
 # Both containers use the host's network. The server's two ports stay on loopback, and nginx publishes the public one.
 name: touchmark-integrations
@@ -9,13 +12,14 @@ services:
   server:
     image: touchmark
     pull_policy: never
-    entrypoint: [/usr/bin/tini, --, touchmark]
-    command: [integrations, serve, --trust, genesis.json, --passphrase-file, /run/secrets/passphrase]
+    entrypoint: [/usr/bin/tini, --, touchmark, --trust, genesis.json, --passphrase-file, /run/secrets/passphrase]
+    command: [integrations, serve]
+    working_dir: /var/lib/touchmark-integrations
     environment:
-      TOUCHMARK_HOME: /var/lib/touchmark
+      TOUCHMARK_HOME: /var/lib/touchmark-integrations
       TOUCHMARK_NODE: ${TOUCHMARK_NODE:?set it to the address of a node}
-    # The directory holds integrations.yaml, genesis.json and the server's key. User 10001 must own it and the passphrase.
-    volumes: ["/var/lib/touchmark-integrations:/var/lib/touchmark"]
+    # integrations.yaml has absolute paths, so the directory must have the same path on the host and in the container.
+    volumes: ["/var/lib/touchmark-integrations:/var/lib/touchmark-integrations"]
     secrets: [passphrase]
     network_mode: host
     read_only: true

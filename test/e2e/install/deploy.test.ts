@@ -81,7 +81,10 @@ test("the integration server's examples publish only its public port", async () 
   const proxy = readFileSync(join(directory, "nginx.conf"), "utf8");
   expect(proxy.match(/proxy_pass .*/g)).toEqual(["proxy_pass http://127.0.0.1:7800;"]);
   const env = { ...process.env, TOUCHMARK_NODE: "https://node.example" };
-  await run("docker-compose", ["--file", join(directory, "compose.yaml"), "config"], { env });
+  const compose = ["--file", join(directory, "compose.yaml"), "config", "--format", "json"];
+  const { server } = JSON.parse((await run("docker-compose", compose, { env })).stdout).services;
+  // `integrations request` writes absolute paths into integrations.yaml.
+  expect(server.volumes).toMatchObject([{ source: server.working_dir, target: server.working_dir }]);
   const values = "image=a,node=b,secret=c,ingress.host=id.example,ingress.proxies={10.0.0.0/8}";
   const deployed = async (...flags: readonly string[]) => {
     const args = ["template", "acme", `${CHART}-integrations`, "--set", values, ...flags];
