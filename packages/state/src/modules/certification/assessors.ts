@@ -1,4 +1,4 @@
-/** an accreditation shows competence, and an appointment shows the consent of the assessed company (ADR 161). */
+/** an accreditation shows competence, and an appointment shows the consent of the assessed company. */
 
 import { equalBytes, type Id, Nanos } from "@touchmark/core";
 import { type Context, event, operation } from "../../engine/module.ts";
@@ -45,6 +45,7 @@ export const dismiss = operation({
   fields: { assessor: acct },
   who: "The participant that appointed the assessor",
   rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
+  isRevocation: true,
   description:
     "End an appointment. For 90 days, the assessor can still report a failure, except of later goods. A certifier keeps its programmes.",
   events: [dismissed],
