@@ -1,7 +1,6 @@
 /** Generates docs/reference/visibility.md from the declarations of the routes, keyspaces and events. */
 
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { posix } from "node:path";
 import type { RouteVisibility } from "@touchmark/api";
 import { must } from "@touchmark/core";
 import { loadRoutes } from "@touchmark/services";
@@ -13,6 +12,7 @@ import {
   registry,
   type Visibility,
 } from "@touchmark/state";
+import { RELATIVE_LINK, readPage } from "../site/pages.ts";
 
 const ROUTES = await loadRoutes();
 const OPENING = `# Who can read what
@@ -80,11 +80,13 @@ function auditAreas(): string {
 
 /** No declaration states what a reader can infer, so this section comes from the specification. */
 function exceptions(): string {
-  const spec = readFileSync(join(import.meta.dirname, "../../docs/spec/visibility.md"), "utf8");
-  return must(
-    spec.split(/^## /m).find((it) => it.startsWith("What stays visible")),
-    "the exceptions",
-  ).trim();
+  const directory = "spec/manufacturing";
+  const section = readPage(`docs/${directory}/visibility.md`)
+    .split(/^## /m)
+    .find((it) => it.startsWith("What stays visible"));
+  return must(section, "the exceptions")
+    .trim()
+    .replaceAll(RELATIVE_LINK, (link, path) => (path === "" ? link : posix.join("..", directory, link)));
 }
 
 function hasParties({ visibility }: Subject): boolean {

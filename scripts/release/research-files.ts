@@ -8,7 +8,7 @@ const FILES = [
   "packages/consensus/spec/*.{md,qnt}",
   "docs/glossary.md",
   "docs/guide/{forking-consensus,scenarios}.md",
-  "docs/spec/{agreement,lanes,mempool,order,recovery}.md",
+  "docs/spec/chain/{agreement,lanes,mempool,order,recovery}.md",
   "examples/consensus-fork/{README.md,src/*.ts}",
 ];
 const RELATIVE_LINK = /\[([^\]]+)\]\(([\w./-]+)(#[\w-]+)?\)/g;

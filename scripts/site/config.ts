@@ -23,12 +23,17 @@ function entriesOf(row: string): DefaultTheme.SidebarItem[] {
   return items.length === 0 ? [] : [{ text: first, collapsed: true, items }];
 }
 
+/** A section lists the rows of its own table, and then its subsections. */
+function groupOf(section: string): DefaultTheme.SidebarItem {
+  const [own = "", ...subsections] = section.split(/^### /m);
+  const [text = "", ...lines] = own.split("\n");
+  const rows = lines.filter((it) => it.startsWith("|"));
+  return { text, items: [...rows.flatMap(entriesOf), ...subsections.map(groupOf)] };
+}
+
 function sidebar(): DefaultTheme.SidebarItem[] {
   const [, ...sections] = readPage(HOME_PAGE).split(/^## /m);
-  return sections.map((section) => {
-    const [text = "", ...lines] = section.split("\n");
-    return { text, items: lines.filter((it) => it.startsWith("|")).flatMap(entriesOf) };
-  });
+  return sections.map(groupOf);
 }
 
 export const config = defineConfig({

@@ -5,7 +5,7 @@ import { CountedNetwork } from "../../packages/node/test/costs/counted-network.t
 import { fund, manufacturingOrder, shipment, transfers } from "./cost-workloads.ts";
 
 const RECORD = join(import.meta.dirname, "cost-record.txt");
-const HEADER = `The work of four validators, added together. See "The cost record" in CONTRIBUTING.md.\n`;
+const HEADER = `The work of four validators, added together. See "The cost record" in docs/contributing/testing.md.\n`;
 const ADVICE =
   "If the change is intended, run `pnpm test cost-record --update` and commit test/gates/cost-record.txt";
 const [NAME_WIDTH, COUNT_WIDTH] = [28, 8];

@@ -32,7 +32,7 @@ test("every link to a section leads to a heading", () => {
 
 test("the home page, and so the site's sidebar, lists every guide and specification", () => {
   const listed = LINKS.filter((it) => it.page === HOME_PAGE).map((it) => it.target);
-  const pages = PAGES.filter((it) => /^docs\/(?:start|guide|spec)\//.test(it));
+  const pages = PAGES.filter((it) => /^docs\/(?:start|guide|contributing|spec)\//.test(it));
   expect(pages.filter((it) => !listed.includes(it))).toEqual([]);
 });
 

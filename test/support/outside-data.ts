@@ -12,7 +12,7 @@ export function outsideData(...path: readonly string[]): string {
 export function hasOutsideData(path: string, tests: string): boolean {
   if (existsSync(path)) return true;
   process.stdout.write(
-    `\nThe tests of ${tests} were NOT run: ${path} does not exist. See "Third-party test data" in CONTRIBUTING.md.\n`,
+    `\nThe tests of ${tests} were NOT run: ${path} does not exist. See "Third-party test data" in docs/contributing/testing.md.\n`,
   );
   return false;
 }

@@ -4,8 +4,8 @@ import * as edwards from "./edwards.ts";
 import * as weierstrass from "./weierstrass.ts";
 
 /**
- * An independent implementation of W-20 to W-25 (docs/spec/wire.md) on bigints. Each flag enables a deviation
- * found in published libraries, to show that the suite detects it.
+ * An independent implementation of W-20 to W-25 (docs/spec/chain/wire.md) on bigints. Each flag enables a
+ * deviation found in published libraries, to show that the suite detects it.
  */
 export interface Deviations {
   readonly reducesS?: true;

@@ -1,5 +1,5 @@
 /// Agreement, view change and restart of four validators, of which one is Byzantine.
-/// The rule names, such as P-1, refer to docs/spec/agreement.md. README.md says what is left out.
+/// The rule names, such as P-1, refer to docs/spec/chain/agreement.md. README.md says what is left out.
 module agreement {
   pure val VALIDATORS = 0.to(3)
   pure val F = 1

@@ -1,5 +1,5 @@
 /// The transaction order that four lanes determine. Lane 0 is Byzantine.
-/// The rule names, such as O-1, refer to docs/spec/order.md. README.md says what is left out.
+/// The rule names, such as O-1, refer to docs/spec/chain/order.md. README.md says what is left out.
 module order {
   pure val LANES = 0.to(3)
   pure val CORRECT = 1.to(3)

@@ -51,10 +51,10 @@ describe.each(NAMES)("scenario %s", (name) => {
   );
 });
 
-test("every trace in docs/spec/agreement.md has a scenario that declares a planted fault", () => {
+test("every trace in docs/spec/chain/agreement.md has a scenario that declares a planted fault", () => {
   const traceNames = NAMES.filter((name) => dirname(name) === "traces");
   expect(traceNames.map((name) => basename(name).charAt(0)).join("")).toBe(TRACES);
   for (const name of traceNames) expect(load(name).expectedFailures.length, name).toBeGreaterThan(0);
-  const spec = readFileSync(join(import.meta.dirname, "../../../docs/spec/agreement.md"), "utf8");
+  const spec = readFileSync(join(import.meta.dirname, "../../../docs/spec/chain/agreement.md"), "utf8");
   for (const name of traceNames) expect(spec, name).toContain(`\`${basename(name)}\``);
 });

@@ -11,8 +11,8 @@ const OPAQUE =
 const WALL_CLOCK = /^\w+ GET \/v1\/(?:activity|auth\/challenge) |\/overview .*\.activity$/;
 
 /**
- * What may differ, as listed under "What stays visible" in docs/spec/visibility.md. Each pattern is matched
- * against the reader, the request and the path of a field.
+ * What may differ, as listed under "What stays visible" in docs/spec/manufacturing/visibility.md. Each
+ * pattern is matched against the reader, the request and the path of a field.
  */
 const EXCEPTIONS = {
   "Anyone can count events and timers":

@@ -1,6 +1,7 @@
 /**
- * N-161: decides whether a unit is genuine. It reads the restricted passport (U-21), so it needs no key and no
- * trust in the node. Only a unit with an unpaid royalty needs more. See docs/spec/authenticity.md.
+ * N-161: decides whether a unit is genuine. It reads the restricted passport (U-21), so it needs no key and
+ * no trust in the node. Only a unit with an unpaid royalty needs more. See
+ * docs/spec/manufacturing/authenticity.md.
  */
 import { equalBytes, type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
 import type { Proven, Viewer } from "@touchmark/light";

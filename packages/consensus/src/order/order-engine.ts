@@ -45,8 +45,8 @@ export interface OrderOptions {
 }
 
 /**
- * Computes the transaction order as a pure function of the chain of cuts (docs/spec/order.md). A "point" is
- * the result after one cut. It is "open" until the cut is delivered, and "settled" afterwards.
+ * Computes the transaction order as a pure function of the chain of cuts (docs/spec/chain/order.md). A
+ * "point" is the result after one cut. It is "open" until the cut is delivered, and "settled" afterwards.
  *
  * Several cuts can be open at once, and any of them may be replaced. Copying the state for each would be too
  * slow, so it is stored once, at the point that the `Cursor` is on. Each cut is a reversible `Step`. The cost

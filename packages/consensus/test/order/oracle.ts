@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 
 /**
- * A naive reference implementation of docs/spec/order.md. It shares no code with the product and recomputes
- * the order from the whole history of cuts each time.
+ * A naive reference implementation of docs/spec/chain/order.md. It shares no code with the product and
+ * recomputes the order from the whole history of cuts each time.
  *
  * Its state is what a snapshot holds (Y-1): the horizon, the last time, the live sightings and the remembered
  * txids.

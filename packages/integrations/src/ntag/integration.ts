@@ -1,4 +1,4 @@
-/** N-612: the routes of the NTAG 424 DNA verifier. See docs/spec/formats.md. */
+/** N-612: the routes of the NTAG 424 DNA verifier. See docs/spec/applications/nfc-tags.md. */
 import { readFileSync } from "node:fs";
 import {
   type ConfigSection,

@@ -25,7 +25,7 @@ const BY_SEARCH = [
 ] as const;
 
 const SCENARIOS = join(import.meta.dirname, "../../scenarios");
-const SPEC = join(import.meta.dirname, "../../../../docs/spec/agreement.md");
+const SPEC = join(import.meta.dirname, "../../../../docs/spec/chain/agreement.md");
 
 /** The faults that a scenario declares with `fails with`. scenario-files.slow.test.ts runs those scenarios. */
 function byScenario(): readonly string[] {

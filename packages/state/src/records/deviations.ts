@@ -1,4 +1,4 @@
-/** Output that differs from its bill. See docs/spec/modules/deviations.md. */
+/** Output that differs from its bill. See docs/spec/manufacturing/modules/deviations.md. */
 import { boolean, Nanos, Quantity, text, tuple } from "@touchmark/core";
 import { acct, isAmong, keyspace, type Manifest } from "@touchmark/engine";
 import { ownerOfVersion, versionId } from "./designs.ts";

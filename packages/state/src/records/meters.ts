@@ -1,6 +1,7 @@
 /**
- * Service plans, usage and service records. See docs/spec/modules/meters.md. A part stores only the difference
- * between its totals and its assembly's, so a reading is one write for an assembly of any size.
+ * Service plans, usage and service records. See docs/spec/manufacturing/modules/meters.md. A part stores only
+ * the difference between its totals and its assembly's, so a reading is one write for an assembly of any
+ * size.
  */
 import {
   Duration,

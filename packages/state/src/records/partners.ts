@@ -1,4 +1,6 @@
-/** Partners outside the network, and the deliveries to them. See docs/spec/modules/partners.md. */
+/**
+ * Partners outside the network, and the deliveries to them. See docs/spec/manufacturing/modules/partners.md.
+ */
 import {
   binary,
   digestSchema,

@@ -9,7 +9,7 @@ export const HELP = `Usage: pnpm walk [flags]
 Sends random valid and invalid transactions to all ledger modules. After every block, checks the
 invariants. A seed always gives the same walk.
 
-  --hostile             let participants attack each other, and check docs/spec/consent.md
+  --hostile             let participants attack each other, and check docs/spec/manufacturing/consent.md
   --guarantees          attack honest deals on one thread, and check guarantees 1 to 7
   --honest              let honest companies work and make mistakes, and check guarantee 8
   --seconds N           with --guarantees or --honest, stop after this much CPU time

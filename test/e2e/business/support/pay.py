@@ -1,4 +1,4 @@
-"""Makes a payment as docs/spec/wire.md specifies, without any code of this project."""
+"""Makes a payment as docs/spec/chain/wire.md specifies, without any code of this project."""
 import hashlib, sys, time, urllib.request
 import msgpack
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey

@@ -1,7 +1,7 @@
 /**
- * The signed consensus messages that can serve as evidence, in the formats of docs/spec/lanes.md and
- * docs/spec/agreement.md. This package must not import consensus, so the formats are repeated here and tested
- * against that package's golden vectors.
+ * The signed consensus messages that can serve as evidence, in the formats of docs/spec/chain/lanes.md and
+ * docs/spec/chain/agreement.md. This package must not import consensus, so the formats are repeated here and
+ * tested against that package's golden vectors.
  */
 import {
   binary,

@@ -1,4 +1,4 @@
-/** Service contracts: power by the hour and rentals. See docs/spec/modules/contracts.md. */
+/** Service contracts: power by the hour and rentals. See docs/spec/manufacturing/modules/contracts.md. */
 
 import type { Context, Module } from "@touchmark/engine";
 import type { Unit } from "../../records/units.ts";

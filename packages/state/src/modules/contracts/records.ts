@@ -1,6 +1,6 @@
 /**
  * Records of service contracts. A provider lets a customer use a unit for a number of periods, and is paid for
- * each period from money that the customer holds in escrow. See docs/spec/modules/contracts.md.
+ * each period from money that the customer holds in escrow. See docs/spec/manufacturing/modules/contracts.md.
  */
 import {
   Amount,

@@ -13,7 +13,7 @@ import {
   revise,
 } from "./versions.ts";
 
-/** Designs, their versions, authorship and royalties. See docs/spec/modules/designs.md. */
+/** Designs, their versions, authorship and royalties. See docs/spec/manufacturing/modules/designs.md. */
 export const designsModule = {
   name: "designs",
   operations: {

@@ -6,7 +6,7 @@ import { grant, restrict, revoke, setFee } from "./permissions.ts";
 import { accept, challenge, release, request, requestEnds, rule } from "./requests.ts";
 import { attach, register, registerTelemetry, rekey, remove, replace } from "./storage.ts";
 
-/** File records, key custody and access. See docs/spec/modules/files.md. */
+/** File records, key custody and access. See docs/spec/manufacturing/modules/files.md. */
 export const filesModule = {
   name: "files",
   operations: {

@@ -2,7 +2,7 @@ import type { Module } from "@touchmark/engine";
 import { cancel, consent, fund, repay, request } from "./advances.ts";
 import { accept, claimRecourse, offer, redeem, rescind } from "./receivables.ts";
 
-/** Sales and pledges of receivables, and advances. See docs/spec/modules/finance.md. */
+/** Sales and pledges of receivables, and advances. See docs/spec/manufacturing/modules/finance.md. */
 export const financeModule = {
   name: "finance",
   operations: {

@@ -1,4 +1,4 @@
-/** What all corrections of goods share. See docs/spec/modules/corrections.md. */
+/** What all corrections of goods share. See docs/spec/manufacturing/modules/corrections.md. */
 import { boolean, equalBytes, type Id, idSchema, optional, Quantity, text, trailing } from "@touchmark/core";
 import {
   acct,

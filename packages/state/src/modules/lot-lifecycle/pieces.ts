@@ -1,4 +1,7 @@
-/** PC-1, PC-3: keeps each piece of a serialised batch in exactly one place. See docs/spec/modules/pieces.md. */
+/**
+ * PC-1, PC-3: keeps each piece of a serialised batch in exactly one place. See
+ * docs/spec/manufacturing/modules/pieces.md.
+ */
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Context, check, refuse, requireActing, type StateView } from "@touchmark/engine";
 import { files } from "../../records/files.ts";

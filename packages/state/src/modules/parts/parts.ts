@@ -1,4 +1,6 @@
-/** Parts: versions that have a part number instead of a file. See docs/spec/modules/parts.md. */
+/**
+ * Parts: versions that have a part number instead of a file. See docs/spec/manufacturing/modules/parts.md.
+ */
 import {
   Amount,
   boolean,

@@ -1,4 +1,6 @@
-/** RT-5 to RT-8: the charge of a receipt, and credit notes. See docs/spec/modules/returns.md. */
+/**
+ * RT-5 to RT-8: the charge of a receipt, and credit notes. See docs/spec/manufacturing/modules/returns.md.
+ */
 import { Amount, type Id, list, must, optional, Quantity, variant } from "@touchmark/core";
 import {
   acct,

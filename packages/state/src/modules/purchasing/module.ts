@@ -9,7 +9,7 @@ import { lowerOutsideReceipt, receive, receiveOutside } from "./receipts.ts";
 import { adjust } from "./returns.ts";
 import { allowReversal, despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
 
-/** Purchase orders and shipments. See docs/spec/modules/purchasing.md. */
+/** Purchase orders and shipments. See docs/spec/manufacturing/modules/purchasing.md. */
 export const purchasingModule = {
   name: "purchasing",
   operations: {

@@ -1,4 +1,4 @@
-/** PO-1 to PO-6: purchase orders. See docs/spec/modules/purchasing.md. */
+/** PO-1 to PO-6: purchase orders. See docs/spec/manufacturing/modules/purchasing.md. */
 import { Amount, equalBytes, type Id, list, optional, Quantity, trailing, tuple } from "@touchmark/core";
 import {
   acct,

@@ -1,6 +1,6 @@
 /**
  * RT-1 to RT-4: returns and corrections of a receipt. Each is a shipment, so its goods are locked until the other
- * party agrees, and keep their links and marks. See docs/spec/modules/returns.md.
+ * party agrees, and keep their links and marks. See docs/spec/manufacturing/modules/returns.md.
  */
 import {
   Amount,

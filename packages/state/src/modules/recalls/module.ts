@@ -1,4 +1,4 @@
-/** Opening and withdrawing recalls. See docs/spec/modules/recalls.md and ADR 137. */
+/** Opening and withdrawing recalls. See docs/spec/manufacturing/modules/recalls.md and ADR 137. */
 
 import { bytesToKey, digestSchema, type Id, list, optional } from "@touchmark/core";
 import {

@@ -1,4 +1,6 @@
-/** Remanufacture, core deposits and recycling (RM-8). See docs/spec/modules/remanufacture.md. */
+/**
+ * Remanufacture, core deposits and recycling (RM-8). See docs/spec/manufacturing/modules/remanufacture.md.
+ */
 import { digestSchema } from "@touchmark/core";
 import { check, type Module, operation, requireDistinct, requireRole } from "@touchmark/engine";
 import { materialQuantities, unitMaterials } from "../../records/remanufacture.ts";

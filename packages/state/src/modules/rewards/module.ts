@@ -1,5 +1,5 @@
 /**
- * Reward programmes. See docs/spec/modules/rewards.md.
+ * Reward programmes. See docs/spec/manufacturing/modules/rewards.md.
  *
  *   reward: open → OPEN → ends → ENDED
  *   claim:  claim → PENDING → approve → PAID, reject → REJECTED, or no decision → LAPSED

@@ -3,7 +3,9 @@ import { registerPart } from "./own-parts.ts";
 import { buy, leaveAfterCheck } from "./purchases.ts";
 import { setCard, withdrawCard } from "./rate-cards.ts";
 
-/** Rate cards, orders at their prices, and buyers' own parts. See docs/spec/modules/orders.md. */
+/**
+ * Rate cards, orders at their prices, and buyers' own parts. See docs/spec/manufacturing/modules/orders.md.
+ */
 export const rateCardsModule = {
   name: "rateCards",
   operations: {

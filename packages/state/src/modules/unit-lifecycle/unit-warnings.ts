@@ -1,4 +1,4 @@
-/** What a unit's marks mean when it is sold or installed. See docs/spec/modules/recalls.md. */
+/** What a unit's marks mean when it is sold or installed. See docs/spec/manufacturing/modules/recalls.md. */
 
 import type { Id } from "@touchmark/core";
 import { type Context, check, type StateView } from "@touchmark/engine";

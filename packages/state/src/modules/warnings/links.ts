@@ -1,4 +1,4 @@
-/** Links goods to the records that they were made from. See docs/spec/modules/recalls.md. */
+/** Links goods to the records that they were made from. See docs/spec/manufacturing/modules/recalls.md. */
 
 import { bytesToKey, equalBytes, type Id, must } from "@touchmark/core";
 import { type Context, includesId } from "@touchmark/engine";

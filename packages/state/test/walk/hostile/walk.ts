@@ -1,6 +1,6 @@
 /**
  * A hostile walk: a few participants hold every role and attack each other. After each block, an oracle checks
- * docs/spec/consent.md for every participant that did not sign it.
+ * docs/spec/manufacturing/consent.md for every participant that did not sign it.
  */
 import { Amount, bytesToHex, DAY, Duration, HOUR, MILLISECOND, Nanos, Prng, SECOND } from "@touchmark/core";
 import { type GenesisBody, participants, type Registry, ROLES, type Role } from "@touchmark/engine";

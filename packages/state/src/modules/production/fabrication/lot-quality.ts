@@ -1,4 +1,4 @@
-/** Incoming inspections, and decisions about failed lots. See docs/spec/modules/quality.md. */
+/** Incoming inspections, and decisions about failed lots. See docs/spec/manufacturing/modules/quality.md. */
 import { digestSchema, equalBytes, type Id, list, must, optional, Quantity } from "@touchmark/core";
 import {
   acct,

@@ -1,4 +1,7 @@
-/** Service plans, authorisations, service records and damage reports. See docs/spec/modules/meters.md. */
+/**
+ * Service plans, authorisations, service records and damage reports. See
+ * docs/spec/manufacturing/modules/meters.md.
+ */
 import { boolean, digestSchema, equalBytes, type Id, Nanos, type TupleOf } from "@touchmark/core";
 import {
   acct,

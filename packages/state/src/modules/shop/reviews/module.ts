@@ -1,4 +1,4 @@
-/** Reviews of makers. See docs/spec/modules/reviews.md. */
+/** Reviews of makers. See docs/spec/manufacturing/modules/reviews.md. */
 import { type Digest, equalBytes, type Id, optional } from "@touchmark/core";
 import {
   acct,

@@ -1,4 +1,4 @@
-/** The rejection of a drawn arbiter. See docs/spec/modules/arbitration.md. */
+/** The rejection of a drawn arbiter. See docs/spec/manufacturing/modules/arbitration.md. */
 
 import { acct, check, event, type Module, operation, refuse, requireActing } from "@touchmark/engine";
 import { bothSides, drawFields } from "../../arbitration/draws.ts";

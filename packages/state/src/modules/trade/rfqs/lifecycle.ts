@@ -1,6 +1,7 @@
 /**
- * The RFQ state machine and its events. docs/spec/modules/rfqs.md has the diagram. The buyer's budget is the
- * money held for the future order. The buyer and each bidder also pay a deposit, lost by backing out.
+ * The RFQ state machine and its events. docs/spec/manufacturing/modules/rfqs.md has the diagram. The buyer's
+ * budget is the money held for the future order. The buyer and each bidder also pay a deposit, lost by
+ * backing out.
  *
  * OPEN, REVEALING and CHOOSING expire at `until`, so an active RFQ has exactly one timer. A timer can be
  * deferred to the next block (L-11), so operations check deadlines as well as the status.

@@ -1,4 +1,7 @@
-/** Requests for quotes (RFQs): reverse auctions that end in an order. See docs/spec/modules/rfqs.md. */
+/**
+ * Requests for quotes (RFQs): reverse auctions that end in an order. See
+ * docs/spec/manufacturing/modules/rfqs.md.
+ */
 
 import {
   Amount,

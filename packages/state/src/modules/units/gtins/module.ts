@@ -2,7 +2,7 @@ import type { Module } from "@touchmark/engine";
 import { assignLot, assignUnits, unassignLot, unassignUnit } from "./assignments.ts";
 import { authorize, confirmPrefix, deauthorize, revokePrefix } from "./prefixes.ts";
 
-/** GS1 company prefixes and GTINs. See docs/spec/modules/gtins.md. */
+/** GS1 company prefixes and GTINs. See docs/spec/manufacturing/modules/gtins.md. */
 export const gtinsModule = {
   name: "gtins",
   operations: {
