@@ -1,5 +1,5 @@
 import { must } from "@touchmark/core";
-import { allows, type Keyspace, type Member } from "@touchmark/engine";
+import { allows, channelAnchors, channelLink, type Keyspace, type Member } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { registry } from "../../../src/modules/all.ts";
 import {
@@ -65,7 +65,8 @@ test("H-7 L-37 in a channel, participants that are not members do not see its tr
 });
 
 test("H-3 H-15 L-37 the records that a verifier of a disclosure needs are public", () => {
-  const names = channelsManifest.keyspaces.filter((it) => it.visibility === "public").map((it) => it.name);
+  const keyspaces = [...channelsManifest.keyspaces, channelAnchors, channelLink];
+  const names = keyspaces.filter((it) => it.visibility === "public").map((it) => it.name);
   expect(names).toEqual([
     "channels",
     "channelValidators",
