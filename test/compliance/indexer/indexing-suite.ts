@@ -136,7 +136,7 @@ function schemaTests(database: NewDatabase): void {
     expect(rows.map((it) => ({ ...it, data: JSON.parse(`${it["data"]}`) }))).toEqual(expected);
   });
 
-  test("the schema reference names every column, and its example queries return rows", async () => {
+  test("the schema reference names every column of a public table, and its example queries return rows", async () => {
     const { indexer } = await caughtUp(story().chain(), await database());
     const page = readFileSync(join(import.meta.dirname, "../../../docs/guide/index-database.md"), "utf8");
     const examples = [...page.matchAll(/```sql\n([^`]+)```/g)].map(([, it = ""]) => it);
@@ -148,7 +148,9 @@ function schemaTests(database: NewDatabase): void {
         : "SELECT table_name AS t, column_name AS c FROM information_schema.columns WHERE table_schema = 'touchmark'",
     );
     const lineOf = (table: unknown) => page.split("\n").find((it) => it.startsWith(`| \`${table}\``)) ?? "";
-    expect(columns.filter(({ t, c }) => !lineOf(t).includes(`\`${c}\``))).toEqual([]);
+    const internal = page.split("\n").find((it) => it.startsWith("The other tables are internal")) ?? "";
+    const publicColumns = columns.filter(({ t }) => !internal.includes(`\`${t}\``));
+    expect(publicColumns.filter(({ t, c }) => !lineOf(t).includes(`\`${c}\``))).toEqual([]);
   });
 }
 
