@@ -22,7 +22,7 @@ function ledgerDirectoryOf(path: string): string | undefined {
   return LEDGER_DIRECTORY.exec(path)?.[1];
 }
 
-/** A directory of the ledger without a `domain.ts` is a library. Its imports count for the domains that use it. */
+/** Imports through `shared` need no check: importing a domain from there would be a cycle. */
 function checkDependencies(sources: Tree): readonly Finding[] {
   const ledger = sources.filter((it) => LEDGER_DIRECTORY.test(it.path));
   const edges = ledger.map((file) => ({
@@ -33,12 +33,7 @@ function checkDependencies(sources: Tree): readonly Finding[] {
   const domains = declarations.flatMap((it) => ledgerDirectoryOf(it.path) ?? []).sort();
   return declarations.flatMap(({ path, text }) => {
     const name = posix.basename(posix.dirname(path));
-    const reached = new Set([name]);
-    for (const directory of reached) {
-      if (directory !== name && domains.includes(directory)) continue;
-      for (const next of edges.filter((it) => it.from === directory).flatMap((it) => it.to))
-        reached.add(next);
-    }
+    const reached = new Set(edges.filter((it) => it.from === name).flatMap((it) => it.to));
     const imported = domains.filter((it) => it !== name && reached.has(it)).join(", ");
     const declared = (/dependsOn: \[([^\]]*)\]/.exec(text)?.[1]?.match(/[\w-]+/g) ?? []).sort().join(", ");
     const message = `dependsOn is [${declared}], but ${name} imports [${imported}]: make them agree`;

@@ -5,14 +5,14 @@
 import { type Token, tokensOf } from "./tokens.ts";
 import { type Finding, isTypeScript, type Tree, type TreeFile } from "./tree.ts";
 
-const MODULES = "packages/state/src/modules";
+const SHARED = "packages/state/src/shared";
 const LEDGER_SOURCE = /^(?:packages\/state\/src|examples\/custom-module)\//;
 
-/** The files in MODULES that may write each keyspace. */
+/** The files in SHARED that may write each keyspace. */
 export const WRITERS: ReadonlyMap<string, readonly string[]> = new Map([
-  ["lots", ["lot-lifecycle/lot-writer.ts"]],
-  ["units", ["unit-lifecycle/digital-thread.ts"]],
-  ["hiddenParts", ["unit-lifecycle/digital-thread.ts"]],
+  ["lots", ["stock/lot-writer.ts"]],
+  ["units", ["digital-thread/unit-writer.ts"]],
+  ["hiddenParts", ["digital-thread/unit-writer.ts"]],
   ["forwardLinks", ["warnings/links.ts"]],
   ["linkCounts", ["warnings/links.ts"]],
   ["recallMarks", ["warnings/marks.ts"]],
@@ -38,7 +38,7 @@ function checkFile(file: TreeFile): readonly Finding[] {
   const code = tokensOf(file).filter((token) => token.kind !== "comment");
   return code.flatMap(({ kind, value, line }, at) => {
     const writers = kind === "word" ? WRITERS.get(value) : undefined;
-    if (writers === undefined || writers.some((it) => path === `${MODULES}/${it}`)) return [];
+    if (writers === undefined || writers.some((it) => path === `${SHARED}/${it}`)) return [];
     if (!isWritten(code, at) && !isRenamed(code, at)) return [];
     const message = `only ${writers.join(" and ")} may write or rename ${value}: call a function from there`;
     return [{ path, line, rule: "writers", message }];

@@ -10,14 +10,13 @@ test.each([
   ['"payments"', 1],
   ['"files", "identity", "payments"', 1],
 ])(
-  "a domain that imports files, and payments through a library, with [%s] has %i findings",
+  "a domain that imports files and payments, and declares [%s], has %i findings",
   (list, count) => {
     const tree = treeOf({
       [`${MODULES}/identity/domain.ts`]: "dependsOn: []",
       [`${MODULES}/files/domain.ts`]: "dependsOn: []",
       [`${MODULES}/payments/domain.ts`]: 'import "../identity/a.ts"; dependsOn: ["identity"]',
-      [`${MODULES}/library/a.ts`]: 'import "../payments/a.ts";',
-      [`${MODULES}/trade/orders/a.ts`]: 'import "../../library/a.ts"; import "../../files/a.ts";',
+      [`${MODULES}/trade/orders/a.ts`]: 'import "../../payments/a.ts"; import "../../files/a.ts";',
       [`${MODULES}/trade/domain.ts`]: `dependsOn: [${list}]`,
     });
     expect(checkDomains(tree)).toHaveLength(count);

@@ -10,7 +10,7 @@ const SOURCE = join(import.meta.dirname, "../../packages");
 const TREE: Tree = globSync(
   [
     ENGINE_INDEX,
-    "{engine,state}/src/{modules/**,records}/*.ts",
+    "{engine,state}/src/{modules/**,shared/*,records}/*.ts",
     "engine/src/execution/{checks,actor,timers/outages}.ts",
   ],
   { cwd: SOURCE },

@@ -15,10 +15,9 @@ import {
   serversManifest,
   staffManifest,
 } from "@touchmark/engine";
-import { arbitrationParameters } from "./modules/arbitration/parameters.ts";
-import { arbitrationManifest } from "./modules/arbitration/records.ts";
 import { certificationParameters } from "./modules/certification/parameters.ts";
 import { channelsParameters } from "./modules/channels/parameters.ts";
+import { channelsManifest } from "./modules/channels/records.ts";
 import { contractsParameters } from "./modules/contracts/parameters.ts";
 import { contractsManifest } from "./modules/contracts/records.ts";
 import { designsParameters } from "./modules/designs/parameters.ts";
@@ -28,10 +27,10 @@ import { productionParameters } from "./modules/production/parameters.ts";
 import { creditsManifest } from "./modules/purchasing/credit-records.ts";
 import { purchasingManifest } from "./modules/purchasing/records.ts";
 import { remanufactureParameters } from "./modules/remanufacture/parameters.ts";
-import { reputationParameters } from "./modules/reputation/parameters.ts";
 import { rewardsManifest } from "./modules/rewards/records.ts";
 import { serviceParameters } from "./modules/service/parameters.ts";
 import { shopParameters } from "./modules/shop/parameters.ts";
+import { rateCardsManifest } from "./modules/shop/records.ts";
 import { reviewsManifest } from "./modules/shop/reviews/records.ts";
 import { tradeConstraints, tradeParameters } from "./modules/trade/parameters.ts";
 import { rfqsManifest } from "./modules/trade/rfq-records.ts";
@@ -39,7 +38,6 @@ import { unitsParameters } from "./modules/units/parameters.ts";
 import { billsManifest } from "./records/bills.ts";
 import { certificatesManifest } from "./records/certificates.ts";
 import { certificationManifest } from "./records/certification.ts";
-import { channelsManifest } from "./records/channels.ts";
 import { designsManifest, partsManifest } from "./records/designs.ts";
 import { deviationsManifest } from "./records/deviations.ts";
 import { fabricationManifest } from "./records/fabrication.ts";
@@ -53,13 +51,15 @@ import { materialsManifest } from "./records/materials.ts";
 import { metersManifest } from "./records/meters.ts";
 import { ordersManifest } from "./records/orders.ts";
 import { partnersManifest } from "./records/partners.ts";
-import { rateCardsManifest } from "./records/rate-cards.ts";
 import { recallsManifest } from "./records/recalls.ts";
 import { remanufactureManifest } from "./records/remanufacture.ts";
-import { reputationManifest } from "./records/reputation.ts";
 import { sealsManifest } from "./records/seals.ts";
 import { unitsManifest } from "./records/units.ts";
 import { warrantiesManifest } from "./records/warranties.ts";
+import { arbitrationParameters } from "./shared/arbitration/parameters.ts";
+import { arbitrationManifest } from "./shared/arbitration/records.ts";
+import { reputationParameters } from "./shared/reputation/parameters.ts";
+import { reputationManifest } from "./shared/reputation/records.ts";
 
 export const ALL_MANIFESTS = [
   identityManifest,

@@ -1,7 +1,7 @@
 import { Height, idSchema, toId } from "@touchmark/core";
 import { assertUnique, createRegistry, keyOf, keyspace, storeKey } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { MODULES } from "../src/modules/all.ts";
+import { MODULES } from "../src/ledger/ledger.ts";
 import * as purchasing from "../src/modules/purchasing/records.ts";
 import * as rfqs from "../src/modules/trade/rfq-records.ts";
 import * as records from "../src/records/all.ts";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { type CustomModule, setCustomModules } from "@touchmark/engine";
-import { manufacturingLedger } from "../src/modules/all.ts";
+import { manufacturingLedger } from "../src/ledger/ledger.ts";
 import { parseStory } from "./stories/parse.ts";
 import { playStory } from "./stories/run.ts";
 

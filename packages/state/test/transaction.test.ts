@@ -24,7 +24,7 @@ import {
 } from "@touchmark/engine";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { registry } from "../src/modules/all.ts";
+import { registry } from "../src/ledger/ledger.ts";
 import { keyOf, signerOf } from "./support/parties.ts";
 
 const schema = envelopeSchema(registry);

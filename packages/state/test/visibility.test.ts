@@ -1,7 +1,7 @@
 import { Amount, must, type Shape } from "@touchmark/core";
 import { allows, listAudienceOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { manufacturingLedger, registry } from "../src/modules/all.ts";
+import { manufacturingLedger, registry } from "../src/ledger/ledger.ts";
 import { catalog } from "../src/records/all.ts";
 import { REVIEWED_DOMAINS } from "./reviewed/domains.ts";
 import { Ledger } from "./support/ledger.ts";

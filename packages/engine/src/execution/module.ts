@@ -347,7 +347,7 @@ export interface Domain extends CatalogPart {
   readonly isOptional: boolean;
   /** The presets that include this optional domain. They must also include its dependencies. */
   readonly presets?: readonly (typeof DOMAIN_PRESETS)[number][];
-  /** The domains of its package whose code it imports, directly or through a library. `pnpm check` verifies this. */
+  /** The domains of its package whose code it imports. `pnpm check` verifies this. */
   readonly dependsOn: readonly string[];
   readonly modules: readonly Module[];
 }

@@ -13,7 +13,6 @@ import { ALL_CONSTRAINTS, ALL_MANIFESTS, ALL_PARAMETERS } from "../manifests.ts"
 export * from "./bills.ts";
 export * from "./certificates.ts";
 export * from "./certification.ts";
-export * from "./channels.ts";
 export * from "./designs.ts";
 export * from "./deviations.ts";
 export * from "./fabrication.ts";
@@ -26,10 +25,8 @@ export * from "./machines.ts";
 export * from "./materials.ts";
 export * from "./meters.ts";
 export * from "./orders.ts";
-export * from "./rate-cards.ts";
 export * from "./recalls.ts";
 export * from "./remanufacture.ts";
-export * from "./reputation.ts";
 export * from "./seals.ts";
 export * from "./units.ts";
 export * from "./warranties.ts";

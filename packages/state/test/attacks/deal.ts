@@ -1,6 +1,6 @@
 import { DAY, type Id, must, Nanos } from "@touchmark/core";
-import { reputationOf } from "../../src/modules/reputation/counters.ts";
 import type { Ruling, Terms } from "../../src/records/orders.ts";
+import { reputationOf } from "../../src/shared/reputation/counters.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
 import type { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import { moneyOf, type OrderCase } from "../modules/orders/notices.ts";

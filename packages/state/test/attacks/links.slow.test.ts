@@ -2,10 +2,10 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { marksOf } from "../../src/modules/warnings/marks.ts";
 import { publicJobs } from "../../src/records/fabrication.ts";
 import { batchDetails, pieceLabels } from "../../src/records/materials.ts";
 import { type RecallSubject, recalls } from "../../src/records/recalls.ts";
+import { marksOf } from "../../src/shared/warnings/marks.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { enact } from "../modules/governance/support.ts";

@@ -1,9 +1,9 @@
 import { DAY, HOUR, type Id, must, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { reputationOf } from "../../src/modules/reputation/counters.ts";
 import { certificates } from "../../src/records/certificates.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
 import type { Terms } from "../../src/records/orders.ts";
+import { reputationOf } from "../../src/shared/reputation/counters.ts";
 import { plantParticipant } from "../modules/certification/world.ts";
 import { HOUR_METER, hours, MeterFixture } from "../modules/meters/meter-fixture.ts";
 import {

@@ -2,12 +2,12 @@
 import { DAY, Duration, ID_BYTES, type Id, must, Nanos, toId } from "@touchmark/core";
 import { type Named, numberOfKey, previewOperations } from "@touchmark/engine";
 import { beforeEach, describe, expect, test } from "vitest";
-import { manufacturingLedger } from "../../src/modules/all.ts";
-import { acknowledgementOfUnit } from "../../src/modules/unit-lifecycle/unit-warnings.ts";
+import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 import { type CertificateSubject, formerOwners, RAPID_OWNERS_MAX } from "../../src/records/certification.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
 import { recalls } from "../../src/records/recalls.ts";
 import { publicUnits, units } from "../../src/records/units.ts";
+import { acknowledgementOfUnit } from "../../src/shared/digital-thread/unit-warnings.ts";
 import { idIn, plantParticipant } from "../modules/certification/world.ts";
 import { MeterFixture } from "../modules/meters/meter-fixture.ts";
 import { PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";

@@ -2,9 +2,9 @@
 import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { marksOf } from "../../src/modules/warnings/marks.ts";
 import { batches, pieceLabels } from "../../src/records/materials.ts";
 import { qualitySources, type RecallSubject, recalls } from "../../src/records/recalls.ts";
+import { marksOf } from "../../src/shared/warnings/marks.ts";
 import { sealViolations } from "../invariants/seals.ts";
 import { idIn, plantRole, REASON } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";

@@ -11,7 +11,7 @@ import {
   VALIDATORS_MAX,
   type Write,
 } from "@touchmark/engine";
-import { registry } from "../../src/modules/all.ts";
+import { registry } from "../../src/ledger/ledger.ts";
 import { certify, validatorSetOf } from "../support/foreign-chain.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 import { envelope, type Sample, Trial } from "./trial.ts";

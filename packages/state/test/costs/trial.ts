@@ -12,7 +12,7 @@ import {
   type Write,
 } from "@touchmark/engine";
 import { allEntries } from "@touchmark/engine/internal";
-import { manufacturingLedger, registry } from "../../src/modules/all.ts";
+import { manufacturingLedger, registry } from "../../src/ledger/ledger.ts";
 import { catalog } from "../../src/records/all.ts";
 import { codeOf, lastCostOf } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";

@@ -4,7 +4,7 @@ import { DIGEST_BYTES, type SignedItem } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { Overlay } from "@touchmark/engine/internal";
 import { onTestFinished } from "vitest";
-import { manufacturingLedger } from "../../src/modules/all.ts";
+import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 
 /** Test files share their modules. The context leaves out any work that an earlier file left running. */
 const current = new AsyncLocalStorage<Map<string, number>>();

@@ -10,7 +10,7 @@ import {
   sessions,
 } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { registry } from "../../src/modules/all.ts";
+import { registry } from "../../src/ledger/ledger.ts";
 import { isDelegable } from "../support/delegable.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, free, fundedLedger } from "../support/money.ts";

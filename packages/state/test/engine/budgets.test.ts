@@ -9,7 +9,7 @@ import {
   stateUsage,
 } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { type Op, registry } from "../../src/modules/all.ts";
+import { type Op, registry } from "../../src/ledger/ledger.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { enact } from "../modules/governance/support.ts";
 import {

@@ -16,8 +16,8 @@ import {
 } from "@touchmark/engine";
 import { CUSTOM_NUMBERS, versionOfNumber } from "@touchmark/engine/internal";
 import { afterEach, expect, onTestFinished, test } from "vitest";
+import { manufacturingLedger, registry } from "../../src/ledger/ledger.ts";
 import * as tm from "../../src/module-api.ts";
-import { manufacturingLedger, registry } from "../../src/modules/all.ts";
 import { catalog } from "../../src/records/all.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { fundedLedger } from "../support/money.ts";

@@ -12,8 +12,8 @@ import {
   transferred,
 } from "@touchmark/engine";
 import { afterEach, expect, test, vi } from "vitest";
+import { manufacturingLedger, type Op, registry } from "../../src/ledger/ledger.ts";
 import * as tm from "../../src/module-api.ts";
-import { manufacturingLedger, type Op, registry } from "../../src/modules/all.ts";
 import { moneyViolations } from "../invariants/payments.ts";
 import { enact, open, openedBy, pass, statusOf } from "../modules/governance/support.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";

@@ -9,7 +9,7 @@ import {
   readAll,
 } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { manufacturingLedger } from "../../src/modules/all.ts";
+import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 

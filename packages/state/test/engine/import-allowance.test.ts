@@ -2,7 +2,7 @@ import { DAY, HOUR, MINUTE, Quantity } from "@touchmark/core";
 import { budgetLevel, budgetOf, importAllowanceOf, limitOf, parameters } from "@touchmark/engine";
 import { importGrants } from "@touchmark/engine/internal";
 import { expect, test } from "vitest";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { open, openedBy, proposalOf, statusOf, vote } from "../modules/governance/support.ts";

@@ -21,7 +21,7 @@ import {
   ZERO_SECRET,
 } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { manufacturingLedger } from "../../src/modules/all.ts";
+import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 import { catalog } from "../../src/records/all.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 

@@ -16,7 +16,7 @@ import {
 } from "@touchmark/engine";
 import { versionOfNumber } from "@touchmark/engine/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { registry as ledgerRegistry, MODULES } from "../../src/modules/all.ts";
+import { registry as ledgerRegistry, MODULES } from "../../src/ledger/ledger.ts";
 import { catalog, PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
 import { open } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";

@@ -21,7 +21,7 @@ import {
 } from "@touchmark/engine";
 import { isWithdrawn } from "@touchmark/engine/internal";
 import { vi } from "vitest";
-import { OPTIONAL_DOMAIN_NAMES } from "../../src/modules/optional-domains.ts";
+import { OPTIONAL_DOMAIN_NAMES } from "../../src/ledger/optional-domains.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { recalls } from "../../src/records/recalls.ts";
 import { idIn, quantity } from "../modules/certification/world.ts";

@@ -11,7 +11,7 @@ import {
   proposals,
   versionsOf,
 } from "@touchmark/engine";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import { currentSet, enact, recordOf, rotate, validatorKey } from "../modules/governance/support.ts";
 import { later } from "../modules/identity/world.ts";
 import { plantAccount } from "../support/accounts.ts";

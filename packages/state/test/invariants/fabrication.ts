@@ -1,8 +1,6 @@
 /** State invariants of jobs (J-1, J-4). */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
 import { holds, machines } from "@touchmark/engine";
-import { royaltyPerUnit } from "../../src/modules/designs/royalty-split.ts";
-import { isJobOpen } from "../../src/modules/job-lifecycle/transitions.ts";
 import { type Job, jobs } from "../../src/records/fabrication.ts";
 import { licences } from "../../src/records/licences.ts";
 import { openJobCounts } from "../../src/records/machines.ts";
@@ -10,6 +8,8 @@ import { batchDetails, lots } from "../../src/records/materials.ts";
 import { offerSales, offers, orders } from "../../src/records/orders.ts";
 import { failedSplits } from "../../src/records/recalls.ts";
 import { units } from "../../src/records/units.ts";
+import { isJobOpen } from "../../src/shared/jobs/transitions.ts";
+import { royaltyPerUnit } from "../../src/shared/licensing/royalty-split.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 class Sums {

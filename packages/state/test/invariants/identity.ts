@@ -18,7 +18,7 @@ import {
   sessions,
   usageOf,
 } from "@touchmark/engine";
-import { registry as ledger } from "../../src/modules/all.ts";
+import { registry as ledger } from "../../src/ledger/ledger.ts";
 import { machineSerials, openJobCounts } from "../../src/records/machines.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 

@@ -1,7 +1,7 @@
 /** Money invariants, for tests and random walks. They scan the whole store. */
 import { bytesToKey } from "@touchmark/core";
 import { balances, holds, supplies } from "@touchmark/engine";
-import { channelPools } from "../../src/records/channels.ts";
+import { channelPools } from "../../src/modules/channels/records.ts";
 import { type Reader, readAll } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */

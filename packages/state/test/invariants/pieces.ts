@@ -2,8 +2,6 @@
 import { bytesToHex as hex, type Id } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { isSameId } from "@touchmark/engine";
-import { pieceSecret, unitOfPiece } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
-import { listPositions } from "../../src/modules/lot-lifecycle/positions.ts";
 import {
   type Lot,
   lots,
@@ -15,6 +13,8 @@ import {
 } from "../../src/records/materials.ts";
 import { deliveredLots } from "../../src/records/partners.ts";
 import { units } from "../../src/records/units.ts";
+import { pieceSecret, unitOfPiece } from "../../src/shared/stock/piece-tokens.ts";
+import { listPositions } from "../../src/shared/stock/positions.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 interface Run {

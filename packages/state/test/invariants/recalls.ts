@@ -1,7 +1,6 @@
 /** State invariants of recalls (RC-2, RC-5, RC-8, RC-9). */
 import { bytesToHex, type Id, must, toId } from "@touchmark/core";
 import { holds, isSameId } from "@touchmark/engine";
-import { hasReachedUnit } from "../../src/modules/unit-lifecycle/unit-warnings.ts";
 import {
   ISSUER_MARKS_MAX,
   qualitySources,
@@ -14,6 +13,7 @@ import {
   remedyOffers,
   waitingIndexes,
 } from "../../src/records/recalls.ts";
+import { hasReachedUnit } from "../../src/shared/digital-thread/unit-warnings.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 import { reachFaults } from "./recall-reach.ts";
 

@@ -2,7 +2,6 @@
 import { bytesToHex, type Id } from "@touchmark/core";
 import { isSameId, type StateView } from "@touchmark/engine";
 import { isOrderOpen } from "../../src/modules/trade/orders/hooks.ts";
-import { isEndOfLife } from "../../src/modules/unit-lifecycle/transitions.ts";
 import { sealSlots, seals } from "../../src/records/seals.ts";
 import {
   ASSEMBLY_DEPTH_MAX,
@@ -12,6 +11,7 @@ import {
   unitSerials,
   units,
 } from "../../src/records/units.ts";
+import { isEndOfLife } from "../../src/shared/digital-thread/transitions.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function unitViolations(reader: Reader): readonly string[] {

@@ -22,7 +22,7 @@ import {
   type TransactionCode,
 } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { manufacturingLedger, registry } from "../../src/modules/all.ts";
+import { manufacturingLedger, registry } from "../../src/ledger/ledger.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
 import { keyOf, signerOf } from "../support/parties.ts";

@@ -13,8 +13,8 @@ import {
   type Via,
   withdrawn,
 } from "@touchmark/engine";
-import { MODULES, registry } from "../../src/modules/all.ts";
-import { OPTIONAL_DOMAINS } from "../../src/modules/optional-domains.ts";
+import { MODULES, registry } from "../../src/ledger/ledger.ts";
+import { OPTIONAL_DOMAINS } from "../../src/ledger/optional-domains.ts";
 import { later, machineRegistration, sendOk, sessionGrant } from "../modules/identity/world.ts";
 import { isDelegable } from "../support/delegable.ts";
 import { Ledger, type Sent } from "../support/ledger.ts";

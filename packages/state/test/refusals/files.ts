@@ -1,6 +1,6 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { arbiterRoster, balances, currencies, customerStorageUsage, SINGLETON_KEY } from "@touchmark/engine";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import {
   FILE_BYTES_MAX,
   FILE_GRANTS_MAX,

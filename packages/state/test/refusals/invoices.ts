@@ -1,5 +1,5 @@
 import { DAY } from "@touchmark/core";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import { creditRecords } from "../../src/records/finance.ts";
 import { InvoiceFixture } from "../modules/invoices/invoice-fixture.ts";
 import { NET_60, SHARE } from "../modules/orders/payment-terms.ts";

@@ -1,4 +1,4 @@
-import { MODULES } from "../../src/modules/all.ts";
+import { MODULES } from "../../src/ledger/ledger.ts";
 import { type Coverage, coverageTable, gapsOf } from "../support/transition-table.ts";
 import { CASES } from "./all.ts";
 

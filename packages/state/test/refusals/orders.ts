@@ -1,7 +1,7 @@
 import { DAY, Duration, type Id, must, Nanos, toId } from "@touchmark/core";
 import { currencies, type ParameterName, parameters } from "@touchmark/engine";
 import { expect } from "vitest";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import { parameterOf } from "../../src/records/all.ts";
 import type { Ruling } from "../../src/records/orders.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";

@@ -11,7 +11,7 @@ import {
   storeKey,
   viewOf,
 } from "@touchmark/engine";
-import { manufacturingLedger } from "../../src/modules/all.ts";
+import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 import type { Ledger, Sent } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 

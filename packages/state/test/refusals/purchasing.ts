@@ -1,9 +1,9 @@
 import { DAY, must } from "@touchmark/core";
-import { SHIPPED_RANGES_MAX } from "../../src/modules/lot-lifecycle/pieces.ts";
 import { SHIPMENT_CARRIERS_MAX } from "../../src/modules/purchasing/records.ts";
 import { designVersions } from "../../src/records/designs.ts";
 import { POSITION_RANGES_MAX } from "../../src/records/materials.ts";
 import { type Unit, units } from "../../src/records/units.ts";
+import { SHIPPED_RANGES_MAX } from "../../src/shared/stock/pieces.ts";
 import { quantity } from "../modules/certification/world.ts";
 import {
   type Changes,

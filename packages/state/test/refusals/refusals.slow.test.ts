@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { MODULES, registry } from "../../src/modules/all.ts";
+import { MODULES, registry } from "../../src/ledger/ledger.ts";
 import { Ledger } from "../support/ledger.ts";
 import {
   addCoverage,

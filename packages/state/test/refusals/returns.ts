@@ -1,7 +1,7 @@
 import { must } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
-import { SHIPPED_RANGES_MAX } from "../../src/modules/lot-lifecycle/pieces.ts";
 import { type Unit, units } from "../../src/records/units.ts";
+import { SHIPPED_RANGES_MAX } from "../../src/shared/stock/pieces.ts";
 import { quantity } from "../modules/certification/world.ts";
 import { ReturnFixture } from "../modules/purchasing/return-fixture.ts";
 import { amount, free } from "../support/money.ts";

@@ -1,6 +1,6 @@
 import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
 import { readAll } from "@touchmark/engine";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import { BIDS_MAX, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { plantSameLegalEntity } from "../modules/certification/world.ts";
 import { type BidOptions, RfqFixture } from "../modules/rfqs/rfq-fixture.ts";

@@ -1,6 +1,6 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { parameters } from "@touchmark/engine";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { sealSlots } from "../../src/records/seals.ts";
 import { plantRole, plantSameLegalEntity } from "../modules/certification/world.ts";

@@ -20,7 +20,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { initialStateOf, MemoryStore, TRANSACTION_BYTES_MAX } from "@touchmark/engine";
-import { manufacturingLedger } from "../../src/modules/all.ts";
+import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 import { chainOf, PORTS } from "../support/ledger.ts";
 import { MerkleLedger } from "../support/merkle-ledger.ts";
 import { digestOf } from "../support/parties.ts";

@@ -1,4 +1,4 @@
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 
 /** An optional domain's entries in the lists that tests of the whole ledger compare with its declarations. */
 export interface ReviewedDomain {

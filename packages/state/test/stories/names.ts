@@ -22,11 +22,11 @@ import {
 import { consentDigest, possessionDigest, requestedOperations } from "@touchmark/engine";
 import { profileSchema } from "@touchmark/engine/internal";
 import { claimDigest } from "../../src/modules/designs/versions.ts";
-import { PieceTree } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { loggerReadingDigest } from "../../src/modules/purchasing/shipments.ts";
 import { meterReadingDigest } from "../../src/modules/service/meters/reading-digest.ts";
 import { bidCommitment } from "../../src/modules/trade/rfqs/module.ts";
 import { isParameterName, parameterOf } from "../../src/records/all.ts";
+import { PieceTree } from "../../src/shared/stock/piece-tokens.ts";
 import { doubleVote, nextSecretOp, recoveryKeyOp, signedBatch } from "../modules/governance/support.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { registry } from "../../src/modules/all.ts";
+import { registry } from "../../src/ledger/ledger.ts";
 import { load, readStoryText, STORIES } from "./files.ts";
 import { parseStory } from "./parse.ts";
 import { runStory } from "./run.ts";

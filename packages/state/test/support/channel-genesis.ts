@@ -2,7 +2,7 @@
 import { DAY, Duration, Epoch, type Id, portableHasher, toId } from "@touchmark/core";
 import { type GenesisBody, type GenesisChannel, ledgerSecretDigest } from "@touchmark/engine";
 import { memberRequestDigest } from "../../src/modules/channels/members.ts";
-import type { MemberRequest } from "../../src/records/channels.ts";
+import type { MemberRequest } from "../../src/modules/channels/records.ts";
 import { FOREIGN_VALIDATORS, validatorSetOf } from "./foreign-chain.ts";
 import { SECRET, VALIDATORS } from "./genesis.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";

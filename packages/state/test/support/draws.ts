@@ -1,5 +1,5 @@
 import { equalBytes, type Id, must } from "@touchmark/core";
-import { type ArbitrationCase, arbiterDraws } from "../../src/modules/arbitration/records.ts";
+import { type ArbitrationCase, arbiterDraws } from "../../src/shared/arbitration/records.ts";
 import type { Ledger } from "./ledger.ts";
 
 /** Waits until the answer period or the rejection period of the case's draw has ended. */

@@ -10,7 +10,7 @@ import {
   SUPPORTED_VERSION,
   toLedgerSecret,
 } from "@touchmark/engine";
-import { registry } from "../../src/modules/all.ts";
+import { registry } from "../../src/ledger/ledger.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
 

@@ -40,7 +40,7 @@ import {
   type Write,
 } from "@touchmark/engine";
 import { recentList as recentListSchema } from "@touchmark/engine/internal";
-import { registry as ledgerRegistry, manufacturingLedger, type Op } from "../../src/modules/all.ts";
+import { registry as ledgerRegistry, manufacturingLedger, type Op } from "../../src/ledger/ledger.ts";
 import { referenceCertificates } from "./certificates.ts";
 import { DecodedStore } from "./decoded-store.ts";
 import { genesisBytesOf, genesisName, LATER_SECRETS, SECRET } from "./genesis.ts";

@@ -11,7 +11,7 @@ import {
   StateStore,
   type Write,
 } from "@touchmark/engine";
-import { manufacturingLedger, registry } from "../../src/modules/all.ts";
+import { manufacturingLedger, registry } from "../../src/ledger/ledger.ts";
 import { catalog } from "../../src/records/all.ts";
 
 export interface EngineSettings {

@@ -7,7 +7,7 @@ import {
   type RefusalCode,
   type Registry,
 } from "@touchmark/engine";
-import { MODULES } from "../../src/modules/all.ts";
+import { MODULES } from "../../src/ledger/ledger.ts";
 import { codeOf, type Ledger } from "./ledger.ts";
 import { digestOf } from "./parties.ts";
 import { TEST_RIGHTS } from "./rights.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { type Digest, encode, type Height, type Id, Nanos, toDigest } from "@touchmark/core";
 import type { AppliedBlock, Chain, Named, Registry } from "@touchmark/engine";
-import type { Thread } from "../../src/passports/digital-thread.ts";
+import type { Thread } from "../../src/shared/digital-thread/running-hash.ts";
 
 /** An event, the transaction or timer that emitted it, and when. */
 export interface Entry {

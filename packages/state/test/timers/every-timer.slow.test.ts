@@ -4,7 +4,7 @@ import { DAY, equalBytes, must } from "@touchmark/core";
 import { holds, parkedTimers, parkingOf, readAll } from "@touchmark/engine";
 import { governanceModule } from "@touchmark/engine/internal";
 import { afterEach, expect, test, vi } from "vitest";
-import { registry } from "../../src/modules/all.ts";
+import { registry } from "../../src/ledger/ledger.ts";
 import { enact, open as propose } from "../modules/governance/support.ts";
 import { REVIEWED_DOMAINS } from "../reviewed/domains.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";

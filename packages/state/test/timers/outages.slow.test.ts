@@ -13,7 +13,7 @@ import {
 } from "@touchmark/core";
 import { holds, pauses, readAll, versionsOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { orderOutcomes, orders } from "../../src/records/orders.ts";
 import { activation, declareReady, enact, open } from "../modules/governance/support.ts";

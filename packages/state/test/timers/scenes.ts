@@ -2,7 +2,7 @@
 import { type Epoch, equalBytes, type Nanos } from "@touchmark/core";
 import type { Named, StoredEntry } from "@touchmark/engine";
 import { allEntries, type TimerKey } from "@touchmark/engine/internal";
-import { registry } from "../../src/modules/all.ts";
+import { registry } from "../../src/ledger/ledger.ts";
 import { catalog } from "../../src/records/all.ts";
 import { load, STORIES } from "../stories/files.ts";
 import { runStory } from "../stories/run.ts";

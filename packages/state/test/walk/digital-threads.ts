@@ -1,8 +1,8 @@
 import { bytesToHex } from "@touchmark/core";
 import type { Registry } from "@touchmark/engine";
-import type { Thread } from "../../src/passports/digital-thread.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { units } from "../../src/records/units.ts";
+import type { Thread } from "../../src/shared/digital-thread/running-hash.ts";
 import type { DecodedStore } from "../support/decoded-store.ts";
 import {
   type Block,

@@ -1,5 +1,5 @@
 import { bytesToHex, type Id, type Nanos } from "@touchmark/core";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import type { DecodedStore } from "../support/decoded-store.ts";
 import type { DisputeCheck } from "./hostile/disputes.ts";
 import type { Lifecycle } from "./lifecycle.ts";

@@ -4,7 +4,7 @@
 
 import { addNanos, Duration, type Id, must, Nanos } from "@touchmark/core";
 import type { Envelope, Named, Registry } from "@touchmark/engine";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import { ALL_ACTIONS } from "./actions/all.ts";
 import { delegatedRoute, keyOwner, mutateOp, type Route, wrongRoute } from "./mutations.ts";
 import { themeOf } from "./themes/all.ts";

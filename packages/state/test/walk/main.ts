@@ -1,4 +1,4 @@
-import { MODULES } from "../../src/modules/all.ts";
+import { MODULES } from "../../src/ledger/ledger.ts";
 import { coverageTable } from "../support/transition-table.ts";
 import { HELP, type Options, parseOptions } from "./options.ts";
 import { walkOnAllCores } from "./pool.ts";

@@ -22,11 +22,11 @@ import {
   type Registry,
   sessions,
 } from "@touchmark/engine";
+import { channels } from "../../src/modules/channels/records.ts";
 import { purchaseOrders, shipments } from "../../src/modules/purchasing/records.ts";
 import { bids, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { certificates } from "../../src/records/certificates.ts";
 import { accreditations, audits, programmes, standards } from "../../src/records/certification.ts";
-import { channels } from "../../src/records/channels.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { kits } from "../../src/records/kits.ts";

@@ -1,4 +1,4 @@
-import { MODULES } from "../../src/modules/all.ts";
+import { MODULES } from "../../src/ledger/ledger.ts";
 import { addCoverage, type Coverage, ENVELOPE, timesOf } from "../support/transition-table.ts";
 import { MALFORMED, type WalkResult } from "./walk.ts";
 

@@ -1,7 +1,7 @@
 import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
-import { MODULES } from "../../src/modules/all.ts";
+import { MODULES } from "../../src/ledger/ledger.ts";
 import { type Coverage, timesOf } from "../support/transition-table.ts";
 import { SERIES_ACTIONS } from "./actions/all.ts";
 import { DISPUTE_STEPS } from "./dispute-steps.ts";

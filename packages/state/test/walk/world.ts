@@ -30,9 +30,9 @@ import {
   possessionDigest,
   type Role,
 } from "@touchmark/engine";
-import type { Op } from "../../src/modules/all.ts";
-import type { PieceTree } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import { parameterOf } from "../../src/records/all.ts";
+import type { PieceTree } from "../../src/shared/stock/piece-tokens.ts";
 import type { DecodedStore } from "../support/decoded-store.ts";
 import { signerOf } from "./keys.ts";
 import type { ActionPicker } from "./themes/picker.ts";

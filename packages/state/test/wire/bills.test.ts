@@ -1,6 +1,6 @@
 import { bytesToHex, encode, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { registry } from "../../src/modules/all.ts";
+import { registry } from "../../src/ledger/ledger.ts";
 import { SAMPLES } from "./samples/all.ts";
 import { sampleId } from "./samples/sample.ts";
 

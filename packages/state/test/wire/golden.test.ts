@@ -14,7 +14,7 @@ import {
 import { receiptSchema, recentList } from "@touchmark/engine/internal";
 import { describe, expect, test } from "vitest";
 import { expectGolden } from "../../../../test/support/golden.ts";
-import { manufacturingLedger, registry } from "../../src/modules/all.ts";
+import { manufacturingLedger, registry } from "../../src/ledger/ledger.ts";
 import { catalog } from "../../src/records/all.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { keyOf, signerOf } from "../support/parties.ts";

@@ -14,7 +14,7 @@ import {
 } from "@touchmark/engine";
 import { assessors, type FormerOwner, REPORTING_TERM } from "../../records/certification.ts";
 import { lotAcquisitions, lots } from "../../records/materials.ts";
-import { makersOfLot } from "../warnings/lot-makers.ts";
+import { makersOfLot } from "../../shared/warnings/lot-makers.ts";
 
 /** Beyond this many earlier lots, a dismissed assessor must name the lot that it sampled. */
 const ANCESTORS_MAX = 64;

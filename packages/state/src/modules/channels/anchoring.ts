@@ -27,10 +27,10 @@ import {
   refuse,
   validatorKeys,
 } from "@touchmark/engine";
-import { channels } from "../../records/channels.ts";
 import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
 import { acceptsClaims, requireSide, type Side } from "./guards.ts";
 import { CertifiedState, headProof, PROOF_CODES, requireSignedBy, withProven } from "./proofs.ts";
+import { channels } from "./records.ts";
 import { MEMBER_EVENTS, updateMembers } from "./registration.ts";
 
 export const ANCHOR_CHANGES_MAX = 8;

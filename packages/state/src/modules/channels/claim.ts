@@ -16,11 +16,11 @@ import {
   stateProof,
   withoutId,
 } from "@touchmark/engine";
-import { type ChannelPool, channelInflows, channelParties, channelPools } from "../../records/channels.ts";
 import { acceptsClaims, requireChannel } from "./guards.ts";
 import { requireUnpaid } from "./payout.ts";
 import { netOf } from "./pool.ts";
 import { CertifiedState, PROOF_CODES } from "./proofs.ts";
+import { type ChannelPool, channelInflows, channelParties, channelPools } from "./records.ts";
 
 const poolFields = { channel: channelId, currency: currencyCode } as const;
 const claimed = event("channel.claimed", 2043, { ...poolFields, height: Height.schema }, channelParties);

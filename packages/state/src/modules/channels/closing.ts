@@ -21,10 +21,10 @@ import {
   timer,
   withoutId,
 } from "@touchmark/engine";
-import { type Channel, channelOutboxes, channels, closureReason } from "../../records/channels.ts";
 import { isUnanimous, requireLink, requireLive, requireMember } from "./guards.ts";
 import { PAYOUT_EVENTS, startPayout } from "./payout.ts";
 import { CertifiedState, PROOF_CODES, requireSignedBy } from "./proofs.ts";
+import { type Channel, channelOutboxes, channels, closureReason } from "./records.ts";
 import { endTransfer } from "./transfers.ts";
 
 const closeVoted = event(

@@ -11,7 +11,11 @@ import {
   operation,
   stateProof,
 } from "@touchmark/engine";
-import { disclosedKey, disclosureIdOf } from "../../passports/disclosure-keys.ts";
+import { fileId } from "../../records/files.ts";
+import { requireOwnFile } from "../files/permissions.ts";
+import { disclosedKey, disclosureIdOf } from "./disclosure-keys.ts";
+import { requireLive, requireMember } from "./guards.ts";
+import { CertifiedState, PROOF_CODES } from "./proofs.ts";
 import {
   DISCLOSED_BYTES_MAX,
   type Disclosure,
@@ -19,11 +23,7 @@ import {
   disclosureId,
   disclosureSubject,
   disclosures,
-} from "../../records/channels.ts";
-import { fileId } from "../../records/files.ts";
-import { requireOwnFile } from "../files/permissions.ts";
-import { requireLive, requireMember } from "./guards.ts";
-import { CertifiedState, PROOF_CODES } from "./proofs.ts";
+} from "./records.ts";
 import { memberAccounts } from "./registration.ts";
 
 const disclosed = event(

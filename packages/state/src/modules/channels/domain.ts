@@ -1,7 +1,7 @@
 import { domain } from "@touchmark/engine";
-import { channelsManifest } from "../../records/channels.ts";
 import { channelsModule } from "./module.ts";
 import { channelsParameters } from "./parameters.ts";
+import { channelsManifest } from "./records.ts";
 
 export const channelsDomain = domain({
   name: "channels",

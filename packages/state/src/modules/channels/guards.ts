@@ -10,7 +10,7 @@ import {
   refuse,
   SINGLETON_KEY,
 } from "@touchmark/engine";
-import { type Channel, channels } from "../../records/channels.ts";
+import { type Channel, channels } from "./records.ts";
 
 /** Undefined on the main chain. */
 function linkOf(ctx: Context): ChannelLink | undefined {

@@ -31,13 +31,8 @@ import {
   requireNotClosed,
   SINGLETON_KEY,
 } from "@touchmark/engine";
-import {
-  addMemberAction,
-  type MemberRequest,
-  memberRequest,
-  removeMemberAction,
-} from "../../records/channels.ts";
 import { requireLink } from "./guards.ts";
+import { addMemberAction, type MemberRequest, memberRequest, removeMemberAction } from "./records.ts";
 import { transferSent, withdrawAll } from "./sending.ts";
 
 const memberFields = { account: acct, participant: acct } as const;

@@ -27,6 +27,14 @@ import {
   timer,
 } from "@touchmark/engine";
 import {
+  type Dispute,
+  deadlineExtended,
+  extendDispute,
+  requireArbiter,
+} from "../../shared/arbitration/disputes.ts";
+import { isUnanimous, requireChannel, requireMember } from "./guards.ts";
+import { poolOf } from "./pool.ts";
+import {
   type Channel,
   type ChannelPayouts,
   type ChannelPool,
@@ -35,10 +43,7 @@ import {
   channelPools,
   channels,
   payoutProposals,
-} from "../../records/channels.ts";
-import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
-import { isUnanimous, requireChannel, requireMember } from "./guards.ts";
-import { poolOf } from "./pool.ts";
+} from "./records.ts";
 import { memberAccounts } from "./registration.ts";
 
 const BASES = ["empty", "agreement", "ruling", "default"] as const;

@@ -1,7 +1,7 @@
 /** H-7: the money that the main chain holds for a channel. */
 import { Amount, equalBytes, type Id } from "@touchmark/core";
 import { addAmounts, type Context, check, type StateView } from "@touchmark/engine";
-import { type ChannelPool, channelPools } from "../../records/channels.ts";
+import { type ChannelPool, channelPools } from "./records.ts";
 
 const EMPTY_POOL: ChannelPool = { amount: Amount.of(0), deposits: [] };
 

@@ -38,8 +38,8 @@ import {
   requireVerified,
   SINGLETON_KEY,
 } from "@touchmark/engine";
-import { type Channel, channels, channelValidators } from "../../records/channels.ts";
 import { requireChannel, requireLive, requireMainChain } from "./guards.ts";
+import { type Channel, channels, channelValidators } from "./records.ts";
 
 /** Limits how long a member's money can be locked in a channel that has stopped. */
 export const ANCHOR_TIMEOUT_MAX = 90n * DAY;

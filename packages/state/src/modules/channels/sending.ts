@@ -15,6 +15,8 @@ import {
   refuse,
   requireWithin,
 } from "@touchmark/engine";
+import { requireLink, type Side } from "./guards.ts";
+import { changePool } from "./pool.ts";
 import {
   channelInflows,
   channelOutboxes,
@@ -24,9 +26,7 @@ import {
   sentTransfers,
   type transferFields,
   transferKeyFields,
-} from "../../records/channels.ts";
-import { requireLink, type Side } from "./guards.ts";
-import { changePool } from "./pool.ts";
+} from "./records.ts";
 
 export type Transfer = TupleOf<typeof transferFields>;
 

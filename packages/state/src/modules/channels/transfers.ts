@@ -21,6 +21,8 @@ import {
   removeDependent,
   stateProof,
 } from "@touchmark/engine";
+import { requireChannel, requireLink, requireMember, requireSide, type Side } from "./guards.ts";
+import { CertifiedState, headProof, PROOF_CODES } from "./proofs.ts";
 import {
   channelOutboxes,
   channelParties,
@@ -30,9 +32,7 @@ import {
   type TransferKey,
   transferFields,
   transferKeyFields,
-} from "../../records/channels.ts";
-import { requireChannel, requireLink, requireMember, requireSide, type Side } from "./guards.ts";
-import { CertifiedState, headProof, PROOF_CODES } from "./proofs.ts";
+} from "./records.ts";
 import {
   eventFields,
   holderOf,

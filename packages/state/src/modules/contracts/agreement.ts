@@ -25,16 +25,16 @@ import {
   timer,
 } from "@touchmark/engine";
 import type { Unit } from "../../records/units.ts";
-import { requireArbiterFee } from "../arbitration/disputes.ts";
-import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { contractStarted, offerLapsed } from "../unit-lifecycle/events.ts";
+import { requireArbiterFee } from "../../shared/arbitration/disputes.ts";
+import { contractStarted, offerLapsed } from "../../shared/digital-thread/events.ts";
 import {
   endOffer,
   requireOwnUnit,
   requireSellable,
   requireUnit,
   SELLABLE_CODES,
-} from "../unit-lifecycle/transitions.ts";
+} from "../../shared/digital-thread/transitions.ts";
+import { changeUnit, emitUnitEvent } from "../../shared/digital-thread/unit-writer.ts";
 import { periodEnd } from "./billing.ts";
 import {
   type ContractId,

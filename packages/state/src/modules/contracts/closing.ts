@@ -13,10 +13,10 @@ import {
   timer,
 } from "@touchmark/engine";
 import { units } from "../../records/units.ts";
-import { resetExtensions } from "../arbitration/disputes.ts";
-import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { contractEnded } from "../unit-lifecycle/events.ts";
-import { endOffer, isHeldBy } from "../unit-lifecycle/transitions.ts";
+import { resetExtensions } from "../../shared/arbitration/disputes.ts";
+import { contractEnded } from "../../shared/digital-thread/events.ts";
+import { endOffer, isHeldBy } from "../../shared/digital-thread/transitions.ts";
+import { changeUnit, emitUnitEvent } from "../../shared/digital-thread/unit-writer.ts";
 import { clampAmount, periodEnd } from "./billing.ts";
 import {
   accountOf,

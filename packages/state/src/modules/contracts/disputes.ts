@@ -26,8 +26,13 @@ import {
   requireActing,
   timer,
 } from "@touchmark/engine";
-import { deadlineExtended, drawBackup, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
-import { granted } from "../file-lifecycle/grants.ts";
+import {
+  deadlineExtended,
+  drawBackup,
+  extendDispute,
+  requireArbiter,
+} from "../../shared/arbitration/disputes.ts";
+import { granted } from "../../shared/file-access/grants.ts";
 import { clampAmount, unreadCharges } from "./billing.ts";
 import { CLOSING_EVENTS, closeContract, endDispute, refundContract } from "./closing.ts";
 import {

@@ -22,7 +22,7 @@ import {
   type TimerName,
 } from "@touchmark/engine";
 import { unitId } from "../../records/units.ts";
-import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
+import { changeUnit } from "../../shared/digital-thread/unit-writer.ts";
 import {
   CONTRACT_STATUSES,
   type Contract,

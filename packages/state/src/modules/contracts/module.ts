@@ -2,8 +2,8 @@
 
 import type { Context, Module } from "@touchmark/engine";
 import type { Unit } from "../../records/units.ts";
-import type { Lease } from "../unit-lifecycle/lease.ts";
-import { leaseHook } from "../unit-lifecycle/lease.ts";
+import type { Lease } from "../../shared/digital-thread/lease.ts";
+import { leaseHook } from "../../shared/digital-thread/lease.ts";
 import { accept, cancel, offer, offerExpires } from "./agreement.ts";
 import { acceptReturn, refundablePeriodEnds, returnUnit, reviewEnds } from "./closing.ts";
 import { dispute, returnEnds, rule, rulingTermEnds } from "./disputes.ts";

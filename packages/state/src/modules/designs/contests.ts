@@ -67,7 +67,7 @@ import {
   extendDispute,
   requireArbiter,
   resetExtensions,
-} from "../arbitration/disputes.ts";
+} from "../../shared/arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
@@ -78,8 +78,8 @@ import {
   postponeDraw,
   requireAnyArbiter,
   startDraw,
-} from "../arbitration/draws.ts";
-import { payAuthors, royaltiesPaid } from "./royalty-split.ts";
+} from "../../shared/arbitration/draws.ts";
+import { payAuthors, royaltiesPaid } from "../../shared/licensing/royalty-split.ts";
 import { adjustAvailableVersions, requireNotPart } from "./versions.ts";
 
 const contested = event(

@@ -35,8 +35,8 @@ import {
   versionParties,
 } from "../../records/designs.ts";
 import { priceSchema } from "../../records/materials.ts";
-import { recordFormerOwner } from "../ownership/former-owners.ts";
-import { checkTransferOffer, isSamePrice, payPrice } from "../ownership/offers.ts";
+import { recordFormerOwner } from "../../shared/ownership/former-owners.ts";
+import { checkTransferOffer, isSamePrice, payPrice } from "../../shared/ownership/offers.ts";
 import { offerExpires, offerLapsed, requireDesign, requireNotPart, requireOwnDesign } from "./versions.ts";
 
 const shareAssigned = event(

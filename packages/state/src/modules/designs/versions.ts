@@ -87,8 +87,8 @@ import {
   versionReaders,
 } from "../../records/designs.ts";
 import type { Terms } from "../../records/orders.ts";
+import { computePayoutTable, depthOf } from "../../shared/licensing/royalty-split.ts";
 import { BILL_CODES, storeBill } from "./bills.ts";
-import { computePayoutTable, depthOf } from "./royalty-split.ts";
 
 const priceFields = { currency: currencyCode, price: Amount.schema } as const;
 const claimed = event(

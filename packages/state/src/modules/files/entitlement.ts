@@ -19,7 +19,7 @@ import {
 } from "../../records/files.ts";
 import { licences } from "../../records/licences.ts";
 import { currentArbiter, orders } from "../../records/orders.ts";
-import { requireArbiter } from "../arbitration/disputes.ts";
+import { requireArbiter } from "../../shared/arbitration/disputes.ts";
 import { certificateStatus, ownMachineCertificate } from "../certification/standing.ts";
 
 export const ENTITLEMENT_CODES: readonly RefusalCode[] = [

@@ -11,8 +11,8 @@ import {
   orders,
   PARTY_DOCUMENTS_MAX,
 } from "../../records/orders.ts";
-import { addGrant, granted } from "../file-lifecycle/grants.ts";
-import { addDocument } from "../file-lifecycle/order-documents.ts";
+import { addGrant, granted } from "../../shared/file-access/grants.ts";
+import { addDocument } from "../../shared/file-access/order-documents.ts";
 import { CUSTODY_CODES } from "./custody.ts";
 import { addFile, chargeStorage, registered, registrationFields } from "./storage.ts";
 

@@ -34,7 +34,7 @@ import {
   ownerOfFile,
   subjectOwner,
 } from "../../records/files.ts";
-import { addGrant, granted, grantFields, keepGrantees } from "../file-lifecycle/grants.ts";
+import { addGrant, granted, grantFields, keepGrantees } from "../../shared/file-access/grants.ts";
 
 const revoked = event("file.revoked", 1105, grantFields, either(named("grantee"), ownerOfFile));
 const restrictionFields = { subject: fileSubject, restriction: optional(fileRestriction) } as const;

@@ -58,7 +58,7 @@ import {
   drawnDispute,
   extendDispute,
   requireArbiter,
-} from "../arbitration/disputes.ts";
+} from "../../shared/arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
@@ -69,8 +69,8 @@ import {
   postponeDraw,
   requireAnyArbiter,
   startDraw,
-} from "../arbitration/draws.ts";
-import { isSamePrice } from "../ownership/offers.ts";
+} from "../../shared/arbitration/draws.ts";
+import { isSamePrice } from "../../shared/ownership/offers.ts";
 import { awaitsRelease, ENTITLEMENT_CODES, feeOfFirstRequest, requireEntitled } from "./entitlement.ts";
 import { requireOwnFile } from "./permissions.ts";
 

@@ -57,7 +57,7 @@ import {
 } from "../../records/files.ts";
 import { kits } from "../../records/kits.ts";
 import { serialLists } from "../../records/materials.ts";
-import { keepGrantees } from "../file-lifecycle/grants.ts";
+import { keepGrantees } from "../../shared/file-access/grants.ts";
 import { CUSTODY_CODES, putCustody } from "./custody.ts";
 import { requireOwnEncryptedFile, requireOwnFile } from "./permissions.ts";
 

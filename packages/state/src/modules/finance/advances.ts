@@ -22,8 +22,8 @@ import {
   advanceEnded,
   advanceFunded,
   advanceRequested,
-} from "../invoice-lifecycle/events.ts";
-import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
+} from "../../shared/debts/events.ts";
+import { requireCreditworthy } from "../../shared/debts/transitions.ts";
 import { cancelAdvanceRequest, endAdvance, loanFields } from "../trade/orders/financing.ts";
 import { changeOrder, replaceOrder, requireOrder, requireOwnOrder } from "../trade/orders/lifecycle.ts";
 import { proposalDigest } from "../trade/orders/proposals.ts";

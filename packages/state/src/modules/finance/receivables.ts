@@ -35,8 +35,8 @@ import {
   receivableReturned,
   receivableSold,
   receivableSplit,
-} from "../invoice-lifecycle/events.ts";
-import { issueInvoice, putReceivable, requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
+} from "../../shared/debts/events.ts";
+import { issueInvoice, putReceivable, requireCreditworthy } from "../../shared/debts/transitions.ts";
 import { requireFirstClaimant, requireInDefault } from "../invoices/waivers.ts";
 
 const objects = (fields: { readonly receivable: Id<"rcv"> }) => [fields.receivable];

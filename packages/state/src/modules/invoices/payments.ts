@@ -41,8 +41,8 @@ import {
   invoicePostponed,
   receivablePaid,
   recourseEnded,
-} from "../invoice-lifecycle/events.ts";
-import { MATURITY_TIMER, putReceivable } from "../invoice-lifecycle/transitions.ts";
+} from "../../shared/debts/events.ts";
+import { MATURITY_TIMER, putReceivable } from "../../shared/debts/transitions.ts";
 import { accruedInterest, amountDue } from "./interest.ts";
 
 /** FI-8: how far maturity moves if the currency is paused. */

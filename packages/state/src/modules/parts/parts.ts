@@ -50,11 +50,11 @@ import {
   unitOfVersion,
   versionId,
 } from "../../records/designs.ts";
-import { approveMapping } from "../bills/approved-bills.ts";
+import { approveMapping } from "../../shared/bills/approved-bills.ts";
+import { authorOf, correctionFields } from "../../shared/stock/corrections.ts";
 import { BILL_CODES, storeBill } from "../designs/bills.ts";
 import { fixUnit } from "../designs/part-units.ts";
 import { BLANK_VERSION } from "../designs/versions.ts";
-import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 
 const ownedPart = { version: versionId, owner: acct } as const;
 const registered = event("part.registered", 3100, ownedPart, named("owner"));

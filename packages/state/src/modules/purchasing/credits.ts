@@ -14,8 +14,8 @@ import {
   requireActing,
 } from "@touchmark/engine";
 import { invoiceId } from "../../records/finance.ts";
-import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
-import { addQuantities, ZERO } from "../lot-lifecycle/stock.ts";
+import { authorOf, correctionFields } from "../../shared/stock/corrections.ts";
+import { addQuantities, ZERO } from "../../shared/stock/stock.ts";
 import { type Credit, chargeDelivery, creditDelivery, REPAYMENT_EVENTS } from "./accounts.ts";
 import {
   type CreditLine,

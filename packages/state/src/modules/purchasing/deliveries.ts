@@ -34,9 +34,14 @@ import {
   partnerIndexes,
 } from "../../records/partners.ts";
 import { returnedPieces } from "../../records/recalls.ts";
-import { authorOf, correctionFields, hasMarks, inheritMissedFailures } from "../lot-lifecycle/corrections.ts";
-import { putLot } from "../lot-lifecycle/lot-writer.ts";
-import { movePieces, takePositions } from "../lot-lifecycle/pieces.ts";
+import {
+  authorOf,
+  correctionFields,
+  hasMarks,
+  inheritMissedFailures,
+} from "../../shared/stock/corrections.ts";
+import { putLot } from "../../shared/stock/lot-writer.ts";
+import { movePieces, takePositions } from "../../shared/stock/pieces.ts";
 import {
   addQuantities,
   PIECE_CODES,
@@ -47,9 +52,9 @@ import {
   STOCK_CODES,
   splitOff,
   ZERO,
-} from "../lot-lifecycle/stock.ts";
-import { countsOf } from "../warnings/marks.ts";
-import { showLotOnLabels } from "../warnings/piece-labels.ts";
+} from "../../shared/stock/stock.ts";
+import { countsOf } from "../../shared/warnings/marks.ts";
+import { showLotOnLabels } from "../../shared/warnings/piece-labels.ts";
 
 const noteFields = { sender: acct, reference: deliveryReference } as const;
 const goodsFields = { lot: lotId, ...portionFields } as const;

@@ -11,10 +11,10 @@ import {
   recalls,
 } from "../../records/recalls.ts";
 import { holdersOf, installedParts, units } from "../../records/units.ts";
-import { MARK_EVENTS, recallWithdrawn } from "../warnings/events.ts";
-import { endRecall, openQualityNotice } from "../warnings/notices.ts";
-import { labelWorkOf } from "../warnings/piece-labels.ts";
-import { STEP_BYTES } from "../warnings/spread-queue.ts";
+import { MARK_EVENTS, recallWithdrawn } from "../../shared/warnings/events.ts";
+import { endRecall, openQualityNotice } from "../../shared/warnings/notices.ts";
+import { labelWorkOf } from "../../shared/warnings/piece-labels.ts";
+import { STEP_BYTES } from "../../shared/warnings/spread-queue.ts";
 import { LATE_READING_PERIOD, type Shipment, type ShipmentItem, takeBackTime } from "./records.ts";
 
 type Goods = ShipmentItem["goods"];

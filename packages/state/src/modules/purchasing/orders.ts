@@ -18,10 +18,10 @@ import {
   requireActing,
   requireVerified,
 } from "@touchmark/engine";
-import { approveBill } from "../bills/approved-bills.ts";
+import { approveBill } from "../../shared/bills/approved-bills.ts";
+import { checkPaymentTerms, requireNoDefault } from "../../shared/debts/transitions.ts";
+import { purchaseChanged } from "../../shared/stock/purchase-events.ts";
 import { fixUnit } from "../designs/part-units.ts";
-import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
-import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
 import { commitBuyer, promiseGoods } from "./payment.ts";
 import {
   addedAmount,

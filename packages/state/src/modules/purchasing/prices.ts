@@ -2,8 +2,8 @@
 import { Amount, type Id, must } from "@touchmark/core";
 import { type Context, check, currencies } from "@touchmark/engine";
 import type { Price } from "../../records/materials.ts";
-import { ZERO } from "../lot-lifecycle/stock.ts";
-import { isSamePrice } from "../ownership/offers.ts";
+import { isSamePrice } from "../../shared/ownership/offers.ts";
+import { ZERO } from "../../shared/stock/stock.ts";
 import { chargeDelivery } from "./accounts.ts";
 import type { ItemQuantity } from "./credit-records.ts";
 import {

@@ -28,7 +28,13 @@ import { mayMakePart } from "../../records/designs.ts";
 import { batchNumber, lotId, lots, moneySchema, positionsSchema } from "../../records/materials.ts";
 import { recallAcknowledgement } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
-import { takePositions } from "../lot-lifecycle/pieces.ts";
+import { accepted as unitAccepted } from "../../shared/digital-thread/events.ts";
+import { warrantyStarted } from "../../shared/digital-thread/later-life-events.ts";
+import { recallAcknowledged } from "../../shared/digital-thread/recall-events.ts";
+import { requireAcknowledged } from "../../shared/digital-thread/unit-warnings.ts";
+import { changeUnit, emitUnitEvent } from "../../shared/digital-thread/unit-writer.ts";
+import { startWarrantyOnSale } from "../../shared/digital-thread/warranties.ts";
+import { takePositions } from "../../shared/stock/pieces.ts";
 import {
   ACCEPTANCE_CODES,
   changeOwner,
@@ -37,15 +43,9 @@ import {
   requireMarksAcknowledged,
   SPLIT_EVENTS,
   splitOff,
-} from "../lot-lifecycle/stock.ts";
+} from "../../shared/stock/stock.ts";
 import { IMPORT_EVENTS, importLot } from "../production/fabrication/batches.ts";
 import type { Reversal } from "../production/fabrication/reversal.ts";
-import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { accepted as unitAccepted } from "../unit-lifecycle/events.ts";
-import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
-import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
-import { requireAcknowledged } from "../unit-lifecycle/unit-warnings.ts";
-import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { CHARGE_EVENTS } from "./accounts.ts";
 import { chargeReceipt } from "./credits.ts";
 import { markPendingReadings } from "./late-readings.ts";

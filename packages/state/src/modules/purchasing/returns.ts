@@ -18,11 +18,11 @@ import {
 import { type Context, check, event, named, operation, refuse, requireActing } from "@touchmark/engine";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
 import { unitDepartures } from "../../records/units.ts";
-import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
-import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
-import { addQuantities, requireOwnLot, ZERO } from "../lot-lifecycle/stock.ts";
-import { hasRefundSince, recordReturn } from "../unit-lifecycle/repayments.ts";
-import { requireOwnUnit } from "../unit-lifecycle/transitions.ts";
+import { hasRefundSince, recordReturn } from "../../shared/digital-thread/repayments.ts";
+import { requireOwnUnit } from "../../shared/digital-thread/transitions.ts";
+import { authorOf, correctionFields } from "../../shared/stock/corrections.ts";
+import { purchaseChanged } from "../../shared/stock/purchase-events.ts";
+import { addQuantities, requireOwnLot, ZERO } from "../../shared/stock/stock.ts";
 import {
   type CreditLine,
   type CreditNote,

@@ -43,10 +43,12 @@ import {
 import { lotId, lots, portionFields } from "../../records/materials.ts";
 import { deliveredLots } from "../../records/partners.ts";
 import { unitId } from "../../records/units.ts";
-import { permitOrdered } from "../bills/approved-bills.ts";
-import { requireOwnFile } from "../files/permissions.ts";
-import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
-import { requireFewRanges, SHIPPED_RANGES_MAX } from "../lot-lifecycle/pieces.ts";
+import { permitOrdered } from "../../shared/bills/approved-bills.ts";
+import { offerLapsed } from "../../shared/digital-thread/events.ts";
+import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../../shared/digital-thread/transitions.ts";
+import { changeUnit } from "../../shared/digital-thread/unit-writer.ts";
+import { authorOf, correctionFields } from "../../shared/stock/corrections.ts";
+import { requireFewRanges, SHIPPED_RANGES_MAX } from "../../shared/stock/pieces.ts";
 import {
   PIECE_CODES,
   requireOpenLot,
@@ -55,11 +57,9 @@ import {
   STOCK_CODES,
   setLotStatus,
   splitOff,
-} from "../lot-lifecycle/stock.ts";
-import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
-import { offerLapsed } from "../unit-lifecycle/events.ts";
-import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
-import { markAdded } from "../warnings/events.ts";
+} from "../../shared/stock/stock.ts";
+import { markAdded } from "../../shared/warnings/events.ts";
+import { requireOwnFile } from "../files/permissions.ts";
 import { deliveryReduced, reduceDelivery } from "./deliveries.ts";
 import { chargeLogger, markBreach, markPendingReadings, requireMarkable } from "./late-readings.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";

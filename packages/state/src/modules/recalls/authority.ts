@@ -20,9 +20,9 @@ import { jobs } from "../../records/fabrication.ts";
 import { lots } from "../../records/materials.ts";
 import { type Recall, type RecallSubject, recallConsents } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
+import { recentOwnersOf, recentOwnersOfVersion } from "../../shared/ownership/former-owners.ts";
+import { makersOfLot } from "../../shared/warnings/lot-makers.ts";
 import { requireAccredited } from "../certification/offices.ts";
-import { recentOwnersOf, recentOwnersOfVersion } from "../ownership/former-owners.ts";
-import { makersOfLot } from "../warnings/lot-makers.ts";
 
 interface Origin {
   readonly producers: readonly Id<"acct">[];

@@ -21,10 +21,10 @@ import {
 } from "@touchmark/engine";
 import { codeNonce, scratchCodes } from "../../records/recalls.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
+import { codeRegistered, codeUsed, marketAssigned } from "../../shared/digital-thread/recall-events.ts";
+import { isEndOfLife, isHeldBy } from "../../shared/digital-thread/transitions.ts";
+import { changeUnit, emitUnitEvent } from "../../shared/digital-thread/unit-writer.ts";
 import { isInDelivery } from "../trade/orders/hooks.ts";
-import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { codeRegistered, codeUsed, marketAssigned } from "../unit-lifecycle/recall-events.ts";
-import { isEndOfLife, isHeldBy } from "../unit-lifecycle/transitions.ts";
 
 /** A later holder could otherwise label a fake with a code of its own, or hide a diversion. */
 function requireUnitAtMaker(ctx: Context, id: Id<"unit">): Unit {

@@ -33,15 +33,21 @@ import {
   withdrawAllRecallsAction,
   withdrawRecallAction,
 } from "../../records/recalls.ts";
-import { endBlock } from "../lot-lifecycle/blocks.ts";
-import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { sealRetired } from "../unit-lifecycle/events.ts";
-import { unitRecalled } from "../unit-lifecycle/recall-events.ts";
-import { withdrawSealWarning } from "../unit-lifecycle/seal-warnings.ts";
-import { MARK_EVENTS, markAdded, recallOpened, recallWithdrawn } from "../warnings/events.ts";
-import { applyRecall } from "../warnings/marks.ts";
-import { advanceMarks, endRecall, openRecall } from "../warnings/notices.ts";
-import { queueOf, queueWork, RECALL_SPREAD, scheduleSpread, takeTurn } from "../warnings/spread-queue.ts";
+import { sealRetired } from "../../shared/digital-thread/events.ts";
+import { unitRecalled } from "../../shared/digital-thread/recall-events.ts";
+import { withdrawSealWarning } from "../../shared/digital-thread/seal-warnings.ts";
+import { emitUnitEvent } from "../../shared/digital-thread/unit-writer.ts";
+import { endBlock } from "../../shared/stock/blocks.ts";
+import { MARK_EVENTS, markAdded, recallOpened, recallWithdrawn } from "../../shared/warnings/events.ts";
+import { applyRecall } from "../../shared/warnings/marks.ts";
+import { advanceMarks, endRecall, openRecall } from "../../shared/warnings/notices.ts";
+import {
+  queueOf,
+  queueWork,
+  RECALL_SPREAD,
+  scheduleSpread,
+  takeTurn,
+} from "../../shared/warnings/spread-queue.ts";
 import { acceptCertificate, productOf, requireRecallAuthority, speaksForProduct } from "./authority.ts";
 import { assignMarket, registerCode, useCode } from "./codes.ts";
 import { acceptRemedy, offerRemedy, refundEnds, requestRefund, requireOpenRecall } from "./remedies.ts";

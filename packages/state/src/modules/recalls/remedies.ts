@@ -30,28 +30,28 @@ import {
   returnedPieces,
 } from "../../records/recalls.ts";
 import { holdersOf, partChangesField, type Unit, unitId, units } from "../../records/units.ts";
-import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { accepted, offerLapsed } from "../unit-lifecycle/events.ts";
-import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
+import { accepted, offerLapsed } from "../../shared/digital-thread/events.ts";
+import { warrantyStarted } from "../../shared/digital-thread/later-life-events.ts";
 import {
   refunded,
   refundLapsed,
   refundRequested,
   remedied,
   remedyOffered,
-} from "../unit-lifecycle/recall-events.ts";
-import { recordRefund } from "../unit-lifecycle/repayments.ts";
+} from "../../shared/digital-thread/recall-events.ts";
+import { recordRefund } from "../../shared/digital-thread/repayments.ts";
 import {
   isEndOfLife,
   requireSameParts,
   requireSellable,
   requireUnit,
   SELLABLE_CODES,
-} from "../unit-lifecycle/transitions.ts";
-import { acknowledgementOfUnit, hasReachedUnit } from "../unit-lifecycle/unit-warnings.ts";
-import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
-import { MARK_EVENTS } from "../warnings/events.ts";
-import { updateUnitMark } from "../warnings/marks.ts";
+} from "../../shared/digital-thread/transitions.ts";
+import { acknowledgementOfUnit, hasReachedUnit } from "../../shared/digital-thread/unit-warnings.ts";
+import { changeUnit, emitUnitEvent } from "../../shared/digital-thread/unit-writer.ts";
+import { startWarrantyOnSale } from "../../shared/digital-thread/warranties.ts";
+import { MARK_EVENTS } from "../../shared/warnings/events.ts";
+import { updateUnitMark } from "../../shared/warnings/marks.ts";
 
 interface RemedyKey {
   readonly recall: Id<"rcll">;

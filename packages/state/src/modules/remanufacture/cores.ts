@@ -44,7 +44,7 @@ import {
   drawnDispute,
   extendDispute,
   requireArbiter,
-} from "../arbitration/disputes.ts";
+} from "../../shared/arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
@@ -55,12 +55,16 @@ import {
   postponeDraw,
   requireAnyArbiter,
   startDraw,
-} from "../arbitration/draws.ts";
-import { DEPOSIT_ENDS } from "../unit-lifecycle/core-deposits.ts";
-import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { accepted, CUSTODY_EVENTS } from "../unit-lifecycle/events.ts";
-import { coreReturned, depositFields, depositReaders } from "../unit-lifecycle/later-life-events.ts";
-import { offerCustody } from "../unit-lifecycle/transitions.ts";
+} from "../../shared/arbitration/draws.ts";
+import { DEPOSIT_ENDS } from "../../shared/digital-thread/core-deposits.ts";
+import { accepted, CUSTODY_EVENTS } from "../../shared/digital-thread/events.ts";
+import {
+  coreReturned,
+  depositFields,
+  depositReaders,
+} from "../../shared/digital-thread/later-life-events.ts";
+import { offerCustody } from "../../shared/digital-thread/transitions.ts";
+import { changeUnit, emitUnitEvent } from "../../shared/digital-thread/unit-writer.ts";
 import { IN_HAND_CODES, requireUnitInHand } from "./work.ts";
 
 const disputed = event(

@@ -5,11 +5,11 @@ import { digestSchema } from "@touchmark/core";
 import { check, type Module, operation, requireDistinct, requireRole } from "@touchmark/engine";
 import { materialQuantities, unitMaterials } from "../../records/remanufacture.ts";
 import { unitId } from "../../records/units.ts";
+import { recycled } from "../../shared/digital-thread/later-life-events.ts";
+import { emitUnitEvent } from "../../shared/digital-thread/unit-writer.ts";
+import { MARK_EVENTS } from "../../shared/warnings/events.ts";
 import { addRecycledLot, lotRegistered } from "../production/materials/module.ts";
-import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { recycled } from "../unit-lifecycle/later-life-events.ts";
 import { retire } from "../units/module.ts";
-import { MARK_EVENTS } from "../warnings/events.ts";
 import { depositEnds, dispute, refund, returnCore, rule } from "./cores.ts";
 import {
   grant,

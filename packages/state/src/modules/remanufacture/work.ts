@@ -39,24 +39,14 @@ import { faultsOf, servicePlanOf, usageChainOf } from "../../records/meters.ts";
 import { type UnitCondition, unitConditions } from "../../records/remanufacture.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
 import { type WarrantyTerms, warrantyTermRange, warrantyTerms } from "../../records/warranties.ts";
-import { requireArbiterFee } from "../arbitration/disputes.ts";
-import { addLicence, granted as licenceGranted } from "../designs/licences/module.ts";
-import { postRoyalties, royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
-import { requireNotOffered } from "../designs/versions.ts";
-import {
-  compareMeasurements,
-  measurements,
-  requireCalibrated,
-} from "../production/fabrication/inspection.ts";
-import { requireAuthorised } from "../service/meters/access.ts";
-import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { offerLapsed } from "../unit-lifecycle/events.ts";
+import { requireArbiterFee } from "../../shared/arbitration/disputes.ts";
+import { offerLapsed } from "../../shared/digital-thread/events.ts";
 import {
   refurbished,
   refurbishment,
   remanufactured,
   warrantyStarted,
-} from "../unit-lifecycle/later-life-events.ts";
+} from "../../shared/digital-thread/later-life-events.ts";
 import {
   isHeldBy,
   requireNotInTransit,
@@ -64,8 +54,18 @@ import {
   requireSellable,
   requireUnit,
   SELLABLE_CODES,
-} from "../unit-lifecycle/transitions.ts";
-import { startWarranty } from "../unit-lifecycle/warranties.ts";
+} from "../../shared/digital-thread/transitions.ts";
+import { changeUnit, emitUnitEvent } from "../../shared/digital-thread/unit-writer.ts";
+import { startWarranty } from "../../shared/digital-thread/warranties.ts";
+import { postRoyalties, royaltiesPaid, royaltiesWithheld } from "../../shared/licensing/royalty-split.ts";
+import { addLicence, granted as licenceGranted } from "../designs/licences/module.ts";
+import { requireNotOffered } from "../designs/versions.ts";
+import {
+  compareMeasurements,
+  measurements,
+  requireCalibrated,
+} from "../production/fabrication/inspection.ts";
+import { requireAuthorised } from "../service/meters/access.ts";
 
 /** The grantee paid `royalty` for one unit. */
 const licenceUsed = event(

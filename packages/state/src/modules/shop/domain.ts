@@ -1,7 +1,7 @@
 import { domain } from "@touchmark/engine";
-import { rateCardsManifest } from "../../records/rate-cards.ts";
 import { rateCardsModule } from "./module.ts";
 import { shopParameters } from "./parameters.ts";
+import { rateCardsManifest } from "./records.ts";
 import { reviewsModule } from "./reviews/module.ts";
 import { reviewsManifest } from "./reviews/records.ts";
 

@@ -14,17 +14,14 @@ import {
   requireActing,
 } from "@touchmark/engine";
 import { designVersions, isUnlisted, type Version, versionId } from "../../records/designs.ts";
-import { ORDER_UNITS_MAX, orderId, type Terms } from "../../records/orders.ts";
 import {
   colourName,
   materialName,
-  minMakingPrice,
-  ordersLeft,
-  type RateCard,
+  ORDER_UNITS_MAX,
+  orderId,
   rateCardId,
-  rateCards,
-  shippingZoneOf,
-} from "../../records/rate-cards.ts";
+  type Terms,
+} from "../../records/orders.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
 import {
   CANCELLATION_EVENTS,
@@ -37,6 +34,7 @@ import { checkDues, checkPlacement, openOrder, priceOfVersion } from "../trade/o
 import { chargesOf, royaltiesAndKitFee } from "../trade/orders/terms.ts";
 import { requireOwnPart } from "./own-parts.ts";
 import { standardTermsOf } from "./rate-cards.ts";
+import { minMakingPrice, ordersLeft, type RateCard, rateCards, shippingZoneOf } from "./records.ts";
 
 function requireOrderable(ctx: Context, id: Id<"vers">, maker: Id<"acct">): Version {
   if (!isUnlisted(ctx, id)) return requireAvailableVersion(ctx, id);

@@ -1,9 +1,9 @@
 import { domain } from "@touchmark/engine";
 import { ordersManifest } from "../../records/orders.ts";
-import { reputationManifest } from "../../records/reputation.ts";
-import { arbitrationParameters } from "../arbitration/parameters.ts";
-import { arbitrationManifest } from "../arbitration/records.ts";
-import { reputationParameters } from "../reputation/parameters.ts";
+import { arbitrationParameters } from "../../shared/arbitration/parameters.ts";
+import { arbitrationManifest } from "../../shared/arbitration/records.ts";
+import { reputationParameters } from "../../shared/reputation/parameters.ts";
+import { reputationManifest } from "../../shared/reputation/records.ts";
 import { arbitrationModule } from "./arbitration/module.ts";
 import { ordersModule } from "./orders/module.ts";
 import { tradeConstraints, tradeParameters } from "./parameters.ts";

@@ -10,7 +10,7 @@ import { sealsModule } from "./seals/module.ts";
 export const unitsDomain = domain({
   name: "units",
   isOptional: false,
-  dependsOn: ["certification", "designs", "trade"],
+  dependsOn: ["certification", "trade"],
   modules: [unitsModule, sealsModule, gtinsModule],
   manifests: [unitsManifest, sealsManifest, gtinsManifest],
   parameters: unitsParameters,

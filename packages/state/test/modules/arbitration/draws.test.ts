@@ -1,9 +1,9 @@
 import { addNanos, DAY, Duration, must, SECOND, toId } from "@touchmark/core";
 import { ARBITERS_MAX, arbiterRoster, participants, SINGLETON_KEY } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { arbiterDraws } from "../../../src/modules/arbitration/records.ts";
 import { contests } from "../../../src/records/designs.ts";
 import { fileGrants, hasFileGrant } from "../../../src/records/files.ts";
+import { arbiterDraws } from "../../../src/shared/arbitration/records.ts";
 import { arbiterName, endDrawPeriod } from "../../support/draws.ts";
 import { outage } from "../../support/outage.ts";
 import { digestOf } from "../../support/parties.ts";

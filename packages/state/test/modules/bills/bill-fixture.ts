@@ -1,7 +1,7 @@
 import { DAY, Duration, HOUR, type Id, must, toId, ZERO_DIGEST } from "@touchmark/core";
 import type { Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import {
   type BillLines,
   installedLine,

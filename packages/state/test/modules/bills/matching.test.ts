@@ -1,7 +1,7 @@
 import { Prng, Quantity, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { findImbalance, maximumOf, minimumOf } from "../../../src/modules/bills/matching.ts";
 import { type BillLine, materialLine, partLine } from "../../../src/records/bills.ts";
+import { findImbalance, maximumOf, minimumOf } from "../../../src/shared/bills/matching.ts";
 
 function part(number: number) {
   return toId("vers", new Uint8Array(20).fill(number >> 8).fill(number, 10));

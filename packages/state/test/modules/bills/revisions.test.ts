@@ -1,9 +1,9 @@
 import { type Id, MINUTE, must, Quantity } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
-import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { partLine } from "../../../src/records/bills.ts";
 import { partNumbers } from "../../../src/records/designs.ts";
 import { units } from "../../../src/records/units.ts";
+import { marksOf } from "../../../src/shared/warnings/marks.ts";
 import { idIn } from "../certification/world.ts";
 import { BillFixture } from "./bill-fixture.ts";
 

@@ -12,15 +12,15 @@ import {
   supplies,
 } from "@touchmark/engine";
 import { expect } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
-import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import {
   type Channel,
   channelPools,
   channels,
   type SentTransfer,
   sentTransfers,
-} from "../../../src/records/channels.ts";
+} from "../../../src/modules/channels/records.ts";
+import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
 import { channelGenesisOf, mainAccountOf } from "../../support/channel-genesis.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";
 import { Ledger, type LedgerOptions } from "../../support/ledger.ts";

@@ -1,6 +1,6 @@
 import { must, toId } from "@touchmark/core";
 import { CHANNEL_ACCOUNTS_MAX, CHANNEL_CURRENCIES_MAX, participants } from "@touchmark/engine";
-import { channelPools, channels } from "../../../src/records/channels.ts";
+import { channelPools, channels } from "../../../src/modules/channels/records.ts";
 import type { CostDomain, Recorder } from "../../costs/recorder.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -17,7 +17,7 @@ import {
   PENDING_TRANSFERS_MAX,
   payoutProposals,
   sentTransfers,
-} from "../../../src/records/channels.ts";
+} from "../../../src/modules/channels/records.ts";
 import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 
 type Problem = string | false;

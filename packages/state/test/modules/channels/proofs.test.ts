@@ -1,8 +1,8 @@
 import { DAY, HOUR, must, toId } from "@touchmark/core";
 import { type ChainCertificate, storeKey } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { disclosureIdOf } from "../../../src/passports/disclosure-keys.ts";
-import { disclosedFiles, disclosures } from "../../../src/records/channels.ts";
+import { disclosureIdOf } from "../../../src/modules/channels/disclosure-keys.ts";
+import { disclosedFiles, disclosures } from "../../../src/modules/channels/records.ts";
 import { files } from "../../../src/records/files.ts";
 import { publicUnits, units } from "../../../src/records/units.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";

@@ -1,6 +1,6 @@
 import { DAY, HOUR, toId } from "@touchmark/core";
 import { balances } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { type Case, casesOf, dropRoles, mergeLegalEntities, unverify } from "../../refusals/cases.ts";
 import { memberAdditionOf } from "../../support/channel-genesis.ts";
 import type { ForeignBlock } from "../../support/foreign-chain.ts";

@@ -9,7 +9,7 @@ import {
   SINGLETON_KEY,
 } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { channels } from "../../../src/records/channels.ts";
+import { channels } from "../../../src/modules/channels/records.ts";
 import { accountOf } from "../../support/accounts.ts";
 import { channelGenesisOf, mainAccountOf } from "../../support/channel-genesis.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";

@@ -8,7 +8,7 @@ import {
   type StateView,
   storeKey,
 } from "@touchmark/engine";
-import { disclosedKey } from "../../../src/passports/disclosure-keys.ts";
+import { disclosedKey } from "../../../src/modules/channels/disclosure-keys.ts";
 import {
   type Channel,
   channelInflows,
@@ -17,7 +17,7 @@ import {
   receivedTransfers,
   type SentTransfer,
   sentTransfers,
-} from "../../../src/records/channels.ts";
+} from "../../../src/modules/channels/records.ts";
 import {
   type CertifiedBlock,
   certify,

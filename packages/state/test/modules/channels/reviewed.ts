@@ -1,4 +1,4 @@
-import * as records from "../../../src/records/channels.ts";
+import * as records from "../../../src/modules/channels/records.ts";
 import type { ReviewedDomain } from "../../reviewed/domain.ts";
 
 export const channelsReviewed: ReviewedDomain = {

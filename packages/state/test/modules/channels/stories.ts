@@ -5,8 +5,8 @@
 
 import { Amount, type Id, toId, utf8ToBytes } from "@touchmark/core";
 import { channelAnchors, readAll, storeKey } from "@touchmark/engine";
+import { channelPools, receivedTransfers, sentTransfers } from "../../../src/modules/channels/records.ts";
 import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
-import { channelPools, receivedTransfers, sentTransfers } from "../../../src/records/channels.ts";
 import type { StoryDomain } from "../../stories/domain.ts";
 import type { Fail } from "../../stories/literals.ts";
 import type { Names } from "../../stories/names.ts";

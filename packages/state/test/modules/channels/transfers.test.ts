@@ -1,7 +1,7 @@
 import { DAY, HOUR, Nanos, SECOND } from "@touchmark/core";
 import { channelIdOf } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { channelPools, receivedTransfers, sentTransfers } from "../../../src/records/channels.ts";
+import { channelPools, receivedTransfers, sentTransfers } from "../../../src/modules/channels/records.ts";
 import { session } from "../../refusals/cases.ts";
 import { accountOf } from "../../support/accounts.ts";
 import { entryOf } from "../../support/foreign-chain.ts";

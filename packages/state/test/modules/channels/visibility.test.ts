@@ -1,7 +1,7 @@
 import { must } from "@touchmark/core";
 import { allows, channelAnchors, channelLink, type Keyspace, type Member } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { registry } from "../../../src/modules/all.ts";
+import { registry } from "../../../src/ledger/ledger.ts";
 import {
   channelInflows,
   channelOutboxes,
@@ -10,7 +10,7 @@ import {
   payoutProposals,
   receivedTransfers,
   sentTransfers,
-} from "../../../src/records/channels.ts";
+} from "../../../src/modules/channels/records.ts";
 import { amount } from "../../support/money.ts";
 import { ChannelFixture, type LinkFixture, MainFixture } from "./channel-fixture.ts";
 

@@ -10,7 +10,6 @@ import {
   SINGLETON_KEY,
 } from "@touchmark/engine";
 import type { channelsModule } from "../../../src/modules/channels/module.ts";
-import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
 import {
   type Channel,
   type ChannelPayouts,
@@ -20,7 +19,8 @@ import {
   payoutProposals,
   receivedTransfers,
   sentTransfers,
-} from "../../../src/records/channels.ts";
+} from "../../../src/modules/channels/records.ts";
+import { channelJoinDigest } from "../../../src/modules/channels/registration.ts";
 import { memberAdditionOf } from "../../support/channel-genesis.ts";
 import {
   FOREIGN_VALIDATORS,

@@ -1,6 +1,11 @@
 import { channelAnchors, channelLink } from "@touchmark/engine";
 import { channelsModule } from "../../../src/modules/channels/module.ts";
-import { channels, disclosures, receivedTransfers, sentTransfers } from "../../../src/records/channels.ts";
+import {
+  channels,
+  disclosures,
+  receivedTransfers,
+  sentTransfers,
+} from "../../../src/modules/channels/records.ts";
 import { timerName, type WalkDomain } from "../../walk/domain.ts";
 import { isSame, lifecycle, permanent } from "../../walk/lifecycle.ts";
 import { withAlteredReads, withModule } from "../../walk/planted-faults/planting.ts";

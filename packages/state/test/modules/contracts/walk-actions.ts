@@ -1,6 +1,6 @@
 import { Amount, addNanos, DAY, Duration, HOUR, type Id, Nanos } from "@touchmark/core";
 import { arbiterRoster, balances, SINGLETON_KEY } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import type { contractsModule } from "../../../src/modules/contracts/module.ts";
 import { readingOf } from "../../../src/modules/contracts/periods.ts";
 import { type Contract, type ContractTerms, contracts } from "../../../src/modules/contracts/records.ts";

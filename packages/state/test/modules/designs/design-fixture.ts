@@ -1,6 +1,6 @@
 import { addNanos, DAY, type Digest, Duration, type Id, must, type Nanos, SECOND } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
 import { contests, designs, designVersions } from "../../../src/records/designs.ts";
 import { designViolations } from "../../invariants/designs.ts";

@@ -1,8 +1,8 @@
 import { bytesToHex, must, Prng, toId } from "@touchmark/core";
 import { currencies, readAll } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { splitAmongAuthors } from "../../../src/modules/designs/royalty-split.ts";
 import { DEPTH_MAX, designVersions } from "../../../src/records/designs.ts";
+import { splitAmongAuthors } from "../../../src/shared/licensing/royalty-split.ts";
 import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";
 import { DesignFixture } from "./design-fixture.ts";

@@ -7,23 +7,23 @@ import {
   operation,
   takeHold,
 } from "@touchmark/engine";
-import { MODULES } from "../../../src/modules/all.ts";
-import { feePaid, postKitFee } from "../../../src/modules/designs/kits/module.ts";
+import { MODULES } from "../../../src/ledger/ledger.ts";
+import { designVersions } from "../../../src/records/designs.ts";
+import { kits } from "../../../src/records/kits.ts";
+import { feePaid, postKitFee } from "../../../src/shared/licensing/kit-fees.ts";
 import {
   RESERVE_QUOTA_CODES,
   releaseQuota,
   reserveQuota,
   USE_QUOTA_CODES,
   useQuota,
-} from "../../../src/modules/designs/licences/module.ts";
+} from "../../../src/shared/licensing/quota.ts";
 import {
   postRoyalties,
   royaltiesPaid,
   royaltiesWithheld,
   royaltyPerUnit,
-} from "../../../src/modules/designs/royalty-split.ts";
-import { designVersions } from "../../../src/records/designs.ts";
-import { kits } from "../../../src/records/kits.ts";
+} from "../../../src/shared/licensing/royalty-split.ts";
 import { TEST_RIGHTS } from "../../support/rights.ts";
 
 /**

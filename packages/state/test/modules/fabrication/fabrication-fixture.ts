@@ -1,7 +1,7 @@
 import { Amount, DAY, Duration, HOUR, type Id, must, type Nanos, toId } from "@touchmark/core";
 import { createRegistry, type Module, type Named, type Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
-import { MODULES } from "../../../src/modules/all.ts";
+import { MODULES } from "../../../src/ledger/ledger.ts";
 import { fabricationModule } from "../../../src/modules/production/fabrication/module.ts";
 import { ordersModule } from "../../../src/modules/trade/orders/module.ts";
 import { unitsModule } from "../../../src/modules/units/module.ts";

@@ -1,7 +1,7 @@
 import { DAY, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { THREAD_EVENTS } from "../../../src/index.ts";
-import { reputationOf } from "../../../src/modules/reputation/counters.ts";
+import { reputationOf } from "../../../src/shared/reputation/counters.ts";
 import { digestOf } from "../../support/parties.ts";
 import { eventsOfJob, headOf } from "../../support/threads.ts";
 import { FabricationFixture } from "./fabrication-fixture.ts";

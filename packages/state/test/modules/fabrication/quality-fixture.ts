@@ -1,6 +1,6 @@
 import type { Id } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
-import { marksOf } from "../../../src/modules/warnings/marks.ts";
+import { marksOf } from "../../../src/shared/warnings/marks.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { BatchFixture } from "./batch-fixture.ts";

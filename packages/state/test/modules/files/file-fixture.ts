@@ -1,5 +1,5 @@
 import { DAY, type Digest, type Id, must } from "@touchmark/core";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import {
   type AccessReason,

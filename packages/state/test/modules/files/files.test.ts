@@ -11,7 +11,7 @@ import {
   VALIDATORS_MAX,
 } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { manufacturingLedger, registry } from "../../../src/modules/all.ts";
+import { manufacturingLedger, registry } from "../../../src/ledger/ledger.ts";
 import { designOffers, designVersions } from "../../../src/records/designs.ts";
 import {
   contentDigestOf,

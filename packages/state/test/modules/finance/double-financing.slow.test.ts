@@ -3,7 +3,7 @@ import { numberOfKey, type Reader, type Write } from "@touchmark/engine";
 import { ENGINE_KEYSPACES } from "@touchmark/engine/internal";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { type Deal, FinanceFixture, SHARE } from "./finance-fixture.ts";

@@ -1,6 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { type Advance, advances, type Receivable, receivables } from "../../../src/records/finance.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";

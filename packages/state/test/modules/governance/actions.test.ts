@@ -16,7 +16,7 @@ import {
   withdrawn,
 } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { MODULES } from "../../../src/modules/all.ts";
+import { MODULES } from "../../../src/ledger/ledger.ts";
 import { catalog, PARAMETERS } from "../../../src/records/all.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";

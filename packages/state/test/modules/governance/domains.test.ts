@@ -8,8 +8,8 @@ import {
   SINGLETON_KEY,
 } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { MODULES } from "../../../src/modules/all.ts";
-import { OPTIONAL_DOMAINS } from "../../../src/modules/optional-domains.ts";
+import { MODULES } from "../../../src/ledger/ledger.ts";
+import { OPTIONAL_DOMAINS } from "../../../src/ledger/optional-domains.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { Company } from "../identity/staff-world.ts";
 import { enact, open } from "./support.ts";

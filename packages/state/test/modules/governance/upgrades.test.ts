@@ -1,7 +1,7 @@
 import { DAY, Duration, HOUR, MINUTE } from "@touchmark/core";
 import { previewOperations, versionsIn, versionsOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { manufacturingLedger } from "../../../src/modules/all.ts";
+import { manufacturingLedger } from "../../../src/ledger/ledger.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import {

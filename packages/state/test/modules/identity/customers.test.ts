@@ -1,7 +1,7 @@
 import { DAY, HOUR } from "@touchmark/core";
 import { allowanceOf, CUSTOMER_LIMITS, parameters, payingCustomers, storageLimitOf } from "@touchmark/engine";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { registry } from "../../../src/modules/all.ts";
+import { registry } from "../../../src/ledger/ledger.ts";
 import { PARAMETERS } from "../../../src/records/all.ts";
 import { CASES } from "../../refusals/all.ts";
 import { REVIEWED_DOMAINS } from "../../reviewed/domains.ts";

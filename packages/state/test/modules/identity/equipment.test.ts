@@ -1,7 +1,7 @@
 import { DAY, Duration, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { type Machine, machines } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { openJobCounts } from "../../../src/records/machines.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

@@ -1,6 +1,6 @@
 import { DAY } from "@touchmark/core";
 import { expect, test } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { amount, free, fundedLedger } from "../../support/money.ts";
 import { enact, open } from "../governance/support.ts";

@@ -1,8 +1,8 @@
 import { DAY, valueAt } from "@touchmark/core";
 import { DEFAULT_VIA, reserveShareOf, SUPPORTED_VERSION, staffAccess } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { registry } from "../../../src/modules/all.ts";
-import { roleCovers } from "../../../src/modules/rights.ts";
+import { registry } from "../../../src/ledger/ledger.ts";
+import { roleCovers } from "../../../src/ledger/rights.ts";
 import { REVIEWED_DOMAINS } from "../../reviewed/domains.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,7 +1,7 @@
 import { must } from "@touchmark/core";
 import { isMessageKeyActive, messageKeyAt, messageKeys, participants } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { registry } from "../../../src/modules/all.ts";
+import { registry } from "../../../src/ledger/ledger.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import { code, messageKey, rotation, sendOk, sessionGrant } from "./world.ts";

@@ -9,8 +9,8 @@ import {
   staffLog,
 } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { manufacturingLedger, registry } from "../../../src/modules/all.ts";
-import { rightsOf } from "../../../src/modules/rights.ts";
+import { manufacturingLedger, registry } from "../../../src/ledger/ledger.ts";
+import { rightsOf } from "../../../src/ledger/rights.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";

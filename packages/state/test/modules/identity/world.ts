@@ -1,7 +1,7 @@
 import { addNanos, Duration, type Id, type Nanos } from "@touchmark/core";
 import { firstKeyBinding, possessionDigest, type Receipt, recoveryKeyBinding } from "@touchmark/engine";
 import { expect } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { identityViolations } from "../../invariants/identity.ts";
 import { type Account, accountOf } from "../../support/accounts.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";

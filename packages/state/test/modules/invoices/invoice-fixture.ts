@@ -1,6 +1,6 @@
 import { type Id, must } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { type Invoice, invoices } from "../../../src/records/finance.ts";
 import type { Amendment } from "../../../src/records/orders.ts";
 import { invoiceViolations } from "../../invariants/invoices.ts";

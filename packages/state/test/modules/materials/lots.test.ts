@@ -1,7 +1,7 @@
 import { addNanos, DAY, Duration, HOUR, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { lotProducers } from "../../../src/records/materials.ts";
+import { marksOf } from "../../../src/shared/warnings/marks.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { shipLot } from "../../support/shipments.ts";
 import { CertificationWorld, idIn, nanos, plantRole, quantity } from "../certification/world.ts";

@@ -1,14 +1,14 @@
 import { Amount, type Id, must, toId } from "@touchmark/core";
 import { bills, designVersions, partLine } from "../../../src/index.ts";
+import { type Pieces, pieceLabels, piecePlaces, pieceSeeds } from "../../../src/records/materials.ts";
 import {
   PieceTree,
   patternSerial,
   pieceSecret,
   unitOfPiece,
-} from "../../../src/modules/lot-lifecycle/piece-tokens.ts";
-import { toPositions } from "../../../src/modules/lot-lifecycle/positions.ts";
-import { pageStart, piecePageKey, proveLabel } from "../../../src/modules/warnings/piece-pages.ts";
-import { type Pieces, pieceLabels, piecePlaces, pieceSeeds } from "../../../src/records/materials.ts";
+} from "../../../src/shared/stock/piece-tokens.ts";
+import { toPositions } from "../../../src/shared/stock/positions.ts";
+import { pageStart, piecePageKey, proveLabel } from "../../../src/shared/warnings/piece-pages.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import type { FabricationFixture } from "../fabrication/fabrication-fixture.ts";

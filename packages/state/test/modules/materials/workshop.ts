@@ -1,6 +1,7 @@
 import { Nanos, Quantity } from "@touchmark/core";
 import { createRegistry, type Module, operation, timer } from "@touchmark/engine";
-import { MODULES } from "../../../src/modules/all.ts";
+import { MODULES } from "../../../src/ledger/ledger.ts";
+import { lotId } from "../../../src/records/materials.ts";
 import {
   consumeLot,
   lotConsumed,
@@ -9,8 +10,7 @@ import {
   releaseLot,
   reserveLot,
   STOCK_CODES,
-} from "../../../src/modules/lot-lifecycle/stock.ts";
-import { lotId } from "../../../src/records/materials.ts";
+} from "../../../src/shared/stock/stock.ts";
 import { TEST_RIGHTS } from "../../support/rights.ts";
 
 const STOCK_EVENTS = [lotReserved, lotReleased, lotConsumed];

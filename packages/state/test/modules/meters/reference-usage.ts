@@ -4,7 +4,7 @@
  */
 import { bytesToHex } from "@touchmark/core";
 import { type Named, type Reader, type Receipt, readAll } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { unitUsage } from "../../../src/records/meters.ts";
 import { units } from "../../../src/records/units.ts";
 

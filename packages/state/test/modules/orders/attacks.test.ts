@@ -1,6 +1,6 @@
 import { DAY, Duration, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { OrderFixture } from "./order-fixture.ts";
 

@@ -1,9 +1,9 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { reputationOf } from "../../../src/modules/reputation/counters.ts";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import type { Ruling } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
+import { reputationOf } from "../../../src/shared/reputation/counters.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,7 +1,7 @@
 import { Amount, DAY, type Id, must, SECOND } from "@touchmark/core";
 import { allows, type Keyspace, type Named, type Visibility } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { registry } from "../../../src/modules/all.ts";
+import { registry } from "../../../src/ledger/ledger.ts";
 import { partShares } from "../../../src/records/designs.ts";
 import { hasFileGrant } from "../../../src/records/files.ts";
 import { licences } from "../../../src/records/licences.ts";

@@ -1,7 +1,7 @@
 import { addNanos, DAY, Duration, type Id, must, Nanos, toId, ZERO_DIGEST } from "@touchmark/core";
 import type { Named, Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { designs, designVersions, type Version } from "../../../src/records/designs.ts";
 import { type Kit, kits } from "../../../src/records/kits.ts";
 import { type Licence, licences } from "../../../src/records/licences.ts";

@@ -1,6 +1,6 @@
 import { DAY, Duration, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import {
   orderDocuments,

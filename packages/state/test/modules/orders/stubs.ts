@@ -16,18 +16,18 @@ import {
   operation,
   timer,
 } from "@touchmark/engine";
-import { MODULES } from "../../../src/modules/all.ts";
-import { JOB_OVERDUE } from "../../../src/modules/job-lifecycle/transitions.ts";
+import { MODULES } from "../../../src/ledger/ledger.ts";
 import * as hooks from "../../../src/modules/trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../../src/modules/trade/orders/lifecycle.ts";
-import { addUnit, changeUnit } from "../../../src/modules/unit-lifecycle/digital-thread.ts";
-import { CUSTODY_EVENTS } from "../../../src/modules/unit-lifecycle/events.ts";
-import { offerExpires } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { openJobCounts } from "../../../src/records/machines.ts";
 import { orderId, orders } from "../../../src/records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../../src/records/seals.ts";
 import { type Unit, unitId, units } from "../../../src/records/units.ts";
+import { CUSTODY_EVENTS } from "../../../src/shared/digital-thread/events.ts";
+import { offerExpires } from "../../../src/shared/digital-thread/transitions.ts";
+import { addUnit, changeUnit } from "../../../src/shared/digital-thread/unit-writer.ts";
+import { JOB_OVERDUE } from "../../../src/shared/jobs/transitions.ts";
 import { TEST_RIGHTS } from "../../support/rights.ts";
 
 const common = {

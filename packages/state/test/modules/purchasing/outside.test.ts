@@ -1,13 +1,13 @@
 import { type Id, must, SECOND } from "@touchmark/core";
 import { allows, allowsListing, participants } from "@touchmark/engine";
 import { beforeEach, expect, test } from "vitest";
-import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import {
   deliveryLinks,
   outsideDeliveries,
   partnerKeys,
   partnerLists,
 } from "../../../src/records/partners.ts";
+import { countsOf } from "../../../src/shared/warnings/marks.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";

@@ -1,6 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts.ts";
 import {
   isGoingBack,

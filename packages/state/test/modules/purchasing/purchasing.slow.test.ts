@@ -1,7 +1,7 @@
 import { Amount, DAY, SECOND } from "@touchmark/core";
 import { canRead, usageOf } from "@touchmark/engine";
 import { beforeEach, expect, test } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { PURCHASE_LINES_MAX, purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
 import { invoices } from "../../../src/records/finance.ts";
 import { batchDetails } from "../../../src/records/materials.ts";

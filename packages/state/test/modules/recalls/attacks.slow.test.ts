@@ -2,8 +2,8 @@
 import { DAY, type Id, MINUTE, must, Nanos } from "@touchmark/core";
 import { budgetUsage, companyBudgetOf } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { recalls, spreadQueues } from "../../../src/records/recalls.ts";
+import { countsOf } from "../../../src/shared/warnings/marks.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, REASON } from "../certification/world.ts";
 import { BatchFixture } from "../fabrication/batch-fixture.ts";

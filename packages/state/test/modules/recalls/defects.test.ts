@@ -1,9 +1,9 @@
 /** Defective goods get a warning, and sound goods get none. */
 import { addNanos, DAY, type Id, must, SECOND } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { countsOf, markOf } from "../../../src/modules/warnings/marks.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
 import { ISSUER_MARKS_MAX } from "../../../src/records/recalls.ts";
+import { countsOf, markOf } from "../../../src/shared/warnings/marks.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, plantRole } from "../certification/world.ts";

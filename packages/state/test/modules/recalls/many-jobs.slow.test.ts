@@ -1,8 +1,8 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { batchDetails } from "../../../src/records/materials.ts";
 import { recalls } from "../../../src/records/recalls.ts";
+import { countsOf } from "../../../src/shared/warnings/marks.ts";
 import { BatchFixture } from "../fabrication/batch-fixture.ts";
 
 let it: BatchFixture;

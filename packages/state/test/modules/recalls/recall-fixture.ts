@@ -2,8 +2,6 @@ import { DAY, type Id, must, SECOND, toId } from "@touchmark/core";
 import { balanceOf, type Named, type Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
-import { isAffected } from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
-import { countsOf, isMarked } from "../../../src/modules/warnings/marks.ts";
 import { PARAMETERS } from "../../../src/records/all.ts";
 import type { CertificateSubject } from "../../../src/records/certification.ts";
 import { PARTS_MAX } from "../../../src/records/materials.ts";
@@ -14,6 +12,8 @@ import {
   type Remedy,
   recallBacklog,
 } from "../../../src/records/recalls.ts";
+import { isAffected } from "../../../src/shared/digital-thread/unit-warnings.ts";
+import { countsOf, isMarked } from "../../../src/shared/warnings/marks.ts";
 import { recallViolations } from "../../invariants/recalls.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";

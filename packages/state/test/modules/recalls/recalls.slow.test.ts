@@ -1,8 +1,8 @@
 import { type Id, must, Nanos, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { jobPeriods, recalls } from "../../../src/records/recalls.ts";
+import { marksOf } from "../../../src/shared/warnings/marks.ts";
 import { change } from "../../refusals/cases.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";

@@ -2,8 +2,6 @@ import { DAY, Duration, HOUR, type Id, must, Nanos, Prng } from "@touchmark/core
 import { budgetLevel, budgetUsage, companyBudgetOf, type Keyspace, levelOfBytes } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import { acknowledgementOfUnit } from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
-import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lots } from "../../../src/records/materials.ts";
 import {
@@ -14,6 +12,8 @@ import {
   recalls,
 } from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
+import { acknowledgementOfUnit } from "../../../src/shared/digital-thread/unit-warnings.ts";
+import { marksOf } from "../../../src/shared/warnings/marks.ts";
 import { recallViolations } from "../../invariants/recalls.ts";
 import { idIn, plantRole, quantity, REASON } from "../certification/world.ts";
 import { LARGE_BUDGETS, REPAIR, RecallFixture } from "./recall-fixture.ts";

@@ -1,7 +1,7 @@
 import { bytesToHex, type Id, must } from "@touchmark/core";
 import { BLOCK_TIMER_COST_MAX } from "@touchmark/engine/internal";
 import { expect, onTestFinished, vi } from "vitest";
-import { registry } from "../../../src/modules/all.ts";
+import { registry } from "../../../src/ledger/ledger.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { LARGE_BUDGETS, RecallFixture } from "./recall-fixture.ts";
 

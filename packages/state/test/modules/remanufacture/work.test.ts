@@ -1,10 +1,10 @@
 import { DAY, must } from "@touchmark/core";
 import { enabledDomains, SINGLETON_KEY } from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { arbiterDraws } from "../../../src/modules/arbitration/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
+import { arbiterDraws } from "../../../src/shared/arbitration/records.ts";
 import { change } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { YEAR } from "../certification/world.ts";

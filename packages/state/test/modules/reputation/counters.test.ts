@@ -4,8 +4,8 @@ import {
   recordOrderOutcome,
   recordVerdict,
   reputationOf,
-} from "../../../src/modules/reputation/counters.ts";
-import type { Reputation, Side } from "../../../src/records/reputation.ts";
+} from "../../../src/shared/reputation/counters.ts";
+import type { Reputation, Side } from "../../../src/shared/reputation/records.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
 import { plantParticipant, plantSameLegalEntity } from "../certification/world.ts";

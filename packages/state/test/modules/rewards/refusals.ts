@@ -1,5 +1,5 @@
 import { DAY, Duration, type Id, Nanos, toId } from "@touchmark/core";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import {
   type Case,
   casesOf,

@@ -1,6 +1,6 @@
 import { DAY, Duration, type Id, must } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import {
   type Reward,
   type RewardClaim,

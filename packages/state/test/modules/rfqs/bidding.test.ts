@@ -1,6 +1,6 @@
 import { DAY, Duration, HOUR, MINUTE, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { reputations } from "../../../src/records/reputation.ts";
+import { reputations } from "../../../src/shared/reputation/records.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, plantSameLegalEntity, quantity } from "../certification/world.ts";

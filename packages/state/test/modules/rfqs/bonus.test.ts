@@ -1,7 +1,7 @@
 import { DAY, HOUR, type Id, must, Nanos } from "@touchmark/core";
 import { readAll } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import { orderBonuses, orders, type Ruling } from "../../../src/records/orders.ts";
 import { bonusViolations } from "../../invariants/bonuses.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";
 import { RfqFixture } from "./rfq-fixture.ts";

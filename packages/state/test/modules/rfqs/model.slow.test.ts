@@ -2,7 +2,7 @@ import { bytesToHex, DAY, type Id, must, Prng } from "@touchmark/core";
 import { createRegistry, type Registry } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import { MODULES } from "../../../src/modules/all.ts";
+import { MODULES } from "../../../src/ledger/ledger.ts";
 import { bids, rfqs } from "../../../src/modules/trade/rfq-records.ts";
 import { revealingEnds } from "../../../src/modules/trade/rfqs/lifecycle.ts";
 import { cancel, reveal } from "../../../src/modules/trade/rfqs/module.ts";

@@ -1,7 +1,7 @@
 import { DAY, type Digest, HOUR, type Id, must, Nanos, portableHasher } from "@touchmark/core";
 import type { Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { type Bid, bids, type Rfq, rfqs } from "../../../src/modules/trade/rfq-records.ts";
 import { bidCommitment } from "../../../src/modules/trade/rfqs/module.ts";
 import { rfqViolations } from "../../invariants/rfqs.ts";

@@ -1,7 +1,7 @@
 import { type Height, type Id, must } from "@touchmark/core";
 import { blocks, participants, possessionDigest, type Receipt } from "@touchmark/engine";
 import { expect } from "vitest";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { bindingDigest, deviceAttestationContext } from "../../../src/modules/units/seals/module.ts";
 import { challengeDigest, type ProofPurpose } from "../../../src/modules/units/seals/proofs.ts";
 import { type Seal, seals } from "../../../src/records/seals.ts";

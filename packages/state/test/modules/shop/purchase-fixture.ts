@@ -1,9 +1,9 @@
 import { DAY, type Digest, Duration, type Id, must, ZERO_DIGEST } from "@touchmark/core";
 import { canRead, type Keyspace } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
+import { rateCards } from "../../../src/modules/shop/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import type { Ruling } from "../../../src/records/orders.ts";
-import { rateCards } from "../../../src/records/rate-cards.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

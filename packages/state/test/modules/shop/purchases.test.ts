@@ -1,9 +1,9 @@
 import { bytesToHex, DAY, encode, HOUR, must, ZERO_DIGEST } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { registry } from "../../../src/modules/all.ts";
+import { registry } from "../../../src/ledger/ledger.ts";
+import { ordersLeft, rateCards } from "../../../src/modules/shop/records.ts";
 import { advances } from "../../../src/records/finance.ts";
-import { orderOutcomes, orders } from "../../../src/records/orders.ts";
-import { ordersLeft, rateCards, TAX_BPS_MAX } from "../../../src/records/rate-cards.ts";
+import { orderOutcomes, orders, TAX_BPS_MAX } from "../../../src/records/orders.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { amount } from "../../support/money.ts";
 import { outage } from "../../support/outage.ts";

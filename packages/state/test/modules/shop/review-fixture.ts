@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";

@@ -1,9 +1,9 @@
 import { Amount, DAY, Duration, must } from "@touchmark/core";
 import type { rateCardsModule } from "../../../src/modules/shop/module.ts";
+import { rateCards } from "../../../src/modules/shop/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { files } from "../../../src/records/files.ts";
 import { orders } from "../../../src/records/orders.ts";
-import { rateCards } from "../../../src/records/rate-cards.ts";
 import { ownerAction } from "../../walk/actions/files.ts";
 import {
   affordableVersion,

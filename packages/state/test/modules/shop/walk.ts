@@ -1,5 +1,5 @@
 import { encode, equalBytes } from "@touchmark/core";
-import { type RateCard, rateCards } from "../../../src/records/rate-cards.ts";
+import { type RateCard, rateCards } from "../../../src/modules/shop/records.ts";
 import type { WalkDomain } from "../../walk/domain.ts";
 import { lifecycle } from "../../walk/lifecycle.ts";
 import { reviewViolations } from "./review-invariants.ts";

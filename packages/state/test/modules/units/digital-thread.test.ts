@@ -1,10 +1,10 @@
 import { decode, encode, type Id, must, Nanos, toId } from "@touchmark/core";
 import { budgetUsage, type Context, stateUsage } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { addUnit, changeUnit, emitUnitEvent } from "../../../src/modules/unit-lifecycle/digital-thread.ts";
-import { noted, offerLapsed, threadEventSchema } from "../../../src/modules/unit-lifecycle/events.ts";
-import { EMPTY_THREAD } from "../../../src/passports/digital-thread.ts";
 import { type Unit, unitEvents, units } from "../../../src/records/units.ts";
+import { noted, offerLapsed, threadEventSchema } from "../../../src/shared/digital-thread/events.ts";
+import { EMPTY_THREAD } from "../../../src/shared/digital-thread/running-hash.ts";
+import { addUnit, changeUnit, emitUnitEvent } from "../../../src/shared/digital-thread/unit-writer.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";

@@ -1,7 +1,7 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { allows, usageOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { registry } from "../../../src/modules/all.ts";
+import { registry } from "../../../src/ledger/ledger.ts";
 import { unitCertificates } from "../../../src/records/certification.ts";
 import { JOB_UNITS_MAX } from "../../../src/records/fabrication.ts";
 import { hiddenParts, MADE_CHILDREN_MAX, unitDetails, units } from "../../../src/records/units.ts";

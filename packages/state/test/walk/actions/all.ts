@@ -1,4 +1,4 @@
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { channelActions } from "../../modules/channels/walk-actions.ts";
 import { contractActions } from "../../modules/contracts/walk-actions.ts";
 import { financeActions } from "../../modules/finance/walk-actions.ts";

@@ -1,6 +1,4 @@
 import { bytesToKey, DAY, type Id, Quantity } from "@touchmark/core";
-import { PieceTree, patternSerial } from "../../../src/modules/lot-lifecycle/piece-tokens.ts";
-import { listPositions } from "../../../src/modules/lot-lifecycle/positions.ts";
 import { type BillLine, bills, versionsOfLine } from "../../../src/records/bills.ts";
 import { programmes } from "../../../src/records/certification.ts";
 import { designVersions, partMappings, partShares } from "../../../src/records/designs.ts";
@@ -18,6 +16,8 @@ import {
   stockSurpluses,
   surplusKeyOf,
 } from "../../../src/records/materials.ts";
+import { PieceTree, patternSerial } from "../../../src/shared/stock/piece-tokens.ts";
+import { listPositions } from "../../../src/shared/stock/positions.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import {
   type BatchOperation,

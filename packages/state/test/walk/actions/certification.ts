@@ -1,6 +1,6 @@
 import { DAY, Duration, type Id, Nanos, Quantity } from "@touchmark/core";
 import { hasRole, machines } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import type { certificationModule } from "../../../src/modules/certification/module.ts";
 import { certificates } from "../../../src/records/certificates.ts";
 import {

@@ -1,7 +1,6 @@
 import { bytesToHex, type Digest, type Id, Quantity } from "@touchmark/core";
 import { balances } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
-import { arbiterDraws } from "../../../src/modules/arbitration/records.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { minContestBond } from "../../../src/modules/designs/contests.ts";
 import type { designsModule } from "../../../src/modules/designs/module.ts";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
@@ -18,6 +17,7 @@ import {
   lapsedContests,
   type Version,
 } from "../../../src/records/designs.ts";
+import { arbiterDraws } from "../../../src/shared/arbitration/records.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawAssembly } from "./bills.ts";
 import { CLASSES, UNIT } from "./materials.ts";

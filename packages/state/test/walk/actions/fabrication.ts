@@ -1,6 +1,5 @@
 import { DAY, type Digest, type Id, must, Quantity, toDigest } from "@touchmark/core";
 import { type Machine, machines } from "@touchmark/engine";
-import { materialsOf } from "../../../src/modules/bills/matching.ts";
 import type { fabricationModule } from "../../../src/modules/production/fabrication/module.ts";
 import { type Shipment, shipments } from "../../../src/modules/purchasing/records.ts";
 import { bills } from "../../../src/records/bills.ts";
@@ -12,6 +11,7 @@ import { type Licence, licences } from "../../../src/records/licences.ts";
 import { type Lot, lots } from "../../../src/records/materials.ts";
 import { type Order, orders } from "../../../src/records/orders.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
+import { materialsOf } from "../../../src/shared/bills/matching.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { accreditedHolder } from "./certification.ts";
 import type { QualityOperation } from "./quality.ts";

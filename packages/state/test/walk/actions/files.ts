@@ -1,6 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { encryptionKeys, machines, readValidatorSet, type StateView } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { REPORTED_FILES_MAX } from "../../../src/modules/files/expiry.ts";
 import type { filesModule } from "../../../src/modules/files/module.ts";
 import { certificates } from "../../../src/records/certificates.ts";

@@ -19,7 +19,7 @@ import {
   sessions,
 } from "@touchmark/engine";
 import type { identityModule } from "@touchmark/engine/internal";
-import { type Op, registry } from "../../../src/modules/all.ts";
+import { type Op, registry } from "../../../src/ledger/ledger.ts";
 import type { messagesModule } from "../../../src/modules/messages/module.ts";
 import type { machinesModule } from "../../../src/modules/production/machines/module.ts";
 import { signerOfKey } from "../keys.ts";

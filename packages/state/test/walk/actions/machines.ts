@@ -1,6 +1,6 @@
 import { HOUR, type Id } from "@touchmark/core";
 import { MACHINE_KINDS, type Machine, machines } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { accreditedHolder } from "./certification.ts";

@@ -1,8 +1,8 @@
 import { DAY, type Id, Quantity } from "@touchmark/core";
-import { listPositions, toPositions } from "../../../src/modules/lot-lifecycle/positions.ts";
 import type { materialsModule } from "../../../src/modules/production/materials/module.ts";
 import { programmes, standards, usedCapacity } from "../../../src/records/certification.ts";
 import { type Lot, lots, type Positions } from "../../../src/records/materials.ts";
+import { listPositions, toPositions } from "../../../src/shared/stock/positions.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 
 type LotEntry = Entry<Id<"lot">, Lot>;

@@ -11,7 +11,7 @@ import {
   supplies,
 } from "@touchmark/engine";
 import type { paymentsModule } from "@touchmark/engine/internal";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 
 interface Money {

@@ -21,7 +21,7 @@ import {
   withdrawn,
 } from "@touchmark/engine";
 import type { ValidatorMember } from "@touchmark/engine/internal";
-import { registry } from "../../../src/modules/all.ts";
+import { registry } from "../../../src/ledger/ledger.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../../src/records/all.ts";
 import { drawMemberAddition, drawMemberRemoval } from "../../modules/channels/walk-actions.ts";
 import { signerOfKey } from "../keys.ts";

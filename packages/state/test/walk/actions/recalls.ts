@@ -2,12 +2,6 @@ import { bytesToHex, DAY, type Id, Nanos } from "@touchmark/core";
 import { balances, type StateView } from "@touchmark/engine";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
 import type { recallsModule } from "../../../src/modules/recalls/module.ts";
-import {
-  acknowledgementOfUnit,
-  hasReachedUnit,
-  isAffected,
-} from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
-import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { certificates } from "../../../src/records/certificates.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
@@ -22,6 +16,12 @@ import {
   scratchCodes,
 } from "../../../src/records/recalls.ts";
 import { holdersOf, type Unit, units } from "../../../src/records/units.ts";
+import {
+  acknowledgementOfUnit,
+  hasReachedUnit,
+  isAffected,
+} from "../../../src/shared/digital-thread/unit-warnings.ts";
+import { countsOf } from "../../../src/shared/warnings/marks.ts";
 import { signerOf } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 

@@ -1,10 +1,10 @@
 import { Amount, bytesToHex, DAY, HOUR, type Id, MINUTE, Nanos } from "@touchmark/core";
 import { machines } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
-import { royaltyPerUnit } from "../../../src/modules/designs/royalty-split.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { type Bid, bids, type Rfq, rfqs } from "../../../src/modules/trade/rfq-records.ts";
 import { bidCommitment, type rfqsModule } from "../../../src/modules/trade/rfqs/module.ts";
 import { designVersions } from "../../../src/records/designs.ts";
+import { royaltyPerUnit } from "../../../src/shared/licensing/royalty-split.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { drawDeal, drawMaxDues, licenceOf, pickBuyer } from "./orders.ts";
 

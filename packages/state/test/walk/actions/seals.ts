@@ -1,6 +1,6 @@
 import { type Digest, Height, type Id } from "@touchmark/core";
 import { arbiterRoster, blocks, possessionDigest, SINGLETON_KEY } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { type ChipResponse, counterDigest } from "../../../src/modules/units/seals/chip.ts";
 import {
   bindingDigest,

@@ -1,7 +1,7 @@
 /** With equal weights for 300 operations, few would meet on one record. A walk's seed selects one area. */
 import { must, Quantity } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { jobs, lots, units } from "../../../src/records/all.ts";
 import { ALL_ACTIONS } from "../actions/all.ts";
 import { isSame, type WalkAction, type World } from "../world.ts";

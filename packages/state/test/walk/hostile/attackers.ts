@@ -1,7 +1,7 @@
 /** Chooses the operations of a hostile walk. It knows schemas and valid operations, but no attack. */
 import { bytesToKey, DAY, type FieldShapes, HOUR, isRejection, type Shape, validate } from "@touchmark/core";
 import { type Named, participants } from "@touchmark/engine";
-import { registry } from "../../../src/modules/all.ts";
+import { registry } from "../../../src/ledger/ledger.ts";
 import { catalog } from "../../../src/records/all.ts";
 import { ALL_ACTIONS } from "../actions/all.ts";
 import { drawAction, drawRoute, PRELUDE } from "../generator.ts";

@@ -3,7 +3,7 @@
 import { bytesToHex as hex, type Id, must, type Nanos } from "@touchmark/core";
 import type { Keyspace } from "@touchmark/engine";
 import * as records from "../../../src/index.ts";
-import { registry } from "../../../src/modules/all.ts";
+import { registry } from "../../../src/ledger/ledger.ts";
 import { creditNotes } from "../../../src/modules/purchasing/credit-records.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import type { DecodedStore } from "../../support/decoded-store.ts";

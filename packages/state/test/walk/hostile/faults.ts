@@ -3,9 +3,9 @@
 import { DAY, Duration } from "@touchmark/core";
 import { type Context, createRegistry, type Keyspace, type Module, type Operation } from "@touchmark/engine";
 import * as records from "../../../src/index.ts";
-import { MODULES } from "../../../src/modules/all.ts";
-import { disputeExtensions } from "../../../src/modules/arbitration/records.ts";
+import { MODULES } from "../../../src/ledger/ledger.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
+import { disputeExtensions } from "../../../src/shared/arbitration/records.ts";
 import {
   NO_PLANTED_FAULT,
   type PlantedFault,

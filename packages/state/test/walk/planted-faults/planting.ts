@@ -10,7 +10,7 @@ import {
   type Registry,
   type TimerDefinition,
 } from "@touchmark/engine";
-import { registry as ledgerRegistry, MODULES } from "../../../src/modules/all.ts";
+import { registry as ledgerRegistry, MODULES } from "../../../src/ledger/ledger.ts";
 
 /** The registry and engine that a walk runs on, with one check deliberately removed. */
 export interface PlantedFault {

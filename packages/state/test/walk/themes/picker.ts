@@ -1,5 +1,5 @@
 import { must } from "@touchmark/core";
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { ALL_ACTIONS } from "../actions/all.ts";
 import type { WalkAction, World } from "../world.ts";
 

@@ -1,4 +1,4 @@
-import type { Op } from "../../../src/modules/all.ts";
+import type { Op } from "../../../src/ledger/ledger.ts";
 import { type Order, orders } from "../../../src/records/orders.ts";
 import { type Seal, seals } from "../../../src/records/seals.ts";
 import type { WalkAction, World } from "../world.ts";

@@ -23,15 +23,10 @@ import {
   closeObject,
   currencyCode,
   event,
-  holds,
   type Module,
   machines,
-  multiplyAmount,
-  named,
   openObject,
   operation,
-  payeeOrFund,
-  postHold,
   readersOf,
   requireActing,
   requireRole,
@@ -162,22 +157,6 @@ export const kitsModule = {
   timers: [],
 } as const satisfies Module;
 
-// Payment of kit fees. A kit's author earns a fee for each unit made with the kit's settings.
-
-export const feePaid = event(
-  "kit.feePaid",
-  433,
-  {
-    kit: kitId,
-    hold: idSchema("hold"),
-    payee: acct,
-    currency: currencyCode,
-    amount: Amount.schema,
-    units: integer(1, Number.MAX_SAFE_INTEGER),
-  },
-  named("payee"),
-);
-
 /** The live kit with these settings, if any. A maker who uses the settings must name that kit. */
 export function findLiveKit(
   state: StateView,
@@ -186,23 +165,4 @@ export function findLiveKit(
 ): Id<"kit"> | undefined {
   const id = state.get(kitSettings, { version, settingsDigest });
   return id !== undefined && state.get(kits, id)?.status === "LIVE" ? id : undefined;
-}
-
-/** Pays `fee` for each of `units` units from the hold. The hold may be absent if the fee is zero. */
-export function postKitFee(
-  ctx: Context,
-  hold: Id<"hold"> | undefined,
-  id: Id<"kit">,
-  fee: Amount,
-  units: number,
-): void {
-  if (units === 0) return;
-  const kit = ctx.require(kits, id);
-  const amount = multiplyAmount(fee, units);
-  if (amount === 0) return;
-  const from = must(hold, "the hold that pays the kit fee");
-  const { currency } = ctx.require(holds, from);
-  const payee = payeeOrFund(ctx, kit.author);
-  postHold(ctx, from, payee, amount);
-  ctx.emit(feePaid, { kit: id, hold: from, payee, currency, amount, units });
 }

@@ -32,15 +32,15 @@ import {
 } from "../../../records/materials.ts";
 import { deliveredLots } from "../../../records/partners.ts";
 import { failedSplits, jobPeriods } from "../../../records/recalls.ts";
-import { changeJob, emitJobEvent, isJobOpen, withConsumption } from "../../job-lifecycle/transitions.ts";
+import { changeJob, emitJobEvent, isJobOpen, withConsumption } from "../../../shared/jobs/transitions.ts";
 import {
   authorOf,
   correctionFields,
   inheritPresentMarks,
   lotRestored,
   restoreToStock,
-} from "../../lot-lifecycle/corrections.ts";
-import { movePieces } from "../../lot-lifecycle/pieces.ts";
+} from "../../../shared/stock/corrections.ts";
+import { movePieces } from "../../../shared/stock/pieces.ts";
 import {
   addQuantities,
   lotConsumed,
@@ -50,11 +50,11 @@ import {
   requirePositiveQuantity,
   STOCK_CODES,
   ZERO,
-} from "../../lot-lifecycle/stock.ts";
-import { markAdded } from "../../warnings/events.ts";
-import { link } from "../../warnings/links.ts";
-import { countsOf } from "../../warnings/marks.ts";
-import { openCorrectionNotice } from "../../warnings/new-notice.ts";
+} from "../../../shared/stock/stock.ts";
+import { markAdded } from "../../../shared/warnings/events.ts";
+import { link } from "../../../shared/warnings/links.ts";
+import { countsOf } from "../../../shared/warnings/marks.ts";
+import { openCorrectionNotice } from "../../../shared/warnings/new-notice.ts";
 import { dropCertifiedInputs } from "./certified-inputs.ts";
 import { checkBillOrDeviate, deviated, strictReason } from "./deviations.ts";
 import { addInput, correctionOf, inputOf, type JobOutput, takeInput } from "./job-inputs.ts";

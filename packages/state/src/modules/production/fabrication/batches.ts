@@ -59,12 +59,9 @@ import {
   piecesSchema,
 } from "../../../records/materials.ts";
 import type { acknowledgedRecalls } from "../../../records/recalls.ts";
-import { inheritDeviation } from "../../bills/strict-output.ts";
-import { drawCapacity } from "../../certification/programmes.ts";
-import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
-import { fixUnit } from "../../designs/part-units.ts";
-import { recordJobStart } from "../../job-lifecycle/periods.ts";
-import { formerLotsOf, serialiseBatch } from "../../lot-lifecycle/pieces.ts";
+import { inheritDeviation } from "../../../shared/bills/strict-output.ts";
+import { RESERVE_QUOTA_CODES } from "../../../shared/licensing/quota.ts";
+import { formerLotsOf, serialiseBatch } from "../../../shared/stock/pieces.ts";
 import {
   addLot,
   lotQuarantined,
@@ -72,8 +69,10 @@ import {
   quarantineLot,
   requireLotDates,
   requirePositiveQuantity,
-} from "../../lot-lifecycle/stock.ts";
-import { link, linkGoods, linkJob } from "../../warnings/links.ts";
+} from "../../../shared/stock/stock.ts";
+import { link, linkGoods, linkJob } from "../../../shared/warnings/links.ts";
+import { drawCapacity } from "../../certification/programmes.ts";
+import { fixUnit } from "../../designs/part-units.ts";
 import { recordCertifiedInputs } from "./certified-inputs.ts";
 import { readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
@@ -86,6 +85,7 @@ import {
   recordStatedDeviation,
   reportToOwner,
 } from "./output.ts";
+import { recordJobStart } from "./periods.ts";
 import { holdRoyalties, NEW_JOB, type Plan, planOf, requireJobSize, reserveLicence } from "./plans.ts";
 
 export const batchMade = event(

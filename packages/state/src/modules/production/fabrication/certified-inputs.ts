@@ -10,8 +10,8 @@ import {
   type OutputKey,
 } from "../../../records/fabrication.ts";
 import { lots } from "../../../records/materials.ts";
+import { addQuantities, ZERO } from "../../../shared/stock/stock.ts";
 import { certificateStatus } from "../../certification/standing.ts";
-import { addQuantities, ZERO } from "../../lot-lifecycle/stock.ts";
 import type { Output } from "./output.ts";
 
 /** A certificate counts only if it was valid each time that the output consumed its lot. */

@@ -14,14 +14,14 @@ import {
 } from "../../../records/materials.ts";
 import { returnedPieces } from "../../../records/recalls.ts";
 import { serialText, unitId, units } from "../../../records/units.ts";
-import { pieceSecret, unitOfPiece, verifyPieces } from "../../lot-lifecycle/piece-tokens.ts";
-import { movePieces } from "../../lot-lifecycle/pieces.ts";
-import { PIECE_CODES, removeFromLot, requireOpenLot } from "../../lot-lifecycle/stock.ts";
-import { made as unitMade } from "../../unit-lifecycle/events.ts";
-import { warrantyStarted } from "../../unit-lifecycle/later-life-events.ts";
-import { startWarrantyOnConversion } from "../../unit-lifecycle/warranties.ts";
-import { markAdded } from "../../warnings/events.ts";
-import { linkGoods } from "../../warnings/links.ts";
+import { made as unitMade } from "../../../shared/digital-thread/events.ts";
+import { warrantyStarted } from "../../../shared/digital-thread/later-life-events.ts";
+import { startWarrantyOnConversion } from "../../../shared/digital-thread/warranties.ts";
+import { pieceSecret, unitOfPiece, verifyPieces } from "../../../shared/stock/piece-tokens.ts";
+import { movePieces } from "../../../shared/stock/pieces.ts";
+import { PIECE_CODES, removeFromLot, requireOpenLot } from "../../../shared/stock/stock.ts";
+import { markAdded } from "../../../shared/warnings/events.ts";
+import { linkGoods } from "../../../shared/warnings/links.ts";
 import { createUnit } from "./new-units.ts";
 
 const converted = event(

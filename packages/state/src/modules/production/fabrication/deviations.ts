@@ -28,8 +28,8 @@ import { JOB_UNITS_MAX, jobCorrections, jobId, jobs, outputKeyOf } from "../../.
 import { batches, lotId, lots } from "../../../records/materials.ts";
 import { forwardLinks, linkCounts } from "../../../records/recalls.ts";
 import { units } from "../../../records/units.ts";
-import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";
-import { changeUnit } from "../../unit-lifecycle/digital-thread.ts";
+import { changeUnit } from "../../../shared/digital-thread/unit-writer.ts";
+import { authorOf, correctionFields } from "../../../shared/stock/corrections.ts";
 
 const partyFields = { version: versionId, owner: acct, maker: acct } as const;
 const PARTIES = named("owner", "maker");

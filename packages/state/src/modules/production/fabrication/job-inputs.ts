@@ -4,12 +4,12 @@ import { type Context, check, distinctIds } from "@touchmark/engine";
 import { jobCorrections, jobInputs, jobs, type LotQuantities } from "../../../records/fabrication.ts";
 import { batchInputs, type Lot, type LotQuantity, lots } from "../../../records/materials.ts";
 import type { RecallSubject } from "../../../records/recalls.ts";
-import { permitInputs } from "../../bills/approved-bills.ts";
-import type { RemovedGoods } from "../../lot-lifecycle/corrections.ts";
-import { requireFewRanges, takePositions } from "../../lot-lifecycle/pieces.ts";
-import { subtractPositions, unitePositions } from "../../lot-lifecycle/positions.ts";
-import { addQuantities, ZERO } from "../../lot-lifecycle/stock.ts";
-import { countsOf } from "../../warnings/marks.ts";
+import { permitInputs } from "../../../shared/bills/approved-bills.ts";
+import type { RemovedGoods } from "../../../shared/stock/corrections.ts";
+import { requireFewRanges, takePositions } from "../../../shared/stock/pieces.ts";
+import { subtractPositions, unitePositions } from "../../../shared/stock/positions.ts";
+import { addQuantities, ZERO } from "../../../shared/stock/stock.ts";
+import { countsOf } from "../../../shared/warnings/marks.ts";
 import { hasBatch } from "./deviations.ts";
 import { suppliesOf } from "./mass-balance.ts";
 

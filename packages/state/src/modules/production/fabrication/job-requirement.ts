@@ -5,7 +5,7 @@ import { designVersions } from "../../../records/designs.ts";
 import { accessTerms } from "../../../records/files.ts";
 import { licences } from "../../../records/licences.ts";
 import type { Order } from "../../../records/orders.ts";
-import { materialsOf } from "../../bills/matching.ts";
+import { materialsOf } from "../../../shared/bills/matching.ts";
 
 /** Only ASCII letters, because the case of other letters depends on the runtime's version of Unicode. */
 function lowerCase(text: string): string {

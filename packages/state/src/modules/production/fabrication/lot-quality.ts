@@ -26,9 +26,7 @@ import {
   recallId,
   recalls,
 } from "../../../records/recalls.ts";
-import { requireStandardsBody } from "../../certification/guards.ts";
-import { requireAccredited } from "../../certification/offices.ts";
-import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";
+import { authorOf, correctionFields } from "../../../shared/stock/corrections.ts";
 import {
   lotQuarantined,
   lotReleased,
@@ -38,10 +36,12 @@ import {
   SPLIT_EVENTS,
   splitEmptyLot,
   splitOff,
-} from "../../lot-lifecycle/stock.ts";
-import { markOf, setDecision } from "../../warnings/marks.ts";
-import { countOpening, openQualityNotice } from "../../warnings/notices.ts";
-import { showLotOnLabels } from "../../warnings/piece-labels.ts";
+} from "../../../shared/stock/stock.ts";
+import { markOf, setDecision } from "../../../shared/warnings/marks.ts";
+import { countOpening, openQualityNotice } from "../../../shared/warnings/notices.ts";
+import { showLotOnLabels } from "../../../shared/warnings/piece-labels.ts";
+import { requireStandardsBody } from "../../certification/guards.ts";
+import { requireAccredited } from "../../certification/offices.ts";
 
 const ownerDecision = choice(OWNER_DECISIONS);
 const usableDecision = choice(["useAsIs", "rework"]);

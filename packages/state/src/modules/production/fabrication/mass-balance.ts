@@ -5,8 +5,8 @@ import { type BillLines, bills } from "../../../records/bills.ts";
 import { mappedPart, ownerOfVersion } from "../../../records/designs.ts";
 import type { Job, LotQuantities } from "../../../records/fabrication.ts";
 import { lots } from "../../../records/materials.ts";
-import { acceptedBy, findImbalance, type Supply, suppliedBy } from "../../bills/matching.ts";
-import { linesFor } from "../../bills/revisions.ts";
+import { acceptedBy, findImbalance, type Supply, suppliedBy } from "../../../shared/bills/matching.ts";
+import { linesFor } from "../../../shared/bills/revisions.ts";
 
 function lotLines(ctx: Context, version: Id<"vers">): BillLines {
   return ctx.get(bills, version)?.lines.filter((it) => !it.isInstalled) ?? [];

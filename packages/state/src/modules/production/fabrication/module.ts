@@ -35,10 +35,7 @@ import {
 } from "../../../records/fabrication.ts";
 import { kits } from "../../../records/kits.ts";
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
-import { recordSettingsUse } from "../../designs/kits/module.ts";
-import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
-import { adjustJobCount, requireOwnMachine } from "../../job-lifecycle/machines.ts";
-import { recordJobStart } from "../../job-lifecycle/periods.ts";
+import { adjustJobCount, requireOwnMachine } from "../../../shared/jobs/machines.ts";
 import {
   changeJob,
   END_EVENTS,
@@ -50,13 +47,15 @@ import {
   recallsAcknowledged,
   started,
   stepRecorded,
-} from "../../job-lifecycle/transitions.ts";
-import { lotReserved, STOCK_CODES } from "../../lot-lifecycle/stock.ts";
+} from "../../../shared/jobs/transitions.ts";
+import { RESERVE_QUOTA_CODES } from "../../../shared/licensing/quota.ts";
+import { lotReserved, STOCK_CODES } from "../../../shared/stock/stock.ts";
+import { markAdded } from "../../../shared/warnings/events.ts";
+import { linkJob } from "../../../shared/warnings/links.ts";
+import { acknowledgeMarks, MARKED_LOT_CODES } from "../../../shared/warnings/usable-lots.ts";
+import { recordSettingsUse } from "../../designs/kits/module.ts";
 import { jobEnded } from "../../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../trade/orders/lifecycle.ts";
-import { markAdded } from "../../warnings/events.ts";
-import { linkJob } from "../../warnings/links.ts";
-import { acknowledgeMarks, MARKED_LOT_CODES } from "../../warnings/usable-lots.ts";
 import { amendJob } from "./amendment.ts";
 import { importStock } from "./batches.ts";
 import { convertPiece } from "./conversion.ts";
@@ -64,6 +63,7 @@ import { approveDeviation } from "./deviations.ts";
 import { inspect, inspectBatch } from "./inspection.ts";
 import { reportReservations } from "./job-inputs.ts";
 import { decide, inspectLot, resolve } from "./lot-quality.ts";
+import { recordJobStart } from "./periods.ts";
 import {
   holdRoyalties,
   NEW_JOB,

@@ -1,6 +1,5 @@
 import { DAY, digestSchema, type Id, list, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
 import type { Context } from "@touchmark/engine";
-import { EMPTY_THREAD } from "../../../passports/digital-thread.ts";
 import { designVersions, nameToRecord } from "../../../records/designs.ts";
 import { type Job, passportOf } from "../../../records/fabrication.ts";
 import { batches } from "../../../records/materials.ts";
@@ -8,11 +7,12 @@ import { servicePlans } from "../../../records/meters.ts";
 import { orders } from "../../../records/orders.ts";
 import { jobPeriods } from "../../../records/recalls.ts";
 import { FINGERPRINTS_MAX, serialText, type Unit, unitSerials } from "../../../records/units.ts";
-import { royaltyPerUnit } from "../../designs/royalty-split.ts";
-import { claimUnitSerial } from "../../lot-lifecycle/pieces.ts";
-import { addUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
-import { made as unitMade } from "../../unit-lifecycle/events.ts";
-import { linkNewUnit } from "../../warnings/links.ts";
+import { made as unitMade } from "../../../shared/digital-thread/events.ts";
+import { EMPTY_THREAD } from "../../../shared/digital-thread/running-hash.ts";
+import { addUnit, emitUnitEvent } from "../../../shared/digital-thread/unit-writer.ts";
+import { royaltyPerUnit } from "../../../shared/licensing/royalty-split.ts";
+import { claimUnitSerial } from "../../../shared/stock/pieces.ts";
+import { linkNewUnit } from "../../../shared/warnings/links.ts";
 
 export const newUnit = tuple({
   serial: serialText,

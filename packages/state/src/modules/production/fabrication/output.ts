@@ -13,17 +13,16 @@ import {
 import { type Job, jobs, type LotQuantities } from "../../../records/fabrication.ts";
 import { licences } from "../../../records/licences.ts";
 import { orders } from "../../../records/orders.ts";
-import { feePaid } from "../../designs/kits/module.ts";
-import { USE_QUOTA_CODES, useQuota } from "../../designs/licences/module.ts";
-import { royaltiesPaid, royaltiesWithheld } from "../../designs/royalty-split.ts";
-import { recordJobOutput } from "../../job-lifecycle/periods.ts";
 import {
   changeJob,
   emitJobEvent,
   payDues,
   produced,
   withConsumption,
-} from "../../job-lifecycle/transitions.ts";
+} from "../../../shared/jobs/transitions.ts";
+import { feePaid } from "../../../shared/licensing/kit-fees.ts";
+import { USE_QUOTA_CODES, useQuota } from "../../../shared/licensing/quota.ts";
+import { royaltiesPaid, royaltiesWithheld } from "../../../shared/licensing/royalty-split.ts";
 import {
   addQuantities,
   consumeLot,
@@ -32,12 +31,13 @@ import {
   PIECE_CODES,
   reserveLot,
   STOCK_CODES,
-} from "../../lot-lifecycle/stock.ts";
-import { markAdded } from "../../warnings/events.ts";
-import { confirmMarks } from "../../warnings/mark-copies.ts";
-import { requireUsableLot } from "../../warnings/usable-lots.ts";
+} from "../../../shared/stock/stock.ts";
+import { markAdded } from "../../../shared/warnings/events.ts";
+import { confirmMarks } from "../../../shared/warnings/mark-copies.ts";
+import { requireUsableLot } from "../../../shared/warnings/usable-lots.ts";
 import { deviated, recordDeviation } from "./deviations.ts";
 import { checkMass } from "./mass-balance.ts";
+import { recordJobOutput } from "./periods.ts";
 import { hasConsentForOrder } from "./plans.ts";
 import { meetsLotStandards } from "./replacements.ts";
 

@@ -21,7 +21,6 @@ import {
   requireRole,
   requireVerified,
 } from "@touchmark/engine";
-import { EMPTY_THREAD } from "../../../passports/digital-thread.ts";
 import {
   designVersions,
   mayMakePart,
@@ -38,18 +37,19 @@ import {
 import { kits } from "../../../records/kits.ts";
 import { licences } from "../../../records/licences.ts";
 import { type Order, orders } from "../../../records/orders.ts";
-import { requireFitForEscrow } from "../../bills/strict-output.ts";
-import { fixBill } from "../../designs/bills.ts";
-import { findLiveKit } from "../../designs/kits/module.ts";
+import { requireFitForEscrow } from "../../../shared/bills/strict-output.ts";
+import { EMPTY_THREAD } from "../../../shared/digital-thread/running-hash.ts";
 import {
   isLicenceFree,
   licenceCovers,
   type QuotaRequest,
   reserveQuota,
-} from "../../designs/licences/module.ts";
-import { royaltyPerUnit } from "../../designs/royalty-split.ts";
+} from "../../../shared/licensing/quota.ts";
+import { royaltyPerUnit } from "../../../shared/licensing/royalty-split.ts";
+import { reserveLot } from "../../../shared/stock/stock.ts";
+import { fixBill } from "../../designs/bills.ts";
+import { findLiveKit } from "../../designs/kits/module.ts";
 import { requireAvailableVersion } from "../../designs/versions.ts";
-import { reserveLot } from "../../lot-lifecycle/stock.ts";
 import { jobOpened } from "../../trade/orders/hooks.ts";
 import { type BillUse, requireLotsInBill } from "./mass-balance.ts";
 

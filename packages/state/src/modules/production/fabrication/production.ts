@@ -17,14 +17,14 @@ import {
 import { orders } from "../../../records/orders.ts";
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
 import { serialText } from "../../../records/units.ts";
+import { made as unitMade } from "../../../shared/digital-thread/events.ts";
+import { changeJob, declared, emitJobEvent } from "../../../shared/jobs/transitions.ts";
+import { recordMaterialShares } from "../../../shared/stock/shares.ts";
+import { PIECE_CODES } from "../../../shared/stock/stock.ts";
+import { MARKED_LOT_CODES } from "../../../shared/warnings/usable-lots.ts";
 import { CAPACITY_CODES } from "../../certification/programmes.ts";
-import { changeJob, declared, emitJobEvent } from "../../job-lifecycle/transitions.ts";
-import { recordMaterialShares } from "../../lot-lifecycle/shares.ts";
-import { PIECE_CODES } from "../../lot-lifecycle/stock.ts";
 import { jobEnded, unitsMade } from "../../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../trade/orders/lifecycle.ts";
-import { made as unitMade } from "../../unit-lifecycle/events.ts";
-import { MARKED_LOT_CODES } from "../../warnings/usable-lots.ts";
 import {
   addDeclaredJob,
   batchMade,

@@ -6,9 +6,9 @@ import type { LotQuantities } from "../../../records/fabrication.ts";
 import { lots } from "../../../records/materials.ts";
 import { orders } from "../../../records/orders.ts";
 import { ISSUER_MARKS_MAX } from "../../../records/recalls.ts";
-import { isFitForEscrow } from "../../bills/strict-output.ts";
+import { isFitForEscrow } from "../../../shared/bills/strict-output.ts";
+import { countsOf, marksOf } from "../../../shared/warnings/marks.ts";
 import { certificateStatus } from "../../certification/standing.ts";
-import { countsOf, marksOf } from "../../warnings/marks.ts";
 import { isClaimedInput } from "./reversal.ts";
 
 /** The circumstances of the output that is amended. */

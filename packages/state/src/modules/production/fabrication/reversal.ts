@@ -28,25 +28,25 @@ import {
   portionFields,
   shareOfInput,
 } from "../../../records/materials.ts";
-import { changeJob, withConsumption } from "../../job-lifecycle/transitions.ts";
+import { changeJob, withConsumption } from "../../../shared/jobs/transitions.ts";
 import {
   authorOf,
   correctionFields,
   inheritPresentMarks,
   lotRestored,
   restoreToStock,
-} from "../../lot-lifecycle/corrections.ts";
-import { movePieces, releaseSerials, takePositions } from "../../lot-lifecycle/pieces.ts";
-import { purchaseChanged } from "../../lot-lifecycle/purchase-events.ts";
+} from "../../../shared/stock/corrections.ts";
+import { movePieces, releaseSerials, takePositions } from "../../../shared/stock/pieces.ts";
+import { purchaseChanged } from "../../../shared/stock/purchase-events.ts";
 import {
   PIECE_CODES,
   removeFromLot,
   requireOwnLot,
   requirePositiveQuantity,
   STOCK_CODES,
-} from "../../lot-lifecycle/stock.ts";
-import { markAdded } from "../../warnings/events.ts";
-import { voidLabels } from "../../warnings/piece-labels.ts";
+} from "../../../shared/stock/stock.ts";
+import { markAdded } from "../../../shared/warnings/events.ts";
+import { voidLabels } from "../../../shared/warnings/piece-labels.ts";
 import { checkBillOrDeviate, deviated } from "./deviations.ts";
 import { requireNoShortage } from "./mass-balance.ts";
 

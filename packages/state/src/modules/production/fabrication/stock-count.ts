@@ -27,13 +27,13 @@ import {
 } from "../../../records/materials.ts";
 import { deliveredLots } from "../../../records/partners.ts";
 import { failedSplits } from "../../../records/recalls.ts";
-import { inheritDeviation } from "../../bills/strict-output.ts";
+import { inheritDeviation } from "../../../shared/bills/strict-output.ts";
 import {
   authorOf,
   correctionFields,
   inheritIncomingFailure,
   lotRestored,
-} from "../../lot-lifecycle/corrections.ts";
+} from "../../../shared/stock/corrections.ts";
 import {
   addLot,
   newProvenance,
@@ -41,10 +41,10 @@ import {
   quarantineLot,
   requireOwnLot,
   STOCK_CODES,
-} from "../../lot-lifecycle/stock.ts";
-import { lotLost, reverseWriteOff, writeOff } from "../../lot-lifecycle/write-offs.ts";
-import { markAdded } from "../../warnings/events.ts";
-import { link } from "../../warnings/links.ts";
+} from "../../../shared/stock/stock.ts";
+import { lotLost, reverseWriteOff, writeOff } from "../../../shared/stock/write-offs.ts";
+import { markAdded } from "../../../shared/warnings/events.ts";
+import { link } from "../../../shared/warnings/links.ts";
 import { lotRegistered } from "../materials/module.ts";
 import { IMPORT_CODES, IMPORT_EVENTS, importLot } from "./batches.ts";
 

@@ -25,9 +25,9 @@ import {
   staffOf,
 } from "@touchmark/engine";
 import { machineSerials } from "../../../records/machines.ts";
+import { requireIdle, requireOwnMachine } from "../../../shared/jobs/machines.ts";
+import { recordFormerOwner } from "../../../shared/ownership/former-owners.ts";
 import { requireAccredited } from "../../certification/offices.ts";
-import { requireIdle, requireOwnMachine } from "../../job-lifecycle/machines.ts";
-import { recordFormerOwner } from "../../ownership/former-owners.ts";
 
 const mach = idSchema("mach");
 

@@ -52,18 +52,11 @@ import {
 } from "../../../records/materials.ts";
 import { lotBlocks } from "../../../records/recalls.ts";
 import type { MaterialQuantity } from "../../../records/remanufacture.ts";
-import { requireOverseer } from "../../certification/guards.ts";
-import {
-  CAPACITY_CODES,
-  drawCapacity,
-  requireGoodStanding,
-  returnCapacity,
-} from "../../certification/programmes.ts";
-import { endBlock } from "../../lot-lifecycle/blocks.ts";
-import { putLot } from "../../lot-lifecycle/lot-writer.ts";
-import { movePieces, requireFewRanges } from "../../lot-lifecycle/pieces.ts";
-import { unitePositions } from "../../lot-lifecycle/positions.ts";
-import { recycledBpsOf } from "../../lot-lifecycle/shares.ts";
+import { endBlock } from "../../../shared/stock/blocks.ts";
+import { putLot } from "../../../shared/stock/lot-writer.ts";
+import { movePieces, requireFewRanges } from "../../../shared/stock/pieces.ts";
+import { unitePositions } from "../../../shared/stock/positions.ts";
+import { recycledBpsOf } from "../../../shared/stock/shares.ts";
 import {
   addLot,
   addQuantities,
@@ -84,13 +77,20 @@ import {
   splitOff,
   stockReason,
   ZERO,
-} from "../../lot-lifecycle/stock.ts";
-import { lotLost, writeOff } from "../../lot-lifecycle/write-offs.ts";
-import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../warnings/events.ts";
-import { link, linkGoods } from "../../warnings/links.ts";
-import { sharedIds } from "../../warnings/lot-makers.ts";
-import { countsOf } from "../../warnings/marks.ts";
-import { openRecall } from "../../warnings/notices.ts";
+} from "../../../shared/stock/stock.ts";
+import { lotLost, writeOff } from "../../../shared/stock/write-offs.ts";
+import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../../shared/warnings/events.ts";
+import { link, linkGoods } from "../../../shared/warnings/links.ts";
+import { sharedIds } from "../../../shared/warnings/lot-makers.ts";
+import { countsOf } from "../../../shared/warnings/marks.ts";
+import { openRecall } from "../../../shared/warnings/notices.ts";
+import { requireOverseer } from "../../certification/guards.ts";
+import {
+  CAPACITY_CODES,
+  drawCapacity,
+  requireGoodStanding,
+  returnCapacity,
+} from "../../certification/programmes.ts";
 
 const registrationFields = {
   class: className,

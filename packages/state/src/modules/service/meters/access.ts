@@ -3,9 +3,9 @@ import { equalBytes, type Id } from "@touchmark/core";
 import { type Context, check, isSameId, requireVerified } from "@touchmark/engine";
 import { servicePlanOf } from "../../../records/meters.ts";
 import { holdersOf, isServicer, type Unit, units } from "../../../records/units.ts";
+import { isHandedOver } from "../../../shared/digital-thread/delivery.ts";
+import { isEndOfLife } from "../../../shared/digital-thread/transitions.ts";
 import { ownMachineCertificate } from "../../certification/standing.ts";
-import { isHandedOver } from "../../unit-lifecycle/delivery.ts";
-import { isEndOfLife } from "../../unit-lifecycle/transitions.ts";
 
 export const SERVICER_CODES = ["SERVICE_NOT_AUTHORISED", "SERVICE_NOT_CERTIFIED"] as const;
 

@@ -29,11 +29,10 @@ import {
   usageChainOf,
 } from "../../../records/meters.ts";
 import { holdersOf, installedParts, type Unit, unitId, units } from "../../../records/units.ts";
-import { requireAppointed } from "../../certification/assessors.ts";
-import { isFrozen } from "../../unit-lifecycle/delivery.ts";
-import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
-import { leaseOf } from "../../unit-lifecycle/lease.ts";
-import { meterBound, meterCertified, meterRead } from "../../unit-lifecycle/meter-events.ts";
+import { isFrozen } from "../../../shared/digital-thread/delivery.ts";
+import { leaseOf } from "../../../shared/digital-thread/lease.ts";
+import { meterBound, meterCertified, meterRead } from "../../../shared/digital-thread/meter-events.ts";
+import { emitUnitEvent } from "../../../shared/digital-thread/unit-writer.ts";
 import {
   mapMeters,
   putUsage,
@@ -42,7 +41,8 @@ import {
   shiftMeter,
   summariseParts,
   updateAncestors,
-} from "../../unit-lifecycle/usage.ts";
+} from "../../../shared/digital-thread/usage.ts";
+import { requireAppointed } from "../../certification/assessors.ts";
 import { requireAuthorised, requireInService } from "./access.ts";
 import { meterReadingDigest, signedReadingFields } from "./reading-digest.ts";
 

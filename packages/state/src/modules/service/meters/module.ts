@@ -36,16 +36,21 @@ import {
   unitId,
   units,
 } from "../../../records/units.ts";
-import { requireNotOffered } from "../../designs/versions.ts";
-import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import {
   damageReported,
   inspectionRequired,
   serviceAuthorised,
   serviceRecorded,
-} from "../../unit-lifecycle/meter-events.ts";
-import { showsPart } from "../../unit-lifecycle/passports.ts";
-import { mapMeters, putUsage, requireInspection, updateAncestors } from "../../unit-lifecycle/usage.ts";
+} from "../../../shared/digital-thread/meter-events.ts";
+import { showsPart } from "../../../shared/digital-thread/passports.ts";
+import { emitUnitEvent } from "../../../shared/digital-thread/unit-writer.ts";
+import {
+  mapMeters,
+  putUsage,
+  requireInspection,
+  updateAncestors,
+} from "../../../shared/digital-thread/usage.ts";
+import { requireNotOffered } from "../../designs/versions.ts";
 import { install, installUnit, remove, removeUnit } from "../../units/module.ts";
 import {
   requireAuthorised,

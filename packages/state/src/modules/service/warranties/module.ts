@@ -52,7 +52,7 @@ import {
   drawnDispute,
   extendDispute,
   requireArbiter,
-} from "../../arbitration/disputes.ts";
+} from "../../../shared/arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
@@ -63,19 +63,19 @@ import {
   postponeDraw,
   requireAnyArbiter,
   startDraw,
-} from "../../arbitration/draws.ts";
-import { payPrice } from "../../ownership/offers.ts";
-import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
+} from "../../../shared/arbitration/draws.ts";
 import {
   claimAnswered,
   claimDisputed,
   claimEnded,
   claimOpened,
   claimReassigned,
-} from "../../unit-lifecycle/later-life-events.ts";
-import { recordRefund, requireNoReturnSince } from "../../unit-lifecycle/repayments.ts";
-import { isEndOfLife } from "../../unit-lifecycle/transitions.ts";
-import { isClaimable } from "../../unit-lifecycle/warranties.ts";
+} from "../../../shared/digital-thread/later-life-events.ts";
+import { recordRefund, requireNoReturnSince } from "../../../shared/digital-thread/repayments.ts";
+import { isEndOfLife } from "../../../shared/digital-thread/transitions.ts";
+import { emitUnitEvent } from "../../../shared/digital-thread/unit-writer.ts";
+import { isClaimable } from "../../../shared/digital-thread/warranties.ts";
+import { payPrice } from "../../../shared/ownership/offers.ts";
 
 type Outcome = (typeof CLAIM_OUTCOMES)[number];
 

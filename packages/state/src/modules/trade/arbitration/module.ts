@@ -1,8 +1,8 @@
 /** The rejection of a drawn arbiter. See docs/spec/manufacturing/modules/arbitration.md. */
 
 import { acct, check, event, type Module, operation, refuse, requireActing } from "@touchmark/engine";
-import { bothSides, drawFields } from "../../arbitration/draws.ts";
-import { arbiterDraws, arbitrationCase } from "../../arbitration/records.ts";
+import { bothSides, drawFields } from "../../../shared/arbitration/draws.ts";
+import { arbiterDraws, arbitrationCase } from "../../../shared/arbitration/records.ts";
 
 const rejected = event("arbiter.rejected", 1182, { ...drawFields, candidate: acct }, bothSides);
 

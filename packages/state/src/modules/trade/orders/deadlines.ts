@@ -3,10 +3,10 @@
 import { type Amount, assert, type Id, must } from "@touchmark/core";
 import { type Context, releaseHold, timer } from "@touchmark/engine";
 import { orders } from "../../../records/orders.ts";
-import { deadlineExtended, extendDispute } from "../../arbitration/disputes.ts";
-import { releaseQuota } from "../../designs/licences/module.ts";
-import { granted } from "../../file-lifecycle/grants.ts";
-import { endJob } from "../../job-lifecycle/transitions.ts";
+import { deadlineExtended, extendDispute } from "../../../shared/arbitration/disputes.ts";
+import { granted } from "../../../shared/file-access/grants.ts";
+import { endJob } from "../../../shared/jobs/transitions.ts";
+import { releaseQuota } from "../../../shared/licensing/quota.ts";
 import { disputeOf, passToBackup } from "./disputes.ts";
 import {
   CANCELLATION_EVENTS,

@@ -23,9 +23,9 @@ import {
   type Ruling,
   ruling as rulingSchema,
 } from "../../../records/orders.ts";
-import { type Dispute, drawBackup, requireArbiter } from "../../arbitration/disputes.ts";
+import { type Dispute, drawBackup, requireArbiter } from "../../../shared/arbitration/disputes.ts";
+import { addDocument } from "../../../shared/file-access/order-documents.ts";
 import { shareVersion } from "../../designs/versions.ts";
-import { addDocument } from "../../file-lifecycle/order-documents.ts";
 import { revealPart } from "../../files/unlisted-parts.ts";
 import { factsOf } from "./facts.ts";
 import { changeOrder, disputed, reassigned, ruled, statusChanged } from "./lifecycle.ts";

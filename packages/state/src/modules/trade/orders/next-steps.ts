@@ -13,7 +13,7 @@ import {
   type StateView,
 } from "@touchmark/engine";
 import { currentArbiter, financierOf, namedParties, type Order, orders } from "../../../records/orders.ts";
-import { canExtend } from "../../arbitration/disputes.ts";
+import { canExtend } from "../../../shared/arbitration/disputes.ts";
 import { isAdvanceHidden } from "./financing.ts";
 import { requireOrder } from "./lifecycle.ts";
 import {

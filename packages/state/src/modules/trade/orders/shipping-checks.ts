@@ -8,8 +8,8 @@ import { jobs } from "../../../records/fabrication.ts";
 import { lots } from "../../../records/materials.ts";
 import type { Order, Terms } from "../../../records/orders.ts";
 import { units } from "../../../records/units.ts";
+import { sealsReady } from "../../../shared/digital-thread/transitions.ts";
 import { certificateStatus } from "../../certification/standing.ts";
-import { sealsReady } from "../../unit-lifecycle/transitions.ts";
 import { lacksParts } from "./sub-orders.ts";
 
 /** The checks before shipping only read, so a node can also apply them outside a block. */

@@ -3,8 +3,8 @@ import { equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import { BPS, type Context, machines, type StateView } from "@touchmark/engine";
 import { certificates } from "../../../records/certificates.ts";
 import { programmes } from "../../../records/certification.ts";
+import { reputationOf } from "../../../shared/reputation/counters.ts";
 import { certificateStatus, programmeStatus } from "../../certification/standing.ts";
-import { reputationOf } from "../../reputation/counters.ts";
 import type { BidResources, Eligibility } from "../rfq-records.ts";
 
 export type Bidder = Pick<Context, "get" | "require" | "acting" | "now">;

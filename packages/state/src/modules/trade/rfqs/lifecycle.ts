@@ -41,7 +41,7 @@ import {
 import { versionId } from "../../../records/designs.ts";
 import { licences } from "../../../records/licences.ts";
 import { orderId, type Terms } from "../../../records/orders.ts";
-import { stoppingOwner } from "../../designs/licences/module.ts";
+import { stoppingOwner } from "../../../shared/licensing/quota.ts";
 import { holdBalance, payFromHold, placed, refundHold, releaseParties } from "../orders/lifecycle.ts";
 import { openOrder } from "../orders/placement.ts";
 import { recordAward } from "../orders/sub-orders.ts";

@@ -46,10 +46,10 @@ import {
 } from "@touchmark/engine";
 import { licences } from "../../../records/licences.ts";
 import { agreementSchema } from "../../../records/orders.ts";
-import { requireArbiterFee } from "../../arbitration/disputes.ts";
-import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
+import { requireArbiterFee } from "../../../shared/arbitration/disputes.ts";
+import { requireCreditworthy } from "../../../shared/debts/transitions.ts";
+import { RESERVE_QUOTA_CODES } from "../../../shared/licensing/quota.ts";
 import { shareVersion } from "../../designs/versions.ts";
-import { requireCreditworthy } from "../../invoice-lifecycle/transitions.ts";
 import { retainParties } from "../orders/lifecycle.ts";
 import {
   checkDues,

@@ -31,9 +31,9 @@ import {
 } from "../../../records/gtins.ts";
 import { lotId, lotProducers, lots } from "../../../records/materials.ts";
 import { holdersOf, unitId, units } from "../../../records/units.ts";
-import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
-import { gtinAssigned, gtinRemoved } from "../../unit-lifecycle/events.ts";
-import { isEndOfLife } from "../../unit-lifecycle/transitions.ts";
+import { gtinAssigned, gtinRemoved } from "../../../shared/digital-thread/events.ts";
+import { isEndOfLife } from "../../../shared/digital-thread/transitions.ts";
+import { emitUnitEvent } from "../../../shared/digital-thread/unit-writer.ts";
 import { requireOrigin, requireRightToAssign } from "./prefixes.ts";
 
 const lotEventFields = { lot: lotId, ...batchFields, brand: acct } as const;

@@ -29,9 +29,9 @@ import {
   usageChainOf,
 } from "../../records/meters.ts";
 import { installedParts, units } from "../../records/units.ts";
-import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
 import { inspectionRequired } from "./meter-events.ts";
 import { publishAssembly } from "./passports.ts";
+import { changeUnit, emitUnitEvent } from "./unit-writer.ts";
 
 const FAULT_CODES = {
   expired: "LIFE_EXPIRED",

@@ -8,8 +8,8 @@ import type { Order } from "../../records/orders.ts";
 import { jobPeriods } from "../../records/recalls.ts";
 import type { Unit } from "../../records/units.ts";
 import { boundedTerm, UNIT_WARRANTIES_MAX, unitWarranties, type Warranty } from "../../records/warranties.ts";
-import { emitUnitEvent } from "./digital-thread.ts";
 import { warrantyStarted } from "./later-life-events.ts";
+import { emitUnitEvent } from "./unit-writer.ts";
 
 type NewWarranty = Pick<Warranty, "basis" | "warrantor" | "arbiter" | "fee">;
 

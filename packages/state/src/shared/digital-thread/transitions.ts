@@ -26,7 +26,6 @@ import {
 import { passFormerOwnersToPart } from "../ownership/former-owners.ts";
 import { recheckAssemblyLater } from "../warnings/spread-queue.ts";
 import { requireNoContract } from "./contract-lock.ts";
-import { changeParts, changeUnit, emitUnitEvent } from "./digital-thread.ts";
 import {
   type Disposal,
   offered,
@@ -38,6 +37,7 @@ import {
   sealRetired,
 } from "./events.ts";
 import { passReturnToPart } from "./repayments.ts";
+import { changeParts, changeUnit, emitUnitEvent } from "./unit-writer.ts";
 import { endAccrual } from "./usage.ts";
 
 export const offerExpires = timer({

@@ -27,16 +27,16 @@ import {
   releaseHold,
   type TimerName,
 } from "@touchmark/engine";
-import { extendThread } from "../../passports/digital-thread.ts";
 import { versionId } from "../../records/designs.ts";
 import { JOB_TYPES, type Job, jobId, jobs, type LotQuantities } from "../../records/fabrication.ts";
 import { units } from "../../records/units.ts";
-import { postKitFee } from "../designs/kits/module.ts";
-import { releaseQuota } from "../designs/licences/module.ts";
-import { postRoyalties } from "../designs/royalty-split.ts";
-import { lotReleased, releaseLot } from "../lot-lifecycle/stock.ts";
-import { partRemoved, removed, sealRetired, scrapped as unitScrapped } from "../unit-lifecycle/events.ts";
-import { voidUnit } from "../unit-lifecycle/transitions.ts";
+import { partRemoved, removed, sealRetired, scrapped as unitScrapped } from "../digital-thread/events.ts";
+import { extendThread } from "../digital-thread/running-hash.ts";
+import { voidUnit } from "../digital-thread/transitions.ts";
+import { postKitFee } from "../licensing/kit-fees.ts";
+import { releaseQuota } from "../licensing/quota.ts";
+import { postRoyalties } from "../licensing/royalty-split.ts";
+import { lotReleased, releaseLot } from "../stock/stock.ts";
 import { adjustJobCount } from "./machines.ts";
 
 // Each event extends the job's digital thread (J-2), and the unit's if it has a `unit` field (U-1).

@@ -10,7 +10,6 @@ import {
   isSameId,
   removeDependent,
 } from "@touchmark/engine";
-import { extendThread } from "../../passports/digital-thread.ts";
 import { certificates } from "../../records/certificates.ts";
 import { unitCertificates } from "../../records/certification.ts";
 import {
@@ -25,6 +24,7 @@ import {
 import { recordFormerOwner } from "../ownership/former-owners.ts";
 import { isComplete } from "./bills.ts";
 import { CHALLENGE_EVENTS, challengeHandle, problemsOf, publishAssembly } from "./passports.ts";
+import { extendThread } from "./running-hash.ts";
 
 /** Emits the event, stores it (U-22) and hashes it into the unit's digital thread. */
 export function emitUnitEvent<const F extends Fields>(

@@ -13,8 +13,8 @@ import {
 import { designVersions } from "../../records/designs.ts";
 import { coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
 import type { CoreCharge, Unit } from "../../records/units.ts";
-import { emitUnitEvent } from "./digital-thread.ts";
 import { depositHeld } from "./later-life-events.ts";
+import { emitUnitEvent } from "./unit-writer.ts";
 
 export const DEPOSIT_ENDS = {
   name: "core.depositEnds",

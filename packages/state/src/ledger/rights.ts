@@ -11,7 +11,7 @@ import {
   staffAccess,
 } from "@touchmark/engine";
 import { catalog, derived } from "../records/all.ts";
-import { registry } from "./all.ts";
+import { registry } from "./ledger.ts";
 
 /** Whether any of the roles may send the operation, alone or with an approval. */
 export function roleCovers(roles: readonly StaffRole[], operation: string, version: number): boolean {

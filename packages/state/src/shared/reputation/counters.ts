@@ -13,7 +13,7 @@ import {
   reputationPairs,
   reputations,
   type Side,
-} from "../../records/reputation.ts";
+} from "./records.ts";
 
 export const NO_REPUTATION: Reputation = {
   completed: 0,

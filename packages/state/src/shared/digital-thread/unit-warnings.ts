@@ -6,8 +6,8 @@ import { batches } from "../../records/materials.ts";
 import { INHERITED_MARKS_MAX, type RecallSubject, subjectsOfUnit } from "../../records/recalls.ts";
 import { type PublicUnit, units } from "../../records/units.ts";
 import { countsOf, isRepaired, markOf, marksOf } from "../warnings/marks.ts";
-import { emitUnitEvent } from "./digital-thread.ts";
 import { recallAcknowledged } from "./recall-events.ts";
+import { emitUnitEvent } from "./unit-writer.ts";
 
 /** A client passes the unit's passport, because the receiver of a shipment cannot read its full record. */
 type KnownUnit = PublicUnit | undefined;

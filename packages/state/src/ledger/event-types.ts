@@ -4,8 +4,8 @@
  */
 import type { Fields, TupleOf } from "@touchmark/core";
 import type { Module, Named } from "@touchmark/engine";
-import type { MODULES } from "./all.ts";
-import type { THREAD_EVENTS } from "./unit-lifecycle/events.ts";
+import type { THREAD_EVENTS } from "../shared/digital-thread/events.ts";
+import type { MODULES } from "./ledger.ts";
 
 type HandlersOf<M> = M extends Module ? M["operations"][keyof M["operations"]] | M["timers"][number] : never;
 type ActionsOf<M> = M extends Required<Pick<Module, "actions">> ? M["actions"][number] : never;

@@ -1,7 +1,7 @@
 /** RC-3: when each job ran. Machine recalls depend on it. */
 import type { Id } from "@touchmark/core";
 import type { Context } from "@touchmark/engine";
-import { jobPeriods } from "../../records/recalls.ts";
+import { jobPeriods } from "../../../records/recalls.ts";
 
 export function recordJobStart(ctx: Context, job: Id<"job">): void {
   ctx.put(jobPeriods, job, { from: ctx.now, to: ctx.now });

@@ -25,7 +25,7 @@ import {
   SINGLETON_KEY,
 } from "@touchmark/engine";
 import { fileDigests, files } from "../../records/files.ts";
-import { addGrant, granted } from "../file-lifecycle/grants.ts";
+import { addGrant, granted } from "../file-access/grants.ts";
 import { type ArbitrationCase, arbiterDraws, arbitrationCase } from "./records.ts";
 
 export const drawFields = { case: arbitrationCase, filer: acct, respondent: acct } as const;

@@ -1,10 +1,10 @@
 /** H-15: where a disclosed record is stored, in its channel and on the main chain. */
 import { assertNever, concatBytes, deriveId, encode, type Id } from "@touchmark/core";
 import { type ChainHasher, chainDigest, storeKey } from "@touchmark/engine";
-import { certificates } from "../records/certificates.ts";
-import { type DisclosureSubject, disclosureSubject } from "../records/channels.ts";
-import { publicLots } from "../records/materials.ts";
-import { publicUnits } from "../records/units.ts";
+import { certificates } from "../../records/certificates.ts";
+import { publicLots } from "../../records/materials.ts";
+import { publicUnits } from "../../records/units.ts";
+import { type DisclosureSubject, disclosureSubject } from "./records.ts";
 
 /** The id depends on the channel, so a channel cannot publish under another channel's record. */
 export function disclosureIdOf(

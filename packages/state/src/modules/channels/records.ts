@@ -48,7 +48,7 @@ import {
   SINGLETON_KEY,
   VALIDATORS_MAX,
 } from "@touchmark/engine";
-import { fileId } from "./files.ts";
+import { fileId } from "../../records/files.ts";
 
 export const disclosureId = idSchema("dscl");
 

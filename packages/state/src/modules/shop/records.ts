@@ -2,17 +2,7 @@
  * A-13: a rate card is a maker's public price list for one process. Clients compute a part's price from it.
  * Amounts are in minor units of the card's currency and exclude tax.
  */
-import {
-  Amount,
-  Duration,
-  digestSchema,
-  idSchema,
-  integer,
-  list,
-  text,
-  tuple,
-  type ValueOf,
-} from "@touchmark/core";
+import { Amount, Duration, digestSchema, integer, list, text, tuple, type ValueOf } from "@touchmark/core";
 import {
   acct,
   choice,
@@ -25,24 +15,18 @@ import {
   type Manifest,
   membersAnd,
 } from "@touchmark/engine";
-import { bps } from "./designs.ts";
-
-export const rateCardId = idSchema("card");
+import { bps } from "../../records/designs.ts";
+import { colourName, materialName, rateCardId, taxRate } from "../../records/orders.ts";
 
 export const CARD_MATERIALS_MAX = 16;
 export const CARD_COLOURS_MAX = 16;
 export const CARD_DISCOUNTS_MAX = 8;
 export const CARD_ZONES_MAX = 8;
 export const ZONE_COUNTRIES_MAX = 64;
-/** Tax carries no fund share, so a card must not declare an arbitrary part of its price as tax. */
-export const TAX_BPS_MAX = 3_000;
 /** Coordinates are in hundredths of a degree, which is about one kilometre. */
 export const COORDINATE_SCALE = 100;
 const BUILD_SIZE_MM_MAX = 100_000;
 
-export const materialName = text(1, 32);
-export const colourName = text(1, 24);
-export const taxRate = integer(0, TAX_BPS_MAX);
 const millimetres = integer(1, BUILD_SIZE_MM_MAX);
 
 const cardMaterial = tuple({

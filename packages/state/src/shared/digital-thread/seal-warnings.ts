@@ -4,8 +4,8 @@ import { type Context, check, includesId, isSameId } from "@touchmark/engine";
 import { type Seal, seals } from "../../records/seals.ts";
 import { holdersOf, units } from "../../records/units.ts";
 import { openQualityNotice } from "../warnings/notices.ts";
-import { changeUnit } from "./digital-thread.ts";
 import { retireSeal } from "./transitions.ts";
+import { changeUnit } from "./unit-writer.ts";
 
 /** A reseller chooses the chip and its issuer, and must not keep a way to discredit the unit after its sale. */
 export function requireRightToDiscredit(ctx: Context, { unit: id, boundBy }: Seal, by: Id<"acct">): void {
