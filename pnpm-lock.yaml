@@ -405,9 +405,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
-      '@touchmark/state':
+      '@touchmark/engine':
         specifier: workspace:*
-        version: link:../state
+        version: link:../engine
       age-encryption:
         specifier: 0.3.1
         version: 0.3.1
@@ -442,21 +442,18 @@ importers:
       '@multiformats/multiaddr':
         specifier: 13.0.3
         version: 13.0.3
-      '@touchmark/client':
-        specifier: workspace:*
-        version: link:../client
       '@touchmark/consensus':
         specifier: workspace:*
         version: link:../consensus
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/engine':
+        specifier: workspace:*
+        version: link:../engine
       '@touchmark/light':
         specifier: workspace:*
         version: link:../light
-      '@touchmark/state':
-        specifier: workspace:*
-        version: link:../state
       classic-level:
         specifier: 3.0.0
         version: 3.0.0
@@ -475,6 +472,13 @@ importers:
       smol-toml:
         specifier: 1.9.1
         version: 1.9.1
+    devDependencies:
+      '@touchmark/client':
+        specifier: workspace:*
+        version: link:../client
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
 
   packages/operator:
     dependencies:

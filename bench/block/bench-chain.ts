@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { join } from "node:path";
 import { certificateVerifier } from "@touchmark/client/light";
 import {
@@ -160,7 +161,7 @@ export class BenchChain {
     const { chain, store, threads } = resources;
     const { reader, commitment, recentList } = store.state;
     const onFailure = (error: unknown) => assert(false, `${error}`);
-    this.pool = new VerifierPool({ chainId: chain.chainId, threads, onFailure });
+    this.pool = new VerifierPool({ ledger: nodeLedger, chainId: chain.chainId, threads, onFailure });
     this.startTime = viewOf(reader).get(ledgerHead, SINGLETON_KEY)?.header.time ?? Nanos.of(GENESIS);
     this.engine = new Engine({
       ledger: manufacturingLedger,

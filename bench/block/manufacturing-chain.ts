@@ -1,4 +1,5 @@
 /** Produces the blocks of the manufacturing workload in this process, without a node. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync } from "node:fs";
 import {
   builderOf,
@@ -64,8 +65,8 @@ export async function withExecutor<T>(
   const directory = makeDirectory();
   cpSync(home, directory, { recursive: true });
   const paths = homePaths(directory);
-  const genesis = readGenesis(paths.genesis).bytes;
-  const executor = await BlockExecutor.open({ genesis, secret, path: paths.chain, sync: true });
+  const genesis = readGenesis(nodeLedger, paths.genesis).bytes;
+  const executor = await BlockExecutor.open(nodeLedger, { genesis, secret, path: paths.chain, sync: true });
   try {
     return await use(executor);
   } finally {

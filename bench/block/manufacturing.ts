@@ -1,7 +1,8 @@
 /** Validates the blocks of the manufacturing workload. docs/guide/benchmarks.md describes the method. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { assert, equalBytes, must } from "@touchmark/core";
 import type { BlockExecutor } from "@touchmark/node/execution/block-executor";
-import { verifyTransaction } from "@touchmark/node/verify/verify-transaction";
+import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction";
 import { registry, SUPPORTED_VERSION } from "@touchmark/state";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { collectGarbage } from "../garbage.ts";
@@ -66,7 +67,8 @@ class Stopwatch {
 /** Verifies, executes and stores a block. Returns the kinds of its operations. */
 function validate(executor: BlockExecutor, { block, bodies, outcome }: ProducedBlock, watch: Stopwatch) {
   const { chainId } = executor.start.chain;
-  const verify = (body: Uint8Array) => verifyTransaction(body, chainId, SUPPORTED_VERSION);
+  const verifyTransaction = transactionVerifierOf(nodeLedger, chainId);
+  const verify = (body: Uint8Array) => verifyTransaction(body, SUPPORTED_VERSION);
   const transactions = watch.time("verify", () => bodies.map(verify));
   const replayed = watch.time("executor", () => executor.execute(block, bodies)).outcome;
   watch.time("flush", () => executor.store.flush());

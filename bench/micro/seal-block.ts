@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { certificateVerifier } from "@touchmark/client/light";
@@ -211,7 +212,7 @@ function runBaseline(other: Worker, items: BaselineWork["items"]): number {
 
 async function run({ prng, plan, inputs }: Context) {
   const count = inputs < FULL_INPUTS ? PROOFS_TINY : PROOFS;
-  const pool = new VerifierPool({
+  const pool = new VerifierPool({ ledger: nodeLedger,
     chainId: CHAIN_ID,
     threads: 1,
     onFailure: (error) => assert(false, `${error}`),

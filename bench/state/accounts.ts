@@ -1,4 +1,5 @@
 /** Writes funded accounts directly into the state at height 0. Each account follows from its number. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { Height, ID_BYTES, type Id, must, Prng, toId } from "@touchmark/core";
 import { LevelStore } from "@touchmark/node";
 import { homePaths, readGenesis } from "@touchmark/node/config/home";
@@ -18,8 +19,8 @@ const WORD_RANGE = 2 ** 32;
 
 export function chainOf(home: string) {
   const paths = homePaths(home);
-  const genesis = readGenesis(paths.genesis);
-  return { path: paths.chain, start: readChainGenesis(genesis.bytes, readSecretFile(paths.secret, genesis)) };
+  const genesis = readGenesis(nodeLedger, paths.genesis);
+  return { path: paths.chain, start: readChainGenesis(nodeLedger, genesis.bytes, readSecretFile(paths.secret, genesis)) };
 }
 
 export class Accounts {

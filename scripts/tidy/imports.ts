@@ -1,37 +1,15 @@
 /** Checks that imports follow the allowed dependencies between packages. */
+import { checkLayers, isInChainLayer, LAYERED_PACKAGES, TEST_EXCEPTIONS } from "./layers.ts";
 import { isBuiltin } from "node:module";
 import { posix } from "node:path";
 import { type Token, tokensOf } from "./tokens.ts";
 import { type Finding, isDirective, isJavaScript, isTypeScript, type Tree, type TreeFile } from "./tree.ts";
 
-const ALL_ENTRIES = [
-  "core",
-  "core/native",
-  "consensus",
-  "simulator",
-  "simulator/native",
-  "engine",
-  "light",
-  "light/native",
-  "state",
-  "api",
-  "client",
-  "client/native",
-  "standards",
-  "tasks",
-  "integrations",
-  "gateway",
-  "node",
-  "services",
-  "operator",
-  "devnet",
-  "cli",
-  "web",
-] as const;
+const ALL_ENTRIES = [...LAYERED_PACKAGES, "core/native", "simulator/native", "light/native", "client/native"];
 
 /** The packages that run in a node's process. Each builds on those before it. */
 const NODE_PACKAGES = ["node", "services", "operator"];
-const NODE_IMPORTS = [
+const SERVICE_IMPORTS = [
   "core",
   "core/native",
   "consensus",
@@ -45,26 +23,29 @@ const NODE_IMPORTS = [
 ];
 
 /**
- * The packages that each package may import (see ARCHITECTURE.md). Consensus and state never import each
+ * The packages that each package may import (see ARCHITECTURE.md). Consensus and the engine never import each
  * other. The CLI and the web app reach the node only through the client. A package name permits all of its
  * entry points except `native`.
  */
 export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<string, readonly string[]>([
+  // The chain layer.
   ["core", []],
   ["core/native", ["core"]],
   ["consensus", ["core"]],
   ["simulator", ["core", "consensus"]],
   ["simulator/native", ["core", "consensus"]],
   ["engine", ["core"]],
-  ["state", ["core", "engine"]],
-  ["light", ["core", "consensus", "state"]],
+  ["light", ["core", "consensus", "engine"]],
   ["light/native", ["core", "core/native", "light"]],
+  ["node", ["core", "core/native", "consensus", "engine", "light", "light/native"]],
+  // The manufacturing layer.
+  ["state", ["core", "engine"]],
   ["api", ["core", "consensus", "light", "state"]],
   ["client", ["core", "consensus", "light", "state", "api"]],
   ["client/native", ["core", "core/native", "light", "light/native", "state", "client"]],
-  ["node", [...NODE_IMPORTS, "light", "light/native"]],
-  ["services", [...NODE_IMPORTS, "node"]],
-  ["operator", [...NODE_IMPORTS, "node", "services"]],
+  ["services", [...SERVICE_IMPORTS, "node"]],
+  ["operator", [...SERVICE_IMPORTS, "node", "services"]],
+  // The applications layer.
   ["standards", ["core", "state", "api", "client"]],
   ["tasks", ["core", "consensus", "state", "api", "client", "standards"]],
   ["integrations", ["core", "state", "api", "client", "client/native", "tasks", "standards"]],
@@ -86,8 +67,8 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ],
   ["devnet", ["core", "state", "api", "client", "client/native", "tasks", "standards", "integrations"]],
   ["web", ["core", "state", "api", "client", "tasks", "standards"]],
-  // An example stands for a package outside this repository.
-  ["examples", ["cli/workload", "client", "core", "consensus", "state"]],
+  // Code outside the layers. An example stands for a package outside this repository.
+  ["examples", ["cli/workload", "client", "core", "core/native", "consensus", "engine", "light", "light/native", "node", "state"]],
   ["bench", ALL_ENTRIES],
   ["test", ALL_ENTRIES],
   // The reference needs the routes.
@@ -218,14 +199,32 @@ function publicEntries(tree: Tree, name: string): ReadonlySet<string> {
   return new Set(Object.keys(entries ?? {}));
 }
 
-function checkRelativeImport(path: string, from: Importer, specifier: string): string | undefined {
+/** The tests of the chain layer must run without the other layers, so their shared helpers must too. */
+function checkSharedHelper(tree: Tree, from: Importer, helper: string): string | undefined {
+  if (!isInChainLayer(from.name) || TEST_EXCEPTIONS.has(from.name)) return undefined;
+  const reached = new Set([helper]);
+  for (const path of reached) {
+    const file = tree.find((it) => it.path === path);
+    for (const { specifier = "" } of file === undefined ? [] : importsOf(tokensOf(file))) {
+      const isRelative = RELATIVE.test(specifier);
+      const target = isRelative ? posix.join(posix.dirname(path), specifier) : specifier;
+      const crossing = checkLayers(from.name, /^(?:@touchmark|packages)\/([^/]+)/.exec(target)?.[1] ?? "");
+      if (crossing !== undefined) return `${crossing} (through ${path})`;
+      if (isRelative) reached.add(target);
+    }
+  }
+  return undefined;
+}
+
+function checkRelativeImport(tree: Tree, path: string, from: Importer, specifier: string): string | undefined {
   const target = posix.join(posix.dirname(path), specifier);
   // The scripts and the benchmarks have no public entries, so their tests import them by path.
   if (from.name === "test" && /^(?:scripts|bench)\//.test(target)) return undefined;
   // The benchmarks bundle other commits.
   if (from.name === "bench" && target === "scripts/bundle-cache.ts") return undefined;
   // Tests of several packages and the benchmarks share the helpers that start real nodes.
-  if ((from.isTest || from.name === "bench") && target.startsWith("test/support/")) return undefined;
+  if ((from.isTest || from.name === "bench") && target.startsWith("test/support/"))
+    return checkSharedHelper(tree, from, target);
   // Cross-package tests may reuse the test helpers of any package.
   if (from.name === "test" && /^packages\/[^/]+\/test\//.test(target)) return undefined;
   const below = NODE_PACKAGES.slice(0, NODE_PACKAGES.indexOf(from.name) + 1);
@@ -249,25 +248,29 @@ function checkPackageImport(tree: Tree, from: Importer, specifier: string): stri
     return `@touchmark/${name} has no public entry ${specifier}`;
 
   const target = entry === "./native" ? `${name}/native` : name;
+  if (from.isTest && TEST_EXCEPTIONS.get(from.name)?.includes(name) === true) return undefined;
+  const crossing = checkLayers(from.name, target);
+  if (crossing !== undefined) return crossing;
   const targets = ALLOWED_IMPORTS.get(from.name) ?? [];
   const isAllowedInTests =
     from.isTest &&
     (target === "core/native" ||
       (target === "client" && NODE_PACKAGES.includes(from.name)) ||
       target === "simulator" ||
-      target === from.name);
+      name === from.name);
   const isEntryAllowed = targets.includes([name, ...rest].join("/"));
   if (targets.includes(target) || isEntryAllowed || isAllowedInTests) return undefined;
   const allowed = targets.length === 0 ? "no other package" : targets.join(", ");
   return `${from.name} must not import ${target}: it may import ${allowed}`;
 }
 
-/** These files load bundles, whose location depends on the sources, custom modules, workloads, consensus forks, SDK entries or a guide's examples. */
+/** These files load bundles, whose location depends on the sources, the ledger, custom modules, workloads, consensus forks, SDK entries or a guide's examples. */
 const LOADERS = [
   "scripts/bundle-cache.ts",
   "packages/cli/src/load/workload-file.ts",
   "packages/client/native/module-loader.ts",
-  "packages/node/src/runtime/modules-worker.ts",
+  "packages/node/src/runtime/ledger.ts",
+  "packages/services/src/ledger/modules-worker.ts",
   "packages/node/src/consensus/protocol-file.ts",
   "packages/simulator/native/protocol.ts",
   "test/compatibility/interfaces.ts",
@@ -289,7 +292,7 @@ function checkImport(
   if (/^(?:\/|(?!node:)[a-z+]+:)/i.test(specifier))
     return `${specifier} is an absolute path or URL: use a relative path or a package name`;
   if (/[%\\]/.test(specifier)) return `${specifier} contains an escape character: use a plain path`;
-  if (isUrl || RELATIVE.test(specifier)) return checkRelativeImport(path, from, specifier);
+  if (isUrl || RELATIVE.test(specifier)) return checkRelativeImport(tree, path, from, specifier);
   if (specifier.startsWith("@touchmark/")) return checkPackageImport(tree, from, specifier);
   if (!PURE_PACKAGES.has(from.name) || from.isTest) return undefined;
   if (isBuiltin(specifier)) return `${from.name} is pure and cannot import the Node module ${specifier}`;

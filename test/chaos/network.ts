@@ -1,4 +1,5 @@
 /** The hosts of both chains, and the history that a run records about them. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -131,7 +132,7 @@ export class Network {
     const validatorKeyFile = join("/run", `${host.keyName}.key.json`);
     await writeKeyFile(validatorKeyFile, keyNamed(host.keyName), undefined);
     rmSync(home, { recursive: true, force: true });
-    await createHome({
+    await createHome(nodeLedger, {
       ...this.genesis[chain].files,
       ...{ home, validatorKeyFile, passphrase: undefined },
       peers: peers.map((it) => parsePeerFlag(`${hexKeyOf(it.keyName)}@${it.peerAddress}`)),

@@ -1,5 +1,6 @@
+import { checkLayers } from "../../scripts/tidy/layers.ts";
 import { describe, expect, test } from "vitest";
-import { checkImports } from "../../scripts/tidy/imports.ts";
+import { ALLOWED_IMPORTS, checkImports } from "../../scripts/tidy/imports.ts";
 import { messagesOf, treeOf } from "./fixtures.ts";
 
 const MANIFESTS = {
@@ -21,6 +22,36 @@ test("text and tags in JSX do not hide an import", () => {
   expect(find("packages/web/src/a.tsx", page)).toEqual([expect.stringContaining("web must not import node")]);
 });
 
+describe("layers", () => {
+  test.each([
+    ["packages/node/src/a.ts", "state", "the chain layer cannot use the manufacturing layer"],
+    ["packages/light/native/a.ts", "client", "the chain layer cannot use the manufacturing layer"],
+    ["packages/engine/test/a.test.ts", "state", "the chain layer cannot use the manufacturing layer"],
+    ["packages/node/test/a.test.ts", "cli", "the chain layer cannot use the applications layer"],
+    ["packages/client/src/a.ts", "cli", "the manufacturing layer cannot use the applications layer"],
+  ])("%s may not import %s", (path, name, message) => {
+    expect(find(path, `import "@touchmark/${name}";\n`)).toEqual([expect.stringContaining(message)]);
+  });
+
+  test("a test of the chain layer may not reach another layer through shared helpers", () => {
+    const through = (name: string) => {
+      const files = {
+        "packages/light/test/a.test.ts": 'import "../../../test/support/a.ts";',
+        "test/support/a.ts": 'import "./b.ts";',
+        "test/support/b.ts": `import "./a.ts"; import "@touchmark/${name}";`,
+      };
+      return messagesOf(checkImports(treeOf({ ...MANIFESTS, ...files })));
+    };
+    expect(through("core")).toEqual([]);
+    expect(through("state")).toEqual([expect.stringContaining("layer (through test/support/b.ts)")]);
+  });
+
+  test("no package is allowed to import a higher layer", () => {
+    const crossings = [...ALLOWED_IMPORTS].flatMap(([from, all]) => all.flatMap((to) => checkLayers(from, to) ?? []));
+    expect(crossings).toEqual([]);
+  });
+});
+
 describe("imports between packages", () => {
   test.each([
     ["packages/consensus/src/a.ts", "@touchmark/core"],
@@ -28,7 +59,7 @@ describe("imports between packages", () => {
     ["packages/client/src/a.ts", "@touchmark/state"],
     ["packages/client/src/a.ts", "@touchmark/consensus"],
     ["packages/node/src/a.ts", "@touchmark/core/native"],
-    ["packages/node/src/a.ts", "@touchmark/client/light"],
+    ["packages/services/src/a.ts", "@touchmark/client/light"],
     ["packages/cli/src/a.ts", "@touchmark/client/light"],
     ["packages/cli/src/a.ts", "@touchmark/client"],
     ["packages/core/native/a.ts", "../src/index.ts"],
@@ -48,7 +79,7 @@ describe("imports between packages", () => {
   test.each([
     ["packages/state/src/a.ts", "@touchmark/consensus", "state must not import consensus"],
     ["packages/consensus/src/a.ts", "@touchmark/state", "consensus must not import state"],
-    ["packages/node/src/a.ts", "@touchmark/client", "node must not import client:"],
+    ["packages/services/src/a.ts", "@touchmark/client", "services must not import client:"],
     ["packages/cli/src/a.ts", "@touchmark/node", "cli must not import node"],
     ["packages/web/src/a.tsx", "@touchmark/node", "web must not import node"],
     ["packages/core/src/a.ts", "@touchmark/state", "core must not import state"],

@@ -29,9 +29,11 @@ const LARGE_PARTS = {
 const THREADS: Readonly<Record<string, readonly (keyof typeof LARGE_PARTS)[]>> = {
   "touchmark-node": ["ledger", "replica", "commands", "curves", "libp2p", "metrics"],
   "api-worker": ["ledger", "routes", "curves", "fastify", "metrics"],
-  "executor-worker": ["ledger"],
+  "executor-worker": [],
   "index-worker": ["ledger"],
-  "verifier-worker": ["ledger"],
+  "verifier-worker": [],
+  // The executor and the verifiers import this file as they start.
+  "ledger-worker": ["ledger"],
   "level-worker": [],
 };
 

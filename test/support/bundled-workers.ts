@@ -2,6 +2,7 @@
  * Makes tests start the node's worker threads from bundles, as a real node does. A thread needs about four times
  * as long to load source files, and many tests start several threads.
  */
+import { pathToFileURL } from "node:url";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import threads, { type WorkerOptions } from "node:worker_threads";
@@ -13,16 +14,26 @@ const WORKER_SOURCE = /\/packages\/(?:node|services|operator)\/src\/.*\/(?!modul
 /** Found on first use, so that tests without workers do not wait for a build. */
 let bundles: string | undefined;
 
-function bundleOf(file: string | URL): string | URL {
+function bundleOf(file: string | URL): URL | undefined {
   const name = WORKER_SOURCE.exec(`${file}`)?.[1];
-  if (name === undefined) return file;
+  if (name === undefined) return undefined;
   bundles ??= currentBundles();
-  return join(bundles, `${name}.mjs`);
+  return pathToFileURL(join(bundles, `${name}.mjs`));
+}
+
+/** A thread and its ledger must share one copy of the engine. A ledger without a bundle therefore needs sources. */
+function withBundles(file: string | URL, options?: WorkerOptions): [string | URL, WorkerOptions | undefined] {
+  const source: string | undefined = options?.workerData?.ledgerUrl;
+  if (source === undefined) return [bundleOf(file) ?? file, options];
+  const ledgerUrl = bundleOf(source)?.href;
+  const bundle = ledgerUrl === undefined ? undefined : bundleOf(file);
+  if (bundle === undefined) return [file, options];
+  return [bundle, { ...options, workerData: { ...options?.workerData, ledgerUrl } }];
 }
 
 class BundledWorker extends threads.Worker {
   constructor(file: string | URL, options?: WorkerOptions) {
-    super(bundleOf(file), options);
+    super(...withBundles(file, options));
   }
 }
 

@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { deepStrictEqual } from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
@@ -264,7 +265,7 @@ export class TestNetwork {
     rmSync(encryptionKeyPathOf(keyFile), { force: true });
     await addEncryptionKey(encryptionKeyPathOf(keyFile), custodianKeyOf(i));
     const announce = { "p2p.announce": addressAt(node.portBase + peerPortOffset) };
-    await createHome({
+    await createHome(nodeLedger, {
       home: node.home,
       genesisFile: this.genesisFile,
       secretFile: this.secretFile,

@@ -55,6 +55,7 @@ export {
   type ReceiptHeader,
   type ReceiptStatus,
   type RefusalRecord,
+  type StoredSchemas,
   storedSchemas,
 } from "./execution/receipt.ts";
 export * from "./execution/receipt-digest.ts";

@@ -9,7 +9,7 @@ import {
   omitsParent,
 } from "@touchmark/consensus";
 import { decode, encode, isRejection } from "@touchmark/core";
-import { type CertificateVerifier, chainCertificate } from "@touchmark/state";
+import { type CertificateVerifier, chainCertificate } from "@touchmark/engine";
 import type { LightCrypto } from "./trusted-set.ts";
 
 export function certificateVerifier({ hasher, verifier }: LightCrypto): CertificateVerifier {

@@ -1,4 +1,4 @@
-import { genesisFormatMismatch } from "@touchmark/state";
+import { genesisFormatMismatch } from "@touchmark/engine";
 import { ClientError } from "./errors.ts";
 
 /** L-20: throws if the JSON is a genesis in a format that this version does not read. */

@@ -16,15 +16,7 @@ import {
   portableHasher,
   portableVerifier,
 } from "@touchmark/core";
-import {
-  genesisSchema,
-  type Keyspace,
-  type LedgerHead,
-  ledgerHead,
-  SINGLETON_KEY,
-  storeKey,
-  verifyGenesis,
-} from "@touchmark/state";
+import { genesisSchema, type Keyspace, type LedgerHead, ledgerHead, SINGLETON_KEY, storeKey, verifyGenesis } from "@touchmark/engine";
 import { ApiError, ClientError } from "./errors.ts";
 import { requireGenesisFormat } from "./genesis-format.ts";
 import type { ProofResponse } from "./responses.ts";

@@ -1,7 +1,7 @@
 /** What a node returns to a light client. The formats do not depend on the transport. */
 import { finalityCertificate, setChange } from "@touchmark/consensus";
 import { binary, digestSchema, Height, list, optional, tuple, type ValueOf } from "@touchmark/core";
-import { stateProof } from "@touchmark/state";
+import { stateProof } from "@touchmark/engine";
 
 /** N-536: how many of its latest view changes a node remembers. */
 export const VIEW_CHANGES_MAX = 20;

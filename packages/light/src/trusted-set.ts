@@ -39,7 +39,7 @@ import {
   reject,
   type SignatureVerifier,
 } from "@touchmark/core";
-import { type ProofCode, type StateProof, toStateRoot, verifyEntryProof } from "@touchmark/state";
+import { type ProofCode, type StateProof, toStateRoot, verifyEntryProof } from "@touchmark/engine";
 import { ClientError } from "./errors.ts";
 import { timeToText } from "./text.ts";
 import {

@@ -1,6 +1,7 @@
+export { EmbeddedNode } from "./app/embedded-node.ts";
 export { NodeClock } from "./clock/clock.ts";
 export { parsePeerFlag, readConfig } from "./config/config.ts";
-export { createHome } from "./config/home.ts";
+export { createHome, openHome } from "./config/home.ts";
 export { SETTING_NAMES } from "./config/settings.ts";
 export { checkTransport } from "./config/tls.ts";
 export type { ReplicaFactory } from "./consensus/loop.ts";
@@ -13,6 +14,7 @@ export { Libp2pTransport, type Libp2pTransportOptions } from "./p2p/libp2p-trans
 export * from "./p2p/transport.ts";
 export * from "./runtime/errors.ts";
 export { limitHeapGrowth } from "./runtime/heaps.ts";
+export type { NodeLedger } from "./runtime/ledger.ts";
 export { RELEASE } from "./runtime/release.ts";
 export { LevelStore, type LevelStoreOptions, openState } from "./storage/level-store.ts";
 export { directorySize } from "./storage/open-level.ts";

@@ -4,6 +4,7 @@
  * gets its block at once, at the time `Date.now()`.
  */
 
+import { nodeLedger } from "../src/ledger/node-ledger.ts";
 import { mkdirSync } from "node:fs";
 import {
   defaultParams,
@@ -32,7 +33,7 @@ import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import type { OutcomeRecord } from "@touchmark/node/execution/tables";
 import { SenderBudgets } from "@touchmark/node/mempool/sender-budgets";
 import { RELEASE } from "@touchmark/node/runtime/release";
-import { verifyTransaction } from "@touchmark/node/verify/verify-transaction";
+import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction";
 import {
   allowanceOfSender,
   budgetLevel,
@@ -72,7 +73,7 @@ function now(): Nanos {
 }
 
 async function openValidator(directory: string, env: NodeEnv): Promise<Validator> {
-  const home = await openHome(directory, { flags: {}, env, passphrase: () => Promise.resolve("") });
+  const home = await openHome(nodeLedger, directory, { flags: {}, env, passphrase: () => Promise.resolve("") });
   assert("sign" in home.validatorKey, "the validator key must be in a file");
   mkdirSync(home.paths.chain, { recursive: true });
   return { ...home, signer: home.validatorKey };
@@ -103,6 +104,7 @@ export class InProcessChain {
     this.reader = reader;
     executor.onFault = (report) => this.failures.push(report);
     this.budgets = new SenderBudgets({
+registry: nodeLedger.registry,
       chainId: this.chainId,
       params: defaultParams(validators.length),
       ledger: {
@@ -139,7 +141,7 @@ export class InProcessChain {
     const { paths, genesis, secrets } = must(validators[0], "a validator");
     const path = paths.chain;
     const executor = await openExecutor({ path, genesis: genesis.bytes, ...secrets }, onFinished);
-    const reader = await ChainReader.open(path);
+    const reader = await ChainReader.open(nodeLedger, path);
     onFinished(() => reader.close());
     const chain = new InProcessChain(validators, executor, reader);
     onFinished(() => chain.index.close());
@@ -257,7 +259,7 @@ export class InProcessChain {
 
   private submit(bodies: readonly Uint8Array[]): readonly SubmitResult[] {
     return bodies.map((bytes) => {
-      const transaction = verifyTransaction(bytes, this.chainId, this.reader.versions.active);
+      const transaction = transactionVerifierOf(nodeLedger, this.chainId)(bytes, this.reader.versions.active);
       if (typeof transaction === "string") return { status: "rejected", code: transaction };
       const { txid } = transaction;
       // O-2: consensus orders a txid at most once.

@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { defaultParams, SET_CHANGES_PER_MESSAGE, snapshotOf } from "@touchmark/consensus";
 import { Epoch, Height, must } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
@@ -65,7 +66,7 @@ test("Y-1 a new node follows more than a page of set changes over libp2p, and st
 
   const failures: unknown[] = [];
   const fail = (reason: unknown): void => void failures.push(reason);
-  const pool = new VerifierPool({ ...CHAIN, threads: 1, onFailure: fail });
+  const pool = new VerifierPool({ ledger: nodeLedger, ...CHAIN, threads: 1, onFailure: fail });
   onTestFinished(() => pool.close());
   const [source, fresh] = [await startFollower(5, pool, fail), await startFollower(6, pool, fail)];
   fresh.transport.admit([{ key: source.key, addresses: source.transport.addresses }]);

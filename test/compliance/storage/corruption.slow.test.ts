@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, must, Prng } from "@touchmark/core";
@@ -43,7 +44,7 @@ async function tryOpen(
   try {
     const store = await openLevelStore({ path });
     try {
-      const { height, root } = openState(CHAIN, store).head;
+      const { height, root } = openState(nodeLedger, CHAIN, store).head;
       return { height, root: bytesToHex(root) };
     } finally {
       await store.close();

@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { defaultParams } from "@touchmark/consensus";
 import { DAY, encode, HOUR, MINUTE, must, Nanos, SECOND, SIGNATURE_BYTES } from "@touchmark/core";
 import { SenderBudgets } from "@touchmark/node";
@@ -42,6 +43,7 @@ class Network {
   startValidator(): SenderBudgets {
     const { ledger } = this;
     return new SenderBudgets({
+registry: nodeLedger.registry,
       chainId: ledger.chain.chainId,
       params: defaultParams(4),
       ledger: {

@@ -7,7 +7,7 @@ import {
   secretKeyFromSeed,
   utf8ToBytes,
 } from "@touchmark/core";
-import { LEDGER_SECRET_BYTES, type LedgerSecret, toLedgerSecret } from "@touchmark/state";
+import { LEDGER_SECRET_BYTES, type LedgerSecret, toLedgerSecret } from "@touchmark/engine";
 
 /** N-82: client keys are Ed25519 (L-2). To keep a key elsewhere, such as in hardware, implement `AsyncSigner`. */
 export const SEED_BYTES = 32;

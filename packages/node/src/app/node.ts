@@ -1,3 +1,4 @@
+import type { NodeLedger } from "../runtime/ledger.ts";
 import { setTimeout } from "node:timers/promises";
 import {
   type Chain,
@@ -11,7 +12,7 @@ import {
 } from "@touchmark/consensus";
 import { bytesToHex, Epoch, equalBytes, Height } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { deadlinesToMove, parkingOf, SINGLETON_KEY, validatorSet } from "@touchmark/state";
+import { deadlinesToMove, parkingOf, SINGLETON_KEY, validatorSet, type Upgrade } from "@touchmark/engine";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
 import { splitList } from "../config/config.ts";
@@ -32,7 +33,6 @@ import { listenAddress } from "../p2p/addresses.ts";
 import { Libp2pTransport } from "../p2p/libp2p-transport.ts";
 import { PeerManager } from "../p2p/peer-manager.ts";
 import { REJECTION_FIXES } from "../p2p/transport.ts";
-import { haveModulesChanged } from "../runtime/chain-modules.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { RELEASE } from "../runtime/release.ts";
 import { type KeyHolder, openKeyHolder } from "../signer/key-holder.ts";
@@ -103,6 +103,7 @@ export interface NodeServices extends PeerRequestServer {
 }
 
 interface StartOptions extends NodeOptions {
+  readonly ledger: NodeLedger;
   /** The node that ran from the same home in this process and stopped in order to restart. */
   readonly previous: TouchmarkNode | undefined;
   /** Called before consensus starts. It adds its resources to the node's lifecycle. */
@@ -114,14 +115,14 @@ const MIB = 1024 * 1024;
 type Storage = Awaited<ReturnType<typeof openStorage>>;
 
 /** Opens the key, the chain database and the WAL, and checks that they belong together. */
-async function openStorage(home: OpenedHome, log: Log, lifecycle: Lifecycle, params: Params) {
+async function openStorage(ledger: NodeLedger, home: OpenedHome, log: Log, lifecycle: Lifecycle, params: Params) {
   const { paths, config, genesis, secrets } = home;
   const holder = lifecycle.add(await openKeyHolder(home.validatorKey));
   const { publicKey: key } = holder.signer;
   if (!isValidatorKey(key)) throw new NodeError("CONFIG_INVALID", { at: paths.validatorKey });
 
   const executor = lifecycle.add(
-    await ExecutorThread.start({
+    await ExecutorThread.start(ledger, {
       path: paths.chain,
       genesis: genesis.bytes,
       ...secrets,
@@ -192,7 +193,7 @@ export class TouchmarkNode {
       checkParams(params);
       const loaded = await loadFork(home.config["consensus.protocol"]);
       const fork = { ...loaded, createReplica: options.createReplica ?? loaded.createReplica };
-      const storage = await openStorage(home, log, lifecycle, params);
+      const storage = await openStorage(options.ledger, home, log, lifecycle, params);
       const node = new TouchmarkNode(home, log, lifecycle, storage, { ...options, fork });
       await node.run(storage.records, options);
       return node;
@@ -226,12 +227,13 @@ export class TouchmarkNode {
       this.liveness.final(height);
       this.services?.final(height, finality);
     });
-    lifecycle.add(watchLedgerVersion(executor.reader.view, log));
+    lifecycle.add(watchLedgerVersion(executor.ledger, executor.reader.view, log));
 
     this.clock = lifecycle.add(NodeClock.startWithLog(log, head?.horizon));
     const pool = lifecycle.add(
       new VerifierPool({
         ...chain,
+        ledger: executor.ledger,
         threads: config["threads.verifiers"],
         activeVersion: () => executor.activeVersion(),
         onFailure: lifecycle.fail,
@@ -494,7 +496,7 @@ export class TouchmarkNode {
       },
       executed: ({ height, epoch, writeMs }) => {
         // N-1020: the other threads build their routes and tables only as they start.
-        if (haveModulesChanged(this.executor.reader.view)) {
+        if (this.executor.ledger.customModules?.haveChanged(this.executor.reader.view) === true) {
           if (this.lifecycle.isRunning) this.restart("a vote has changed the custom modules; restarting");
           return;
         }
@@ -561,7 +563,8 @@ export class TouchmarkNode {
     const { first } = executor.reader;
     metrics.updateStatus(status, first);
     metrics.stateFetchProgress(this.sync.share);
-    metrics.updateVersions(executor.reader.view, (it) => upgradeObstacle(it) === undefined, labelsOf);
+    const canRun = (it: Upgrade) => upgradeObstacle(executor.ledger, it) === undefined;
+    metrics.updateVersions(executor.reader.view, canRun, labelsOf);
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
     return metrics.toText();

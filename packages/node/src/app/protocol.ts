@@ -198,6 +198,7 @@ function createMempool(
       resume: (peer) => transport.resume(peer, "content"),
       fault: (from, fault) => listener.fault(from, fault),
     },
+    registry: executor.ledger.registry,
     ledger: executor,
     step: (input) => loop().step(input),
     isReplicaRunning: () => loop().isRunning,

@@ -1,5 +1,6 @@
+import type { NodeLedger } from "../runtime/ledger.ts";
 import { scheduleToText } from "@touchmark/light";
-import { type StateView, versionsOf } from "@touchmark/state";
+import { type StateView, versionsOf } from "@touchmark/engine";
 import { upgradeObstacle } from "../execution/supported-version.ts";
 import type { Log } from "../telemetry/log.ts";
 
@@ -10,11 +11,11 @@ const CHECKS_PER_WARNING = 60;
  * L-18: Warns hourly when governance has scheduled an upgrade that this node cannot run, so
  * that the operator can act before the node stops (N-41).
  */
-export function watchLedgerVersion(view: StateView, log: Pick<Log, "warn">): { close(): void } {
+export function watchLedgerVersion(ledger: NodeLedger, view: StateView, log: Pick<Log, "warn">): { close(): void } {
   let checks = 0;
   const check = (): void => {
     const { scheduled } = versionsOf(view);
-    const reason = scheduled && upgradeObstacle(scheduled.upgrade);
+    const reason = scheduled && upgradeObstacle(ledger, scheduled.upgrade);
     if (scheduled !== undefined && reason !== undefined && checks % CHECKS_PER_WARNING === 0)
       log.warn("upgrade required: this node will stop when the scheduled upgrade starts", {
         upgrade: scheduleToText(scheduled),

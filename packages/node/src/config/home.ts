@@ -43,13 +43,7 @@ import {
   writeEncryptionKeys,
   writeKeyFile,
 } from "@touchmark/light/native";
-import {
-  type GenesisBody,
-  genesisFormatMismatch,
-  genesisSchema,
-  initialStateOf,
-  manufacturingLedger,
-} from "@touchmark/state";
+import { type GenesisBody, genesisFormatMismatch, genesisSchema, initialStateOf, type Ledger } from "@touchmark/engine";
 import { syncDirectoryOf, syncPath, syncTree } from "../runtime/durable-file.ts";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import type { ValidatorKeySource } from "../signer/key-holder.ts";
@@ -166,14 +160,14 @@ export interface CreatedHome {
 }
 
 /** Creates a home directory atomically. Never overwrites an existing one. */
-export async function createHome(options: CreateHomeOptions): Promise<CreatedHome> {
+export async function createHome(ledger: Ledger, options: CreateHomeOptions): Promise<CreatedHome> {
   const exists = existsSync(options.home);
   // The CLI may already have stored user keys here.
   if (exists && readdirSync(options.home).some((name) => !EARLIER_ENTRIES.includes(name))) {
     throw new NodeError("HOME_EXISTS", { at: options.home });
   }
   const { genesisFile, secretFile } = options;
-  const genesis = readGenesis(genesisFile);
+  const genesis = readGenesis(ledger, genesisFile);
   if (secretFile === undefined && genesis.secretDigest !== undefined)
     throw new NodeError("SECRET_REQUIRED", { at: genesisFile });
   const secrets = secretFile === undefined ? NO_SECRETS : readSecretFile(secretFile, genesis);
@@ -302,12 +296,12 @@ export function readGenesisJson(path: string): unknown {
 }
 
 /** L-20: Reads and validates a genesis file in its JSON form (W-12). */
-export function readGenesis(path: string): GenesisFile {
+export function readGenesis(ledger: Ledger, path: string): GenesisFile {
   const genesis = fromJson(genesisSchema, readGenesisJson(path));
   if (isRejection(genesis)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${genesis}` });
   const bytes = encode(genesisSchema, genesis);
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
-  const initial = initialStateOf(manufacturingLedger, ports, bytes);
+  const initial = initialStateOf(ledger, ports, bytes);
   if (isRejection(initial)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${initial}` });
   const { chainId, name, secretDigest, channel, isPrivate, validators } = initial;
   return { chainId, name, secretDigest, channel, isPrivate, bytes, validators };
@@ -349,13 +343,14 @@ export function checkConfig({
 
 /** Loads the configuration, genesis, ledger secret and keys that a node needs to start. */
 export async function openHome(
+  ledger: Ledger,
   home: string,
   { flags, env, passphrase }: OpenHomeOptions,
 ): Promise<OpenedHome> {
   if (!existsSync(home)) throw new NodeError("HOME_MISSING", { at: home });
   const paths = homePaths(home);
   const config = readConfig({ path: paths.config, flags, env });
-  const genesis = readGenesis(paths.genesis);
+  const genesis = readGenesis(ledger, paths.genesis);
   const secrets = readSecretFile(paths.secret, genesis);
   requireOwnerOnly(paths.secret);
   checkConfig({ paths, config, genesis, secrets });

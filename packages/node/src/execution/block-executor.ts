@@ -1,19 +1,10 @@
+import type { NodeLedger } from "../runtime/ledger.ts";
 import { randomInt } from "node:crypto";
 import { statfsSync } from "node:fs";
 import { inspect } from "node:util";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { assert, bytesToHex, type Digest, equalBytes, type Height, must } from "@touchmark/core";
-import {
-  type AppliedBlock,
-  admissionChanges,
-  type BlockInput,
-  Engine,
-  manufacturingLedger,
-  proveEntry,
-  type SaltSource,
-  versionsIn,
-  viewOf,
-} from "@touchmark/state";
+import { type AppliedBlock, admissionChanges, type BlockInput, Engine, proveEntry, type SaltSource, versionsIn, viewOf } from "@touchmark/engine";
 import type { LedgerSecrets } from "../config/secret-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { isDamage, reportDamage } from "../storage/damage-reports.ts";
@@ -86,7 +77,7 @@ export class BlockExecutor {
     this.pruner = new Pruner(store, options);
     const { reader, commitment, recentList } = store.state;
     this.engine = new Engine({
-      ledger: manufacturingLedger,
+      ledger: start.ledger,
       chain: { ...start.chain, verifier: this.verifier },
       preverify: (items) => this.verifier.preverify(items),
       reader,
@@ -97,8 +88,8 @@ export class BlockExecutor {
     });
   }
 
-  static async open(options: ExecutorOptions, storage?: ChainStorage): Promise<BlockExecutor> {
-    const start = readChainGenesis(options.genesis, options);
+  static async open(ledger: NodeLedger, options: ExecutorOptions, storage?: ChainStorage): Promise<BlockExecutor> {
+    const start = readChainGenesis(ledger, options.genesis, options);
     const store = await ChainStore.open(options, start, storage);
     try {
       const executor = new BlockExecutor(start, store, options);
@@ -132,7 +123,7 @@ export class BlockExecutor {
       `the block at height ${height} does not extend the previous block`,
     );
     // N-371: this is where an outdated node stops.
-    loadRules(this.store.state.store, this.store.path, block);
+    loadRules(this.start.ledger, this.store.state.store, this.store.path, block);
     const { secret } = this.requireSalts(height);
     // T-18: the switch discards the old tree, which a restart needs until this block is durable.
     if (!equalBytes(secret, this.store.state.commitment.keying.secret)) this.store.flushWithTree();
@@ -191,7 +182,7 @@ export class BlockExecutor {
   scrub(): boolean {
     this.engine.hideSpeculation();
     const { state, database, path } = this.store;
-    this.scrubbing ??= scrubState(state, database);
+    this.scrubbing ??= scrubState(this.start.ledger.catalog, state, database);
     try {
       if (this.scrubbing.next().done !== true) return false;
     } catch (error) {

@@ -5,15 +5,7 @@
  */
 
 import type { Height, ValueOf } from "@touchmark/core";
-import {
-  type LedgerHead,
-  ledgerHead,
-  manufacturingLedger,
-  type Named,
-  type Receipt,
-  type ReceiptHeader,
-  storedSchemas,
-} from "@touchmark/state";
+import { type LedgerHead, ledgerHead, type Named, type Receipt, type ReceiptHeader, storedSchemas, type Ledger, type StoredSchemas } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import { type Disk, localDisk } from "../storage/disk.ts";
 import { countDecoded } from "./read-budget.ts";
@@ -41,9 +33,7 @@ type RecordType<V> = Pick<Table<never, V>, "name" | "value">;
 const OUTCOME_TYPE = { name: "outcome", value: outcomeRecord };
 const HEAD_TYPE = { name: "ledger head", value: ledgerHead.value };
 const BLOCK_TYPE = { name: "block", value: blockRecord };
-const RECEIPT_TYPE = { name: "receipt", value: storedSchemas(manufacturingLedger).receipt };
-const EVENT_TYPE = { name: "event", value: storedSchemas(manufacturingLedger).event };
-type StoredReceipt = ValueOf<typeof RECEIPT_TYPE.value>;
+type StoredReceipt = ValueOf<StoredSchemas["receipt"]>;
 
 /** An event with its cursor, which consists of height and index. */
 export interface IndexedEvent {
@@ -101,8 +91,13 @@ export function deliveredBlockIn(
 export class BlockHistory {
   readonly segments: SegmentReader;
   private readonly path: string;
+  private readonly receiptType: RecordType<StoredReceipt>;
+  private readonly eventType: RecordType<ValueOf<StoredSchemas["event"]>>;
 
-  constructor(source: RecordSource, disk: Disk = localDisk) {
+  constructor(ledger: Ledger, source: RecordSource, disk: Disk = localDisk) {
+    const { receipt, event } = storedSchemas(ledger);
+    this.receiptType = { name: "receipt", value: receipt };
+    this.eventType = { name: "event", value: event };
     this.segments = new SegmentReader("blocks", source, disk);
     this.path = source.path;
   }
@@ -129,7 +124,7 @@ export class BlockHistory {
 
   receiptHeader(height: Height, index: number): ReceiptHeader | undefined {
     const bytes = this.item(height, chunkOf(RECEIPTS, index), index % CHUNK_ITEMS);
-    return this.decode(RECEIPT_TYPE, bytes)?.receipt;
+    return this.decode(this.receiptType, bytes)?.receipt;
   }
 
   bodies(height: Height, from = 0): Iterable<Uint8Array> {
@@ -145,15 +140,15 @@ export class BlockHistory {
   }
 
   *receiptHeaders(height: Height): Iterable<ReceiptHeader> {
-    for (const it of this.decoded(RECEIPT_TYPE, this.encodedReceipts(height))) yield it.receipt;
+    for (const it of this.decoded(this.receiptType, this.encodedReceipts(height))) yield it.receipt;
   }
 
   /** The receipts of a block's transactions and timers in order, read lazily from index `from`. */
   *receipts(height: Height, from = 0): Iterable<Receipt> {
     const extent = this.segments.locate(height);
     let source: Iterator<{ readonly event: Named }> | undefined;
-    for (const stored of this.decoded(RECEIPT_TYPE, this.items(extent, RECEIPTS, from))) {
-      source ??= this.decoded(EVENT_TYPE, this.items(extent, EVENTS, stored.firstEvent));
+    for (const stored of this.decoded(this.receiptType, this.items(extent, RECEIPTS, from))) {
+      source ??= this.decoded(this.eventType, this.items(extent, EVENTS, stored.firstEvent));
       const events: Named[] = [];
       while (events.length < stored.eventCount) events.push(this.next(source).event);
       yield { ...stored.receipt, events };
@@ -166,8 +161,8 @@ export class BlockHistory {
     let source: Iterator<StoredReceipt> | undefined;
     let stored: StoredReceipt | undefined;
     let index = from;
-    for (const { receipt, event } of this.decoded(EVENT_TYPE, this.items(extent, EVENTS, from))) {
-      source ??= this.decoded(RECEIPT_TYPE, this.items(extent, RECEIPTS, receipt));
+    for (const { receipt, event } of this.decoded(this.eventType, this.items(extent, EVENTS, from))) {
+      source ??= this.decoded(this.receiptType, this.items(extent, RECEIPTS, receipt));
       while (stored === undefined || index >= stored.firstEvent + stored.eventCount)
         stored = this.next(source);
       yield { height, index, event, receipt: stored.receipt };

@@ -1,16 +1,6 @@
 /** N-40: the index entries that are written with each block, and deleted with it. */
 import { bytesToKey, type FieldShapes, type Height, ID_BYTES, type Shape } from "@touchmark/core";
-import {
-  catalog,
-  derived,
-  type Engine,
-  isLinked,
-  listAudienceOf,
-  type Named,
-  type Receipt,
-  registry,
-  type Write,
-} from "@touchmark/state";
+import { type Engine, isLinked, listAudienceOf, type Named, type Receipt, type Write, type Ledger } from "@touchmark/engine";
 import type { BlockHistory } from "./block-history.ts";
 import { toValidatorKeys } from "./chain-genesis.ts";
 import {
@@ -25,8 +15,8 @@ import {
 import { locationKey, locationWrites } from "./transaction-index.ts";
 
 /** The index entries of a block's transactions and events. */
-export function indexWrites(block: BlockRecord, receipts: readonly Receipt[]): readonly Write[] {
-  return locationWrites(block, receipts).concat(linkWrites(receipts));
+export function indexWrites(ledger: Ledger, block: BlockRecord, receipts: readonly Receipt[]): readonly Write[] {
+  return locationWrites(block, receipts).concat(linkWrites(ledger, receipts));
 }
 
 /** The fields of an outcome record that consensus needs: the next timer, the validator sets and the settings. */
@@ -61,9 +51,7 @@ export function rollbackWrites(blocks: BlockHistory, height: Height): readonly W
 }
 
 // N-48: a secondary index built from events. An event that mentions an entity and another id links the two.
-// This finds an account's orders, for example, without scanning all orders.
-
-const linkedEntities = derived(() => new Map(catalog.entities.filter(isLinked).map((it) => [it.idKind, it])));
+// This finds an account's records of one kind, for example, without scanning all of that kind.
 
 export interface Link {
   /** The id, of any kind, that the entity is linked to. */
@@ -137,21 +125,27 @@ export function fieldsWithIds(fields: FieldShapes): FieldList {
   return found;
 }
 
-/** Other events, such as those of transfers, are skipped without a look at their fields. */
-const linkingEvents = derived(() => {
+/** Only the events that can name a linked entity. Others, such as transfers, are then skipped at once. */
+function linkRulesOf({ catalog, registry }: Ledger) {
+  const entities = new Map(catalog.entities.filter(isLinked).map((it) => [it.idKind, it]));
   const events = new Map<string, { readonly audience: LinkAudience; readonly fields: FieldList }>();
   for (const { name, visibility, fields: schemas } of registry.events) {
     const fields = Object.entries(schemas).map(([field, { shape }]) => [field, shape] as const);
     const audience = listAudienceOf(visibility) ?? "private";
-    if (fields.flatMap(([, it]) => idKindsOf(it)).some((it) => linkedEntities().has(it)))
+    if (fields.flatMap(([, it]) => idKindsOf(it)).some((it) => entities.has(it)))
       events.set(name, { audience, fields });
   }
-  return events;
-});
+  return { entities, events };
+}
+
+type LinkRules = ReturnType<typeof linkRulesOf>;
+
+/** By the list of events, which is replaced when the custom modules change. */
+const cachedRules = new WeakMap<object, LinkRules>();
 
 /** Links each entity in a top-level field of an event to every other id in that event. */
-function addLinks(links: Map<string, Link>, event: Named): void {
-  const definition = linkingEvents().get(event.kind);
+function addLinks(rules: LinkRules, links: Map<string, Link>, event: Named): void {
+  const definition = rules.events.get(event.kind);
   if (definition === undefined) return;
   const ids: FoundId[] = [];
   const topLevel: FoundId[] = [];
@@ -161,7 +155,7 @@ function addLinks(links: Map<string, Link>, event: Named): void {
     if (first !== undefined && shape.kind !== "list") topLevel.push(first);
   }
   for (const { kind, id: entity } of topLevel) {
-    const linked = linkedEntities().get(kind);
+    const linked = rules.entities.get(kind);
     if (linked === undefined) continue;
     // A list of private entities reads the links of every audience, so one link is enough.
     const audience = listAudienceOf(linked.visibility) === undefined ? "private" : definition.audience;
@@ -171,12 +165,14 @@ function addLinks(links: Map<string, Link>, event: Named): void {
   }
 }
 
-export function linksOf(receipts: readonly Receipt[]): readonly Link[] {
+export function linksOf(ledger: Ledger, receipts: readonly Receipt[]): readonly Link[] {
+  const rules = cachedRules.get(ledger.registry.events) ?? linkRulesOf(ledger);
+  cachedRules.set(ledger.registry.events, rules);
   const links = new Map<string, Link>();
-  for (const { events } of receipts) for (const event of events) addLinks(links, event);
+  for (const { events } of receipts) for (const event of events) addLinks(rules, links, event);
   return [...links.values()];
 }
 
-export function linkWrites(receipts: readonly Receipt[]): readonly Write[] {
-  return linksOf(receipts).map((it) => ({ key: linkKey(it), value: NO_VALUE }));
+export function linkWrites(ledger: Ledger, receipts: readonly Receipt[]): readonly Write[] {
+  return linksOf(ledger, receipts).map((it) => ({ key: linkKey(it), value: NO_VALUE }));
 }

@@ -1,5 +1,6 @@
 /** Queries on the chain database, which holds the ledger state, the executed blocks and their indexes. */
 
+import { type NodeLedger, loadModulesOf } from "../runtime/ledger.ts";
 import { resolve } from "node:path";
 import type { FinalityCertificate, SetChange } from "@touchmark/consensus";
 import {
@@ -13,22 +14,7 @@ import {
   type Nanos,
   type Txid,
 } from "@touchmark/core";
-import {
-  ENTRY_KEY_BYTES_MAX,
-  headOf,
-  type LedgerHead,
-  type Reader,
-  type Receipt,
-  type ReceiptHeader,
-  SINGLETON_KEY,
-  type StateHead,
-  type StateView,
-  type StoredEntry,
-  type Versions,
-  versionsOf,
-  viewOf,
-} from "@touchmark/state";
-import { loadModulesOf } from "../runtime/chain-modules.ts";
+import { ENTRY_KEY_BYTES_MAX, headOf, type LedgerHead, type Reader, type Receipt, type ReceiptHeader, SINGLETON_KEY, type StateHead, type StateView, type StoredEntry, type Versions, versionsOf, viewOf } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import type { LevelReaderOptions } from "../storage/level-reader.ts";
 import { LiveDatabase, type ScanOptions } from "../storage/live-database.ts";
@@ -96,18 +82,18 @@ export class ChainReader {
   private readonly blocks: BlockHistory;
   private readonly lanes: LaneHistory;
 
-  private constructor(source: LiveDatabase) {
+  private constructor(ledger: NodeLedger, source: LiveDatabase) {
     this.source = source;
-    this.blocks = new BlockHistory(source);
+    this.blocks = new BlockHistory(ledger, source);
     this.lanes = new LaneHistory(source);
     this.view = viewOf(readerOf((key) => source.get(key)));
   }
 
   /** A running node's executor must have been started before this thread (N-391). */
-  static async open(directory: string, options?: LevelReaderOptions): Promise<ChainReader> {
-    const reader = new ChainReader(await LiveDatabase.open(resolve(directory), options));
+  static async open(ledger: NodeLedger, directory: string, options?: LevelReaderOptions): Promise<ChainReader> {
+    const reader = new ChainReader(ledger, await LiveDatabase.open(resolve(directory), options));
     try {
-      loadModulesOf(reader.view);
+      loadModulesOf(ledger, reader.view);
       return reader;
     } catch (error) {
       await reader.close();

@@ -9,18 +9,7 @@ import {
   type SetChange,
 } from "@touchmark/consensus";
 import { Epoch, encode, equalBytes, Height, type Txid, toTxid } from "@touchmark/core";
-import {
-  type AppliedBlock,
-  type BuildListener,
-  catalog,
-  chainSpace,
-  ledgerHead,
-  type OpenOptions,
-  SINGLETON_KEY,
-  StateStore,
-  viewOf,
-  type Write,
-} from "@touchmark/state";
+import { type AppliedBlock, type BuildListener, chainSpace, ledgerHead, type OpenOptions, SINGLETON_KEY, StateStore, viewOf, type Write } from "@touchmark/engine";
 import { equalKeyLists } from "../consensus/committees.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { BufferedStore, type DurableStore } from "../storage/buffered-store.ts";
@@ -121,7 +110,7 @@ export class ChainStore implements ArchiveStore {
     this.database = database;
     this.store = store;
     this.logs = logs;
-    this.blocks = new BlockHistory(store, disk);
+    this.blocks = new BlockHistory(start.ledger, store, disk);
     this.lanes = new LaneHistory(store, disk);
     this.pages = pages;
     const state = openChainState(store, start, {
@@ -163,7 +152,7 @@ export class ChainStore implements ArchiveStore {
       const blocks = await SegmentWriter.open("blocks", database, { disk, sync, segmentBytes });
       const lanes = await SegmentWriter.open("lanes", database, { disk, sync, segmentBytes });
       const opened = new ChainStore({ database, disk }, { blocks, lanes }, pages, start, options);
-      loadRules(database, path);
+      loadRules(start.ledger, database, path);
       for (const it of unflushed) opened.unflushed.push(it);
       return opened;
     } catch (error) {
@@ -204,7 +193,7 @@ export class ChainStore implements ArchiveStore {
       receipts: applied.encodedReceipts,
       events: applied.encodedEvents,
     });
-    const writes = indexWrites(block, applied.receipts).concat(
+    const writes = indexWrites(this.start.ledger, block, applied.receipts).concat(
       this.keepsHistory ? historyWrites(this.store, height, applied.writes) : this.endOfHistory,
       this.setChange(outcome),
       this.logs.blocks.append(height, records),
@@ -395,14 +384,14 @@ function openChainState(store: BufferedStore, start: ChainGenesis, options: Open
 
 function openOrCreateState(
   store: BufferedStore,
-  { chain, writes }: ChainGenesis,
+  { ledger, chain, writes }: ChainGenesis,
   options: OpenOptions,
 ): StateStore {
   try {
-    return requireState(chain, store, options);
+    return requireState(ledger, chain, store, options);
   } catch (error) {
     if (!(error instanceof NodeError) || error.code !== "STORE_EMPTY") throw error;
-    return StateStore.create(catalog, chain, store, writes, options.paging);
+    return StateStore.create(ledger.catalog, chain, store, writes, options.paging);
   }
 }
 

@@ -1,3 +1,4 @@
+import { type NodeLedger, startLedgerWorker } from "../runtime/ledger.ts";
 import { on } from "node:events";
 import { resolve } from "node:path";
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
@@ -14,16 +15,7 @@ import {
   setChange,
 } from "@touchmark/consensus";
 import { encode, encodeEach, type Height, must, packList, unpackList } from "@touchmark/core";
-import {
-  type Allowance,
-  type Budget,
-  type BuildListener,
-  budgetLevel,
-  ledgerHead,
-  refundedBytes,
-  SINGLETON_KEY,
-  SUPPORTED_VERSION,
-} from "@touchmark/state";
+import { type Allowance, type Budget, type BuildListener, budgetLevel, ledgerHead, refundedBytes, SINGLETON_KEY, SUPPORTED_VERSION } from "@touchmark/engine";
 import type { ExecutedReport, ExecutorPort, SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
 import {
@@ -31,7 +23,6 @@ import {
   decodeTrusted,
   deserializeError,
   onWorkerFailure,
-  startWorker,
   WorkerRpc,
 } from "../runtime/worker-rpc.ts";
 import { openSharedDatabase } from "../storage/level-store.ts";
@@ -73,6 +64,7 @@ const ignore = (): void => undefined;
 export class ExecutorThread implements ExecutorPort {
   /** The latest durable height at startup. */
   readonly height: Height;
+  readonly ledger: NodeLedger;
   readonly chainId: string;
   readonly genesis: Genesis;
   /** For occasional reads on the main thread. Heavy readers open their own on another thread. */
@@ -108,8 +100,9 @@ export class ExecutorThread implements ExecutorPort {
   private queuedFinality: FinalityCertificate | undefined;
   private finalsTimer: NodeJS.Timeout | undefined;
 
-  private constructor(worker: Worker, info: ExecutorInfo, reader: ChainReader, database: Database) {
+  private constructor(ledger: NodeLedger, worker: Worker, info: ExecutorInfo, reader: ChainReader, database: Database) {
     this.hasRebuiltTree = info.hasRebuiltTree;
+    this.ledger = ledger;
     this.worker = worker;
     this.database = database;
     this.height = info.height;
@@ -141,7 +134,7 @@ export class ExecutorThread implements ExecutorPort {
     onWorkerFailure(worker, ORIGIN, (error) => this.fail(error));
   }
 
-  static async start({ onTreeProgress, ...options }: ExecutorOptions): Promise<ExecutorThread> {
+  static async start(ledger: NodeLedger, { onTreeProgress, ...options }: ExecutorOptions): Promise<ExecutorThread> {
     const path = resolve(options.path);
     if (openPaths.has(path)) throw new NodeError("STORE_LOCKED", { at: path });
     openPaths.add(path);
@@ -150,15 +143,16 @@ export class ExecutorThread implements ExecutorPort {
     try {
       database = await openChainDatabase(path);
       WriteBuffer.share(path);
-      worker = startWorker(new URL("./executor-worker.ts", import.meta.url), "executor", {
+      worker = startLedgerWorker(ledger, new URL("./executor-worker.ts", import.meta.url), "executor", {
         ...options,
         path,
       });
       const startup = await startupOf(worker, onTreeProgress);
       return new ExecutorThread(
+ledger,
         worker,
         startup,
-        await ChainReader.open(path, { checksTables: false }),
+        await ChainReader.open(ledger, path, { checksTables: false }),
         database,
       );
     } catch (error) {

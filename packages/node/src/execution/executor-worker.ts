@@ -1,4 +1,5 @@
 /** N-41: entry point of the executor thread. Only `ExecutorThread` starts it. */
+import { importLedger } from "../runtime/ledger.ts";
 import { randomInt } from "node:crypto";
 import { type MessagePort, workerData } from "node:worker_threads";
 import {
@@ -12,7 +13,7 @@ import {
   setChange,
 } from "@touchmark/consensus";
 import { encode, type Height, must, packList, toDigest, unpackList } from "@touchmark/core";
-import type { BuildListener, ImportCode } from "@touchmark/state";
+import { type BuildListener, type ImportCode } from "@touchmark/engine";
 import type { SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
 import {
@@ -382,7 +383,8 @@ const onTreeProgress: BuildListener = (...progress) => {
 };
 
 try {
-  const executor = await BlockExecutor.open({ ...workerData, onTreeProgress });
+  const ledger = await importLedger(workerData);
+  const executor = await BlockExecutor.open(ledger, { ...workerData, onTreeProgress });
   new ExecutorService(executor);
   const { chain, genesis } = executor.start;
   const { height, state } = executor.store;

@@ -2,7 +2,7 @@
 
 import { cut, finalityCertificate } from "@touchmark/consensus";
 import { decode, encode, Height, integer, isRejection, packList, tuple, type ValueOf } from "@touchmark/core";
-import { choice } from "@touchmark/state";
+import { choice } from "@touchmark/engine";
 import type { ChainReader } from "./chain-reader.ts";
 import { PAGE_BYTES } from "./read-budget.ts";
 import { blockRecord } from "./tables.ts";

@@ -25,7 +25,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { SINGLETON_KEY, type Write } from "@touchmark/state";
+import { SINGLETON_KEY, type Write } from "@touchmark/engine";
 import { type Disk, localDisk } from "../storage/disk.ts";
 import { type Extent, SegmentReader, unlessPruned } from "./segment-reader.ts";
 import type { SegmentWriter } from "./segment-writer.ts";

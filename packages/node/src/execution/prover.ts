@@ -1,7 +1,7 @@
 /** N-452: only the executor holds the Merkle tree. Other threads request proofs through a port of their own. */
 import type { MessagePort } from "node:worker_threads";
 import { type Digest, encode, type Height, must, packList, toDigest, unpackList } from "@touchmark/core";
-import { type StateProof, stateProof } from "@touchmark/state";
+import { type StateProof, stateProof } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import { decodeTrusted, type NoMethods, WorkerRpc } from "../runtime/worker-rpc.ts";
 

@@ -1,5 +1,5 @@
 import { bytesToKey } from "@touchmark/core";
-import { type Allowance, allowanceOfSender, type StateView, storeKey } from "@touchmark/state";
+import { type Allowance, allowanceOfSender, type StateView, storeKey } from "@touchmark/engine";
 
 /** The cache is cleared once its results depend on this many entry reads. */
 const DEPENDENCIES_MAX = 262_144;

@@ -6,7 +6,7 @@
  * there are no slots that a hostile peer could occupy. The oldest lease alone determines the disk space.
  */
 import { Height, isRejection, must } from "@touchmark/core";
-import { type SecretHolder, Snapshot } from "@touchmark/state";
+import { type SecretHolder, Snapshot } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import {
   LEASE_AGE_MAX_MS,

@@ -1,19 +1,7 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import type { FinalityCertificate, WalRecord } from "@touchmark/consensus";
 import { assert, equalBytes, Height, isRejection, must } from "@touchmark/core";
-import {
-  blocks,
-  catalog,
-  Engine,
-  type ImportCode,
-  manufacturingLedger,
-  SINGLETON_KEY,
-  SnapshotImport,
-  type StateHead,
-  toStateRoot,
-  viewOf,
-  type Write,
-} from "@touchmark/state";
+import { blocks, Engine, type ImportCode, SINGLETON_KEY, SnapshotImport, type StateHead, toStateRoot, viewOf, type Write } from "@touchmark/engine";
 import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { BufferedStore } from "../storage/buffered-store.ts";
 import { localDisk } from "../storage/disk.ts";
@@ -73,7 +61,7 @@ export class StateImport {
     for (;;) {
       const storage = await openStorage(directory);
       const { database, store, pages } = storage;
-      const chunks = SnapshotImport.begin(catalog, start.chain, store, head, {
+      const chunks = SnapshotImport.begin(start.ledger.catalog, start.chain, store, head, {
         pages,
         cacheBytes: TREE_CACHE_BYTES,
       });
@@ -128,11 +116,11 @@ export class StateImport {
     store.flush();
     const { start, finality } = this.target;
     const { height, epoch, blockHash, stateRoot } = finality;
-    loadRules(store, this.target.path);
-    const state = requireState(start.chain, store, { paging: { pages, cacheBytes: TREE_CACHE_BYTES } });
+    loadRules(start.ledger, store, this.target.path);
+    const state = requireState(start.ledger, start.chain, store, { paging: { pages, cacheBytes: TREE_CACHE_BYTES } });
     const { commitment, recentList } = state;
     const engine = new Engine({
-      ledger: manufacturingLedger,
+      ledger: start.ledger,
       chain: start.chain,
       reader: store,
       commitment,

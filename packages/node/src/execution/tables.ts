@@ -8,7 +8,6 @@ import {
   validatorKey,
 } from "@touchmark/consensus";
 import {
-  assert,
   binary,
   boolean,
   decode,
@@ -27,17 +26,7 @@ import {
   txidSchema,
   type ValueOf,
 } from "@touchmark/core";
-import {
-  catalog,
-  chainSpace,
-  choice,
-  ENTRY_KEY_BYTES_MAX,
-  ENTRY_VALUE_BYTES_MAX,
-  SINGLETON_KEY,
-  storeKey,
-  TRANSACTION_BYTES_MAX,
-  type Write,
-} from "@touchmark/state";
+import { chainSpace, choice, ENTRY_KEY_BYTES_MAX, ENTRY_VALUE_BYTES_MAX, SINGLETON_KEY, storeKey, TRANSACTION_BYTES_MAX, type Write } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 
 /** N-40: a kind of record that the chain database stores next to the state entries. */
@@ -187,11 +176,6 @@ export const tables = {
   /** N-115: the lowest height whose state can be read. */
   earliestState: { name: "earliest state", number: 0x800f, key: chainSpace.key, value: Height.schema },
 } as const;
-
-assert(
-  catalog.keyspaceNumbers.every((number) => number < tables.finalities.number),
-  "keyspace numbers must be lower than table numbers",
-);
 
 export function tableKey<K>(table: Pick<Table<K, never>, "number" | "key">, key: K): Uint8Array {
   return storeKey(table, key);

@@ -3,7 +3,7 @@
  * of the process, so the executor can run them again at startup, without waiting for consensus.
  */
 import { concatBytes, Height, unpackList } from "@touchmark/core";
-import { headOf } from "@touchmark/state";
+import { headOf } from "@touchmark/engine";
 import type { DurableStore } from "../storage/buffered-store.ts";
 import type { Disk } from "../storage/disk.ts";
 import { FRAME_HEADER_BYTES, readFrame } from "../storage/record-frame.ts";

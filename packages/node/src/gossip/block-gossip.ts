@@ -31,7 +31,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
+import { TRANSACTION_BYTES_MAX } from "@touchmark/engine";
 import { isSendersFault } from "../consensus/loop.ts";
 import { GOSSIP_BYTES_MAX, type GossipNetwork, type GossipResult } from "../p2p/gossip.ts";
 

@@ -17,7 +17,7 @@ import {
   txidSchema,
   type ValueOf,
 } from "@touchmark/core";
-import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
+import { TRANSACTION_BYTES_MAX } from "@touchmark/engine";
 import type { Disk } from "../storage/disk.ts";
 import { FRAME_HEADER_BYTES, readFrame, sealFrame } from "../storage/record-frame.ts";
 import { type TransactionCheck, UNKNOWN_SENDER } from "./transaction-check.ts";

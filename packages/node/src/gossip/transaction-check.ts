@@ -6,7 +6,7 @@ import {
   type VerificationResult,
 } from "@touchmark/consensus";
 import { must, type Nanos } from "@touchmark/core";
-import { senderOf, transactionPrefix } from "@touchmark/state";
+import { senderOf, transactionPrefix } from "@touchmark/engine";
 
 export interface TransactionCheckOptions {
   readonly chainId: string;

@@ -2,7 +2,7 @@
 
 import { Committee, type Message, type Params, type PeerKey } from "@touchmark/consensus";
 import { bytesToHex, bytesToKey, Epoch, equalBytes, type Nanos, SECOND } from "@touchmark/core";
-import { participants, SINGLETON_KEY, type StateView, validatorSet, validators } from "@touchmark/state";
+import { participants, SINGLETON_KEY, type StateView, validatorSet, validators } from "@touchmark/engine";
 import type { ClockMonitor } from "../clock/clock-monitor.ts";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
 import { IDLE_MARGIN } from "../gossip/network-height.ts";

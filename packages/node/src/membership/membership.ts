@@ -21,7 +21,7 @@ import {
 } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import type { TrustPoint } from "@touchmark/light";
-import { laterSecretDigest, SINGLETON_KEY, validatorSet } from "@touchmark/state";
+import { laterSecretDigest, SINGLETON_KEY, validatorSet } from "@touchmark/engine";
 import type { Clock } from "../clock/clock.ts";
 import type { ConfiguredPeer } from "../config/config.ts";
 import { type OpenedHome, readForks } from "../config/home.ts";
@@ -39,7 +39,6 @@ import { CHANGES_REQUEST, MissedChanges } from "./missed-changes.ts";
 import { DIRECTORY_REQUEST } from "./peer-directory.ts";
 import { ADDRESSES_REQUEST, membersIn, PeerSet } from "./peer-set.ts";
 import {
-  encodeVersionResponse,
   OWN_VERSION,
   type PeerVersion,
   PeerVersions,
@@ -70,7 +69,7 @@ const STILL_WAITING =
 export interface MembershipOptions extends Pick<FollowerSetOptions, "isBanned" | "fault" | "isCutOff"> {
   readonly home: OpenedHome;
   readonly signer: Signer;
-  readonly executor: Pick<ExecutorThread, "reader" | "chainId" | "height" | "rotationPercent">;
+  readonly executor: Pick<ExecutorThread, "ledger" | "reader" | "chainId" | "height" | "rotationPercent">;
   /** N-102: the hasher for everything that is signed. */
   readonly hasher: Hasher;
   readonly transport: Libp2pTransport;
@@ -107,7 +106,7 @@ export class Membership {
     const { publicKey: key } = signer;
     assert(isValidatorKey(key), "a validator key must be an Ed25519 key");
     this.options = options;
-    this.versions = new PeerVersions((...request) => transport.request(...request));
+    this.versions = new PeerVersions(executor.ledger, (...request) => transport.request(...request));
     this.dialBack = new DialBackServer(transport);
     const { view } = executor.reader;
     const keys = { chainId: executor.chainId, hasher, verifier: nativeVerifier, signer };
@@ -178,14 +177,13 @@ export class Membership {
     const cancelWarning = () => clearTimeout(this.slowCheckTimer);
     void this.check.passed.then(cancelWarning, cancelWarning);
     const signing = { chainId, hasher, signer, view, clock };
-    const encryptionKey = home.encryptionKeys.at(-1)?.publicKey;
     const recoveryKey =
       home.config["recovery.key"] === "" ? undefined : hexToBytes(home.config["recovery.key"]);
     const newestSecret = home.secrets.laterSecrets.at(-1);
     const secretDigest = newestSecret && laterSecretDigest(signing, newestSecret);
     this.duties = new ValidatorDuties({
       ...signing,
-      encryptionKey,
+      ledger: executor.ledger,
       recoveryKey,
       preparedSecret: () => (options.executor.rotationPercent === 100 ? secretDigest : undefined),
       isCaughtUp,
@@ -312,7 +310,7 @@ export class Membership {
         if (name === CONFIRM_REQUEST) return this.witnesses.serve(body);
         if (name === DIAL_BACK_REQUEST) return this.dialBack.serve(from);
         if (name === DIRECTORY_REQUEST) return this.followers.serve(from, body);
-        if (name === VERSION_REQUEST) return Promise.resolve(encodeVersionResponse());
+        if (name === VERSION_REQUEST) return Promise.resolve(this.versions.serve());
         if (name === LANE_REQUEST)
           return Promise.resolve(encodeLaneResponse(this.options.guard.latestSeqOf(from)));
         if (this.options.transport.isSource(from))

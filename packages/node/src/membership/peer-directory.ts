@@ -27,7 +27,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { FOLLOWERS_MAX } from "@touchmark/state";
+import { FOLLOWERS_MAX } from "@touchmark/engine";
 import { ADDRESS_CHARS_MAX, ADDRESSES_MAX, isAddress } from "../config/config.ts";
 import type { PeerAddress } from "../p2p/transport.ts";
 import { trySign } from "../signer/key-holder.ts";

@@ -2,6 +2,7 @@
 import type { PeerKey } from "@touchmark/consensus";
 import {
   bytesToKey,
+  type Digest,
   decode,
   digestSchema,
   encode,
@@ -12,7 +13,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { SUPPORTED_VERSION, VERSION_MAX } from "@touchmark/state";
+import { SUPPORTED_VERSION, VERSION_MAX, type Ledger } from "@touchmark/engine";
 import { RELEASE } from "../runtime/release.ts";
 import { versionDigest } from "./version-digest.ts";
 
@@ -33,30 +34,26 @@ export const OWN_VERSION: PeerVersion = {
   hasOtherRules: false,
 };
 
-export function encodeVersionResponse(
-  version = OWN_VERSION,
-  digest = versionDigest(SUPPORTED_VERSION),
-): Uint8Array {
+export function encodeVersionResponse(version: PeerVersion, digest: Digest): Uint8Array {
   return encode(response, { ...version, digest });
-}
-
-function toPeerVersion({ supported, release, digest }: ValueOf<typeof response>): PeerVersion {
-  return {
-    supported,
-    release,
-    hasOtherRules: supported <= SUPPORTED_VERSION && !equalBytes(digest, versionDigest(supported)),
-  };
 }
 
 type Requester = (peer: PeerKey, name: string, body: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
 
 export class PeerVersions {
+  private readonly ledger: Ledger;
   private readonly request: Requester;
+  private readonly digests = new Map<number, Digest>();
   /** A peer is asked once per connection, because an upgrade restarts it. */
   private readonly answers = new Map<string, { version?: PeerVersion }>();
 
-  constructor(request: Requester) {
+  constructor(ledger: Ledger, request: Requester) {
+    this.ledger = ledger;
     this.request = request;
+  }
+
+  serve(): Uint8Array {
+    return encodeVersionResponse(OWN_VERSION, this.digestOf(SUPPORTED_VERSION));
   }
 
   /** Asks the peer if necessary. Undefined until it has responded. */
@@ -73,8 +70,19 @@ export class PeerVersions {
       () => undefined,
     );
     const version = bytes && decode(response, bytes);
-    if (version !== undefined && !isRejection(version)) answer.version = toPeerVersion(version);
+    if (version !== undefined && !isRejection(version)) answer.version = this.toPeerVersion(version);
     else if (this.answers.get(bytesToKey(peer)) === answer) this.forget(peer);
+  }
+
+  private toPeerVersion({ supported, release, digest }: ValueOf<typeof response>): PeerVersion {
+    const hasOtherRules = supported <= SUPPORTED_VERSION && !equalBytes(digest, this.digestOf(supported));
+    return { supported, release, hasOtherRules };
+  }
+
+  private digestOf(version: number): Digest {
+    const digest = this.digests.get(version) ?? versionDigest(this.ledger, version);
+    this.digests.set(version, digest);
+    return digest;
   }
 
   forget(peer: PeerKey): void {

@@ -1,3 +1,4 @@
+import type { NodeLedger } from "../runtime/ledger.ts";
 import { endorsementDigest, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import {
   addNanos,
@@ -10,43 +11,22 @@ import {
   type Id,
   type Nanos,
   SECOND,
+  type Schema,
   type Signer,
 } from "@touchmark/core";
-import {
-  encryptionKeys,
-  envelopeSchema,
-  isSameUpgrade,
-  joiningPeriod,
-  missingReports,
-  type Op,
-  REPORTED_FILES_MAX,
-  registry,
-  SINGLETON_KEY,
-  type StateView,
-  signedBatch,
-  signTransaction,
-  TRANSACTION_BYTES_MAX,
-  type Upgrade,
-  validatorSet,
-  validators,
-  versionsOf,
-  wasSecretUsed,
-} from "@touchmark/state";
+import { envelopeSchema, isSameUpgrade, joiningPeriod, SINGLETON_KEY, type StateView, signedBatch, signTransaction, TRANSACTION_BYTES_MAX, type Upgrade, validatorSet, validators, versionsOf, wasSecretUsed, type ChainOp, type Envelope, type Named } from "@touchmark/engine";
 import type { Clock } from "../clock/clock.ts";
 import { upgradeObstacle } from "../execution/supported-version.ts";
 import { trySign } from "../signer/key-holder.ts";
 
-const schema = envelopeSchema(registry);
 const POLL_INTERVAL_MS = 1_000;
 /** A transaction that had no effect is submitted again after this time. */
-const RESUBMIT_AFTER = 30n * SECOND;
+export const RESUBMIT_AFTER = 30n * SECOND;
 const VALID_FOR = Duration.of(25n * SECOND);
 /** Validators take turns this far apart to submit evidence, so that normally only the first has to. */
 const TURN_INTERVAL = 3n * SECOND;
 /** The size of an evidence transaction apart from its two batches. */
 const ENVELOPE_BYTES = 512;
-/** F-12: at this rate, the reports fit in the storage budget of a validator key. */
-const REPORT_INTERVAL = 900n * SECOND;
 
 type Evidence = MessageOf<"evidence">;
 
@@ -57,13 +37,12 @@ interface PendingEvidence {
 }
 
 export interface ValidatorDutiesOptions {
+  readonly ledger: NodeLedger;
   readonly chainId: string;
   readonly hasher: Hasher;
   /** Signs with the validator key, which the ledger accepts for these operations. */
   readonly signer: Signer;
   readonly view: StateView;
-  /** The newest public encryption key in the node's home. */
-  readonly encryptionKey?: Uint8Array | undefined;
   /** K-1: the configured public recovery key. */
   readonly recoveryKey?: Uint8Array | undefined;
   /** T-18: the digest of the newest ledger secret in the node's home, once the node has built its tree. */
@@ -77,22 +56,24 @@ export interface ValidatorDutiesOptions {
 
 /**
  * The transactions that a node submits on its own with its validator key: the declaration that it is ready to
- * validate (E-2), its encryption key (N-191), its recovery key (K-1), a new ledger secret (L-59), evidence of
- * equivocation (S-5), its readiness for an upgrade (L-1002), and missing files (F-12).
+ * validate (E-2), its recovery key (K-1), a new ledger secret (L-59), evidence of equivocation (S-5), and its
+ * readiness for an upgrade (L-1002).
  */
 export class ValidatorDuties {
-  private readonly options: ValidatorDutiesOptions;
+  /** For a domain's own duties. Called every second while this validator is active and caught up. */
+  whileActive: (operator: Id<"acct">) => void = () => undefined;
+  readonly options: ValidatorDutiesOptions;
+  private readonly schema: Schema<Envelope>;
   private readonly timer: NodeJS.Timeout;
   private readonly pendingEvidence = new Map<string, PendingEvidence>();
   private nextReadyAt = 0n;
-  private nextKeyAt = 0n;
   private nextRecoveryKeyAt = 0n;
   private nextSecretAt = 0n;
   private lastReadiness: { upgrade: Upgrade; isReady: boolean; repeatAt: bigint } | undefined;
-  private nextReportAt = 0n;
 
   constructor(options: ValidatorDutiesOptions) {
     this.options = options;
+    this.schema = envelopeSchema(options.ledger.registry);
     this.timer = setInterval(() => this.poll(), POLL_INTERVAL_MS);
   }
 
@@ -110,18 +91,6 @@ export class ValidatorDuties {
     if (!this.pendingEvidence.has(name)) this.pendingEvidence.set(name, { evidence, dueAt });
   }
 
-  /** F-12: reports the first of these files that this validator has not reported yet. */
-  reportMissingFiles(ids: readonly Id<"file">[]): void {
-    const { view, signer, clock } = this.options;
-    if (clock.now() < this.nextReportAt) return;
-    const files = ids
-      .filter((id) => !view.get(missingReports, id)?.some((it) => equalBytes(it, signer.publicKey)))
-      .slice(0, REPORTED_FILES_MAX);
-    if (files.length === 0) return;
-    this.nextReportAt = clock.now() + REPORT_INTERVAL;
-    this.submitOperation("reported files that were never uploaded", { kind: "file.reportMissing", files });
-  }
-
   poll(): void {
     const { signer, view, clock, isCaughtUp } = this.options;
     const now = clock.now();
@@ -135,20 +104,11 @@ export class ValidatorDuties {
       this.nextReadyAt = now + RESUBMIT_AFTER;
       this.submitOperation("submitted validator.ready", { kind: "validator.ready", key: signer.publicKey });
     }
-    // An operator has one active validator, so two of its nodes never replace each other's key.
-    if (record.status === "ACTIVE") this.registerEncryptionKey(record.participant, now);
+    if (record.status === "ACTIVE") this.whileActive(record.participant);
     if (record.recovery === undefined) this.registerRecoveryKey(record.formerRecoveryKey, now);
     this.announceSecret(record.nextSecret, now);
     this.declareReadiness(now);
     for (const [name, pending] of this.pendingEvidence) this.submitEvidence(name, pending, now);
-  }
-
-  private registerEncryptionKey(operator: Id<"acct">, now: Nanos): void {
-    const { view, encryptionKey: key } = this.options;
-    const registered = view.get(encryptionKeys, operator);
-    if (key === undefined || now < this.nextKeyAt || (registered && equalBytes(registered, key))) return;
-    this.nextKeyAt = now + RESUBMIT_AFTER;
-    this.submitOperation("submitted this node's encryption key", { kind: "custodian.setKey", key });
   }
 
   private registerRecoveryKey(former: Uint8Array | undefined, now: Nanos): void {
@@ -172,14 +132,14 @@ export class ValidatorDuties {
 
   /** Also withdraws a declaration, after a downgrade or the loss of a module's file. */
   private declareReadiness(now: Nanos): void {
-    const { view, signer } = this.options;
+    const { ledger, view, signer } = this.options;
     const { scheduled } = versionsOf(view);
     if (scheduled === undefined) {
       this.lastReadiness = undefined;
       return;
     }
     const { upgrade, ready } = scheduled;
-    const isReady = upgradeObstacle(upgrade) === undefined;
+    const isReady = upgradeObstacle(ledger, upgrade) === undefined;
     if (ready.some((it) => equalBytes(it, signer.publicKey)) === isReady) return;
     const last = this.lastReadiness;
     if (last?.isReady === isReady && isSameUpgrade(last.upgrade, upgrade) && now < last.repeatAt) return;
@@ -201,11 +161,16 @@ export class ValidatorDuties {
       this.submitOperation("submitted evidence against a validator", op);
   }
 
-  private submitOperation(message: string, op: Op): void {
+  private submitOperation(message: string, op: ChainOp): void {
+    this.signAndSubmit(message, op);
+  }
+
+  /** Submits an operation of any domain, and logs the message. */
+  signAndSubmit(message: string, op: Named): void {
     const { chainId, hasher, signer, clock } = this.options;
     const at = clock.now();
     const unsigned = { chainId, for: undefined, at, validUntil: addNanos(at, VALID_FOR), ops: [op] };
-    const transaction = trySign(() => signTransaction(schema, hasher, signer, unsigned));
+    const transaction = trySign(() => signTransaction(this.schema, hasher, signer, unsigned));
     if (transaction === undefined) return;
     this.options.submit(transaction);
     this.options.log(message);
@@ -216,7 +181,7 @@ export class ValidatorDuties {
  * G-6: the operations that submit evidence. If the two conflicting batches do not fit in one transaction,
  * each batch is sent in a separate transaction.
  */
-function operationsOf({ first, second }: Evidence): readonly Op[] {
+function operationsOf({ first, second }: Evidence): readonly ChainOp[] {
   if (second === undefined) return [{ kind: "evidence.submit", proof: { kind: "batch", batch: first } }];
   const bytes = encode(signedBatch, first).length + encode(signedBatch, second).length;
   if (bytes + ENVELOPE_BYTES <= TRANSACTION_BYTES_MAX) {

@@ -2,19 +2,19 @@
 import { DEFAULT_SETTINGS, defaultParams, epochParams, RULES, rulesAt } from "@touchmark/consensus";
 import { type Digest, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { declarationLine, ledgerDeclarations, manufacturingLedger } from "@touchmark/state";
+import { declarationLine, ledgerDeclarations, type Ledger } from "@touchmark/engine";
 
 /** Some defaults of consensus depend on the number of validators. */
 const SAMPLED_VALIDATOR_COUNTS = [1, 4, 7, 16, 31];
 
 /** One line for each declaration of the ledger and of consensus, in ascending order. */
-export function versionDeclarations(version: number): readonly string[] {
+export function versionDeclarations(ledger: Ledger, version: number): readonly string[] {
   const defaults = SAMPLED_VALIDATOR_COUNTS.flatMap((length) => {
     const config = { params: defaultParams(length), genesis: { validators: { length } } };
     return Object.entries(epochParams(config, RULES, { ...DEFAULT_SETTINGS, version }, length));
   });
   return [
-    ...ledgerDeclarations(manufacturingLedger, nativeHasher, version),
+    ...ledgerDeclarations(ledger, nativeHasher, version),
     ...[...Map.groupBy(defaults, ([name]) => name)].map(([name, all]) =>
       declarationLine(
         `consensus default ${name}`,
@@ -27,12 +27,7 @@ export function versionDeclarations(version: number): readonly string[] {
   ].sort((a, b) => (a < b ? -1 : 1));
 }
 
-const digests = new Map<number, Digest>();
-
 /** The version must be supported. */
-export function versionDigest(version: number): Digest {
-  const digest =
-    digests.get(version) ?? nativeHasher.sha256(utf8ToBytes(versionDeclarations(version).join("\n")));
-  digests.set(version, digest);
-  return digest;
+export function versionDigest(ledger: Ledger, version: number): Digest {
+  return nativeHasher.sha256(utf8ToBytes(versionDeclarations(ledger, version).join("\n")));
 }

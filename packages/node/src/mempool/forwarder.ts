@@ -10,7 +10,7 @@ import {
   txidSchema,
   variant,
 } from "@touchmark/core";
-import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
+import { TRANSACTION_BYTES_MAX } from "@touchmark/engine";
 import { bundle } from "./ports.ts";
 
 /** N-67: the request by which a follower forwards client transactions to a validator. */

@@ -23,7 +23,7 @@ import {
   type Txid,
   toTxid,
 } from "@touchmark/core";
-import { senderOf, transactionPrefix } from "@touchmark/state";
+import { senderOf, transactionPrefix, type Registry } from "@touchmark/engine";
 import type { Clock } from "../clock/clock.ts";
 import {
   type BlockBodies,
@@ -39,6 +39,7 @@ import { type BudgetLedger, SenderBudgets } from "./sender-budgets.ts";
 
 export interface NodeMempoolOptions {
   readonly chainId: string;
+  readonly registry: Registry;
   readonly params: Params;
   readonly hasher: Hasher;
   readonly clock: Clock;
@@ -207,13 +208,13 @@ export class NodeMempool {
   }
 
   private createPorts(): MempoolPorts<Uint8Array> {
-    const { chainId, params, clock, wal, peers, stages, ledger, step } = this.options;
+    const { chainId, registry, params, clock, wal, peers, stages, ledger, step } = this.options;
     const clocks = { now: () => clock.now(), elapsed: () => process.hrtime.bigint() };
     return {
       ...clocks,
       step,
       accepts: (sender) => ledger.allowanceOf(sender) !== undefined,
-      budgets: new SenderBudgets({ chainId, params, ledger, ...clocks }),
+      budgets: new SenderBudgets({ chainId, registry, params, ledger, ...clocks }),
       after: (delay, run) => this.after(delay, run),
       verify: (bodies, onResults) => void this.verify(bodies, onResults),
       storeBody: (body) => wal.storeBody(body),

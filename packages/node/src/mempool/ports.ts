@@ -1,7 +1,7 @@
 /** The node's interfaces to the mempool, and the mempool's wire formats. */
 import { BUNDLE_MAX, type PeerKey } from "@touchmark/consensus";
 import { binary, list, type Txid, txidSchema } from "@touchmark/core";
-import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
+import { TRANSACTION_BYTES_MAX } from "@touchmark/engine";
 import type { Wal } from "../storage/wal/wal.ts";
 import type { StageTimes } from "../telemetry/stages.ts";
 import type { VerifierPool } from "../verify/verifier-pool.ts";

@@ -3,25 +3,10 @@
  * transactions, so the node keeps its own level for each budget, which also counts those that are still pending
  * or are never ordered. That level is raised to the ledger's from time to time, so a restart does not reset it.
  */
+import type { Schema } from "@touchmark/core";
 import { type BudgetPort, type Charge, type Denial, mayBeSighted, type Validity } from "@touchmark/consensus";
 import { bytesToKey, MINUTE, must, type Nanos, SECOND } from "@touchmark/core";
-import {
-  type Allowance,
-  type Budget,
-  budgetUsage,
-  CLIENT_LEVEL_MAX,
-  envelopeSchema,
-  LEVEL_MAX,
-  levelOfBytes,
-  registry,
-  reserveShareOfBody,
-  SMALL_BUDGET_BYTES,
-  selectBudgets,
-  senderOf,
-  storeKey,
-  transactionPrefix,
-  validUntilOf,
-} from "@touchmark/state";
+import { type Allowance, type Budget, budgetUsage, CLIENT_LEVEL_MAX, envelopeSchema, LEVEL_MAX, levelOfBytes, reserveShareOfBody, SMALL_BUDGET_BYTES, selectBudgets, senderOf, storeKey, transactionPrefix, validUntilOf, type Envelope, type Registry } from "@touchmark/engine";
 
 /** The latest executed state. */
 export interface BudgetLedger {
@@ -36,6 +21,7 @@ export interface BudgetLedger {
 
 export interface SenderBudgetsOptions {
   readonly chainId: string;
+  readonly registry: Registry;
   readonly params: Validity;
   readonly ledger: BudgetLedger;
   now(): Nanos;
@@ -77,8 +63,6 @@ const BUSY: Denial = { status: "busy" };
 /** S-2 (a): the widest validity, which applies once f + 1 lanes carry a transaction. */
 const WIDELY_CARRIED = { carriers: 1, f: 0 };
 
-const envelope = envelopeSchema(registry);
-
 /** What a transaction adds to the level of each bucket that pays for it. */
 type Costs = readonly { readonly bucket: Bucket; readonly level: bigint }[];
 
@@ -89,6 +73,7 @@ function levelAt({ emptyAt }: Bucket, now: bigint): bigint {
 export class SenderBudgets implements BudgetPort<Uint8Array> {
   private readonly options: SenderBudgetsOptions;
   private readonly chainPrefix: Uint8Array;
+  private readonly envelope: Schema<Envelope>;
   private readonly buckets = new Map<string, Bucket>();
   /** The ledger returns the same budgets for each transaction of a sender, and encoding an id is slow. */
   private readonly names = new WeakMap<Budget, string>();
@@ -98,6 +83,7 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
 
   constructor(options: SenderBudgetsOptions) {
     this.options = options;
+    this.envelope = envelopeSchema(options.registry);
     this.chainPrefix = transactionPrefix(options.chainId);
   }
 
@@ -127,7 +113,8 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
   private costsOf(body: Uint8Array, levelMax: bigint, now: bigint): Costs | Denial {
     this.evictEmpty(now);
     const sender = must(senderOf(this.chainPrefix, body), "the sender of a queued transaction");
-    const allowance = this.options.ledger.allowanceOf(sender);
+    const { registry, ledger } = this.options;
+    const allowance = ledger.allowanceOf(sender);
     if (allowance === undefined) {
       const level = levelOfBytes(UNKNOWN_SENDERS, body.length + WAL_RECORD_BYTES);
       return levelAt(this.unknown, now) <= levelMax ? [{ bucket: this.unknown, level }] : BUSY;
@@ -135,7 +122,7 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
     const budgets = selectBudgets(allowance, {
       levelMax,
       levelOf: (it) => levelAt(this.bucketOf(it, now), now),
-      reserveShare: () => reserveShareOfBody(registry, envelope, body, this.options.ledger.activeVersion()),
+      reserveShare: () => reserveShareOfBody(registry, this.envelope, body, ledger.activeVersion()),
     });
     const bytes = body.length + allowance.overhead;
     return (

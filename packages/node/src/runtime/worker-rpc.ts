@@ -4,8 +4,7 @@
  * Handlers start in the order in which the calls were sent. A synchronous handler responds before the next message is
  * handled, so its response keeps its place among the notifications that the same thread sends.
  */
-import { parentPort, setEnvironmentData, type Transferable, Worker } from "node:worker_threads";
-import { loadedModules, type ModulePackage } from "@touchmark/client/native";
+import { parentPort, type Transferable, Worker } from "node:worker_threads";
 import { assert, decode, isRejection, must, type Schema } from "@touchmark/core";
 import { markLoaded, trackLoading, waitForChildOf } from "./child-loading.ts";
 import { NodeError, type NodeErrorCode, stackWithCauses } from "./errors.ts";
@@ -250,22 +249,6 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
 /** Resolves when a worker has sent its first message or has exited. */
 const loading = new WeakMap<Worker, Promise<unknown>>();
 
-export const MODULES_WORKER_KEY = "touchmark-modules";
-
-export interface ModulesWorkerData {
-  readonly modules: readonly ModulePackage[];
-  /** The URL of the thread's own code. */
-  readonly entry: string;
-}
-
-/** N-474: A new thread gets the verified code of this thread's custom modules, and never reads it from disk. */
-function firstFileOf(url: URL): URL {
-  const modules = loadedModules();
-  if (modules.length === 0) return url;
-  setEnvironmentData(MODULES_WORKER_KEY, { modules, entry: url.href } satisfies ModulesWorkerData);
-  return new URL("./modules-worker.ts", import.meta.url);
-}
-
 /** Starts a worker thread that does not inherit the Node.js flags of this process. */
 export function startWorker(
   url: URL,
@@ -275,7 +258,7 @@ export function startWorker(
 ): Worker {
   const resourceLimits = heapLimitsOf(name);
   const options = { name, workerData, transferList, resourceLimits, execArgv: [] };
-  const worker = trackLoading(() => new Worker(firstFileOf(url), options));
+  const worker = trackLoading(() => new Worker(url, options));
   trackActivity(worker, name);
   loading.set(worker, new Promise((resolve) => worker.once("message", resolve).once("exit", resolve)));
   return worker;

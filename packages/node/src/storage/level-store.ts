@@ -1,20 +1,8 @@
+import { type NodeLedger, loadModulesOf } from "../runtime/ledger.ts";
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { assert, isRejection, must } from "@touchmark/core";
-import {
-  type BuildListener,
-  catalog,
-  type OpenOptions,
-  type Paging,
-  type PinnedReader,
-  type SecretHolder,
-  type SnapshotStore,
-  StateStore,
-  type StoredEntry,
-  viewOf,
-  type Write,
-} from "@touchmark/state";
-import { loadModulesOf } from "../runtime/chain-modules.ts";
+import { type BuildListener, type OpenOptions, type Paging, type PinnedReader, type SecretHolder, type SnapshotStore, StateStore, type StoredEntry, viewOf, type Write } from "@touchmark/engine";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import { reportProgress } from "../runtime/progress.ts";
 import { localDisk } from "./disk.ts";
@@ -276,25 +264,25 @@ const CODES = {
  * L-23: opens the stored state for a tool, and checks every entry against the root.
  * A caller that has a finality certificate for the height should also compare the root with it.
  */
-export function openState(chain: SecretHolder, store: LevelStore, onProgress?: BuildListener): StateStore {
-  return requireState(chain, store, { paging: store.temporaryPaging(), onProgress });
+export function openState(ledger: NodeLedger, chain: SecretHolder, store: LevelStore, onProgress?: BuildListener): StateStore {
+  return requireState(ledger, chain, store, { paging: store.temporaryPaging(), onProgress });
 }
 
 /** L-20: like `openState`, for the genesis state in an empty store. */
-export function createState(chain: SecretHolder, store: LevelStore, writes: readonly Write[]): StateStore {
-  return StateStore.create(catalog, chain, store, writes, store.temporaryPaging());
+export function createState(ledger: NodeLedger, chain: SecretHolder, store: LevelStore, writes: readonly Write[]): StateStore {
+  return StateStore.create(ledger.catalog, chain, store, writes, store.temporaryPaging());
 }
 
 export const reportBuild: BuildListener = (entries, total) =>
   reportProgress(total === undefined ? "Reading state entries" : "Building the state tree", entries, total);
 
 export function requireState(
-  chain: SecretHolder,
+  ledger: NodeLedger, chain: SecretHolder,
   store: SnapshotStore & { readonly path: string },
   options: OpenOptions,
 ): StateStore {
-  loadModulesOf(viewOf(store));
-  const state = StateStore.open(catalog, chain, store, {
+  loadModulesOf(ledger, viewOf(store));
+  const state = StateStore.open(ledger.catalog, chain, store, {
     ...options,
     onProgress: options.onProgress ?? reportBuild,
   });

@@ -4,7 +4,7 @@
  * imported in order, and each is verified against the certified state root.
  */
 import { bytesToKey, decode, encode, type Height, isRejection, must } from "@touchmark/core";
-import { chunkEnd, shareBefore, snapshotChunk } from "@touchmark/state";
+import { chunkEnd, shareBefore, snapshotChunk } from "@touchmark/engine";
 import {
   type ImportChunk,
   type ImportNeeds,

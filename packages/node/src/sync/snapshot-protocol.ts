@@ -3,7 +3,7 @@
  * split into "chunks". A snapshot also has a "list" of the transactions of each recent height.
  */
 import { binary, boolean, DIGEST_BYTES, Height, list, type ValueOf, variant } from "@touchmark/core";
-import { SNAPSHOT_CHUNK_BYTES_MAX } from "@touchmark/state";
+import { SNAPSHOT_CHUNK_BYTES_MAX } from "@touchmark/engine";
 
 export const STATE_REQUEST = "state";
 

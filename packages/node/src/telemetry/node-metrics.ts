@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import type { ReplicaEvent } from "@touchmark/consensus";
 import { equalBytes, type Height, SECOND } from "@touchmark/core";
-import { type StateView, SUPPORTED_VERSION, type Upgrade, versionsOf, votersOf } from "@touchmark/state";
+import { type StateView, SUPPORTED_VERSION, type Upgrade, versionsOf, votersOf } from "@touchmark/engine";
 import type { Gauge } from "prom-client";
 import { busySeconds } from "../runtime/thread-activity.ts";
 import { workTotals } from "../runtime/work-counters.ts";

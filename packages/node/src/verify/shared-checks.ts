@@ -1,5 +1,5 @@
 /**
- * N-62: parallel verification of the signatures made by secure chips. Each thread claims the next unclaimed
+ * N-62: parallel verification of the signatures inside operations. Each thread claims the next unclaimed
  * signature and writes the result to shared memory. No thread waits for another, so the executor also works
  * alone.
  */
@@ -18,13 +18,13 @@ import {
   type SignedItem,
   tuple,
 } from "@touchmark/core";
-import { choice } from "@touchmark/state";
+import { choice } from "@touchmark/engine";
 import { countingVerifier } from "../runtime/work-signatures.ts";
 import { decodeTrusted } from "../runtime/worker-rpc.ts";
 
 /** The most signatures that the engine can announce at once, one per upcoming operation. */
 const ITEMS_MAX = 16_384;
-/** The key and signature sizes that chips use (SE-2). */
+/** The sizes cover the keys and signatures of every algorithm. */
 const itemsSchema = list(
   tuple({
     algorithm: choice(SIGNATURE_ALGORITHMS),

@@ -1,14 +1,16 @@
+import { type NodeLedger, startLedgerWorker } from "../runtime/ledger.ts";
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
 import type { Committee, VerificationResult } from "@touchmark/consensus";
 import { assert, packList } from "@touchmark/core";
-import { SUPPORTED_VERSION, toMetadata } from "@touchmark/state";
+import { SUPPORTED_VERSION, toMetadata } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
-import { startWorker, stopWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
+import { stopWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import { unpackVerified } from "./verified-batch.ts";
 import type { VerifierApi, VerifierThreadData } from "./verifier-worker.ts";
-import { verifyTransaction } from "./verify-transaction.ts";
+import { transactionVerifierOf, type VerifyTransaction } from "./verify-transaction.ts";
 
 export interface VerifierOptions {
+  readonly ledger: NodeLedger;
   readonly chainId: string;
   /** K-6: the manifests that are accepted without a quorum. */
   readonly forks?: readonly Uint8Array[];
@@ -39,10 +41,11 @@ export class VerifierPool {
   private readonly threads: readonly VerifierThread[];
   private readonly onFailure: VerifierOptions["onFailure"];
   private readonly activeVersion: () => number;
-  private readonly chainId: string;
+  private readonly verifyTransaction: VerifyTransaction;
   private isClosed = false;
 
   constructor({
+    ledger,
     chainId,
     forks = [],
     threads,
@@ -50,10 +53,10 @@ export class VerifierPool {
     activeVersion = () => SUPPORTED_VERSION,
   }: VerifierOptions) {
     assert(threads >= 1, "the verifier pool needs at least one thread");
-    this.chainId = chainId;
+    this.verifyTransaction = transactionVerifierOf(ledger, chainId);
     this.onFailure = onFailure;
     this.activeVersion = activeVersion;
-    this.threads = Array.from({ length: threads }, () => this.startThread(chainId, forks));
+    this.threads = Array.from({ length: threads }, () => this.startThread(ledger, chainId, forks));
   }
 
   /** N-62: one port per thread, to be transferred to the executor. */
@@ -71,7 +74,7 @@ export class VerifierPool {
     if (bodies.length > INLINE_MAX || bodies.some((it) => it.length > INLINE_BYTES_MAX)) return undefined;
     if (this.threads.some((it) => it.load > 0)) return undefined;
     return bodies.map((body): VerificationResult => {
-      const result = verifyTransaction(body, this.chainId, this.activeVersion());
+      const result = this.verifyTransaction(body, this.activeVersion());
       return typeof result === "string"
         ? { metadata: undefined, code: result }
         : { metadata: toMetadata(result), code: undefined };
@@ -108,10 +111,11 @@ export class VerifierPool {
     await Promise.all(this.threads.map((it) => stopWorker(it.worker)));
   }
 
-  private startThread(chainId: string, forks: readonly Uint8Array[]): VerifierThread {
+  private startThread(ledger: NodeLedger, chainId: string, forks: readonly Uint8Array[]): VerifierThread {
     const { port1, port2 } = new MessageChannel();
     const data: VerifierThreadData = { chainId, forks, executorPort: port1 };
-    const worker = startWorker(new URL("./verifier-worker.ts", import.meta.url), "verifier", data, [port1]);
+    const url = new URL("./verifier-worker.ts", import.meta.url);
+    const worker = startLedgerWorker(ledger, url, "verifier", data, [port1]);
     worker.on("error", (cause) => this.fail(new NodeError(ORIGIN.code, { at: ORIGIN.at, cause })));
     const rpc = new WorkerRpc<VerifierApi>(worker, { handlers: {}, origin: ORIGIN });
     return { worker, rpc, executorPort: port2, load: 0 };

@@ -1,4 +1,5 @@
 /** Entry point of a verifier thread. Only `VerifierPool` starts it. */
+import { importLedger } from "../runtime/ledger.ts";
 import { type MessagePort, workerData } from "node:worker_threads";
 import {
   Committee,
@@ -12,7 +13,7 @@ import { countingVerifier } from "../runtime/work-signatures.ts";
 import { decodeTrusted, type NoMethods, WorkerRpc, workerPort } from "../runtime/worker-rpc.ts";
 import { serveSharedChecks } from "./shared-checks.ts";
 import { packVerified, type VerifiedBatch } from "./verified-batch.ts";
-import { verifyTransaction } from "./verify-transaction.ts";
+import { transactionVerifierOf } from "./verify-transaction.ts";
 
 export interface VerifierThreadData {
   readonly chainId: string;
@@ -27,10 +28,11 @@ export interface VerifierApi {
 }
 
 const { chainId, forks, executorPort }: VerifierThreadData = workerData;
+const verifyTransaction = transactionVerifierOf(await importLedger(workerData), chainId);
 
 function verifyTransactions(packed: Uint8Array, activeVersion: number): VerifiedBatch {
   const bodies = must(unpackList(packed), "packed transactions");
-  return packVerified(bodies, (body) => verifyTransaction(body, chainId, activeVersion));
+  return packVerified(bodies, (body) => verifyTransaction(body, activeVersion));
 }
 
 /** M-2: returns the rejection code of a consensus message, or undefined if all its signatures are valid. */

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { encode, Nanos } from "@touchmark/core";
 import {
   INITIAL_VERSIONS,
@@ -17,7 +18,7 @@ test("N-41 a scheduled unsupported version is logged once an hour", () => {
   vi.useFakeTimers();
   const store = new MemoryStore();
   const warnings: unknown[] = [];
-  const watch = watchLedgerVersion(viewOf(store), { warn: (_, fields) => warnings.push(fields) });
+  const watch = watchLedgerVersion(nodeLedger, viewOf(store), { warn: (_, fields) => warnings.push(fields) });
   vi.advanceTimersByTime(3_600_000);
   expect(warnings).toEqual([]);
   const upgrade = { kind: "ledger", version: 99 } as const;

@@ -1,4 +1,5 @@
 /** A validator's real mempool, consensus loop, WAL and executor on one thread, with storage in memory. */
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import {
   defaultParams,
   laneBatch,
@@ -28,7 +29,7 @@ import { NodeMempool } from "../../src/mempool/node-mempool.ts";
 import type { DurableStore } from "../../src/storage/buffered-store.ts";
 import type { DiskFile, OpenMode } from "../../src/storage/disk.ts";
 import { Wal } from "../../src/storage/wal/wal.ts";
-import { verifyTransaction } from "../../src/verify/verify-transaction.ts";
+import { transactionVerifierOf } from "../../src/verify/verify-transaction.ts";
 import { SimulatedDisk } from "../storage/simulated-disk.ts";
 
 export const PARAMS = defaultParams(4);
@@ -92,7 +93,7 @@ export class CountedValidator {
     const files = { segmentBytes: SEGMENT_BYTES, sync: true, ...pruningOf(0, false, PARAMS.retainedHeights) };
     // Without a cache, each block reads and writes its tree pages, as it does on a large state.
     const options = { ...files, path: database.path, genesis, treeCacheBytes: 0 };
-    const executor = await BlockExecutor.open(options, { database, disk });
+    const executor = await BlockExecutor.open(nodeLedger, options, { database, disk });
     const { chain } = executor.start;
     const wal = await Wal.open({
       path: "/wal",
@@ -161,12 +162,13 @@ export class CountedValidator {
     const { start, store } = this.executor;
     const { chainId, hasher } = start.chain;
     const verify = (body: Uint8Array): VerificationResult => {
-      const result = verifyTransaction(body, chainId, SUPPORTED_VERSION);
+      const result = transactionVerifierOf(nodeLedger, chainId)(body, SUPPORTED_VERSION);
       return typeof result === "string"
         ? unexpected(result)
         : { metadata: toMetadata(result), code: undefined };
     };
     return new NodeMempool({
+registry: nodeLedger.registry,
       ...{ chainId, params: PARAMS, hasher, clock, wal },
       verifier: {
         size: 1,

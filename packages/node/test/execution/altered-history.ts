@@ -1,4 +1,5 @@
 /** Replaces stored history with other content that has valid checksums, as a dishonest operator could. */
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { type LaneBatch, laneBatch } from "@touchmark/consensus";
 import { encode, type Height, must } from "@touchmark/core";
 import { BlockHistory, blockLogRecords, type EncodedBlock } from "../../src/execution/block-history.ts";
@@ -21,7 +22,7 @@ interface StoredBlock extends Pick<EncodedBlock, "bodies" | "receipts" | "events
 }
 
 export function storedBlockAt(store: LevelStore, height: Height): StoredBlock {
-  const blocks = new BlockHistory(store);
+  const blocks = new BlockHistory(nodeLedger, store);
   const stored = {
     block: must(blocks.block(height), "a block"),
     outcome: must(blocks.outcome(height), "an outcome"),

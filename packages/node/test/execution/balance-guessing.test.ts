@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { join } from "node:path";
 import { Amount, type Digest, encode, equalBytes, must, Prng } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
@@ -25,7 +26,7 @@ async function observe(secret: LedgerSecret) {
   const secretDigest = secret === ZERO_SECRET ? undefined : ledgerSecretDigest(hasher, "payments", secret);
   const genesis = genesisOf({ secretDigest });
   const path = join(temporaryDirectory(), "chain");
-  const executor = await BlockExecutor.open({ path, genesis, secret, sync: false });
+  const executor = await BlockExecutor.open(nodeLedger, { path, genesis, secret, sync: false });
   onTestFinished(() => executor.store.close());
   const builder = new ChainBuilder(genesis, secret);
   const now = builder.nextTime;

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ArchiveRequest, batchDigest, message } from "@touchmark/consensus";
@@ -45,7 +46,7 @@ async function start(path = join(temporaryDirectory(), "chain")): Promise<Driver
 }
 
 async function openReader(path: string): Promise<ChainReader> {
-  const reader = await ChainReader.open(path);
+  const reader = await ChainReader.open(nodeLedger, path);
   onTestFinished(() => reader.close());
   return reader;
 }
@@ -180,7 +181,7 @@ test("N-40 a database whose state root contradicts its certificate is rejected a
   await driver.run(blocks.slice(0, 3));
   driver.thread.final(Height.of(3), finalityOf(at(3), digestOf("another root")));
   await driver.thread.close();
-  const opening = ChainStore.open({ path, sync: false }, readChainGenesis(GENESIS));
+  const opening = ChainStore.open({ path, sync: false }, readChainGenesis(nodeLedger, GENESIS));
   await expect(opening).rejects.toMatchObject({ name: "NodeError", code: "STORE_CORRUPT" });
 });
 

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import "../../../../test/support/bundled-workers.ts";
 import { flushCompileCache } from "node:module";
 import { bytesToHex, must } from "@touchmark/core";
@@ -13,7 +14,7 @@ const [path = "", from = "", last = ""] = process.argv.slice(2);
 // A killed process does not write the cache at exit.
 flushCompileCache();
 const genesis = genesisOf();
-const thread = await ExecutorThread.start({
+const thread = await ExecutorThread.start(nodeLedger, {
   path,
   genesis,
   sync: true,

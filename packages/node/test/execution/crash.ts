@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
@@ -60,7 +61,7 @@ export async function heightOf(
 ): Promise<number> {
   const onTreeProgress = () =>
     expect(mayBuildTree, "the pages of the last flush must survive a crash").toBe(true);
-  const { store } = await BlockExecutor.open({ path, genesis: genesisOf(), sync: false, onTreeProgress });
+  const { store } = await BlockExecutor.open(nodeLedger, { path, genesis: genesisOf(), sync: false, onTreeProgress });
   try {
     const { height, root } = store.state.head;
     if (height === 0) return 0;

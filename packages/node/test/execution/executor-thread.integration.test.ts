@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -58,7 +59,7 @@ function at(height: number): FullBlock {
 }
 
 async function expectStartError(path: string, genesis: Uint8Array, code: NodeErrorCode): Promise<void> {
-  const error: unknown = await ExecutorThread.start({ path, genesis, sync: false }).catch(
+  const error: unknown = await ExecutorThread.start(nodeLedger, { path, genesis, sync: false }).catch(
     (it: unknown) => it,
   );
   expect(error).toMatchObject({ name: "NodeError", code });
@@ -97,7 +98,7 @@ function idOfSession({ reader }: ExecutorThread): Id<"sess"> {
 
 test("N-41 T-7 blocks give the same roots as an in-memory engine, and entries are proven against the latest root", async () => {
   const driver = await Driver.start({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
-  const { genesis, chain, writes } = readChainGenesis(GENESIS);
+  const { genesis, chain, writes } = readChainGenesis(nodeLedger, GENESIS);
   expect(driver.thread).toMatchObject({ height: 0, genesis, chainId: chain.chainId });
   const { head } = StateStore.create(catalog, chain, new MemoryStore(), writes);
   expect(genesis.stateRoot).toEqual(head.root);

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { laneBatch } from "@touchmark/consensus";
 import { bytesToHex, encode, Height, must, Prng } from "@touchmark/core";
 import {
@@ -116,7 +117,7 @@ function executeAt(executor: BlockExecutor, height: number): void {
 function open(storage: Storage, treeCacheBytes = 0): Promise<BlockExecutor> {
   const tree = { treeCacheBytes, onTreeProgress: () => expect.unreachable("the state tree was lost") };
   const pruning = { retention: { heights: 4, time: 0n }, laneHeights: 2 };
-  return BlockExecutor.open(
+  return BlockExecutor.open(nodeLedger, 
     { path: PATH, genesis: GENESIS, sync: true, segmentBytes: 600, ...pruning, ...tree },
     storage,
   );
@@ -158,7 +159,7 @@ function replay(
 
 /** Every height that the database lists must be complete in the segment files. */
 function checkHistory({ database, disk }: Storage, archivedTo: number): void {
-  const [stored, lanes] = [new BlockHistory(database, disk), new LaneHistory(database, disk)];
+  const [stored, lanes] = [new BlockHistory(nodeLedger, database, disk), new LaneHistory(database, disk)];
   const firstLanes = readRecord(database, tables.firstLanes, SINGLETON_KEY) ?? 1;
   for (const { block, bodies } of blocks.slice(
     firstStoredHeight(database) - 1,
@@ -289,7 +290,7 @@ test("T-17 a restart rejects an entry that was damaged after the tree was saved"
   const disk = storage.disk.afterKill();
   const database = storage.database.copyTo(disk);
   database.write([...database.entries(balances.number)].map(({ key }) => ({ key, value: undefined })));
-  const restart = BlockExecutor.open({ path: PATH, genesis: GENESIS, sync: true }, { database, disk });
+  const restart = BlockExecutor.open(nodeLedger, { path: PATH, genesis: GENESIS, sync: true }, { database, disk });
   await expect(restart).rejects.toMatchObject({ code: "STORE_CORRUPT" });
   await executor.store.close();
 });

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { join } from "node:path";
 import { Height, must, toTxid } from "@touchmark/core";
 import { Snapshot } from "@touchmark/state";
@@ -17,7 +18,7 @@ const blocks = [...history(genesis, 12, 1)];
 const blockAt = (height: number) => must(blocks[height - 1], "a block");
 
 async function open(path = join(temporaryDirectory(), "chain"), onTreeProgress?: () => void) {
-  const executor = await BlockExecutor.open({ path, genesis, sync: false, onTreeProgress });
+  const executor = await BlockExecutor.open(nodeLedger, { path, genesis, sync: false, onTreeProgress });
   onTestFinished(() => executor.store.close());
   return executor;
 }
@@ -148,7 +149,7 @@ test("T-12 an import writes many chunks in one batch, and syncs their pages firs
 
 test("N-702 a body that is in no block is served until the lanes of its height are pruned", async () => {
   const { store, start } = await open();
-  const reader = await ChainReader.open(store.path);
+  const reader = await ChainReader.open(nodeLedger, store.path);
   onTestFinished(() => reader.close());
   const bodies = [Uint8Array.of(1), Uint8Array.of(2)];
   const served = () => {

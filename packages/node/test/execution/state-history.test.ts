@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { join } from "node:path";
 import { SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
@@ -11,7 +12,7 @@ const GENESIS = genesisOf();
 
 /** Opens the database, executes the blocks, and reports the state of the history. */
 async function runOn(path: string, keepsHistory: boolean, blocks: readonly FullBlock[]) {
-  const executor = await BlockExecutor.open({ path, genesis: GENESIS, sync: false, keepsHistory });
+  const executor = await BlockExecutor.open(nodeLedger, { path, genesis: GENESIS, sync: false, keepsHistory });
   for (const { block, bodies } of blocks) executor.execute(block, bodies);
   await executor.store.close();
   const store = await LevelStore.open({ path });

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import {
   type ArchivedBlock,
   type Block,
@@ -152,7 +153,7 @@ export class ChainBuilder {
   private transactionCount = 0;
 
   constructor(genesis: Uint8Array, secret?: LedgerSecret) {
-    this.start = readChainGenesis(genesis, secret && { secret });
+    this.start = readChainGenesis(nodeLedger, genesis, secret && { secret });
     const { digest, time } = this.start.genesis;
     this.last = { height: Height.of(0), blockHash: digest, timersUntil: time };
     const store = new MemoryStore();
@@ -289,7 +290,7 @@ export function archivedOf(
 
 /** The state root after each block, computed on an in-memory store. */
 export function rootsInMemory(genesis: Uint8Array, all: readonly FullBlock[]): readonly string[] {
-  const { chain, writes } = readChainGenesis(genesis);
+  const { chain, writes } = readChainGenesis(nodeLedger, genesis);
   const state = StateStore.create(catalog, chain, new MemoryStore(), writes);
   const { store: reader, commitment, recentList } = state;
   const engine = new Engine({ ledger: manufacturingLedger, chain, reader, commitment, recentList });

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -53,7 +54,7 @@ export class Driver {
     options: Omit<ExecutorOptions, "sync">,
     onFinished: OnFinished = onTestFinished,
   ): Promise<Driver> {
-    const driver = new Driver(await ExecutorThread.start({ ...options, sync: false }));
+    const driver = new Driver(await ExecutorThread.start(nodeLedger, { ...options, sync: false }));
     onFinished(() => driver.thread.close());
     return driver;
   }

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Amount, bytesToHex, encode, isRejection, must, Prng } from "@touchmark/core";
@@ -19,7 +20,7 @@ const CORRUPT = expect.objectContaining({ code: "STORE_CORRUPT" });
 
 async function open(path = join(temporaryDirectory(), "chain"), onTreeProgress?: () => void) {
   const options = { path, genesis, sync: false, treeCacheBytes: 0, segmentBytes: 512, onTreeProgress };
-  const executor = await BlockExecutor.open(options);
+  const executor = await BlockExecutor.open(nodeLedger, options);
   onTestFinished(() => executor.store.close().catch(() => undefined));
   return executor;
 }

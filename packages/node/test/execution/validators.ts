@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import {
@@ -90,7 +91,7 @@ export class TestValidator {
 
   async start(records: readonly WalRecord[] = []): Promise<void> {
     const params = { ...defaultParams(INDEXES.length), ...this.cluster.params };
-    const thread = await ExecutorThread.start({
+    const thread = await ExecutorThread.start(nodeLedger, {
       path: this.directory,
       genesis: this.genesis,
       sync: true,

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { setImmediate } from "node:timers/promises";
 import { must, ZERO_DIGEST } from "@touchmark/core";
 import { SUPPORTED_VERSION } from "@touchmark/state";
@@ -10,7 +11,7 @@ const LATER = { supported: 7, release: "7.0.0", hasOtherRules: false };
 
 test("N-373 a peer is asked once per connection", async () => {
   const request = vi.fn<() => Promise<Uint8Array>>().mockResolvedValue(encodeVersionResponse(LATER));
-  const versions = new PeerVersions(request);
+  const versions = new PeerVersions(nodeLedger, request);
   expect([versions.versionOf(PEER), versions.versionOf(PEER)]).toEqual([undefined, undefined]);
   await setImmediate();
   request.mockResolvedValue(encodeVersionResponse());
@@ -23,7 +24,7 @@ test("N-373 a peer is asked once per connection", async () => {
 });
 
 test("L-1023 a peer with another digest for the same version has other rules", async () => {
-  const versions = new PeerVersions(() => Promise.resolve(encodeVersionResponse(undefined, ZERO_DIGEST)));
+  const versions = new PeerVersions(nodeLedger, () => Promise.resolve(encodeVersionResponse(undefined, ZERO_DIGEST)));
   await expect.poll(() => versions.versionOf(PEER)?.hasOtherRules).toBe(true);
 });
 
@@ -33,7 +34,7 @@ test("N-373 after a timeout or a malformed response the version is unknown, and 
     .mockRejectedValueOnce(new Error("timed out"))
     .mockResolvedValueOnce(Uint8Array.of(0))
     .mockResolvedValueOnce(encodeVersionResponse(LATER));
-  const versions = new PeerVersions(request);
+  const versions = new PeerVersions(nodeLedger, request);
   for (const expected of [undefined, undefined, undefined, LATER]) {
     expect(versions.versionOf(PEER)).toEqual(expected);
     await setImmediate();

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import type { LaneBatch, MessageOf } from "@touchmark/consensus";
 import {
   addNanos,
@@ -16,9 +17,7 @@ import {
 import { nativeHasher } from "@touchmark/core/native";
 import {
   decodeTransaction,
-  encryptionKeys,
   envelopeSchema,
-  missingReports,
   registry,
   SINGLETON_KEY,
   storeKey,
@@ -60,9 +59,8 @@ beforeEach(() => {
   duties = createDuties();
 });
 
-function createDuties(encryptionKey?: Uint8Array): ValidatorDuties {
-  return new ValidatorDuties({
-    encryptionKey,
+function createDuties(): ValidatorDuties {
+  return new ValidatorDuties({ ledger: nodeLedger,
     chainId: "chain",
     hasher: nativeHasher,
     signer: signerOf(1),
@@ -130,32 +128,13 @@ test("S-5, G-6 evidence is submitted in the validator's turn, in two transaction
   expect(after(10).slice(1)).toEqual(["evidence.deposit", "evidence.submit"]);
 });
 
-test("N-191 a validator submits its encryption key once it is active, until the ledger has that key", () => {
-  const [old, newest] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)];
-  const register = (key: Uint8Array) =>
-    entries.set(
-      bytesToKey(storeKey(encryptionKeys, toId("acct", new Uint8Array(20)))),
-      encode(encryptionKeys.value, key),
-    );
-  duties.close();
-  duties = createDuties(newest);
-  register(old);
+test("a domain's duties run only while the validator is active and caught up", () => {
+  duties.whileActive = () => void sent.push("duty");
   setValidator(1, "READY");
   expect(after(5)).toEqual([]);
   setValidator(1, "ACTIVE");
-  expect(after(5)).toEqual(["custodian.setKey"]);
-  register(newest);
-  expect(after(100)).toEqual(["custodian.setKey"]);
-});
-
-test("F-12 a validator reports missing files at most every 15 minutes, and none that it has reported", () => {
-  const id = toId("file", new Uint8Array(20));
-  const reportsAfter = (seconds: number) => {
-    after(seconds);
-    duties.reportMissingFiles([id]);
-    return sent.length;
-  };
-  expect([0, 899, 1].map(reportsAfter)).toEqual([1, 1, 2]);
-  entries.set(bytesToKey(storeKey(missingReports, id)), encode(missingReports.value, [keyOf(1)]));
-  expect(reportsAfter(900)).toBe(2);
+  isCaughtUp = false;
+  expect(after(5)).toEqual([]);
+  isCaughtUp = true;
+  expect(after(1)).toEqual(["duty"]);
 });

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import {
   defaultParams,
   isValidatorKey,
@@ -85,6 +86,7 @@ class Rig {
 
   constructor() {
     this.mempool = new NodeMempool({
+registry: nodeLedger.registry,
       chainId: CHAIN_ID,
       params: defaultParams(4),
       hasher: nativeHasher,

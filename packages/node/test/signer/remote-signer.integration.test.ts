@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { writeKeyFile } from "@touchmark/client/native";
+import { writeKeyFile } from "@touchmark/light/native";
 import { secretKeyFromSeed } from "@touchmark/core";
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { afterEach, beforeEach, expect, test } from "vitest";

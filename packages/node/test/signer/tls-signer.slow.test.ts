@@ -4,7 +4,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ConnectionOptions, connect as connectTls, TLSSocket } from "node:tls";
-import { writeKeyFile } from "@touchmark/client/native";
+import { writeKeyFile } from "@touchmark/light/native";
 import { bytesToHex, concatBytes, domainPrefix, Epoch, secretKeyFromSeed, u32ToBytes } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import {
   Committee,
   isValidatorKey,
@@ -32,7 +33,7 @@ const failures: unknown[] = [];
 let pool: VerifierPool | undefined;
 
 function open(threads: number): VerifierPool {
-  pool = new VerifierPool({ chainId: CHAIN_ID, threads, onFailure: (error) => failures.push(error) });
+  pool = new VerifierPool({ ledger: nodeLedger, chainId: CHAIN_ID, threads, onFailure: (error) => failures.push(error) });
   return pool;
 }
 

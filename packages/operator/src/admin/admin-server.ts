@@ -3,6 +3,7 @@
  * authentication, so no other user, web page or remote host can reach it.
  */
 
+import { firstFileOf } from "@touchmark/services/ledger/chain-modules";
 import { chmodSync, rmSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { Session } from "node:inspector/promises";
@@ -192,7 +193,7 @@ export async function startAdminServer(
     progress: ProgressListener,
   ): Promise<object> {
     const origin = { code: "STORE_IO", at: to } as const;
-    const worker = startWorker(new URL("./maintenance-worker.ts", import.meta.url), "maintenance", origin);
+    const worker = startWorker(firstFileOf(new URL("./maintenance-worker.ts", import.meta.url)), "maintenance", origin);
     const handlers: MaintenanceHost = { serveState: (request) => executor.serveSnapshot(request), progress };
     const rpc = new WorkerRpc<MaintenanceMethods, MaintenanceHost>(worker, { handlers, origin });
     onWorkerFailure(worker, origin, (error) => rpc.abort(error));

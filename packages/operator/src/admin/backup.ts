@@ -1,5 +1,6 @@
 /** The consistent copy of a node's data from which a backup is written. */
 
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createDirectory } from "@touchmark/client/native";
@@ -100,11 +101,11 @@ function megabytes(bytes: number): string {
 }
 
 /** L-23: Returns the copy's height. Opening the state throws if its entries do not match its root. */
-async function verifiedHeight(path: string, chain: Parameters<typeof openState>[0]): Promise<Height> {
+async function verifiedHeight(path: string, chain: Parameters<typeof openState>[1]): Promise<Height> {
   const store = await LevelStore.open({ path });
   try {
     verifySegments(store);
-    return openState(chain, store).head.height;
+    return openState(nodeLedger, chain, store).head.height;
   } finally {
     await store.close();
   }

@@ -1,5 +1,6 @@
 /** Helpers for maintenance commands that read or copy a node's databases. */
 
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync } from "node:fs";
 import { type Chain, type Checkpoint, startingPoint } from "@touchmark/consensus";
 import { equalBytes, type Height } from "@touchmark/core";
@@ -10,7 +11,7 @@ import { type ChainGenesis, readChainGenesis } from "@touchmark/node/execution/c
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { installImport } from "@touchmark/node/execution/state-import";
 import type { RecordSource } from "@touchmark/node/execution/tables";
-import { loadModulesOf } from "@touchmark/node/runtime/chain-modules";
+import { loadModulesOf } from "@touchmark/node/runtime/ledger";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import { requireFormat } from "@touchmark/node/storage/disk-format";
@@ -100,8 +101,8 @@ export function diffStates(from: Reader, to: Reader): Iterable<Write> {
 
 /** The initial state of a home directory's chain. Throws if the ledger secret is missing or wrong. */
 export function readHomeGenesis(paths: HomePaths): ChainGenesis {
-  const genesis = readGenesis(paths.genesis);
-  const start = readChainGenesis(genesis.bytes, readSecretFile(paths.secret, genesis));
+  const genesis = readGenesis(nodeLedger, paths.genesis);
+  const start = readChainGenesis(nodeLedger, genesis.bytes, readSecretFile(paths.secret, genesis));
   const chain = { ...start.chain, forks: readForks(paths) };
   return { ...start, chain };
 }
@@ -125,8 +126,8 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
   const source = await LevelStore.open({ path: paths.chain });
   const origin = viewOf(source).get(chainSpace, SINGLETON_KEY);
   if (origin !== undefined && equalBytes(origin.genesis, start.genesis.digest)) {
-    loadModulesOf(viewOf(source));
-    const blocks = new BlockHistory(source);
+    loadModulesOf(nodeLedger, viewOf(source));
+    const blocks = new BlockHistory(nodeLedger, source);
     const close = (): Promise<void> => {
       blocks.close();
       return source.close();
@@ -141,7 +142,7 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
 export async function readStoppedChain(path: string): Promise<ChainReader> {
   if (!existsSync(path)) throw new NodeError("STORE_EMPTY", { at: path });
   await (await openSharedDatabase(path)).close();
-  return await ChainReader.open(path);
+  return await ChainReader.open(nodeLedger, path);
 }
 
 export async function latestCheckpoint(

@@ -1,4 +1,5 @@
 /** `touchmark-node debug dump` and `debug diff`. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync, statSync } from "node:fs";
 import {
   bytesToHex,
@@ -15,7 +16,7 @@ import {
 } from "@touchmark/core";
 import { readConfig } from "@touchmark/node/config/config";
 import { type HomePaths, homePaths, readGenesis, readJsonFile } from "@touchmark/node/config/home";
-import { loadHomeModules } from "@touchmark/node/config/home-modules";
+import { loadHomeModules } from "./home-modules.ts";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
@@ -68,7 +69,7 @@ export function createDump(
       peers: peers.map((it) => ({ ...it, key: bytesToHex(it.key) })),
     },
     hasSigned: existsSync(paths.signed),
-    chain: toJson(dumpedChain, summarizeChain(reader, readGenesis(paths.genesis).chainId)),
+    chain: toJson(dumpedChain, summarizeChain(reader, readGenesis(nodeLedger, paths.genesis).chainId)),
     running: running ?? "stopped",
   };
 }
@@ -163,7 +164,7 @@ async function openSource(path: string): Promise<DiffSource> {
   }
   loadHomeModules(path);
   const chain = await openStoppedChain(path);
-  const reader = await ChainReader.open(chain.paths.chain);
+  const reader = await ChainReader.open(nodeLedger, chain.paths.chain);
   return {
     chainId: chain.start.chain.chainId,
     first: reader.first,

@@ -1,4 +1,5 @@
 /** Re-executes stored blocks from genesis or a snapshot file, for `touchmark-node verify` and `rollback`. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { rmSync } from "node:fs";
 import { assert, type Height, must } from "@touchmark/core";
 import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
@@ -29,7 +30,7 @@ export class Replay {
     this.chain = chain;
     this.store = store;
     this.state = state;
-    loadRules(store, store.path);
+    loadRules(nodeLedger, store, store.path);
     const { store: reader, commitment, recentList } = state;
     commitment.onResaltProgress = reportBuild;
     this.engine = new Engine({
@@ -58,10 +59,10 @@ export class Replay {
     });
     try {
       if (chunks === undefined)
-        return new Replay(start, store, createState(start.chain, store, start.writes));
+        return new Replay(start, store, createState(nodeLedger, start.chain, store, start.writes));
       const paging = store.temporaryPaging();
       await importChunks(start.chain, store, chunks, { at: directory, paging });
-      return new Replay(start, store, requireState(start.chain, store, { paging }));
+      return new Replay(start, store, requireState(nodeLedger, start.chain, store, { paging }));
     } catch (error) {
       await destroyStore(store);
       throw error;
@@ -74,7 +75,7 @@ export class Replay {
 
   apply({ transactions, ...block }: BlockRecord, bodies: readonly Uint8Array[]): AppliedBlock {
     assert(bodies.length === transactions.length, "every transaction must have a body");
-    loadRules(this.store, this.store.path, { ...block, transactions });
+    loadRules(nodeLedger, this.store, this.store.path, { ...block, transactions });
     requireSaltSource(this.chain, viewOf(this.store), block.height);
     const applied = this.engine.applyBlock({
       ...block,

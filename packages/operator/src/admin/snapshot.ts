@@ -3,6 +3,7 @@
  * checkpoint (the consensus state at one height), the ledger state at that height in verifiable "chunks", and
  * a "list" of the transactions of each recent height, which is needed to detect replays.
  */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   closeSync,
   existsSync,
@@ -93,7 +94,7 @@ export async function exportSnapshot(
   const paths = homePaths(home);
   const start = readHomeGenesis(paths);
   const { chain } = start;
-  const reader = await ChainReader.open(paths.chain);
+  const reader = await ChainReader.open(nodeLedger, paths.chain);
   try {
     const checkpoint = await latestCheckpoint(paths.wal, chain, reader.height);
     if (checkpoint === undefined) throw new NodeError("NO_CHECKPOINT", { at: to });

@@ -1,4 +1,5 @@
 /** The part of `touchmark-node verify` that compares the search index with the ledger. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync } from "node:fs";
 import { readAllBytes } from "@touchmark/client/files";
 import { type ConfigSources, readConfig } from "@touchmark/node/config/config";
@@ -36,7 +37,7 @@ export type IndexSummary =
 export async function verifyIndex({ home, env, rebuild }: VerifyIndexOptions): Promise<IndexSummary> {
   const paths = homePaths(home);
   const config = readConfig({ path: paths.config, flags: {}, env });
-  const genesis = readGenesis(paths.genesis);
+  const genesis = readGenesis(nodeLedger, paths.genesis);
   const settings = { path: paths.index, url: config["index.url"], chainId: genesis.chainId };
   const isSqlite = dialectOf(settings) === "sqlite";
   if (!config["index.enabled"] || (isSqlite && !existsSync(paths.index))) return { status: "absent" };

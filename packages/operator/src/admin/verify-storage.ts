@@ -1,4 +1,5 @@
 /** N-406: the part of `touchmark-node verify` that checks the indexes and the records that a replay skips. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { bytesToHex, equalBytes, Height } from "@touchmark/core";
 import { equalKeyLists } from "@touchmark/node/consensus/committees";
 import { linkKey, linksOf } from "@touchmark/node/execution/block-records";
@@ -57,7 +58,7 @@ export function verifyStorage(chain: StoppedChain, to: Height): Difference | und
  * audience, because the release that wrote it may have given its event another visibility.
  */
 export function checkLinks(source: RecordSource, receipts: readonly Receipt[]): string | undefined {
-  const lost = linksOf(receipts).find((link) =>
+  const lost = linksOf(nodeLedger, receipts).find((link) =>
     [link.audience, ...LINK_AUDIENCES].every(
       (audience) => source.get(linkKey({ ...link, audience })) === undefined,
     ),

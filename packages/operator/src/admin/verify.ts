@@ -1,5 +1,6 @@
 /** `touchmark-node verify`: checks a stopped node's data by replaying its blocks. */
 
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { availableParallelism } from "node:os";
 import {
   blockHash,
@@ -80,7 +81,7 @@ export async function verifyChain({
     // The node cannot start with a damaged WAL, so the data is not intact without this check.
     await readWalRecords(chain.paths.wal, start.chain);
     // L-23: Opening the state checks that the stored entries match the root of the last block.
-    const { head } = openState(start.chain, source);
+    const { head } = openState(nodeLedger, start.chain, source);
     await verifyPages(chain, head);
     const replay = await startReplay({ start, source, snapshot, to: head.height });
     const senders = checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
@@ -275,7 +276,7 @@ class SignatureChecker {
   constructor(chainId: string) {
     const onFailure = (error: unknown) => this.failed.abort(error);
     // Leave one core for the replay.
-    this.pool = new VerifierPool({ chainId, threads: Math.max(1, availableParallelism() - 1), onFailure });
+    this.pool = new VerifierPool({ ledger: nodeLedger, chainId, threads: Math.max(1, availableParallelism() - 1), onFailure });
   }
 
   /** The earliest known failure in chain order. Workers finish out of order. */

@@ -1,4 +1,5 @@
 /** `touchmark-node backup` and `recover export`. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -110,7 +111,7 @@ export async function createBackup(options: BackupOptions): Promise<BackupResult
   const { home, isExport } = options;
   const [paths, time] = [homePaths(home), new Date()];
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  const { chainId } = readGenesis(paths.genesis);
+  const { chainId } = readGenesis(nodeLedger, paths.genesis);
   // A running node supplies its keys unlocked, so nothing else would notice a mistyped passphrase.
   if (!isExport && "passphrase" in options.encryption)
     await readEncryptionKeys(paths.encryptionKeys, options.passphrase);

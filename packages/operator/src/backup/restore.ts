@@ -1,4 +1,5 @@
 /** `touchmark-node restore`. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { createDirectory, writeEncryptionKeys } from "@touchmark/client/native";
@@ -63,7 +64,7 @@ async function build(options: RestoreOptions, from: HomePaths, to: HomePaths): P
   });
   if (options.sha256 !== undefined && options.sha256 !== sha256)
     throw invalidBackup(backup, `its SHA-256 is ${sha256}, not ${options.sha256}`);
-  const genesis = readGenesis(from.genesis);
+  const genesis = readGenesis(nodeLedger, from.genesis);
   if (genesis.chainId !== manifest.chainId)
     throw invalidBackup(backup, "its genesis belongs to another chain");
   const overrides = readOverrides(from.config);
@@ -73,7 +74,7 @@ async function build(options: RestoreOptions, from: HomePaths, to: HomePaths): P
     secretFile: genesis.secretDigest && from.secret,
     validatorKeyFile: undefined,
   };
-  const created = await createHome({ ...files, home: to.home, passphrase, peers: overrides.peers, settings });
+  const created = await createHome(nodeLedger, { ...files, home: to.home, passphrase, peers: overrides.peers, settings });
   if (encryptionKeys.length > 0) await writeEncryptionKeys(to.encryptionKeys, encryptionKeys, passphrase);
   for (const name of readdirSync(dirname(from.config))) {
     const target = join(dirname(to.config), name);

@@ -1,4 +1,5 @@
 /** The checks of the files in the home. They work on a stopped node. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync, readdirSync, type Stats, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { KeyFileError, readPublicKey } from "@touchmark/client/native";
@@ -74,7 +75,7 @@ export const checkConfig: Check = async (subject) => {
     () => (config instanceof NodeError ? Promise.reject(config) : undefined),
     () => settings && checkTransport(settings),
     () => {
-      const genesis = readGenesis(paths.genesis);
+      const genesis = readGenesis(nodeLedger, paths.genesis);
       const secret = readSecretFile(paths.secret, genesis);
       const running = subject.node?.overview.status.chainId ?? genesis.chainId;
       if (running !== genesis.chainId) throw new NodeError("GENESIS_MISMATCH", { at: paths.genesis });

@@ -1,4 +1,5 @@
 /** The state of a rotation of the ledger secret (L-59). */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { bytesToHex, type Digest, equalBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { readGenesis } from "@touchmark/node/config/home";
@@ -16,7 +17,7 @@ export const checkSecret = withNode(({ overview }, { paths }) => {
   const validators = overview.validators.filter((it) => it.status !== "SUSPENDED");
   const [next] = validators.flatMap((it) => (it.nextSecret ? [it.nextSecret] : []));
   if (secret === undefined && next === undefined) return [ok("The ledger secret has not been rotated.")];
-  const genesis = readGenesis(paths.genesis);
+  const genesis = readGenesis(nodeLedger, paths.genesis);
   const chain = { chainId: genesis.chainId, hasher: nativeHasher };
   const held = readSecretFile(paths.secret, genesis).laterSecrets.map((it) => laterSecretDigest(chain, it));
   const lacks = (digest: Digest) => !held.some((it) => equalBytes(it, digest));

@@ -1,4 +1,5 @@
 /** The `touchmark-node` command line. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import {
@@ -22,7 +23,7 @@ import {
   resolveHome,
   toHomeError,
 } from "@touchmark/node/config/home";
-import { loadHomeModules, requireHomeFormat } from "@touchmark/node/config/home-modules";
+import { loadHomeModules, requireHomeFormat } from "../admin/home-modules.ts";
 import { descriptionOf, flagOf, SETTING_NAMES, type SettingName } from "@touchmark/node/config/settings";
 import { categoryOf, causeOf, NodeError } from "@touchmark/node/runtime/errors";
 import { limitHeapGrowth } from "@touchmark/node/runtime/heaps";
@@ -223,7 +224,7 @@ async function init(run: Invocation, flags: InitFlags, command: Command): Promis
   const passphrase = validatorKeyFile === undefined ? run.newPassphrase(flags) : run.passphrase();
   const peers = peer.map(parsePeerFlag);
   const files = { genesisFile, secretFile, validatorKeyFile };
-  run.print(await createHome({ home: run.home, ...files, passphrase, settings, peers }));
+  run.print(await createHome(nodeLedger, { home: run.home, ...files, passphrase, settings, peers }));
   if (flags.issueApiKey !== undefined) issueOperatorKey(run.home, flags.issueApiKey);
 }
 
@@ -238,7 +239,7 @@ async function start(run: Invocation, command: Command, options: NodeOptions): P
   // Unlocking the keys takes a while, and the files may change after they have been read.
   const created = Promise.withResolvers<Supervisor>();
   io.onHangUp?.(() => void created.promise.then((it) => it.reload()));
-  const home = await openHome(run.home, { ...overrides, passphrase });
+  const home = await openHome(nodeLedger, run.home, { ...overrides, passphrase });
   const { "log.level": level, "log.format": format } = home.config;
   const log = new Log({ level, format, write: io.log ?? io.out, now: Date.now });
   const supervisor = new Supervisor(home, overrides, log, options);
@@ -432,7 +433,7 @@ function addRepairCommand(run: Invocation): void {
       async ({ snapshot, peer = [] }: { readonly snapshot?: string; readonly peer?: readonly string[] }) => {
         const extraPeers = peer.map(parsePeerFlag);
         const connect = async () => {
-          const home = await openHome(run.home, {
+          const home = await openHome(nodeLedger, run.home, {
             flags: {},
             env: io.env,
             passphrase: () => run.requirePassphrase(),

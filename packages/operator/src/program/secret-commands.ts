@@ -1,4 +1,5 @@
 /** N-598: The commands that add ledger secrets to a home. The node announces the newest one when it next starts. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { text } from "node:stream/consumers";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { bytesToHex } from "@touchmark/core";
@@ -19,7 +20,7 @@ const RESTART = "Restart the node, and make a new backup.";
 
 function openSecretFile(run: Run) {
   const { secret: file, genesis: genesisFile } = homePaths(run.home);
-  const genesis = readGenesis(genesisFile);
+  const genesis = readGenesis(nodeLedger, genesisFile);
   if (genesis.secretDigest === undefined) run.usageError("this chain is public, so it has no ledger secret.");
   const add = (secrets: readonly LedgerSecret[]) => {
     try {

@@ -1,3 +1,4 @@
+import { FileDuties } from "@touchmark/services/files/file-duties";
 import type { TouchmarkNode } from "@touchmark/node/app/node";
 import { apiConfigOf } from "@touchmark/services/api/api-config";
 import { type ApiHost, ApiThread } from "@touchmark/services/api/api-thread";
@@ -18,6 +19,8 @@ export async function startServices(
 ): Promise<ApiThread> {
   const { home, log, lifecycle, executor, transport, replayHeight } = node;
   const metrics = () => host.renderMetrics(node);
+  const { duties } = node.membership;
+  const fileDuties = duties && new FileDuties(duties, home.encryptionKeys.at(-1)?.publicKey);
   const apiHost: ApiHost = {
     submit: node.protocol.submit,
     view: () => nodeViewOf(node),
@@ -28,7 +31,7 @@ export async function startServices(
       transport.isSource(to)
         ? undefined
         : await transport.request(to, name, body, PEER_REQUEST_MS).catch(() => undefined),
-    reportMissingFiles: (ids) => node.membership.duties?.reportMissingFiles(ids),
+    reportMissingFiles: (ids) => fileDuties?.reportMissing(ids),
     log: (level, message, fields) => log[level](message, fields),
     internalError: (stack) => log.error("internal error in an API request", { stack }),
     serviceFailed(service, cause) {

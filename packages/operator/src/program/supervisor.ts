@@ -1,5 +1,6 @@
 /** Runs a node until it is stopped. Restarts its services in this process, and pauses them on a full disk. */
 
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { setTimeout } from "node:timers/promises";
 import { type NodeOptions, TouchmarkNode } from "@touchmark/node/app/node";
 import type { OpenedHome } from "@touchmark/node/config/home";
@@ -110,6 +111,7 @@ export class Supervisor {
       if (!(await this.migrate())) return this.shortage;
       this.node = await TouchmarkNode.start(home, log, {
         ...this.options,
+        ledger: nodeLedger,
         previous: this.node,
         startServices: (node) => startServices(node, host, this.reloader),
       });

@@ -1,4 +1,5 @@
 /** K-5: `touchmark-node recover import`. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type Checkpoint, Committee, MessageVerifier } from "@touchmark/consensus";
@@ -92,7 +93,7 @@ export async function importBackup(options: ImportOptions): Promise<Height> {
   rmSync(copy.home, { recursive: true, force: true });
   try {
     cpSync(dirname(paths.config), dirname(copy.config), { recursive: true });
-    const { chainId } = readGenesis(paths.genesis);
+    const { chainId } = readGenesis(nodeLedger, paths.genesis);
     await unpackBackup({
       ...options,
       directory: copy.home,

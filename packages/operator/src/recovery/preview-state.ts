@@ -1,4 +1,5 @@
 /** K-5: executes blocks in memory, on top of the stored state, because the manifest may omit them. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import type { Block } from "@touchmark/consensus";
 import { bytesToKey, type Height } from "@touchmark/core";
 import { type BlockExecutor, inputOf, outcomeOf } from "@touchmark/node/execution/block-executor";
@@ -30,7 +31,7 @@ export class PreviewState {
 
   execute(block: Block, bodies: readonly Uint8Array[]): OutcomeRecord {
     const { start, store, verifier } = this.executor;
-    loadRules(this, store.path, block);
+    loadRules(nodeLedger, this, store.path, block);
     requireSaltSource(start.chain, viewOf(this), block.height);
     this.engine ??= new Engine({
       ledger: manufacturingLedger,

@@ -3,6 +3,7 @@
  * does every step that has become possible, and reports what is known, what could be lost and what to do next.
  */
 
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { readPublicKey, writeKeyFile } from "@touchmark/client/native";
@@ -96,7 +97,7 @@ function now(): Nanos {
 export async function recoverQuorum(options: QuorumOptions): Promise<RecoveryReport> {
   const paths = homePaths(options.home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: options.home });
-  if (readGenesis(paths.genesis).channel !== undefined)
+  if (readGenesis(nodeLedger, paths.genesis).channel !== undefined)
     throw refused(
       "a channel cannot be recovered. Close it on the main chain with `touchmark channel close --request`.",
     );

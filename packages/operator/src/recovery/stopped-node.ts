@@ -1,4 +1,5 @@
 /** K-5: the chain of a stopped node, as a recovery reads, extends and replaces it. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync, renameSync, rmSync } from "node:fs";
 import {
   type Block,
@@ -129,10 +130,10 @@ export class StoppedNode {
     // An earlier run was interrupted between the two renames of `install`.
     if (!existsSync(paths.wal) && existsSync(`${paths.wal}.old`)) renameSync(`${paths.wal}.old`, paths.wal);
     const wal = await readWal(paths.wal, chain);
-    const genesis = readGenesis(paths.genesis).bytes;
+    const genesis = readGenesis(nodeLedger, paths.genesis).bytes;
     const { secret, laterSecrets = [] } = chain;
     const options = { path: paths.chain, genesis, secret, laterSecrets, sync: true, keepsHistory };
-    return new StoppedNode(paths, await BlockExecutor.open(options), wal, replay);
+    return new StoppedNode(paths, await BlockExecutor.open(nodeLedger, options), wal, replay);
   }
 
   get height(): Height {

@@ -1,4 +1,5 @@
 /** `touchmark-node repair`: replaces a stopped node's damaged chain directory with a rebuilt one. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, type Height } from "@touchmark/core";
@@ -70,7 +71,7 @@ async function rebuild(
   { old, peers }: { readonly old: SalvagedChain; readonly peers: HistoryPeers },
   { snapshot }: RepairOptions,
 ): Promise<RepairResult> {
-  const genesis = readGenesis(paths.genesis);
+  const genesis = readGenesis(nodeLedger, paths.genesis);
   const chain = { genesis: genesis.bytes, ...readSecretFile(paths.secret, genesis) };
   // The damage may include the record that marks past values as kept, so the setting counts too.
   const keepsHistory =
@@ -79,7 +80,7 @@ async function rebuild(
   for (;;) {
     rmSync(path, { recursive: true, force: true });
     if (snapshot !== undefined) await importBase(paths, path, snapshot, old.stateHeight);
-    const executor = await BlockExecutor.open({ ...chain, path, sync: true, keepsHistory });
+    const executor = await BlockExecutor.open(nodeLedger, { ...chain, path, sync: true, keepsHistory });
     const attempt = new Rebuild(executor, old, peers);
     try {
       await attempt.run();

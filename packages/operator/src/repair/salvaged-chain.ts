@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { rmSync } from "node:fs";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { bytesToKey, concatBytes, equalBytes, Height } from "@touchmark/core";
@@ -54,7 +55,7 @@ export class SalvagedChain implements RecordSource {
   private constructor(path: string, store: LevelStore) {
     this.path = path;
     this.store = store;
-    this.blocks = new BlockHistory(this);
+    this.blocks = new BlockHistory(nodeLedger, this);
     this.lanes = new LaneHistory(this);
   }
 

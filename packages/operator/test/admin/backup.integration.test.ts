@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -81,7 +82,7 @@ test("a backup taken during execution is consistent, and execution can continue 
   const [{ height }, reports] = await Promise.all([stageBackup(home, to), driver.run(blocks.slice(20))]);
   expect(height).toBeGreaterThanOrEqual(20);
   const { stateRoot } = must(reports.at(-1), "a report");
-  const copy = await BlockExecutor.open({ path: homePaths(to).chain, genesis, sync: false });
+  const copy = await BlockExecutor.open(nodeLedger, { path: homePaths(to).chain, genesis, sync: false });
   expect(copy.store.height).toBe(height);
   for (const { block, bodies } of blocks.slice(height)) copy.execute(block, bodies);
   expect(copy.store.state.head).toEqual({ height: 120, root: stateRoot });
@@ -106,7 +107,7 @@ test("a backup or export to a directory that cannot be created fails instead of 
 
 test("N-113 a snapshot file proves more validator set changes than a peer can, and its import stores them all", async () => {
   const { genesis, snapshot } = await copyOfSignedHome();
-  const start = readChainGenesis(genesis);
+  const start = readChainGenesis(nodeLedger, genesis);
   const {
     chain,
     genesis: { validators },
@@ -246,7 +247,7 @@ test("N-596 a restored home has a new key, the encryption keys, and a WAL withou
   );
   const second = await restore(join(temporaryDirectory(), "second"), PLAIN, "--json");
   expect(first.out).not.toContain(JSON.parse(second.out).key);
-  const walRecords = await readWalRecords(homePaths(restored).wal, readChainGenesis(genesis).chain);
+  const walRecords = await readWalRecords(homePaths(restored).wal, readChainGenesis(nodeLedger, genesis).chain);
   expect(walRecords).toEqual([expect.objectContaining({ kind: "checkpoint" })]);
   const { checkpoint } = walRecords[0] as { readonly checkpoint: Checkpoint };
   expect(checkpoint.retained).toEqual([]);
@@ -278,7 +279,7 @@ test("N-66 recover keeps the latest checkpoint, and sets aside a pruned chain th
   const recover = async () =>
     expect(await run("recover", "key", "--home", home, PLAIN)).toMatchObject({ code: 0 });
   await recover();
-  const walRecords = await readWalRecords(paths.wal, readChainGenesis(genesis).chain);
+  const walRecords = await readWalRecords(paths.wal, readChainGenesis(nodeLedger, genesis).chain);
   expect(walRecords).toEqual([expect.objectContaining({ kind: "checkpoint" })]);
   expect(walRecords[0]).toMatchObject({ checkpoint: { retained: [] } });
   rmSync(paths.wal, { recursive: true });
@@ -293,7 +294,7 @@ test("N-66 recover keeps the latest checkpoint, and sets aside a pruned chain th
 test("N-113 an exported snapshot initialises another home and serves as a base for verify and repair", async () => {
   const { home, genesis, snapshot } = await copyOfSignedHome();
   const { file, height, stateRoot } = snapshot;
-  const start = readChainGenesis(genesis);
+  const start = readChainGenesis(nodeLedger, genesis);
   expect(height % SNAPSHOT_EVERY).toBe(0);
   const other = emptyHome(genesis);
   const imported = await run("snapshot", "import", "--home", other, "--snapshot", file);

@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Height, must, toDigest } from "@touchmark/core";
@@ -15,7 +16,7 @@ const OTHER = toDigest(new Uint8Array(32).fill(7));
 
 async function twoHomes(heights = 20) {
   const chain = join(temporaryDirectory(), "chain");
-  const executor = await BlockExecutor.open({ path: chain, genesis: GENESIS, sync: false });
+  const executor = await BlockExecutor.open(nodeLedger, { path: chain, genesis: GENESIS, sync: false });
   for (const { block, bodies } of history(GENESIS, heights)) executor.execute(block, bodies);
   await executor.store.close();
   const a = await homeWith(GENESIS, chain);

@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Digest, must } from "@touchmark/core";
@@ -42,7 +43,7 @@ async function entriesIn(path: string): Promise<ReadonlyMap<string, string>> {
 }
 
 async function executeBlocks(path: string, all: readonly FullBlock[]): Promise<Digest> {
-  const executor = await BlockExecutor.open({ path, genesis: GENESIS, sync: false, keepsHistory: true });
+  const executor = await BlockExecutor.open(nodeLedger, { path, genesis: GENESIS, sync: false, keepsHistory: true });
   const { store } = executor;
   for (const { block, bodies } of all) executor.execute(block, bodies);
   const { root } = store.state.head;
@@ -97,7 +98,7 @@ test("a rollback to the current height repairs corrupt state entries", async () 
   const start = { path: homePaths(home).chain, genesis: GENESIS, sync: false };
   expect(await run("verify", "--home", home)).not.toMatchObject({ code: 0 });
   expect(await run("rollback", "--home", home, "--to", "30")).toMatchObject({ code: 0 });
-  const { store } = await BlockExecutor.open(start);
+  const { store } = await BlockExecutor.open(nodeLedger, start);
   expect(store.height).toBe(30);
   const { commitment, store: repaired } = store.state;
   commitment.entriesOf([...commitment.tree.leaves()], repaired);

@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { type Height, isRejection, must, Prng } from "@touchmark/core";
@@ -39,7 +40,7 @@ const last = builder.block([
 const first = builder.block([builder.transfer("Ada", "Reg", 731, builder.nextTime)]);
 
 function open(path: string, ...laterSecrets: readonly LedgerSecret[]): Promise<BlockExecutor> {
-  return BlockExecutor.open({ path, genesis, secret, laterSecrets, sync: false });
+  return BlockExecutor.open(nodeLedger, { path, genesis, secret, laterSecrets, sync: false });
 }
 
 /** An executor that has run the last block of the old secret. */
@@ -84,7 +85,7 @@ test("T-18 a node that reaches the switch without its second tree logs progress,
     laterSecrets: [NEXT],
     sync: false,
   };
-  const executor = await BlockExecutor.open({ ...options, onTreeProgress: thread.onWaitingForTree });
+  const executor = await BlockExecutor.open(nodeLedger, { ...options, onTreeProgress: thread.onWaitingForTree });
   onTestFinished(() => executor.store.close());
   // A small state would take only one step.
   const { store, commitment } = executor.store.state;
@@ -139,7 +140,7 @@ test("T-18 neither a crash before the switch nor a failed write at the switch lo
   for (const it of [crashed, path]) {
     const onTreeProgress = vi.fn();
     const options = { path: it, genesis, secret, laterSecrets: [NEXT], sync: false, onTreeProgress };
-    const restarted = await BlockExecutor.open(options);
+    const restarted = await BlockExecutor.open(nodeLedger, options);
     onTestFinished(() => restarted.store.close());
     expect(restarted.execute(first.block, first.bodies).outcome.stateRoot).toEqual(root);
     expect(onTreeProgress).not.toHaveBeenCalled();

@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { WalRecord } from "@touchmark/consensus";
@@ -50,7 +51,7 @@ export async function homeWith(
 async function writeWal(home: string, genesis: Uint8Array, records: readonly WalRecord[]): Promise<void> {
   const wal = await Wal.open({
     path: homePaths(home).wal,
-    chain: readChainGenesis(genesis).chain,
+    chain: readChainGenesis(nodeLedger, genesis).chain,
     onFailure: (error: NodeError) => {
       throw error;
     },

@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { compareBytes, concatBytes, encode, Height, must, Nanos } from "@touchmark/core";
@@ -104,7 +105,7 @@ test("N-372 a database of a later version does not open, and a replay stops at i
 });
 
 test("N-372 a scheduled version does not stop a state sync, because a vote may have cancelled it", async () => {
-  const executor = await BlockExecutor.open({
+  const executor = await BlockExecutor.open(nodeLedger, {
     path: join(temporaryDirectory(), "chain"),
     genesis: GENESIS,
     sync: false,
@@ -116,7 +117,7 @@ test("N-372 a scheduled version does not stop a state sync, because a vote may h
 });
 
 test("N-397 a block of a later version is not speculated", async () => {
-  const executor = await BlockExecutor.open({
+  const executor = await BlockExecutor.open(nodeLedger, {
     path: join(temporaryDirectory(), "chain"),
     genesis: GENESIS,
     sync: false,

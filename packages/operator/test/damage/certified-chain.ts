@@ -1,4 +1,5 @@
 /** A small home directory with real certificates, lanes and a WAL, built without running consensus. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -126,10 +127,10 @@ export async function buildCertifiedChain(directory: string): Promise<CertifiedC
     keepsHistory: true,
     segmentBytes: 16 * 1024,
   };
-  const writer = new ChainWriter(await BlockExecutor.open(options));
+  const writer = new ChainWriter(await BlockExecutor.open(nodeLedger, options));
   const { builder } = writer;
   await writer.commit(builder.funding(builder.nextTime));
-  const reader = await ChainReader.open(paths.chain);
+  const reader = await ChainReader.open(nodeLedger, paths.chain);
   const unit = await printUnit({ loop: writer, chain: reader }, 2);
   await reader.close();
   const payments: CertifiedChain["payments"][number][] = [];
@@ -141,7 +142,7 @@ export async function buildCertifiedChain(directory: string): Promise<CertifiedC
     payments.push(...[0, -1].map((at) => ({ height, bytes: must(bodies.at(at), "a payment") })));
     if (round !== PAYMENT_BLOCKS - 1) continue;
     await writer.executor.store.close();
-    writer.executor = await BlockExecutor.open(options);
+    writer.executor = await BlockExecutor.open(nodeLedger, options);
   }
   // Every payment is now past its `validUntil`.
   const height = await advanceTime(writer, 120);
@@ -162,7 +163,7 @@ export async function certifiedHome(
   const home = emptyHome(GENESIS);
   const paths = homePaths(home);
   const writer = new ChainWriter(
-    await BlockExecutor.open({ path: paths.chain, genesis: GENESIS, sync: false }),
+    await BlockExecutor.open(nodeLedger, { path: paths.chain, genesis: GENESIS, sync: false }),
   );
   const { builder } = writer;
   await writer.commit(builder.funding(builder.nextTime));

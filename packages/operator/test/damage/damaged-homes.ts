@@ -1,4 +1,5 @@
 /** Importing this file builds one chain for the test file. Each test damages its own copy. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -42,7 +43,7 @@ export async function expectRestored(home: string): Promise<void> {
 export async function damageRecords(home: string, ...records: readonly number[]): Promise<void> {
   const path = homePaths(home).chain;
   const store = await LevelStore.open({ path, sync: false });
-  const extent = must(new BlockHistory(store).segments.locate(payment.height), "a block");
+  const extent = must(new BlockHistory(nodeLedger, store).segments.locate(payment.height), "a block");
   await store.close();
   for (const record of records)
     flipBit(

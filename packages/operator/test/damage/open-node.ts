@@ -1,4 +1,5 @@
 /** Opens a home directory with the node's own storage and API code, on the test's thread. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { homePaths } from "@touchmark/node/config/home";
@@ -35,7 +36,7 @@ export async function openNode(home: string): Promise<OpenNode> {
     for (const it of closers.splice(0).reverse()) await it();
   };
   try {
-    const executor = await BlockExecutor.open({
+    const executor = await BlockExecutor.open(nodeLedger, {
       path: paths.chain,
       genesis: GENESIS,
       sync: false,
@@ -44,7 +45,7 @@ export async function openNode(home: string): Promise<OpenNode> {
     closers.push(() => executor.store.close());
     const wal = await Wal.open({ path: paths.wal, chain: executor.start.chain, onFailure: () => undefined });
     closers.push(() => wal.close());
-    const chain = await ChainReader.open(paths.chain);
+    const chain = await ChainReader.open(nodeLedger, paths.chain);
     closers.push(() => chain.close());
     const link = new TestLoop(executor);
     link.submitOverride = () => ({ status: "rejected", code: "OUTSIDE_WINDOW" });
@@ -127,7 +128,7 @@ export const honest: PeerBehaviour = (_, correct) => correct;
 /** Peers that serve a copy of the chain, because opening a database rewrites its files. */
 export function peersOf(source: CertifiedChain, behaviours: readonly PeerBehaviour[]) {
   return async (): Promise<PeerConnections> => {
-    const chain = await ChainReader.open(homePaths(copyHome(source, temporaryDirectory())).chain);
+    const chain = await ChainReader.open(nodeLedger, homePaths(copyHome(source, temporaryDirectory())).chain);
     const keys = source.builder.start.genesis.validators.slice(0, behaviours.length);
     return {
       keys,

@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { blockHash } from "@touchmark/consensus";
@@ -130,7 +131,7 @@ test("N-406 verify reports a lost link, but not one that was written under anoth
   const verifyWithLink = async (isKept: boolean) => {
     const { source, blocks, close } = await openStoppedChain(home);
     const receipts = Array.from({ length: chain.height }, (_, i) => [...blocks.receipts(Height.of(i + 1))]);
-    const link = must(linksOf(receipts.flat())[0], "a link");
+    const link = must(linksOf(nodeLedger, receipts.flat())[0], "a link");
     source.write(
       LINK_AUDIENCES.map((audience) => ({
         key: linkKey({ ...link, audience }),
@@ -213,7 +214,7 @@ test("N-407 with every LevelDB file and the lanes of a height lost, repair rebui
   const peers: PeerBehaviour[] = [(body, correct) => withGap(body, withoutBatches(body, correct)), withGap];
   expect(await repair(home, ...peers)).toMatchObject({ fetched, lostLanes: 0 });
   expect(lines.join()).toMatch(/Salvaging.*Scanning.*Executing/);
-  const reader = await ChainReader.open(path);
+  const reader = await ChainReader.open(nodeLedger, path);
   const covering = [1, 2, 3, 4].map((it) => reader.archived(Height.of(it))?.finality?.height);
   await reader.close();
   expect(covering).toEqual([3, 3, 3, 4]);

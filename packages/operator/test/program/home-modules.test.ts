@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { loadedModules, readModulePackage, saveModule } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { homePaths } from "@touchmark/node/config/home";
-import { setModuleDirectory } from "@touchmark/node/runtime/chain-modules";
+import { setModuleDirectory } from "@touchmark/services/ledger/chain-modules";
 import { expect, onTestFinished, test } from "vitest";
 import { NOTES_MODULE, writeModulePackage } from "../../../../test/support/custom-module.ts";
 import { genesisWith } from "../../../../test/support/module-genesis.ts";

@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   cpSync,
   existsSync,
@@ -77,7 +78,7 @@ describe("home directory", () => {
     const paths = homePaths(at("home"));
     for (const key of [paths.nodeKey, paths.validatorKey]) expect(statSync(key).mode & 0o777).toBe(0o600);
     const passphrase = () => Promise.reject(new Error("asked"));
-    const opened = await openHome(at("home"), { flags: {}, env: {}, passphrase });
+    const opened = await openHome(nodeLedger, at("home"), { flags: {}, env: {}, passphrase });
     expect([opened.config["api.port"], opened.config.peers.length, opened.genesis.chainId]).toEqual([
       7_712,
       1,
@@ -114,8 +115,8 @@ describe("home directory", () => {
     expect(readFileSync(homePaths(at("home")).encryptionKeys, "utf8")).not.toContain("AGE-SECRET-KEY");
     expect(JSON.parse(result.out)).toMatchObject({ key: bytesToHex(signerOf(2).publicKey) });
     const options = { flags: {}, env: {}, passphrase: () => Promise.resolve("wrong") };
-    await expect(openHome(at("home"), options)).rejects.toMatchObject({ code: "KEY_PASSPHRASE" });
-    const opened = await openHome(at("home"), {
+    await expect(openHome(nodeLedger, at("home"), options)).rejects.toMatchObject({ code: "KEY_PASSPHRASE" });
+    const opened = await openHome(nodeLedger, at("home"), {
       ...options,
       passphrase: () => Promise.resolve("insecure test passphrase"),
     });
@@ -165,7 +166,7 @@ describe("home directory", () => {
       peers: [],
     };
     const settings = { "api.port": "7701" };
-    await expect(createHome({ ...options, home: at("home"), settings })).rejects.toMatchObject({
+    await expect(createHome(nodeLedger, { ...options, home: at("home"), settings })).rejects.toMatchObject({
       code: "CONFIG_INVALID",
     });
     expect(readdirSync(directory)).toEqual(["genesis.json"]);

@@ -1,4 +1,5 @@
 /** Runs real replicas and ledgers on node homes, in one thread and with a simulated clock. */
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { rmSync } from "node:fs";
 import { readKeyFile } from "@touchmark/client/native";
 import {
@@ -67,9 +68,9 @@ export class HomeNetwork {
 
   async start(home: string): Promise<void> {
     const paths = homePaths(home);
-    const executor = await BlockExecutor.open({
+    const executor = await BlockExecutor.open(nodeLedger, {
       path: paths.chain,
-      genesis: readGenesis(paths.genesis).bytes,
+      genesis: readGenesis(nodeLedger, paths.genesis).bytes,
       sync: false,
     });
     const { chain, genesis } = executor.start;

@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { blockHash, finalDigest, isValidatorIndex, type WalRecord } from "@touchmark/consensus";
@@ -44,7 +45,7 @@ function appendBlock(executor: BlockExecutor, changes: Partial<BlockRecord>) {
 
 async function forgedBackup(forge: (executor: BlockExecutor) => void): Promise<string> {
   const backup = await stopped.backup(0);
-  const executor = await BlockExecutor.open({ path: homePaths(backup).chain, genesis: GENESIS, sync: false });
+  const executor = await BlockExecutor.open(nodeLedger, { path: homePaths(backup).chain, genesis: GENESIS, sync: false });
   forge(executor);
   await executor.store.close();
   return backup;

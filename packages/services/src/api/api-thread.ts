@@ -1,3 +1,4 @@
+import { firstFileOf } from "../ledger/chain-modules.ts";
 import type { MessagePort } from "node:worker_threads";
 import type { Overview } from "@touchmark/api";
 import { type FinalityCertificate, finalityCertificate, type PeerKey } from "@touchmark/consensus";
@@ -74,7 +75,7 @@ export class ApiThread implements NodeServices {
           ...this.reloaded,
           proofPort: host.openProofPort(),
         };
-        return startWorker(new URL("./api-worker.ts", import.meta.url), "api", data, [data.proofPort]);
+        return startWorker(firstFileOf(new URL("./api-worker.ts", import.meta.url)), "api", data, [data.proofPort]);
       },
       handlers: {
         ...host,

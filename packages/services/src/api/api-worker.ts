@@ -1,4 +1,5 @@
 /** The entry point of the API thread. */
+import { nodeLedger } from "../ledger/node-ledger.ts";
 import { workerData } from "node:worker_threads";
 import { finalityCertificate } from "@touchmark/consensus";
 import { nativeHasher } from "@touchmark/core/native";
@@ -40,7 +41,7 @@ const readFile: ReadFile = async (digest, bytesMax) =>
 
 const link = connectToNode(workerPort(), connectToProver(proofPort), limits.linkMs, {
   async start(): Promise<{ api: number; metrics: number }> {
-    const chain = await ChainReader.open(path);
+    const chain = await ChainReader.open(nodeLedger, path);
     const onFailure = (error: unknown) => link.internalError(serializeError(error, API_ORIGIN).cause);
     let indexedHeight = 0;
     const onIndexed = (height: number): void => {

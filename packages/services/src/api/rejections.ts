@@ -1,7 +1,7 @@
 /** What the API adds to the code with which the mempool has rejected a transaction. */
 import { signedEnvelope } from "@touchmark/api";
 import { decode, isRejection, type Nanos } from "@touchmark/core";
-import { haveModulesChanged } from "@touchmark/node/runtime/chain-modules";
+import { haveModulesChanged } from "../ledger/chain-modules.ts";
 import {
   openProposals,
   type StateView,

@@ -1,4 +1,5 @@
 /** The entry point of the index thread. */
+import { nodeLedger } from "../ledger/node-ledger.ts";
 import { workerData } from "node:worker_threads";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { lowerThreadPriority } from "@touchmark/node/runtime/thread-priority";
@@ -10,7 +11,7 @@ import { Indexer } from "./indexer.ts";
 const REPLAY_WAIT_MS = 300_000;
 
 const { chainPath, origin, ...settings }: IndexThreadData = workerData;
-const chain = await ChainReader.open(chainPath);
+const chain = await ChainReader.open(nodeLedger, chainPath);
 lowerThreadPriority();
 const handlers: IndexMethods = {
   final: (height) => indexer.final(height),

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import { BlockExecutor, type ExecutorOptions } from "@touchmark/node/execution/block-executor";
 import { openSharedDatabase } from "@touchmark/node/storage/level-store";
 import { WriteBuffer } from "@touchmark/node/storage/write-buffer";
@@ -14,7 +15,7 @@ export async function openExecutor(
 ): Promise<BlockExecutor> {
   const database = await openSharedDatabase(options.path);
   WriteBuffer.share(options.path);
-  const executor = await BlockExecutor.open({ ...options, sync: false });
+  const executor = await BlockExecutor.open(nodeLedger, { ...options, sync: false });
   onFinished(async () => {
     await executor.store.close();
     await database.close();

@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { SubmitResult } from "@touchmark/consensus";
@@ -222,7 +223,7 @@ export async function startNode({
   const { builder } = loop;
   await loop.commit(builder.funding(builder.nextTime));
   for (const bodies of blocks?.(builder) ?? []) await loop.commit(bodies);
-  const chain = await ChainReader.open(path);
+  const chain = await ChainReader.open(nodeLedger, path);
   onFinished(() => chain.close());
   const failures: unknown[] = [];
   const nodeLink = link?.(loop, limits) ?? loop;

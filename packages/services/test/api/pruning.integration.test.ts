@@ -1,3 +1,4 @@
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import { join } from "node:path";
 import { laneBatch } from "@touchmark/consensus";
 import {
@@ -48,7 +49,7 @@ async function run(
   path: string,
   { pruneBelow, retention = { heights: 5, time: 10n * SECOND }, ...lanes }: Run,
 ) {
-  const executor = await BlockExecutor.open({
+  const executor = await BlockExecutor.open(nodeLedger, {
     path,
     genesis: GENESIS,
     sync: false,
@@ -119,7 +120,7 @@ test("N-49 pruned heights leave no records behind, and the remaining heights are
   const { store } = await run(pruned, { pruneBelow: 40 });
   expect(store.first).toBe(40);
   await store.close();
-  const reader = await ChainReader.open(pruned);
+  const reader = await ChainReader.open(nodeLedger, pruned);
   const gone = must(
     blocks.slice(0, 39).find(({ block }) => block.transactions.length > 0),
     "a block",
@@ -169,7 +170,7 @@ test("N-49 pruning keeps recent blocks and blocks that peers may request", async
 test("N-151 a pruned node proves every block that it has, and reports the others as pruned", async () => {
   const path = join(temporaryDirectory(), "chain");
   const executor = await run(path, { pruneBelow: 38 });
-  const chain = await ChainReader.open(path);
+  const chain = await ChainReader.open(nodeLedger, path);
   const salts = executor.start.chain;
   const key = storeKey(ledgerHead, SINGLETON_KEY);
   const proof = executor.prove(key);

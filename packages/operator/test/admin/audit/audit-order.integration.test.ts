@@ -1,3 +1,4 @@
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { addNanos, Duration, decode, Height, isRejection, must, toDigest, toJson } from "@touchmark/core";
@@ -39,7 +40,7 @@ async function archivedChain() {
 async function runAudit(path: string, genesis: Uint8Array, range: { from?: Height; to?: Height } = {}) {
   const found: [number, string][] = [];
   const { from = Height.of(1), to } = range;
-  const summary = await auditOrder({ path, start: readChainGenesis(genesis), from, to }, (height, detail) =>
+  const summary = await auditOrder({ path, start: readChainGenesis(nodeLedger, genesis), from, to }, (height, detail) =>
     found.push([height, detail]),
   );
   expect(summary.mismatches).toBe(found.length);
@@ -74,7 +75,7 @@ function decodedGenesis(bytes: Uint8Array) {
 
 /** Finds a height with transactions and a height with sightings. */
 async function heightsOf(path: string) {
-  const reader = await ChainReader.open(path);
+  const reader = await ChainReader.open(nodeLedger, path);
   let [withTransaction, withSighting] = [Height.of(0), Height.of(0)];
   const latest = must(await reader.latestArchived(), "a height");
   let transactions = 0;

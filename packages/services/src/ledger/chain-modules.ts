@@ -1,15 +1,17 @@
 /** N-1020: keeps this thread's custom modules equal to those that the ledger lists. */
+import type { CustomModules } from "@touchmark/node/runtime/ledger";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import {
   checkModuleChange,
   loadedModules,
   loadModules,
   ModuleError,
+  type ModulePackage,
   readSavedModules,
 } from "@touchmark/client/native";
 import { assert, bytesToHex, equalBytes, must } from "@touchmark/core";
 import { type CustomModuleEntry, type StateView, versionsOf } from "@touchmark/state";
-import { NodeError } from "./errors.ts";
+import { NodeError } from "@touchmark/node/runtime/errors";
 
 const DIRECTORY_KEY = "touchmark-module-directory";
 
@@ -30,16 +32,11 @@ function areLoaded(listed: readonly CustomModuleEntry[]): boolean {
   return listed.length === loadedModules().length && listed.every(isLoaded);
 }
 
-/** Whether the state lists other modules than this thread runs. */
 export function haveModulesChanged(state: StateView): boolean {
   return moduleDirectory() !== undefined && !areLoaded(versionsOf(state).modules);
 }
 
-export function loadModulesOf(state: StateView): void {
-  if (haveModulesChanged(state)) loadChainModules(versionsOf(state).modules);
-}
-
-export function loadChainModules(listed: readonly CustomModuleEntry[]): void {
+function loadChainModules(listed: readonly CustomModuleEntry[]): void {
   const at = moduleDirectory();
   // N-474: without a module, this thread would reject its transactions and leave its records out of the state root.
   assert(at !== undefined || listed.every(isLoaded), "the custom modules of the chain must be loaded");
@@ -56,8 +53,7 @@ export function loadChainModules(listed: readonly CustomModuleEntry[]): void {
 /** A check builds the whole registry, which is too slow to repeat every second. */
 let lastCheck: { readonly modules: string; readonly problem: string | undefined } | undefined;
 
-/** N-1021: why this node cannot add the module to those that it runs. Undefined if it can. */
-export function moduleObstacle(entry: CustomModuleEntry): string | undefined {
+function moduleObstacle(entry: CustomModuleEntry): string | undefined {
   return problemOf(() => {
     const directory = must(moduleDirectory(), "the directory of the custom modules");
     const next = must(readSavedModules(directory, [entry])[0], "the module");
@@ -77,3 +73,26 @@ function problemOf(check: () => string | undefined): string | undefined {
     return error instanceof Error ? error.message : String(error);
   }
 }
+
+export const MODULES_WORKER_KEY = "touchmark-modules";
+
+export interface ModulesWorkerData {
+  readonly modules: readonly ModulePackage[];
+  /** The URL of the thread's own code. */
+  readonly entry: string;
+}
+
+/** N-474: A new thread gets the verified code of this thread's custom modules, and never reads it from disk. */
+export function firstFileOf(url: URL): URL {
+  const modules = loadedModules();
+  if (modules.length === 0) return url;
+  setEnvironmentData(MODULES_WORKER_KEY, { modules, entry: url.href } satisfies ModulesWorkerData);
+  return new URL("./modules-worker.ts", import.meta.url);
+}
+
+export const CUSTOM_MODULES: CustomModules = {
+  haveChanged: haveModulesChanged,
+  load: loadChainModules,
+  obstacleTo: moduleObstacle,
+  firstFileOf,
+};

@@ -3,8 +3,8 @@ import { existsSync } from "node:fs";
 import { loadModules, readSavedModules } from "@touchmark/client/native";
 import { fromJson, isRejection } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
-import { setModuleDirectory } from "../runtime/chain-modules.ts";
-import { homePaths, readGenesisJson } from "./home.ts";
+import { setModuleDirectory } from "@touchmark/services/ledger/chain-modules";
+import { homePaths, readGenesisJson } from "@touchmark/node/config/home";
 
 /** For a command that changes a home without loading its chain. */
 export function requireHomeFormat(home: string): void {
