@@ -1,4 +1,3 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { join } from "node:path";
 import { certificateVerifier } from "@touchmark/client/light";
 import {
@@ -31,6 +30,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { ChainStore, indexWrites, outcomeOf, VerifierPool } from "@touchmark/node";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   type Chain,
   Engine,
@@ -191,7 +191,7 @@ export class BenchChain {
     const directory = makeDirectory();
     const genesis = { digest: ZERO_DIGEST, time: Nanos.of(GENESIS), stateRoot: ZERO_DIGEST, validators: [] };
     const options = { path: join(directory, "chain"), sync: true };
-    const store = await ChainStore.open(options, { chain: CHAIN, genesis, writes: [] });
+    const store = await ChainStore.open(options, { ledger: nodeLedger, chain: CHAIN, genesis, writes: [] });
     const resources = {
       directory,
       store,
@@ -293,7 +293,7 @@ export class BenchChain {
       store.append({ block: record, bodies: inOrder.map((it) => it.body), applied, outcome });
       store.flush();
     });
-    return () => [...applied.writes, ...indexWrites(record, applied.receipts)];
+    return () => [...applied.writes, ...indexWrites(nodeLedger, record, applied.receipts)];
   }
 
   /** Orders the transactions as if every lane had sighted all of them. */

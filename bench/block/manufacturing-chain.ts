@@ -1,5 +1,5 @@
 /** Produces the blocks of the manufacturing workload in this process, without a node. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { cpSync } from "node:fs";
 import {
   builderOf,
@@ -29,6 +29,7 @@ import { nativeHasher } from "@touchmark/core/native";
 import { homePaths, readGenesis } from "@touchmark/node/config/home";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import type { BlockRecord, OutcomeRecord } from "@touchmark/node/execution/tables";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import type { LedgerSecret } from "@touchmark/state";
 import { RAISED_BUDGET, TestNetwork } from "../../test/support/network.ts";
 import { factoryOptions } from "../net/factory.ts";

@@ -1,8 +1,9 @@
 /** Validates the blocks of the manufacturing workload. docs/guide/benchmarks.md describes the method. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { assert, equalBytes, must } from "@touchmark/core";
 import type { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { registry, SUPPORTED_VERSION } from "@touchmark/state";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { collectGarbage } from "../garbage.ts";

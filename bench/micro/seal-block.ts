@@ -1,4 +1,3 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { certificateVerifier } from "@touchmark/client/light";
@@ -25,6 +24,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { SharedVerifier, VerifierPool } from "@touchmark/node";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   type BlockInput,
   challengeDigest,
@@ -212,7 +212,8 @@ function runBaseline(other: Worker, items: BaselineWork["items"]): number {
 
 async function run({ prng, plan, inputs }: Context) {
   const count = inputs < FULL_INPUTS ? PROOFS_TINY : PROOFS;
-  const pool = new VerifierPool({ ledger: nodeLedger,
+  const pool = new VerifierPool({
+    ledger: nodeLedger,
     chainId: CHAIN_ID,
     threads: 1,
     onFailure: (error) => assert(false, `${error}`),

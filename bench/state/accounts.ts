@@ -1,5 +1,5 @@
 /** Writes funded accounts directly into the state at height 0. Each account follows from its number. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { Height, ID_BYTES, type Id, must, Prng, toId } from "@touchmark/core";
 import { LevelStore } from "@touchmark/node";
 import { homePaths, readGenesis } from "@touchmark/node/config/home";
@@ -7,6 +7,7 @@ import { readSecretFile } from "@touchmark/node/config/secret-file";
 import { readChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { localDisk } from "@touchmark/node/storage/disk";
 import { DEFAULT_TREE_CACHE_BYTES, PageFiles } from "@touchmark/node/storage/page-files";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { buildTree, headWrite, savedTreeWrite, type Write } from "@touchmark/state";
 import { Senders } from "../block/senders.ts";
 import { ACCOUNT_ENTRIES, KEYS_PER_ACCOUNT } from "../micro/ledger.ts";
@@ -20,7 +21,10 @@ const WORD_RANGE = 2 ** 32;
 export function chainOf(home: string) {
   const paths = homePaths(home);
   const genesis = readGenesis(nodeLedger, paths.genesis);
-  return { path: paths.chain, start: readChainGenesis(nodeLedger, genesis.bytes, readSecretFile(paths.secret, genesis)) };
+  return {
+    path: paths.chain,
+    start: readChainGenesis(nodeLedger, genesis.bytes, readSecretFile(paths.secret, genesis)),
+  };
 }
 
 export class Accounts {

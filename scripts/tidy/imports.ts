@@ -1,7 +1,8 @@
 /** Checks that imports follow the allowed dependencies between packages. */
-import { checkLayers, isInChainLayer, LAYERED_PACKAGES, TEST_EXCEPTIONS } from "./layers.ts";
+
 import { isBuiltin } from "node:module";
 import { posix } from "node:path";
+import { checkLayers, isInChainLayer, LAYERED_PACKAGES, TEST_EXCEPTIONS } from "./layers.ts";
 import { type Token, tokensOf } from "./tokens.ts";
 import { type Finding, isDirective, isJavaScript, isTypeScript, type Tree, type TreeFile } from "./tree.ts";
 
@@ -68,7 +69,21 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["devnet", ["core", "state", "api", "client", "client/native", "tasks", "standards", "integrations"]],
   ["web", ["core", "state", "api", "client", "tasks", "standards"]],
   // Code outside the layers. An example stands for a package outside this repository.
-  ["examples", ["cli/workload", "client", "core", "core/native", "consensus", "engine", "light", "light/native", "node", "state"]],
+  [
+    "examples",
+    [
+      "cli/workload",
+      "client",
+      "core",
+      "core/native",
+      "consensus",
+      "engine",
+      "light",
+      "light/native",
+      "node",
+      "state",
+    ],
+  ],
   ["bench", ALL_ENTRIES],
   ["test", ALL_ENTRIES],
   // The reference needs the routes.
@@ -216,7 +231,12 @@ function checkSharedHelper(tree: Tree, from: Importer, helper: string): string |
   return undefined;
 }
 
-function checkRelativeImport(tree: Tree, path: string, from: Importer, specifier: string): string | undefined {
+function checkRelativeImport(
+  tree: Tree,
+  path: string,
+  from: Importer,
+  specifier: string,
+): string | undefined {
   const target = posix.join(posix.dirname(path), specifier);
   // The scripts and the benchmarks have no public entries, so their tests import them by path.
   if (from.name === "test" && /^(?:scripts|bench)\//.test(target)) return undefined;

@@ -9,7 +9,9 @@ const LAYERS = [
 ];
 
 /** The higher packages that the tests of a package may use. The tests of `node` run the manufacturing ledger. */
-export const TEST_EXCEPTIONS: ReadonlyMap<string, readonly string[]> = new Map([["node", ["state", "client"]]]);
+export const TEST_EXCEPTIONS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["node", ["state", "client"]],
+]);
 
 export const LAYERED_PACKAGES = LAYERS.flatMap((it) => it.packages);
 

@@ -1,5 +1,5 @@
-import { TEST_EXCEPTIONS } from "./layers.ts";
 import { ALLOWED_IMPORTS } from "./imports.ts";
+import { TEST_EXCEPTIONS } from "./layers.ts";
 import { type Finding, linesOf, type Tree, type TreeFile } from "./tree.ts";
 
 /**

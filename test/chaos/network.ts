@@ -1,5 +1,5 @@
 /** The hosts of both chains, and the history that a run records about them. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -7,6 +7,7 @@ import { Api, ApiError, ClientError } from "@touchmark/client";
 import { writeKeyFile } from "@touchmark/client/native";
 import { bytesToHex, must, Prng } from "@touchmark/core";
 import { createHome, parsePeerFlag } from "@touchmark/node";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { keyNamed, signerNamed } from "../support/memory-chain.ts";
 import { type Genesis, operatorOf, TRADERS, writeGenesis } from "./genesis.ts";
 import { type ChainName, emptyHistory, type Incident } from "./history.ts";

@@ -1,7 +1,7 @@
 /** A passport's contents, on records that the real ledger rules produced. */
 
 import { threadEntry } from "@touchmark/api";
-import { ApiError, ClientError } from "@touchmark/client";
+import { ApiError, ClientError, ContentError } from "@touchmark/client";
 import {
   type AuthenticitySubject,
   isOnlyUnavailable,
@@ -118,8 +118,9 @@ test("one unproven detail makes a genuine unit unverified, but does not hide a c
 
 test("N-711 a missing digital thread is unavailable, unlike a forged one, and does not hide a clone", async () => {
   const sealed = fixture.sealed();
-  const resultOf = async (code: ClientError["code"]) => {
-    const thread = () => Promise.reject(new ClientError(code, "node"));
+  const resultOf = async (code: "THREAD_UNAVAILABLE" | "UNPROVEN") => {
+    const error = code === "UNPROVEN" ? new ClientError(code, "node") : new ContentError(code, "node");
+    const thread = () => Promise.reject(error);
     const { authenticity } = await readPassport({ ...source, thread }, sealed);
     return [authenticity.result, isOnlyUnavailable(authenticity)];
   };

@@ -1,6 +1,6 @@
-import { checkLayers } from "../../scripts/tidy/layers.ts";
 import { describe, expect, test } from "vitest";
 import { ALLOWED_IMPORTS, checkImports } from "../../scripts/tidy/imports.ts";
+import { checkLayers } from "../../scripts/tidy/layers.ts";
 import { messagesOf, treeOf } from "./fixtures.ts";
 
 const MANIFESTS = {
@@ -47,7 +47,9 @@ describe("layers", () => {
   });
 
   test("no package is allowed to import a higher layer", () => {
-    const crossings = [...ALLOWED_IMPORTS].flatMap(([from, all]) => all.flatMap((to) => checkLayers(from, to) ?? []));
+    const crossings = [...ALLOWED_IMPORTS].flatMap(([from, all]) =>
+      all.flatMap((to) => checkLayers(from, to) ?? []),
+    );
     expect(crossings).toEqual([]);
   });
 });

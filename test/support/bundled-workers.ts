@@ -2,9 +2,10 @@
  * Makes tests start the node's worker threads from bundles, as a real node does. A thread needs about four times
  * as long to load source files, and many tests start several threads.
  */
-import { pathToFileURL } from "node:url";
+
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import threads, { type WorkerOptions } from "node:worker_threads";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
 

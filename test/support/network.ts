@@ -1,4 +1,3 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { deepStrictEqual } from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
@@ -45,6 +44,7 @@ import {
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 import { createHome, parsePeerFlag } from "@touchmark/node";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { ledgerSecretToText, type Op, STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
 import { claimPorts } from "./ports.ts";

@@ -34,6 +34,7 @@ export {
   writeHsmKeyFile,
   writeKeyFile,
 } from "@touchmark/light/native";
+export { adminSocketPath } from "@touchmark/light/native";
 export * from "./admin-socket.ts";
 export { openChips } from "./chip-directory.ts";
 export { ChipFile } from "./chip-file.ts";

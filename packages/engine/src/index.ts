@@ -160,7 +160,7 @@ export { entrySalt, positionOf } from "./merkle/entry-hasher.ts";
 export * from "./merkle/ledger-secret.ts";
 export * from "./merkle/list-tree.ts";
 export * from "./merkle/mountain-range.ts";
-export { type PageStore, type Paging } from "./merkle/page-store.ts";
+export type { PageStore, Paging } from "./merkle/page-store.ts";
 export {
   type Claim,
   type ProofCode,

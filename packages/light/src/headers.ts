@@ -1,7 +1,15 @@
 /** N-151: verifies ledger headers and their receipts against a certified state. */
 
 import { type Digest, equalBytes } from "@touchmark/core";
-import { headerDigest, isInRange, type LedgerHeader, type ListSlice, rangeOfHead, receiptsRootOfTree, sliceRoot } from "@touchmark/engine";
+import {
+  headerDigest,
+  isInRange,
+  type LedgerHeader,
+  type ListSlice,
+  rangeOfHead,
+  receiptsRootOfTree,
+  sliceRoot,
+} from "@touchmark/engine";
 import type { LightClient } from "./light-client.ts";
 import type { ProofResponse } from "./responses.ts";
 

@@ -16,7 +16,15 @@ import {
   portableHasher,
   portableVerifier,
 } from "@touchmark/core";
-import { genesisSchema, type Keyspace, type LedgerHead, ledgerHead, SINGLETON_KEY, storeKey, verifyGenesis } from "@touchmark/engine";
+import {
+  genesisSchema,
+  type Keyspace,
+  type LedgerHead,
+  ledgerHead,
+  SINGLETON_KEY,
+  storeKey,
+  verifyGenesis,
+} from "@touchmark/engine";
 import { ApiError, ClientError } from "./errors.ts";
 import { requireGenesisFormat } from "./genesis-format.ts";
 import type { ProofResponse } from "./responses.ts";

@@ -1,6 +1,6 @@
 /** Times and upgrades in the words that logs, commands and pages share. */
 import { bytesToHex, type Duration, durationToText, MILLISECOND, type Nanos } from "@touchmark/core";
-import { type ScheduledUpgrade, type Upgrade } from "@touchmark/engine";
+import type { ScheduledUpgrade, Upgrade } from "@touchmark/engine";
 
 /** Formats a time to the second, such as `2027-01-31T12:00:00Z`. */
 export function timeToText(time: Nanos): string {

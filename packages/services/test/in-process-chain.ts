@@ -4,7 +4,6 @@
  * gets its block at once, at the time `Date.now()`.
  */
 
-import { nodeLedger } from "../src/ledger/node-ledger.ts";
 import { mkdirSync } from "node:fs";
 import {
   defaultParams,
@@ -48,6 +47,7 @@ import type { NodeLink } from "../src/api/node-link.ts";
 import { servePeer } from "../src/api/peer-requests.ts";
 import { ApiServer } from "../src/api/server.ts";
 import { Indexer } from "../src/indexer/indexer.ts";
+import { nodeLedger } from "../src/ledger/node-ledger.ts";
 import { openExecutor } from "./api/executor.ts";
 import { HEALTHY_LIVENESS } from "./healthy-liveness.ts";
 
@@ -73,7 +73,11 @@ function now(): Nanos {
 }
 
 async function openValidator(directory: string, env: NodeEnv): Promise<Validator> {
-  const home = await openHome(nodeLedger, directory, { flags: {}, env, passphrase: () => Promise.resolve("") });
+  const home = await openHome(nodeLedger, directory, {
+    flags: {},
+    env,
+    passphrase: () => Promise.resolve(""),
+  });
   assert("sign" in home.validatorKey, "the validator key must be in a file");
   mkdirSync(home.paths.chain, { recursive: true });
   return { ...home, signer: home.validatorKey };
@@ -104,7 +108,7 @@ export class InProcessChain {
     this.reader = reader;
     executor.onFault = (report) => this.failures.push(report);
     this.budgets = new SenderBudgets({
-registry: nodeLedger.registry,
+      registry: nodeLedger.registry,
       chainId: this.chainId,
       params: defaultParams(validators.length),
       ledger: {

@@ -65,7 +65,7 @@ function linesOf(name: string, declared: unknown, version: number): readonly str
 }
 
 const versions = Array.from({ length: SUPPORTED_VERSION }, (_, at) => [
-  ...versionDeclarations(at + 1),
+  ...versionDeclarations(manufacturingLedger, at + 1),
   ...ledgerConstants
     .flatMap((it) => Object.entries(it))
     .flatMap(([name, it]) => linesOf(name, it, at + 1))

@@ -1,10 +1,10 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { defaultParams, SET_CHANGES_PER_MESSAGE, snapshotOf } from "@touchmark/consensus";
 import { Epoch, Height, must } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { FallbackPeers } from "@touchmark/node/consensus/followers";
 import { ConsensusLoop } from "@touchmark/node/consensus/loop";
 import { VerifierPool } from "@touchmark/node/verify/verifier-pool";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { expect, onTestFinished, test } from "vitest";
 import * as world from "../../../packages/consensus/test/wire/signed-world.ts";
 import {

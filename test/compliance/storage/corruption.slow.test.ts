@@ -1,8 +1,8 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, must, Prng } from "@touchmark/core";
 import { NodeError, openState } from "@touchmark/node";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { MemoryStore } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../support/sample-size.ts";

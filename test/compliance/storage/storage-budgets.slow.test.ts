@@ -1,7 +1,7 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { defaultParams } from "@touchmark/consensus";
 import { DAY, encode, HOUR, MINUTE, must, Nanos, SECOND, SIGNATURE_BYTES } from "@touchmark/core";
 import { SenderBudgets } from "@touchmark/node";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   allowanceOfSender,
   budgetLevel,
@@ -43,7 +43,7 @@ class Network {
   startValidator(): SenderBudgets {
     const { ledger } = this;
     return new SenderBudgets({
-registry: nodeLedger.registry,
+      registry: nodeLedger.registry,
       chainId: ledger.chain.chainId,
       params: defaultParams(4),
       ledger: {

@@ -1,9 +1,10 @@
 /** Two chains differ only in their payments. An observer requests proofs after every block. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { join } from "node:path";
 import { Amount, bytesToHex, ID_BYTES, Prng, toId } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   balances,
   budgetUsage,
@@ -43,7 +44,12 @@ const outsider: Observer = (executor) => [
 /** Runs one block for each payment. Each digest becomes a number, which shows when it changes or returns. */
 async function watch(observer: Observer, payments: readonly Payment[]) {
   const path = join(temporaryDirectory(), "chain");
-  const executor = await BlockExecutor.open(nodeLedger, { path, genesis: GENESIS, secret: SECRET, sync: false });
+  const executor = await BlockExecutor.open(nodeLedger, {
+    path,
+    genesis: GENESIS,
+    secret: SECRET,
+    sync: false,
+  });
   onTestFinished(() => executor.store.close());
   const builder = new ChainBuilder(GENESIS, SECRET);
   const [values, paths] = [new Set<string>(), new Set<string>()];

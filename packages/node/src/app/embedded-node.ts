@@ -2,7 +2,13 @@ import { setTimeout } from "node:timers/promises";
 import { type Epoch, must, toTxid } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import type { ReceiptHeader } from "@touchmark/engine";
-import { ClientError, type LightSource, type ProofResponse, SET_CHANGES_PAGE, type SetChangesResponse } from "@touchmark/light";
+import {
+  ClientError,
+  type LightSource,
+  type ProofResponse,
+  SET_CHANGES_PAGE,
+  type SetChangesResponse,
+} from "@touchmark/light";
 import type { OpenedHome } from "../config/home.ts";
 import { connectToProver, type Prover } from "../execution/prover.ts";
 import type { NodeLedger } from "../runtime/ledger.ts";
@@ -23,7 +29,11 @@ const NO_SERVICES: NodeServices = {
 };
 
 function startNode(ledger: NodeLedger, home: OpenedHome, log: Log, previous?: TouchmarkNode) {
-  return TouchmarkNode.start(home, log, { ledger, previous, startServices: () => Promise.resolve(NO_SERVICES) });
+  return TouchmarkNode.start(home, log, {
+    ledger,
+    previous,
+    startServices: () => Promise.resolve(NO_SERVICES),
+  });
 }
 
 /**
@@ -65,7 +75,7 @@ export class EmbeddedNode implements LightSource {
       return first?.status === "busy" ? undefined : first;
     });
     if (result.status === "rejected") throw new ClientError("TRANSACTION_INVALID", this.url, result.code);
-    return await this.waitFor("a final block with the transaction", async (node) => {
+    return await this.waitFor("a final block with the transaction", (node) => {
       const found = node.executor.reader.receipt(txid);
       return found !== undefined && found.height <= node.status().finalHeight ? found.receipt : undefined;
     });
@@ -83,8 +93,7 @@ export class EmbeddedNode implements LightSource {
   }
 
   async setChanges(from: Epoch): Promise<SetChangesResponse> {
-    const read = ({ executor }: TouchmarkNode) => executor.reader.setChanges(from, SET_CHANGES_PAGE);
-    return { items: await this.waitFor("the validator set changes", async (it) => (await read(it)) ?? []) };
+    return { items: (await this.node.executor.reader.setChanges(from, SET_CHANGES_PAGE)) ?? [] };
   }
 
   /** A node stops in order to start again, for example after state sync (N-47). */
@@ -101,10 +110,14 @@ export class EmbeddedNode implements LightSource {
   }
 
   /** Repeats `attempt` until it has a result. It skips the time during which the node restarts. */
-  private async waitFor<T>(what: string, attempt: (node: TouchmarkNode) => Promise<T | undefined>): Promise<T> {
+  private async waitFor<T>(
+    what: string,
+    attempt: (node: TouchmarkNode) => Promise<T | undefined> | T | undefined,
+  ): Promise<T> {
     for (const deadline = performance.now() + WAIT_MS_MAX; performance.now() < deadline; ) {
       const { isRunning, wantsRestart } = this.node.lifecycle;
-      if (!isRunning && (this.isStopping || !wantsRestart)) throw new ClientError("NODE_UNREACHABLE", this.url, "it has stopped");
+      if (!isRunning && (this.isStopping || !wantsRestart))
+        throw new ClientError("NODE_UNREACHABLE", this.url, "it has stopped");
       const result = isRunning ? await attempt(this.node) : undefined;
       if (result !== undefined) return result;
       await setTimeout(POLL_INTERVAL_MS);

@@ -1,4 +1,3 @@
-import type { NodeLedger } from "../runtime/ledger.ts";
 import { setTimeout } from "node:timers/promises";
 import {
   type Chain,
@@ -12,7 +11,7 @@ import {
 } from "@touchmark/consensus";
 import { bytesToHex, Epoch, equalBytes, Height } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { deadlinesToMove, parkingOf, SINGLETON_KEY, validatorSet, type Upgrade } from "@touchmark/engine";
+import { deadlinesToMove, parkingOf, SINGLETON_KEY, type Upgrade, validatorSet } from "@touchmark/engine";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
 import { splitList } from "../config/config.ts";
@@ -34,6 +33,7 @@ import { Libp2pTransport } from "../p2p/libp2p-transport.ts";
 import { PeerManager } from "../p2p/peer-manager.ts";
 import { REJECTION_FIXES } from "../p2p/transport.ts";
 import { NodeError } from "../runtime/errors.ts";
+import type { NodeLedger } from "../runtime/ledger.ts";
 import { RELEASE } from "../runtime/release.ts";
 import { type KeyHolder, openKeyHolder } from "../signer/key-holder.ts";
 import { SigningGuard } from "../signer/signing-guard.ts";
@@ -115,7 +115,13 @@ const MIB = 1024 * 1024;
 type Storage = Awaited<ReturnType<typeof openStorage>>;
 
 /** Opens the key, the chain database and the WAL, and checks that they belong together. */
-async function openStorage(ledger: NodeLedger, home: OpenedHome, log: Log, lifecycle: Lifecycle, params: Params) {
+async function openStorage(
+  ledger: NodeLedger,
+  home: OpenedHome,
+  log: Log,
+  lifecycle: Lifecycle,
+  params: Params,
+) {
   const { paths, config, genesis, secrets } = home;
   const holder = lifecycle.add(await openKeyHolder(home.validatorKey));
   const { publicKey: key } = holder.signer;

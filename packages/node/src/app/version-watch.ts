@@ -1,7 +1,7 @@
-import type { NodeLedger } from "../runtime/ledger.ts";
-import { scheduleToText } from "@touchmark/light";
 import { type StateView, versionsOf } from "@touchmark/engine";
+import { scheduleToText } from "@touchmark/light";
 import { upgradeObstacle } from "../execution/supported-version.ts";
+import type { NodeLedger } from "../runtime/ledger.ts";
 import type { Log } from "../telemetry/log.ts";
 
 const CHECK_INTERVAL_MS = 60_000;
@@ -11,7 +11,11 @@ const CHECKS_PER_WARNING = 60;
  * L-18: Warns hourly when governance has scheduled an upgrade that this node cannot run, so
  * that the operator can act before the node stops (N-41).
  */
-export function watchLedgerVersion(ledger: NodeLedger, view: StateView, log: Pick<Log, "warn">): { close(): void } {
+export function watchLedgerVersion(
+  ledger: NodeLedger,
+  view: StateView,
+  log: Pick<Log, "warn">,
+): { close(): void } {
   let checks = 0;
   const check = (): void => {
     const { scheduled } = versionsOf(view);

@@ -26,6 +26,13 @@ import {
   toDigest,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import {
+  type GenesisBody,
+  genesisFormatMismatch,
+  genesisSchema,
+  initialStateOf,
+  type Ledger,
+} from "@touchmark/engine";
 import { type EncryptionKeyPair, newEncryptionKeyPair } from "@touchmark/light";
 import {
   adminSocketPath,
@@ -43,7 +50,6 @@ import {
   writeEncryptionKeys,
   writeKeyFile,
 } from "@touchmark/light/native";
-import { type GenesisBody, genesisFormatMismatch, genesisSchema, initialStateOf, type Ledger } from "@touchmark/engine";
 import { syncDirectoryOf, syncPath, syncTree } from "../runtime/durable-file.ts";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import type { ValidatorKeySource } from "../signer/key-holder.ts";

@@ -2,7 +2,14 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { equalBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { type GenesisBody, isSecretOf, type LedgerSecret, ledgerSecretsFromText, ledgerSecretToText, ZERO_SECRET } from "@touchmark/engine";
+import {
+  type GenesisBody,
+  isSecretOf,
+  type LedgerSecret,
+  ledgerSecretsFromText,
+  ledgerSecretToText,
+  ZERO_SECRET,
+} from "@touchmark/engine";
 import { writePrivateFile } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import type { Settings } from "./settings.ts";

@@ -1,12 +1,21 @@
-import type { NodeLedger } from "../runtime/ledger.ts";
 import { randomInt } from "node:crypto";
 import { statfsSync } from "node:fs";
 import { inspect } from "node:util";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { assert, bytesToHex, type Digest, equalBytes, type Height, must } from "@touchmark/core";
-import { type AppliedBlock, admissionChanges, type BlockInput, Engine, proveEntry, type SaltSource, versionsIn, viewOf } from "@touchmark/engine";
+import {
+  type AppliedBlock,
+  admissionChanges,
+  type BlockInput,
+  Engine,
+  proveEntry,
+  type SaltSource,
+  versionsIn,
+  viewOf,
+} from "@touchmark/engine";
 import type { LedgerSecrets } from "../config/secret-file.ts";
 import { NodeError } from "../runtime/errors.ts";
+import type { NodeLedger } from "../runtime/ledger.ts";
 import { isDamage, reportDamage } from "../storage/damage-reports.ts";
 import { freeSpaceOf } from "../storage/disk-space.ts";
 import { markDamaged } from "../storage/level-files/damage-marker.ts";
@@ -88,7 +97,11 @@ export class BlockExecutor {
     });
   }
 
-  static async open(ledger: NodeLedger, options: ExecutorOptions, storage?: ChainStorage): Promise<BlockExecutor> {
+  static async open(
+    ledger: NodeLedger,
+    options: ExecutorOptions,
+    storage?: ChainStorage,
+  ): Promise<BlockExecutor> {
     const start = readChainGenesis(ledger, options.genesis, options);
     const store = await ChainStore.open(options, start, storage);
     try {

@@ -5,7 +5,16 @@
  */
 
 import type { Height, ValueOf } from "@touchmark/core";
-import { type LedgerHead, ledgerHead, type Named, type Receipt, type ReceiptHeader, storedSchemas, type Ledger, type StoredSchemas } from "@touchmark/engine";
+import {
+  type Ledger,
+  type LedgerHead,
+  ledgerHead,
+  type Named,
+  type Receipt,
+  type ReceiptHeader,
+  type StoredSchemas,
+  storedSchemas,
+} from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import { type Disk, localDisk } from "../storage/disk.ts";
 import { countDecoded } from "./read-budget.ts";

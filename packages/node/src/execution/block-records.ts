@@ -1,6 +1,14 @@
 /** N-40: the index entries that are written with each block, and deleted with it. */
 import { bytesToKey, type FieldShapes, type Height, ID_BYTES, type Shape } from "@touchmark/core";
-import { type Engine, isLinked, listAudienceOf, type Named, type Receipt, type Write, type Ledger } from "@touchmark/engine";
+import {
+  type Engine,
+  isLinked,
+  type Ledger,
+  listAudienceOf,
+  type Named,
+  type Receipt,
+  type Write,
+} from "@touchmark/engine";
 import type { BlockHistory } from "./block-history.ts";
 import { toValidatorKeys } from "./chain-genesis.ts";
 import {
@@ -15,7 +23,11 @@ import {
 import { locationKey, locationWrites } from "./transaction-index.ts";
 
 /** The index entries of a block's transactions and events. */
-export function indexWrites(ledger: Ledger, block: BlockRecord, receipts: readonly Receipt[]): readonly Write[] {
+export function indexWrites(
+  ledger: Ledger,
+  block: BlockRecord,
+  receipts: readonly Receipt[],
+): readonly Write[] {
   return locationWrites(block, receipts).concat(linkWrites(ledger, receipts));
 }
 

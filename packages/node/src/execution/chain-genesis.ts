@@ -1,12 +1,23 @@
-import { tables } from "./tables.ts";
-import type { NodeLedger } from "../runtime/ledger.ts";
 import { type Genesis, isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
 import { assert, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import {
+  type Chain,
+  genesisSettingsOf,
+  initialStateOf,
+  isSecretOf,
+  MemoryStore,
+  readAll,
+  StateStore,
+  viewOf,
+  type Write,
+  ZERO_SECRET,
+} from "@touchmark/engine";
 import { certificateVerifier } from "@touchmark/light";
-import { type Chain, genesisSettingsOf, initialStateOf, isSecretOf, MemoryStore, readAll, StateStore, viewOf, type Write, ZERO_SECRET } from "@touchmark/engine";
 import type { LedgerSecrets } from "../config/secret-file.ts";
 import { NodeError } from "../runtime/errors.ts";
+import type { NodeLedger } from "../runtime/ledger.ts";
+import { tables } from "./tables.ts";
 
 /** The initial state of a chain, for both execution and consensus. */
 export interface ChainGenesis {
@@ -28,10 +39,10 @@ export function readChainGenesis(
   bytes: Uint8Array,
   { secret = ZERO_SECRET, laterSecrets = [] }: Partial<LedgerSecrets> = {},
 ): ChainGenesis {
-assert(
-  ledger.catalog.keyspaceNumbers.every((number) => number < tables.finalities.number),
-  "keyspace numbers must be lower than table numbers",
-);
+  assert(
+    ledger.catalog.keyspaceNumbers.every((number) => number < tables.finalities.number),
+    "keyspace numbers must be lower than table numbers",
+  );
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
   const start = initialStateOf(ledger, ports, bytes);
   if (isRejection(start)) throw new NodeError("GENESIS_REFUSED", { at: "genesis", detail: `${start}` });

@@ -1,6 +1,5 @@
 /** Queries on the chain database, which holds the ledger state, the executed blocks and their indexes. */
 
-import { type NodeLedger, loadModulesOf } from "../runtime/ledger.ts";
 import { resolve } from "node:path";
 import type { FinalityCertificate, SetChange } from "@touchmark/consensus";
 import {
@@ -14,8 +13,23 @@ import {
   type Nanos,
   type Txid,
 } from "@touchmark/core";
-import { ENTRY_KEY_BYTES_MAX, headOf, type LedgerHead, type Reader, type Receipt, type ReceiptHeader, SINGLETON_KEY, type StateHead, type StateView, type StoredEntry, type Versions, versionsOf, viewOf } from "@touchmark/engine";
+import {
+  ENTRY_KEY_BYTES_MAX,
+  headOf,
+  type LedgerHead,
+  type Reader,
+  type Receipt,
+  type ReceiptHeader,
+  SINGLETON_KEY,
+  type StateHead,
+  type StateView,
+  type StoredEntry,
+  type Versions,
+  versionsOf,
+  viewOf,
+} from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
+import { loadModulesOf, type NodeLedger } from "../runtime/ledger.ts";
 import type { LevelReaderOptions } from "../storage/level-reader.ts";
 import { LiveDatabase, type ScanOptions } from "../storage/live-database.ts";
 import { BlockHistory, type IndexedEvent } from "./block-history.ts";
@@ -90,7 +104,11 @@ export class ChainReader {
   }
 
   /** A running node's executor must have been started before this thread (N-391). */
-  static async open(ledger: NodeLedger, directory: string, options?: LevelReaderOptions): Promise<ChainReader> {
+  static async open(
+    ledger: NodeLedger,
+    directory: string,
+    options?: LevelReaderOptions,
+  ): Promise<ChainReader> {
     const reader = new ChainReader(ledger, await LiveDatabase.open(resolve(directory), options));
     try {
       loadModulesOf(ledger, reader.view);

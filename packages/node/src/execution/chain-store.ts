@@ -9,7 +9,17 @@ import {
   type SetChange,
 } from "@touchmark/consensus";
 import { Epoch, encode, equalBytes, Height, type Txid, toTxid } from "@touchmark/core";
-import { type AppliedBlock, type BuildListener, chainSpace, ledgerHead, type OpenOptions, SINGLETON_KEY, StateStore, viewOf, type Write } from "@touchmark/engine";
+import {
+  type AppliedBlock,
+  type BuildListener,
+  chainSpace,
+  ledgerHead,
+  type OpenOptions,
+  SINGLETON_KEY,
+  StateStore,
+  viewOf,
+  type Write,
+} from "@touchmark/engine";
 import { equalKeyLists } from "../consensus/committees.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { BufferedStore, type DurableStore } from "../storage/buffered-store.ts";

@@ -1,4 +1,3 @@
-import { type NodeLedger, startLedgerWorker } from "../runtime/ledger.ts";
 import { on } from "node:events";
 import { resolve } from "node:path";
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
@@ -15,9 +14,19 @@ import {
   setChange,
 } from "@touchmark/consensus";
 import { encode, encodeEach, type Height, must, packList, unpackList } from "@touchmark/core";
-import { type Allowance, type Budget, type BuildListener, budgetLevel, ledgerHead, refundedBytes, SINGLETON_KEY, SUPPORTED_VERSION } from "@touchmark/engine";
+import {
+  type Allowance,
+  type Budget,
+  type BuildListener,
+  budgetLevel,
+  ledgerHead,
+  refundedBytes,
+  SINGLETON_KEY,
+  SUPPORTED_VERSION,
+} from "@touchmark/engine";
 import type { ExecutedReport, ExecutorPort, SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { type NodeLedger, startLedgerWorker } from "../runtime/ledger.ts";
 import {
   buffersOf,
   decodeTrusted,
@@ -100,7 +109,13 @@ export class ExecutorThread implements ExecutorPort {
   private queuedFinality: FinalityCertificate | undefined;
   private finalsTimer: NodeJS.Timeout | undefined;
 
-  private constructor(ledger: NodeLedger, worker: Worker, info: ExecutorInfo, reader: ChainReader, database: Database) {
+  private constructor(
+    ledger: NodeLedger,
+    worker: Worker,
+    info: ExecutorInfo,
+    reader: ChainReader,
+    database: Database,
+  ) {
     this.hasRebuiltTree = info.hasRebuiltTree;
     this.ledger = ledger;
     this.worker = worker;
@@ -134,7 +149,10 @@ export class ExecutorThread implements ExecutorPort {
     onWorkerFailure(worker, ORIGIN, (error) => this.fail(error));
   }
 
-  static async start(ledger: NodeLedger, { onTreeProgress, ...options }: ExecutorOptions): Promise<ExecutorThread> {
+  static async start(
+    ledger: NodeLedger,
+    { onTreeProgress, ...options }: ExecutorOptions,
+  ): Promise<ExecutorThread> {
     const path = resolve(options.path);
     if (openPaths.has(path)) throw new NodeError("STORE_LOCKED", { at: path });
     openPaths.add(path);
@@ -149,7 +167,7 @@ export class ExecutorThread implements ExecutorPort {
       });
       const startup = await startupOf(worker, onTreeProgress);
       return new ExecutorThread(
-ledger,
+        ledger,
         worker,
         startup,
         await ChainReader.open(ledger, path, { checksTables: false }),

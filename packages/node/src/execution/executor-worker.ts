@@ -1,5 +1,5 @@
 /** N-41: entry point of the executor thread. Only `ExecutorThread` starts it. */
-import { importLedger } from "../runtime/ledger.ts";
+
 import { randomInt } from "node:crypto";
 import { type MessagePort, workerData } from "node:worker_threads";
 import {
@@ -13,9 +13,10 @@ import {
   setChange,
 } from "@touchmark/consensus";
 import { encode, type Height, must, packList, toDigest, unpackList } from "@touchmark/core";
-import { type BuildListener, type ImportCode } from "@touchmark/engine";
+import type { BuildListener, ImportCode } from "@touchmark/engine";
 import type { SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { importLedger } from "../runtime/ledger.ts";
 import {
   type Elapsed,
   readCostMs,

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { Height } from "@touchmark/core";
-import { type Write } from "@touchmark/engine";
+import type { Write } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import type { DurableStore, PreparedFlush, ReferencedFiles } from "../storage/buffered-store.ts";
 import type { Disk, DiskFile } from "../storage/disk.ts";

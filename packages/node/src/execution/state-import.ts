@@ -1,7 +1,17 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import type { FinalityCertificate, WalRecord } from "@touchmark/consensus";
 import { assert, equalBytes, Height, isRejection, must } from "@touchmark/core";
-import { blocks, Engine, type ImportCode, SINGLETON_KEY, SnapshotImport, type StateHead, toStateRoot, viewOf, type Write } from "@touchmark/engine";
+import {
+  blocks,
+  Engine,
+  type ImportCode,
+  SINGLETON_KEY,
+  SnapshotImport,
+  type StateHead,
+  toStateRoot,
+  viewOf,
+  type Write,
+} from "@touchmark/engine";
 import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { BufferedStore } from "../storage/buffered-store.ts";
 import { localDisk } from "../storage/disk.ts";
@@ -117,7 +127,9 @@ export class StateImport {
     const { start, finality } = this.target;
     const { height, epoch, blockHash, stateRoot } = finality;
     loadRules(start.ledger, store, this.target.path);
-    const state = requireState(start.ledger, start.chain, store, { paging: { pages, cacheBytes: TREE_CACHE_BYTES } });
+    const state = requireState(start.ledger, start.chain, store, {
+      paging: { pages, cacheBytes: TREE_CACHE_BYTES },
+    });
     const { commitment, recentList } = state;
     const engine = new Engine({
       ledger: start.ledger,

@@ -1,7 +1,7 @@
 /** T-17: compares the stored entries with the Merkle tree, in small steps between blocks. */
 import { randomBytes, randomInt } from "node:crypto";
 import { compareBytes, concatBytes, DIGEST_BYTES } from "@touchmark/core";
-import { type StateStore, type Catalog } from "@touchmark/engine";
+import type { Catalog, StateStore } from "@touchmark/engine";
 import type { DurableStore } from "../storage/buffered-store.ts";
 
 const STEP_ENTRIES = 128;
@@ -12,7 +12,11 @@ const LISTED_KEYS = 4_096;
  * One pass over the state. Each step throws if it finds damage, and needs a tree without a speculative block.
  * A pass starts at a random place, so that a node that often restarts still checks everything.
  */
-export function* scrubState(catalog: Catalog, state: StateStore, database: DurableStore): Generator<undefined, undefined> {
+export function* scrubState(
+  catalog: Catalog,
+  state: StateStore,
+  database: DurableStore,
+): Generator<undefined, undefined> {
   const parts = new Set([checkLeaves(state), checkEntries(catalog, state, database)]);
   while (parts.size > 0) {
     for (const part of parts) if (part.next().done === true) parts.delete(part);
@@ -34,7 +38,11 @@ function* checkLeaves({ commitment, store }: StateStore): Generator<undefined> {
 }
 
 /** Finds entries that the tree does not have. */
-function* checkEntries(catalog: Catalog, { reader }: StateStore, database: DurableStore): Generator<undefined> {
+function* checkEntries(
+  catalog: Catalog,
+  { reader }: StateStore,
+  database: DurableStore,
+): Generator<undefined> {
   const first = randomInt(catalog.keyspaceNumbers.length);
   for (const number of [
     ...catalog.keyspaceNumbers.slice(first),

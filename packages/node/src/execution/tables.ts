@@ -26,7 +26,16 @@ import {
   txidSchema,
   type ValueOf,
 } from "@touchmark/core";
-import { chainSpace, choice, ENTRY_KEY_BYTES_MAX, ENTRY_VALUE_BYTES_MAX, SINGLETON_KEY, storeKey, TRANSACTION_BYTES_MAX, type Write } from "@touchmark/engine";
+import {
+  chainSpace,
+  choice,
+  ENTRY_KEY_BYTES_MAX,
+  ENTRY_VALUE_BYTES_MAX,
+  SINGLETON_KEY,
+  storeKey,
+  TRANSACTION_BYTES_MAX,
+  type Write,
+} from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 
 /** N-40: a kind of record that the chain database stores next to the state entries. */

@@ -1,6 +1,6 @@
 /** N-40: the index from a txid to its location. It is the only random-key write that a transfer adds. */
 import { assert, DIGEST_BYTES, Height, must, Nanos, type Txid } from "@touchmark/core";
-import { type Receipt, type Write } from "@touchmark/engine";
+import type { Receipt, Write } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import { type BlockRecord, LOCATIONS_TABLE, type RecordSource } from "./tables.ts";
 

@@ -20,8 +20,8 @@ import {
   type Signer,
 } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import type { TrustPoint } from "@touchmark/light";
 import { laterSecretDigest, SINGLETON_KEY, validatorSet } from "@touchmark/engine";
+import type { TrustPoint } from "@touchmark/light";
 import type { Clock } from "../clock/clock.ts";
 import type { ConfiguredPeer } from "../config/config.ts";
 import { type OpenedHome, readForks } from "../config/home.ts";
@@ -38,12 +38,7 @@ import { FollowerSet, type FollowerSetOptions } from "./follower-set.ts";
 import { CHANGES_REQUEST, MissedChanges } from "./missed-changes.ts";
 import { DIRECTORY_REQUEST } from "./peer-directory.ts";
 import { ADDRESSES_REQUEST, membersIn, PeerSet } from "./peer-set.ts";
-import {
-  OWN_VERSION,
-  type PeerVersion,
-  PeerVersions,
-  VERSION_REQUEST,
-} from "./peer-versions.ts";
+import { OWN_VERSION, type PeerVersion, PeerVersions, VERSION_REQUEST } from "./peer-versions.ts";
 import { ReplacementKeys } from "./replacement-keys.ts";
 import { encodeLaneResponse, LANE_REQUEST, SigningCheck } from "./signing-check.ts";
 import { ValidatorDuties } from "./validator-duties.ts";

@@ -1,6 +1,13 @@
 import type { PeerKey } from "@touchmark/consensus";
 import { bytesToKey } from "@touchmark/core";
-import { channelLink, followerRoster, keys, SINGLETON_KEY, type StateView, validatorSet } from "@touchmark/engine";
+import {
+  channelLink,
+  followerRoster,
+  keys,
+  SINGLETON_KEY,
+  type StateView,
+  validatorSet,
+} from "@touchmark/engine";
 import type { ConfiguredPeer } from "../config/config.ts";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
 import type { PeerAddress, Transport } from "../p2p/transport.ts";

@@ -13,7 +13,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { SUPPORTED_VERSION, VERSION_MAX, type Ledger } from "@touchmark/engine";
+import { type Ledger, SUPPORTED_VERSION, VERSION_MAX } from "@touchmark/engine";
 import { RELEASE } from "../runtime/release.ts";
 import { versionDigest } from "./version-digest.ts";
 

@@ -1,4 +1,3 @@
-import type { NodeLedger } from "../runtime/ledger.ts";
 import { endorsementDigest, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import {
   addNanos,
@@ -10,13 +9,31 @@ import {
   type Hasher,
   type Id,
   type Nanos,
-  SECOND,
   type Schema,
+  SECOND,
   type Signer,
 } from "@touchmark/core";
-import { envelopeSchema, isSameUpgrade, joiningPeriod, SINGLETON_KEY, type StateView, signedBatch, signTransaction, TRANSACTION_BYTES_MAX, type Upgrade, validatorSet, validators, versionsOf, wasSecretUsed, type ChainOp, type Envelope, type Named } from "@touchmark/engine";
+import {
+  type ChainOp,
+  type Envelope,
+  envelopeSchema,
+  isSameUpgrade,
+  joiningPeriod,
+  type Named,
+  SINGLETON_KEY,
+  type StateView,
+  signedBatch,
+  signTransaction,
+  TRANSACTION_BYTES_MAX,
+  type Upgrade,
+  validatorSet,
+  validators,
+  versionsOf,
+  wasSecretUsed,
+} from "@touchmark/engine";
 import type { Clock } from "../clock/clock.ts";
 import { upgradeObstacle } from "../execution/supported-version.ts";
+import type { NodeLedger } from "../runtime/ledger.ts";
 import { trySign } from "../signer/key-holder.ts";
 
 const POLL_INTERVAL_MS = 1_000;

@@ -2,7 +2,7 @@
 import { DEFAULT_SETTINGS, defaultParams, epochParams, RULES, rulesAt } from "@touchmark/consensus";
 import { type Digest, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { declarationLine, ledgerDeclarations, type Ledger } from "@touchmark/engine";
+import { declarationLine, type Ledger, ledgerDeclarations } from "@touchmark/engine";
 
 /** Some defaults of consensus depend on the number of validators. */
 const SAMPLED_VALIDATOR_COUNTS = [1, 4, 7, 16, 31];

@@ -23,7 +23,7 @@ import {
   type Txid,
   toTxid,
 } from "@touchmark/core";
-import { senderOf, transactionPrefix, type Registry } from "@touchmark/engine";
+import { type Registry, senderOf, transactionPrefix } from "@touchmark/engine";
 import type { Clock } from "../clock/clock.ts";
 import {
   type BlockBodies,

@@ -3,10 +3,28 @@
  * transactions, so the node keeps its own level for each budget, which also counts those that are still pending
  * or are never ordered. That level is raised to the ledger's from time to time, so a restart does not reset it.
  */
-import type { Schema } from "@touchmark/core";
+
 import { type BudgetPort, type Charge, type Denial, mayBeSighted, type Validity } from "@touchmark/consensus";
+import type { Schema } from "@touchmark/core";
 import { bytesToKey, MINUTE, must, type Nanos, SECOND } from "@touchmark/core";
-import { type Allowance, type Budget, budgetUsage, CLIENT_LEVEL_MAX, envelopeSchema, LEVEL_MAX, levelOfBytes, reserveShareOfBody, SMALL_BUDGET_BYTES, selectBudgets, senderOf, storeKey, transactionPrefix, validUntilOf, type Envelope, type Registry } from "@touchmark/engine";
+import {
+  type Allowance,
+  type Budget,
+  budgetUsage,
+  CLIENT_LEVEL_MAX,
+  type Envelope,
+  envelopeSchema,
+  LEVEL_MAX,
+  levelOfBytes,
+  type Registry,
+  reserveShareOfBody,
+  SMALL_BUDGET_BYTES,
+  selectBudgets,
+  senderOf,
+  storeKey,
+  transactionPrefix,
+  validUntilOf,
+} from "@touchmark/engine";
 
 /** The latest executed state. */
 export interface BudgetLedger {

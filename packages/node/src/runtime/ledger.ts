@@ -6,7 +6,7 @@ import { startWorker } from "./worker-rpc.ts";
 
 /** The rules of the chain that a node runs. */
 export interface NodeLedger extends Ledger {
-  /** A module whose default export is this ledger. Threads cannot share code, so each one imports it. */
+  /** A module that exports this value as `ledger`. Threads cannot share code, so each one imports it. */
   readonly url: string;
   /** Absent if the chain's code never changes while a node runs. */
   readonly customModules?: CustomModules;
@@ -24,10 +24,6 @@ export interface CustomModules {
   firstFileOf(entry: URL): URL;
 }
 
-export interface LedgerThreadData {
-  readonly ledgerUrl: string;
-}
-
 /** Starts a thread that calls `importLedger` with its data. */
 export function startLedgerWorker(
   ledger: NodeLedger,
@@ -40,9 +36,9 @@ export function startLedgerWorker(
   return startWorker(firstFile, name, { ...data, ledgerUrl: ledger.url }, transferList);
 }
 
-export async function importLedger({ ledgerUrl }: LedgerThreadData): Promise<NodeLedger> {
-  const { default: ledger }: { readonly default?: NodeLedger } = await import(ledgerUrl);
-  assert(ledger?.registry !== undefined, `the default export of ${ledgerUrl} must be the ledger`);
+export async function importLedger({ ledgerUrl }: { readonly ledgerUrl: string }): Promise<NodeLedger> {
+  const { ledger }: { readonly ledger?: NodeLedger } = await import(ledgerUrl);
+  assert(ledger !== undefined, `${ledgerUrl} must have an export named ledger`);
   return ledger;
 }
 

@@ -1,5 +1,5 @@
 import { must } from "@touchmark/core";
-import { type PinnedReader, type SnapshotStore, type StoredEntry, type Write } from "@touchmark/engine";
+import type { PinnedReader, SnapshotStore, StoredEntry, Write } from "@touchmark/engine";
 import type { BufferView, WriteBuffer } from "./write-buffer.ts";
 
 /** A store whose writes are atomic, and durable when they return. */

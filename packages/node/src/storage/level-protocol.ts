@@ -4,7 +4,7 @@
  */
 import type { MessagePort } from "node:worker_threads";
 import { assert } from "@touchmark/core";
-import { type Write } from "@touchmark/engine";
+import type { Write } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import { CHECKSUM_BYTES, entryChecksum } from "./level-checksum.ts";
 

@@ -1,5 +1,5 @@
 import { offHeapCopier } from "@touchmark/core";
-import { type StoredEntry } from "@touchmark/engine";
+import type { StoredEntry } from "@touchmark/engine";
 import { checkedValue } from "./level-checksum.ts";
 import { RangeChecker } from "./level-files/range-checker.ts";
 import { toStoreError } from "./level-protocol.ts";

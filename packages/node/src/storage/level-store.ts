@@ -1,9 +1,20 @@
-import { type NodeLedger, loadModulesOf } from "../runtime/ledger.ts";
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { assert, isRejection, must } from "@touchmark/core";
-import { type BuildListener, type OpenOptions, type Paging, type PinnedReader, type SecretHolder, type SnapshotStore, StateStore, type StoredEntry, viewOf, type Write } from "@touchmark/engine";
+import {
+  type BuildListener,
+  type OpenOptions,
+  type Paging,
+  type PinnedReader,
+  type SecretHolder,
+  type SnapshotStore,
+  StateStore,
+  type StoredEntry,
+  viewOf,
+  type Write,
+} from "@touchmark/engine";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
+import { loadModulesOf, type NodeLedger } from "../runtime/ledger.ts";
 import { reportProgress } from "../runtime/progress.ts";
 import { localDisk } from "./disk.ts";
 import { EntryCache } from "./entry-cache.ts";
@@ -264,12 +275,22 @@ const CODES = {
  * L-23: opens the stored state for a tool, and checks every entry against the root.
  * A caller that has a finality certificate for the height should also compare the root with it.
  */
-export function openState(ledger: NodeLedger, chain: SecretHolder, store: LevelStore, onProgress?: BuildListener): StateStore {
+export function openState(
+  ledger: NodeLedger,
+  chain: SecretHolder,
+  store: LevelStore,
+  onProgress?: BuildListener,
+): StateStore {
   return requireState(ledger, chain, store, { paging: store.temporaryPaging(), onProgress });
 }
 
 /** L-20: like `openState`, for the genesis state in an empty store. */
-export function createState(ledger: NodeLedger, chain: SecretHolder, store: LevelStore, writes: readonly Write[]): StateStore {
+export function createState(
+  ledger: NodeLedger,
+  chain: SecretHolder,
+  store: LevelStore,
+  writes: readonly Write[],
+): StateStore {
   return StateStore.create(ledger.catalog, chain, store, writes, store.temporaryPaging());
 }
 
@@ -277,7 +298,8 @@ export const reportBuild: BuildListener = (entries, total) =>
   reportProgress(total === undefined ? "Reading state entries" : "Building the state tree", entries, total);
 
 export function requireState(
-  ledger: NodeLedger, chain: SecretHolder,
+  ledger: NodeLedger,
+  chain: SecretHolder,
   store: SnapshotStore & { readonly path: string },
   options: OpenOptions,
 ): StateStore {

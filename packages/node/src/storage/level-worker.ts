@@ -1,7 +1,7 @@
 /** Entry point of the database thread. Only `BlockingLevelClient` starts it. */
 import { parentPort } from "node:worker_threads";
 import { assert, concatBytes, equalBytes } from "@touchmark/core";
-import { type Write } from "@touchmark/engine";
+import type { Write } from "@touchmark/engine";
 import { markLoaded } from "../runtime/child-loading.ts";
 import { syncPath } from "../runtime/durable-file.ts";
 import { countWork } from "../runtime/work-counters.ts";

@@ -1,6 +1,6 @@
 /** N-391: reads a database from any thread, including the writes that are not flushed yet. */
 import { compareBytes, equalBytes } from "@touchmark/core";
-import { type Reader, type StoredEntry, type Write } from "@touchmark/engine";
+import type { Reader, StoredEntry, Write } from "@touchmark/engine";
 import { LevelReader, type LevelReaderOptions, type LevelSnapshot } from "./level-reader.ts";
 import { type BufferView, type KeyRange, WriteBuffer } from "./write-buffer.ts";
 

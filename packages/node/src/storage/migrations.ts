@@ -1,5 +1,5 @@
 /** N-1044: the changes of the disk format. See docs/guide/changing-formats.md before adding one. */
-import { type Write } from "@touchmark/engine";
+import type { Write } from "@touchmark/engine";
 import type { LevelReader } from "./level-reader.ts";
 
 interface MigrationStep {

@@ -3,7 +3,7 @@
  * starts a new file, so a write that a crash has torn is never next to a later page.
  */
 import { dirname, join } from "node:path";
-import { type PageStore } from "@touchmark/engine";
+import type { PageStore } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import type { Disk, DiskFile } from "./disk.ts";
 import { FRAME_HEADER_BYTES, frameBytes, isFrameIntact, sealFrame } from "./record-frame.ts";

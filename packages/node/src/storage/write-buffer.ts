@@ -9,7 +9,7 @@
 import { randomInt } from "node:crypto";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { byteAt } from "@touchmark/core";
-import { type Write } from "@touchmark/engine";
+import type { Write } from "@touchmark/engine";
 
 const SLOTS = 4;
 /** Holds about three blocks of 10,000 transfers. Pages that are never written use no memory. */

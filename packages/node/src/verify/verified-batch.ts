@@ -1,7 +1,7 @@
 /** N-411: the results of a batch of transactions, as a verifier thread returns them. */
 import type { VerificationResult } from "@touchmark/consensus";
 import { copyBytes, DIGEST_BYTES, Nanos, toTxid } from "@touchmark/core";
-import { type Transaction } from "@touchmark/engine";
+import type { Transaction } from "@touchmark/engine";
 
 export interface VerifiedBatch {
   /** One record per transaction: its txid, sender and expiry time. The record of an invalid one is zero. */

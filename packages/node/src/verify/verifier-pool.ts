@@ -1,9 +1,9 @@
-import { type NodeLedger, startLedgerWorker } from "../runtime/ledger.ts";
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
 import type { Committee, VerificationResult } from "@touchmark/consensus";
 import { assert, packList } from "@touchmark/core";
 import { SUPPORTED_VERSION, toMetadata } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
+import { type NodeLedger, startLedgerWorker } from "../runtime/ledger.ts";
 import { stopWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import { unpackVerified } from "./verified-batch.ts";
 import type { VerifierApi, VerifierThreadData } from "./verifier-worker.ts";

@@ -1,5 +1,5 @@
 /** Entry point of a verifier thread. Only `VerifierPool` starts it. */
-import { importLedger } from "../runtime/ledger.ts";
+
 import { type MessagePort, workerData } from "node:worker_threads";
 import {
   Committee,
@@ -9,6 +9,7 @@ import {
 } from "@touchmark/consensus";
 import { Epoch, isRejection, must, unpackList } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { importLedger } from "../runtime/ledger.ts";
 import { countingVerifier } from "../runtime/work-signatures.ts";
 import { decodeTrusted, type NoMethods, WorkerRpc, workerPort } from "../runtime/worker-rpc.ts";
 import { serveSharedChecks } from "./shared-checks.ts";

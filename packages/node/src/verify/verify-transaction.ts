@@ -1,6 +1,13 @@
 import { isRejection } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { decodeTransaction, envelopeSchema, requiredVersion, signedItemOf, type Transaction, type Ledger } from "@touchmark/engine";
+import {
+  decodeTransaction,
+  envelopeSchema,
+  type Ledger,
+  requiredVersion,
+  signedItemOf,
+  type Transaction,
+} from "@touchmark/engine";
 import { countingVerifier } from "../runtime/work-signatures.ts";
 
 /** L-2: checks a transaction's encoding, chain id and signature. Returns a rejection code if it is invalid. */
@@ -13,7 +20,10 @@ export function transactionVerifierOf({ registry }: Ledger, chainId: string): Ve
     if (isRejection(transaction)) return transaction.code;
     if (transaction.chainId !== chainId) return "WRONG_CHAIN";
     // N-370.
-    if (transaction.ops.some((op) => requiredVersion(registry, op) > activeVersion)) return "VERSION_NOT_ACTIVE";
-    return countingVerifier.verify(signedItemOf(nativeHasher, transaction, body)) ? transaction : "BAD_SIGNATURE";
+    if (transaction.ops.some((op) => requiredVersion(registry, op) > activeVersion))
+      return "VERSION_NOT_ACTIVE";
+    return countingVerifier.verify(signedItemOf(nativeHasher, transaction, body))
+      ? transaction
+      : "BAD_SIGNATURE";
   };
 }

@@ -2,4 +2,4 @@ import { CHAIN_DOMAINS, createLedger } from "@touchmark/engine";
 import type { NodeLedger } from "../../src/runtime/ledger.ts";
 
 /** Only identity, payments and governance. */
-export default { ...createLedger(CHAIN_DOMAINS), url: import.meta.url } satisfies NodeLedger;
+export const ledger: NodeLedger = { ...createLedger(CHAIN_DOMAINS), url: import.meta.url };

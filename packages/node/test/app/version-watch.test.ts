@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { encode, Nanos } from "@touchmark/core";
 import {
   INITIAL_VERSIONS,
@@ -10,6 +9,7 @@ import {
   viewOf,
 } from "@touchmark/state";
 import { afterEach, expect, test, vi } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { watchLedgerVersion } from "../../src/app/version-watch.ts";
 
 afterEach(() => void vi.useRealTimers());

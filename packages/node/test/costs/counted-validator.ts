@@ -1,5 +1,5 @@
 /** A validator's real mempool, consensus loop, WAL and executor on one thread, with storage in memory. */
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
+
 import {
   defaultParams,
   laneBatch,
@@ -18,6 +18,7 @@ import {
   type Write,
 } from "@touchmark/state";
 import { count } from "../../../../test/support/counted-ledger.ts";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import type { Clock } from "../../src/clock/clock.ts";
 import { ConsensusLoop } from "../../src/consensus/loop.ts";
 import type { ExecutorPort, LoopListener } from "../../src/consensus/ports.ts";
@@ -168,7 +169,7 @@ export class CountedValidator {
         : { metadata: toMetadata(result), code: undefined };
     };
     return new NodeMempool({
-registry: nodeLedger.registry,
+      registry: nodeLedger.registry,
       ...{ chainId, params: PARAMS, hasher, clock, wal },
       verifier: {
         size: 1,

@@ -1,7 +1,8 @@
 /** Replaces stored history with other content that has valid checksums, as a dishonest operator could. */
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
+
 import { type LaneBatch, laneBatch } from "@touchmark/consensus";
 import { encode, type Height, must } from "@touchmark/core";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { BlockHistory, blockLogRecords, type EncodedBlock } from "../../src/execution/block-history.ts";
 import { LaneHistory } from "../../src/execution/lane-history.ts";
 import type { SegmentRecord } from "../../src/execution/segment-reader.ts";

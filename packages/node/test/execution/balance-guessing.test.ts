@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { join } from "node:path";
 import { Amount, type Digest, encode, equalBytes, must, Prng } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
@@ -13,6 +12,7 @@ import {
   ZERO_SECRET,
 } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { ChainBuilder, genesisOf } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";

@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ArchiveRequest, batchDigest, message } from "@touchmark/consensus";
@@ -16,6 +15,7 @@ import {
 import { nativeHasher } from "@touchmark/core/native";
 import { balances, currencies, participants, storeKey, supplies } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { ChainStore } from "../../src/execution/chain-store.ts";

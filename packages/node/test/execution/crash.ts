@@ -1,9 +1,9 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { bytesToHex, Height, must, type Prng } from "@touchmark/core";
 import { expect, onTestFinished } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { genesisOf, history, rootsInMemory } from "./test-chain.ts";
 
@@ -61,7 +61,12 @@ export async function heightOf(
 ): Promise<number> {
   const onTreeProgress = () =>
     expect(mayBuildTree, "the pages of the last flush must survive a crash").toBe(true);
-  const { store } = await BlockExecutor.open(nodeLedger, { path, genesis: genesisOf(), sync: false, onTreeProgress });
+  const { store } = await BlockExecutor.open(nodeLedger, {
+    path,
+    genesis: genesisOf(),
+    sync: false,
+    onTreeProgress,
+  });
   try {
     const { height, root } = store.state.head;
     if (height === 0) return 0;

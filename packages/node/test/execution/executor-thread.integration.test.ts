@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -28,6 +27,7 @@ import {
   verifyProof,
 } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
 import { SenderCache } from "../../src/execution/sender-cache.ts";

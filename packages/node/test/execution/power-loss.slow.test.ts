@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { laneBatch } from "@touchmark/consensus";
 import { bytesToHex, encode, Height, must, Prng } from "@touchmark/core";
 import {
@@ -11,6 +10,7 @@ import {
   type Write,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { BlockHistory } from "../../src/execution/block-history.ts";
@@ -117,7 +117,8 @@ function executeAt(executor: BlockExecutor, height: number): void {
 function open(storage: Storage, treeCacheBytes = 0): Promise<BlockExecutor> {
   const tree = { treeCacheBytes, onTreeProgress: () => expect.unreachable("the state tree was lost") };
   const pruning = { retention: { heights: 4, time: 0n }, laneHeights: 2 };
-  return BlockExecutor.open(nodeLedger, 
+  return BlockExecutor.open(
+    nodeLedger,
     { path: PATH, genesis: GENESIS, sync: true, segmentBytes: 600, ...pruning, ...tree },
     storage,
   );
@@ -290,7 +291,11 @@ test("T-17 a restart rejects an entry that was damaged after the tree was saved"
   const disk = storage.disk.afterKill();
   const database = storage.database.copyTo(disk);
   database.write([...database.entries(balances.number)].map(({ key }) => ({ key, value: undefined })));
-  const restart = BlockExecutor.open(nodeLedger, { path: PATH, genesis: GENESIS, sync: true }, { database, disk });
+  const restart = BlockExecutor.open(
+    nodeLedger,
+    { path: PATH, genesis: GENESIS, sync: true },
+    { database, disk },
+  );
   await expect(restart).rejects.toMatchObject({ code: "STORE_CORRUPT" });
   await executor.store.close();
 });

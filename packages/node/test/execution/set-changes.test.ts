@@ -1,9 +1,9 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { join } from "node:path";
 import { DEFAULT_SETTINGS, SET_CHANGES_MAX } from "@touchmark/consensus";
 import { bytesToHex, Epoch, Height, must } from "@touchmark/core";
 import { Engine, manufacturingLedger } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { ChainStore } from "../../src/execution/chain-store.ts";

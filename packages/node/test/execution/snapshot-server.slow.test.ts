@@ -1,8 +1,8 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { join } from "node:path";
 import { Height, must, toTxid } from "@touchmark/core";
 import { Snapshot } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { laneHeaderOf } from "../../src/execution/lane-history.ts";

@@ -1,7 +1,7 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { join } from "node:path";
 import { SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { readRecord, tables } from "../../src/execution/tables.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
@@ -12,7 +12,12 @@ const GENESIS = genesisOf();
 
 /** Opens the database, executes the blocks, and reports the state of the history. */
 async function runOn(path: string, keepsHistory: boolean, blocks: readonly FullBlock[]) {
-  const executor = await BlockExecutor.open(nodeLedger, { path, genesis: GENESIS, sync: false, keepsHistory });
+  const executor = await BlockExecutor.open(nodeLedger, {
+    path,
+    genesis: GENESIS,
+    sync: false,
+    keepsHistory,
+  });
   for (const { block, bodies } of blocks) executor.execute(block, bodies);
   await executor.store.close();
   const store = await LevelStore.open({ path });

@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import {
   type ArchivedBlock,
   type Block,
@@ -52,6 +51,7 @@ import {
   signTransaction,
   viewOf,
 } from "@touchmark/state";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { type ChainGenesis, readChainGenesis } from "../../src/execution/chain-genesis.ts";
 
 /** A small deterministic ledger, and blocks of signed payments on it. */

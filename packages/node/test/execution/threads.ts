@@ -1,9 +1,9 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { must } from "@touchmark/core";
 import { afterAll, onTestFinished } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import type { ExecutedReport } from "../../src/consensus/ports.ts";
 import type { ExecutorOptions } from "../../src/execution/block-executor.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";

@@ -1,10 +1,10 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Amount, bytesToHex, encode, isRejection, must, Prng } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { balances, decodeStored, verifyProof, type Write } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { localDisk } from "../../src/storage/disk.ts";

@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import {
@@ -25,6 +24,7 @@ import {
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, registry, toMetadata } from "@touchmark/state";
 import { expect, onTestFinished } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { ConsensusLoop } from "../../src/consensus/loop.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
 import { pruningOf } from "../../src/execution/pruner.ts";

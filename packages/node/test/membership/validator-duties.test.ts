@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import type { LaneBatch, MessageOf } from "@touchmark/consensus";
 import {
   addNanos,
@@ -27,6 +26,7 @@ import {
   viewOf,
 } from "@touchmark/state";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { ValidatorDuties } from "../../src/membership/validator-duties.ts";
 import { keyOf, signerOf } from "../p2p/nodes.ts";
 
@@ -60,7 +60,8 @@ beforeEach(() => {
 });
 
 function createDuties(): ValidatorDuties {
-  return new ValidatorDuties({ ledger: nodeLedger,
+  return new ValidatorDuties({
+    ledger: nodeLedger,
     chainId: "chain",
     hasher: nativeHasher,
     signer: signerOf(1),

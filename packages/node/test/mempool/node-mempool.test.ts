@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import {
   defaultParams,
   isValidatorKey,
@@ -30,6 +29,7 @@ import {
   toMetadata,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { NodeMempool } from "../../src/mempool/node-mempool.ts";
 import { bodiesRequest, bundle } from "../../src/mempool/ports.ts";
 
@@ -86,7 +86,7 @@ class Rig {
 
   constructor() {
     this.mempool = new NodeMempool({
-registry: nodeLedger.registry,
+      registry: nodeLedger.registry,
       chainId: CHAIN_ID,
       params: defaultParams(4),
       hasher: nativeHasher,

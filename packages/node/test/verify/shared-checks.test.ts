@@ -1,8 +1,8 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { MessageChannel } from "node:worker_threads";
 import { must, type SignedItem, secretKeyFromSeed } from "@touchmark/core";
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { afterEach, expect, test } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { SharedVerifier } from "../../src/verify/shared-checks.ts";
 import { VerifierPool } from "../../src/verify/verifier-pool.ts";
 
@@ -31,7 +31,12 @@ function verifyAll(verifier: SharedVerifier, items: readonly SignedItem[]): read
 }
 
 test("N-62 shared verification gives the same results as verifying on one thread", () => {
-  pool = new VerifierPool({ ledger: nodeLedger, chainId: "x", threads: 2, onFailure: (error) => failures.push(error) });
+  pool = new VerifierPool({
+    ledger: nodeLedger,
+    chainId: "x",
+    threads: 2,
+    onFailure: (error) => failures.push(error),
+  });
   const verifier = new SharedVerifier();
   verifier.useVerifiers(pool.executorPorts);
   for (const count of [1, 2, 300]) {

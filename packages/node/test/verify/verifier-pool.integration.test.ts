@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import {
   Committee,
   isValidatorKey,
@@ -23,6 +22,7 @@ import {
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, registry, signTransaction } from "@touchmark/state";
 import { afterEach, expect, test } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { VerifierPool } from "../../src/verify/verifier-pool.ts";
 
 const CHAIN_ID = "pool-0011223344556677";
@@ -33,7 +33,12 @@ const failures: unknown[] = [];
 let pool: VerifierPool | undefined;
 
 function open(threads: number): VerifierPool {
-  pool = new VerifierPool({ ledger: nodeLedger, chainId: CHAIN_ID, threads, onFailure: (error) => failures.push(error) });
+  pool = new VerifierPool({
+    ledger: nodeLedger,
+    chainId: CHAIN_ID,
+    threads,
+    onFailure: (error) => failures.push(error),
+  });
   return pool;
 }
 

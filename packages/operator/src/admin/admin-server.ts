@@ -3,7 +3,6 @@
  * authentication, so no other user, web page or remote host can reach it.
  */
 
-import { firstFileOf } from "@touchmark/services/ledger/chain-modules";
 import { chmodSync, rmSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { Session } from "node:inspector/promises";
@@ -44,6 +43,7 @@ import {
   type FileAdminRequest,
   isFileAdminRequest,
 } from "@touchmark/services/files/file-admin";
+import { firstFileOf } from "@touchmark/services/ledger/chain-modules";
 import { choice } from "@touchmark/state";
 import { API_KEY_REQUESTS, type ApiKeyRequest, type ApiKeyStore } from "./api-keys.ts";
 import { tempPathOf } from "./backup.ts";
@@ -193,7 +193,11 @@ export async function startAdminServer(
     progress: ProgressListener,
   ): Promise<object> {
     const origin = { code: "STORE_IO", at: to } as const;
-    const worker = startWorker(firstFileOf(new URL("./maintenance-worker.ts", import.meta.url)), "maintenance", origin);
+    const worker = startWorker(
+      firstFileOf(new URL("./maintenance-worker.ts", import.meta.url)),
+      "maintenance",
+      origin,
+    );
     const handlers: MaintenanceHost = { serveState: (request) => executor.serveSnapshot(request), progress };
     const rpc = new WorkerRpc<MaintenanceMethods, MaintenanceHost>(worker, { handlers, origin });
     onWorkerFailure(worker, origin, (error) => rpc.abort(error));

@@ -1,6 +1,5 @@
 /** The consistent copy of a node's data from which a backup is written. */
 
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createDirectory } from "@touchmark/client/native";
@@ -14,6 +13,7 @@ import { LevelStore, openState } from "@touchmark/node/storage/level-store";
 import { directorySize } from "@touchmark/node/storage/open-level";
 import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { DirectoryStore, storeDirectoryOf } from "@touchmark/services/files/directory-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { copyMessages } from "@touchmark/services/messages/message-store";
 import { copyChain, linkClosedSegments, verifySegments } from "./copy-history.ts";
 import { createCheckpointWal, readHomeGenesis } from "./databases.ts";

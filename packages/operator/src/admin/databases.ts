@@ -1,6 +1,5 @@
 /** Helpers for maintenance commands that read or copy a node's databases. */
 
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync } from "node:fs";
 import { type Chain, type Checkpoint, startingPoint } from "@touchmark/consensus";
 import { equalBytes, type Height } from "@touchmark/core";
@@ -11,8 +10,8 @@ import { type ChainGenesis, readChainGenesis } from "@touchmark/node/execution/c
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { installImport } from "@touchmark/node/execution/state-import";
 import type { RecordSource } from "@touchmark/node/execution/tables";
-import { loadModulesOf } from "@touchmark/node/runtime/ledger";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { loadModulesOf } from "@touchmark/node/runtime/ledger";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import { requireFormat } from "@touchmark/node/storage/disk-format";
 import { toStoreError } from "@touchmark/node/storage/level-protocol";
@@ -20,6 +19,7 @@ import { LevelReader } from "@touchmark/node/storage/level-reader";
 import { LevelStore, openSharedDatabase } from "@touchmark/node/storage/level-store";
 import { attachLevel, type Database, LEVEL_OPTIONS, readMarker } from "@touchmark/node/storage/open-level";
 import { createWal, readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   catalog,
   chainSpace,

@@ -1,5 +1,5 @@
 /** `touchmark-node debug dump` and `debug diff`. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { existsSync, statSync } from "node:fs";
 import {
   bytesToHex,
@@ -16,12 +16,13 @@ import {
 } from "@touchmark/core";
 import { readConfig } from "@touchmark/node/config/config";
 import { type HomePaths, homePaths, readGenesis, readJsonFile } from "@touchmark/node/config/home";
-import { loadHomeModules } from "./home-modules.ts";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { catalog, numberOfKey } from "@touchmark/state";
 import { diffStates, openStoppedChain, readStoppedChain, type StoppedChain } from "./databases.ts";
+import { loadHomeModules } from "./home-modules.ts";
 
 const HEIGHTS_MAX = 1_000;
 

@@ -2,9 +2,9 @@
 import { existsSync } from "node:fs";
 import { loadModules, readSavedModules } from "@touchmark/client/native";
 import { fromJson, isRejection } from "@touchmark/core";
-import { genesisSchema } from "@touchmark/state";
-import { setModuleDirectory } from "@touchmark/services/ledger/chain-modules";
 import { homePaths, readGenesisJson } from "@touchmark/node/config/home";
+import { setModuleDirectory } from "@touchmark/services/ledger/chain-modules";
+import { genesisSchema } from "@touchmark/state";
 
 /** For a command that changes a home without loading its chain. */
 export function requireHomeFormat(home: string): void {

@@ -1,5 +1,5 @@
 /** Re-executes stored blocks from genesis or a snapshot file, for `touchmark-node verify` and `rollback`. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { rmSync } from "node:fs";
 import { assert, type Height, must } from "@touchmark/core";
 import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
@@ -8,6 +8,7 @@ import { loadRules } from "@touchmark/node/execution/supported-version";
 import { type BlockRecord, firstStoredHeight, type RecordSource } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { createState, LevelStore, reportBuild, requireState } from "@touchmark/node/storage/level-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   type AppliedBlock,
   type Chain,

@@ -3,7 +3,7 @@
  * checkpoint (the consensus state at one height), the ledger state at that height in verifiable "chunks", and
  * a "list" of the transactions of each recent height, which is needed to detect replays.
  */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import {
   closeSync,
   existsSync,
@@ -57,6 +57,7 @@ import type {
   SnapshotRequest,
   SnapshotResponse,
 } from "@touchmark/node/sync/snapshot-protocol";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   CHAIN_FORMAT,
   catalog,

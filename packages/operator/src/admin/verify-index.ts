@@ -1,5 +1,5 @@
 /** The part of `touchmark-node verify` that compares the search index with the ledger. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { existsSync } from "node:fs";
 import { readAllBytes } from "@touchmark/client/files";
 import { type ConfigSources, readConfig } from "@touchmark/node/config/config";
@@ -21,6 +21,7 @@ import {
   openDatabase,
   removeSqliteFiles,
 } from "@touchmark/services/indexer/indexer";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { readStoppedChain } from "./databases.ts";
 
 export interface VerifyIndexOptions {

@@ -1,5 +1,5 @@
 /** N-406: the part of `touchmark-node verify` that checks the indexes and the records that a replay skips. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { bytesToHex, equalBytes, Height } from "@touchmark/core";
 import { equalKeyLists } from "@touchmark/node/consensus/committees";
 import { linkKey, linksOf } from "@touchmark/node/execution/block-records";
@@ -15,6 +15,7 @@ import {
 } from "@touchmark/node/execution/tables";
 import { locationWrites } from "@touchmark/node/execution/transaction-index";
 import { reportProgress } from "@touchmark/node/runtime/progress";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { numberOfKey, type Receipt, SINGLETON_KEY } from "@touchmark/state";
 import type { StoppedChain } from "./databases.ts";
 

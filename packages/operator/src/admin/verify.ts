@@ -1,6 +1,5 @@
 /** `touchmark-node verify`: checks a stopped node's data by replaying its blocks. */
 
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { availableParallelism } from "node:os";
 import {
   blockHash,
@@ -28,6 +27,7 @@ import { checkAllFiles } from "@touchmark/node/storage/level-files/check-files";
 import { openState } from "@touchmark/node/storage/level-store";
 import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { VerifierPool } from "@touchmark/node/verify/verifier-pool";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { type AppliedBlock, SINGLETON_KEY } from "@touchmark/state";
 import { openStoppedChain, type StoppedChain } from "./databases.ts";
 import { type Replay, startReplay, storedBlock } from "./replay.ts";
@@ -276,7 +276,12 @@ class SignatureChecker {
   constructor(chainId: string) {
     const onFailure = (error: unknown) => this.failed.abort(error);
     // Leave one core for the replay.
-    this.pool = new VerifierPool({ ledger: nodeLedger, chainId, threads: Math.max(1, availableParallelism() - 1), onFailure });
+    this.pool = new VerifierPool({
+      ledger: nodeLedger,
+      chainId,
+      threads: Math.max(1, availableParallelism() - 1),
+      onFailure,
+    });
   }
 
   /** The earliest known failure in chain order. Workers finish out of order. */

@@ -1,5 +1,5 @@
 /** `touchmark-node backup` and `recover export`. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -10,6 +10,7 @@ import { type HomePaths, homePaths, readGenesis, toHomeError } from "@touchmark/
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { withProgress } from "@touchmark/node/runtime/progress";
 import { thresholdsOf } from "@touchmark/node/storage/disk-space";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { callRunningNode } from "../admin/admin-server.ts";
 import { prepareDestination, requireSpace, stageBackup } from "../admin/backup.ts";
 import { recordBackup } from "../admin/last-backup.ts";

@@ -1,5 +1,5 @@
 /** `touchmark-node restore`. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { createDirectory, writeEncryptionKeys } from "@touchmark/client/native";
@@ -15,6 +15,7 @@ import {
 } from "@touchmark/node/config/home";
 import { syncDirectoryOf, syncTree } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { migrateData } from "../admin/migrate.ts";
 import { type Decryption, invalidBackup } from "./archive.ts";
 import { type Manifest, TLS_FILES, unpackBackup } from "./contents.ts";
@@ -74,7 +75,13 @@ async function build(options: RestoreOptions, from: HomePaths, to: HomePaths): P
     secretFile: genesis.secretDigest && from.secret,
     validatorKeyFile: undefined,
   };
-  const created = await createHome(nodeLedger, { ...files, home: to.home, passphrase, peers: overrides.peers, settings });
+  const created = await createHome(nodeLedger, {
+    ...files,
+    home: to.home,
+    passphrase,
+    peers: overrides.peers,
+    settings,
+  });
   if (encryptionKeys.length > 0) await writeEncryptionKeys(to.encryptionKeys, encryptionKeys, passphrase);
   for (const name of readdirSync(dirname(from.config))) {
     const target = join(dirname(to.config), name);

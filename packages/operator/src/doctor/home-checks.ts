@@ -1,5 +1,5 @@
 /** The checks of the files in the home. They work on a stopped node. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { existsSync, readdirSync, type Stats, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { KeyFileError, readPublicKey } from "@touchmark/client/native";
@@ -11,6 +11,7 @@ import { checkTransport } from "@touchmark/node/config/tls";
 import { isLoopback } from "@touchmark/node/p2p/addresses";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { CONNECTION_KEY_FILE, signerEndpointOf } from "@touchmark/node/signer/signer-endpoint";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { readLastBackup } from "../admin/last-backup.ts";
 import { countOf, critical, type Finding, fix, ok, orOk, roughly, skipped, warning } from "./finding.ts";
 import type { Check, Subject } from "./subject.ts";

@@ -1,9 +1,10 @@
 /** The state of a rotation of the ledger secret (L-59). */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { bytesToHex, type Digest, equalBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { readGenesis } from "@touchmark/node/config/home";
 import { readSecretFile } from "@touchmark/node/config/secret-file";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { laterSecretDigest } from "@touchmark/state";
 import { critical, type Finding, fix, ok, orOk, warning } from "./finding.ts";
 import { withNode } from "./subject.ts";

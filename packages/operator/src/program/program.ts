@@ -1,5 +1,5 @@
 /** The `touchmark-node` command line. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import {
@@ -23,7 +23,6 @@ import {
   resolveHome,
   toHomeError,
 } from "@touchmark/node/config/home";
-import { loadHomeModules, requireHomeFormat } from "../admin/home-modules.ts";
 import { descriptionOf, flagOf, SETTING_NAMES, type SettingName } from "@touchmark/node/config/settings";
 import { categoryOf, causeOf, NodeError } from "@touchmark/node/runtime/errors";
 import { limitHeapGrowth } from "@touchmark/node/runtime/heaps";
@@ -34,11 +33,13 @@ import { usesRemoteSigner } from "@touchmark/node/signer/signer-endpoint";
 import { DISK_FORMAT } from "@touchmark/node/storage/disk-format";
 import { Log } from "@touchmark/node/telemetry/log";
 import { logWriter } from "@touchmark/node/telemetry/standard-output";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { pino } from "pino";
 import { callRunningNode } from "../admin/admin-server.ts";
 import { issueOperatorKey } from "../admin/api-keys.ts";
 import { diffNodes, dumpStoppedNode, formatDiff } from "../admin/debug.ts";
+import { loadHomeModules, requireHomeFormat } from "../admin/home-modules.ts";
 import { migrateData } from "../admin/migrate.ts";
 import { auditHome, formatAuditSummary } from "../admin/order-audit.ts";
 import { recoverHome } from "../admin/recover.ts";

@@ -1,11 +1,12 @@
 /** N-598: The commands that add ledger secrets to a home. The node announces the newest one when it next starts. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { text } from "node:stream/consumers";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { bytesToHex } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { homePaths, readGenesis, toHomeError } from "@touchmark/node/config/home";
 import { addSecrets, parseSecrets, readSecretText } from "@touchmark/node/config/secret-file";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { type LedgerSecret, laterSecretDigest } from "@touchmark/state";
 import type { Command } from "commander";
 

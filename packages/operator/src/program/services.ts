@@ -1,9 +1,9 @@
-import { FileDuties } from "@touchmark/services/files/file-duties";
 import type { TouchmarkNode } from "@touchmark/node/app/node";
 import { apiConfigOf } from "@touchmark/services/api/api-config";
 import { type ApiHost, ApiThread } from "@touchmark/services/api/api-thread";
 import { PEER_REQUEST_MS } from "@touchmark/services/api/node-link";
 import { nodeViewOf } from "@touchmark/services/api/node-view";
+import { FileDuties } from "@touchmark/services/files/file-duties";
 import { startAdminServer } from "../admin/admin-server.ts";
 import { ApiKeyStore } from "../admin/api-keys.ts";
 import type { HostMonitor } from "../admin/host-monitor.ts";

@@ -1,6 +1,5 @@
 /** Runs a node until it is stopped. Restarts its services in this process, and pauses them on a full disk. */
 
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { setTimeout } from "node:timers/promises";
 import { type NodeOptions, TouchmarkNode } from "@touchmark/node/app/node";
 import type { OpenedHome } from "@touchmark/node/config/home";
@@ -10,6 +9,7 @@ import { isOutOfSpace } from "@touchmark/node/storage/disk-space";
 import { MIGRATIONS } from "@touchmark/node/storage/migrations";
 import { requireUnlocked } from "@touchmark/node/storage/open-level";
 import type { Log } from "@touchmark/node/telemetry/log";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { HostMonitor } from "../admin/host-monitor.ts";
 import { migrateData } from "../admin/migrate.ts";
 import { Reloader } from "../admin/reloader.ts";

@@ -1,5 +1,5 @@
 /** K-5: `touchmark-node recover import`. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type Checkpoint, Committee, MessageVerifier } from "@touchmark/consensus";
@@ -10,6 +10,7 @@ import { readRecord, tables } from "@touchmark/node/execution/tables";
 import { syncDirectoryOf, syncTree } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { requireUnlocked } from "@touchmark/node/storage/open-level";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   createCheckpointWal,
   latestCheckpoint,

@@ -1,11 +1,12 @@
 /** K-5: executes blocks in memory, on top of the stored state, because the manifest may omit them. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import type { Block } from "@touchmark/consensus";
 import { bytesToKey, type Height } from "@touchmark/core";
 import { type BlockExecutor, inputOf, outcomeOf } from "@touchmark/node/execution/block-executor";
 import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
 import { loadRules } from "@touchmark/node/execution/supported-version";
 import type { OutcomeRecord } from "@touchmark/node/execution/tables";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { Engine, manufacturingLedger, viewOf, type Write } from "@touchmark/state";
 
 /** Reads return the state before the recovery block. A preview changes the executor's tree, so it must be closed. */

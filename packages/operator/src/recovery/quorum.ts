@@ -3,7 +3,6 @@
  * does every step that has become possible, and reports what is known, what could be lost and what to do next.
  */
 
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { readPublicKey, writeKeyFile } from "@touchmark/client/native";
@@ -48,6 +47,7 @@ import { toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
 import { syncDirectoryOf, writePrivateFile } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { usesRemoteSigner } from "@touchmark/node/signer/signer-endpoint";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { type Operator, operatorsOf, recoveryOf, stopTime } from "./operators.ts";
 import { addRecoveredPeers } from "./peers.ts";

@@ -1,5 +1,5 @@
 /** K-5: the chain of a stopped node, as a recovery reads, extends and replaces it. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { existsSync, renameSync, rmSync } from "node:fs";
 import {
   type Block,
@@ -37,6 +37,7 @@ import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import { createWal, readWal } from "@touchmark/node/storage/wal/offline-wal";
 import type { RecoveredWal } from "@touchmark/node/storage/wal/wal-recovery";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   decodeTransaction,
   envelopeSchema,

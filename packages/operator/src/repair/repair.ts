@@ -1,5 +1,5 @@
 /** `touchmark-node repair`: replaces a stopped node's damaged chain directory with a rebuilt one. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, type Height } from "@touchmark/core";
@@ -10,6 +10,7 @@ import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { discardImport, installImport, replaceChain } from "@touchmark/node/execution/state-import";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { requireUnlocked } from "@touchmark/node/storage/open-level";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { readHomeGenesis } from "../admin/databases.ts";
 import { checkSnapshotPath, importState, SnapshotFile } from "../admin/snapshot.ts";
 import { HistoryPeers, type PeerConnections } from "./history-peers.ts";

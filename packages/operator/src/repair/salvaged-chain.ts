@@ -1,4 +1,3 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { rmSync } from "node:fs";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { bytesToKey, concatBytes, equalBytes, Height } from "@touchmark/core";
@@ -19,6 +18,7 @@ import { viewOfBytes } from "@touchmark/node/storage/level-files/encoding";
 import { salvageFiles } from "@touchmark/node/storage/level-files/salvage";
 import type { EntryVersion } from "@touchmark/node/storage/level-files/table";
 import { LevelStore } from "@touchmark/node/storage/level-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { headOf, numberOfKey, SINGLETON_KEY, type Write } from "@touchmark/state";
 import type { Lanes } from "./checks.ts";
 import { scanLog } from "./segment-scan.ts";

@@ -1,4 +1,3 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -20,6 +19,7 @@ import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { readChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { recordWrite, tables } from "@touchmark/node/execution/tables";
 import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { genesisOf, history, signerOf, validatorName } from "../../../node/test/execution/test-chain.ts";
@@ -247,7 +247,10 @@ test("N-596 a restored home has a new key, the encryption keys, and a WAL withou
   );
   const second = await restore(join(temporaryDirectory(), "second"), PLAIN, "--json");
   expect(first.out).not.toContain(JSON.parse(second.out).key);
-  const walRecords = await readWalRecords(homePaths(restored).wal, readChainGenesis(nodeLedger, genesis).chain);
+  const walRecords = await readWalRecords(
+    homePaths(restored).wal,
+    readChainGenesis(nodeLedger, genesis).chain,
+  );
   expect(walRecords).toEqual([expect.objectContaining({ kind: "checkpoint" })]);
   const { checkpoint } = walRecords[0] as { readonly checkpoint: Checkpoint };
   expect(checkpoint.retained).toEqual([]);

@@ -1,8 +1,8 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Height, must, toDigest } from "@touchmark/core";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { balances } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { alterBlock } from "../../../node/test/execution/altered-history.ts";

@@ -1,4 +1,3 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Digest, must } from "@touchmark/core";
@@ -9,6 +8,7 @@ import { LOCATIONS_TABLE, tables } from "@touchmark/node/execution/tables";
 import { setProgressListener } from "@touchmark/node/runtime/progress";
 import { localDisk } from "@touchmark/node/storage/disk";
 import { LevelStore } from "@touchmark/node/storage/level-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { balances, catalog } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type FullBlock, finalityOf, genesisOf, history } from "../../../node/test/execution/test-chain.ts";
@@ -43,7 +43,12 @@ async function entriesIn(path: string): Promise<ReadonlyMap<string, string>> {
 }
 
 async function executeBlocks(path: string, all: readonly FullBlock[]): Promise<Digest> {
-  const executor = await BlockExecutor.open(nodeLedger, { path, genesis: GENESIS, sync: false, keepsHistory: true });
+  const executor = await BlockExecutor.open(nodeLedger, {
+    path,
+    genesis: GENESIS,
+    sync: false,
+    keepsHistory: true,
+  });
   const { store } = executor;
   for (const { block, bodies } of all) executor.execute(block, bodies);
   const { root } = store.state.head;

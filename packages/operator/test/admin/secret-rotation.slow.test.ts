@@ -1,10 +1,10 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { type Height, isRejection, must, Prng } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { pauseForTree } from "@touchmark/node/app/tree-pause";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   balances,
   catalog,
@@ -85,7 +85,10 @@ test("T-18 a node that reaches the switch without its second tree logs progress,
     laterSecrets: [NEXT],
     sync: false,
   };
-  const executor = await BlockExecutor.open(nodeLedger, { ...options, onTreeProgress: thread.onWaitingForTree });
+  const executor = await BlockExecutor.open(nodeLedger, {
+    ...options,
+    onTreeProgress: thread.onWaitingForTree,
+  });
   onTestFinished(() => executor.store.close());
   // A small state would take only one step.
   const { store, commitment } = executor.store.state;

@@ -1,4 +1,3 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { WalRecord } from "@touchmark/consensus";
@@ -9,6 +8,7 @@ import type { NodeError } from "@touchmark/node/runtime/errors";
 import { LevelStore } from "@touchmark/node/storage/level-store";
 import { Wal } from "@touchmark/node/storage/wal/wal";
 import { snapshotResponse } from "@touchmark/node/sync/snapshot-protocol";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { genesisSchema } from "@touchmark/state";
 import { processClock } from "../../../node/test/consensus/fakes.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";

@@ -1,10 +1,10 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { compareBytes, concatBytes, encode, Height, must, Nanos } from "@touchmark/core";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainStore } from "@touchmark/node/execution/chain-store";
 import { StateImport } from "@touchmark/node/execution/state-import";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   catalog,
   INITIAL_VERSIONS,

@@ -1,5 +1,5 @@
 /** A small home directory with real certificates, lanes and a WAL, built without running consensus. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -21,6 +21,7 @@ import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { laneHeaderOf } from "@touchmark/node/execution/lane-history";
 import { createWal } from "@touchmark/node/storage/wal/offline-wal";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   batchOf,
   ChainBuilder,

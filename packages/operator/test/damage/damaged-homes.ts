@@ -1,5 +1,5 @@
 /** Importing this file builds one chain for the test file. Each test damages its own copy. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,6 +8,7 @@ import { homePaths } from "@touchmark/node/config/home";
 import { BlockHistory } from "@touchmark/node/execution/block-history";
 import { segmentPath } from "@touchmark/node/execution/segment-reader";
 import { LevelStore } from "@touchmark/node/storage/level-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { afterAll, beforeAll, expect } from "vitest";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { flipBit } from "../../../node/test/storage/bit-flips.ts";

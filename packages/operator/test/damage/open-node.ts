@@ -1,5 +1,5 @@
 /** Opens a home directory with the node's own storage and API code, on the test's thread. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { bytesToHex, idToText } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { homePaths } from "@touchmark/node/config/home";
@@ -8,6 +8,7 @@ import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { serveHistory } from "@touchmark/node/execution/history-protocol";
 import { Wal } from "@touchmark/node/storage/wal/wal";
 import { ApiServer } from "@touchmark/services/api/server";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { ledgerHead, SINGLETON_KEY, storeKey, units } from "@touchmark/state";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import {

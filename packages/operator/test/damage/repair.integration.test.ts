@@ -1,4 +1,3 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { blockHash } from "@touchmark/consensus";
@@ -26,6 +25,7 @@ import { attachLevel } from "@touchmark/node/storage/open-level";
 import { treeDirectory } from "@touchmark/node/storage/page-files";
 import { Log } from "@touchmark/node/telemetry/log";
 import { NodeMetrics } from "@touchmark/node/telemetry/node-metrics";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { readSavedTree } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { flipBit } from "../../../node/test/storage/bit-flips.ts";

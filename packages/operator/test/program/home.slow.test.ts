@@ -1,4 +1,3 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   cpSync,
   existsSync,
@@ -29,6 +28,7 @@ import {
 import { nativeSigner } from "@touchmark/core/native";
 import { createHome, homePaths, openHome, resolveHome } from "@touchmark/node/config/home";
 import { SigningGuard } from "@touchmark/node/signer/signing-guard";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { ClassicLevel } from "classic-level";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { claimPorts } from "../../../../test/support/ports.ts";

@@ -1,5 +1,5 @@
 /** Runs real replicas and ledgers on node homes, in one thread and with a simulated clock. */
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+
 import { rmSync } from "node:fs";
 import { readKeyFile } from "@touchmark/client/native";
 import {
@@ -32,6 +32,7 @@ import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
 import { laneHeaderOf } from "@touchmark/node/execution/lane-history";
 import { createWal, readWal } from "@touchmark/node/storage/wal/offline-wal";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { decodeTransaction, envelopeSchema, registry, toMetadata } from "@touchmark/state";
 
 export const PARAMS = { ...defaultParams(4), snapshotEvery: 3, epochHeights: 7 };

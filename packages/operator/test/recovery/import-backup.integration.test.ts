@@ -1,4 +1,3 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { blockHash, finalDigest, isValidatorIndex, type WalRecord } from "@touchmark/consensus";
@@ -8,6 +7,7 @@ import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
 import type { BlockRecord } from "@touchmark/node/execution/tables";
 import { createWal, readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { batchOf, digestOf, keyOf, signerOf } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
@@ -45,7 +45,11 @@ function appendBlock(executor: BlockExecutor, changes: Partial<BlockRecord>) {
 
 async function forgedBackup(forge: (executor: BlockExecutor) => void): Promise<string> {
   const backup = await stopped.backup(0);
-  const executor = await BlockExecutor.open(nodeLedger, { path: homePaths(backup).chain, genesis: GENESIS, sync: false });
+  const executor = await BlockExecutor.open(nodeLedger, {
+    path: homePaths(backup).chain,
+    genesis: GENESIS,
+    sync: false,
+  });
   forge(executor);
   await executor.store.close();
   return backup;

@@ -1,4 +1,3 @@
-import { firstFileOf } from "../ledger/chain-modules.ts";
 import type { MessagePort } from "node:worker_threads";
 import type { Overview } from "@touchmark/api";
 import { type FinalityCertificate, finalityCertificate, type PeerKey } from "@touchmark/consensus";
@@ -11,6 +10,7 @@ import { isDamage } from "@touchmark/node/storage/damage-reports";
 import type { TradeGap } from "@touchmark/state";
 import type { FileAdminRequest } from "../files/file-admin.ts";
 import type { IndexSettings } from "../indexer/indexer.ts";
+import { firstFileOf } from "../ledger/chain-modules.ts";
 import { type ServiceName, SupervisedThread } from "../supervision/supervised-thread.ts";
 import {
   API_ORIGIN,
@@ -75,7 +75,9 @@ export class ApiThread implements NodeServices {
           ...this.reloaded,
           proofPort: host.openProofPort(),
         };
-        return startWorker(firstFileOf(new URL("./api-worker.ts", import.meta.url)), "api", data, [data.proofPort]);
+        return startWorker(firstFileOf(new URL("./api-worker.ts", import.meta.url)), "api", data, [
+          data.proofPort,
+        ]);
       },
       handlers: {
         ...host,

@@ -1,5 +1,5 @@
 /** The entry point of the API thread. */
-import { nodeLedger } from "../ledger/node-ledger.ts";
+
 import { workerData } from "node:worker_threads";
 import { finalityCertificate } from "@touchmark/consensus";
 import { nativeHasher } from "@touchmark/core/native";
@@ -10,6 +10,7 @@ import { decodeTrusted, serializeError, workerPort } from "@touchmark/node/runti
 import { executeFileAdmin } from "../files/file-admin.ts";
 import type { ReadFile } from "../indexer/catalogue/metadata-reader.ts";
 import { IndexThread } from "../indexer/index-thread.ts";
+import { nodeLedger } from "../ledger/node-ledger.ts";
 import type { ApiThreadData } from "./api-thread.ts";
 import type { HttpServer } from "./http/http-server.ts";
 import { startMetricsServer } from "./http/metrics-server.ts";

@@ -1,7 +1,6 @@
 /** What the API adds to the code with which the mempool has rejected a transaction. */
 import { signedEnvelope } from "@touchmark/api";
 import { decode, isRejection, type Nanos } from "@touchmark/core";
-import { haveModulesChanged } from "../ledger/chain-modules.ts";
 import {
   openProposals,
   type StateView,
@@ -10,6 +9,7 @@ import {
   versionsOf,
   WAIVED_NOTICE_MIN,
 } from "@touchmark/state";
+import { haveModulesChanged } from "../ledger/chain-modules.ts";
 
 /** N-155: whether rules that this node lacks could be active at `time`. `state` is not older than `horizon`. */
 export function mayUpgradeBy(state: StateView, horizon: Nanos | undefined, time: Nanos): boolean {

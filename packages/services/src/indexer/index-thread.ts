@@ -1,6 +1,6 @@
-import { firstFileOf } from "../ledger/chain-modules.ts";
 import { randomInt } from "node:crypto";
 import { type ErrorOrigin, startWorker } from "@touchmark/node/runtime/worker-rpc";
+import { firstFileOf } from "../ledger/chain-modules.ts";
 import { currentCharge } from "../scheduling/scheduler.ts";
 import { SupervisedThread } from "../supervision/supervised-thread.ts";
 import type { Dialect, Row, SqlValue } from "./database.ts";
@@ -51,7 +51,8 @@ export class IndexThread implements Index {
     this.dialect = dialectOf(settings);
     const data: IndexThreadData = { ...settings, chainPath, origin: ORIGIN };
     this.thread = new SupervisedThread<IndexMethods, IndexHost>({
-      createWorker: () => startWorker(firstFileOf(new URL("./index-worker.ts", import.meta.url)), "index", data),
+      createWorker: () =>
+        startWorker(firstFileOf(new URL("./index-worker.ts", import.meta.url)), "index", data),
       handlers: host,
       origin: ORIGIN,
       timeout: { ms: CALL_TIMEOUT_MS, error: () => new Error("the index thread did not respond") },

@@ -1,9 +1,10 @@
 /** The entry point of the index thread. */
-import { nodeLedger } from "../ledger/node-ledger.ts";
+
 import { workerData } from "node:worker_threads";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { lowerThreadPriority } from "@touchmark/node/runtime/thread-priority";
 import { WorkerRpc, workerPort } from "@touchmark/node/runtime/worker-rpc";
+import { nodeLedger } from "../ledger/node-ledger.ts";
 import type { IndexHost, IndexMethods, IndexThreadData } from "./index-thread.ts";
 import { Indexer } from "./indexer.ts";
 

@@ -1,5 +1,5 @@
 /** N-1020: keeps this thread's custom modules equal to those that the ledger lists. */
-import type { CustomModules } from "@touchmark/node/runtime/ledger";
+
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import {
   checkModuleChange,
@@ -10,8 +10,9 @@ import {
   readSavedModules,
 } from "@touchmark/client/native";
 import { assert, bytesToHex, equalBytes, must } from "@touchmark/core";
-import { type CustomModuleEntry, type StateView, versionsOf } from "@touchmark/state";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import type { CustomModules } from "@touchmark/node/runtime/ledger";
+import { type CustomModuleEntry, type StateView, versionsOf } from "@touchmark/state";
 
 const DIRECTORY_KEY = "touchmark-module-directory";
 

@@ -1,9 +1,9 @@
-import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import { BlockExecutor, type ExecutorOptions } from "@touchmark/node/execution/block-executor";
 import { openSharedDatabase } from "@touchmark/node/storage/level-store";
 import { WriteBuffer } from "@touchmark/node/storage/write-buffer";
 import { onTestFinished } from "vitest";
 import type { OnFinished } from "../../../node/test/execution/threads.ts";
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 
 /**
  * Opens an executor on the test's thread, because starting a thread costs more than most API tests. Readers see

@@ -1,5 +1,6 @@
 /** Calls route handlers for a given caller, without HTTP or sign-in. */
 
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import { Problem } from "@touchmark/api";
 import { type Id, must } from "@touchmark/core";
 import { linkWrites } from "@touchmark/node/execution/block-records";
@@ -82,7 +83,7 @@ export async function plant(
   // An unflushed write to the same key would hide the planted one.
   loop.executor.store.flush();
   const db = await attachLevel(path);
-  const writes = [...unpack(pack([...entries, ...linkWrites(receipts)], true))];
+  const writes = [...unpack(pack([...entries, ...linkWrites(nodeLedger, receipts)], true))];
   await db.batch(writes.map(({ key, value }) => ({ type: "put", key, value: must(value, "a value") })));
   await db.close();
 }

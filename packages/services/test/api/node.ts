@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { SubmitResult } from "@touchmark/consensus";
@@ -42,6 +41,7 @@ import type { NodeLink } from "../../src/api/node-link.ts";
 import type { NodeView } from "../../src/api/node-view.ts";
 import { ApiServer } from "../../src/api/server.ts";
 import type { FileSettings } from "../../src/files/file-settings.ts";
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import type { SchedulerSettings } from "../../src/scheduling/scheduler.ts";
 import { testFileSettings, testMessageSettings } from "../files/settings.ts";
 import { HEALTHY_LIVENESS } from "../healthy-liveness.ts";

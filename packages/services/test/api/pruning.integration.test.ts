@@ -1,4 +1,3 @@
-import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import { join } from "node:path";
 import { laneBatch } from "@touchmark/consensus";
 import {
@@ -32,6 +31,7 @@ import {
 } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { BlockProver } from "../../src/api/block-prover.ts";
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 
 const GENESIS = genesisOf();
 const HEIGHTS = 60;

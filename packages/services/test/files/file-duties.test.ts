@@ -1,7 +1,16 @@
 import { bytesToKey, encode, isRejection, Nanos, SECOND, toId } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { ValidatorDuties } from "@touchmark/node/membership/validator-duties";
-import { decodeTransaction, encryptionKeys, envelopeSchema, type Keyspace, missingReports, registry, storeKey, viewOf } from "@touchmark/state";
+import {
+  decodeTransaction,
+  encryptionKeys,
+  envelopeSchema,
+  type Keyspace,
+  missingReports,
+  registry,
+  storeKey,
+  viewOf,
+} from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
 import { keyOf, signerOf } from "../../../node/test/p2p/nodes.ts";
 import { FileDuties } from "../../src/files/file-duties.ts";

@@ -5,7 +5,7 @@
 import { openSync, readSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { byteAt, bytesToHex, compareBytes, concatBytes } from "@touchmark/core";
-import { type StoredEntry, type Write } from "@touchmark/engine";
+import type { StoredEntry, Write } from "@touchmark/engine";
 import {
   corruptFile,
   FieldReader,

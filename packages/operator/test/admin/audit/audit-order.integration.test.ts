@@ -1,4 +1,3 @@
-import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { addNanos, Duration, decode, Height, isRejection, must, toDigest, toJson } from "@touchmark/core";
@@ -7,6 +6,7 @@ import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { LaneHistory } from "@touchmark/node/execution/lane-history";
 import { recordWrite, tables } from "@touchmark/node/execution/tables";
 import { LevelStore } from "@touchmark/node/storage/level-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { genesisSchema } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { processClock } from "../../../../node/test/consensus/fakes.ts";
@@ -40,8 +40,9 @@ async function archivedChain() {
 async function runAudit(path: string, genesis: Uint8Array, range: { from?: Height; to?: Height } = {}) {
   const found: [number, string][] = [];
   const { from = Height.of(1), to } = range;
-  const summary = await auditOrder({ path, start: readChainGenesis(nodeLedger, genesis), from, to }, (height, detail) =>
-    found.push([height, detail]),
+  const summary = await auditOrder(
+    { path, start: readChainGenesis(nodeLedger, genesis), from, to },
+    (height, detail) => found.push([height, detail]),
   );
   expect(summary.mismatches).toBe(found.length);
   return { ...summary, found };
