@@ -61,10 +61,10 @@ async function startValidators(): Promise<readonly EmbeddedNode[]> {
   return await Promise.all(SEEDS.map(start));
 }
 
-function sign(op: ChainOp, chainId = genesis.chainId): Uint8Array {
+function sign(op: ChainOp): Uint8Array {
   const at = now();
   const validUntil = addNanos(at, Duration.of(50n * SECOND));
-  const unsigned = { chainId, for: undefined, at, validUntil, ops: [op] };
+  const unsigned = { chainId: genesis.chainId, for: undefined, at, validUntil, ops: [op] };
   return signTransaction(envelopeSchema(ledger.registry), nativeHasher, registrar, unsigned);
 }
 
@@ -73,7 +73,7 @@ test("four validators run a ledger without manufacturing, and a light client pro
   const [first, last] = [must(nodes[0], "a node"), must(nodes[3], "a node")];
   const op = { kind: "participant.setServer", url: "https://registrar.example" } as const;
   expect(await first.submit(sign(op))).toMatchObject({ kind: "transaction", refusal: undefined });
-  await expect(first.submit(sign(op, "another"))).rejects.toThrow("WRONG_CHAIN");
+  await expect(first.submit(sign(op).fill(0, -8))).rejects.toThrow("BAD_SIGNATURE");
 
   const light = new LightClient(last, trustGenesis(genesis.json));
   await expect

@@ -1,16 +1,7 @@
 /** I-15: a machine reports its own warnings and faults to its owner. */
 import { idSchema, must } from "@touchmark/core";
-import {
-  acct,
-  check,
-  conditionFields,
-  event,
-  fromNow,
-  MACHINE_CONDITIONS_MAX,
-  machineConditions,
-  named,
-  operation,
-} from "@touchmark/engine";
+import { acct, check, event, fromNow, named, operation } from "@touchmark/engine";
+import { conditionFields, MACHINE_CONDITIONS_MAX, machineConditions } from "../../../records/machines.ts";
 
 const conditionReported = event(
   "machine.conditionReported",
