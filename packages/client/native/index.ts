@@ -3,6 +3,7 @@
 export { nativeSigner } from "@touchmark/core/native";
 export {
   addEncryptionKey,
+  adminSocketPath,
   checkPassphrase,
   createDirectory,
   currentEncryptionKey,
@@ -34,7 +35,6 @@ export {
   writeHsmKeyFile,
   writeKeyFile,
 } from "@touchmark/light/native";
-export { adminSocketPath } from "@touchmark/light/native";
 export * from "./admin-socket.ts";
 export { openChips } from "./chip-directory.ts";
 export { ChipFile } from "./chip-file.ts";

@@ -1,6 +1,5 @@
 /** Calls route handlers for a given caller, without HTTP or sign-in. */
 
-import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import { Problem } from "@touchmark/api";
 import { type Id, must } from "@touchmark/core";
 import { linkWrites } from "@touchmark/node/execution/block-records";
@@ -9,6 +8,7 @@ import { attachLevel } from "@touchmark/node/storage/open-level";
 import type { Receipt, Write } from "@touchmark/state";
 import type { Caller } from "../../src/access/caller.ts";
 import { loadRoutes } from "../../src/api/routes/table.ts";
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import type { TestNode } from "./node.ts";
 
 export { ANONYMOUS, type Caller } from "../../src/access/caller.ts";
