@@ -1,4 +1,5 @@
 /** Produces the blocks of the manufacturing workload in this process, without a node. */
+
 import { cpSync } from "node:fs";
 import {
   builderOf,
@@ -28,6 +29,7 @@ import { nativeHasher } from "@touchmark/core/native";
 import { homePaths, readGenesis } from "@touchmark/node/config/home";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import type { BlockRecord, OutcomeRecord } from "@touchmark/node/execution/tables";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import type { LedgerSecret } from "@touchmark/state";
 import { RAISED_BUDGET, TestNetwork } from "../../test/support/network.ts";
 import { factoryOptions } from "../net/factory.ts";
@@ -64,8 +66,8 @@ export async function withExecutor<T>(
   const directory = makeDirectory();
   cpSync(home, directory, { recursive: true });
   const paths = homePaths(directory);
-  const genesis = readGenesis(paths.genesis).bytes;
-  const executor = await BlockExecutor.open({ genesis, secret, path: paths.chain, sync: true });
+  const genesis = readGenesis(nodeLedger, paths.genesis).bytes;
+  const executor = await BlockExecutor.open(nodeLedger, { genesis, secret, path: paths.chain, sync: true });
   try {
     return await use(executor);
   } finally {

@@ -24,6 +24,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { SharedVerifier, VerifierPool } from "@touchmark/node";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   type BlockInput,
   challengeDigest,
@@ -212,6 +213,7 @@ function runBaseline(other: Worker, items: BaselineWork["items"]): number {
 async function run({ prng, plan, inputs }: Context) {
   const count = inputs < FULL_INPUTS ? PROOFS_TINY : PROOFS;
   const pool = new VerifierPool({
+    ledger: nodeLedger,
     chainId: CHAIN_ID,
     threads: 1,
     onFailure: (error) => assert(false, `${error}`),

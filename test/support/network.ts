@@ -44,6 +44,7 @@ import {
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 import { createHome, parsePeerFlag } from "@touchmark/node";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { ledgerSecretToText, type Op, STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
 import { claimPorts } from "./ports.ts";
@@ -264,7 +265,7 @@ export class TestNetwork {
     rmSync(encryptionKeyPathOf(keyFile), { force: true });
     await addEncryptionKey(encryptionKeyPathOf(keyFile), custodianKeyOf(i));
     const announce = { "p2p.announce": addressAt(node.portBase + peerPortOffset) };
-    await createHome({
+    await createHome(nodeLedger, {
       home: node.home,
       genesisFile: this.genesisFile,
       secretFile: this.secretFile,

@@ -3,6 +3,7 @@
 export { nativeSigner } from "@touchmark/core/native";
 export {
   addEncryptionKey,
+  adminSocketPath,
   checkPassphrase,
   createDirectory,
   currentEncryptionKey,

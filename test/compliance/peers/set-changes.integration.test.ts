@@ -4,6 +4,7 @@ import { nativeVerifier } from "@touchmark/core/native";
 import { FallbackPeers } from "@touchmark/node/consensus/followers";
 import { ConsensusLoop } from "@touchmark/node/consensus/loop";
 import { VerifierPool } from "@touchmark/node/verify/verifier-pool";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { expect, onTestFinished, test } from "vitest";
 import * as world from "../../../packages/consensus/test/wire/signed-world.ts";
 import {
@@ -65,7 +66,7 @@ test("Y-1 a new node follows more than a page of set changes over libp2p, and st
 
   const failures: unknown[] = [];
   const fail = (reason: unknown): void => void failures.push(reason);
-  const pool = new VerifierPool({ ...CHAIN, threads: 1, onFailure: fail });
+  const pool = new VerifierPool({ ledger: nodeLedger, ...CHAIN, threads: 1, onFailure: fail });
   onTestFinished(() => pool.close());
   const [source, fresh] = [await startFollower(5, pool, fail), await startFollower(6, pool, fail)];
   fresh.transport.admit([{ key: source.key, addresses: source.transport.addresses }]);

@@ -2,6 +2,7 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, must, Prng } from "@touchmark/core";
 import { NodeError, openState } from "@touchmark/node";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { MemoryStore } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../support/sample-size.ts";
@@ -43,7 +44,7 @@ async function tryOpen(
   try {
     const store = await openLevelStore({ path });
     try {
-      const { height, root } = openState(CHAIN, store).head;
+      const { height, root } = openState(nodeLedger, CHAIN, store).head;
       return { height, root: bytesToHex(root) };
     } finally {
       await store.close();

@@ -27,9 +27,9 @@ import {
   type Versions,
   versionsOf,
   viewOf,
-} from "@touchmark/state";
-import { loadModulesOf } from "../runtime/chain-modules.ts";
+} from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
+import { loadModulesOf, type NodeLedger } from "../runtime/ledger.ts";
 import type { LevelReaderOptions } from "../storage/level-reader.ts";
 import { LiveDatabase, type ScanOptions } from "../storage/live-database.ts";
 import { BlockHistory, type IndexedEvent } from "./block-history.ts";
@@ -96,18 +96,22 @@ export class ChainReader {
   private readonly blocks: BlockHistory;
   private readonly lanes: LaneHistory;
 
-  private constructor(source: LiveDatabase) {
+  private constructor(ledger: NodeLedger, source: LiveDatabase) {
     this.source = source;
-    this.blocks = new BlockHistory(source);
+    this.blocks = new BlockHistory(ledger, source);
     this.lanes = new LaneHistory(source);
     this.view = viewOf(readerOf((key) => source.get(key)));
   }
 
   /** A running node's executor must have been started before this thread (N-391). */
-  static async open(directory: string, options?: LevelReaderOptions): Promise<ChainReader> {
-    const reader = new ChainReader(await LiveDatabase.open(resolve(directory), options));
+  static async open(
+    ledger: NodeLedger,
+    directory: string,
+    options?: LevelReaderOptions,
+  ): Promise<ChainReader> {
+    const reader = new ChainReader(ledger, await LiveDatabase.open(resolve(directory), options));
     try {
-      loadModulesOf(reader.view);
+      loadModulesOf(ledger, reader.view);
       return reader;
     } catch (error) {
       await reader.close();

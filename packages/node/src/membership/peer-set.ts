@@ -7,7 +7,7 @@ import {
   SINGLETON_KEY,
   type StateView,
   validatorSet,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 import type { ConfiguredPeer } from "../config/config.ts";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
 import type { PeerAddress, Transport } from "../p2p/transport.ts";

@@ -3,7 +3,6 @@ import { join, resolve } from "node:path";
 import { assert, isRejection, must } from "@touchmark/core";
 import {
   type BuildListener,
-  catalog,
   type OpenOptions,
   type Paging,
   type PinnedReader,
@@ -13,9 +12,9 @@ import {
   type StoredEntry,
   viewOf,
   type Write,
-} from "@touchmark/state";
-import { loadModulesOf } from "../runtime/chain-modules.ts";
+} from "@touchmark/engine";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
+import { loadModulesOf, type NodeLedger } from "../runtime/ledger.ts";
 import { reportProgress } from "../runtime/progress.ts";
 import { localDisk } from "./disk.ts";
 import { EntryCache } from "./entry-cache.ts";
@@ -276,25 +275,36 @@ const CODES = {
  * L-23: opens the stored state for a tool, and checks every entry against the root.
  * A caller that has a finality certificate for the height should also compare the root with it.
  */
-export function openState(chain: SecretHolder, store: LevelStore, onProgress?: BuildListener): StateStore {
-  return requireState(chain, store, { paging: store.temporaryPaging(), onProgress });
+export function openState(
+  ledger: NodeLedger,
+  chain: SecretHolder,
+  store: LevelStore,
+  onProgress?: BuildListener,
+): StateStore {
+  return requireState(ledger, chain, store, { paging: store.temporaryPaging(), onProgress });
 }
 
 /** L-20: like `openState`, for the genesis state in an empty store. */
-export function createState(chain: SecretHolder, store: LevelStore, writes: readonly Write[]): StateStore {
-  return StateStore.create(catalog, chain, store, writes, store.temporaryPaging());
+export function createState(
+  ledger: NodeLedger,
+  chain: SecretHolder,
+  store: LevelStore,
+  writes: readonly Write[],
+): StateStore {
+  return StateStore.create(ledger.catalog, chain, store, writes, store.temporaryPaging());
 }
 
 export const reportBuild: BuildListener = (entries, total) =>
   reportProgress(total === undefined ? "Reading state entries" : "Building the state tree", entries, total);
 
 export function requireState(
+  ledger: NodeLedger,
   chain: SecretHolder,
   store: SnapshotStore & { readonly path: string },
   options: OpenOptions,
 ): StateStore {
-  loadModulesOf(viewOf(store));
-  const state = StateStore.open(catalog, chain, store, {
+  loadModulesOf(ledger, viewOf(store));
+  const state = StateStore.open(ledger.catalog, chain, store, {
     ...options,
     onProgress: options.onProgress ?? reportBuild,
   });

@@ -12,6 +12,7 @@ import {
   ZERO_SECRET,
 } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { ChainBuilder, genesisOf } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
@@ -25,7 +26,7 @@ async function observe(secret: LedgerSecret) {
   const secretDigest = secret === ZERO_SECRET ? undefined : ledgerSecretDigest(hasher, "payments", secret);
   const genesis = genesisOf({ secretDigest });
   const path = join(temporaryDirectory(), "chain");
-  const executor = await BlockExecutor.open({ path, genesis, secret, sync: false });
+  const executor = await BlockExecutor.open(nodeLedger, { path, genesis, secret, sync: false });
   onTestFinished(() => executor.store.close());
   const builder = new ChainBuilder(genesis, secret);
   const now = builder.nextTime;

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { must } from "@touchmark/core";
 import { afterAll, onTestFinished } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import type { ExecutedReport } from "../../src/consensus/ports.ts";
 import type { ExecutorOptions } from "../../src/execution/block-executor.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
@@ -53,7 +54,7 @@ export class Driver {
     options: Omit<ExecutorOptions, "sync">,
     onFinished: OnFinished = onTestFinished,
   ): Promise<Driver> {
-    const driver = new Driver(await ExecutorThread.start({ ...options, sync: false }));
+    const driver = new Driver(await ExecutorThread.start(nodeLedger, { ...options, sync: false }));
     onFinished(() => driver.thread.close());
     return driver;
   }

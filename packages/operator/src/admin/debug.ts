@@ -1,4 +1,5 @@
 /** `touchmark-node debug dump` and `debug diff`. */
+
 import { existsSync, statSync } from "node:fs";
 import {
   bytesToHex,
@@ -15,12 +16,13 @@ import {
 } from "@touchmark/core";
 import { readConfig } from "@touchmark/node/config/config";
 import { type HomePaths, homePaths, readGenesis, readJsonFile } from "@touchmark/node/config/home";
-import { loadHomeModules } from "@touchmark/node/config/home-modules";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { catalog, numberOfKey } from "@touchmark/state";
 import { diffStates, openStoppedChain, readStoppedChain, type StoppedChain } from "./databases.ts";
+import { loadHomeModules } from "./home-modules.ts";
 
 const HEIGHTS_MAX = 1_000;
 
@@ -68,7 +70,7 @@ export function createDump(
       peers: peers.map((it) => ({ ...it, key: bytesToHex(it.key) })),
     },
     hasSigned: existsSync(paths.signed),
-    chain: toJson(dumpedChain, summarizeChain(reader, readGenesis(paths.genesis).chainId)),
+    chain: toJson(dumpedChain, summarizeChain(reader, readGenesis(nodeLedger, paths.genesis).chainId)),
     running: running ?? "stopped",
   };
 }
@@ -163,7 +165,7 @@ async function openSource(path: string): Promise<DiffSource> {
   }
   loadHomeModules(path);
   const chain = await openStoppedChain(path);
-  const reader = await ChainReader.open(chain.paths.chain);
+  const reader = await ChainReader.open(nodeLedger, chain.paths.chain);
   return {
     chainId: chain.start.chain.chainId,
     first: reader.first,

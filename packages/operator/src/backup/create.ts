@@ -1,4 +1,5 @@
 /** `touchmark-node backup` and `recover export`. */
+
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -9,6 +10,7 @@ import { type HomePaths, homePaths, readGenesis, toHomeError } from "@touchmark/
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { withProgress } from "@touchmark/node/runtime/progress";
 import { thresholdsOf } from "@touchmark/node/storage/disk-space";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { callRunningNode } from "../admin/admin-server.ts";
 import { prepareDestination, requireSpace, stageBackup } from "../admin/backup.ts";
 import { recordBackup } from "../admin/last-backup.ts";
@@ -110,7 +112,7 @@ export async function createBackup(options: BackupOptions): Promise<BackupResult
   const { home, isExport } = options;
   const [paths, time] = [homePaths(home), new Date()];
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  const { chainId } = readGenesis(paths.genesis);
+  const { chainId } = readGenesis(nodeLedger, paths.genesis);
   // A running node supplies its keys unlocked, so nothing else would notice a mistyped passphrase.
   if (!isExport && "passphrase" in options.encryption)
     await readEncryptionKeys(paths.encryptionKeys, options.passphrase);

@@ -1,4 +1,5 @@
 /** The checks of the files in the home. They work on a stopped node. */
+
 import { existsSync, readdirSync, type Stats, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { KeyFileError, readPublicKey } from "@touchmark/client/native";
@@ -10,6 +11,7 @@ import { checkTransport } from "@touchmark/node/config/tls";
 import { isLoopback } from "@touchmark/node/p2p/addresses";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { CONNECTION_KEY_FILE, signerEndpointOf } from "@touchmark/node/signer/signer-endpoint";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { readLastBackup } from "../admin/last-backup.ts";
 import { countOf, critical, type Finding, fix, ok, orOk, roughly, skipped, warning } from "./finding.ts";
 import type { Check, Subject } from "./subject.ts";
@@ -74,7 +76,7 @@ export const checkConfig: Check = async (subject) => {
     () => (config instanceof NodeError ? Promise.reject(config) : undefined),
     () => settings && checkTransport(settings),
     () => {
-      const genesis = readGenesis(paths.genesis);
+      const genesis = readGenesis(nodeLedger, paths.genesis);
       const secret = readSecretFile(paths.secret, genesis);
       const running = subject.node?.overview.status.chainId ?? genesis.chainId;
       if (running !== genesis.chainId) throw new NodeError("GENESIS_MISMATCH", { at: paths.genesis });

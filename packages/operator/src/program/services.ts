@@ -3,6 +3,7 @@ import { apiConfigOf } from "@touchmark/services/api/api-config";
 import { type ApiHost, ApiThread } from "@touchmark/services/api/api-thread";
 import { PEER_REQUEST_MS } from "@touchmark/services/api/node-link";
 import { nodeViewOf } from "@touchmark/services/api/node-view";
+import { FileDuties } from "@touchmark/services/files/file-duties";
 import { startAdminServer } from "../admin/admin-server.ts";
 import { ApiKeyStore } from "../admin/api-keys.ts";
 import type { HostMonitor } from "../admin/host-monitor.ts";
@@ -18,6 +19,8 @@ export async function startServices(
 ): Promise<ApiThread> {
   const { home, log, lifecycle, executor, transport, replayHeight } = node;
   const metrics = () => host.renderMetrics(node);
+  const { duties } = node.membership;
+  const fileDuties = duties && new FileDuties(duties, home.encryptionKeys.at(-1)?.publicKey);
   const apiHost: ApiHost = {
     submit: node.protocol.submit,
     view: () => nodeViewOf(node),
@@ -28,7 +31,7 @@ export async function startServices(
       transport.isSource(to)
         ? undefined
         : await transport.request(to, name, body, PEER_REQUEST_MS).catch(() => undefined),
-    reportMissingFiles: (ids) => node.membership.duties?.reportMissingFiles(ids),
+    reportMissingFiles: (ids) => fileDuties?.reportMissing(ids),
     log: (level, message, fields) => log[level](message, fields),
     internalError: (stack) => log.error("internal error in an API request", { stack }),
     serviceFailed(service, cause) {

@@ -47,6 +47,7 @@ import { toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
 import { syncDirectoryOf, writePrivateFile } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { usesRemoteSigner } from "@touchmark/node/signer/signer-endpoint";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { type Operator, operatorsOf, recoveryOf, stopTime } from "./operators.ts";
 import { addRecoveredPeers } from "./peers.ts";
@@ -96,7 +97,7 @@ function now(): Nanos {
 export async function recoverQuorum(options: QuorumOptions): Promise<RecoveryReport> {
   const paths = homePaths(options.home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: options.home });
-  if (readGenesis(paths.genesis).channel !== undefined)
+  if (readGenesis(nodeLedger, paths.genesis).channel !== undefined)
     throw refused(
       "a channel cannot be recovered. Close it on the main chain with `touchmark channel close --request`.",
     );

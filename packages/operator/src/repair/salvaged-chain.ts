@@ -18,6 +18,7 @@ import { viewOfBytes } from "@touchmark/node/storage/level-files/encoding";
 import { salvageFiles } from "@touchmark/node/storage/level-files/salvage";
 import type { EntryVersion } from "@touchmark/node/storage/level-files/table";
 import { LevelStore } from "@touchmark/node/storage/level-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { headOf, numberOfKey, SINGLETON_KEY, type Write } from "@touchmark/state";
 import type { Lanes } from "./checks.ts";
 import { scanLog } from "./segment-scan.ts";
@@ -54,7 +55,7 @@ export class SalvagedChain implements RecordSource {
   private constructor(path: string, store: LevelStore) {
     this.path = path;
     this.store = store;
-    this.blocks = new BlockHistory(this);
+    this.blocks = new BlockHistory(nodeLedger, this);
     this.lanes = new LaneHistory(this);
   }
 

@@ -8,6 +8,7 @@ import { LOCATIONS_TABLE, tables } from "@touchmark/node/execution/tables";
 import { setProgressListener } from "@touchmark/node/runtime/progress";
 import { localDisk } from "@touchmark/node/storage/disk";
 import { LevelStore } from "@touchmark/node/storage/level-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { balances, catalog } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type FullBlock, finalityOf, genesisOf, history } from "../../../node/test/execution/test-chain.ts";
@@ -42,7 +43,12 @@ async function entriesIn(path: string): Promise<ReadonlyMap<string, string>> {
 }
 
 async function executeBlocks(path: string, all: readonly FullBlock[]): Promise<Digest> {
-  const executor = await BlockExecutor.open({ path, genesis: GENESIS, sync: false, keepsHistory: true });
+  const executor = await BlockExecutor.open(nodeLedger, {
+    path,
+    genesis: GENESIS,
+    sync: false,
+    keepsHistory: true,
+  });
   const { store } = executor;
   for (const { block, bodies } of all) executor.execute(block, bodies);
   const { root } = store.state.head;
@@ -97,7 +103,7 @@ test("a rollback to the current height repairs corrupt state entries", async () 
   const start = { path: homePaths(home).chain, genesis: GENESIS, sync: false };
   expect(await run("verify", "--home", home)).not.toMatchObject({ code: 0 });
   expect(await run("rollback", "--home", home, "--to", "30")).toMatchObject({ code: 0 });
-  const { store } = await BlockExecutor.open(start);
+  const { store } = await BlockExecutor.open(nodeLedger, start);
   expect(store.height).toBe(30);
   const { commitment, store: repaired } = store.state;
   commitment.entriesOf([...commitment.tree.leaves()], repaired);

@@ -8,6 +8,7 @@ import type { NodeError } from "@touchmark/node/runtime/errors";
 import { LevelStore } from "@touchmark/node/storage/level-store";
 import { Wal } from "@touchmark/node/storage/wal/wal";
 import { snapshotResponse } from "@touchmark/node/sync/snapshot-protocol";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { genesisSchema } from "@touchmark/state";
 import { processClock } from "../../../node/test/consensus/fakes.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
@@ -50,7 +51,7 @@ export async function homeWith(
 async function writeWal(home: string, genesis: Uint8Array, records: readonly WalRecord[]): Promise<void> {
   const wal = await Wal.open({
     path: homePaths(home).wal,
-    chain: readChainGenesis(genesis).chain,
+    chain: readChainGenesis(nodeLedger, genesis).chain,
     onFailure: (error: NodeError) => {
       throw error;
     },

@@ -4,6 +4,7 @@ import { compareBytes, concatBytes, encode, Height, must, Nanos } from "@touchma
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainStore } from "@touchmark/node/execution/chain-store";
 import { StateImport } from "@touchmark/node/execution/state-import";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   catalog,
   INITIAL_VERSIONS,
@@ -104,7 +105,7 @@ test("N-372 a database of a later version does not open, and a replay stops at i
 });
 
 test("N-372 a scheduled version does not stop a state sync, because a vote may have cancelled it", async () => {
-  const executor = await BlockExecutor.open({
+  const executor = await BlockExecutor.open(nodeLedger, {
     path: join(temporaryDirectory(), "chain"),
     genesis: GENESIS,
     sync: false,
@@ -116,7 +117,7 @@ test("N-372 a scheduled version does not stop a state sync, because a vote may h
 });
 
 test("N-397 a block of a later version is not speculated", async () => {
-  const executor = await BlockExecutor.open({
+  const executor = await BlockExecutor.open(nodeLedger, {
     path: join(temporaryDirectory(), "chain"),
     genesis: GENESIS,
     sync: false,

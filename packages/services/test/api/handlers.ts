@@ -8,6 +8,7 @@ import { attachLevel } from "@touchmark/node/storage/open-level";
 import type { Receipt, Write } from "@touchmark/state";
 import type { Caller } from "../../src/access/caller.ts";
 import { loadRoutes } from "../../src/api/routes/table.ts";
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import type { TestNode } from "./node.ts";
 
 export { ANONYMOUS, type Caller } from "../../src/access/caller.ts";
@@ -82,7 +83,7 @@ export async function plant(
   // An unflushed write to the same key would hide the planted one.
   loop.executor.store.flush();
   const db = await attachLevel(path);
-  const writes = [...unpack(pack([...entries, ...linkWrites(receipts)], true))];
+  const writes = [...unpack(pack([...entries, ...linkWrites(nodeLedger, receipts)], true))];
   await db.batch(writes.map(({ key, value }) => ({ type: "put", key, value: must(value, "a value") })));
   await db.close();
 }

@@ -6,6 +6,7 @@ import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { LaneHistory } from "@touchmark/node/execution/lane-history";
 import { recordWrite, tables } from "@touchmark/node/execution/tables";
 import { LevelStore } from "@touchmark/node/storage/level-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { genesisSchema } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { processClock } from "../../../../node/test/consensus/fakes.ts";
@@ -39,8 +40,9 @@ async function archivedChain() {
 async function runAudit(path: string, genesis: Uint8Array, range: { from?: Height; to?: Height } = {}) {
   const found: [number, string][] = [];
   const { from = Height.of(1), to } = range;
-  const summary = await auditOrder({ path, start: readChainGenesis(genesis), from, to }, (height, detail) =>
-    found.push([height, detail]),
+  const summary = await auditOrder(
+    { path, start: readChainGenesis(nodeLedger, genesis), from, to },
+    (height, detail) => found.push([height, detail]),
   );
   expect(summary.mismatches).toBe(found.length);
   return { ...summary, found };
@@ -74,7 +76,7 @@ function decodedGenesis(bytes: Uint8Array) {
 
 /** Finds a height with transactions and a height with sightings. */
 async function heightsOf(path: string) {
-  const reader = await ChainReader.open(path);
+  const reader = await ChainReader.open(nodeLedger, path);
   let [withTransaction, withSighting] = [Height.of(0), Height.of(0)];
   const latest = must(await reader.latestArchived(), "a height");
   let transactions = 0;
