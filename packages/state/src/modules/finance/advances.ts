@@ -22,8 +22,8 @@ import {
   advanceEnded,
   advanceFunded,
   advanceRequested,
-} from "../../shared/debts/events.ts";
-import { requireCreditworthy } from "../../shared/debts/transitions.ts";
+} from "../invoices/events.ts";
+import { requireCreditworthy } from "../invoices/issuing.ts";
 import { cancelAdvanceRequest, endAdvance, loanFields } from "../trade/orders/financing.ts";
 import { changeOrder, replaceOrder, requireOrder, requireOwnOrder } from "../trade/orders/lifecycle.ts";
 import { proposalDigest } from "../trade/orders/proposals.ts";

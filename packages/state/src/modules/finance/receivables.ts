@@ -35,8 +35,8 @@ import {
   receivableReturned,
   receivableSold,
   receivableSplit,
-} from "../../shared/debts/events.ts";
-import { issueInvoice, putReceivable, requireCreditworthy } from "../../shared/debts/transitions.ts";
+} from "../invoices/events.ts";
+import { issueInvoice, putReceivable, requireCreditworthy } from "../invoices/issuing.ts";
 import { requireFirstClaimant, requireInDefault } from "../invoices/waivers.ts";
 
 const objects = (fields: { readonly receivable: Id<"rcv"> }) => [fields.receivable];

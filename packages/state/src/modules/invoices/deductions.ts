@@ -2,7 +2,7 @@
 import { Amount, equalBytes, type Id } from "@touchmark/core";
 import { acct, type Context, event, moneyFields, named } from "@touchmark/engine";
 import { invoiceId, invoices, type Receivable, receivableId, receivables } from "../../records/finance.ts";
-import { putReceivable } from "../../shared/debts/transitions.ts";
+import { putReceivable } from "./issuing.ts";
 import { chargeInterest, closeIfNothingOwed, distributePool } from "./payments.ts";
 
 export const receivableCredited = event(

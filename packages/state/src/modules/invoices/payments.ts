@@ -41,9 +41,9 @@ import {
   invoicePostponed,
   receivablePaid,
   recourseEnded,
-} from "../../shared/debts/events.ts";
-import { MATURITY_TIMER, putReceivable } from "../../shared/debts/transitions.ts";
+} from "./events.ts";
 import { accruedInterest, amountDue } from "./interest.ts";
+import { MATURITY_TIMER, putReceivable } from "./issuing.ts";
 
 /** FI-8: how far maturity moves if the currency is paused. */
 const PAUSE_EXTENSION = Duration.of(DAY);

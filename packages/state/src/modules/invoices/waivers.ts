@@ -2,8 +2,8 @@
 import { Amount, type Id } from "@touchmark/core";
 import { type Context, check, isSameId, operation, requireActing } from "@touchmark/engine";
 import { type Invoice, invoices, type Receivable, receivableId, receivables } from "../../records/finance.ts";
-import { invoiceClosed, receivableWaived } from "../../shared/debts/events.ts";
-import { putReceivable } from "../../shared/debts/transitions.ts";
+import { invoiceClosed, receivableWaived } from "./events.ts";
+import { putReceivable } from "./issuing.ts";
 import { chargeInterest, closeIfNothingOwed } from "./payments.ts";
 
 export function requireInDefault(ctx: Context, receivable: Receivable): Invoice {

@@ -6,10 +6,10 @@ import { Amount, Duration, type Id, must, type Quantity } from "@touchmark/core"
 import { type Context, check, payCommitment, transfer, transferred } from "@touchmark/engine";
 import { invoices, type PaymentTerms } from "../../records/finance.ts";
 import { units } from "../../records/units.ts";
-import { invoiceIssued } from "../../shared/debts/events.ts";
-import { issueInvoice } from "../../shared/debts/transitions.ts";
 import { ZERO } from "../../shared/stock/stock.ts";
 import { deductFromInvoice, receivableCredited } from "../invoices/deductions.ts";
+import { invoiceIssued } from "../invoices/events.ts";
+import { issueInvoice } from "../invoices/issuing.ts";
 import { PAYMENT_EVENTS, payInvoice } from "../invoices/payments.ts";
 import {
   type ChargedLine,

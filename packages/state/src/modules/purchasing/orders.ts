@@ -19,9 +19,9 @@ import {
   requireVerified,
 } from "@touchmark/engine";
 import { approveBill } from "../../shared/bills/approved-bills.ts";
-import { checkPaymentTerms, requireNoDefault } from "../../shared/debts/transitions.ts";
 import { purchaseChanged } from "../../shared/stock/purchase-events.ts";
 import { fixUnit } from "../designs/part-units.ts";
+import { checkPaymentTerms, requireNoDefault } from "../invoices/issuing.ts";
 import { commitBuyer, promiseGoods } from "./payment.ts";
 import {
   addedAmount,

@@ -1,7 +1,7 @@
 /** PO-2, RT-8: what an order or a credit counts against the limits of the key that signs it. */
 import { Amount } from "@touchmark/core";
 import { type Context, check, currencies, requireOwnKey, staffOf } from "@touchmark/engine";
-import { countLateInterest, requireNoDefault } from "../../shared/debts/transitions.ts";
+import { countLateInterest, requireNoDefault } from "../invoices/issuing.ts";
 import type { LineTerms, PurchaseOrder } from "./records.ts";
 
 interface PricedLines {

@@ -13,7 +13,7 @@ import { rfqsModule } from "./rfqs/module.ts";
 export const tradeDomain = domain({
   name: "trade",
   isOptional: false,
-  dependsOn: ["certification", "designs", "files"],
+  dependsOn: ["certification", "designs", "files", "invoices"],
   modules: [ordersModule, rfqsModule, arbitrationModule],
   manifests: [arbitrationManifest, ordersManifest, rfqsManifest, reputationManifest],
   parameters: { ...arbitrationParameters, ...tradeParameters, ...reputationParameters },

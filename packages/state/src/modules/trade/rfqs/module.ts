@@ -47,9 +47,9 @@ import {
 import { licences } from "../../../records/licences.ts";
 import { agreementSchema } from "../../../records/orders.ts";
 import { requireArbiterFee } from "../../../shared/arbitration/disputes.ts";
-import { requireCreditworthy } from "../../../shared/debts/transitions.ts";
 import { RESERVE_QUOTA_CODES } from "../../../shared/licensing/quota.ts";
 import { shareVersion } from "../../designs/versions.ts";
+import { requireCreditworthy } from "../../invoices/issuing.ts";
 import { retainParties } from "../orders/lifecycle.ts";
 import {
   checkDues,
