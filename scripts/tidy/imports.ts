@@ -228,6 +228,8 @@ function checkRelativeImport(path: string, from: Importer, specifier: string): s
   if ((from.isTest || from.name === "bench") && target.startsWith("test/support/")) return undefined;
   // Cross-package tests may reuse the test helpers of any package.
   if (from.name === "test" && /^packages\/[^/]+\/test\//.test(target)) return undefined;
+  // The fixtures that assert with Vitest are not part of the engine's published test harness.
+  if (from.isTest && target.startsWith("packages/engine/test/")) return undefined;
   const below = NODE_PACKAGES.slice(0, NODE_PACKAGES.indexOf(from.name) + 1);
   if (from.isTest && below.some((it) => target.startsWith(`packages/${it}/test/`))) return undefined;
   if (!target.startsWith(`${from.directory}/`)) {

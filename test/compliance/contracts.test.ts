@@ -8,7 +8,7 @@ import {
   disputeOp,
   RENTAL,
 } from "../../packages/state/test/modules/contracts/contract-fixture.ts";
-import { plantAccount } from "../../packages/state/test/support/accounts.ts";
+import { plantAccount } from "@touchmark/engine/testing";
 
 async function actionsOf({ ledger }: ContractFixture, name: string) {
   const inboxes = await inboxesOf(ledger, new Map([[name, ledger.id(name)]]), ledger.now);

@@ -3,7 +3,7 @@ import { Amount, addNanos, DAY, Duration, isRejection, must, type Nanos, validat
 import { balances, orders } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { inboxesOf } from "../../packages/services/test/indexer/inboxes.ts";
-import { outage } from "../../packages/state/test/support/outage.ts";
+import { outage } from "@touchmark/engine/testing";
 import { digestOf, keyOf } from "../../packages/state/test/support/parties.ts";
 import { type Case, expectInboxes, Scene } from "./inbox-scene.ts";
 

@@ -6,7 +6,7 @@ import { memberViewer } from "../../../packages/services/test/api/member-viewer.
 import { inboxesOf, indexedIdsOf } from "../../../packages/services/test/indexer/inboxes.ts";
 import { machineRegistration, proofOf, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
 import { OrderFixture } from "../../../packages/state/test/modules/orders/order-fixture.ts";
-import { plantAccount } from "../../../packages/state/test/support/accounts.ts";
+import { plantAccount } from "@touchmark/engine/testing";
 import { Ledger } from "../../../packages/state/test/support/ledger.ts";
 import { keyOf } from "../../../packages/state/test/support/parties.ts";
 

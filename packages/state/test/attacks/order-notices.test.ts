@@ -19,7 +19,7 @@ import {
 } from "../modules/orders/notices.ts";
 import { RecallFixture } from "../modules/recalls/recall-fixture.ts";
 import { amount, free } from "../support/money.ts";
-import { outage } from "../support/outage.ts";
+import { outage } from "@touchmark/engine/testing";
 import { digestOf } from "../support/parties.ts";
 import {
   ARBITER_FEE,

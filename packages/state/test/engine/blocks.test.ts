@@ -29,7 +29,7 @@ import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";
 import { toyRegistry } from "../support/toy.ts";
-import { plantUpgrade } from "../support/upgrades.ts";
+import { plantUpgrade } from "@touchmark/engine/testing";
 
 function referenceRoot(chainId: string, receipts: readonly Uint8Array[]): string {
   const domain = (type: string) =>

@@ -22,7 +22,7 @@ import { catalog } from "../../src/records/all.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { fundedLedger } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { TEST_RIGHTS } from "../support/rights.ts";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 import { runStoryFile } from "../testing.ts";
 
 afterEach(() => setCustomModules(manufacturingLedger, []));

@@ -18,10 +18,10 @@ import { moneyViolations } from "../invariants/payments.ts";
 import { enact, open, openedBy, pass, statusOf } from "../modules/governance/support.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";
-import { outage } from "../support/outage.ts";
+import { outage } from "@touchmark/engine/testing";
 import { digestOf } from "../support/parties.ts";
-import { TEST_RIGHTS } from "../support/rights.ts";
-import { plantUpgrade } from "../support/upgrades.ts";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
+import { plantUpgrade } from "@touchmark/engine/testing";
 
 afterEach(() => {
   vi.restoreAllMocks();

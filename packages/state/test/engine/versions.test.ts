@@ -20,8 +20,8 @@ import { registry as ledgerRegistry, MODULES } from "../../src/modules/all.ts";
 import { catalog, PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
 import { open } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
-import { TEST_RIGHTS } from "../support/rights.ts";
-import { plantUpgrade } from "../support/upgrades.ts";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
+import { plantUpgrade } from "@touchmark/engine/testing";
 
 /** A version that exists only here. It takes over the higher numbers of the real codes and parameters. */
 const WITH_VERSION_2 = [{ version: 2, handler: 1_200, record: 200 }];

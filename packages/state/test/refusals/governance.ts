@@ -33,7 +33,7 @@ import { code, later, registration } from "../modules/identity/world.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
-import { plantUpgrade } from "../support/upgrades.ts";
+import { plantUpgrade } from "@touchmark/engine/testing";
 import {
   type BuiltInCode,
   type Case,

@@ -31,7 +31,7 @@ import {
   quorumOf,
   recoveryBlockHash,
   validatorsHash,
-} from "./certificates.ts";
+} from "@touchmark/engine/testing";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
 
 export interface ForeignEntry {

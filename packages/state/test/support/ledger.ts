@@ -1,350 +1,40 @@
-import {
-  addNanos,
-  type Digest,
-  Duration,
-  decode,
-  Epoch,
-  encode,
-  Height,
-  type Id,
-  isRejection,
-  must,
-  type Nanos,
-  SECOND,
-  SIGNATURE_BYTES,
-  type SignedItem,
-  toTxid,
-} from "@touchmark/core";
-import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import {
-  type AppliedBlock,
-  type BlockInput,
-  type Chain,
-  Engine,
-  type EngineOptions,
-  type GenesisBody,
-  type InitialState,
-  initialStateOf,
-  type Keyspace,
-  keys,
-  type LedgerSecret,
-  type LimitName,
-  type Named,
-  participants,
-  type Receipt,
-  type Registry,
-  raisedLimits,
-  storeKey,
-  type Transaction,
-  viewOf,
-  type Write,
-} from "@touchmark/engine";
-import { recentList as recentListSchema } from "@touchmark/engine/internal";
-import { registry as ledgerRegistry, manufacturingLedger, type Op } from "../../src/modules/all.ts";
-import { referenceCertificates } from "./certificates.ts";
-import { DecodedStore } from "./decoded-store.ts";
-import { genesisBytesOf, genesisName, LATER_SECRETS, SECRET } from "./genesis.ts";
-import { digestOf, keyOf } from "./parties.ts";
-import { SumCommitment } from "./sum-commitment.ts";
+import type { AppliedBlock, GenesisBody, InitialState } from "@touchmark/engine";
+import * as testing from "@touchmark/engine/testing";
+import { manufacturingLedger, type Op } from "../../src/modules/all.ts";
+import { withTestParameters } from "./genesis.ts";
 import { type Coverage, noteBlock } from "./transition-table.ts";
 
-export interface LedgerOptions {
-  readonly genesis?: Partial<GenesisBody>;
-  readonly secret?: LedgerSecret;
-  readonly registry?: Registry;
-  readonly createEngine?: (options: EngineOptions) => Engine;
-  readonly cacheSize?: number;
-  readonly blockTimersMax?: number;
-  /** L-50: by default, a fault in a handler throws and so fails the test. */
-  readonly containsFaults?: boolean;
-  /** L-24: whether the engine reports upcoming signatures. Defaults to true. */
-  readonly preverifies?: boolean;
+export { chainOf, codeOf, eventsOf, lastCostOf, PORTS, type Sent } from "@touchmark/engine/testing";
+
+export interface LedgerOptions extends Omit<testing.TestChainOptions, "ledger"> {
   /** Counts successes and refusals per operation. */
   readonly coverage?: Coverage;
 }
 
-export interface Sent {
-  /** The name of a test participant, or of any other key. */
-  readonly by: string;
-  /** Replaces the key that `by` names. */
-  readonly sender?: Uint8Array;
-  readonly ops: readonly Named[];
-  readonly time: Nanos;
-  readonly for?: Id<"acct"> | undefined;
-  readonly at?: Nanos;
-  readonly validUntil?: Nanos;
-  readonly chainId?: string;
-  /** The encoded size that is passed to the engine. */
-  readonly bytes?: number;
-}
-
-const STEP = SECOND;
-const VALID_FOR = Duration.of(60n * SECOND);
-
-export const PORTS = {
-  hasher: nativeHasher,
-  verifier: nativeVerifier,
-  isRegistrableKey: nativeIsRegistrableKey,
-  certificates: referenceCertificates,
-};
-
-const initialStates = new Map<string, InitialState>();
-
-/** Cached, because building a genesis takes forty signatures. */
 export function cachedInitialState(genesis: Partial<GenesisBody>): InitialState {
-  const name = genesisName(genesis);
-  const state =
-    initialStates.get(name) ?? initialStateOf(manufacturingLedger, PORTS, genesisBytesOf(genesis));
-  if (isRejection(state)) throw new Error(`genesis: ${state}`);
-  initialStates.set(name, state);
-  return state;
+  return testing.cachedInitialState(withTestParameters(genesis), manufacturingLedger);
 }
 
-type StoredState = Pick<Ledger, "store" | "commitment" | "lists">;
+/** The engine's test chain with the manufacturing domains. */
+export class Ledger extends testing.TestChain<Op> {
+  private readonly options: LedgerOptions;
 
-const genesisStates = new Map<readonly Write[], StoredState>();
-
-function genesisState(writes: readonly Write[]): StoredState {
-  const known = genesisStates.get(writes);
-  if (known !== undefined) return known;
-  const state: StoredState = { store: new DecodedStore(), commitment: new SumCommitment(), lists: new Map() };
-  state.store.write(writes);
-  state.commitment.update(writes);
-  genesisStates.set(writes, state);
-  return state;
-}
-
-export function chainOf(chainId: string, secret = SECRET): Chain {
-  return { ...PORTS, chainId, secret, laterSecrets: LATER_SECRETS };
-}
-
-/**
- * An in-memory ledger for tests. Transactions are unsigned, because the engine does not verify them. By
- * default each transaction gets its own block, one second after the previous one.
- */
-export class Ledger {
-  readonly store: DecodedStore;
-  readonly genesisWrites: readonly Write[];
-  readonly lists: Map<number, Uint8Array>;
-  readonly chain: Chain;
-  readonly registry: Registry;
-  readonly commitment: SumCommitment;
-  readonly blocks: AppliedBlock[] = [];
-  /** L-24: the signatures that the engine reported for preverification. */
-  readonly preverified: SignedItem[] = [];
-  engine: Engine;
-  now: Nanos;
-  epoch: Epoch = Epoch.of(0);
-  private sent = 0;
-  private readonly genesis: Partial<GenesisBody>;
-  private readonly coverage: Coverage | undefined;
-  private readonly preverifies: boolean;
-  private readonly createEngine: (options: EngineOptions) => Engine;
-  /** A change applies from the next restart. */
-  limits: Pick<LedgerOptions, "cacheSize" | "blockTimersMax" | "containsFaults">;
-
-  constructor(
-    {
-      genesis = {},
-      secret = SECRET,
-      registry = ledgerRegistry,
-      createEngine = (options) => new Engine(options),
-      coverage,
-      preverifies = true,
-      ...limits
-    }: LedgerOptions = {},
-    origin?: StoredState,
-  ) {
-    const { chainId, writes, time } = cachedInitialState(genesis);
-    this.chain = chainOf(chainId, secret);
-    this.registry = registry;
-    this.createEngine = createEngine;
-    this.limits = limits;
-    this.preverifies = preverifies;
-    this.coverage = coverage;
-    this.genesisWrites = writes;
-    this.genesis = genesis;
-    const { store, commitment, lists } = origin ?? genesisState(writes);
-    this.store = store.copy();
-    this.commitment = commitment.copy();
-    this.lists = new Map(lists);
-    this.now = time;
-    this.engine = this.open();
+  constructor(options: LedgerOptions = {}, origin?: Ledger) {
+    const { coverage: _, genesis = {}, ...settings } = options;
+    super({ ...settings, ledger: manufacturingLedger, genesis: withTestParameters(genesis) }, origin);
+    this.options = options;
   }
 
   /** An independent ledger with the same history. It counts its later results in `coverage`. */
   fork(coverage: Coverage): Ledger {
-    const { genesis, chain, registry, createEngine, preverifies, limits } = this;
-    const fork = new Ledger(
-      { ...limits, genesis, secret: chain.secret, registry, createEngine, preverifies, coverage },
-      this,
-    );
-    fork.blocks.push(...this.blocks);
-    fork.preverified.push(...this.preverified);
-    fork.now = this.now;
-    fork.epoch = this.epoch;
-    fork.sent = this.sent;
-    return fork;
+    return new Ledger({ ...this.options, coverage }, this);
   }
 
-  /** Creates a new engine on the stored state, as a restart would. */
-  open(): Engine {
-    const { registry, chain, store, commitment, lists, limits } = this;
-    const recentList = (height: Height) => lists.get(height);
-    const preverify = (items: readonly SignedItem[]): unknown => this.preverified.push(...items);
-    const preverification = this.preverifies ? { preverify } : {};
-    return this.createEngine({
-      ledger: { ...manufacturingLedger, registry },
-      chain,
-      reader: store,
-      commitment,
-      recentList,
-      ...preverification,
-      ...limits,
-    });
-  }
-
-  restart(): void {
-    this.engine = this.open();
-  }
-
-  /** Writes a state entry directly, for setups that no operation can produce. */
-  plant<K, V>(space: Keyspace<K, V>, key: K, value: V): void {
-    this.plantAll(space, [key], value);
-  }
-
-  plantAll<K, V>(space: Keyspace<K, V>, entryKeys: readonly K[], value: V): void {
-    const writes = entryKeys.map((key) => ({ key: storeKey(space, key), value: encode(space.value, value) }));
-    this.store.write(writes);
-    this.commitment.update(writes);
-    this.restart();
-  }
-
-  /** Raises a participant's limits without a proposal. */
-  plantLimits(name: string, limits: Readonly<Record<LimitName, number>>): void {
-    const id = this.id(name);
-    this.plant(participants, id, { ...must(this.view.get(participants, id), name), hasRaisedLimits: true });
-    this.plant(raisedLimits, id, limits);
-  }
-
-  /** The id of the participant or managed account that owns the named key. */
-  id(name: string): Id<"acct"> {
-    const record = this.store.find(keys, keyOf(name));
-    if (record?.kind !== "participant" && record?.kind !== "device")
-      throw new Error(`${name} is not a participant`);
-    return record.id;
-  }
-
-  /** L-9: the quota units charged for the last transaction of the last block. */
-  get lastCost(): number {
-    return lastCostOf(must(this.blocks.at(-1), "a block"));
-  }
-
-  get view() {
-    return viewOf(this.store);
-  }
-
-  transaction({
-    by,
-    sender = keyOf(by),
-    ops,
-    time,
-    for: actsFor,
-    at = time,
-    validUntil,
-    chainId,
-    bytes = 300,
-  }: Sent): Transaction {
-    this.sent++;
-    return {
-      txid: toTxid(digestOf(`transaction ${this.sent}`)),
-      chainId: chainId ?? this.chain.chainId,
-      sender,
-      for: actsFor,
-      at,
-      validUntil: validUntil ?? addNanos(at, VALID_FOR),
-      ops,
-      signature: new Uint8Array(SIGNATURE_BYTES),
-      bytes,
-    };
-  }
-
-  /** Applies one block. The transactions must be in timestamp order. */
-  block(
-    sent: readonly Sent[],
-    timersUntil: Nanos = this.now,
-    keyChanges?: BlockInput["keyChanges"],
-  ): AppliedBlock {
-    const height = Height.of(this.engine.height + 1);
-    const last = sent.at(-1)?.time ?? this.now;
-    const until = timersUntil > last ? timersUntil : last;
-    const applied = this.engine.applyBlock({
-      height,
-      epoch: this.epoch,
-      blockHash: blockHashOf(height),
-      timersUntil: until,
-      keyChanges,
-      transactions: sent.map((it) => {
-        const body = this.transaction(it);
-        return { txid: body.txid, time: it.time, body };
-      }),
-    });
-    const { coverage } = this;
-    if (coverage !== undefined)
-      noteBlock(
-        coverage,
-        applied.receipts,
-        sent.map((it) => it.ops),
-      );
-    this.store.write(applied.writes);
-    if (applied.recentList !== undefined) this.lists.set(height, applied.recentList);
-    for (const expired of applied.expiredRecent) this.lists.delete(expired);
-    this.now = until;
-    this.blocks.push(applied);
+  override block(...input: Parameters<testing.TestChain["block"]>): AppliedBlock {
+    const applied = super.block(...input);
+    const { coverage } = this.options;
+    const operations = input[0].map((it) => it.ops);
+    if (coverage !== undefined) noteBlock(coverage, applied.receipts, operations);
     return applied;
   }
-
-  /** Sends one transaction in its own block. */
-  send(by: string, ...ops: readonly Op[]): Receipt {
-    return this.sendAny({ by, ops });
-  }
-
-  /** Like `send`, but with control over the envelope and without type-checking the operations. */
-  sendAny(sent: Omit<Sent, "time"> & { readonly time?: Nanos }): Receipt {
-    const time = sent.time ?? addNanos(this.now, STEP);
-    const { receipts } = this.block([{ ...sent, time }]);
-    return must(
-      receipts.find((it) => it.kind === "transaction"),
-      "a receipt",
-    );
-  }
-
-  /** Advances time with an empty block, which runs the timers that fall due. */
-  wait(duration: bigint): AppliedBlock {
-    return this.block([], addNanos(this.now, Duration.of(duration)));
-  }
-
-  newEpoch(): void {
-    this.epoch = Epoch.of(this.epoch + 1);
-  }
-}
-
-export function lastCostOf({ recentList }: AppliedBlock): number {
-  const entries = recentList === undefined ? [] : decode(recentListSchema, recentList);
-  if (isRejection(entries)) throw new Error(`recent transactions: ${entries}`);
-  return must(entries.at(-1), "a transaction").cost;
-}
-
-function blockHashOf(height: number): Digest {
-  return digestOf(`block ${height}`);
-}
-
-/** The refusal code, or "ok". */
-export function codeOf(receipt: Receipt): string {
-  return receipt.refusal?.code ?? "ok";
-}
-
-/** The names of the receipt's events. */
-export function eventsOf(receipt: Receipt): readonly string[] {
-  return receipt.events.map((it) => it.kind);
 }

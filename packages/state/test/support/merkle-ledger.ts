@@ -1,87 +1,12 @@
-import { bytesToHex, type Height, isRejection } from "@touchmark/core";
-import {
-  type AppliedBlock,
-  type BlockInput,
-  type Chain,
-  Engine,
-  type EngineOptions,
-  type MemoryStore,
-  type Registry,
-  type SnapshotStore,
-  StateStore,
-  type Write,
-} from "@touchmark/engine";
-import { manufacturingLedger, registry } from "../../src/modules/all.ts";
-import { catalog } from "../../src/records/all.ts";
+import type { MemoryStore, SnapshotStore } from "@touchmark/engine";
+import { MerkleChain, type MerkleChainOptions } from "@touchmark/engine/testing";
+import { manufacturingLedger } from "../../src/modules/all.ts";
 
-export interface EngineSettings {
-  readonly registry?: Registry | undefined;
-  readonly createEngine?: (options: EngineOptions) => Engine;
-  readonly cacheSize?: number | undefined;
-  readonly blockTimersMax?: number | undefined;
-}
+export type { EngineSettings } from "@touchmark/engine/testing";
 
-interface MerkleLedgerOptions<S> extends EngineSettings {
-  readonly chain: Chain;
-  readonly store: S;
-  /** The genesis state. Without it, the store must already have a state. */
-  readonly writes?: readonly Write[];
-}
-
-/** The engine on a store and a real Merkle tree, as in a node. Every test chain in memory that needs both uses it. */
-export class MerkleLedger<S extends SnapshotStore = MemoryStore> {
-  readonly chain: Chain;
-  readonly store: S;
-  readonly state: StateStore;
-  engine: Engine;
-  private readonly settings: EngineSettings;
-
-  constructor({ chain, store, writes, ...settings }: MerkleLedgerOptions<S>) {
-    const state =
-      writes === undefined
-        ? StateStore.open(catalog, chain, store)
-        : StateStore.create(catalog, chain, store, writes);
-    if (isRejection(state)) throw new Error(state.toString());
-    this.chain = chain;
-    this.store = store;
-    this.state = state;
-    this.settings = settings;
-    this.engine = this.newEngine();
-  }
-
-  get height(): Height {
-    return this.engine.height;
-  }
-
-  /** The state root in hexadecimal. */
-  get root(): string {
-    return bytesToHex(this.state.head.root);
-  }
-
-  apply(block: BlockInput): AppliedBlock {
-    const applied = this.engine.applyBlock(block);
-    this.state.write(applied);
-    return applied;
-  }
-
-  /** Replaces the engine with one that knows only the stored data. */
-  restart(): void {
-    this.engine = this.newEngine();
-  }
-
-  private newEngine(): Engine {
-    const { createEngine = (options) => new Engine(options), cacheSize, blockTimersMax } = this.settings;
-    const { store: reader, commitment, recentList } = this.state;
-    return createEngine({
-      ledger: { ...manufacturingLedger, registry: this.settings.registry ?? registry },
-      chain: this.chain,
-      reader,
-      commitment,
-      recentList,
-      // L-24: enabled as in a node, so that tests check that preverification does not affect results.
-      preverify: () => undefined,
-      ...(cacheSize !== undefined && { cacheSize }),
-      ...(blockTimersMax !== undefined && { blockTimersMax }),
-    });
+/** The manufacturing domains on a store and a real Merkle tree. */
+export class MerkleLedger<S extends SnapshotStore = MemoryStore> extends MerkleChain<S> {
+  constructor(options: Omit<MerkleChainOptions<S>, "ledger">) {
+    super({ ...options, ledger: manufacturingLedger });
   }
 }

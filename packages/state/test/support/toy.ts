@@ -1,6 +1,6 @@
 import { integer, Nanos } from "@touchmark/core";
 import { createRegistry, keyspace, operation, refuse, timer } from "@touchmark/engine";
-import { TEST_RIGHTS } from "./rights.ts";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 
 /** A minimal module for testing the engine's timers, quotas and checks. */
 const small = integer(0, 100);

@@ -8,7 +8,7 @@ import { registry } from "../../src/modules/all.ts";
 import { enact, open as propose } from "../modules/governance/support.ts";
 import { REVIEWED_DOMAINS } from "../reviewed/domains.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";
-import { outage } from "../support/outage.ts";
+import { outage } from "@touchmark/engine/testing";
 import { SCENES, type Scene } from "./scenes.ts";
 import { violations } from "./violations.ts";
 

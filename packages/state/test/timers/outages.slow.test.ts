@@ -20,7 +20,7 @@ import { activation, declareReady, enact, open } from "../modules/governance/sup
 import { load } from "../stories/files.ts";
 import { playStory } from "../stories/run.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";
-import { outage, withOutages } from "../support/outage.ts";
+import { outage, withOutages } from "@touchmark/engine/testing";
 import { digestOf } from "../support/parties.ts";
 import { violations } from "./violations.ts";
 

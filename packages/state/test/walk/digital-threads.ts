@@ -3,7 +3,7 @@ import type { Registry } from "@touchmark/engine";
 import type { Thread } from "../../src/passports/digital-thread.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { units } from "../../src/records/units.ts";
-import type { DecodedStore } from "../support/decoded-store.ts";
+import type { DecodedStore } from "@touchmark/engine/testing";
 import {
   type Block,
   type Entry,

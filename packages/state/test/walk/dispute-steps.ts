@@ -3,7 +3,7 @@
 import { must } from "@touchmark/core";
 import type { Named, Receipt } from "@touchmark/engine";
 import { orders } from "../../src/records/orders.ts";
-import type { DecodedStore } from "../support/decoded-store.ts";
+import type { DecodedStore } from "@touchmark/engine/testing";
 import { isSame } from "./world.ts";
 
 export const DISPUTE_STEPS = [

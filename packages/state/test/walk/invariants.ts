@@ -53,7 +53,7 @@ import { sealViolations } from "../invariants/seals.ts";
 import { shipmentViolations } from "../invariants/shipments.ts";
 import { unitViolations } from "../invariants/units.ts";
 import { warrantyViolations } from "../invariants/warranties.ts";
-import type { DecodedStore } from "../support/decoded-store.ts";
+import type { DecodedStore } from "@touchmark/engine/testing";
 import { timerName } from "./domain.ts";
 import { WALK_DOMAINS } from "./domains.ts";
 

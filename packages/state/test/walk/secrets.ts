@@ -1,6 +1,6 @@
 import { equalBytes } from "@touchmark/core";
 import { type LedgerSecret, secretRotations } from "@touchmark/engine";
-import type { DecodedStore } from "../support/decoded-store.ts";
+import type { DecodedStore } from "@touchmark/engine/testing";
 import { LATER_SECRETS, SECRET } from "../support/genesis.ts";
 import { digest } from "../support/threads.ts";
 

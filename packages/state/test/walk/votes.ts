@@ -1,6 +1,6 @@
 import { bytesToHex, must } from "@touchmark/core";
 import { type Named, type Receipt, validators } from "@touchmark/engine";
-import type { DecodedStore } from "../support/decoded-store.ts";
+import type { DecodedStore } from "@touchmark/engine/testing";
 
 /** G-5: proposal kinds that need a quorum of validators. The others need a simple majority. */
 const BY_QUORUM: ReadonlySet<string> = new Set([

@@ -47,7 +47,7 @@ import {
 import { allEntries } from "@touchmark/engine/internal";
 import { catalog } from "../../src/records/all.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
-import { DecodedStore } from "../support/decoded-store.ts";
+import { DecodedStore } from "@touchmark/engine/testing";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { cachedInitialState, chainOf } from "../support/ledger.ts";
 import { type EngineSettings, MerkleLedger } from "../support/merkle-ledger.ts";

@@ -2,7 +2,7 @@
 import { DAY } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { plantAccount } from "../../support/accounts.ts";
+import { plantAccount } from "@touchmark/engine/testing";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { participantOf } from "../certification/world.ts";

@@ -5,7 +5,7 @@ import { arbiterDraws } from "../../../src/modules/arbitration/records.ts";
 import { contests } from "../../../src/records/designs.ts";
 import { fileGrants, hasFileGrant } from "../../../src/records/files.ts";
 import { arbiterName, endDrawPeriod } from "../../support/draws.ts";
-import { outage } from "../../support/outage.ts";
+import { outage } from "@touchmark/engine/testing";
 import { digestOf } from "../../support/parties.ts";
 import { participantOf, plantSameLegalEntity } from "../certification/world.ts";
 import { FileFixture } from "../files/file-fixture.ts";

@@ -23,7 +23,7 @@ import {
 import { lots } from "../../../src/records/materials.ts";
 import { certificationViolations } from "../../invariants/certification.ts";
 import { materialViolations } from "../../invariants/materials.ts";
-import { type Account, accountOf, plantAccount } from "../../support/accounts.ts";
+import { type Account, accountOf, plantAccount } from "@touchmark/engine/testing";
 import { codeOf, type Ledger, type LedgerOptions } from "../../support/ledger.ts";
 import { expectMoneyConserved, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -10,7 +10,7 @@ import {
 } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { channels } from "../../../src/records/channels.ts";
-import { accountOf } from "../../support/accounts.ts";
+import { accountOf } from "@touchmark/engine/testing";
 import { channelGenesisOf, mainAccountOf } from "../../support/channel-genesis.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";
 import { Ledger } from "../../support/ledger.ts";

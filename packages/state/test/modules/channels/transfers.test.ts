@@ -3,7 +3,7 @@ import { channelIdOf } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { channelPools, receivedTransfers, sentTransfers } from "../../../src/records/channels.ts";
 import { session } from "../../refusals/cases.ts";
-import { accountOf } from "../../support/accounts.ts";
+import { accountOf } from "@touchmark/engine/testing";
 import { entryOf } from "../../support/foreign-chain.ts";
 import { amount } from "../../support/money.ts";
 import { later } from "../identity/world.ts";

@@ -24,7 +24,7 @@ import {
 } from "../../../src/modules/designs/royalty-split.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { kits } from "../../../src/records/kits.ts";
-import { TEST_RIGHTS } from "../../support/rights.ts";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 
 /**
  * Stub operations that call the royalty, kit fee and quota functions directly, without the checks of orders

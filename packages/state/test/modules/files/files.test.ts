@@ -27,7 +27,7 @@ import {
 } from "../../../src/records/files.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { fileViolations } from "../../invariants/files.ts";
-import { plantAccount } from "../../support/accounts.ts";
+import { plantAccount } from "@touchmark/engine/testing";
 import { genesisBodyOf, genesisBytesOf } from "../../support/genesis.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

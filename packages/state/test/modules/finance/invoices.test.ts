@@ -6,10 +6,10 @@ import { creditRecords, invoices, receivables } from "../../../src/records/finan
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import { change, mergeLegalEntities, session } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
-import { accountOf } from "../../support/accounts.ts";
+import { accountOf } from "@touchmark/engine/testing";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
-import { outage } from "../../support/outage.ts";
+import { outage } from "@touchmark/engine/testing";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { RfqFixture } from "../rfqs/rfq-fixture.ts";

@@ -22,7 +22,7 @@ import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { toyRegistry } from "../../support/toy.ts";
-import { plantUpgrade } from "../../support/upgrades.ts";
+import { plantUpgrade } from "@touchmark/engine/testing";
 import { enact, open, pass, proposalOf, READY_AFTER, ready, rotate, statusOf } from "./support.ts";
 
 function set(name: ParameterName, value: StoredParameter): Action {

@@ -2,10 +2,10 @@
 import { DAY, HOUR, MINUTE } from "@touchmark/core";
 import { type Action, proposals, versionsOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { plantAccount } from "../../support/accounts.ts";
+import { plantAccount } from "@touchmark/engine/testing";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, free, fundedLedger } from "../../support/money.ts";
-import { outage } from "../../support/outage.ts";
+import { outage } from "@touchmark/engine/testing";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { code, later, newKey, participantOf, sendOk } from "../identity/world.ts";
 import {

@@ -27,7 +27,7 @@ import {
   validators,
   voteDigest,
 } from "@touchmark/engine";
-import { endorsementDigest } from "../../support/certificates.ts";
+import { endorsementDigest } from "@touchmark/engine/testing";
 import { genesisBodyOf, LATER_SECRETS } from "../../support/genesis.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";

@@ -3,7 +3,7 @@ import { accountCurrencies, credentials, delegations, keys, machines, sessions }
 import { expect, test } from "vitest";
 import { machineSerials, openJobCounts } from "../../../src/records/machines.ts";
 import { identityViolations } from "../../invariants/identity.ts";
-import { type Account, plantAccount } from "../../support/accounts.ts";
+import { type Account, plantAccount } from "@touchmark/engine/testing";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { createdId, later, machineRegistration, sendOk, sessionGrant } from "./world.ts";

@@ -8,7 +8,7 @@ import {
   stopRecovery,
 } from "@touchmark/engine/internal";
 import { expect, test } from "vitest";
-import { plantAccount } from "../../support/accounts.ts";
+import { plantAccount } from "@touchmark/engine/testing";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

@@ -3,7 +3,7 @@ import { firstKeyBinding, possessionDigest, type Receipt, recoveryKeyBinding } f
 import { expect } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
 import { identityViolations } from "../../invariants/identity.ts";
-import { type Account, accountOf } from "../../support/accounts.ts";
+import { type Account, accountOf } from "@touchmark/engine/testing";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 

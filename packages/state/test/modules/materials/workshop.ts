@@ -11,7 +11,7 @@ import {
   STOCK_CODES,
 } from "../../../src/modules/lot-lifecycle/stock.ts";
 import { lotId } from "../../../src/records/materials.ts";
-import { TEST_RIGHTS } from "../../support/rights.ts";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 
 const STOCK_EVENTS = [lotReserved, lotReleased, lotConsumed];
 

@@ -2,7 +2,7 @@ import { DAY, Duration, equalBytes, HOUR, type Id, must, type Prng } from "@touc
 import type { Named } from "@touchmark/engine";
 import { type Order, orderProposals, type Ruling } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
-import { plantAccount } from "../../support/accounts.ts";
+import { plantAccount } from "@touchmark/engine/testing";
 import type { Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -28,7 +28,7 @@ import { openJobCounts } from "../../../src/records/machines.ts";
 import { orderId, orders } from "../../../src/records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../../src/records/seals.ts";
 import { type Unit, unitId, units } from "../../../src/records/units.ts";
-import { TEST_RIGHTS } from "../../support/rights.ts";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 
 const common = {
   who: "Any participant",

@@ -4,7 +4,7 @@ import type { Op } from "../../../src/modules/all.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import type { Ruling } from "../../../src/records/orders.ts";
 import { rateCards } from "../../../src/records/rate-cards.ts";
-import { plantAccount } from "../../support/accounts.ts";
+import { plantAccount } from "@touchmark/engine/testing";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";

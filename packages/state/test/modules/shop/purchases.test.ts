@@ -4,9 +4,9 @@ import { registry } from "../../../src/modules/all.ts";
 import { advances } from "../../../src/records/finance.ts";
 import { orderOutcomes, orders } from "../../../src/records/orders.ts";
 import { ordersLeft, rateCards, TAX_BPS_MAX } from "../../../src/records/rate-cards.ts";
-import { plantAccount } from "../../support/accounts.ts";
+import { plantAccount } from "@touchmark/engine/testing";
 import { amount } from "../../support/money.ts";
-import { outage } from "../../support/outage.ts";
+import { outage } from "@touchmark/engine/testing";
 import { idIn, plantRole } from "../certification/world.ts";
 import { ADDRESS, type BuyChange, days, NO_RULING, PurchaseFixture } from "./purchase-fixture.ts";
 

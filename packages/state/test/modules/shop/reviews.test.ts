@@ -7,7 +7,7 @@ import {
   reviews,
 } from "../../../src/modules/shop/reviews/records.ts";
 import { orders, type Terms } from "../../../src/records/orders.ts";
-import { plantAccount } from "../../support/accounts.ts";
+import { plantAccount } from "@touchmark/engine/testing";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { ReviewFixture } from "./review-fixture.ts";

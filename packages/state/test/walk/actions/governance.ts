@@ -31,7 +31,7 @@ import {
   wasSecretUsed,
 } from "@touchmark/engine";
 import type { governanceModule } from "@touchmark/engine/internal";
-import { endorsementDigest } from "../../support/certificates.ts";
+import { endorsementDigest } from "@touchmark/engine/testing";
 import { LATER_SECRETS } from "../../support/genesis.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";

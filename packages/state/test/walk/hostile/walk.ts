@@ -7,7 +7,7 @@ import { type GenesisBody, participants, type Registry, ROLES, type Role } from 
 import { allEntries } from "@touchmark/engine/internal";
 import { catalog } from "../../../src/records/all.ts";
 import { standards } from "../../../src/records/certification.ts";
-import { DecodedStore } from "../../support/decoded-store.ts";
+import { DecodedStore } from "@touchmark/engine/testing";
 import { genesisBodyOf, VALIDATORS } from "../../support/genesis.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

@@ -1,11 +1,10 @@
-import { type AppliedBlock, parameters } from "@touchmark/engine";
-import { PARAMETERS } from "../../src/records/all.ts";
-import type { Ledger } from "./ledger.ts";
+import { type AppliedBlock, CHAIN_PARAMETERS, parameters } from "@touchmark/engine";
+import type { TestChain } from "./chain.ts";
 
-const { number, defaultValue, max } = PARAMETERS.outageGap;
+const { number, defaultValue, max } = CHAIN_PARAMETERS.outageGap;
 
 /** L-54: runs blocks with the default `outageGap`. In any other block, a test can skip days without an outage. */
-export function withOutages<T>(ledger: Ledger, run: () => T): T {
+export function withOutages<T>(ledger: TestChain, run: () => T): T {
   ledger.plant(parameters, number, { kind: "duration", value: defaultValue });
   const result = run();
   ledger.plant(parameters, number, { kind: "duration", value: max });
@@ -13,6 +12,6 @@ export function withOutages<T>(ledger: Ledger, run: () => T): T {
 }
 
 /** The chain stops for this long, and resumes with an empty block. */
-export function outage(ledger: Ledger, duration: bigint): AppliedBlock {
+export function outage(ledger: TestChain, duration: bigint): AppliedBlock {
   return withOutages(ledger, () => ledger.wait(duration));
 }

@@ -1,9 +1,9 @@
 import { Nanos } from "@touchmark/core";
 import { readValidatorSet, SINGLETON_KEY, versions, versionsOf } from "@touchmark/engine";
-import type { Ledger } from "./ledger.ts";
+import type { TestChain } from "./chain.ts";
 
 /** Makes the next block the first of this ledger version, without a vote. */
-export function plantUpgrade(ledger: Ledger, version: number): void {
+export function plantUpgrade(ledger: TestChain, version: number): void {
   const ready = readValidatorSet(ledger.view).current;
   const scheduled = {
     upgrade: { kind: "ledger", version },

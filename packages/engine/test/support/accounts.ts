@@ -9,7 +9,7 @@ import {
   type StateView,
   usageOf,
 } from "@touchmark/engine";
-import type { Ledger } from "./ledger.ts";
+import type { TestChain } from "./chain.ts";
 
 export type Account = Participant & AccountUsage & { readonly balances: number };
 
@@ -21,7 +21,7 @@ export function accountOf(state: StateView, id: Id<"acct">): Account {
   };
 }
 
-export function plantAccount(ledger: Ledger, id: Id<"acct">, changes: Partial<Account>): void {
+export function plantAccount(ledger: TestChain, id: Id<"acct">, changes: Partial<Account>): void {
   const {
     openObjects,
     balances: _,
