@@ -30,6 +30,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { ChainStore, indexWrites, outcomeOf, VerifierPool } from "@touchmark/node";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   type Chain,
   Engine,
@@ -160,7 +161,7 @@ export class BenchChain {
     const { chain, store, threads } = resources;
     const { reader, commitment, recentList } = store.state;
     const onFailure = (error: unknown) => assert(false, `${error}`);
-    this.pool = new VerifierPool({ chainId: chain.chainId, threads, onFailure });
+    this.pool = new VerifierPool({ ledger: nodeLedger, chainId: chain.chainId, threads, onFailure });
     this.startTime = viewOf(reader).get(ledgerHead, SINGLETON_KEY)?.header.time ?? Nanos.of(GENESIS);
     this.engine = new Engine({
       ledger: manufacturingLedger,
@@ -190,7 +191,7 @@ export class BenchChain {
     const directory = makeDirectory();
     const genesis = { digest: ZERO_DIGEST, time: Nanos.of(GENESIS), stateRoot: ZERO_DIGEST, validators: [] };
     const options = { path: join(directory, "chain"), sync: true };
-    const store = await ChainStore.open(options, { chain: CHAIN, genesis, writes: [] });
+    const store = await ChainStore.open(options, { ledger: nodeLedger, chain: CHAIN, genesis, writes: [] });
     const resources = {
       directory,
       store,
@@ -292,7 +293,7 @@ export class BenchChain {
       store.append({ block: record, bodies: inOrder.map((it) => it.body), applied, outcome });
       store.flush();
     });
-    return () => [...applied.writes, ...indexWrites(record, applied.receipts)];
+    return () => [...applied.writes, ...indexWrites(nodeLedger, record, applied.receipts)];
   }
 
   /** Orders the transactions as if every lane had sighted all of them. */

@@ -9,7 +9,7 @@ import {
   rangeOfHead,
   receiptsRootOfTree,
   sliceRoot,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 import type { LightClient } from "./light-client.ts";
 import type { ProofResponse } from "./responses.ts";
 

@@ -24,7 +24,7 @@ import {
   SINGLETON_KEY,
   storeKey,
   verifyGenesis,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 import { ApiError, ClientError } from "./errors.ts";
 import { requireGenesisFormat } from "./genesis-format.ts";
 import type { ProofResponse } from "./responses.ts";

@@ -9,7 +9,7 @@ import {
   ledgerSecretsFromText,
   ledgerSecretToText,
   ZERO_SECRET,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 import { writePrivateFile } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import type { Settings } from "./settings.ts";

@@ -1,4 +1,5 @@
 /** N-41: entry point of the executor thread. Only `ExecutorThread` starts it. */
+
 import { randomInt } from "node:crypto";
 import { type MessagePort, workerData } from "node:worker_threads";
 import {
@@ -12,9 +13,10 @@ import {
   setChange,
 } from "@touchmark/consensus";
 import { encode, type Height, must, packList, toDigest, unpackList } from "@touchmark/core";
-import type { BuildListener, ImportCode } from "@touchmark/state";
+import type { BuildListener, ImportCode } from "@touchmark/engine";
 import type { SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { importLedger } from "../runtime/ledger.ts";
 import {
   type Elapsed,
   readCostMs,
@@ -382,7 +384,8 @@ const onTreeProgress: BuildListener = (...progress) => {
 };
 
 try {
-  const executor = await BlockExecutor.open({ ...workerData, onTreeProgress });
+  const ledger = await importLedger(workerData);
+  const executor = await BlockExecutor.open(ledger, { ...workerData, onTreeProgress });
   new ExecutorService(executor);
   const { chain, genesis } = executor.start;
   const { height, state } = executor.store;

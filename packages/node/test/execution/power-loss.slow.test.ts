@@ -10,6 +10,7 @@ import {
   type Write,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { BlockHistory } from "../../src/execution/block-history.ts";
@@ -117,6 +118,7 @@ function open(storage: Storage, treeCacheBytes = 0): Promise<BlockExecutor> {
   const tree = { treeCacheBytes, onTreeProgress: () => expect.unreachable("the state tree was lost") };
   const pruning = { retention: { heights: 4, time: 0n }, laneHeights: 2 };
   return BlockExecutor.open(
+    nodeLedger,
     { path: PATH, genesis: GENESIS, sync: true, segmentBytes: 600, ...pruning, ...tree },
     storage,
   );
@@ -158,7 +160,7 @@ function replay(
 
 /** Every height that the database lists must be complete in the segment files. */
 function checkHistory({ database, disk }: Storage, archivedTo: number): void {
-  const [stored, lanes] = [new BlockHistory(database, disk), new LaneHistory(database, disk)];
+  const [stored, lanes] = [new BlockHistory(nodeLedger, database, disk), new LaneHistory(database, disk)];
   const firstLanes = readRecord(database, tables.firstLanes, SINGLETON_KEY) ?? 1;
   for (const { block, bodies } of blocks.slice(
     firstStoredHeight(database) - 1,
@@ -289,7 +291,11 @@ test("T-17 a restart rejects an entry that was damaged after the tree was saved"
   const disk = storage.disk.afterKill();
   const database = storage.database.copyTo(disk);
   database.write([...database.entries(balances.number)].map(({ key }) => ({ key, value: undefined })));
-  const restart = BlockExecutor.open({ path: PATH, genesis: GENESIS, sync: true }, { database, disk });
+  const restart = BlockExecutor.open(
+    nodeLedger,
+    { path: PATH, genesis: GENESIS, sync: true },
+    { database, disk },
+  );
   await expect(restart).rejects.toMatchObject({ code: "STORE_CORRUPT" });
   await executor.store.close();
 });

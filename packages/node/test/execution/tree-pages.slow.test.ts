@@ -4,6 +4,7 @@ import { Amount, bytesToHex, encode, isRejection, must, Prng } from "@touchmark/
 import { nativeHasher } from "@touchmark/core/native";
 import { balances, decodeStored, verifyProof, type Write } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { localDisk } from "../../src/storage/disk.ts";
@@ -19,7 +20,7 @@ const CORRUPT = expect.objectContaining({ code: "STORE_CORRUPT" });
 
 async function open(path = join(temporaryDirectory(), "chain"), onTreeProgress?: () => void) {
   const options = { path, genesis, sync: false, treeCacheBytes: 0, segmentBytes: 512, onTreeProgress };
-  const executor = await BlockExecutor.open(options);
+  const executor = await BlockExecutor.open(nodeLedger, options);
   onTestFinished(() => executor.store.close().catch(() => undefined));
   return executor;
 }

@@ -24,6 +24,7 @@ import {
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, registry, toMetadata } from "@touchmark/state";
 import { expect, onTestFinished } from "vitest";
+import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { ConsensusLoop } from "../../src/consensus/loop.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
 import { pruningOf } from "../../src/execution/pruner.ts";
@@ -90,7 +91,7 @@ export class TestValidator {
 
   async start(records: readonly WalRecord[] = []): Promise<void> {
     const params = { ...defaultParams(INDEXES.length), ...this.cluster.params };
-    const thread = await ExecutorThread.start({
+    const thread = await ExecutorThread.start(nodeLedger, {
       path: this.directory,
       genesis: this.genesis,
       sync: true,

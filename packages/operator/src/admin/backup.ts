@@ -13,6 +13,7 @@ import { LevelStore, openState } from "@touchmark/node/storage/level-store";
 import { directorySize } from "@touchmark/node/storage/open-level";
 import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { DirectoryStore, storeDirectoryOf } from "@touchmark/services/files/directory-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { copyMessages } from "@touchmark/services/messages/message-store";
 import { copyChain, linkClosedSegments, verifySegments } from "./copy-history.ts";
 import { createCheckpointWal, readHomeGenesis } from "./databases.ts";
@@ -100,11 +101,11 @@ function megabytes(bytes: number): string {
 }
 
 /** L-23: Returns the copy's height. Opening the state throws if its entries do not match its root. */
-async function verifiedHeight(path: string, chain: Parameters<typeof openState>[0]): Promise<Height> {
+async function verifiedHeight(path: string, chain: Parameters<typeof openState>[1]): Promise<Height> {
   const store = await LevelStore.open({ path });
   try {
     verifySegments(store);
-    return openState(chain, store).head.height;
+    return openState(nodeLedger, chain, store).head.height;
   } finally {
     await store.close();
   }

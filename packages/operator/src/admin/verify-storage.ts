@@ -1,4 +1,5 @@
 /** N-406: the part of `touchmark-node verify` that checks the indexes and the records that a replay skips. */
+
 import { bytesToHex, equalBytes, Height } from "@touchmark/core";
 import { equalKeyLists } from "@touchmark/node/consensus/committees";
 import { linkKey, linksOf } from "@touchmark/node/execution/block-records";
@@ -14,6 +15,7 @@ import {
 } from "@touchmark/node/execution/tables";
 import { locationWrites } from "@touchmark/node/execution/transaction-index";
 import { reportProgress } from "@touchmark/node/runtime/progress";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { numberOfKey, type Receipt, SINGLETON_KEY } from "@touchmark/state";
 import type { StoppedChain } from "./databases.ts";
 
@@ -57,7 +59,7 @@ export function verifyStorage(chain: StoppedChain, to: Height): Difference | und
  * audience, because the release that wrote it may have given its event another visibility.
  */
 export function checkLinks(source: RecordSource, receipts: readonly Receipt[]): string | undefined {
-  const lost = linksOf(receipts).find((link) =>
+  const lost = linksOf(nodeLedger, receipts).find((link) =>
     [link.audience, ...LINK_AUDIENCES].every(
       (audience) => source.get(linkKey({ ...link, audience })) === undefined,
     ),

@@ -1,8 +1,10 @@
 /** The state of a rotation of the ledger secret (L-59). */
+
 import { bytesToHex, type Digest, equalBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { readGenesis } from "@touchmark/node/config/home";
 import { readSecretFile } from "@touchmark/node/config/secret-file";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { laterSecretDigest } from "@touchmark/state";
 import { critical, type Finding, fix, ok, orOk, warning } from "./finding.ts";
 import { withNode } from "./subject.ts";
@@ -16,7 +18,7 @@ export const checkSecret = withNode(({ overview }, { paths }) => {
   const validators = overview.validators.filter((it) => it.status !== "SUSPENDED");
   const [next] = validators.flatMap((it) => (it.nextSecret ? [it.nextSecret] : []));
   if (secret === undefined && next === undefined) return [ok("The ledger secret has not been rotated.")];
-  const genesis = readGenesis(paths.genesis);
+  const genesis = readGenesis(nodeLedger, paths.genesis);
   const chain = { chainId: genesis.chainId, hasher: nativeHasher };
   const held = readSecretFile(paths.secret, genesis).laterSecrets.map((it) => laterSecretDigest(chain, it));
   const lacks = (digest: Digest) => !held.some((it) => equalBytes(it, digest));

@@ -9,6 +9,7 @@ import { isOutOfSpace } from "@touchmark/node/storage/disk-space";
 import { MIGRATIONS } from "@touchmark/node/storage/migrations";
 import { requireUnlocked } from "@touchmark/node/storage/open-level";
 import type { Log } from "@touchmark/node/telemetry/log";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { HostMonitor } from "../admin/host-monitor.ts";
 import { migrateData } from "../admin/migrate.ts";
 import { Reloader } from "../admin/reloader.ts";
@@ -110,6 +111,7 @@ export class Supervisor {
       if (!(await this.migrate())) return this.shortage;
       this.node = await TouchmarkNode.start(home, log, {
         ...this.options,
+        ledger: nodeLedger,
         previous: this.node,
         startServices: (node) => startServices(node, host, this.reloader),
       });

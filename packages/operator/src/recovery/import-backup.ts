@@ -1,4 +1,5 @@
 /** K-5: `touchmark-node recover import`. */
+
 import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type Checkpoint, Committee, MessageVerifier } from "@touchmark/consensus";
@@ -9,6 +10,7 @@ import { readRecord, tables } from "@touchmark/node/execution/tables";
 import { syncDirectoryOf, syncTree } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { requireUnlocked } from "@touchmark/node/storage/open-level";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   createCheckpointWal,
   latestCheckpoint,
@@ -92,7 +94,7 @@ export async function importBackup(options: ImportOptions): Promise<Height> {
   rmSync(copy.home, { recursive: true, force: true });
   try {
     cpSync(dirname(paths.config), dirname(copy.config), { recursive: true });
-    const { chainId } = readGenesis(paths.genesis);
+    const { chainId } = readGenesis(nodeLedger, paths.genesis);
     await unpackBackup({
       ...options,
       directory: copy.home,

@@ -1,4 +1,5 @@
 /** The entry point of the API thread. */
+
 import { workerData } from "node:worker_threads";
 import { finalityCertificate } from "@touchmark/consensus";
 import { nativeHasher } from "@touchmark/core/native";
@@ -9,6 +10,7 @@ import { decodeTrusted, serializeError, workerPort } from "@touchmark/node/runti
 import { executeFileAdmin } from "../files/file-admin.ts";
 import type { ReadFile } from "../indexer/catalogue/metadata-reader.ts";
 import { IndexThread } from "../indexer/index-thread.ts";
+import { nodeLedger } from "../ledger/node-ledger.ts";
 import type { ApiThreadData } from "./api-thread.ts";
 import type { HttpServer } from "./http/http-server.ts";
 import { startMetricsServer } from "./http/metrics-server.ts";
@@ -40,7 +42,7 @@ const readFile: ReadFile = async (digest, bytesMax) =>
 
 const link = connectToNode(workerPort(), connectToProver(proofPort), limits.linkMs, {
   async start(): Promise<{ api: number; metrics: number }> {
-    const chain = await ChainReader.open(path);
+    const chain = await ChainReader.open(nodeLedger, path);
     const onFailure = (error: unknown) => link.internalError(serializeError(error, API_ORIGIN).cause);
     let indexedHeight = 0;
     const onIndexed = (height: number): void => {

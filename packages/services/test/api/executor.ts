@@ -3,6 +3,7 @@ import { openSharedDatabase } from "@touchmark/node/storage/level-store";
 import { WriteBuffer } from "@touchmark/node/storage/write-buffer";
 import { onTestFinished } from "vitest";
 import type { OnFinished } from "../../../node/test/execution/threads.ts";
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 
 /**
  * Opens an executor on the test's thread, because starting a thread costs more than most API tests. Readers see
@@ -14,7 +15,7 @@ export async function openExecutor(
 ): Promise<BlockExecutor> {
   const database = await openSharedDatabase(options.path);
   WriteBuffer.share(options.path);
-  const executor = await BlockExecutor.open({ ...options, sync: false });
+  const executor = await BlockExecutor.open(nodeLedger, { ...options, sync: false });
   onFinished(async () => {
     await executor.store.close();
     await database.close();

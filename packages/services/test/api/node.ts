@@ -41,6 +41,7 @@ import type { NodeLink } from "../../src/api/node-link.ts";
 import type { NodeView } from "../../src/api/node-view.ts";
 import { ApiServer } from "../../src/api/server.ts";
 import type { FileSettings } from "../../src/files/file-settings.ts";
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import type { SchedulerSettings } from "../../src/scheduling/scheduler.ts";
 import { testFileSettings, testMessageSettings } from "../files/settings.ts";
 import { HEALTHY_LIVENESS } from "../healthy-liveness.ts";
@@ -222,7 +223,7 @@ export async function startNode({
   const { builder } = loop;
   await loop.commit(builder.funding(builder.nextTime));
   for (const bodies of blocks?.(builder) ?? []) await loop.commit(bodies);
-  const chain = await ChainReader.open(path);
+  const chain = await ChainReader.open(nodeLedger, path);
   onFinished(() => chain.close());
   const failures: unknown[] = [];
   const nodeLink = link?.(loop, limits) ?? loop;
