@@ -310,6 +310,10 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+    devDependencies:
+      fast-check:
+        specifier: 4.10.2
+        version: 4.10.2
 
   packages/gateway:
     dependencies:

@@ -1,5 +1,6 @@
 /** The client's and the node's view of metered contracts that the real ledger rules produced. */
 import { DAY } from "@touchmark/core";
+import { plantAccount } from "@touchmark/engine/testing";
 import { usageByPeriod } from "@touchmark/tasks/internal/contracts";
 import { expect, test } from "vitest";
 import { inboxesOf } from "../../packages/services/test/indexer/inboxes.ts";
@@ -8,7 +9,6 @@ import {
   disputeOp,
   RENTAL,
 } from "../../packages/state/test/modules/contracts/contract-fixture.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 
 async function actionsOf({ ledger }: ContractFixture, name: string) {
   const inboxes = await inboxesOf(ledger, new Map([[name, ledger.id(name)]]), ledger.now);

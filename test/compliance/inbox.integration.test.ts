@@ -1,9 +1,9 @@
 import { INBOX_ITEMS_MAX, inboxResponse } from "@touchmark/api";
 import { Amount, addNanos, DAY, Duration, isRejection, must, type Nanos, validate } from "@touchmark/core";
+import { outage } from "@touchmark/engine/testing";
 import { balances, orders } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { inboxesOf } from "../../packages/services/test/indexer/inboxes.ts";
-import { outage } from "@touchmark/engine/testing";
 import { digestOf, keyOf } from "../../packages/state/test/support/parties.ts";
 import { type Case, expectInboxes, Scene } from "./inbox-scene.ts";
 

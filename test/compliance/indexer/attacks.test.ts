@@ -1,12 +1,12 @@
 /** Attacks on what the index and the viewer derive from ledger records. */
 import { must, toId } from "@touchmark/core";
+import { plantAccount } from "@touchmark/engine/testing";
 import { machineSerials } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { memberViewer } from "../../../packages/services/test/api/member-viewer.ts";
 import { inboxesOf, indexedIdsOf } from "../../../packages/services/test/indexer/inboxes.ts";
 import { machineRegistration, proofOf, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
 import { OrderFixture } from "../../../packages/state/test/modules/orders/order-fixture.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { Ledger } from "../../../packages/state/test/support/ledger.ts";
 import { keyOf } from "../../../packages/state/test/support/parties.ts";
 

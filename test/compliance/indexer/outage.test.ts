@@ -1,4 +1,5 @@
 import { DAY, MILLISECOND } from "@touchmark/core";
+import { outage } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import {
   Changes,
@@ -8,7 +9,6 @@ import {
 } from "../../../packages/services/test/indexer/indexed-node.ts";
 import { load } from "../../../packages/state/test/stories/files.ts";
 import { playStory } from "../../../packages/state/test/stories/run.ts";
-import { outage } from "@touchmark/engine/testing";
 
 test("L-54 the index follows a due date that an outage has moved without an event", async () => {
   const { ledger } = playStory(load("bracket-made.story"), load);

@@ -1,10 +1,10 @@
 import { MAILBOX_PAGE_MAX, messageId } from "@touchmark/api";
 import { DAY, HOUR, MINUTE, must, Nanos } from "@touchmark/core";
+import { plantAccount } from "@touchmark/engine/testing";
 import { payingCustomers } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { sizeOf } from "../../../packages/services/test/messages/support.ts";
 import { messageKey, rotation, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { digestOf } from "../../../packages/state/test/support/parties.ts";
 import { Scene } from "../inbox-scene.ts";
 import { MessageWorld, RETENTION } from "./world.ts";

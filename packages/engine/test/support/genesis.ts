@@ -59,8 +59,13 @@ const NO_OUTAGES = {
 type GenesisParameters = GenesisBody["parameters"];
 
 /** Adds NO_OUTAGES and the `defaults`, unless the parameters have their own values. */
-export function testParameters(parameters: GenesisParameters = [], defaults: GenesisParameters = []): GenesisParameters {
-  const unset = [NO_OUTAGES, ...defaults].filter(({ number }) => parameters.every((it) => it.number !== number));
+export function testParameters(
+  parameters: GenesisParameters = [],
+  defaults: GenesisParameters = [],
+): GenesisParameters {
+  const unset = [NO_OUTAGES, ...defaults].filter(({ number }) =>
+    parameters.every((it) => it.number !== number),
+  );
   return [...parameters, ...unset];
 }
 

@@ -1,4 +1,5 @@
 import { DAY, Duration, MINUTE, must, SECOND } from "@touchmark/core";
+import { outage } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
@@ -19,7 +20,6 @@ import {
 } from "../modules/orders/notices.ts";
 import { RecallFixture } from "../modules/recalls/recall-fixture.ts";
 import { amount, free } from "../support/money.ts";
-import { outage } from "@touchmark/engine/testing";
 import { digestOf } from "../support/parties.ts";
 import {
   ARBITER_FEE,

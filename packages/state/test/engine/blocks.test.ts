@@ -23,13 +23,13 @@ import {
   withdrawn,
 } from "@touchmark/engine";
 import { RING_BLOCKS } from "@touchmark/engine/internal";
+import { plantUpgrade } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";
 import { toyRegistry } from "../support/toy.ts";
-import { plantUpgrade } from "@touchmark/engine/testing";
 
 function referenceRoot(chainId: string, receipts: readonly Uint8Array[]): string {
   const domain = (type: string) =>

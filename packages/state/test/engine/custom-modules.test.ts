@@ -15,6 +15,7 @@ import {
   storeKey,
 } from "@touchmark/engine";
 import { CUSTOM_NUMBERS, versionOfNumber } from "@touchmark/engine/internal";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import * as tm from "../../src/module-api.ts";
 import { manufacturingLedger, registry } from "../../src/modules/all.ts";
@@ -22,7 +23,6 @@ import { catalog } from "../../src/records/all.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { fundedLedger } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { TEST_RIGHTS } from "@touchmark/engine/testing";
 import { runStoryFile } from "../testing.ts";
 
 afterEach(() => setCustomModules(manufacturingLedger, []));

@@ -11,6 +11,7 @@ import {
   setCustomModules,
   transferred,
 } from "@touchmark/engine";
+import { outage, plantUpgrade, TEST_RIGHTS } from "@touchmark/engine/testing";
 import { afterEach, expect, test, vi } from "vitest";
 import * as tm from "../../src/module-api.ts";
 import { manufacturingLedger, type Op, registry } from "../../src/modules/all.ts";
@@ -18,10 +19,7 @@ import { moneyViolations } from "../invariants/payments.ts";
 import { enact, open, openedBy, pass, statusOf } from "../modules/governance/support.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";
-import { outage } from "@touchmark/engine/testing";
 import { digestOf } from "../support/parties.ts";
-import { TEST_RIGHTS } from "@touchmark/engine/testing";
-import { plantUpgrade } from "@touchmark/engine/testing";
 
 afterEach(() => {
   vi.restoreAllMocks();

@@ -15,13 +15,12 @@ import {
   timer,
 } from "@touchmark/engine";
 import { versionOfNumber } from "@touchmark/engine/internal";
+import { plantUpgrade, TEST_RIGHTS } from "@touchmark/engine/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { registry as ledgerRegistry, MODULES } from "../../src/modules/all.ts";
 import { catalog, PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
 import { open } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
-import { TEST_RIGHTS } from "@touchmark/engine/testing";
-import { plantUpgrade } from "@touchmark/engine/testing";
 
 /** A version that exists only here. It takes over the higher numbers of the real codes and parameters. */
 const WITH_VERSION_2 = [{ version: 2, handler: 1_200, record: 200 }];

@@ -11,10 +11,10 @@ import {
   proposals,
   versionsOf,
 } from "@touchmark/engine";
+import { plantAccount } from "@touchmark/engine/testing";
 import type { Op } from "../../src/modules/all.ts";
 import { currentSet, enact, recordOf, rotate, validatorKey } from "../modules/governance/support.ts";
 import { later } from "../modules/identity/world.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { channelGenesisOf, mainAccountOf } from "../support/channel-genesis.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";
 import { fundedLedger } from "../support/money.ts";

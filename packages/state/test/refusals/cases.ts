@@ -1,8 +1,8 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { ESSENTIAL_OBJECTS, parameters, participants, type RefusalCode } from "@touchmark/engine";
 import type { CustomRefusalCode } from "@touchmark/engine/internal";
-import { later, proofOf, sendOk } from "../modules/identity/world.ts";
 import { type Account, plantAccount } from "@touchmark/engine/testing";
+import { later, proofOf, sendOk } from "../modules/identity/world.ts";
 import { forkWorld } from "../support/fork-world.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { keyOf } from "../support/parties.ts";

@@ -11,6 +11,7 @@ import {
   type SignedBatch,
   validators,
 } from "@touchmark/engine";
+import { plantUpgrade } from "@touchmark/engine/testing";
 import {
   activation,
   addValidatorAction,
@@ -33,7 +34,6 @@ import { code, later, registration } from "../modules/identity/world.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
-import { plantUpgrade } from "@touchmark/engine/testing";
 import {
   type BuiltInCode,
   type Case,

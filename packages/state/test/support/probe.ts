@@ -7,10 +7,10 @@ import {
   type RefusalCode,
   type Registry,
 } from "@touchmark/engine";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 import { MODULES } from "../../src/modules/all.ts";
 import { codeOf, type Ledger } from "./ledger.ts";
 import { digestOf } from "./parties.ts";
-import { TEST_RIGHTS } from "@touchmark/engine/testing";
 
 type Body = (ctx: Context) => void;
 

@@ -3,12 +3,12 @@
 import { DAY, equalBytes, must } from "@touchmark/core";
 import { holds, parkedTimers, parkingOf, readAll } from "@touchmark/engine";
 import { governanceModule } from "@touchmark/engine/internal";
+import { outage } from "@touchmark/engine/testing";
 import { afterEach, expect, test, vi } from "vitest";
 import { registry } from "../../src/modules/all.ts";
 import { enact, open as propose } from "../modules/governance/support.ts";
 import { REVIEWED_DOMAINS } from "../reviewed/domains.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";
-import { outage } from "@touchmark/engine/testing";
 import { SCENES, type Scene } from "./scenes.ts";
 import { violations } from "./violations.ts";
 

@@ -12,6 +12,7 @@ import {
   toId,
 } from "@touchmark/core";
 import { holds, pauses, readAll, versionsOf } from "@touchmark/engine";
+import { outage, withOutages } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import type { Op } from "../../src/modules/all.ts";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
@@ -20,7 +21,6 @@ import { activation, declareReady, enact, open } from "../modules/governance/sup
 import { load } from "../stories/files.ts";
 import { playStory } from "../stories/run.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";
-import { outage, withOutages } from "@touchmark/engine/testing";
 import { digestOf } from "../support/parties.ts";
 import { violations } from "./violations.ts";
 

@@ -32,11 +32,11 @@ import {
   timerPages,
   timerQueues,
 } from "@touchmark/engine/internal";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 import { afterEach, expect, test, vi } from "vitest";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
-import { TEST_RIGHTS } from "@touchmark/engine/testing";
 import { timerIdOf } from "./reference-timers.ts";
 
 afterEach(() => vi.restoreAllMocks());

@@ -1,9 +1,9 @@
 import { bytesToHex } from "@touchmark/core";
 import type { Registry } from "@touchmark/engine";
+import type { DecodedStore } from "@touchmark/engine/testing";
 import type { Thread } from "../../src/passports/digital-thread.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { units } from "../../src/records/units.ts";
-import type { DecodedStore } from "@touchmark/engine/testing";
 import {
   type Block,
   type Entry,

@@ -2,8 +2,8 @@
 
 import { must } from "@touchmark/core";
 import type { Named, Receipt } from "@touchmark/engine";
-import { orders } from "../../src/records/orders.ts";
 import type { DecodedStore } from "@touchmark/engine/testing";
+import { orders } from "../../src/records/orders.ts";
 import { isSame } from "./world.ts";
 
 export const DISPUTE_STEPS = [

@@ -1,6 +1,6 @@
 import { bytesToHex, type Id, type Nanos } from "@touchmark/core";
-import type { Op } from "../../src/modules/all.ts";
 import type { DecodedStore } from "@touchmark/engine/testing";
+import type { Op } from "../../src/modules/all.ts";
 import type { DisputeCheck } from "./hostile/disputes.ts";
 import type { Lifecycle } from "./lifecycle.ts";
 import type { DirectTest, PlantedFault } from "./planted-faults/planting.ts";

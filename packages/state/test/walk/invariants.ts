@@ -16,6 +16,7 @@ import {
   sessions,
   validators,
 } from "@touchmark/engine";
+import type { DecodedStore } from "@touchmark/engine/testing";
 import { purchaseOrders, shipments } from "../../src/modules/purchasing/records.ts";
 import { bids, type Rfq, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { accreditations, programmes, standards } from "../../src/records/certification.ts";
@@ -53,7 +54,6 @@ import { sealViolations } from "../invariants/seals.ts";
 import { shipmentViolations } from "../invariants/shipments.ts";
 import { unitViolations } from "../invariants/units.ts";
 import { warrantyViolations } from "../invariants/warranties.ts";
-import type { DecodedStore } from "@touchmark/engine/testing";
 import { timerName } from "./domain.ts";
 import { WALK_DOMAINS } from "./domains.ts";
 

@@ -45,9 +45,9 @@ import {
   valueHashOf,
 } from "@touchmark/engine";
 import { allEntries } from "@touchmark/engine/internal";
+import { DecodedStore } from "@touchmark/engine/testing";
 import { catalog } from "../../src/records/all.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
-import { DecodedStore } from "@touchmark/engine/testing";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { cachedInitialState, chainOf } from "../support/ledger.ts";
 import { type EngineSettings, MerkleLedger } from "../support/merkle-ledger.ts";

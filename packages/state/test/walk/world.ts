@@ -30,10 +30,10 @@ import {
   possessionDigest,
   type Role,
 } from "@touchmark/engine";
+import type { DecodedStore } from "@touchmark/engine/testing";
 import type { Op } from "../../src/modules/all.ts";
 import type { PieceTree } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { parameterOf } from "../../src/records/all.ts";
-import type { DecodedStore } from "@touchmark/engine/testing";
 import { signerOf } from "./keys.ts";
 import type { ActionPicker } from "./themes/picker.ts";
 

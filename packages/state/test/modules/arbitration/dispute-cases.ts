@@ -1,8 +1,8 @@
 /** The tests that every kind of dispute must pass. */
 import { DAY } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
-import { describe, expect, test } from "vitest";
 import { plantAccount } from "@touchmark/engine/testing";
+import { describe, expect, test } from "vitest";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { participantOf } from "../certification/world.ts";

@@ -1,9 +1,9 @@
 import { DAY, ZERO_DIGEST } from "@touchmark/core";
 import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
+import { plantAccount } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import { versionReaders } from "../../../src/records/designs.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import type { Ledger } from "../../support/ledger.ts";
 import { plantRole, plantSameLegalEntity } from "../certification/world.ts";
 import { FileFixture } from "../files/file-fixture.ts";

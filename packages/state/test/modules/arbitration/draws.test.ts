@@ -1,11 +1,11 @@
 import { addNanos, DAY, Duration, must, SECOND, toId } from "@touchmark/core";
 import { ARBITERS_MAX, arbiterRoster, participants, SINGLETON_KEY } from "@touchmark/engine";
+import { outage } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { arbiterDraws } from "../../../src/modules/arbitration/records.ts";
 import { contests } from "../../../src/records/designs.ts";
 import { fileGrants, hasFileGrant } from "../../../src/records/files.ts";
 import { arbiterName, endDrawPeriod } from "../../support/draws.ts";
-import { outage } from "@touchmark/engine/testing";
 import { digestOf } from "../../support/parties.ts";
 import { participantOf, plantSameLegalEntity } from "../certification/world.ts";
 import { FileFixture } from "../files/file-fixture.ts";

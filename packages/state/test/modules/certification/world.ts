@@ -11,6 +11,7 @@ import {
   toId,
 } from "@touchmark/core";
 import { accountUsage, type Receipt, type Role, readAll, type StateView } from "@touchmark/engine";
+import { type Account, accountOf, plantAccount } from "@touchmark/engine/testing";
 import { expect } from "vitest";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import {
@@ -23,7 +24,6 @@ import {
 import { lots } from "../../../src/records/materials.ts";
 import { certificationViolations } from "../../invariants/certification.ts";
 import { materialViolations } from "../../invariants/materials.ts";
-import { type Account, accountOf, plantAccount } from "@touchmark/engine/testing";
 import { codeOf, type Ledger, type LedgerOptions } from "../../support/ledger.ts";
 import { expectMoneyConserved, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,7 +1,7 @@
 import { DAY } from "@touchmark/core";
 import { arbiterRoster, CHANNEL_ACCOUNTS_MAX, channelLink, SINGLETON_KEY } from "@touchmark/engine";
-import { expect, test } from "vitest";
 import { accountOf, plantAccount } from "@touchmark/engine/testing";
+import { expect, test } from "vitest";
 import { mainAccountOf, memberAdditionOf } from "../../support/channel-genesis.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";

@@ -1,8 +1,8 @@
 import { DAY, must } from "@touchmark/core";
 import { arbiterRoster, SINGLETON_KEY } from "@touchmark/engine";
+import { accountOf } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
-import { accountOf } from "@touchmark/engine/testing";
 import { channelGenesisOf } from "../../support/channel-genesis.ts";
 import { digestOf } from "../../support/parties.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";

@@ -8,9 +8,9 @@ import {
   type GenesisChannel,
   SINGLETON_KEY,
 } from "@touchmark/engine";
+import { accountOf } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
 import { channels } from "../../../src/records/channels.ts";
-import { accountOf } from "@touchmark/engine/testing";
 import { channelGenesisOf, mainAccountOf } from "../../support/channel-genesis.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";
 import { Ledger } from "../../support/ledger.ts";

@@ -1,9 +1,9 @@
 import { DAY, HOUR, Nanos, SECOND } from "@touchmark/core";
 import { channelIdOf } from "@touchmark/engine";
+import { accountOf } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
 import { channelPools, receivedTransfers, sentTransfers } from "../../../src/records/channels.ts";
 import { session } from "../../refusals/cases.ts";
-import { accountOf } from "@touchmark/engine/testing";
 import { entryOf } from "../../support/foreign-chain.ts";
 import { amount } from "../../support/money.ts";
 import { later } from "../identity/world.ts";

@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
 import { plantAccount } from "@touchmark/engine/testing";
+import { expect, test } from "vitest";
 import { handOver, offerCustody } from "../fabrication/custody.ts";
 import { ContractFixture, op, RENTAL } from "./contract-fixture.ts";
 

@@ -1,6 +1,6 @@
 import { DAY } from "@touchmark/core";
-import { expect, test } from "vitest";
 import { plantAccount } from "@touchmark/engine/testing";
+import { expect, test } from "vitest";
 import {
   affiliateFalsely,
   describeDisputes,

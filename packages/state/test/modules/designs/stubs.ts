@@ -7,6 +7,7 @@ import {
   operation,
   takeHold,
 } from "@touchmark/engine";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 import { MODULES } from "../../../src/modules/all.ts";
 import { feePaid, postKitFee } from "../../../src/modules/designs/kits/module.ts";
 import {
@@ -24,7 +25,6 @@ import {
 } from "../../../src/modules/designs/royalty-split.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { kits } from "../../../src/records/kits.ts";
-import { TEST_RIGHTS } from "@touchmark/engine/testing";
 
 /**
  * Stub operations that call the royalty, kit fee and quota functions directly, without the checks of orders

@@ -10,6 +10,7 @@ import {
   TRANSACTION_BYTES_MAX,
   VALIDATORS_MAX,
 } from "@touchmark/engine";
+import { plantAccount } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { manufacturingLedger, registry } from "../../../src/modules/all.ts";
 import { designOffers, designVersions } from "../../../src/records/designs.ts";
@@ -27,7 +28,6 @@ import {
 } from "../../../src/records/files.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { fileViolations } from "../../invariants/files.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { genesisBodyOf, genesisBytesOf } from "../../support/genesis.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

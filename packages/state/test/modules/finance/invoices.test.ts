@@ -1,15 +1,14 @@
 import { DAY, Duration, must, SECOND } from "@touchmark/core";
 import { businessTime, canRead, currencies, readAll } from "@touchmark/engine";
+import { accountOf, outage } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
 import { amountDue } from "../../../src/modules/invoices/interest.ts";
 import { creditRecords, invoices, receivables } from "../../../src/records/finance.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import { change, mergeLegalEntities, session } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
-import { accountOf } from "@touchmark/engine/testing";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
-import { outage } from "@touchmark/engine/testing";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { RfqFixture } from "../rfqs/rfq-fixture.ts";

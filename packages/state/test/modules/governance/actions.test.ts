@@ -15,6 +15,7 @@ import {
   type StoredParameter,
   withdrawn,
 } from "@touchmark/engine";
+import { plantUpgrade } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
 import { MODULES } from "../../../src/modules/all.ts";
 import { catalog, PARAMETERS } from "../../../src/records/all.ts";
@@ -22,7 +23,6 @@ import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { toyRegistry } from "../../support/toy.ts";
-import { plantUpgrade } from "@touchmark/engine/testing";
 import { enact, open, pass, proposalOf, READY_AFTER, ready, rotate, statusOf } from "./support.ts";
 
 function set(name: ParameterName, value: StoredParameter): Action {

@@ -1,11 +1,10 @@
 /** Cert2 is a Byzantine validator, and so is Reg where the attack needs a registrar. */
 import { DAY, HOUR, MINUTE } from "@touchmark/core";
 import { type Action, proposals, versionsOf } from "@touchmark/engine";
+import { outage, plantAccount } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import { plantAccount } from "@touchmark/engine/testing";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, free, fundedLedger } from "../../support/money.ts";
-import { outage } from "@touchmark/engine/testing";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { code, later, newKey, participantOf, sendOk } from "../identity/world.ts";
 import {

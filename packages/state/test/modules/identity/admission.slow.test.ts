@@ -14,10 +14,10 @@ import {
   storeKey,
   viewOf,
 } from "@touchmark/engine";
+import { DecodedStore } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import { parameterOf } from "../../../src/records/all.ts";
-import { DecodedStore } from "@touchmark/engine/testing";
 import { cachedInitialState, Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import { type Recorder, record, SELF_REGISTRATION } from "../../walk/walk.ts";

@@ -1,11 +1,11 @@
 import { DAY, HOUR } from "@touchmark/core";
 import { allowanceOf, CUSTOMER_LIMITS, parameters, payingCustomers, storageLimitOf } from "@touchmark/engine";
+import { plantAccount } from "@touchmark/engine/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { registry } from "../../../src/modules/all.ts";
 import { PARAMETERS } from "../../../src/records/all.ts";
 import { CASES } from "../../refusals/all.ts";
 import { REVIEWED_DOMAINS } from "../../reviewed/domains.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, free, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

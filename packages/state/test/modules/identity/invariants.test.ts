@@ -1,9 +1,9 @@
 import { HOUR, must, toId } from "@touchmark/core";
 import { accountCurrencies, credentials, delegations, keys, machines, sessions } from "@touchmark/engine";
+import { type Account, plantAccount } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { machineSerials, openJobCounts } from "../../../src/records/machines.ts";
 import { identityViolations } from "../../invariants/identity.ts";
-import { type Account, plantAccount } from "@touchmark/engine/testing";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { createdId, later, machineRegistration, sendOk, sessionGrant } from "./world.ts";

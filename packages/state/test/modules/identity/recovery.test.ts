@@ -7,8 +7,8 @@ import {
   roleWithdrawn,
   stopRecovery,
 } from "@touchmark/engine/internal";
-import { expect, test } from "vitest";
 import { plantAccount } from "@touchmark/engine/testing";
+import { expect, test } from "vitest";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";

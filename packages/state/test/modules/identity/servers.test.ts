@@ -1,6 +1,6 @@
 import { isServerUrl, SINGLETON_KEY, servers } from "@touchmark/engine";
-import { expect, test } from "vitest";
 import { plantAccount } from "@touchmark/engine/testing";
+import { expect, test } from "vitest";
 import { Ledger } from "../../support/ledger.ts";
 import { sendOk } from "./world.ts";
 

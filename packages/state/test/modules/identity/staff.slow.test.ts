@@ -8,10 +8,10 @@ import {
   staffActions,
   staffLog,
 } from "@touchmark/engine";
+import { plantAccount } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
 import { manufacturingLedger, registry } from "../../../src/modules/all.ts";
 import { rightsOf } from "../../../src/modules/rights.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { codeOf } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

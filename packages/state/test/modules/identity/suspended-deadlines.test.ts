@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
 import { plantAccount } from "@touchmark/engine/testing";
+import { expect, test } from "vitest";
 import type { Ledger } from "../../support/ledger.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";
 import { sendOk } from "./world.ts";

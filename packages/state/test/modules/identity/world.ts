@@ -1,9 +1,9 @@
 import { addNanos, Duration, type Id, type Nanos } from "@touchmark/core";
 import { firstKeyBinding, possessionDigest, type Receipt, recoveryKeyBinding } from "@touchmark/engine";
+import { type Account, accountOf } from "@touchmark/engine/testing";
 import { expect } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
 import { identityViolations } from "../../invariants/identity.ts";
-import { type Account, accountOf } from "@touchmark/engine/testing";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 

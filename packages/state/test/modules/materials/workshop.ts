@@ -1,5 +1,6 @@
 import { Nanos, Quantity } from "@touchmark/core";
 import { createRegistry, type Module, operation, timer } from "@touchmark/engine";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 import { MODULES } from "../../../src/modules/all.ts";
 import {
   consumeLot,
@@ -11,7 +12,6 @@ import {
   STOCK_CODES,
 } from "../../../src/modules/lot-lifecycle/stock.ts";
 import { lotId } from "../../../src/records/materials.ts";
-import { TEST_RIGHTS } from "@touchmark/engine/testing";
 
 const STOCK_EVENTS = [lotReserved, lotReleased, lotConsumed];
 

@@ -1,10 +1,10 @@
 import { DAY, type Id, must } from "@touchmark/core";
+import { plantAccount } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
 import { reputationOf } from "../../../src/modules/reputation/counters.ts";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
 import type { Ruling } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { OrderFixture } from "./order-fixture.ts";

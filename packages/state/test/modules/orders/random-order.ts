@@ -1,8 +1,8 @@
 import { DAY, Duration, equalBytes, HOUR, type Id, must, type Prng } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
+import { plantAccount } from "@touchmark/engine/testing";
 import { type Order, orderProposals, type Ruling } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import type { Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

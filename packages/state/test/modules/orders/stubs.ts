@@ -16,6 +16,7 @@ import {
   operation,
   timer,
 } from "@touchmark/engine";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 import { MODULES } from "../../../src/modules/all.ts";
 import { JOB_OVERDUE } from "../../../src/modules/job-lifecycle/transitions.ts";
 import * as hooks from "../../../src/modules/trade/orders/hooks.ts";
@@ -28,7 +29,6 @@ import { openJobCounts } from "../../../src/records/machines.ts";
 import { orderId, orders } from "../../../src/records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../../src/records/seals.ts";
 import { type Unit, unitId, units } from "../../../src/records/units.ts";
-import { TEST_RIGHTS } from "@touchmark/engine/testing";
 
 const common = {
   who: "Any participant",

@@ -1,8 +1,8 @@
 import { addNanos, Duration, HOUR, must, toId } from "@touchmark/core";
 import { balances, holds, participants, readAll, usageOf } from "@touchmark/engine";
+import { plantAccount } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { PARAMETERS } from "../../../src/records/all.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

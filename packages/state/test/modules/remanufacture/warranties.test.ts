@@ -1,14 +1,13 @@
 import { DAY, Duration, must, Nanos } from "@touchmark/core";
+import { outage, plantAccount } from "@touchmark/engine/testing";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { servicePlans } from "../../../src/records/meters.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { unhonouredWarranties, unitWarranties } from "../../../src/records/warranties.ts";
 import { change, close, mergeLegalEntities } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { arbiterName, endDraw } from "../../support/draws.ts";
 import { codeOf } from "../../support/ledger.ts";
-import { outage } from "@touchmark/engine/testing";
 import { YEAR } from "../certification/world.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";
 import { digest, euro, LaterLifeFixture } from "./later-life-fixture.ts";

@@ -1,10 +1,10 @@
 import { DAY, type Digest, Duration, type Id, must, ZERO_DIGEST } from "@touchmark/core";
 import { canRead, type Keyspace } from "@touchmark/engine";
+import { plantAccount } from "@touchmark/engine/testing";
 import type { Op } from "../../../src/modules/all.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import type { Ruling } from "../../../src/records/orders.ts";
 import { rateCards } from "../../../src/records/rate-cards.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";

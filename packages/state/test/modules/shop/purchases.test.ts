@@ -1,12 +1,11 @@
 import { bytesToHex, DAY, encode, HOUR, must, ZERO_DIGEST } from "@touchmark/core";
+import { outage, plantAccount } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
 import { registry } from "../../../src/modules/all.ts";
 import { advances } from "../../../src/records/finance.ts";
 import { orderOutcomes, orders } from "../../../src/records/orders.ts";
 import { ordersLeft, rateCards, TAX_BPS_MAX } from "../../../src/records/rate-cards.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { amount } from "../../support/money.ts";
-import { outage } from "@touchmark/engine/testing";
 import { idIn, plantRole } from "../certification/world.ts";
 import { ADDRESS, type BuyChange, days, NO_RULING, PurchaseFixture } from "./purchase-fixture.ts";
 

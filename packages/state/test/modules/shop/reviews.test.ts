@@ -1,4 +1,5 @@
 import { must, toId } from "@touchmark/core";
+import { plantAccount } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import {
   REVIEW_FILE_BYTES_MAX,
@@ -7,7 +8,6 @@ import {
   reviews,
 } from "../../../src/modules/shop/reviews/records.ts";
 import { orders, type Terms } from "../../../src/records/orders.ts";
-import { plantAccount } from "@touchmark/engine/testing";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { ReviewFixture } from "./review-fixture.ts";

@@ -2,11 +2,11 @@
 
 import { bytesToHex as hex, type Id, must, type Nanos } from "@touchmark/core";
 import type { Keyspace } from "@touchmark/engine";
+import type { DecodedStore } from "@touchmark/engine/testing";
 import * as records from "../../../src/index.ts";
 import { registry } from "../../../src/modules/all.ts";
 import { creditNotes } from "../../../src/modules/purchasing/credit-records.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
-import type { DecodedStore } from "@touchmark/engine/testing";
 import { WALK_DOMAINS } from "../domains.ts";
 import { type Violation, violationsNamed } from "../invariants.ts";
 import { isSame } from "../world.ts";

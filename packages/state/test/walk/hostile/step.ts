@@ -1,7 +1,7 @@
 import { equalBytes, ID_BYTES, type Id, type Nanos } from "@touchmark/core";
 import { type Keyspace, keyOf, type Named, numberOfKey, type Write } from "@touchmark/engine";
-import { catalog } from "../../../src/records/all.ts";
 import type { DecodedStore } from "@touchmark/engine/testing";
+import { catalog } from "../../../src/records/all.ts";
 
 /** A block of a hostile walk. It has either one operation or only timers, so each change has a known cause. */
 export interface Step {

@@ -5,9 +5,9 @@
 import { Amount, bytesToHex, DAY, Duration, HOUR, MILLISECOND, Nanos, Prng, SECOND } from "@touchmark/core";
 import { type GenesisBody, participants, type Registry, ROLES, type Role } from "@touchmark/engine";
 import { allEntries } from "@touchmark/engine/internal";
+import { DecodedStore } from "@touchmark/engine/testing";
 import { catalog } from "../../../src/records/all.ts";
 import { standards } from "../../../src/records/certification.ts";
-import { DecodedStore } from "@touchmark/engine/testing";
 import { genesisBodyOf, VALIDATORS } from "../../support/genesis.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
