@@ -1,9 +1,8 @@
 import { Height, idSchema, toId } from "@touchmark/core";
 import { assertUnique, createRegistry, keyOf, keyspace, storeKey } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import * as entryPoint from "../src/index.ts";
 import { MODULES } from "../src/ledger/ledger.ts";
-import * as purchasing from "../src/modules/purchasing/records.ts";
-import * as rfqs from "../src/modules/trade/rfq-records.ts";
 import * as records from "../src/records/all.ts";
 import { REVIEWED_DOMAINS } from "./reviewed/domains.ts";
 
@@ -43,7 +42,7 @@ test("L-1 a store key is the two-byte keyspace number followed by the encoded ke
 });
 
 test("L-1 every keyspace that a records file exports is listed in a manifest", () => {
-  const files = [records, purchasing, rfqs, ...REVIEWED_DOMAINS.map((it) => it.records)];
+  const files = [entryPoint, ...REVIEWED_DOMAINS.map((it) => it.records)];
   const exported = files
     .flatMap((it) => Object.values<unknown>(it))
     .filter((it) => typeof it === "object" && it !== null && "number" in it && "key" in it);

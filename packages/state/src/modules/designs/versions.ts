@@ -2,8 +2,6 @@
  * Registration and maintenance of design versions (D-2, D-3, D-5). A version's content is its design file,
  * and its parents are the versions that it remixes. A version is available until it is retired. Changes to a
  * version never affect existing orders.
- *
- *   claim → register or revise → LIVE → retire → RETIRED
  */
 
 import {

@@ -1,6 +1,6 @@
 import { DAY } from "@touchmark/core";
+import { plantAccount } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import { plantAccount } from "../../support/accounts.ts";
 import {
   affiliateFalsely,
   describeDisputes,

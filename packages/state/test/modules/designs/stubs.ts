@@ -7,6 +7,7 @@ import {
   operation,
   takeHold,
 } from "@touchmark/engine";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 import { MODULES } from "../../../src/ledger/ledger.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { kits } from "../../../src/records/kits.ts";
@@ -24,7 +25,6 @@ import {
   royaltiesWithheld,
   royaltyPerUnit,
 } from "../../../src/shared/licensing/royalty-split.ts";
-import { TEST_RIGHTS } from "../../support/rights.ts";
 
 /**
  * Stub operations that call the royalty, kit fee and quota functions directly, without the checks of orders

@@ -16,6 +16,7 @@ import {
   operation,
   timer,
 } from "@touchmark/engine";
+import { TEST_RIGHTS } from "@touchmark/engine/testing";
 import { MODULES } from "../../../src/ledger/ledger.ts";
 import * as hooks from "../../../src/modules/trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../../src/modules/trade/orders/lifecycle.ts";
@@ -28,7 +29,6 @@ import { CUSTODY_EVENTS } from "../../../src/shared/digital-thread/events.ts";
 import { offerExpires } from "../../../src/shared/digital-thread/transitions.ts";
 import { addUnit, changeUnit } from "../../../src/shared/digital-thread/unit-writer.ts";
 import { JOB_OVERDUE } from "../../../src/shared/jobs/transitions.ts";
-import { TEST_RIGHTS } from "../../support/rights.ts";
 
 const common = {
   who: "Any participant",

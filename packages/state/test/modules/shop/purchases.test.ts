@@ -1,12 +1,11 @@
 import { bytesToHex, DAY, encode, HOUR, must, ZERO_DIGEST } from "@touchmark/core";
+import { outage, plantAccount } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
 import { registry } from "../../../src/ledger/ledger.ts";
 import { ordersLeft, rateCards } from "../../../src/modules/shop/records.ts";
 import { advances } from "../../../src/records/finance.ts";
 import { orderOutcomes, orders, TAX_BPS_MAX } from "../../../src/records/orders.ts";
-import { plantAccount } from "../../support/accounts.ts";
 import { amount } from "../../support/money.ts";
-import { outage } from "../../support/outage.ts";
 import { idIn, plantRole } from "../certification/world.ts";
 import { ADDRESS, type BuyChange, days, NO_RULING, PurchaseFixture } from "./purchase-fixture.ts";
 

@@ -1,9 +1,6 @@
 /**
  * The life cycle of a job (J-1, J-6). A job makes units for an order, for stock or as a test. Opening it
  * reserves its material, its licence quota and, for stock, its royalties, so that no other job can use them.
- *
- *   open → OPEN → start → RUNNING → close → COMPLETED, or abort → ABORTED
- *   declare → COMPLETED
  */
 
 import { addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos, text } from "@touchmark/core";
