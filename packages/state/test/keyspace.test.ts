@@ -47,7 +47,7 @@ test("L-1 every keyspace that a records file exports is listed in a manifest", (
     .flatMap((it) => Object.values<unknown>(it))
     .filter((it) => typeof it === "object" && it !== null && "number" in it && "key" in it);
   expect(exported.length).toBeGreaterThan(40);
-  for (const it of exported) expect(records.catalog.keyspaces).toContain(it);
+  for (const it of exported) expect(entryPoint.manufacturingLedger.keyspaces).toContain(it);
 });
 
 test("L-6 every module has a manifest, and a duplicate name or number is reported", () => {
