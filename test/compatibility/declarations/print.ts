@@ -6,7 +6,7 @@ import { registerHooks } from "node:module";
 import { valueAt } from "@touchmark/core";
 
 const RULE_FILES =
-  /\/packages\/(engine|state)\/src\/(execution|ledger|modules|passports|records|store\/staff-roles)/;
+  /\/packages\/(engine|state)\/src\/(execution|ledger|modules|records|shared|store\/staff-roles)/;
 /** Their constants decide no result. */
 const LOCAL_FILES = /\/(state-store|replay-markers|preview|declarations|chain-format)\.ts$/;
 const CONSTANT = /(?<=^(?:export )?const )[A-Z][A-Z_0-9]+\b/gm;

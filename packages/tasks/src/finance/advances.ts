@@ -3,14 +3,8 @@
 import { InputError, op } from "@touchmark/client";
 import { formatShare } from "@touchmark/client/files";
 import { idToText } from "@touchmark/core";
-import {
-  ADVANCE_ORDER_STATUSES,
-  type Advance,
-  advances,
-  makerShare,
-  orderProposals,
-  orders,
-} from "@touchmark/state";
+import { type Advance, advances, makerShare, orderProposals, orders } from "@touchmark/state";
+import { ADVANCE_ORDER_STATUSES } from "@touchmark/state/finance";
 import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { task } from "../reads/task.ts";

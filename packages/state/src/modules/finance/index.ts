@@ -1,0 +1,1 @@
+export { ADVANCE_ORDER_STATUSES } from "./advances.ts";
