@@ -1,8 +1,8 @@
+import { currentCharge, QUEUE_WAIT_MS, Scheduler } from "@touchmark/client/scheduler";
 import { idToText, must, toId, ZERO_DIGEST } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { findWarnings } from "@touchmark/services/domains/recalls/warnings";
 import { PIECE_ROUTES } from "@touchmark/services/domains/units/piece-routes";
-import { currentCharge, QUEUE_WAIT_MS, Scheduler } from "@touchmark/services/scheduling/scheduler";
 import { pieceSecret, tokenToText } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { ANONYMOUS, clientOf } from "../../packages/services/test/api/handlers.ts";

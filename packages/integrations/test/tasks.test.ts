@@ -44,7 +44,7 @@ test.each(["/etc/passwd", { name: "/etc/passwd" }, { preset: "/etc/passwd" }, { 
 );
 
 test("every kind of record has the read scope of a domain", () => {
-  const general = readOperations(DOMAINS_WITH_READS, "", []).filter((it) => it.scopes[0] === "tasks:read");
+  const general = readOperations(DOMAINS_WITH_READS, []).filter((it) => it.scopes[0] === "tasks:read");
   expect(general.map((it) => it.path)).toEqual([]);
 });
 

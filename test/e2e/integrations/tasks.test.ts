@@ -77,6 +77,8 @@ test("a supplier goes from a part to a received shipment with its own references
     headers: { authorization },
   });
   expect(await labels.text()).toMatch(/\^XA[\s\S]*B200/);
+  const sheets = await fetch(`${max.server.url}/v1/labels?goods=B200`, { headers: { authorization } });
+  expect(await sheets.text()).toMatch(/^%PDF/);
   const lots = [{ lot: "B200", quantity: "400" }];
   const { shipment } = await max.task("shipment/despatch", { reference: "DN-1", purchase: "PO/7", lots });
   await devnet.run(`shipment receive ${shipment} --as mia`);

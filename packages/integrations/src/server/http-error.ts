@@ -1,5 +1,6 @@
 /** Errors as RFC 9457 problem details. */
 import { STATUS_CODES } from "node:http";
+import { Problem } from "@touchmark/api";
 import { ApiError, ClientError, InputError } from "@touchmark/client";
 
 export class HttpError extends Error {
@@ -52,6 +53,13 @@ const INPUT_ERROR_STATUSES = new Map([
 /** Returns undefined for an internal error. */
 export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
+  // The scheduler rejects a request whose turn does not come in time.
+  if (error instanceof Problem)
+    return new HttpError(
+      error.status,
+      error.code,
+      `${error.detail} Repeat it, and send fewer requests at once.`,
+    );
   if (error instanceof ApiError) return fromNodeError(error);
   // The message is left out, because it has the node's address, which may be internal.
   if (error instanceof ClientError)

@@ -1,4 +1,4 @@
-/** The public and the private port. Both check a route's access before they read the body. */
+/** The public and the private port. Before they read a body, both wait for the caller's turn and check its access. */
 import { readFileSync } from "node:fs";
 import { finished } from "node:stream";
 import { InputError, inputErrorFrom } from "@touchmark/client";
@@ -10,6 +10,7 @@ import {
   type WebApp,
   webFileOf,
 } from "@touchmark/client/native";
+import type { SchedulerClock } from "@touchmark/client/scheduler";
 import type { TaskClient } from "@touchmark/tasks";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
@@ -18,6 +19,7 @@ import { HttpError, problemOf, toHttpError } from "./http-error.ts";
 import type { Call, Logger, Route, ScopedAccess } from "./integration.ts";
 import { ConcurrencyLimit, networkOf, RATE_WINDOW_MS, RateLimit } from "./rate-limit.ts";
 import { isLoopback, proxyMatcher, type ServerSettings } from "./settings.ts";
+import { type Caller, Turns } from "./turns.ts";
 
 const BODY_BYTES_MAX = 64 * 1_024;
 const PATH_PARAMETER_MAX = 2_048;
@@ -46,6 +48,7 @@ export interface HttpOptions {
   readonly log: Logger;
   readonly anonymous: TaskClient;
   readonly organisation: TaskClient;
+  readonly clock?: SchedulerClock;
 }
 
 const TLS_ADVICE = "Check tls-cert and tls-key in the configuration file.";
@@ -92,12 +95,16 @@ export class HttpServer {
   private readonly anonymousRequests = new Set<FastifyRequest>();
   private readonly anonymousPaths = new Set<string | undefined>();
   private readonly transfers = new ConcurrencyLimit("uploads and downloads");
+  private readonly turns: Turns;
+  /** The valid API key of each request, as it was when the headers arrived. */
+  private readonly keys = new WeakMap<FastifyRequest, ApiKey | undefined>();
   private tls: TlsFiles | undefined;
   private webApp: WebApp | undefined;
 
   constructor(options: HttpOptions) {
     const { requestsPerMinute, privateUrl } = options.settings;
     this.options = options;
+    this.turns = new Turns(options.clock);
     this.rateLimit = new RateLimit(requestsPerMinute);
     this.tls = readTlsFiles(options.settings);
     this.publicPort = this.createPort(this.tls, " The organisation's own routes are on its private port.");
@@ -162,6 +169,12 @@ export class HttpServer {
     app.addContentTypeParser("*", { parseAs: "buffer" }, (_, body, done) => done(null, body));
     app.addHook("onRequest", async (request, reply) => {
       reply.headers(SECURITY_HEADERS);
+      this.keys.set(request, await this.findKey(request));
+      const bodyBytes = Math.min(
+        Number(request.headers["content-length"] ?? 0),
+        request.routeOptions.bodyLimit,
+      );
+      await this.turns.admit(this.callerOf(request), bodyBytes);
       const file = this.webFileOf(request);
       const response = file === undefined ? undefined : await this.webApp?.respond(file, request);
       return response && reply.headers(response.headers).send(response.body);
@@ -171,6 +184,7 @@ export class HttpServer {
       done();
     });
     app.addHook("preClose", async () => listener.connections.closeAll());
+    app.setErrorHandler((error, _, reply) => this.sendError(reply, error));
     app.setNotFoundHandler(({ method }, reply) =>
       this.sendError(
         reply,
@@ -195,15 +209,34 @@ export class HttpServer {
       method: route.method,
       url,
       bodyLimit: route.bodyBytesMax ?? BODY_BYTES_MAX,
-      onRequest: async (request, reply) => {
+      onRequest: (request, reply, done) => {
         reply.headers(headers);
-        if (access === "anonymous") return this.limitRate(request, reply);
-        const { name } = await this.authorise(request, reply, access);
-        if (route.holdsFile) finished(reply.raw, this.transfers.enter(name));
+        if (access === "anonymous") this.limitRate(request, reply);
+        else {
+          const { name } = this.authorise(this.keys.get(request), request, reply, access);
+          if (route.holdsFile) finished(reply.raw, this.transfers.enter(name));
+        }
+        done();
       },
       errorHandler: (error, _, reply) => this.sendError(reply, error, route.problemType),
-      handler: async (request, reply) => (await this.handle(route, request, reply)) ?? reply.send(),
+      handler: async (request, reply) => {
+        // The response is sent within the turn, so that the caller pays for its serialisation.
+        await this.turns.run(
+          this.callerOf(request),
+          async () => void reply.send(await this.handle(route, request, reply)),
+        );
+        return reply;
+      },
     });
+  }
+
+  private async findKey({ headers }: FastifyRequest): Promise<ApiKey | undefined> {
+    const [, secret] = /^Bearer +(\S+)$/i.exec(headers.authorization ?? "") ?? [];
+    return secret === undefined ? undefined : await this.options.keys.find(secret);
+  }
+
+  private callerOf(request: FastifyRequest): Caller {
+    return { key: this.keys.get(request)?.name, network: networkOf(request.ip) };
   }
 
   /** The private port has no configured name, so its links repeat the name that the caller used. */
@@ -243,7 +276,7 @@ export class HttpServer {
   private async handle(route: Route, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
     if (route.access !== "anonymous") {
       // The key may have been revoked while the body arrived.
-      const caller = await this.authorise(request, reply, route.access);
+      const caller = this.authorise(await this.findKey(request), request, reply, route.access);
       reply.header("cache-control", "no-store");
       return await route.handle(this.callOf(request, reply, this.options.organisation), caller);
     }
@@ -267,13 +300,12 @@ export class HttpServer {
     throw new HttpError(429, "RATE_LIMITED", "Too many requests from your address. Try again in a minute.");
   }
 
-  private async authorise(
+  private authorise(
+    key: ApiKey | undefined,
     request: FastifyRequest,
     reply: FastifyReply,
     { scope, alternatives = [] }: ScopedAccess,
-  ): Promise<ApiKey> {
-    const [, secret = ""] = /^Bearer +(\S+)$/i.exec(request.headers.authorization ?? "") ?? [];
-    const key = await this.options.keys.find(secret);
+  ): ApiKey {
     if (key?.scopes.some((it) => it === scope || alternatives.includes(it))) return key;
     if (key !== undefined)
       throw new HttpError(403, "SCOPE_MISSING", `The API key ${key.name} lacks the scope ${scope}.`);

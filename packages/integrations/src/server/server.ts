@@ -1,6 +1,5 @@
 /** Starts the integration server for one organisation. */
 import { Api, type ConfigSection, InputError } from "@touchmark/client";
-import { nodeFetch } from "@touchmark/client/native";
 import { boolean, idToText, list, text, toJson, tuple } from "@touchmark/core";
 import { TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { ApiKeys } from "./api-keys.ts";
@@ -16,6 +15,7 @@ import { RUN_ENTRIES_TABLE, sharedRunStore } from "./run-store.ts";
 import { readSettings, type ServerSettings, type SettingDefaults } from "./settings.ts";
 import { openSharedDatabase } from "./shared-database.ts";
 import { requireDelegatedKey, watchExpiry } from "./signing-key.ts";
+import { fetchInTurn } from "./turns.ts";
 
 export interface ServerPlan {
   readonly settings: ServerSettings;
@@ -67,14 +67,14 @@ async function clientsOf(options: TaskClientOptions, signal: AbortSignal) {
   const key = await new TaskClient(options).signer();
   // If signing in fails, reads must fail too. Anonymous reads would silently skip the organisation's events.
   const signedIn = apis.map(
-    ({ url, timeoutMs }) => new Api({ url, timeoutMs, credentials: { signer: key }, fetch: nodeFetch }),
+    ({ url, timeoutMs }) => new Api({ url, timeoutMs, credentials: { signer: key }, fetch: fetchInTurn }),
   );
   const base = { ...options, apis: signedIn, key, signal, preview: false };
   const authority = await requireDelegatedKey(new TaskClient(base));
   const clientWith = (more: Partial<TaskClientOptions>) =>
     new TaskClient({ ...base, for: authority.company, ...more });
   const anonymous = new TaskClient({
-    apis: apis.map(({ url, timeoutMs }) => new Api({ url, timeoutMs, fetch: nodeFetch })),
+    apis: apis.map(({ url, timeoutMs }) => new Api({ url, timeoutMs, fetch: fetchInTurn })),
     trusted,
     crypto,
     signal,

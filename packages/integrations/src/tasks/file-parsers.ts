@@ -13,9 +13,14 @@ async function bytesOf({ name, source }: FileInput) {
   return { name, bytes: await readAllBytes(source.stream(0)) };
 }
 
-export function workerParsers(signal: AbortSignal): ParsersOf {
-  const entry = new URL("./file-pool-worker.ts", import.meta.url);
-  const pool = new WorkerPool<FileJobs>(entry, FILE_LIMITS, signal);
+export type FilePool = WorkerPool<FileJobs>;
+
+/** It starts no worker before its first job. */
+export function filePool(signal: AbortSignal): FilePool {
+  return new WorkerPool(new URL("./file-pool-worker.ts", import.meta.url), FILE_LIMITS, signal);
+}
+
+export function workerParsers(pool: FilePool): ParsersOf {
   return (caller) => ({
     readModel: async (file) => pool.run(caller, "readModel", await bytesOf(file)),
     parsers: {

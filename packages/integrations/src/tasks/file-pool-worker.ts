@@ -1,7 +1,8 @@
-/** Parses the files of tasks, outside the server's process. */
+/** Parses the files of tasks and draws labels, outside the server's process. */
 import { bytesSource, type FileInput, renderThumbnail } from "@touchmark/client/files";
 import { readModelInNode } from "@touchmark/client/native";
 import { readQif } from "@touchmark/standards/qif";
+import type { labelsToPdf } from "@touchmark/tasks/internal/labels";
 import { serveJobs } from "../workers/serve-jobs.ts";
 
 interface FileBytes {
@@ -22,6 +23,8 @@ const jobs = {
     return await readSheets(inputOf(file));
   },
   renderThumbnail,
+  labelsToPdf: async (...args: Parameters<typeof labelsToPdf>) =>
+    (await import("@touchmark/tasks/internal/labels")).labelsToPdf(...args),
 };
 
 export type FileJobs = typeof jobs;

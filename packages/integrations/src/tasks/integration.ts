@@ -14,13 +14,13 @@ import { ConcurrencyLimit } from "../server/rate-limit.ts";
 import { readOperation } from "./declared-reads.ts";
 import { DisabledDomains } from "./disabled-domains.ts";
 import { DOMAINS_WITH_READS } from "./domains.ts";
-import { workerParsers } from "./file-parsers.ts";
+import { type FilePool, filePool, workerParsers } from "./file-parsers.ts";
 import { LOCAL_REASONS } from "./local-tasks.ts";
 import { openApiDocument } from "./openapi.ts";
 import { BYTES, type Operation, PATH_PARAMETERS, readParameters } from "./operation.ts";
 import { perform } from "./perform.ts";
 import { taskProblem } from "./problems.ts";
-import { readOperations } from "./reads.ts";
+import { labelsOperation, readOperations } from "./reads.ts";
 import { Uploads, uploadOperations } from "./uploads.ts";
 import { requestOperation, taskOperation, taskRoute } from "./writes.ts";
 
@@ -50,9 +50,12 @@ function routeOf(
   };
 }
 
-async function servedReads(passportUrl: string): Promise<readonly Operation[]> {
+async function servedReads(passportUrl: string, pool: FilePool): Promise<readonly Operation[]> {
   const domains = Object.values(DOMAINS);
-  const operations = [...readOperations(DOMAINS_WITH_READS, passportUrl, await listsOf(domains))];
+  const operations = [
+    ...readOperations(DOMAINS_WITH_READS, await listsOf(domains)),
+    labelsOperation(passportUrl, pool),
+  ];
   for (const domain of domains)
     for (const read of await readsOf(domain))
       if (!read.isLocal) operations.push(readOperation(domain.name, read));
@@ -68,7 +71,7 @@ export async function taskAndReadRoutes(): Promise<readonly Omit<Operation, "han
       .filter((it) => it.localReason === undefined)
       .map((it) => taskRoute(domain.name, it)),
   );
-  return [...(await Promise.all(writes)).flat(), ...(await servedReads(""))];
+  return [...(await Promise.all(writes)).flat(), ...(await servedReads("", filePool(AbortSignal.abort())))];
 }
 
 function refuseRead(): Promise<never> {
@@ -87,7 +90,8 @@ async function refuseTask({ param }: Call): Promise<never> {
 
 async function start(server: ServerContext): Promise<void> {
   const uploads = await Uploads.open(server.shared);
-  const files = { uploads, parsersOf: workerParsers(server.client.signal) };
+  const pool = filePool(server.client.signal);
+  const files = { uploads, parsersOf: workerParsers(pool) };
   const requests = await Requests.start(server, {
     async perform(client, request) {
       const task = must(await findTask(request.task), "the request's task");
@@ -110,7 +114,7 @@ async function start(server: ServerContext): Promise<void> {
   const operations = [
     requestOperation(requests, ANY_WRITE_SCOPE),
     ...uploadOperations(uploads, ANY_WRITE_SCOPE),
-    ...(await servedReads(server.settings.nodeUrl)),
+    ...(await servedReads(server.settings.nodeUrl, pool)),
   ];
   const dryRuns = new ConcurrencyLimit("dry runs");
   for (const [domain, declaration] of Object.entries(DOMAINS))

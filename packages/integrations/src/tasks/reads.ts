@@ -49,6 +49,7 @@ import {
 } from "@touchmark/tasks/internal/reads";
 import { resolveAnyReference, resolveReference } from "@touchmark/tasks/internal/views";
 import { printLabels } from "@touchmark/tasks/labels";
+import type { FilePool } from "./file-parsers.ts";
 import { arrayOf, BYTES, LINE, type Operation, operation, scopesOf, TEXT } from "./operation.ts";
 import { outputOf } from "./output.ts";
 
@@ -278,7 +279,8 @@ export function companyList<T>(
 /** Drawing barcodes blocks the server's other requests. */
 const LABELS_MAX = 500;
 
-function labelsOperation(url: string): Operation {
+/** Labels link to the passports at `url`. */
+export function labelsOperation(url: string, pool: FilePool): Operation {
   return operation({
     ...reading("labels", "labels", "getLabels", "Download labels to print"),
     query: {
@@ -289,24 +291,20 @@ function labelsOperation(url: string): Operation {
       dpi: choiceParameter("The ZPL printer's resolution: 203, 300 or 600.", ["203", "300", "600"], "203"),
     },
     response: BYTES,
-    async handle({ client, reply }, { goods, serials, dpi, ...rest }) {
+    async handle({ client, reply }, { goods, serials, dpi, ...rest }, caller) {
       const request = { ...rest, url, goods: [goods], serials: serials ? [serials] : [], dpi: Number(dpi) };
-      const { bytes } = await printLabels(client, request, LABELS_MAX);
+      const { bytes } = await printLabels(client, request, LABELS_MAX, (labels) =>
+        pool.run(caller.name, "labelsToPdf", labels),
+      );
       reply.type(BYTES_TYPE).header("content-disposition", `attachment; filename=labels.${rest.format}`);
       return bytes;
     },
   });
 }
 
-/** Labels link to the passports at `passportUrl`. */
 export function readOperations(
   domains: readonly Domain[],
-  passportUrl: string,
   lists: readonly EntityList[],
 ): readonly Operation[] {
-  return [
-    ...ENTITIES.flatMap((it) => entityOperations(it, lists)),
-    ...domains.flatMap((it) => it.reads()),
-    labelsOperation(passportUrl),
-  ];
+  return [...ENTITIES.flatMap((it) => entityOperations(it, lists)), ...domains.flatMap((it) => it.reads())];
 }

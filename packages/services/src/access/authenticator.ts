@@ -9,6 +9,7 @@ import {
   type TokenRequest,
   type TokenResponse,
 } from "@touchmark/api";
+import type { Payer } from "@touchmark/client/scheduler";
 import {
   binary,
   boolean,
@@ -36,7 +37,6 @@ import {
   resolveReader,
   type StateView,
 } from "@touchmark/state";
-import type { Payer } from "../scheduling/scheduler.ts";
 import { type AccessMode, ANONYMOUS, type Caller } from "./caller.ts";
 import { isChannel, isOpenOnChannel, resolveChannelKey } from "./channel-access.ts";
 

@@ -1,7 +1,7 @@
 import type { ProofResponse } from "@touchmark/api";
 import { Problem, RETRY_AFTER } from "@touchmark/api";
+import { currentCharge, inTurn } from "@touchmark/client/scheduler";
 import { Height, must } from "@touchmark/core";
-import { currentCharge, inTurn } from "../scheduling/scheduler.ts";
 import type { Service } from "./service.ts";
 
 const ATTEMPTS = 3;

@@ -1,6 +1,7 @@
 /** N-48, N-174: lists of entities, filtered by a linked id, by status and by what the viewer may read. */
 
 import { PAGE_MAX, type Page, Problem } from "@touchmark/api";
+import { inTurn } from "@touchmark/client/scheduler";
 import {
   bytesToHex,
   decode,
@@ -35,7 +36,6 @@ import { designIds, type IdRange } from "../indexer/catalogue/design-ids.ts";
 import type { Sql } from "../indexer/database.ts";
 import { unitsOfLot } from "../indexer/lot-units.ts";
 import { scopeOf } from "../indexer/trading-partners.ts";
-import { inTurn } from "../scheduling/scheduler.ts";
 import { currentIndex } from "./index-access.ts";
 import type { Service } from "./service.ts";
 import { cursorCipher, type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";

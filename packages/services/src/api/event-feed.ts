@@ -2,6 +2,7 @@
 
 import type { Writable } from "node:stream";
 import { CURSOR_PATTERN, feedEvent, Problem, RETRY_AFTER, WITHHELD_EVENTS } from "@touchmark/api";
+import type { Payer, Scheduler } from "@touchmark/client/scheduler";
 import { Height, toJson, type ValueOf } from "@touchmark/core";
 import type { IndexedEvent } from "@touchmark/node/execution/block-history";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
@@ -10,7 +11,6 @@ import { isBlocksPruned } from "@touchmark/node/runtime/errors";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
 import type { Named } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
-import type { Payer, Scheduler } from "../scheduling/scheduler.ts";
 import { customKindsField } from "./custom-kinds.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";

@@ -1,9 +1,9 @@
 import { Problem, RETRY_AFTER } from "@touchmark/api";
+import { inTurn } from "@touchmark/client/scheduler";
 import { Nanos } from "@touchmark/core";
 import { type Sql, TOO_MANY_ROWS } from "../indexer/database.ts";
 import type { Index } from "../indexer/indexer.ts";
 import type { Present } from "../indexer/records.ts";
-import { inTurn } from "../scheduling/scheduler.ts";
 import type { Service } from "./service.ts";
 
 /** With the wait for metadata files, this stays below a client's default timeout. */

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
 import { type Overview, Problem, RETRY_AFTER } from "@touchmark/api";
+import { currentCharge } from "@touchmark/client/scheduler";
 import type { PeerKey, SubmitResult } from "@touchmark/consensus";
 import type { Height, Id } from "@touchmark/core";
 import type { ApiRequestName, PeerRequestServer } from "@touchmark/node/app/api-requests";
@@ -17,7 +18,6 @@ import type { LogFields } from "@touchmark/node/telemetry/log";
 import { sharedScrapes } from "@touchmark/node/telemetry/metrics";
 import type { TradeGap } from "@touchmark/state";
 import type { FileAdminRequest } from "../files/file-admin.ts";
-import { currentCharge } from "../scheduling/scheduler.ts";
 import type { NodeView } from "./node-view.ts";
 import { type PackedResults, packTransactions, unpackResults } from "./submit-batch.ts";
 

@@ -10,10 +10,10 @@ import {
   type RouteVisibility,
   type ValuesOf,
 } from "@touchmark/api";
+import type { Payer } from "@touchmark/client/scheduler";
 import { closestMatch, type Schema, toJson } from "@touchmark/core";
 import type { Caller } from "../access/caller.ts";
 import type { Viewer } from "../access/viewer.ts";
-import type { Payer } from "../scheduling/scheduler.ts";
 import { type CsvReply, csvReply, FORMAT_QUERY, itemShapeOf, prefersCsv } from "./http/csv.ts";
 import type { Service } from "./service.ts";
 

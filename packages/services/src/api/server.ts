@@ -12,6 +12,13 @@ import {
 } from "@touchmark/api";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { WebApp, webFileOf } from "@touchmark/client/native";
+import {
+  currentCharge,
+  inTurn,
+  type Payer,
+  Scheduler,
+  type SchedulerSettings,
+} from "@touchmark/client/scheduler";
 import type { Duration, Hasher, Height } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
@@ -25,13 +32,6 @@ import { FileService } from "../files/file-service.ts";
 import type { FileSettings } from "../files/file-settings.ts";
 import type { Index } from "../indexer/indexer.ts";
 import { MessageService, type MessageSettings } from "../messages/message-service.ts";
-import {
-  currentCharge,
-  inTurn,
-  type Payer,
-  Scheduler,
-  type SchedulerSettings,
-} from "../scheduling/scheduler.ts";
 import { ChannelMetrics } from "./channel-metrics.ts";
 import { EventFeed } from "./event-feed.ts";
 import { fileLedgerOf, networkOf } from "./file-ports.ts";

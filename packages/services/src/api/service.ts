@@ -9,6 +9,7 @@ import {
 } from "@touchmark/api";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { statusOfCode } from "@touchmark/client/light";
+import { currentCharge, type Scheduler } from "@touchmark/client/scheduler";
 import type { SubmitResult } from "@touchmark/consensus";
 import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
 import type { ChainReader, FoundTransaction } from "@touchmark/node/execution/chain-reader";
@@ -26,7 +27,6 @@ import type { ShareRelay } from "../custody/share-relay.ts";
 import type { FileService } from "../files/file-service.ts";
 import type { Index } from "../indexer/indexer.ts";
 import type { MessageService } from "../messages/message-service.ts";
-import { currentCharge, type Scheduler } from "../scheduling/scheduler.ts";
 import { createShareRelay } from "./custody.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";

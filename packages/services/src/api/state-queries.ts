@@ -2,6 +2,7 @@
 
 import { createCipheriv, createDecipheriv, createHmac } from "node:crypto";
 import { Problem } from "@touchmark/api";
+import { inTurn } from "@touchmark/client/scheduler";
 import { bytesToHex, concatBytes, encode, type Height, hexToBytes, type Id, idSchema } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { PAGE_BYTES } from "@touchmark/node/execution/read-budget";
@@ -14,7 +15,6 @@ import {
   storeKey,
   storeKeyPrefix,
 } from "@touchmark/state";
-import { inTurn } from "../scheduling/scheduler.ts";
 
 export interface EntryPage<K, V> {
   readonly items: readonly { readonly id: K; readonly record: V }[];

@@ -1,6 +1,6 @@
 import { readAllBytes } from "@touchmark/client/files";
+import { currentCharge, inTurn } from "@touchmark/client/scheduler";
 import { assert } from "@touchmark/core";
-import { currentCharge, inTurn } from "../scheduling/scheduler.ts";
 import { type ByteRange, type Chunks, type Content, SMALL_FILE_BYTES, verified, wholeOf } from "./content.ts";
 import type { FilePeers } from "./file-peers.ts";
 import type { LocalCopies } from "./local-copies.ts";

@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
+import { currentCharge } from "@touchmark/client/scheduler";
 import { type ErrorOrigin, startWorker } from "@touchmark/node/runtime/worker-rpc";
-import { currentCharge } from "../scheduling/scheduler.ts";
 import { SupervisedThread } from "../supervision/supervised-thread.ts";
 import type { Dialect, Row, SqlValue } from "./database.ts";
 import {

@@ -1,9 +1,9 @@
 import { COMBINED_MAX } from "@touchmark/api";
 import { Api, type ApiOptions } from "@touchmark/client";
+import { QUEUE_WAIT_MS } from "@touchmark/client/scheduler";
 import { equalBytes, packList } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { signerOf } from "../../../node/test/execution/test-chain.ts";
-import { QUEUE_WAIT_MS } from "../../src/scheduling/scheduler.ts";
 import { TestClock } from "../scheduling/test-clock.ts";
 import { startChannelNode } from "./channel-node.ts";
 import { payment, post, problem, startNode, type TestNode, txidOf } from "./node.ts";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import type { SchedulerSettings } from "@touchmark/client/scheduler";
 import type { SubmitResult } from "@touchmark/consensus";
 import {
   addNanos,
@@ -41,7 +42,6 @@ import type { NodeLink } from "../../src/api/node-link.ts";
 import type { NodeView } from "../../src/api/node-view.ts";
 import { ApiServer } from "../../src/api/server.ts";
 import type { FileSettings } from "../../src/files/file-settings.ts";
-import type { SchedulerSettings } from "../../src/scheduling/scheduler.ts";
 import { testFileSettings, testMessageSettings } from "../files/settings.ts";
 import { HEALTHY_LIVENESS } from "../healthy-liveness.ts";
 import { lazyIndex } from "../indexer/lazy-index.ts";

@@ -1,11 +1,5 @@
+import { currentCharge, inTurn, type Payer, QUEUE_WAIT_MS, Scheduler } from "@touchmark/client/scheduler";
 import { expect, test, vi } from "vitest";
-import {
-  currentCharge,
-  inTurn,
-  type Payer,
-  QUEUE_WAIT_MS,
-  Scheduler,
-} from "../../src/scheduling/scheduler.ts";
 import { TestClock } from "./test-clock.ts";
 
 const RUN_MS = 20_000;

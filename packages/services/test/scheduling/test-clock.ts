@@ -1,5 +1,5 @@
 import { setImmediate as nextIteration } from "node:timers/promises";
-import type { SchedulerClock } from "../../src/scheduling/scheduler.ts";
+import type { SchedulerClock } from "@touchmark/client/scheduler";
 
 /** Time passes only when the test says so. Work takes time by adding to `time`. */
 export class TestClock implements SchedulerClock {

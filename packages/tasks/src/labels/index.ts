@@ -7,7 +7,7 @@ import { findShipment } from "../purchasing/shipment-page.ts";
 import { candidates, preferring } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { findLots, logisticUnits, lotItems, pieceItem, unitItem } from "./goods.ts";
-import { type Item, itemLabel, type LogisticUnit, logisticLabel } from "./layout.ts";
+import { type Item, itemLabel, type Label, type LogisticUnit, logisticLabel } from "./layout.ts";
 import { labelsToZpl } from "./zpl.ts";
 
 const LABELS_MAX = PIECES_MAX;
@@ -82,6 +82,7 @@ export async function printLabels(
   client: TaskClient,
   { goods, serials = [], format = "pdf", barcode = "qr", dpi = 203, url = client.api.url }: LabelRequest,
   labelsMax = LABELS_MAX,
+  toPdf = async (labels: readonly Label[]) => (await import("./pdf.ts")).labelsToPdf(labels),
 ): Promise<{ readonly bytes: Uint8Array; readonly count: number }> {
   if (!BASE_URL.test(url))
     throw new InputError(
@@ -96,9 +97,6 @@ export async function printLabels(
   if (labels.length === 0) throw new InputError("there is nothing to label", "Name goods that are in stock.");
   if (new Set(labels.map((it) => it.width)).size > 1)
     throw new InputError("the labels of pallets and of items differ in size", "Print shipments separately.");
-  const bytes =
-    format === "zpl"
-      ? utf8ToBytes(labelsToZpl(labels, dpi))
-      : await (await import("./pdf.ts")).labelsToPdf(labels);
+  const bytes = format === "zpl" ? utf8ToBytes(labelsToZpl(labels, dpi)) : await toPdf(labels);
   return { bytes, count: labels.length };
 }

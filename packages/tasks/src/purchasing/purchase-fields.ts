@@ -5,6 +5,7 @@ import { parseMeasurement, quantityIn } from "@touchmark/client/text";
 import { equalBytes, type Id, Quantity } from "@touchmark/core";
 import {
   designVersions,
+  PURCHASE_LINES_MAX,
   type PurchaseOrder,
   partSources,
   purchaseOrders,
@@ -122,7 +123,7 @@ export function linesField(hint: string, orderOf: (context: FieldContext) => Pro
   return field
     .parsed<LineInput>("Lines", hint, { argument: "part=quantity", parse })
     .structured(PURCHASE_LINE)
-    .list()
+    .list(PURCHASE_LINES_MAX)
     .flag("line");
 }
 

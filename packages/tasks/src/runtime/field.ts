@@ -212,9 +212,9 @@ export class Field<V, IsRequired extends boolean = true> {
     return this.with({ condition: { field, texts } });
   }
 
-  /** One or more values. */
-  list(): Field<readonly NonNullable<V>[], IsRequired> {
-    const { kind } = this;
+  /** One or more values. A list above `itemsMax` is refused before any value is looked up. */
+  list(itemsMax = Number.POSITIVE_INFINITY): Field<readonly NonNullable<V>[], IsRequired> {
+    const { kind, options } = this;
     const each = async <T, U>(items: readonly T[], map: (item: T) => U | Promise<U>): Promise<U[]> => {
       const results: U[] = [];
       for (const it of items) results.push(await map(it));
@@ -224,7 +224,14 @@ export class Field<V, IsRequired extends boolean = true> {
       {
         control: kind.control,
         argument: kind.argument,
-        parse: (entries, context) => each(entries, (it) => kind.parse([it], context)),
+        async parse(entries, context) {
+          if (entries.length > itemsMax)
+            throw new InputError(
+              `"${options.label}" has ${entries.length} values`,
+              `Give at most ${itemsMax}.`,
+            );
+          return await each(entries, (it) => kind.parse([it], context));
+        },
         display: async (values, context) =>
           (await each(values, (it) => kind.display?.(it, context) ?? "")).join(", "),
         prepare: (values, context) => each(values, (it) => kind.prepare?.(it, context) ?? it),
@@ -234,7 +241,7 @@ export class Field<V, IsRequired extends boolean = true> {
         }),
         identify: (values) => values.map((it) => (kind.identify ? kind.identify(it) : it)),
       },
-      { ...this.options, isList: true },
+      { ...options, isList: true },
     );
   }
 

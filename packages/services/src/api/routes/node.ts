@@ -10,9 +10,9 @@ import {
   Problem,
   SET_CHANGES_PAGE,
 } from "@touchmark/api";
+import { inTurn } from "@touchmark/client/scheduler";
 import { bytesToHex, Duration, Epoch, equalBytes, MILLISECOND, must, Nanos } from "@touchmark/core";
 import { readyNeeded, SINGLETON_KEY, SUPPORTED_VERSION, validatorSet, validators } from "@touchmark/state";
-import { inTurn } from "../../scheduling/scheduler.ts";
 import { namedValidatorOf, overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";
 

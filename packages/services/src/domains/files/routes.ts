@@ -14,6 +14,7 @@ import {
   uploadChunkDigest,
 } from "@touchmark/api";
 import type { StoredFile } from "@touchmark/client/files";
+import { inTurn } from "@touchmark/client/scheduler";
 import { bytesToHex, equalBytes, type Id, idToText, isRejection, Nanos } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import {
@@ -35,7 +36,6 @@ import { type Reply, type Route, rawRoute, route } from "../../api/router.ts";
 import type { Service } from "../../api/service.ts";
 import { ContentMismatch, wholeOf } from "../../files/content.ts";
 import { DiskFull } from "../../files/partial-files.ts";
-import { inTurn } from "../../scheduling/scheduler.ts";
 import { countCustody } from "./custody.ts";
 
 export const FILE_ROUTES: readonly Route[] = [

@@ -2,6 +2,7 @@
 import { timingSafeEqual } from "node:crypto";
 import { getLotPieces, getPiece, Problem, SLICE_PIECES_MAX } from "@touchmark/api";
 import { decryptSerials } from "@touchmark/client/files";
+import { inTurn } from "@touchmark/client/scheduler";
 import { bytesToKey, type Id, must, utf8Length } from "@touchmark/core";
 import {
   files,
@@ -23,7 +24,6 @@ import {
 import { type Route, route } from "../../api/router.ts";
 import type { Service } from "../../api/service.ts";
 import type { ReadWholeFile } from "../../files/downloads.ts";
-import { inTurn } from "../../scheduling/scheduler.ts";
 
 /** A cached piece takes about 150 bytes. */
 const CACHED_PIECES_MAX = 4 * PIECES_MAX;

@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import { excerptKeys } from "@touchmark/api";
+import { QUEUE_WAIT_MS } from "@touchmark/client/scheduler";
 import { encode, must, packList } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { servePeer } from "../../../src/api/peer-requests.ts";
-import { QUEUE_WAIT_MS } from "../../../src/scheduling/scheduler.ts";
 import { TestClock } from "../../scheduling/test-clock.ts";
 import { call, payment, post, startNode } from "../node.ts";
 

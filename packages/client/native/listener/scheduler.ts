@@ -4,7 +4,17 @@ import { type Metered, TimeMeter } from "./time-meter.ts";
 
 /** The caller that pays for some work. All groups have the same share, however many callers they have. */
 export interface Payer {
-  readonly group: "submit" | "batch" | "signIn" | "member" | "customer" | "anonymous" | "peer" | "local";
+  /** On an integration server, each API key is a group. */
+  readonly group:
+    | "submit"
+    | "batch"
+    | "signIn"
+    | "member"
+    | "customer"
+    | "anonymous"
+    | "peer"
+    | "local"
+    | `key ${string}`;
   readonly id: string;
 }
 
@@ -112,7 +122,7 @@ export class Scheduler {
   /** The total time for which no work ran although some was queued, because its payers had used their shares. */
   throttledMs = 0;
   private throttledSince: number | undefined;
-  private readonly clock: SchedulerClock;
+  readonly clock: SchedulerClock;
   clientShare: number;
   private readonly budgets = new Map<string, Budget>();
   private readonly queues = new Map<string, Queue>();
@@ -127,10 +137,10 @@ export class Scheduler {
   }
 
   /** Runs `work` at the payer's expense. Rejects with RATE_LIMITED if a turn does not come in time. */
-  async run<T>(payer: Payer, work: () => T | Promise<T>): Promise<T> {
+  async run<T>(payer: Payer, work: () => T | Promise<T>, clientShare = this.clientShare): Promise<T> {
     const name = `${payer.group} ${payer.id}`;
     const [group, caller] = [this.budgetOf(payer.group), this.budgetOf(name)];
-    const share = payer.group === "local" ? 1 : this.clientShare;
+    const share = payer.group === "local" ? 1 : clientShare;
     const job: Job = {
       isDone: false,
       now: () => this.clock.now(),

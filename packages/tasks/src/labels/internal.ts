@@ -1,0 +1,1 @@
+export { labelsToPdf } from "./pdf.ts";
