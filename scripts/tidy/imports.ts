@@ -55,7 +55,7 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["state", ["core"]],
   ["api", ["core", "consensus", "state"]],
   ["client", ["core", "consensus", "state", "api"]],
-  ["client/native", ["core", "core/native", "state", "client"]],
+  ["client/native", ["core", "core/native", "state", "api", "client"]],
   ["node", NODE_IMPORTS],
   ["services", [...NODE_IMPORTS, "node"]],
   ["operator", [...NODE_IMPORTS, "node", "services"]],

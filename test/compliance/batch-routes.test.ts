@@ -1,4 +1,4 @@
-import { currentCharge, QUEUE_WAIT_MS, Scheduler } from "@touchmark/client/scheduler";
+import { currentCharge, QUEUE_WAIT_MS, Scheduler } from "@touchmark/client/native/scheduler";
 import { idToText, must, toId, ZERO_DIGEST } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { findWarnings } from "@touchmark/services/domains/recalls/warnings";

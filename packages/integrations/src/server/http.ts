@@ -10,7 +10,7 @@ import {
   type WebApp,
   webFileOf,
 } from "@touchmark/client/native";
-import type { SchedulerClock } from "@touchmark/client/scheduler";
+import type { SchedulerClock } from "@touchmark/client/native/scheduler";
 import type { TaskClient } from "@touchmark/tasks";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";

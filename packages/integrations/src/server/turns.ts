@@ -7,7 +7,7 @@ import {
   type Payer,
   Scheduler,
   type SchedulerClock,
-} from "@touchmark/client/scheduler";
+} from "@touchmark/client/native/scheduler";
 
 /** An API key counts as active for this long after each of its requests. */
 const ACTIVE_MS = 200;

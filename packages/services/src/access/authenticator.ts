@@ -9,7 +9,7 @@ import {
   type TokenRequest,
   type TokenResponse,
 } from "@touchmark/api";
-import type { Payer } from "@touchmark/client/scheduler";
+import type { Payer } from "@touchmark/client/native/scheduler";
 import {
   binary,
   boolean,

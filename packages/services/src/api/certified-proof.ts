@@ -1,6 +1,6 @@
 import type { ProofResponse } from "@touchmark/api";
 import { Problem, RETRY_AFTER } from "@touchmark/api";
-import { currentCharge, inTurn } from "@touchmark/client/scheduler";
+import { currentCharge, inTurn } from "@touchmark/client/native/scheduler";
 import { Height, must } from "@touchmark/core";
 import type { Service } from "./service.ts";
 

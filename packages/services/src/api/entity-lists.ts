@@ -1,7 +1,7 @@
 /** N-48, N-174: lists of entities, filtered by a linked id, by status and by what the viewer may read. */
 
 import { PAGE_MAX, type Page, Problem } from "@touchmark/api";
-import { inTurn } from "@touchmark/client/scheduler";
+import { inTurn } from "@touchmark/client/native/scheduler";
 import {
   bytesToHex,
   decode,

@@ -2,7 +2,7 @@
 
 import type { Writable } from "node:stream";
 import { CURSOR_PATTERN, feedEvent, Problem, RETRY_AFTER, WITHHELD_EVENTS } from "@touchmark/api";
-import type { Payer, Scheduler } from "@touchmark/client/scheduler";
+import type { Payer, Scheduler } from "@touchmark/client/native/scheduler";
 import { Height, toJson, type ValueOf } from "@touchmark/core";
 import type { IndexedEvent } from "@touchmark/node/execution/block-history";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";

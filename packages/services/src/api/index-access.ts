@@ -1,5 +1,5 @@
 import { Problem, RETRY_AFTER } from "@touchmark/api";
-import { inTurn } from "@touchmark/client/scheduler";
+import { inTurn } from "@touchmark/client/native/scheduler";
 import { Nanos } from "@touchmark/core";
 import { type Sql, TOO_MANY_ROWS } from "../indexer/database.ts";
 import type { Index } from "../indexer/indexer.ts";

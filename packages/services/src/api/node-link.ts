@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
 import { type Overview, Problem, RETRY_AFTER } from "@touchmark/api";
-import { currentCharge } from "@touchmark/client/scheduler";
+import { currentCharge } from "@touchmark/client/native/scheduler";
 import type { PeerKey, SubmitResult } from "@touchmark/consensus";
 import type { Height, Id } from "@touchmark/core";
 import type { ApiRequestName, PeerRequestServer } from "@touchmark/node/app/api-requests";

@@ -10,7 +10,7 @@ import {
   type RouteVisibility,
   type ValuesOf,
 } from "@touchmark/api";
-import type { Payer } from "@touchmark/client/scheduler";
+import type { Payer } from "@touchmark/client/native/scheduler";
 import { closestMatch, type Schema, toJson } from "@touchmark/core";
 import type { Caller } from "../access/caller.ts";
 import type { Viewer } from "../access/viewer.ts";

@@ -18,7 +18,7 @@ import {
   type Payer,
   Scheduler,
   type SchedulerSettings,
-} from "@touchmark/client/scheduler";
+} from "@touchmark/client/native/scheduler";
 import type { Duration, Hasher, Height } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";

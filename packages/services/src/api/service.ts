@@ -9,7 +9,7 @@ import {
 } from "@touchmark/api";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { statusOfCode } from "@touchmark/client/light";
-import { currentCharge, type Scheduler } from "@touchmark/client/scheduler";
+import { currentCharge, type Scheduler } from "@touchmark/client/native/scheduler";
 import type { SubmitResult } from "@touchmark/consensus";
 import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
 import type { ChainReader, FoundTransaction } from "@touchmark/node/execution/chain-reader";

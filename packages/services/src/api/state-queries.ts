@@ -2,7 +2,7 @@
 
 import { createCipheriv, createDecipheriv, createHmac } from "node:crypto";
 import { Problem } from "@touchmark/api";
-import { inTurn } from "@touchmark/client/scheduler";
+import { inTurn } from "@touchmark/client/native/scheduler";
 import { bytesToHex, concatBytes, encode, type Height, hexToBytes, type Id, idSchema } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { PAGE_BYTES } from "@touchmark/node/execution/read-budget";

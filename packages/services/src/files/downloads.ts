@@ -1,5 +1,5 @@
 import { readAllBytes } from "@touchmark/client/files";
-import { currentCharge, inTurn } from "@touchmark/client/scheduler";
+import { currentCharge, inTurn } from "@touchmark/client/native/scheduler";
 import { assert } from "@touchmark/core";
 import { type ByteRange, type Chunks, type Content, SMALL_FILE_BYTES, verified, wholeOf } from "./content.ts";
 import type { FilePeers } from "./file-peers.ts";

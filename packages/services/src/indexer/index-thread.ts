@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { currentCharge } from "@touchmark/client/scheduler";
+import { currentCharge } from "@touchmark/client/native/scheduler";
 import { type ErrorOrigin, startWorker } from "@touchmark/node/runtime/worker-rpc";
 import { SupervisedThread } from "../supervision/supervised-thread.ts";
 import type { Dialect, Row, SqlValue } from "./database.ts";

@@ -1,6 +1,6 @@
 import { COMBINED_MAX } from "@touchmark/api";
 import { Api, type ApiOptions } from "@touchmark/client";
-import { QUEUE_WAIT_MS } from "@touchmark/client/scheduler";
+import { QUEUE_WAIT_MS } from "@touchmark/client/native/scheduler";
 import { equalBytes, packList } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { signerOf } from "../../../node/test/execution/test-chain.ts";

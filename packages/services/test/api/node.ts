@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import type { SchedulerSettings } from "@touchmark/client/scheduler";
+import type { SchedulerSettings } from "@touchmark/client/native/scheduler";
 import type { SubmitResult } from "@touchmark/consensus";
 import {
   addNanos,

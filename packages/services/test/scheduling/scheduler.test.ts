@@ -1,4 +1,10 @@
-import { currentCharge, inTurn, type Payer, QUEUE_WAIT_MS, Scheduler } from "@touchmark/client/scheduler";
+import {
+  currentCharge,
+  inTurn,
+  type Payer,
+  QUEUE_WAIT_MS,
+  Scheduler,
+} from "@touchmark/client/native/scheduler";
 import { expect, test, vi } from "vitest";
 import { TestClock } from "./test-clock.ts";
 

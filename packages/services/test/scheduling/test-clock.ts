@@ -1,5 +1,5 @@
 import { setImmediate as nextIteration } from "node:timers/promises";
-import type { SchedulerClock } from "@touchmark/client/scheduler";
+import type { SchedulerClock } from "@touchmark/client/native/scheduler";
 
 /** Time passes only when the test says so. Work takes time by adding to `time`. */
 export class TestClock implements SchedulerClock {

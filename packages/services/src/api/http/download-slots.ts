@@ -1,5 +1,5 @@
 import { busy, Problem, RETRY_AFTER } from "@touchmark/api";
-import type { Payer } from "@touchmark/client/scheduler";
+import type { Payer } from "@touchmark/client/native/scheduler";
 import type { ApiLimits } from "../limits.ts";
 
 /** N-183: limits the downloads in progress, each of which holds up to about 1 MiB of memory. */

@@ -4,7 +4,7 @@ import { isIP, type Socket } from "node:net";
 import cors from "@fastify/cors";
 import { Problem, problemText, SubmitRejection, submitTransaction } from "@touchmark/api";
 import { Listener, type TlsFiles } from "@touchmark/client/native";
-import type { SchedulerSettings } from "@touchmark/client/scheduler";
+import type { SchedulerSettings } from "@touchmark/client/native/scheduler";
 import { isLoopback, normalizeAddress, sourceOf } from "@touchmark/node/p2p/addresses";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";

@@ -1,5 +1,5 @@
 import { busy, Problem, RETRY_AFTER } from "@touchmark/api";
-import type { Payer } from "@touchmark/client/scheduler";
+import type { Payer } from "@touchmark/client/native/scheduler";
 import type { ApiLimits } from "../limits.ts";
 
 /** The limit per address on a full server. It is not zero, so a few addresses cannot lock out the others. */

@@ -10,7 +10,7 @@ import {
   Problem,
   SET_CHANGES_PAGE,
 } from "@touchmark/api";
-import { inTurn } from "@touchmark/client/scheduler";
+import { inTurn } from "@touchmark/client/native/scheduler";
 import { bytesToHex, Duration, Epoch, equalBytes, MILLISECOND, must, Nanos } from "@touchmark/core";
 import { readyNeeded, SINGLETON_KEY, SUPPORTED_VERSION, validatorSet, validators } from "@touchmark/state";
 import { namedValidatorOf, overviewOf, statusOf } from "../overview.ts";

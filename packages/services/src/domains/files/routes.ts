@@ -14,7 +14,7 @@ import {
   uploadChunkDigest,
 } from "@touchmark/api";
 import type { StoredFile } from "@touchmark/client/files";
-import { inTurn } from "@touchmark/client/scheduler";
+import { inTurn } from "@touchmark/client/native/scheduler";
 import { bytesToHex, equalBytes, type Id, idToText, isRejection, Nanos } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import {

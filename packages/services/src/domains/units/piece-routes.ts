@@ -2,7 +2,7 @@
 import { timingSafeEqual } from "node:crypto";
 import { getLotPieces, getPiece, Problem, SLICE_PIECES_MAX } from "@touchmark/api";
 import { decryptSerials } from "@touchmark/client/files";
-import { inTurn } from "@touchmark/client/scheduler";
+import { inTurn } from "@touchmark/client/native/scheduler";
 import { bytesToKey, type Id, must, utf8Length } from "@touchmark/core";
 import {
   files,

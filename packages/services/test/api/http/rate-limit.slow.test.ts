@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { excerptKeys } from "@touchmark/api";
-import { QUEUE_WAIT_MS } from "@touchmark/client/scheduler";
+import { QUEUE_WAIT_MS } from "@touchmark/client/native/scheduler";
 import { encode, must, packList } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { servePeer } from "../../../src/api/peer-requests.ts";
