@@ -38,6 +38,7 @@ const NODE_IMPORTS = [
   "client/keys",
   "client/light",
   "client/text",
+  "client/native/scheduler",
   "client/native",
 ];
 
