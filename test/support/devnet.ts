@@ -36,6 +36,7 @@ import { InProcessChain, type NodeEnv } from "../../packages/services/test/in-pr
 import { withLog } from "./e2e-record/counter.ts";
 import { logOf, PREPARED_CHAINS } from "./e2e-record/record.ts";
 import { claimPorts } from "./ports.ts";
+import { wordsOf } from "./words.ts";
 
 /**
  * The chain that a devnet starts from. `setup` has the participants with their money, machines and material.
@@ -50,13 +51,6 @@ const PORTS_PER_NODE = 10;
 const CONFIRMATIONS = ["y", "y", "y"];
 /** The file in a devnet's home with the output of the command that prepared its chain. */
 export const PREPARATION_LOG = "logs/preparation.txt";
-
-/** Splits a command line at spaces. Quotes keep a phrase together. */
-export function wordsOf(line: string): string[] {
-  return [...line.matchAll(/"([^"]*)"|'([^']*)'|\S+/g)].map(
-    ([word, double, single]) => double ?? single ?? word,
-  );
-}
 
 function runDevnetCommand(
   user: TestUser,

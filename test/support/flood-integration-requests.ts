@@ -20,6 +20,7 @@ import {
   signedBankRequest,
 } from "@touchmark/tasks/internal/payments";
 import type { World, WorldDevnet } from "./access-world.ts";
+import { exampleRequests, type Route } from "./example-requests.ts";
 import { type FloodRequest, type ListedBatch, nameOf } from "./flood-requests.ts";
 import { zip } from "./zip.ts";
 
@@ -31,8 +32,13 @@ export interface Scene {
   readonly devnet: WorldDevnet;
   readonly world: World;
   readonly batch: ListedBatch;
-  /** The ids of the data on the server. */
-  readonly stored: Readonly<Record<"upload" | "model" | "capture" | "webhook" | "request" | "event", string>>;
+  readonly stored: ServerData;
+}
+
+/** The ids of the data on the server. */
+interface ServerData
+  extends Readonly<Record<"upload" | "model" | "capture" | "webhook" | "request" | "event", string>> {
+  accepts(path: string, body: Buffer): Promise<boolean>;
 }
 
 type Draft = Omit<FloodRequest, "headers" | "status"> & Partial<FloodRequest>;
@@ -113,7 +119,7 @@ function repeatedModel(): Buffer {
 }
 
 /** Stores the largest upload, the largest EPCIS captures and the other data that the requests read. */
-export async function addServerData(url: string, authorization: string): Promise<Scene["stored"]> {
+export async function addServerData(url: string, authorization: string): Promise<ServerData> {
   const call = async (path: string, body?: Buffer): Promise<Readonly<Record<string, string>>> => {
     const headers = { authorization, "content-type": "application/json", "idempotency-key": randomUUID() };
     const response = await fetch(url + path, {
@@ -135,6 +141,11 @@ export async function addServerData(url: string, authorization: string): Promise
   }
   await call("/epcis/queries", json({ name: "large", query: { MATCH_epc: GTIN_PATTERNS } }));
   return {
+    accepts: (path, body) =>
+      call(path, body).then(
+        () => true,
+        () => false,
+      ),
     capture,
     event,
     upload: await idOf("/v1/uploads?name=large.bin", Buffer.alloc(UPLOAD_BYTES)),
@@ -185,14 +196,24 @@ async function sampleOf(
   return Object.fromEntries(await Promise.all(fields));
 }
 
+/** A full list or a large model is expensive even if the task is refused. Other tasks need a valid request. */
+async function taskBody(scene: Scene, route: Route, path: string): Promise<Buffer> {
+  const sample = await sampleOf(scene, "", must(route.body, "a task's body").schema);
+  if (Object.values(Object(sample)).some((it) => typeof it === "object")) return json(sample);
+  for await (const { values } of exampleRequests(scene.devnet.actors, route, [COMPANY]))
+    if (await scene.stored.accepts(path, json(values))) return json(values);
+  return json(sample);
+}
+
 async function declaredFloods(): Promise<readonly IntegrationFlood[]> {
-  return (await taskAndReadRoutes()).map(({ method, path, query, body }) => ({
-    name: nameOf({ method, path }),
+  return (await taskAndReadRoutes()).map((route) => ({
+    name: nameOf(route),
     server: "company",
     async build(scene) {
+      const { path, query, body } = route;
       // Quotas limit the tasks that are signed, but not dry runs.
-      if (body !== undefined)
-        return { path: `${path}?dryRun=true`, body: json(await sampleOf(scene, "", body.schema)) };
+      const dryRun = `${path}?dryRun=true`;
+      if (body !== undefined) return { path: dryRun, body: await taskBody(scene, route, dryRun) };
       const { number, serialAt } = scene.batch;
       if (path === "/v1/labels")
         return { path: `${path}?goods=${number}&serials=${serialAt(0)}..${serialAt(LABELS - 1)}` };

@@ -3,8 +3,9 @@ import { EXIT } from "@touchmark/cli";
 import { foundingDomains } from "@touchmark/devnet";
 import { expect, inject, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
-import { scratchDirectory, storyHome, TestDevnet, wordsOf } from "../../support/devnet.ts";
+import { scratchDirectory, storyHome, TestDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
+import { wordsOf } from "../../support/words.ts";
 
 test("L-60 the demo shop succeeds on a marketplace network", async () => {
   const devnet = new TestDevnet(await storyHome(1, "marketplace"));

@@ -1,110 +1,86 @@
-/** Schemathesis generates valid and invalid requests for every operation of an integration server. */
+/** Schemathesis generates valid and invalid requests for the task and read routes of integration servers. */
 import { randomUUID } from "node:crypto";
-import type { JsonSchema } from "@touchmark/api";
+import { must } from "@touchmark/core";
 import { taskAndReadRoutes } from "@touchmark/integrations";
-import { ENTITIES, hasColumns } from "@touchmark/state";
-import type { Control } from "@touchmark/tasks/internal";
-import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { afterAll, expect, test } from "vitest";
-import { privateDevnet } from "../../support/devnet.ts";
+import { World } from "../../support/access-world.ts";
+import { operatorDevnet } from "../../support/devnet.ts";
+import { exampleRequests, type Route, requestOf, type Values } from "../../support/example-requests.ts";
 import { Company } from "./support/company.ts";
 import { type Generated, installSchemathesis, runSchemathesis, type Seed } from "./support/schemathesis.ts";
 
 const { EXAMPLES = "10", PATHS = "." } = process.env;
+/** Each has its own server, because no participant has all roles. */
+const CALLERS =
+  "mia sue cy ben ada max ivo certifier auditor bureau registrar bank financier operator-0".split(" ");
+const ATTEMPTS_MAX = 6;
+/** These tasks leave a record or a status that other tasks need. */
+const PREPARING = /\/(?:create|invite|grant|appoint|offer|despatch|transfer|propose|change|sell|quarantine)$/;
 
-const devnet = await privateDevnet("manufacturing");
-const mia = await Company.start(devnet, "mia", { init: "--limit 500", ending: "kill" });
+const devnet = await operatorDevnet("manufacturing");
+const companies = new Map<string, Company>();
 
 afterAll(async () => {
-  await mia.server.close();
+  for (const it of companies.values()) await it.server.close();
   await devnet.stop();
 });
 
-const SAMPLES: Partial<Record<Control["kind"], unknown>> = {
-  participant: "sue",
-  money: "1.50",
-  currency: "EUR",
-  duration: "2d",
-  number: 1,
-  file: { name: "a.csv", text: "number,quantity\nA,1\n" },
-};
-
-/** Valid values, by path and field. */
-async function knownValues() {
-  await mia.task("part/create", { number: "NUT" });
-  const { lot } = await mia.task("production/lot/import", { part: "NUT", quantity: "90" });
-  const lines = [{ part: "NUT", quantity: "5" }];
-  await mia.task("purchase/create", { reference: "P1", supplier: "Acme", lines });
-  await mia.task("shipment/despatch", { reference: "D1", to: "sue", lots: [{ lot, quantity: "5" }] });
-  const byArgument: Record<string, unknown> = { part: "NUT", lot, quantity: "2", "part=quantity": lines[0] };
-  const known: Record<string, object> = {};
-  const ids = new Map<string, string | undefined>();
-  for (const { path } of ENTITIES.filter(hasColumns)) {
-    const { status, body } = await mia.get(`/v1/records/${path}`);
-    expect(status, path).toBe(200);
-    ids.set(path, body.items[0]?.id);
-    known[`/v1/records/${path}/{reference}`] = { reference: ids.get(path) };
-  }
-  for (const { name, input } of await loadAllTasks()) {
-    const values = Object.entries(input).map(([field, { kind, options }]) => {
-      const { control } = kind;
-      const sample = control.kind === "record" ? ids.get(control.entity.path) : SAMPLES[control.kind];
-      const value = byArgument[kind.argument] ?? sample;
-      return [field, value && options.isList ? [value] : value];
-    });
-    known[`/v1/tasks/${name.replaceAll(".", "/")}`] = Object.fromEntries(values);
-  }
-  const byName: Record<string, unknown> = { ...byArgument, participant: "mia" };
-  for (const { path, query } of await taskAndReadRoutes())
-    if (path.startsWith("/v1/reads/"))
-      known[path] = Object.fromEntries(Object.keys(query).map((it) => [it, byName[it] ?? ids.get(`${it}s`)]));
-  return known;
+function companyOf(caller: string): Company {
+  return must(companies.get(caller), `the server of ${caller}`);
 }
 
-/** A value with only the required fields, which takes as many of them as it can from `known`. */
-function smallest(
-  { type, enum: names, minimum = 1, items, properties, required = [] }: JsonSchema,
-  known: object = {},
-): unknown {
-  if (Array.isArray(names)) return names[0];
-  if (type === "array") return [smallest(Object(items))];
-  if (type === "integer" || type === "number") return Math.max(1, Number(minimum));
-  if (type !== "object") return type === "boolean" ? true : "1";
-  const fields: readonly string[] = Object(required);
-  return Object.fromEntries(fields.map((it) => [it, Object(known)[it] ?? smallest(Object(properties)[it])]));
+/** The first example that passes a dry run in the chain's current state, or else the first one. */
+async function findRequest(route: Route) {
+  const refused: { company: Company; values: Values; isAccepted: boolean }[] = [];
+  for await (const { caller, values } of exampleRequests(devnet.actors, route, CALLERS)) {
+    const [company, { path, json }] = [companyOf(caller), requestOf(route, values)];
+    const { status, body } = await (json ? company.post(path, json) : company.get(path));
+    expect(status, `${path} ${JSON.stringify(values)}`).toBeLessThan(500);
+    if (status === 200)
+      return { company, values: { ...values, acceptTerms: json && body.terms }, isAccepted: true };
+    if (refused.push({ company, values, isAccepted: false }) === ATTEMPTS_MAX) break;
+  }
+  return refused[0] ?? { company: companyOf("mia"), values: {}, isAccepted: false };
 }
 
 test("generated tasks and reads cause no 5xx response, and every response fits the document", async () => {
   await installSchemathesis();
-  const known = await knownValues();
+  await new World(devnet).prepare();
+  for (const it of CALLERS) companies.set(it, await Company.start(devnet, it));
   const routes = new Map((await taskAndReadRoutes()).map((it) => [`${it.method} ${it.path}`, it]));
-  // Random text names no record, so nine of ten requests get existing ones, and reach the task's own code.
-  const seedOf = ({ operation, number }: Generated): Seed => {
-    const values = number % 10 === 9 ? undefined : known[operation.replace(/^\w+ /, "")];
-    const { body, query = {} } = routes.get(operation) ?? {};
-    if (body !== undefined)
-      return {
-        values,
-        headers: { "Idempotency-Key": randomUUID() },
-        query: { wait: 60, dryRun: `${number % 5 === 1}` },
-        json: number === 0 ? smallest(body.schema, values) : undefined,
-      };
-    if (number > 0) return { values };
-    const required = Object.entries(query).filter(([, it]) => it.isRequired);
-    return {
-      values,
-      query: Object.fromEntries(
-        required.map(([name, it]) => [name, Object(values)[name] ?? smallest(it.schema)]),
-      ),
+  for (const route of routes.values()) {
+    if (route.body === undefined || !PREPARING.test(route.path)) continue;
+    const { company, values, isAccepted } = await findRequest(route);
+    if (isAccepted) await company.post(route.path, values);
+  }
+  const found = new Map<string, Awaited<ReturnType<typeof findRequest>>>();
+  // The first request is the example. Random text names no record, so most others get the example's values.
+  const seedOf = async ({ operation, number }: Generated): Promise<Seed> => {
+    const route = routes.get(operation);
+    if (route && number === 0) found.set(operation, await findRequest(route));
+    const { company = companyOf("mia"), values = {} } = found.get(operation) ?? {};
+    const seed = {
+      url: company.server.url,
+      headers: { authorization: `Bearer ${company.apiKey}`, "Idempotency-Key": randomUUID() },
+      values: number % 10 === 9 ? undefined : values,
     };
+    if (route?.body !== undefined)
+      return {
+        ...seed,
+        query: { wait: 60, dryRun: `${number % 5 === 1}` },
+        json: number === 0 ? values : undefined,
+      };
+    return number === 0 && !operation.endsWith("}") ? { ...seed, query: values } : seed;
   };
-  await runSchemathesis(
+  const output = () => [...companies.values()].map((it) => it.server.output).join("");
+  const share = await runSchemathesis(
     [
-      ...[`${mia.server.url}/v1/openapi.json`, "--header", `authorization:Bearer ${mia.apiKey}`],
-      ...["--include-path-regex", PATHS, "--phases", "fuzzing", "--max-examples", EXAMPLES],
+      ...[`${companyOf("mia").server.url}/v1/openapi.json`, "--include-path-regex", PATHS],
+      ...["--phases", "fuzzing", "--max-examples", EXAMPLES],
     ],
     seedOf,
-  ).finally(() => process.stdout.write(mia.server.output));
+  ).finally(() => process.stdout.write(output()));
   // A task that fails after its response, or that is retried, shows only in the log.
-  expect(mia.server.output).not.toMatch(/ failed: |Retrying/);
+  expect(output()).not.toMatch(/ failed: |Retrying/);
+  expect(share).toBeGreaterThan(0.5);
 });

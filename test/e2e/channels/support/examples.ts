@@ -6,7 +6,7 @@ import { equalBytes, isRejection, portableHasher } from "@touchmark/core";
 import { decodeTransaction, envelopeSchema, registry, type Transaction } from "@touchmark/state";
 import type { AnyTask } from "@touchmark/tasks";
 import { expect, vi } from "vitest";
-import { wordsOf } from "../../../support/devnet.ts";
+import { wordsOf } from "../../../support/words.ts";
 import { type Attempt, repeatUntilFinished } from "../../../tasks/support/signed-once.ts";
 import { silentIo } from "./channel-network.ts";
 

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { type RunResult, TestUser } from "../../../../packages/cli/test/support/test-io.ts";
-import { scratchDirectory, wordsOf } from "../../../support/devnet.ts";
+import { scratchDirectory } from "../../../support/devnet.ts";
+import { wordsOf } from "../../../support/words.ts";
 
 /** Stands for one organisation's host, with its own home and passphrase. Its commands run in this process. */
 export class Organisation {

@@ -66,7 +66,8 @@ export class Company {
       ...request,
       headers: { authorization: `Bearer ${this.apiKey}`, ...headers },
     });
-    const body = JSON.parse((await checkedText(`${request.method}`, response)) || "{}");
+    const text = await checkedText(`${request.method}`, response);
+    const body = JSON.parse(response.headers.get("content-type")?.includes("json") ? text : "{}");
     return { status: response.status, headers: response.headers, body };
   }
 }

@@ -15,6 +15,8 @@ const { SEED = "1", PYTHON = "python3", VITEST_POOL_ID } = process.env;
 const ENVIRONMENT = join(tmpdir(), `touchmark-schemathesis-${VITEST_POOL_ID}`);
 const BINARY = join(ENVIRONMENT, "bin/schemathesis");
 const OUTPUT_BYTES_MAX = 64 * 2 ** 20;
+/** The statuses in a task's 2xx response, the best first. */
+const TASK_OUTCOMES = ["succeeded", "running", "awaiting_approval", "requires_signature", "dry_run"];
 
 const execute = promisify(execFile);
 
@@ -38,6 +40,8 @@ export interface Generated {
 export interface Seed {
   /** Replaces the path parameters and body fields of these names, if the request has them. */
   readonly values?: object | undefined;
+  /** Another server with the same routes. */
+  readonly url?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly query?: object;
   readonly json?: unknown;
@@ -47,6 +51,7 @@ export interface Seed {
 
 const HOOKS = `
 import collections, json, os, schemathesis, urllib.request
+from schemathesis.transport.prepare import prepare_url
 
 counts = collections.Counter()
 opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -63,6 +68,8 @@ def before_call(context, case, kwargs):
         for given in (case.body, case.path_parameters):
             if isinstance(given, dict) and name in given:
                 given[name] = value
+    if "url" in seed:
+        kwargs["url"] = prepare_url(case, seed["url"])
     case.headers = seed.get("headers", case.headers)
     case.query = seed.get("query", case.query)
     if "json" in seed:
@@ -72,14 +79,19 @@ def before_call(context, case, kwargs):
 
 @schemathesis.hook
 def after_call(context, case, response):
+    is_task = case.path.startswith("/v1/tasks/") and response.status_code < 300
+    outcome = response.json()["status"] if is_task else None
     with open(os.environ["STATUSES"], "a") as file:
-        print(response.status_code, case.operation.label, file=file)
+        print(json.dumps([str(response.status_code), case.operation.label, outcome]), file=file)
 `;
 
 /** Prints how far the requests got, and returns the share of operations that had a 2xx response. */
 function report(statuses: string): number {
   const lines = readFileSync(statuses, "utf8").split("\n").filter(Boolean).sort();
-  const responses = lines.map((it) => ({ status: it.slice(0, 3), operation: it.slice(4) }));
+  const responses = lines.map((it) => {
+    const [status, operation, outcome]: [string, string, string | null] = JSON.parse(it);
+    return { status, operation, outcome };
+  });
   const print = (line: string) => process.stdout.write(`${line}\n`);
   const operations = Map.groupBy(responses, (it) => it.operation);
   const refused = [...operations].filter(([, all]) => !all.some((it) => it.status.startsWith("2")));
@@ -87,6 +99,11 @@ function report(statuses: string): number {
     print(`No 2xx response: ${operation} (${[...new Set(all.map((it) => it.status))]})`);
   for (const [status, { length }] of Map.groupBy(responses, (it) => it.status))
     print(`Status ${status}: ${length} of ${responses.length} requests`);
+  const bestOutcomes = [...operations.values()].flatMap(
+    (all) => TASK_OUTCOMES.find((outcome) => all.some((it) => it.outcome === outcome)) ?? [],
+  );
+  for (const [outcome, { length }] of Map.groupBy(bestOutcomes, (it) => it))
+    print(`Tasks whose best response was ${outcome}: ${length}`);
   const succeeded = operations.size - refused.length;
   const share = succeeded / operations.size;
   print(`Operations with a 2xx response: ${succeeded} of ${operations.size} (${Math.round(100 * share)} %)`);
