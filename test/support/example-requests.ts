@@ -75,7 +75,7 @@ function textsOf({ input }: Declaration, example: string): Map<string, string[]>
   return texts;
 }
 
-/** The JSON form of a text of the command line. */
+/** The JSON form of a value on the command line. */
 function jsonOf(name: string, { kind, options }: AnyField, { type }: JsonSchema, text: string): unknown {
   const tag = randomBytes(3).toString("hex").toUpperCase();
   if (kind.control.kind === "file" && kind.control.presets?.includes(text)) return { preset: text };
