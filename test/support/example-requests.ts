@@ -137,7 +137,7 @@ async function* requestsFrom(
 }
 
 /** The routes without a command take one record. It is a lot, unless the path names its kind. */
-async function* recordRequests(client: TaskClient, { path, query }: Route) {
+async function* recordRequests(client: TaskClient, { path, query }: Route): AsyncGenerator<Values> {
   const name = path.endsWith("}") ? "reference" : Object.keys(query).find((it) => query[it]?.isRequired);
   if (name === undefined) return yield {};
   const kind = path.split("/")[3]?.replace("parts", "versions");
