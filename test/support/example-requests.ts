@@ -25,7 +25,7 @@ import { wordsOf } from "./words.ts";
 export type Route = Awaited<ReturnType<typeof taskAndReadRoutes>>[number];
 /** The fields of a task's body, or the parameters of a read. */
 export type Values = Readonly<Record<string, unknown>>;
-type RecordControl = Extract<Control, { kind: "record" }>;
+type Records = Pick<Extract<Control, { kind: "record" }>, "entity" | "fits">;
 type Declaration = Pick<AnyTask, "input"> & { readonly examples: readonly string[] };
 
 const CALLERS_MAX = 5;
@@ -89,13 +89,16 @@ function jsonOf(name: string, { kind, options }: AnyField, { type }: JsonSchema,
   return Object.fromEntries(members.map(([member], at) => [member, parts[at]]));
 }
 
-/** The participants of the examples exist, so they need no replacement. */
-function takesRecord(control: Control | undefined): control is RecordControl {
-  return control?.kind === "record" && control.entity.idKind !== "acct";
+/** The records that a field takes. The participants of the examples exist, so they need no replacement. */
+function recordsOf({ kind: { control, argument } }: AnyField): Records | undefined {
+  // A read's subject has no record control, but its argument names the kind of record.
+  const subject = ENTITIES.find((it) => it.noun === argument);
+  const records = control.kind === "record" ? control : subject && { entity: subject, fits: () => true };
+  return records?.entity.idKind === "acct" ? undefined : records;
 }
 
 /** The ids that the caller can use in a field. Its own records come first. */
-async function idsFor(client: TaskClient, { entity, fits }: Omit<RecordControl, "kind">): Promise<string[]> {
+async function idsFor(client: TaskClient, { entity, fits }: Records): Promise<string[]> {
   const listed = ENTITIES.filter(hasColumns).find((it) => it.idKind === entity.idKind);
   if (listed === undefined) return [];
   const [viewer, of] = [await viewerOf(client), idToText("acct", await client.me())];
@@ -125,10 +128,10 @@ async function* requestsFrom(
       route.query[name]?.schema ?? Object(route.body?.schema["properties"])[name];
     const given = texts.get(name);
     if (schema === undefined || given === undefined) continue;
-    const { control } = field.kind;
+    const records = recordsOf(field);
     const isList = schema["type"] === "array";
     const values = given.map((it) => jsonOf(name, field, isList ? Object(schema["items"]) : schema, it));
-    const lists = takesRecord(control) ? (await idsFor(client, control)).map((it) => [it]) : [values];
+    const lists = records ? (await idsFor(client, records)).map((it) => [it]) : [values];
     choices.set(name, isList ? lists : lists.map(([it]) => it));
   }
   const counts = [...choices.values()].map((it) => it.length);
@@ -168,7 +171,9 @@ export async function* exampleRequests(
     const texts = textsOf(declaration, example);
     const named = callers.filter((it) => texts.get("as")?.includes(it));
     // Without a record that is theirs, other participants would only repeat the first refusal.
-    const hasRecord = [...texts.keys()].some((it) => takesRecord(declaration.input[it]?.kind.control));
+    const hasRecord = Object.entries(declaration.input).some(
+      ([name, it]) => texts.has(name) && recordsOf(it),
+    );
     for (const caller of [...new Set([...named, ...callers])].slice(0, hasRecord ? CALLERS_MAX : 1))
       for await (const values of requestsFrom(await actors.as(caller), route, declaration, texts))
         yield { caller, values };
