@@ -20,6 +20,7 @@ const SERVICE_IMPORTS = [
   "client/keys",
   "client/light",
   "client/text",
+  "client/native/scheduler",
   "client/native",
 ];
 
@@ -43,7 +44,7 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["state", ["core", "engine"]],
   ["api", ["core", "consensus", "light", "state"]],
   ["client", ["core", "consensus", "light", "state", "api"]],
-  ["client/native", ["core", "core/native", "light", "light/native", "state", "client"]],
+  ["client/native", ["core", "core/native", "light", "light/native", "state", "api", "client"]],
   ["services", [...SERVICE_IMPORTS, "node"]],
   ["operator", [...SERVICE_IMPORTS, "node", "services"]],
   // The applications layer.
