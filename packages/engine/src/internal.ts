@@ -12,31 +12,10 @@ export type { TimerKey } from "./execution/registry.ts";
 export { ReplayMarkers, SEGMENT_MARKERS } from "./execution/replay-markers.ts";
 export { runAll } from "./execution/runner.ts";
 export { allEntries } from "./execution/state-store.ts";
-export {
-  EMPTY_PAGE,
-  firstKey,
-  insertKey,
-  type Page,
-  type Pages,
-  removeKey,
-  SORT_KEY_BYTES,
-} from "./execution/timers/timer-pages.ts";
+export * from "./execution/timers/timer-pages.ts";
 export { timerPages, timerQueues } from "./execution/timers/timer-queue.ts";
 export type { Member as ValidatorMember } from "./execution/validators.ts";
-export {
-  admitValidator,
-  advanceEpoch,
-  assignJoinerSlots,
-  JOINER_SLOTS,
-  joinersOf,
-  markReady,
-  maxChangesPerEpoch,
-  nextValidatorSet,
-  removeValidator,
-  suspendedOf,
-  suspendsAt,
-  suspendValidator,
-} from "./execution/validators.ts";
+export * from "./execution/validators.ts";
 export { versionOfNumber } from "./execution/version-numbers.ts";
 export { isWithdrawn } from "./execution/versions.ts";
 export { toPrefix } from "./merkle/chunk.ts";
@@ -45,34 +24,13 @@ export { EntryHasher } from "./merkle/entry-hasher.ts";
 export { PositionCache } from "./merkle/position-cache.ts";
 export { type PathProof, toPath } from "./merkle/proof.ts";
 export { governanceModule } from "./modules/governance/module.ts";
-export {
-  majorityOf,
-  memberVote,
-  openProposal,
-  proposalExecutes,
-  tallyOf,
-} from "./modules/governance/proposals.ts";
+export * from "./modules/governance/proposals.ts";
 export { DEPOSIT_TERM, evidenceSchema, JOINING_TERM } from "./modules/governance/validators.ts";
 export { profileSchema } from "./modules/identity/key-registry.ts";
 export { identityModule } from "./modules/identity/module.ts";
 export { recoveryStopped, rotateKey, stopRecovery } from "./modules/identity/participant-keys.ts";
-export {
-  closeParticipant,
-  executeRoleGrant,
-  executeRoleWithdraw,
-  participantReinstated,
-  participantSuspended,
-  roleGranted,
-  roleWithdrawn,
-  suspendParticipant,
-} from "./modules/identity/participants.ts";
-export {
-  currencyLicensed,
-  currencyResumed,
-  licenseCurrency,
-  mint,
-  resumeCurrency,
-} from "./modules/payments/currency.ts";
+export * from "./modules/identity/participants.ts";
+export * from "./modules/payments/currency.ts";
 export { paymentsModule } from "./modules/payments/module.ts";
 export { requireHeld } from "./modules/payments/money.ts";
 export { post, transfer as transferOperation } from "./modules/payments/transfers.ts";
