@@ -1,40 +1,7 @@
 /** The Node-only part of the client: key files, chip files, custom modules and native signing. */
 
 export { nativeSigner } from "@touchmark/core/native";
-export {
-  addEncryptionKey,
-  adminSocketPath,
-  checkPassphrase,
-  createDirectory,
-  currentEncryptionKey,
-  encryptionKeyPathOf,
-  encryptionKeysNeedPassphrase,
-  formatEncryptionKeys,
-  type HsmKeyOrigin,
-  hasCode,
-  isHsmKeyFile,
-  type KeyFileCode,
-  KeyFileError,
-  keyNeedsPassphrase,
-  NATIVE_CRYPTO,
-  nativeSignerOf,
-  openSigner,
-  parseEncryptionKeys,
-  passphraseIdentity,
-  passphraseRecipient,
-  probeSigner,
-  readEncryptionKeys,
-  readKeyFile,
-  readPublicKey,
-  syncDirectory,
-  type TlsFiles,
-  tlsProblem,
-  validityOf,
-  writeDurably,
-  writeEncryptionKeys,
-  writeHsmKeyFile,
-  writeKeyFile,
-} from "@touchmark/light/native";
+export * from "@touchmark/light/native";
 export * from "./admin-socket.ts";
 export { openChips } from "./chip-directory.ts";
 export { ChipFile } from "./chip-file.ts";

@@ -230,7 +230,10 @@ export function genesisWrites(
   return overlay.takeChanges();
 }
 
-/** Validates a genesis except for its domains and parameters, which only `initialStateOf` knows. */
+/**
+ * Validates a genesis except for its domains and parameters, which `initialStateOf` checks. A light client can skip
+ * those: it trusts the author of the file to choose the validators, and no node starts with an invalid value.
+ */
 export function verifyGenesis(ports: GenesisPorts, genesis: Genesis): Result<VerifiedGenesis, GenesisCode> {
   const code = validateGenesis(ports, genesis);
   if (code !== undefined) return reject(code);

@@ -263,7 +263,7 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   /** L-18: the first ledger version that supports the operation. Defaults to 1. */
   readonly since: number;
   /**
-   * L-24: `run` verifies a seal chip's signature and writes nothing before that, so the engine can find the
+   * L-24: `run` verifies a secure chip's signature and writes nothing before that, so the engine can find the
    * signature with a dry run and have it verified in parallel. L-9: the operation costs at least 10.
    */
   readonly verifiesChip?: Versioned<boolean>;

@@ -202,7 +202,7 @@ export class StateStore {
     writes: readonly Write[],
     paging?: Paging,
   ): StateStore {
-    assert(isEmpty(catalog, store), "the genesis state must be written to an empty store");
+    assert(isStoreEmpty(catalog, store), "the genesis state must be written to an empty store");
     const commitment = new TreeCommitment(chain, paging);
     const head = { height: Height.of(0), root: toStateRoot(commitment.update(writes)) };
     store.write([...writes, headWrite(head)]);
@@ -221,7 +221,8 @@ export class StateStore {
   ): Result<StateStore, StateCode> {
     const head = headOf(store);
     if (readImportProgress(store) !== undefined) return reject("STATE_UNFINISHED");
-    if (head === undefined) return isEmpty(catalog, store) ? reject("STATE_NONE") : reject("STATE_DAMAGED");
+    if (head === undefined)
+      return isStoreEmpty(catalog, store) ? reject("STATE_NONE") : reject("STATE_DAMAGED");
     const { height } = head;
     const salts = saltSourceAt(chain, viewOf(store), height);
     if (salts === undefined) return reject("STATE_SECRET", { height });
@@ -413,7 +414,7 @@ export function* diffStores(catalog: Catalog, from: Reader, to: Reader): Iterabl
 }
 
 /** Whether the store has no entries and no metadata. */
-export function isEmpty(catalog: Catalog, store: Reader): boolean {
+export function isStoreEmpty(catalog: Catalog, store: Reader): boolean {
   if (headOf(store) !== undefined || readImportProgress(store) !== undefined) return false;
   for (const _ of allEntries(catalog, store)) return false;
   return true;

@@ -1,5 +1,5 @@
 /**
- * T-15, T-16: decides which pages are in memory, and reclaims the space of replaced pages. Both jobs move a cursor
+ * T-15, T-16: decides which pages are in memory, and reclaims the space of replaced pages. Both tasks move a cursor
  * through the key hashes, so neither needs a table of pages.
  */
 import { type Hasher, integer, tuple, type ValueOf } from "@touchmark/core";

@@ -286,7 +286,7 @@ export function isSameAction(a: Action, b: Action): boolean {
 
 export const ARBITERS_MAX = 256;
 
-/** The participants that orders may name as arbiter, sorted by id. Absent if there are none. */
+/** The participants that parties may name as arbiter, sorted by id. Absent if there are none. */
 export const arbiterRoster = keyspace(
   "arbiters",
   62,

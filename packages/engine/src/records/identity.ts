@@ -43,7 +43,7 @@ import { entity, type Manifest } from "./manifest.ts";
 
 export const acct = idSchema("acct");
 export const publicKey = binary(32);
-/** Ed25519 (32 bytes), or compressed P-256 (33 bytes) for a seal's chip. */
+/** Ed25519 (32 bytes), or compressed P-256 (33 bytes) for a secure chip. */
 const anyKey = binary(32, 33);
 
 export const ROLES = [
@@ -198,7 +198,7 @@ export const admissionUsage = keyspace(
   "blinded",
 );
 
-/** I-26: the customers for which an issuer has minted, or whose order a maker has accepted. */
+/** I-26: the customers for which an issuer has minted, or whose payment a seller has accepted. */
 export const payingCustomers = keyspace(
   "payingCustomers",
   790,
@@ -229,7 +229,7 @@ export const customerStorageUsage = keyspace(
 );
 
 const accountUsageSchema = tuple({
-  /** The number of unfinished records (lots, holds, orders and so on), limited by `openObjectsMax`. */
+  /** The number of unfinished records (such as holds), limited by `openObjectsMax`. */
   openObjects: countSchema,
   /** How many records need this account, such as holds payable to it. */
   dependents: countSchema,
@@ -238,7 +238,7 @@ export type AccountUsage = ValueOf<typeof accountUsageSchema>;
 
 /**
  * I-12: the counts that must be zero to close an account. They are not in the public participant record,
- * because a change would show who placed a bid or an order in a block (L-38).
+ * because a change would show who opened a private record in a block (L-38).
  */
 export const accountUsage = keyspace(
   "accountUsage",

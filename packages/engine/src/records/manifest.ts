@@ -1,6 +1,6 @@
 /**
  * A manifest declares a module's data: its keyspaces, entities and refusal codes. The state store, the node's
- * API, the client and the CLI derive their tables from the manifests listed in `manifests.ts`.
+ * API, the client and the CLI derive their tables from the manifests in the ledger's catalog.
  */
 import { assert, type Fields, type Id, type IdKind, type TupleOf } from "@touchmark/core";
 import type { Keyspace } from "../store/keyspace.ts";
@@ -12,7 +12,7 @@ export interface Manifest {
   readonly name: string;
   /** Every keyspace of the module, including its entities. */
   readonly keyspaces: readonly KeyspaceName[];
-  /** The CLI help for each of the module's nouns, such as `order` in `touchmark order create`. */
+  /** The CLI help for each of the module's nouns, such as `session` in `touchmark session grant`. */
   readonly commands: Readonly<Record<string, string>>;
   /** L-6: numbers appear in receipts and are never reused. N-72: the API serves the message and advice. */
   readonly refusals: Readonly<Record<string, readonly [number: number, message: string, advice: string]>>;
@@ -66,7 +66,7 @@ export type ActionOf<Format> =
 interface EntityOptions<Field = string> {
   /** The singular name. If it is one of the manifest's `commands`, the CLI adds `show` and `list` to it. */
   readonly noun: string;
-  /** The path of the field that names a record, such as "terms.unit". An id stands for the name of its own record. */
+  /** The path of the field that names a record, such as "terms.name". An id stands for the name of its own record. */
   readonly namedBy?: string;
   /** The API path segment. Defaults to the keyspace name. */
   readonly path?: string;

@@ -123,7 +123,7 @@ export const engineParameters = {
   stateQuotaMiB: count(17, 1_024, [1, STORAGE_LIMIT_MIB_MAX]),
   /** L-100: the bytes that a business can import once, outside its daily budgets. */
   importMiB: count(10, 512, [0, STORAGE_LIMIT_MIB_MAX]),
-  /** L-100: the lots and orders that a business can import once, in addition to `openObjectsMax`. */
+  /** L-100: the unfinished records that a business can import once, in addition to `openObjectsMax`. */
   importObjects: count(11, 40_000, [0, COUNT_LIMIT_MAX]),
   /** L-101: how many import allowances the grants of one registrar start per day. */
   importsPerDay: count(12, 20, [1, 100_000]),

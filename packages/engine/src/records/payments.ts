@@ -225,7 +225,7 @@ export const lockId = digestSchema;
 
 /** Determines who may move the money in a hold. */
 const holdOwner = variant({
-  /** An entity of another module, such as an order. Only that module moves the money. */
+  /** An entity of another module. Only that module moves the money. */
   object: [
     1,
     {

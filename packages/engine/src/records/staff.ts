@@ -49,7 +49,7 @@ export const employers = keyspace(
   acct,
   list(employer, 1, EMPLOYERS_MAX),
   {
-    // MS-12: the other party to an order must be able to prove for whom the author of a message works.
+    // MS-12: the recipient must be able to prove for whom the author of a message works.
     who: "The staff member and, unless it is a managed account, every participant",
     includes: (member, { key }) =>
       isAmong(member, [key]) || member.state.get(participants, key) !== undefined,

@@ -26,7 +26,7 @@ import {
   headWrite,
   IMPORT_KEY,
   importProgress,
-  isEmpty,
+  isStoreEmpty,
   listKey,
   readImportProgress,
   readSavedTree,
@@ -111,7 +111,7 @@ export class SnapshotImport {
     head: StateHead,
     paging?: Paging,
   ): Result<SnapshotImport, ImportCode> {
-    if (isEmpty(catalog, store)) store.write([progressWrite(head, FIRST_KEY_HASH)]);
+    if (isStoreEmpty(catalog, store)) store.write([progressWrite(head, FIRST_KEY_HASH)]);
     const unfinished = readImportProgress(store)?.head;
     const stored = unfinished ?? headOf(store);
     if (stored?.height === head.height && equalBytes(stored.root, head.root))

@@ -64,7 +64,7 @@ export interface Parties<Subject> {
   readonly who: string;
   /** A pure function. It must not throw if the subject refers to a record that does not exist. */
   includes(member: Member, subject: Subject): boolean;
-  /** The other readers of some subjects. `when` says which subjects, as in "if the design is listed", or is empty for all. */
+  /** The other readers of some subjects. `when` says which subjects, as in "if it is published", or is empty for all. */
   readonly shared?: {
     readonly when: Readonly<Partial<Record<Audience, string>>>;
     audience(state: StateView, subject: Subject): Audience | undefined;

@@ -4,8 +4,8 @@ import type { StaffRole } from "./staff-roles.ts";
 /** L-8: the sessions that may sign an operation. The ledger itself checks only `by` and the session's scope. */
 type SessionClass =
   /**
-   * The browser's session lists it. No spending limit bounds an operation that gives away or destroys goods, designs
-   * or files, grants a licence, changes a royalty, chooses a bid, rules or certifies, so those are not daily work.
+   * The browser's session lists it. No spending limit bounds an operation that gives away or destroys property,
+   * grants a right, chooses a counterparty or decides a case, so those are not daily work.
    */
   | "daily"
   /** BK-11: the session of an issuer's server lists it. */
@@ -25,7 +25,7 @@ export interface Rights {
   readonly withApproval?: readonly StaffRole[];
   readonly session: SessionClass;
   /**
-   * L-57: whether it still works when the storage budget or quota is used up, as settlement, disputes, recalls and
+   * L-57: whether it still works when the storage budget or quota is used up, as settlement, disputes, warnings and
    * revocations must. Programs would use up that reserve with frequent operations. Payments, sign-ins and inspections
    * are therefore "basic" and get half of it, a "renewal" of devices has its own share, and routine reports
    * get none.

@@ -1,6 +1,5 @@
 /** A booked payment or a rejection, as the server stores it. */
-import type { Digest, Id } from "@touchmark/core";
-import { bytesToHex } from "@touchmark/core";
+import { bytesToHex, type Digest, type Id } from "@touchmark/core";
 
 /** Why an entry needs the operator, and what to check. */
 export const REVIEW_REASONS = {

@@ -5,8 +5,7 @@
  */
 
 import { type BudgetPort, type Charge, type Denial, mayBeSighted, type Validity } from "@touchmark/consensus";
-import type { Schema } from "@touchmark/core";
-import { bytesToKey, MINUTE, must, type Nanos, SECOND } from "@touchmark/core";
+import { bytesToKey, MINUTE, must, type Nanos, type Schema, SECOND } from "@touchmark/core";
 import {
   type Allowance,
   type Budget,

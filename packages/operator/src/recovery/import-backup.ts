@@ -20,8 +20,7 @@ import {
 import { migrateData } from "../admin/migrate.ts";
 import { rollback } from "../admin/rollback.ts";
 import { formatVerifySummary, type VerifySummary, verifyChain } from "../admin/verify.ts";
-import type { Decryption } from "../backup/archive.ts";
-import { invalidBackup } from "../backup/archive.ts";
+import { type Decryption, invalidBackup } from "../backup/archive.ts";
 import { unpackBackup } from "../backup/contents.ts";
 import { refused, StoppedNode } from "./stopped-node.ts";
 

@@ -1,5 +1,4 @@
-import type { ProofResponse } from "@touchmark/api";
-import { Problem, RETRY_AFTER } from "@touchmark/api";
+import { Problem, type ProofResponse, RETRY_AFTER } from "@touchmark/api";
 import { Height, must } from "@touchmark/core";
 import { currentCharge, inTurn } from "../scheduling/scheduler.ts";
 import type { Service } from "./service.ts";

@@ -1,7 +1,6 @@
 /** An agent's durable list of its bids and orders. Its spending limits depend on no node. */
 
-import type { Outbox } from "@touchmark/client";
-import { InputError } from "@touchmark/client";
+import { InputError, type Outbox } from "@touchmark/client";
 import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
 import {
   Amount,

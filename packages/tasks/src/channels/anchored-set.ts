@@ -1,7 +1,6 @@
 /** H-5, H-6: checks certificates and set changes as the destination's ledger will, before they cost quota. */
 
-import type { LightCrypto } from "@touchmark/client/light";
-import { certificateVerifier } from "@touchmark/client/light";
+import { certificateVerifier, type LightCrypto } from "@touchmark/client/light";
 import type { FinalityCertificate, SetChange } from "@touchmark/consensus";
 import { concatBytes, Epoch, equalBytes } from "@touchmark/core";
 import { ANCHOR_CHANGES_MAX, type CertificateVerifier, type ChannelAnchor } from "@touchmark/state";

@@ -2,8 +2,7 @@
 
 import type { ProofResponse } from "@touchmark/api";
 import { ClientError } from "@touchmark/client";
-import type { LightSource } from "@touchmark/client/light";
-import { HEAD_KEY, type LightClient } from "@touchmark/client/light";
+import { HEAD_KEY, type LightClient, type LightSource } from "@touchmark/client/light";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { equalBytes, type Height } from "@touchmark/core";
 import {

@@ -1,8 +1,7 @@
 /** Derives the operations that each chain needs from proven state. Planning sends nothing. */
 
 import { ApiError, ClientError, InputError, op } from "@touchmark/client";
-import type { LightCrypto } from "@touchmark/client/light";
-import { PORTABLE_CRYPTO } from "@touchmark/client/light";
+import { type LightCrypto, PORTABLE_CRYPTO } from "@touchmark/client/light";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { Duration, equalBytes, type Id, MINUTE, type Nanos } from "@touchmark/core";
 import {

@@ -9,8 +9,7 @@ import {
   systemTimer,
   type TapRequest,
 } from "@touchmark/client";
-import type { ChipChallenge, LightClient } from "@touchmark/client/light";
-import { readThread, type ThreadSource } from "@touchmark/client/light";
+import { type ChipChallenge, type LightClient, readThread, type ThreadSource } from "@touchmark/client/light";
 import { equalBytes, type Id, isRejection, portableHasher, type Txid } from "@touchmark/core";
 import {
   challengeHandle,

@@ -1,7 +1,6 @@
 /** What a file's page shows, and the files of a participant. */
 
-import type { CopiesResponse } from "@touchmark/api";
-import { PAGE_MAX } from "@touchmark/api";
+import { type CopiesResponse, PAGE_MAX } from "@touchmark/api";
 import { equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   type AccessTerms,

@@ -1,5 +1,4 @@
-import type { InputError } from "@touchmark/client";
-import { budgetWaitText, statePercentOf } from "@touchmark/client";
+import { budgetWaitText, type InputError, statePercentOf } from "@touchmark/client";
 import { formatSize, participantLabel, timeToText } from "@touchmark/client/text";
 import { equalBytes, idToText, SECOND } from "@touchmark/core";
 import {

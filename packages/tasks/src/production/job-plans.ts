@@ -1,7 +1,6 @@
 /** Infers the quantity, machine, settings, licence and material of a new job. */
 
-import type { FieldsOf } from "@touchmark/client";
-import { InputError } from "@touchmark/client";
+import { type FieldsOf, InputError } from "@touchmark/client";
 import { parseMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import {
   Amount,

@@ -1,8 +1,7 @@
 /** The channel nodes that a user has connected the web app to. */
 
 import { getChallenge } from "@touchmark/api";
-import type { LightApi } from "@touchmark/client";
-import { InputError } from "@touchmark/client";
+import { InputError, type LightApi } from "@touchmark/client";
 import { trustPoint } from "@touchmark/client/light";
 import { isValidatorKey } from "@touchmark/consensus";
 import { Duration, equalBytes, type Id, list, text, tuple, type ValueOf } from "@touchmark/core";

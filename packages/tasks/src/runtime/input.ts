@@ -1,8 +1,7 @@
 /** Turns what a user entered, or what a caller passed, into the values of a task's fields. */
 
 import { InputError } from "@touchmark/client";
-import type { CurrencyFormat } from "@touchmark/client/text";
-import { formatMoney } from "@touchmark/client/text";
+import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
 import { assert, equalBytes, type Id } from "@touchmark/core";
 import type { SummaryLine, TaskClient } from "./client.ts";
 import type { AnyField, Entry, Field, FieldContext, Fields, Values, Viewer } from "./field.ts";

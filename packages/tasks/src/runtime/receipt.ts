@@ -1,10 +1,8 @@
 /** The proven result of a transaction that succeeded. */
 
 import type { ReceiptProofResponse } from "@touchmark/api";
-import type { Api } from "@touchmark/client";
-import { ClientError } from "@touchmark/client";
-import type { LightClient } from "@touchmark/client/light";
-import { digestOfEvent, proveReceiptSummary, valueOfEvent } from "@touchmark/client/light";
+import { type Api, ClientError } from "@touchmark/client";
+import { digestOfEvent, type LightClient, proveReceiptSummary, valueOfEvent } from "@touchmark/client/light";
 import {
   deriveId,
   equalBytes,

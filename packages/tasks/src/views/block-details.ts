@@ -2,8 +2,7 @@
 
 import type { BlockResponse } from "@touchmark/api";
 import type { Api, CallOptions } from "@touchmark/client";
-import type { LightClient } from "@touchmark/client/light";
-import { verifyHeaders } from "@touchmark/client/light";
+import { type LightClient, verifyHeaders } from "@touchmark/client/light";
 import { equalBytes, type Height, type Txid } from "@touchmark/core";
 import { type LedgerHeader, txidsDigest } from "@touchmark/state";
 

@@ -2,8 +2,7 @@
 
 import { signedEnvelope, type TransactionResponse, type TransactionStatus } from "@touchmark/api";
 import type { Api, CallOptions } from "@touchmark/client";
-import type { LightClient } from "@touchmark/client/light";
-import { proveReceiptSummary, statusOfCode } from "@touchmark/client/light";
+import { type LightClient, proveReceiptSummary, statusOfCode } from "@touchmark/client/light";
 import { encode, equalBytes, type Height, type Nanos, type Txid } from "@touchmark/core";
 import { catalog, type Named } from "@touchmark/state";
 import { provenEvents } from "../runtime/receipt.ts";

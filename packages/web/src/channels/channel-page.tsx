@@ -1,7 +1,6 @@
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import type { ChannelAnchor } from "@touchmark/state";
-import { channels } from "@touchmark/state";
+import { type ChannelAnchor, channels } from "@touchmark/state";
 import * as channelTasks from "@touchmark/tasks/channels";
 import { type AnyTask, tasksIn } from "@touchmark/tasks/internal";
 import type { ChannelAccount, ChannelPoolSummary } from "@touchmark/tasks/internal/channels";

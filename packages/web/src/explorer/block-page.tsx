@@ -1,5 +1,4 @@
-import type { BlockResponse } from "@touchmark/api";
-import { listTransactions, validatorName, validatorNames } from "@touchmark/api";
+import { type BlockResponse, listTransactions, validatorName, validatorNames } from "@touchmark/api";
 import { bytesToHex, equalBytes, Height } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { type BlockDetails, readBlockDetails } from "@touchmark/tasks/internal/views";

@@ -11,8 +11,7 @@ import {
 } from "@touchmark/tasks/internal/identity";
 import { Inbox, RefreshCw } from "lucide-preact";
 import { useState } from "preact/hooks";
-import type { Connection } from "../account/connection.ts";
-import { readingSigner } from "../account/connection.ts";
+import { type Connection, readingSigner } from "../account/connection.ts";
 import { useRead } from "../account/reads.tsx";
 import { countryName } from "../records/countries.ts";
 import { TaskButton, useStartTask } from "../tasks/task-controls.tsx";

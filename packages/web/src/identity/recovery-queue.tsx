@@ -7,8 +7,7 @@ import {
   recoverAccount,
 } from "@touchmark/tasks/internal/identity";
 import { useAction } from "../account/action.tsx";
-import type { Connection } from "../account/connection.ts";
-import { readingSigner } from "../account/connection.ts";
+import { type Connection, readingSigner } from "../account/connection.ts";
 import { Read, useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";

@@ -1,5 +1,4 @@
-import type { DailyEarning, EarningSource } from "@touchmark/api";
-import { getEarnings } from "@touchmark/api";
+import { type DailyEarning, type EarningSource, getEarnings } from "@touchmark/api";
 import { type CurrencyFormat, formatDecimal } from "@touchmark/client/text";
 import type { TaskClient } from "@touchmark/tasks";
 import { TrendingUp } from "lucide-preact";

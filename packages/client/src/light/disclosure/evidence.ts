@@ -2,8 +2,7 @@
 
 import type { StateExcerpt } from "@touchmark/api";
 import { assert, type Id, type Json, utf8Length } from "@touchmark/core";
-import type { LightCrypto } from "@touchmark/light";
-import { fetchSetChanges, PORTABLE_CRYPTO } from "@touchmark/light";
+import { fetchSetChanges, type LightCrypto, PORTABLE_CRYPTO } from "@touchmark/light";
 import {
   accreditations,
   assemblyFlags,

@@ -17,7 +17,7 @@ export function addArbiter(ctx: Context, participant: Id<"acct">): void {
   check(!includesId(roster, participant), "DUPLICATE");
   check(roster.length < ARBITERS_MAX, "TOO_MANY_OPEN");
   ctx.put(arbiterRoster, SINGLETON_KEY, [...roster, participant].sort(compareBytes));
-  // I-12: orders rely on the arbiter's account staying open.
+  // I-12: disputes rely on the arbiter's account staying open.
   addDependent(ctx, participant);
   ctx.emit(arbiterAdded, { participant });
 }

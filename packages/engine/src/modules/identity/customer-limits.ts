@@ -17,7 +17,7 @@ const MIB = 1_048_576;
 /** Customers that have never paid can fill only half of the shared storage. */
 const UNPAID_STORAGE_DIVISOR = 2;
 
-/** Only an issuer's or a maker's transaction may call this. Customers could otherwise pass one cent around. */
+/** Only an issuer's or a seller's transaction may call this. Customers could otherwise pass one cent around. */
 export function recordPayingCustomer(ctx: Context, account: Id<"acct">): void {
   if (!isAdmitted(ctx.get(participants, account))) return;
   ctx.put(payingCustomers, account, true);

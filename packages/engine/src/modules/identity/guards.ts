@@ -69,7 +69,7 @@ export function requireCustomer(ctx: Context, id: Id<"acct">): Participant {
 /** L-57: how far a withdrawal, a proposal or a dispute may exceed `openObjectsMax`. */
 export const ESSENTIAL_OBJECTS = 10;
 
-/** Counts one more unfinished record, such as a lot or a hold, against the `openObjectsMax` limit. */
+/** Counts one more unfinished record, such as a hold, against the `openObjectsMax` limit. */
 export function openObject(ctx: Context, id: Id<"acct">, headroom = 0): void {
   const participant = requireNotClosed(ctx, id);
   const general = limitFor(participant, "openObjectsMax", ctx.parameter("openObjectsMax"));

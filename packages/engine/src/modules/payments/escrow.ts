@@ -37,7 +37,7 @@ function moduleOf(ctx: Context, handlerName: string | undefined): Manifest | und
   return ctx.catalog.manifests.find((it) => Object.hasOwn(it.commands, noun));
 }
 
-/** A module may take a hold's id from its sender, who could name an order's escrow. */
+/** A module may take a hold's id from its sender, who could name another module's escrow. */
 function requireOwnHold(ctx: Context, { owner }: Hold): void {
   const number = owner.kind === "object" ? owner.operation : undefined;
   const isOwn =

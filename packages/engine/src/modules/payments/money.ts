@@ -280,7 +280,7 @@ export function moveHold(
   into: Id<"hold"> | Pick<NewHold, "payer" | "owner">,
 ): Id<"hold"> {
   const { payer, currency } = drawHold(ctx, id, amount);
-  // I-21: the new hold has other terms, such as the maker whose bid a staff member chose.
+  // I-21: the new hold has other terms, such as a payee that a staff member chose.
   ctx.countOutflow(payer, currency, amount);
   return creditHold(ctx, currency, amount, into);
 }

@@ -1,7 +1,6 @@
 /** N-71: Checks and decodes request bodies. Fastify reads them. */
 import type { IncomingHttpHeaders } from "node:http";
-import type { BodyFormats } from "@touchmark/api";
-import { Problem } from "@touchmark/api";
+import { type BodyFormats, Problem } from "@touchmark/api";
 import type { FastifyInstance } from "fastify";
 
 const RAW_TYPE = "application/octet-stream";

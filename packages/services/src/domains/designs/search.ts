@@ -1,7 +1,6 @@
 /** Text search over the catalogue. Everything that it returns is public. */
 
-import type { DesignSort, FoundDesign, Page } from "@touchmark/api";
-import { DESIGN_CURSOR, Problem } from "@touchmark/api";
+import { DESIGN_CURSOR, type DesignSort, type FoundDesign, type Page, Problem } from "@touchmark/api";
 import { Amount, type Id } from "@touchmark/core";
 import { tagsIn } from "../../indexer/catalogue/catalogue.ts";
 import {
