@@ -13,8 +13,8 @@ import {
 } from "@touchmark/engine";
 import { outage, plantUpgrade, TEST_RIGHTS } from "@touchmark/engine/testing";
 import { afterEach, expect, test, vi } from "vitest";
+import { manufacturingLedger, type Op, registry } from "../../src/ledger/ledger.ts";
 import * as tm from "../../src/module-api.ts";
-import { manufacturingLedger, type Op, registry } from "../../src/modules/all.ts";
 import { moneyViolations } from "../invariants/payments.ts";
 import { enact, open, openedBy, pass, statusOf } from "../modules/governance/support.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";

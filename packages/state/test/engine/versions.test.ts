@@ -17,7 +17,7 @@ import {
 import { versionOfNumber } from "@touchmark/engine/internal";
 import { plantUpgrade, TEST_RIGHTS } from "@touchmark/engine/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { registry as ledgerRegistry, MODULES } from "../../src/modules/all.ts";
+import { registry as ledgerRegistry, MODULES } from "../../src/ledger/ledger.ts";
 import { catalog, PARAMETER_NAMES, PARAMETERS, parameterOf } from "../../src/records/all.ts";
 import { open } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";

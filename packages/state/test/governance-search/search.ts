@@ -12,7 +12,7 @@ import {
   versionsOf,
 } from "@touchmark/engine";
 import { plantAccount } from "@touchmark/engine/testing";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import { currentSet, enact, recordOf, rotate, validatorKey } from "../modules/governance/support.ts";
 import { later } from "../modules/identity/world.ts";
 import { channelGenesisOf, mainAccountOf } from "../support/channel-genesis.ts";

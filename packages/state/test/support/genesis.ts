@@ -1,6 +1,6 @@
 import type { GenesisBody } from "@touchmark/engine";
 import * as testing from "@touchmark/engine/testing";
-import { manufacturingLedger } from "../../src/modules/all.ts";
+import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 
 export { genesisName, genesisOf, LATER_SECRETS, SECRET, VALIDATORS } from "@touchmark/engine/testing";

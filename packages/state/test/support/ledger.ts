@@ -1,6 +1,6 @@
 import type { AppliedBlock, GenesisBody, InitialState } from "@touchmark/engine";
 import * as testing from "@touchmark/engine/testing";
-import { manufacturingLedger, type Op } from "../../src/modules/all.ts";
+import { manufacturingLedger, type Op } from "../../src/ledger/ledger.ts";
 import { withTestParameters } from "./genesis.ts";
 import { type Coverage, noteBlock } from "./transition-table.ts";
 

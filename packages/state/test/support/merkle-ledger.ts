@@ -1,6 +1,6 @@
 import type { MemoryStore, SnapshotStore } from "@touchmark/engine";
 import { MerkleChain, type MerkleChainOptions } from "@touchmark/engine/testing";
-import { manufacturingLedger } from "../../src/modules/all.ts";
+import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 
 export type { EngineSettings } from "@touchmark/engine/testing";
 

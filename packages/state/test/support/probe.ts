@@ -8,7 +8,7 @@ import {
   type Registry,
 } from "@touchmark/engine";
 import { TEST_RIGHTS } from "@touchmark/engine/testing";
-import { MODULES } from "../../src/modules/all.ts";
+import { MODULES } from "../../src/ledger/ledger.ts";
 import { codeOf, type Ledger } from "./ledger.ts";
 import { digestOf } from "./parties.ts";
 

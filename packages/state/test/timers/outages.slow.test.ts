@@ -14,7 +14,7 @@ import {
 import { holds, pauses, readAll, versionsOf } from "@touchmark/engine";
 import { outage, withOutages } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import type { Op } from "../../src/modules/all.ts";
+import type { Op } from "../../src/ledger/ledger.ts";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { orderOutcomes, orders } from "../../src/records/orders.ts";
 import { activation, declareReady, enact, open } from "../modules/governance/support.ts";

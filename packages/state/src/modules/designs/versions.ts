@@ -2,8 +2,6 @@
  * Registration and maintenance of design versions (D-2, D-3, D-5). A version's content is its design file,
  * and its parents are the versions that it remixes. A version is available until it is retired. Changes to a
  * version never affect existing orders.
- *
- *   claim → register or revise → LIVE → retire → RETIRED
  */
 
 import {
@@ -87,8 +85,8 @@ import {
   versionReaders,
 } from "../../records/designs.ts";
 import type { Terms } from "../../records/orders.ts";
+import { computePayoutTable, depthOf } from "../../shared/licensing/royalty-split.ts";
 import { BILL_CODES, storeBill } from "./bills.ts";
-import { computePayoutTable, depthOf } from "./royalty-split.ts";
 
 const priceFields = { currency: currencyCode, price: Amount.schema } as const;
 const claimed = event(

@@ -10,7 +10,7 @@ import {
 } from "@touchmark/engine";
 import { accountOf } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
-import { channels } from "../../../src/records/channels.ts";
+import { channels } from "../../../src/modules/channels/records.ts";
 import { channelGenesisOf, mainAccountOf } from "../../support/channel-genesis.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";
 import { Ledger } from "../../support/ledger.ts";

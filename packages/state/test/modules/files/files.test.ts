@@ -12,7 +12,7 @@ import {
 } from "@touchmark/engine";
 import { plantAccount } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import { manufacturingLedger, registry } from "../../../src/modules/all.ts";
+import { manufacturingLedger, registry } from "../../../src/ledger/ledger.ts";
 import { designOffers, designVersions } from "../../../src/records/designs.ts";
 import {
   contentDigestOf,

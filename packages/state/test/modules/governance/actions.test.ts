@@ -17,7 +17,7 @@ import {
 } from "@touchmark/engine";
 import { plantUpgrade } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
-import { MODULES } from "../../../src/modules/all.ts";
+import { MODULES } from "../../../src/ledger/ledger.ts";
 import { catalog, PARAMETERS } from "../../../src/records/all.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";

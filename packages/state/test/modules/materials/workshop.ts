@@ -1,7 +1,8 @@
 import { Nanos, Quantity } from "@touchmark/core";
 import { createRegistry, type Module, operation, timer } from "@touchmark/engine";
 import { TEST_RIGHTS } from "@touchmark/engine/testing";
-import { MODULES } from "../../../src/modules/all.ts";
+import { MODULES } from "../../../src/ledger/ledger.ts";
+import { lotId } from "../../../src/records/materials.ts";
 import {
   consumeLot,
   lotConsumed,
@@ -10,8 +11,7 @@ import {
   releaseLot,
   reserveLot,
   STOCK_CODES,
-} from "../../../src/modules/lot-lifecycle/stock.ts";
-import { lotId } from "../../../src/records/materials.ts";
+} from "../../../src/shared/stock/stock.ts";
 
 const STOCK_EVENTS = [lotReserved, lotReleased, lotConsumed];
 
