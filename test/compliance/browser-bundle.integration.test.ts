@@ -1,4 +1,6 @@
+import { join } from "node:path";
 import { createContext, runInContext } from "node:vm";
+import { rolldown } from "rolldown";
 import { expect, test } from "vitest";
 import { bundleClient } from "../../scripts/bundle-client.ts";
 
@@ -23,4 +25,15 @@ test("N-87 the client bundle runs without Node APIs and can sign", async () => {
     draft.sign(signer);
     draft.signatures.map((it) => it.state).join()`;
   expect(runInContext(script, context)).toBe("signed,signed");
+});
+
+test("G-5 a bundle that imports only the keyspace of proposals decodes a manufacturing action", async () => {
+  const build = await rolldown({
+    input: join(import.meta.dirname, "recall-proposal.ts"),
+    platform: "browser",
+  });
+  const { output } = await build.generate({ format: "iife", name: "bundle" });
+  await build.close();
+  const script = `${output[0].code}; bundle.decodedKind`;
+  expect(runInContext(script, createContext({ ...BROWSER }))).toBe("recall.withdraw");
 });

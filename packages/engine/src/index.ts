@@ -67,7 +67,6 @@ export { newOperatorDigest } from "./modules/governance/operators.ts";
 export { currentValidators, votersOf, votesNeeded } from "./modules/governance/proposals.ts";
 export { upgradeOf, WAIVED_NOTICE_MIN } from "./modules/governance/upgrades.ts";
 export { admitKey, executeValidatorRemove } from "./modules/governance/validators.ts";
-export { canArbitrate, dismissalOf, dismissalReason } from "./modules/identity/arbiters.ts";
 export { CREDENTIAL_ISSUER_ROLES } from "./modules/identity/credentials.ts";
 export * from "./modules/identity/customer-limits.ts";
 export { recoveryCodeDigest } from "./modules/identity/customer-recovery.ts";

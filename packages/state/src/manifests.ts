@@ -9,7 +9,6 @@ import {
   governanceParameters,
   identityManifest,
   identityParameters,
-  messagesManifest,
   paymentsManifest,
   paymentsParameters,
   serversManifest,
@@ -23,6 +22,7 @@ import { contractsManifest } from "./modules/contracts/records.ts";
 import { designsParameters } from "./modules/designs/parameters.ts";
 import { filesParameters } from "./modules/files/parameters.ts";
 import { invoicesParameters } from "./modules/invoices/parameters.ts";
+import { messagesManifest } from "./modules/messages/records.ts";
 import { productionParameters } from "./modules/production/parameters.ts";
 import { creditsManifest } from "./modules/purchasing/credit-records.ts";
 import { purchasingManifest } from "./modules/purchasing/records.ts";

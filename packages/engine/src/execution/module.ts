@@ -337,16 +337,11 @@ export interface Module {
   readonly hooks?: readonly HookHandler[];
 }
 
-/** The kinds of network that founders can choose instead of listing domains. */
-export const DOMAIN_PRESETS = ["factory", "marketplace"] as const;
-
 /** A business area, declared in `modules/NAME/domain.ts`. Every module belongs to exactly one. */
 export interface Domain extends CatalogPart {
   readonly name: string;
   /** A network can do without it, so no required domain may depend on it. */
   readonly isOptional: boolean;
-  /** The presets that include this optional domain. They must also include its dependencies. */
-  readonly presets?: readonly (typeof DOMAIN_PRESETS)[number][];
   /** The domains of its package whose code it imports. `pnpm check` verifies this. */
   readonly dependsOn: readonly string[];
   readonly modules: readonly Module[];

@@ -18,13 +18,13 @@ import {
 } from "@touchmark/core";
 import {
   bitAt,
-  DEPTH_MAX,
   EMPTY,
   isLeafDigest,
   KIND_BIT,
   type Leaf,
   NOT_KIND_BIT,
   type StateRoot,
+  TREE_DEPTH_MAX,
 } from "./digest.ts";
 import { PairBatch } from "./pair-batch.ts";
 import { computeRoot, lastSibling, pathFields, validatePath } from "./proof.ts";
@@ -46,8 +46,8 @@ export interface Prefix {
 }
 
 export const chunkProof = tuple({
-  depth: integer(0, DEPTH_MAX),
-  bits: binary(0, DEPTH_MAX / 8),
+  depth: integer(0, TREE_DEPTH_MAX),
+  bits: binary(0, TREE_DEPTH_MAX / 8),
   ...pathFields,
 });
 
@@ -87,7 +87,7 @@ export function toPrefix(keyHash: Uint8Array, depth: number): Prefix {
 
 function isPrefix(prefix: Prefix): boolean {
   const { depth, bits } = prefix;
-  const isValidDepth = Number.isInteger(depth) && depth >= 0 && depth <= DEPTH_MAX;
+  const isValidDepth = Number.isInteger(depth) && depth >= 0 && depth <= TREE_DEPTH_MAX;
   return isValidDepth && bits.length === bytesFor(depth) && equalBytes(toPrefix(bits, depth).bits, bits);
 }
 
@@ -167,11 +167,11 @@ export function verifyChunk(hasher: Hasher, root: StateRoot, chunk: Chunk): Resu
 }
 
 /** The start of a snapshot's first chunk. */
-export const FIRST_KEY_HASH: Uint8Array = new Uint8Array(DEPTH_MAX / 8);
+export const FIRST_KEY_HASH: Uint8Array = new Uint8Array(TREE_DEPTH_MAX / 8);
 
 /** The smallest key hash with this prefix. */
 function prefixStart({ bits }: Prefix): Uint8Array {
-  const first = new Uint8Array(DEPTH_MAX / 8);
+  const first = new Uint8Array(TREE_DEPTH_MAX / 8);
   first.set(bits);
   return first;
 }

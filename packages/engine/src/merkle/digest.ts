@@ -126,7 +126,7 @@ export function valueHashOf(hasher: Hasher, salt: Digest, value: Uint8Array): Va
 }
 
 /** T-1: each level consumes one bit of the key hash, most significant first. */
-export const DEPTH_MAX = 8 * DIGEST_BYTES;
+export const TREE_DEPTH_MAX = 8 * DIGEST_BYTES;
 
 /** The branch that a key takes at this depth: 0 is left, 1 is right. The key hash starts at `offset`. */
 export function bitAt(bytes: Uint8Array, depth: number, offset = 0): number {

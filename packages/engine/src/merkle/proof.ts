@@ -23,7 +23,6 @@ import {
 import {
   bitAt,
   blindedKeyHashOf,
-  DEPTH_MAX,
   EMPTY,
   isBlindedKey,
   isEmpty,
@@ -34,6 +33,7 @@ import {
   leafDigest,
   nodeDigest,
   type StateRoot,
+  TREE_DEPTH_MAX,
   valueHashOf,
   valueHashSchema,
 } from "./digest.ts";
@@ -49,12 +49,12 @@ export interface Path {
 }
 
 export const pathFields = {
-  filled: binary(0, DEPTH_MAX / 8),
-  siblings: binary(0, DEPTH_MAX * DIGEST_BYTES),
+  filled: binary(0, TREE_DEPTH_MAX / 8),
+  siblings: binary(0, TREE_DEPTH_MAX * DIGEST_BYTES),
 } as const;
 
 export function toPath(siblings: readonly Uint8Array[]): Path {
-  const filled = new Uint8Array(DEPTH_MAX / 8);
+  const filled = new Uint8Array(TREE_DEPTH_MAX / 8);
   let bytes = 0;
   siblings.forEach((sibling, depth) => {
     if (isEmpty(sibling)) return;
@@ -67,7 +67,7 @@ export function toPath(siblings: readonly Uint8Array[]): Path {
 
 /** Checks that the path is canonical and returns its depth: one more than that of its deepest sibling. */
 export function validatePath({ filled, siblings }: Path): Result<number, "PROOF_FORM"> {
-  if (filled.length > DEPTH_MAX / 8 || filled.at(-1) === 0)
+  if (filled.length > TREE_DEPTH_MAX / 8 || filled.at(-1) === 0)
     return reject("PROOF_FORM", { filledBytes: filled.length });
   let [depth, count] = [0, 0];
   for (let at = 0; at < 8 * filled.length; at++) {

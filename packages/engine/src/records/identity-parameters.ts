@@ -1,7 +1,7 @@
 import { DAY, HOUR } from "@touchmark/core";
 import { count, duration, STORAGE_LIMIT_MIB_MAX, waitingPeriod } from "./parameter-definitions.ts";
 
-/** Numbers 20 to 39. */
+/** Numbers 20 to 39, except 27. */
 export const identityParameters = {
   rotationObjection: waitingPeriod(20, 72n * HOUR, [HOUR, 30n * DAY]),
   suspensionTerm: waitingPeriod(21, 30n * DAY, [DAY, 90n * DAY]),
@@ -9,7 +9,6 @@ export const identityParameters = {
   recoveryDelay: waitingPeriod(23, 7n * DAY, [DAY, 30n * DAY]),
   recoveryCooldown: waitingPeriod(25, 30n * DAY, [DAY, 180n * DAY]),
   sessionMax: duration(26, 90n * DAY, [HOUR, 365n * DAY]),
-  calibrationMax: duration(27, 730n * DAY, [DAY, 1_460n * DAY]),
   /** I-26: the bytes per day that all customers of one registrar may add, beyond their own allowances. */
   customerBudgetMiB: count(37, 128, [16, STORAGE_LIMIT_MIB_MAX]),
   /** I-27: the total size of the files of one registrar's customers. */

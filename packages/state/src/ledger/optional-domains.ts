@@ -3,6 +3,16 @@
 import type { Domain } from "@touchmark/engine";
 import { DOMAINS } from "../domains.ts";
 
+/** The kinds of network that founders can choose instead of listing domains. */
+export const DOMAIN_PRESETS = ["factory", "marketplace"] as const;
+
+declare module "@touchmark/engine" {
+  interface Domain {
+    /** The presets that include this optional domain. They must also include its dependencies. */
+    readonly presets?: readonly (typeof DOMAIN_PRESETS)[number][];
+  }
+}
+
 export const OPTIONAL_DOMAINS: readonly Domain[] = DOMAINS.filter((it) => it.isOptional);
 export const OPTIONAL_DOMAIN_NAMES: readonly string[] = OPTIONAL_DOMAINS.map((it) => it.name);
 

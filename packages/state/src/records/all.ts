@@ -3,6 +3,8 @@
 import {
   type Catalog,
   CHAIN_PARAMETERS,
+  actionSchema as chainActionSchema,
+  proposals as chainProposals,
   createCatalog,
   type Parameter,
   type ParameterName,
@@ -42,6 +44,11 @@ export const catalog: Catalog = createCatalog([
     retiredKeyspaces: RETIRED_NUMBERS,
   },
 ]);
+
+// `createCatalog` adds the manufacturing actions to these two. A bundler would drop that call with this file, if
+// a program imported only the engine's exports.
+export const actionSchema: typeof chainActionSchema = chainActionSchema;
+export const proposals: typeof chainProposals = chainProposals;
 
 /** A value computed from the catalog or the registry. It is computed again if the custom modules change. */
 export function derived<T>(compute: () => T): () => T {

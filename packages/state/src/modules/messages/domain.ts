@@ -1,5 +1,6 @@
-import { domain, messagesManifest } from "@touchmark/engine";
+import { domain } from "@touchmark/engine";
 import { messagesModule } from "./module.ts";
+import { messagesManifest } from "./records.ts";
 
 export const messagesDomain = domain({
   name: "messages",

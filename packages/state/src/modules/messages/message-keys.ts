@@ -4,12 +4,10 @@ import {
   countSchema,
   event,
   isUsableEncryptionKey,
-  messageKeyFields,
-  messageKeys,
   operation,
-  replacedMessageKeys,
   requireNotClosed,
 } from "@touchmark/engine";
+import { messageKeyFields, messageKeys, replacedMessageKeys } from "./records.ts";
 
 const messageKeySet = event(
   "participant.messageKeySet",

@@ -19,7 +19,6 @@ import {
   acct,
   type Context,
   check,
-  dismissalOf,
   event,
   includesId,
   named,
@@ -28,6 +27,7 @@ import {
   type TimerDefinition,
 } from "@touchmark/engine";
 import { type DrawTerms, eligibleArbiters, type Selection, selectionOf, shareDocuments } from "./draws.ts";
+import { dismissalOf } from "./eligibility.ts";
 import { arbiterDraws, disputeCase, disputeExtensions } from "./records.ts";
 
 /** Longer than the highest `proposalTerm` plus `roleDelay`, so that governance has time to add an arbiter. */

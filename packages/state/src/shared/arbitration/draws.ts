@@ -12,7 +12,6 @@ import {
   acct,
   arbiterRoster,
   type Context,
-  canArbitrate,
   chainDigest,
   check,
   event,
@@ -26,6 +25,7 @@ import {
 } from "@touchmark/engine";
 import { fileDigests, files } from "../../records/files.ts";
 import { addGrant, granted } from "../file-access/grants.ts";
+import { canArbitrate } from "./eligibility.ts";
 import { type ArbitrationCase, arbiterDraws, arbitrationCase } from "./records.ts";
 
 export const drawFields = { case: arbitrationCase, filer: acct, respondent: acct } as const;

@@ -1,6 +1,5 @@
 import {
   createRegistry,
-  DOMAIN_PRESETS,
   type Domain,
   enabledDomains,
   findDomainDefect,
@@ -9,7 +8,7 @@ import {
 } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { MODULES } from "../../../src/ledger/ledger.ts";
-import { OPTIONAL_DOMAINS } from "../../../src/ledger/optional-domains.ts";
+import { DOMAIN_PRESETS, OPTIONAL_DOMAINS } from "../../../src/ledger/optional-domains.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { Company } from "../identity/staff-world.ts";
 import { enact, open } from "./support.ts";

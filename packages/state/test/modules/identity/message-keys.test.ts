@@ -1,7 +1,8 @@
 import { must } from "@touchmark/core";
-import { isMessageKeyActive, messageKeyAt, messageKeys, participants } from "@touchmark/engine";
+import { participants } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { registry } from "../../../src/ledger/ledger.ts";
+import { isMessageKeyActive, messageKeyAt, messageKeys } from "../../../src/modules/messages/records.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import { code, messageKey, rotation, sendOk, sessionGrant } from "./world.ts";

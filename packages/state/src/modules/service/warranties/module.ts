@@ -13,7 +13,6 @@ import { boolean, type Digest, digestSchema, equalBytes, type Id, must, type Nan
 import {
   businessTime,
   type Context,
-  canArbitrate,
   check,
   closeObject,
   countSchema,
@@ -64,6 +63,7 @@ import {
   requireAnyArbiter,
   startDraw,
 } from "../../../shared/arbitration/draws.ts";
+import { canArbitrate } from "../../../shared/arbitration/eligibility.ts";
 import {
   claimAnswered,
   claimDisputed,

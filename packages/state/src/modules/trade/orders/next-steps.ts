@@ -4,16 +4,10 @@
  */
 
 import { type Amount, equalBytes, type Id, type Nanos } from "@touchmark/core";
-import {
-  type Context,
-  dismissalReason,
-  participants,
-  refuse,
-  requireActing,
-  type StateView,
-} from "@touchmark/engine";
+import { type Context, participants, refuse, requireActing, type StateView } from "@touchmark/engine";
 import { currentArbiter, financierOf, namedParties, type Order, orders } from "../../../records/orders.ts";
 import { canExtend } from "../../../shared/arbitration/disputes.ts";
+import { dismissalReason } from "../../../shared/arbitration/eligibility.ts";
 import { isAdvanceHidden } from "./financing.ts";
 import { requireOrder } from "./lifecycle.ts";
 import {

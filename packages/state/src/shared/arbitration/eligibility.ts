@@ -1,9 +1,7 @@
 /** Checks on the arbiters of a case. */
 
 import type { Id } from "@touchmark/core";
-import type { Context } from "../../execution/module.ts";
-import { hasRole, type Participant, participants } from "../../records/identity.ts";
-import { isImpartial } from "./guards.ts";
+import { type Context, hasRole, isImpartial, type Participant, participants } from "@touchmark/engine";
 
 /** Whether the arbiter can be given a new case between these sides. */
 export function canArbitrate(ctx: Context, id: Id<"acct">, sides: readonly Id<"acct">[]): boolean {
