@@ -12,7 +12,7 @@ import {
   usageOf,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { openedBy, proposalOf, statusOf } from "../../packages/state/test/modules/governance/support.ts";
+import { openedBy, proposalOf, statusOf } from "../../packages/engine/test/modules/governance/support.ts";
 import { later } from "../../packages/state/test/modules/identity/world.ts";
 import { VALIDATORS } from "../../packages/state/test/support/genesis.ts";
 import { codeOf, type Ledger } from "../../packages/state/test/support/ledger.ts";

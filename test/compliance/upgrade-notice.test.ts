@@ -1,7 +1,7 @@
 import { DAY, MINUTE, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { activation, pass } from "../../packages/engine/test/modules/governance/support.ts";
 import { mayUpgradeBy } from "../../packages/services/test/api/handlers.ts";
-import { activation, pass } from "../../packages/state/test/modules/governance/support.ts";
 import { Ledger } from "../../packages/state/test/support/ledger.ts";
 
 test("N-155 an unknown ledger version can apply once it is proposed or scheduled, or after ten minutes", () => {

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { DAY } from "@touchmark/core";
 import { expect } from "vitest";
+import { activation, enact } from "../../packages/engine/test/modules/governance/support.ts";
 import { rareSeries } from "../../packages/operator/test/program/rare-series.ts";
-import { activation, enact } from "../../packages/state/test/modules/governance/support.ts";
 import { Ledger } from "../../packages/state/test/support/ledger.ts";
 
 export const DEPLOY = join(import.meta.dirname, "../../deploy");

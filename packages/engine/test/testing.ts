@@ -4,6 +4,7 @@ export * from "./support/certificates.ts";
 export * from "./support/chain.ts";
 export { DecodedStore } from "./support/decoded-store.ts";
 export * from "./support/genesis.ts";
+export * from "./support/internals.ts";
 export * from "./support/merkle-chain.ts";
 export { outage, withOutages } from "./support/outage.ts";
 export { digestOf, keyOf, signerOf } from "./support/parties.ts";

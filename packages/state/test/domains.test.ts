@@ -1,5 +1,5 @@
 import type { Domain } from "@touchmark/engine";
-import { engineParameters } from "@touchmark/engine/internal";
+import { engineParameters } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { DOMAINS } from "../src/domains.ts";
 import { ALL_MANIFESTS } from "../src/manifests.ts";

@@ -1,6 +1,6 @@
 import { bytesToHex, integer, tuple } from "@touchmark/core";
 import { keyspace, MemoryStore, withProjection } from "@touchmark/engine";
-import { Overlay } from "@touchmark/engine/internal";
+import { Overlay } from "@touchmark/engine/testing";
 import { expect, test, vi } from "vitest";
 import { publicJobs, publicLots, publicSeals, unitDetails } from "../src/records/all.ts";
 import { FabricationFixture } from "./modules/fabrication/fabrication-fixture.ts";

@@ -16,6 +16,7 @@ import {
 } from "@touchmark/state";
 import { payInReference, payoutDigest } from "@touchmark/tasks/internal/payments";
 import { onTestFinished } from "vitest";
+import { readAll } from "../../../packages/engine/test/invariants/reader.ts";
 import {
   applyEvent,
   type Bank,
@@ -23,7 +24,6 @@ import {
   type IssuerLedger,
   openBank,
 } from "../../../packages/integrations/test/bank/support.ts";
-import { readAll } from "../../../packages/state/test/invariants/reader.ts";
 import {
   createdId,
   later,

@@ -12,7 +12,7 @@ import {
   SUPPORTED_VERSION,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { Company } from "../../../packages/state/test/modules/identity/staff-world.ts";
+import { Company } from "../../../packages/engine/test/modules/identity/staff-world.ts";
 import {
   machineRegistration,
   sendOk,

@@ -12,6 +12,7 @@ import {
   isAmong,
   keyspace,
   type Ledger,
+  type Module,
   type OpOf,
   operation,
   readersOf,
@@ -56,9 +57,10 @@ const post = operation({
   number: 20_000,
   fields: content,
   who: "Any participant",
-  rights: { staff: ["buyer"], session: "scoped", essential: false },
+  rights: { staff: ["buyer", "production", "integration"], session: "scoped", essential: false },
   description: "Store a note, optionally for one reader and until a time in the future.",
   events: [notePosted],
+  isImport: true,
   run(ctx, fields) {
     const id = ctx.newId("note");
     if (fields.until !== undefined) {
@@ -75,7 +77,7 @@ const remove = operation({
   number: 20_001,
   fields: { note },
   who: "The author",
-  rights: { staff: ["buyer"], session: "scoped", essential: true },
+  rights: { staff: ["buyer", "production", "integration"], session: "scoped", essential: false },
   description: "Remove a note.",
   events: [noteRemoved],
   objects: (fields) => [fields.note],
@@ -97,6 +99,8 @@ export const notesDomain = domain({
 });
 
 export const TEST_DOMAINS = [...CHAIN_DOMAINS, notesDomain] as const;
+
+export const TEST_MODULES = TEST_DOMAINS.flatMap<Module>((it) => it.modules);
 
 export type TestOp = OpOf<typeof TEST_DOMAINS>;
 

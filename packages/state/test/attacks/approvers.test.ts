@@ -2,9 +2,9 @@
 
 import type { GoodsEffectName, Named } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { partLine } from "../../src/records/bills.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
-import { Company } from "../modules/identity/staff-world.ts";
 import { PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
 import type { Ledger } from "../support/ledger.ts";
 

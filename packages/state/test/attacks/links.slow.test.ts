@@ -2,13 +2,13 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { enact } from "../../../engine/test/modules/governance/support.ts";
 import { publicJobs } from "../../src/records/fabrication.ts";
 import { batchDetails, pieceLabels } from "../../src/records/materials.ts";
 import { type RecallSubject, recalls } from "../../src/records/recalls.ts";
 import { marksOf } from "../../src/shared/warnings/marks.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
-import { enact } from "../modules/governance/support.ts";
 import { TestBatch } from "../modules/materials/piece-fixture.ts";
 import { digestOf } from "../support/parties.ts";
 

@@ -2,10 +2,10 @@
 import { DAY, HOUR, type Id } from "@touchmark/core";
 import { budgetLevel, budgetUsage, companyBudgetOf, type Named, parameters } from "@touchmark/engine";
 import { beforeEach, describe, expect, test } from "vitest";
+import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { QualityFixture } from "../modules/fabrication/quality-fixture.ts";
-import { Company } from "../modules/identity/staff-world.ts";
 import { LOGGED, PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
 import { codeOf } from "../support/ledger.ts";
 import { plantNoticeDebt } from "../support/notice-debt.ts";

@@ -1,8 +1,8 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
+import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { lots } from "../../src/records/materials.ts";
 import { idIn, participantOf, plantParticipant } from "../modules/certification/world.ts";
-import { Company } from "../modules/identity/staff-world.ts";
 import { LOGGED, PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
 import { codeOf } from "../support/ledger.ts";
 import { amount, free } from "../support/money.ts";

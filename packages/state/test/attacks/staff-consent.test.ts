@@ -2,7 +2,7 @@
 import { HOUR } from "@touchmark/core";
 import type { Named, StaffRole } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
-import { Company } from "../modules/identity/staff-world.ts";
+import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { hours, MeterFixture } from "../modules/meters/meter-fixture.ts";
 import { LOGGED, PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
 import { RfqFixture } from "../modules/rfqs/rfq-fixture.ts";

@@ -2,12 +2,12 @@
 import { DAY, type Digest, type Id, must } from "@touchmark/core";
 import type { GoodsEffectName, Named } from "@touchmark/engine";
 import { beforeEach, describe, expect, test } from "vitest";
+import { BOUNDS, Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { type BillLine, installedLine, partLine } from "../../src/records/bills.ts";
 import { lots } from "../../src/records/materials.ts";
 import { units } from "../../src/records/units.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
-import { BOUNDS, Company } from "../modules/identity/staff-world.ts";
 import { ADD_PARTNER } from "../modules/purchasing/outside-fixture.ts";
 import { LOGGED, PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
 import { digestOf } from "../support/parties.ts";

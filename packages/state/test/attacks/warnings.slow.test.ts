@@ -2,13 +2,13 @@
 import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { enact } from "../../../engine/test/modules/governance/support.ts";
 import { batches, pieceLabels } from "../../src/records/materials.ts";
 import { qualitySources, type RecallSubject, recalls } from "../../src/records/recalls.ts";
 import { marksOf } from "../../src/shared/warnings/marks.ts";
 import { sealViolations } from "../invariants/seals.ts";
 import { idIn, plantRole, REASON } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
-import { enact } from "../modules/governance/support.ts";
 import { TestBatch } from "../modules/materials/piece-fixture.ts";
 import { hours, installOp, MeterFixture, planned } from "../modules/meters/meter-fixture.ts";
 import { ADD_PARTNER } from "../modules/purchasing/outside-fixture.ts";

@@ -1,5 +1,5 @@
 import { encode, must } from "@touchmark/core";
-import { allEntries } from "@touchmark/engine/internal";
+import { allEntries } from "@touchmark/engine/testing";
 import { catalog } from "../../src/records/all.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { envelope, type Sample } from "./trial.ts";

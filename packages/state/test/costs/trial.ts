@@ -11,7 +11,7 @@ import {
   TreeCommitment,
   type Write,
 } from "@touchmark/engine";
-import { allEntries } from "@touchmark/engine/internal";
+import { allEntries } from "@touchmark/engine/testing";
 import { manufacturingLedger, registry } from "../../src/ledger/ledger.ts";
 import { catalog } from "../../src/records/all.ts";
 import { codeOf, lastCostOf } from "../support/ledger.ts";

@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { DIGEST_BYTES, type SignedItem } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { Overlay } from "@touchmark/engine/internal";
+import { Overlay } from "@touchmark/engine/testing";
 import { onTestFinished } from "vitest";
 import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 

@@ -1,8 +1,8 @@
 import { DAY, Duration, SECOND } from "@touchmark/core";
 import type { Action, DurationName, ParameterName, StoredParameter } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import { enact, open, ready, rotate } from "../../../engine/test/modules/governance/support.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../src/records/all.ts";
-import { enact, open, ready, rotate } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 
 const WAITING_PERIODS = PARAMETER_NAMES.filter((it) => parameterOf(it).isWaitingPeriod);

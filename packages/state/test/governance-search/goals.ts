@@ -19,13 +19,18 @@ import {
   SINGLETON_KEY,
   versionsOf,
 } from "@touchmark/engine";
-import { isWithdrawn } from "@touchmark/engine/internal";
+import { isWithdrawn } from "@touchmark/engine/testing";
 import { vi } from "vitest";
+import {
+  activation,
+  addValidatorAction,
+  currentSet,
+  recordOf,
+} from "../../../engine/test/modules/governance/support.ts";
 import { OPTIONAL_DOMAIN_NAMES } from "../../src/ledger/optional-domains.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { recalls } from "../../src/records/recalls.ts";
 import { idIn, quantity } from "../modules/certification/world.ts";
-import { activation, addValidatorAction, currentSet, recordOf } from "../modules/governance/support.ts";
 import { later, newKey, sendOk } from "../modules/identity/world.ts";
 import { memberAdditionOf } from "../support/channel-genesis.ts";
 import type { Ledger } from "../support/ledger.ts";

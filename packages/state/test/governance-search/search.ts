@@ -12,8 +12,14 @@ import {
   versionsOf,
 } from "@touchmark/engine";
 import { plantAccount } from "@touchmark/engine/testing";
+import {
+  currentSet,
+  enact,
+  recordOf,
+  rotate,
+  validatorKey,
+} from "../../../engine/test/modules/governance/support.ts";
 import type { Op } from "../../src/ledger/ledger.ts";
-import { currentSet, enact, recordOf, rotate, validatorKey } from "../modules/governance/support.ts";
 import { later } from "../modules/identity/world.ts";
 import { channelGenesisOf, mainAccountOf } from "../support/channel-genesis.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";

@@ -1,7 +1,7 @@
 /** What a company can see: its stock, passports, warnings, money and budgets. The oracles read no other records. */
 import { DAY, toId } from "@touchmark/core";
 import { budgetUsage, levelAt, stateUsage, viewOf } from "@touchmark/engine";
-import { importUsage } from "@touchmark/engine/internal";
+import { importUsage } from "@touchmark/engine/testing";
 import * as records from "../../src/index.ts";
 import type { State } from "./state.ts";
 import { bytesOf, type Plain, sum, toPlain } from "./values.ts";

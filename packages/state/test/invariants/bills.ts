@@ -1,12 +1,12 @@
 /** State invariants of bills of materials and sub-orders (BM-1 to BM-4). */
 import { bytesToHex, type Id } from "@touchmark/core";
 import type { StateView } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { type BillLines, bills, subOrders, versionsOfLine } from "../../src/records/bills.ts";
 import { designVersions } from "../../src/records/designs.ts";
 import { orders } from "../../src/records/orders.ts";
 import { installedParts, units } from "../../src/records/units.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 function hexOf(id: Uint8Array | undefined): string {
   return id === undefined ? "none" : bytesToHex(id);

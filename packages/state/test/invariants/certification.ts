@@ -1,6 +1,7 @@
 /** Certification invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import { type Keyspace, machines, participants } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import { certificates } from "../../src/records/certificates.ts";
 import {
   accreditationHolders,
@@ -15,7 +16,6 @@ import {
   usedCapacity,
 } from "../../src/records/certification.ts";
 import { lots } from "../../src/records/materials.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 type Violation = string;

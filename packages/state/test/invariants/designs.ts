@@ -1,6 +1,7 @@
 /** State invariants of designs, kits and licences. */
 import { bytesToHex, bytesToKey, compareBytes, equalBytes, type Id } from "@touchmark/core";
 import { BPS, holds, type StateView } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import { isAvailable } from "../../src/modules/designs/versions.ts";
 import {
   contentDigests,
@@ -12,7 +13,6 @@ import {
 } from "../../src/records/designs.ts";
 import { kitSettings, kits, settingsAuthors } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Checks D-1 to D-10. */
 export function designViolations(reader: Reader): readonly string[] {

@@ -1,6 +1,7 @@
 /** State invariants of jobs (J-1, J-4). */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
 import { holds, machines } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import { type Job, jobs } from "../../src/records/fabrication.ts";
 import { licences } from "../../src/records/licences.ts";
 import { openJobCounts } from "../../src/records/machines.ts";
@@ -10,7 +11,6 @@ import { failedSplits } from "../../src/records/recalls.ts";
 import { units } from "../../src/records/units.ts";
 import { isJobOpen } from "../../src/shared/jobs/transitions.ts";
 import { royaltyPerUnit } from "../../src/shared/licensing/royalty-split.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 class Sums {
   private readonly sums = new Map<string, bigint>();

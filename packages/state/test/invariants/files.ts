@@ -1,6 +1,7 @@
 /** State invariants of files. */
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { holds, storageUsage } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import {
   attachments,
   ciphertexts,
@@ -20,7 +21,6 @@ import {
   storedFiles,
 } from "../../src/records/files.ts";
 import { orders } from "../../src/records/orders.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Checks F-1, F-4, F-6, F-7, F-9, F-11, F-13 and F-14. */
 export function fileViolations(reader: Reader): readonly string[] {

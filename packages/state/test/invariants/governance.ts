@@ -13,8 +13,8 @@ import {
   readValidatorSet,
   VALIDATORS_MAX,
 } from "@touchmark/engine";
-import { JOINER_SLOTS, joinersOf, maxChangesPerEpoch, nextValidatorSet } from "@touchmark/engine/internal";
-import { type Reader, readAll, viewOf } from "./reader.ts";
+import { JOINER_SLOTS, joinersOf, maxChangesPerEpoch, nextValidatorSet } from "@touchmark/engine/testing";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 
 type Violation = string;
 

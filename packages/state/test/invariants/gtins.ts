@@ -1,5 +1,6 @@
 /** State invariants of company prefixes and GTINs. */
 import { bytesToHex } from "@touchmark/core";
+import { type Reader, readAll } from "../../../engine/test/invariants/reader.ts";
 import {
   companyPrefixes,
   gtinLots,
@@ -8,7 +9,6 @@ import {
   lotGtins,
   unitGtins,
 } from "../../src/records/gtins.ts";
-import { type Reader, readAll } from "./reader.ts";
 
 const PREFIX_DIGITS_MIN = 4;
 

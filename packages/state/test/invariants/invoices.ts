@@ -1,6 +1,7 @@
 /** State invariants of invoices and receivables (FI-4, FI-7 to FI-11). */
 import { bytesToHex, bytesToKey, equalBytes, type Id, must } from "@touchmark/core";
 import { holds, type StateView } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import {
   creditRecords,
   type Invoice,
@@ -8,7 +9,6 @@ import {
   type Receivable,
   receivables,
 } from "../../src/records/finance.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 function isOwed({ status }: Invoice): boolean {
   return status === "OPEN" || status === "DEFAULTED";

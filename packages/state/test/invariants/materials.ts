@@ -1,12 +1,12 @@
 /** Lot invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, type Id, must } from "@touchmark/core";
 import { participants } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import { certificates } from "../../src/records/certificates.ts";
 import { programmes, usedCapacity } from "../../src/records/certification.ts";
 import { type Lot, lotProducers, lots } from "../../src/records/materials.ts";
 import { deliveredLots } from "../../src/records/partners.ts";
 import { failedSplits } from "../../src/records/recalls.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 type Violation = string;

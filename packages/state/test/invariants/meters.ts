@@ -1,6 +1,7 @@
 /** State invariants of usage records and service records (MT-5, MT-7, MT-10). */
 import { bytesToHex, type Id, must } from "@touchmark/core";
 import { isSameId, type StateView } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import {
   faultsOf,
   METERS,
@@ -14,7 +15,6 @@ import {
   usageChainOf,
 } from "../../src/records/meters.ts";
 import { installedParts, units } from "../../src/records/units.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function meterViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);

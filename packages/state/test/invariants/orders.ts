@@ -2,6 +2,7 @@
 
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import { holds, type StateView } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import { designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { licences } from "../../src/records/licences.ts";
@@ -15,7 +16,6 @@ import {
   orders,
 } from "../../src/records/orders.ts";
 import { units } from "../../src/records/units.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function orderViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);

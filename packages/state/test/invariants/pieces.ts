@@ -2,6 +2,7 @@
 import { bytesToHex as hex, type Id } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { isSameId } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import {
   type Lot,
   lots,
@@ -15,7 +16,6 @@ import { deliveredLots } from "../../src/records/partners.ts";
 import { units } from "../../src/records/units.ts";
 import { pieceSecret, unitOfPiece } from "../../src/shared/stock/piece-tokens.ts";
 import { listPositions } from "../../src/shared/stock/positions.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 interface Run {
   readonly lot: Id<"lot">;

@@ -1,6 +1,7 @@
 /** State invariants of recalls (RC-2, RC-5, RC-8, RC-9). */
 import { bytesToHex, type Id, must, toId } from "@touchmark/core";
 import { holds, isSameId } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import {
   ISSUER_MARKS_MAX,
   qualitySources,
@@ -14,7 +15,6 @@ import {
   waitingIndexes,
 } from "../../src/records/recalls.ts";
 import { hasReachedUnit } from "../../src/shared/digital-thread/unit-warnings.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 import { reachFaults } from "./recall-reach.ts";
 
 export function recallViolations(reader: Reader): readonly string[] {

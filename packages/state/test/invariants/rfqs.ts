@@ -1,8 +1,8 @@
 /** State invariants of RFQs. */
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import { holds, type StateView } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import { bids, type Rfq, rfqs } from "../../src/modules/trade/rfq-records.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function rfqViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);

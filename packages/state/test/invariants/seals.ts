@@ -1,9 +1,9 @@
 /** State invariants of seals (SE-1, SE-3, SE-6). */
 import { bytesToHex, bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import { holds, keys, type StateView } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import { attestations, type Seal, sealCases, sealSlots, seals, sealUids } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function sealViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);

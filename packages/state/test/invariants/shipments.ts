@@ -1,9 +1,9 @@
 /** SH-1: the goods in transit are exactly the items of the open shipments, and are unchanged since their despatch. */
 import { bytesToHex as hex } from "@touchmark/core";
+import { type Reader, readAll } from "../../../engine/test/invariants/reader.ts";
 import { shipments } from "../../src/modules/purchasing/records.ts";
 import { lots } from "../../src/records/materials.ts";
 import { units } from "../../src/records/units.ts";
-import { type Reader, readAll } from "./reader.ts";
 
 function describe(goods: Uint8Array, quantity: number, owner: Uint8Array | undefined): string {
   return `${quantity} of ${hex(goods)} from ${owner && hex(owner)}`;

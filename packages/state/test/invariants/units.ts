@@ -1,6 +1,7 @@
 /** State invariants of units (U-2, U-3, U-5). */
 import { bytesToHex, type Id } from "@touchmark/core";
 import { isSameId, type StateView } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import { isOrderOpen } from "../../src/modules/trade/orders/hooks.ts";
 import { sealSlots, seals } from "../../src/records/seals.ts";
 import {
@@ -12,7 +13,6 @@ import {
   units,
 } from "../../src/records/units.ts";
 import { isEndOfLife } from "../../src/shared/digital-thread/transitions.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function unitViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);

@@ -1,9 +1,9 @@
 /** State invariants of warranty claims. */
 import { bytesToHex, type Id } from "@touchmark/core";
 import { holds, isSameId } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
 import type { Price } from "../../src/records/materials.ts";
 import { openWarrantyClaims, unhonouredWarranties, warrantyClaims } from "../../src/records/warranties.ts";
-import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function warrantyViolations(reader: Reader): readonly string[] {
   return [...claimFaults(reader)];

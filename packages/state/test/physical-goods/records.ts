@@ -1,9 +1,9 @@
 /** Enters the model's goods in a ledger, and compares the two. */
 import { DAY, equalBytes, type Id, must } from "@touchmark/core";
+import { readAll } from "../../../engine/test/invariants/reader.ts";
 import { partLine } from "../../src/records/bills.ts";
 import { lots, type Positions } from "../../src/records/materials.ts";
 import { deliveryLinks } from "../../src/records/partners.ts";
-import { readAll } from "../invariants/reader.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { ADD_PARTNER } from "../modules/purchasing/outside-fixture.ts";

@@ -1,12 +1,13 @@
-import { DAY, type Id, must } from "@touchmark/core";
+import { must } from "@touchmark/core";
 import { ESSENTIAL_OBJECTS, parameters, participants, type RefusalCode } from "@touchmark/engine";
-import type { CustomRefusalCode } from "@touchmark/engine/internal";
-import { type Account, plantAccount } from "@touchmark/engine/testing";
-import { later, proofOf, sendOk } from "../modules/identity/world.ts";
+import type { CustomRefusalCode } from "@touchmark/engine/testing";
+import { change } from "../../../engine/test/modules/identity/world.ts";
 import { forkWorld } from "../support/fork-world.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { keyOf } from "../support/parties.ts";
 import { addCoverage, type Coverage } from "../support/transition-table.ts";
+
+export { change, session } from "../../../engine/test/modules/identity/world.ts";
 
 export interface Case {
   /** The name of an operation or timer. */
@@ -50,10 +51,6 @@ export function casesOf<World>(
   );
 }
 
-export function change(ledger: Ledger, name: string, changes: Partial<Account>): void {
-  plantAccount(ledger, ledger.id(name), changes);
-}
-
 export function close(ledger: Ledger, name: string): void {
   change(ledger, name, { status: "CLOSED" });
 }
@@ -79,15 +76,6 @@ export function mergeLegalEntities(ledger: Ledger, name: string, as: string): vo
 
 export function openRegistration(ledger: Ledger): void {
   ledger.plant(parameters, 6, { kind: "number", value: 1 });
-}
-
-/** Grants a session to the key "gate", with a spending limit of 1 minor unit of EUR. */
-export function session(ledger: Ledger, grantor: string, op: number, objects?: readonly Id<"lot">[]): "gate" {
-  const proof = proofOf(ledger, "session", "gate", ledger.id(grantor));
-  const limits = [{ currency: "EUR", left: 1 }];
-  const scope = { ops: [op], objects, limits, until: later(ledger, DAY) };
-  sendOk(ledger, grantor, { kind: "session.grant", key: keyOf("gate"), ...scope, read: false, proof });
-  return "gate";
 }
 
 /** A key with a small-order component (W-26). */

@@ -13,10 +13,10 @@ import {
   type Via,
   withdrawn,
 } from "@touchmark/engine";
+import { isDelegable } from "../../../engine/test/support/delegable.ts";
 import { MODULES, registry } from "../../src/ledger/ledger.ts";
 import { OPTIONAL_DOMAINS } from "../../src/ledger/optional-domains.ts";
 import { later, machineRegistration, sendOk, sessionGrant } from "../modules/identity/world.ts";
-import { isDelegable } from "../support/delegable.ts";
 import { Ledger, type Sent } from "../support/ledger.ts";
 import { type Coverage, ENVELOPE } from "../support/transition-table.ts";
 import { SAMPLES } from "../wire/samples/all.ts";

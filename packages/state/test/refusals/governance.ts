@@ -29,7 +29,7 @@ import {
   validatedBy,
   validatorKey,
   vote,
-} from "../modules/governance/support.ts";
+} from "../../../engine/test/modules/governance/support.ts";
 import { code, later, registration } from "../modules/identity/world.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";

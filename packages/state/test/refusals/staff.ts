@@ -1,6 +1,6 @@
 import { DAY, Duration } from "@touchmark/core";
+import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
-import { Company } from "../modules/identity/staff-world.ts";
 import { code, later } from "../modules/identity/world.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { fundedLedger } from "../support/money.ts";

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { bytesToHex, Height, isRejection } from "@touchmark/core";
 import { resolveActor, type StaffRole } from "@touchmark/engine";
-import { type Actor, Overlay, RunContext, runAll } from "@touchmark/engine/internal";
+import { type Actor, Overlay, RunContext, runAll } from "@touchmark/engine/testing";
 import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 import type { Ledger, Sent } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";

@@ -20,14 +20,19 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { consentDigest, possessionDigest, requestedOperations } from "@touchmark/engine";
-import { profileSchema } from "@touchmark/engine/internal";
+import { profileSchema } from "@touchmark/engine/testing";
+import {
+  doubleVote,
+  nextSecretOp,
+  recoveryKeyOp,
+  signedBatch,
+} from "../../../engine/test/modules/governance/support.ts";
 import { claimDigest } from "../../src/modules/designs/versions.ts";
 import { loggerReadingDigest } from "../../src/modules/purchasing/shipments.ts";
 import { meterReadingDigest } from "../../src/modules/service/meters/reading-digest.ts";
 import { bidCommitment } from "../../src/modules/trade/rfqs/module.ts";
 import { isParameterName, parameterOf } from "../../src/records/all.ts";
 import { PieceTree } from "../../src/shared/stock/piece-tokens.ts";
-import { doubleVote, nextSecretOp, recoveryKeyOp, signedBatch } from "../modules/governance/support.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";
 import { Chips } from "./chips.ts";

@@ -1,51 +1,16 @@
-import { Amount, addNanos, DAY, Duration } from "@touchmark/core";
-import { balanceOf } from "@touchmark/engine";
 import { expect } from "vitest";
+import { fund } from "../../../engine/test/support/money.ts";
 import { moneyViolations } from "../invariants/payments.ts";
-import { codeOf, Ledger, type LedgerOptions } from "./ledger.ts";
-import { digestOf } from "./parties.ts";
+import { Ledger, type LedgerOptions } from "./ledger.ts";
 
-export function amount(value: number): Amount {
-  return Amount.of(value);
-}
+export { amount, free, held, withoutMinimum } from "../../../engine/test/support/money.ts";
 
 /** A ledger in which the named participants hold these amounts of EUR. */
 export function fundedLedger(funds: Readonly<Record<string, number>>, options: LedgerOptions = {}): Ledger {
-  const ledger = new Ledger(options);
-  const until = addNanos(ledger.now, Duration.of(30n * DAY));
-  const attest = {
-    kind: "currency.attest",
-    currency: "EUR",
-    amount: amount(1_000_000),
-    until,
-    digest: digestOf("report"),
-  } as const;
-  expect(codeOf(ledger.send("Att", attest))).toBe("ok");
-  const mints = Object.entries(funds).map(
-    ([name, value]) =>
-      ({ kind: "currency.mint", currency: "EUR", to: ledger.id(name), amount: amount(value) }) as const,
-  );
-  if (mints.length > 0) expect(codeOf(ledger.send("Iss", ...mints))).toBe("ok");
-  return ledger;
+  return fund(new Ledger(options), funds);
 }
 
-/** Lets a test redeem single cents. */
-export function withoutMinimum(ledger: Ledger): Ledger {
-  const op = { kind: "currency.setMinimum", currency: "EUR", amount: amount(0) } as const;
-  expect(codeOf(ledger.send("Iss", op))).toBe("ok");
-  return ledger;
-}
-
-/** The free balance, in minor units of EUR. */
-export function free(ledger: Ledger, name: string): number {
-  return balanceOf(ledger.view, ledger.id(name), "EUR").free;
-}
-
-export function held(ledger: Ledger, name: string): number {
-  return balanceOf(ledger.view, ledger.id(name), "EUR").held;
-}
-
-/** L-22: checks that balances and holds add up to the supply. */
+/** L-22, H-7: checks that balances, holds and the pools of channels add up to the supply. */
 export function expectMoneyConserved(ledger: Ledger): void {
   expect(moneyViolations(ledger.store)).toEqual([]);
 }

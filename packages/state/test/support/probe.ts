@@ -1,47 +1,9 @@
-import { digestSchema } from "@touchmark/core";
-import {
-  type Context,
-  createRegistry,
-  type EventDefinition,
-  operation,
-  type RefusalCode,
-  type Registry,
-} from "@touchmark/engine";
-import { TEST_RIGHTS } from "@touchmark/engine/testing";
+import type { EventDefinition, RefusalCode, Registry } from "@touchmark/engine";
+import * as chain from "../../../engine/test/support/probe.ts";
 import { MODULES } from "../../src/ledger/ledger.ts";
-import { codeOf, type Ledger } from "./ledger.ts";
-import { digestOf } from "./parties.ts";
 
-type Body = (ctx: Context) => void;
+export { probe } from "../../../engine/test/support/probe.ts";
 
-/** Probe functions, keyed by the digest that the operation carries. */
-const bodies = new Map<string, Body>();
-
-/**
- * The standard modules plus an operation that runs a function passed to `probe`. Used to test functions that
- * modules export to each other.
- */
-export function probeRegistry(
-  codes: readonly RefusalCode[],
-  events: readonly EventDefinition[] = [],
-): Registry {
-  const run = operation({
-    name: "probe.run",
-    number: 65_000,
-    fields: { body: digestSchema },
-    who: "a test",
-    rights: TEST_RIGHTS,
-    description: "–",
-    codes,
-    events,
-    run: (ctx, { body }) => bodies.get(Buffer.from(body).toString("hex"))?.(ctx),
-  });
-  return createRegistry([...MODULES, { name: "probe", operations: { "probe.run": run }, timers: [] }]);
-}
-
-/** Runs `body` as an operation of this participant and returns the result code. */
-export function probe(ledger: Ledger, by: string, body: Body): string {
-  const name = digestOf(`probe ${bodies.size}`);
-  bodies.set(Buffer.from(name).toString("hex"), body);
-  return codeOf(ledger.sendAny({ by, ops: [{ kind: "probe.run", body: name }] }));
+export function probeRegistry(codes: readonly RefusalCode[], events?: readonly EventDefinition[]): Registry {
+  return chain.probeRegistry(codes, events, MODULES);
 }

@@ -14,10 +14,10 @@ import {
 import { holds, pauses, readAll, versionsOf } from "@touchmark/engine";
 import { outage, withOutages } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
+import { activation, declareReady, enact, open } from "../../../engine/test/modules/governance/support.ts";
 import type { Op } from "../../src/ledger/ledger.ts";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { orderOutcomes, orders } from "../../src/records/orders.ts";
-import { activation, declareReady, enact, open } from "../modules/governance/support.ts";
 import { load } from "../stories/files.ts";
 import { playStory } from "../stories/run.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";

@@ -1,7 +1,7 @@
 /** Copies of the ledger from the story tests: one for each kind of timer in each status of its record. */
 import { type Epoch, equalBytes, type Nanos } from "@touchmark/core";
 import type { Named, StoredEntry } from "@touchmark/engine";
-import { allEntries, type TimerKey } from "@touchmark/engine/internal";
+import { allEntries, type TimerKey } from "@touchmark/engine/testing";
 import { registry } from "../../src/ledger/ledger.ts";
 import { catalog } from "../../src/records/all.ts";
 import { load, STORIES } from "../stories/files.ts";

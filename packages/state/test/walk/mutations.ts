@@ -22,6 +22,7 @@ import {
   type Registry,
   sessions,
 } from "@touchmark/engine";
+import { isDelegable } from "../../../engine/test/support/delegable.ts";
 import { channels } from "../../src/modules/channels/records.ts";
 import { purchaseOrders, shipments } from "../../src/modules/purchasing/records.ts";
 import { bids, rfqs } from "../../src/modules/trade/rfq-records.ts";
@@ -35,7 +36,6 @@ import { lots } from "../../src/records/materials.ts";
 import { offers, orders } from "../../src/records/orders.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
-import { isDelegable } from "../support/delegable.ts";
 import { signerOf } from "./keys.ts";
 import { isSame, type World } from "./world.ts";
 

@@ -44,8 +44,7 @@ import {
   type Transaction,
   valueHashOf,
 } from "@touchmark/engine";
-import { allEntries } from "@touchmark/engine/internal";
-import { DecodedStore } from "@touchmark/engine/testing";
+import { allEntries, DecodedStore } from "@touchmark/engine/testing";
 import { catalog } from "../../src/records/all.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf } from "../support/genesis.ts";

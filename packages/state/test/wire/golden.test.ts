@@ -11,7 +11,7 @@ import {
   signTransaction,
   ZERO_SECRET,
 } from "@touchmark/engine";
-import { receiptSchema, recentList } from "@touchmark/engine/internal";
+import { receiptSchema, recentList } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
 import { expectGolden } from "../../../../test/support/golden.ts";
 import { manufacturingLedger, registry } from "../../src/ledger/ledger.ts";

@@ -1,13 +1,13 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { machines } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { certificateStatus } from "../../../src/modules/certification/standing.ts";
 import { certificates } from "../../../src/records/certificates.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { keyOf } from "../../support/parties.ts";
 import { shipLot } from "../../support/shipments.ts";
 import { BatchFixture } from "../fabrication/batch-fixture.ts";
-import { Company } from "../identity/staff-world.ts";
 import { CertificationWorld, idIn, nanos, plantParticipant, plantSameLegalEntity, REASON } from "./world.ts";
 
 function statusOf(world: CertificationWorld, id: Id<"cert">): string | undefined {

@@ -1,18 +1,8 @@
-import {
-  addNanos,
-  bytesToHex,
-  DAY,
-  Duration,
-  type Id,
-  type IdKind,
-  must,
-  Nanos,
-  Quantity,
-  toId,
-} from "@touchmark/core";
-import { accountUsage, type Receipt, type Role, readAll, type StateView } from "@touchmark/engine";
+import { addNanos, bytesToHex, DAY, Duration, type Id, must, Nanos, Quantity } from "@touchmark/core";
+import { accountUsage, readAll, type StateView } from "@touchmark/engine";
 import { type Account, accountOf, plantAccount } from "@touchmark/engine/testing";
 import { expect } from "vitest";
+import { idIn } from "../../../../engine/test/modules/identity/world.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import {
   accreditations,
@@ -28,29 +18,14 @@ import { codeOf, type Ledger, type LedgerOptions } from "../../support/ledger.ts
 import { expectMoneyConserved, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 
+export { idIn, plantRole } from "../../../../engine/test/modules/identity/world.ts";
+
 export function quantity(value: number): Quantity {
   return Quantity.of(value);
 }
 
 export function nanos(value: bigint): Nanos {
   return Nanos.of(value);
-}
-
-/** The id in a field of the receipt's first event of this name. Fails unless the transaction succeeded. */
-export function idIn<Kind extends IdKind>(
-  receipt: Receipt,
-  event: string,
-  kind: Kind,
-  field: string,
-): Id<Kind> {
-  expect(codeOf(receipt)).toBe("ok");
-  const found = must(
-    receipt.events.find((it) => it.kind === event),
-    event,
-  );
-  const id = found[field];
-  if (!(id instanceof Uint8Array)) throw new Error(`event ${event} has no field ${field}`);
-  return toId(kind, id);
 }
 
 /** Writes participant fields directly, bypassing the identity module. */
@@ -64,12 +39,6 @@ export function plantParticipant(
 
 export function participantOf(ledger: Ledger, name: string): Account {
   return accountOf(ledger.view, ledger.id(name));
-}
-
-export function plantRole(ledger: Ledger, name: string, role: Role): void {
-  plantParticipant(ledger, name, ({ roles }) => ({
-    roles: [...roles, { role, by: undefined, until: undefined }],
-  }));
 }
 
 /** Gives both participants the same legal digest. */

@@ -12,6 +12,7 @@ import {
   supplies,
 } from "@touchmark/engine";
 import { expect } from "vitest";
+import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import type { Op } from "../../../src/ledger/ledger.ts";
 import {
   type Channel,
@@ -26,7 +27,6 @@ import { validatorSetOf } from "../../support/foreign-chain.ts";
 import { Ledger, type LedgerOptions } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
-import { enact } from "../governance/support.ts";
 import { code, codeAt, expectInvariants, later, sendOk } from "../identity/world.ts";
 import { channelViolations } from "./invariants.ts";
 import { RelayOps } from "./relay-ops.ts";

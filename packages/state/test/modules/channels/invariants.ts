@@ -8,6 +8,7 @@ import {
   SINGLETON_KEY,
   type StateView,
 } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../../engine/test/invariants/reader.ts";
 import {
   type Channel,
   channelOutboxes,
@@ -18,7 +19,6 @@ import {
   payoutProposals,
   sentTransfers,
 } from "../../../src/modules/channels/records.ts";
-import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 
 type Problem = string | false;
 

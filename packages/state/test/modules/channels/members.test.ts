@@ -2,10 +2,6 @@ import { DAY } from "@touchmark/core";
 import { arbiterRoster, CHANNEL_ACCOUNTS_MAX, channelLink, SINGLETON_KEY } from "@touchmark/engine";
 import { accountOf, plantAccount } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import { mainAccountOf, memberAdditionOf } from "../../support/channel-genesis.ts";
-import { codeOf } from "../../support/ledger.ts";
-import { amount } from "../../support/money.ts";
-import { keyOf } from "../../support/parties.ts";
 import {
   currentSet,
   enact,
@@ -14,7 +10,11 @@ import {
   ready,
   recordOf,
   validatorKey,
-} from "../governance/support.ts";
+} from "../../../../engine/test/modules/governance/support.ts";
+import { mainAccountOf, memberAdditionOf } from "../../support/channel-genesis.ts";
+import { codeOf } from "../../support/ledger.ts";
+import { amount } from "../../support/money.ts";
+import { keyOf } from "../../support/parties.ts";
 import { later } from "../identity/world.ts";
 import { ChannelFixture } from "./channel-fixture.ts";
 

@@ -1,12 +1,12 @@
 import { DAY, HOUR, toId } from "@touchmark/core";
 import { balances } from "@touchmark/engine";
+import { open } from "../../../../engine/test/modules/governance/support.ts";
 import type { Op } from "../../../src/ledger/ledger.ts";
 import { type Case, casesOf, dropRoles, mergeLegalEntities, unverify } from "../../refusals/cases.ts";
 import { memberAdditionOf } from "../../support/channel-genesis.ts";
 import type { ForeignBlock } from "../../support/foreign-chain.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
-import { open } from "../governance/support.ts";
 import { later } from "../identity/world.ts";
 import { ChannelFixture, type LinkFixture, MainFixture, UNIT, UNIT_ENTRY } from "./channel-fixture.ts";
 import { channelSamples } from "./samples.ts";

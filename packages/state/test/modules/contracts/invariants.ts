@@ -1,6 +1,7 @@
 /** State invariants of service contracts (SC-2, SC-3, SC-6, SC-12). */
 import { bytesToHex, type Id } from "@touchmark/core";
 import { holds, isSameId, type StateView } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../../engine/test/invariants/reader.ts";
 import {
   type Contract,
   contractStatements,
@@ -8,7 +9,6 @@ import {
   rightsOfUse,
 } from "../../../src/modules/contracts/records.ts";
 import { units } from "../../../src/records/units.ts";
-import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 
 /** The timer that ends each status of an open contract. */
 export const CONTRACT_TIMERS: Readonly<Partial<Record<Contract["status"], string>>> = {

@@ -1,12 +1,12 @@
 import { DAY, type Id } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { accept, register, rotate } from "../../../src/modules/production/machines/equipment.ts";
 import { partLine } from "../../../src/records/bills.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
-import { Company } from "../identity/staff-world.ts";
 import { ADD_PARTNER } from "../purchasing/outside-fixture.ts";
 import { REFUND } from "../recalls/recall-fixture.ts";
 import { BatchFixture } from "./batch-fixture.ts";

@@ -1,11 +1,11 @@
 import { type Id, Nanos } from "@touchmark/core";
 import { allows } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { readAll } from "../../../../engine/test/invariants/reader.ts";
 import { usedCapacity } from "../../../src/records/certification.ts";
 import { JOB_LOTS_MAX, JOB_UNITS_MAX, STOCK_PIECES_MAX } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { batchDetails, IMPORT_ROWS_MAX, lots } from "../../../src/records/materials.ts";
-import { readAll } from "../../invariants/reader.ts";
 import { digestOf } from "../../support/parties.ts";
 import { lotDespatchOp } from "../../support/shipments.ts";
 import { REASON } from "../certification/world.ts";

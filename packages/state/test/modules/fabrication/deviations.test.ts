@@ -1,11 +1,11 @@
 import { DAY, type Id, must, Quantity } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { materialLine } from "../../../src/records/bills.ts";
 import { deviations } from "../../../src/records/deviations.ts";
 import { JOB_UNITS_MAX } from "../../../src/records/fabrication.ts";
 import { publicUnits } from "../../../src/records/units.ts";
 import { shipLot } from "../../support/shipments.ts";
-import { Company } from "../identity/staff-world.ts";
 import { BatchFixture } from "./batch-fixture.ts";
 
 let it: BatchFixture;

@@ -1,10 +1,10 @@
 import { type Id, must } from "@touchmark/core";
 import { stateUsage } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
 import { despatchLot, lotReceiptOp } from "../../support/shipments.ts";
 import { idIn } from "../certification/world.ts";
-import { enact } from "../governance/support.ts";
 import { TestBatch } from "../materials/piece-fixture.ts";
 import { QualityFixture } from "./quality-fixture.ts";
 

@@ -1,12 +1,12 @@
 import type { Id } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { JOB_LOTS_MAX } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { toPositions } from "../../../src/shared/stock/positions.ts";
 import { idIn, REASON } from "../certification/world.ts";
-import { Company } from "../identity/staff-world.ts";
 import { TestBatch } from "../materials/piece-fixture.ts";
 import { BatchFixture } from "./batch-fixture.ts";
 

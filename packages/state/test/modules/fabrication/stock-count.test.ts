@@ -1,10 +1,10 @@
 import type { Id } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, REASON } from "../certification/world.ts";
-import { Company } from "../identity/staff-world.ts";
 import { QualityFixture } from "./quality-fixture.ts";
 
 let it: QualityFixture;

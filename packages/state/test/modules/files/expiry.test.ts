@@ -1,11 +1,11 @@
 import { DAY, HOUR } from "@touchmark/core";
 import { parameters } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import { readAll } from "../../../../engine/test/invariants/reader.ts";
 import { REPORTED_FILES_MAX } from "../../../src/modules/files/expiry.ts";
 import { PARAMETERS } from "../../../src/records/all.ts";
 import { files, missingReports } from "../../../src/records/files.ts";
 import { fileViolations } from "../../invariants/files.ts";
-import { readAll } from "../../invariants/reader.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { admission, code, sendOk } from "../identity/world.ts";

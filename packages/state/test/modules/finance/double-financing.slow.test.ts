@@ -1,6 +1,6 @@
 import { addNanos, DAY, Duration, type Id, MINUTE } from "@touchmark/core";
 import { numberOfKey, type Reader, type Write } from "@touchmark/engine";
-import { ENGINE_KEYSPACES } from "@touchmark/engine/internal";
+import { ENGINE_KEYSPACES } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import type { Op } from "../../../src/ledger/ledger.ts";

@@ -2,9 +2,9 @@
 
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import type { StateView } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../../engine/test/invariants/reader.ts";
 import { type Advance, advances } from "../../../src/records/finance.ts";
 import { orders } from "../../../src/records/orders.ts";
-import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 
 function* advanceFaults(view: StateView, id: Id<"advn">, advance: Advance): Iterable<string> {
   const { status, shortfall } = advance;

@@ -1,11 +1,11 @@
 /** Receivables from purchase orders, and their holders after a return of the goods. */
 import { DAY, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { receivables } from "../../../src/records/finance.ts";
 import { invoiceViolations } from "../../invariants/invoices.ts";
 import { free } from "../../support/money.ts";
 import { idIn, plantRole } from "../certification/world.ts";
-import { Company } from "../identity/staff-world.ts";
 import { ON_TERMS, ReturnFixture } from "../purchasing/return-fixture.ts";
 
 /** Mia has delivered 100 pieces to Cy for 1,000, due in 60 days. Ben is a financier. */

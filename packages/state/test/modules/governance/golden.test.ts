@@ -1,6 +1,6 @@
 import { bytesToHex, decode, encode } from "@touchmark/core";
 import { actionSchema } from "@touchmark/engine";
-import { evidenceSchema } from "@touchmark/engine/internal";
+import { evidenceSchema } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { expectGolden } from "../../../../../test/support/golden.ts";
 import { ACTION_SAMPLES, PROOF_SAMPLES } from "../../wire/samples/governance.ts";

@@ -1,6 +1,7 @@
 import { DAY, valueAt } from "@touchmark/core";
 import { DEFAULT_VIA, reserveShareOf, SUPPORTED_VERSION, staffAccess } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { registry } from "../../../src/ledger/ledger.ts";
 import { roleCovers } from "../../../src/ledger/rights.ts";
 import { REVIEWED_DOMAINS } from "../../reviewed/domains.ts";
@@ -8,7 +9,6 @@ import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { FileFixture } from "../files/file-fixture.ts";
-import { Company } from "./staff-world.ts";
 import { later, machineRegistration, proofOf, sendOk } from "./world.ts";
 
 /** These manage staff, exercise an office, change rights to designs, or make lasting commitments. */

@@ -3,6 +3,7 @@ import { equalBytes, must, Nanos, Prng, toId } from "@touchmark/core";
 import { allows, holds, type Named } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
+import { readAll } from "../../../../engine/test/invariants/reader.ts";
 import {
   canTakeStep,
   type NextSteps,
@@ -15,7 +16,6 @@ import { advances, invoices } from "../../../src/records/finance.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
 import { disputeExtensions } from "../../../src/shared/arbitration/records.ts";
-import { readAll } from "../../invariants/reader.ts";
 import { free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { moneyOf, nextStepsFor, passDeadline, viewFor } from "./notices.ts";

@@ -1,6 +1,7 @@
 /** Attacks that combine parts, batches and shipments with other modules. */
 import { Amount, DAY, Duration, type Id, Quantity, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { purchaseTotal } from "../../../src/modules/purchasing/records.ts";
 import { invoices } from "../../../src/records/finance.ts";
 import { change } from "../../refusals/cases.ts";
@@ -8,7 +9,6 @@ import { despatchLot, lotReceiptOp } from "../../support/shipments.ts";
 import { BillFixture } from "../bills/bill-fixture.ts";
 import { idIn, plantRole, REASON } from "../certification/world.ts";
 import { BatchFixture } from "../fabrication/batch-fixture.ts";
-import { Company } from "../identity/staff-world.ts";
 import { NET_60 } from "../orders/payment-terms.ts";
 import { difference, PurchasingFixture } from "./purchasing-fixture.ts";
 

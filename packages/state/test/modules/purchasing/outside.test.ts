@@ -1,6 +1,7 @@
 import { type Id, must, SECOND } from "@touchmark/core";
 import { allows, allowsListing, participants } from "@touchmark/engine";
 import { beforeEach, expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import {
   deliveryLinks,
   outsideDeliveries,
@@ -10,7 +11,6 @@ import {
 import { countsOf } from "../../../src/shared/warnings/marks.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
-import { Company } from "../identity/staff-world.ts";
 import { ADD_PARTNER, OutsideFixture } from "./outside-fixture.ts";
 import { difference } from "./purchasing-fixture.ts";
 

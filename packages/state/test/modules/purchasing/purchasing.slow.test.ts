@@ -1,6 +1,7 @@
 import { Amount, DAY, SECOND } from "@touchmark/core";
 import { canRead, usageOf } from "@touchmark/engine";
 import { beforeEach, expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import type { Op } from "../../../src/ledger/ledger.ts";
 import { PURCHASE_LINES_MAX, purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
 import { invoices } from "../../../src/records/finance.ts";
@@ -11,7 +12,6 @@ import { eventsOf } from "../../support/ledger.ts";
 import { expectMoneyConserved, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, quantity, REASON } from "../certification/world.ts";
-import { Company } from "../identity/staff-world.ts";
 import { NET_60 } from "../orders/payment-terms.ts";
 import { difference, LOGGED, OUTSIDE, PurchasingFixture } from "./purchasing-fixture.ts";
 

@@ -1,15 +1,15 @@
 import { DAY, type Id } from "@touchmark/core";
 import { balances } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import { readAll } from "../../../../engine/test/invariants/reader.ts";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import { creditRecords } from "../../../src/records/finance.ts";
 import { reputations } from "../../../src/shared/reputation/records.ts";
 import { countsOf } from "../../../src/shared/warnings/marks.ts";
-import { readAll } from "../../invariants/reader.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
-import { Company } from "../identity/staff-world.ts";
 import { difference, LOGGED } from "./purchasing-fixture.ts";
 import { ON_TERMS, ReturnFixture } from "./return-fixture.ts";
 

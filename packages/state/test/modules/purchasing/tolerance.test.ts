@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Company } from "../identity/staff-world.ts";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { OUTSIDE, PurchasingFixture } from "./purchasing-fixture.ts";
 
 test("DV-7 an over-delivery within the tolerance is paid, and completes the order", () => {

@@ -2,12 +2,12 @@
 import { DAY, type Id, MINUTE, must, Nanos } from "@touchmark/core";
 import { budgetUsage, companyBudgetOf } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import { recalls, spreadQueues } from "../../../src/records/recalls.ts";
 import { countsOf } from "../../../src/shared/warnings/marks.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, REASON } from "../certification/world.ts";
 import { BatchFixture } from "../fabrication/batch-fixture.ts";
-import { enact } from "../governance/support.ts";
 import { LARGE_BUDGETS, REFUND, REPAIR } from "./recall-fixture.ts";
 
 let it: BatchFixture;

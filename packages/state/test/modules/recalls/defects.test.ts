@@ -1,6 +1,7 @@
 /** Defective goods get a warning, and sound goods get none. */
 import { addNanos, DAY, type Id, must, SECOND } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
 import { ISSUER_MARKS_MAX } from "../../../src/records/recalls.ts";
 import { countsOf, markOf } from "../../../src/shared/warnings/marks.ts";
@@ -8,7 +9,6 @@ import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, plantRole } from "../certification/world.ts";
 import { QualityFixture } from "../fabrication/quality-fixture.ts";
-import { enact } from "../governance/support.ts";
 import { TestBatch } from "../materials/piece-fixture.ts";
 import { ADD_PARTNER } from "../purchasing/outside-fixture.ts";
 

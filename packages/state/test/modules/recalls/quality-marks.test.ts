@@ -3,11 +3,11 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { audienceOf } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import { batches } from "../../../src/records/materials.ts";
 import { type RecallSubject, recalls } from "../../../src/records/recalls.ts";
 import { marksOf } from "../../../src/shared/warnings/marks.ts";
 import { digestOf } from "../../support/parties.ts";
-import { enact } from "../governance/support.ts";
 import { difference, LOGGED, PurchasingFixture } from "../purchasing/purchasing-fixture.ts";
 
 let it: PurchasingFixture;

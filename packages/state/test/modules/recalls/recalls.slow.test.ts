@@ -1,5 +1,6 @@
 import { type Id, must, Nanos, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { jobPeriods, recalls } from "../../../src/records/recalls.ts";
 import { marksOf } from "../../../src/shared/warnings/marks.ts";
@@ -7,7 +8,6 @@ import { change } from "../../refusals/cases.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { keyOf } from "../../support/parties.ts";
-import { enact } from "../governance/support.ts";
 import { REPAIR, RecallFixture } from "./recall-fixture.ts";
 
 describe("opening a recall", () => {

@@ -1,5 +1,5 @@
 import { bytesToHex, type Id, must } from "@touchmark/core";
-import { BLOCK_TIMER_COST_MAX } from "@touchmark/engine/internal";
+import { BLOCK_TIMER_COST_MAX } from "@touchmark/engine/testing";
 import { expect, onTestFinished, vi } from "vitest";
 import { registry } from "../../../src/ledger/ledger.ts";
 import { lots } from "../../../src/records/materials.ts";

@@ -1,6 +1,7 @@
 /** State invariants of remanufacture, recycling and core deposits. */
 
 import { bytesToHex } from "@touchmark/core";
+import { type Reader, readAll, viewOf } from "../../../../engine/test/invariants/reader.ts";
 import { jobInputs } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
@@ -12,7 +13,6 @@ import {
 } from "../../../src/records/remanufacture.ts";
 import { units } from "../../../src/records/units.ts";
 import { unitWarranties } from "../../../src/records/warranties.ts";
-import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 import { isHeld } from "../../invariants/warranties.ts";
 
 export function remanufactureViolations(reader: Reader): readonly string[] {

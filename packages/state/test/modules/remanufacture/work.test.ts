@@ -1,6 +1,7 @@
 import { DAY, must } from "@touchmark/core";
 import { enabledDomains, SINGLETON_KEY } from "@touchmark/engine";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
@@ -9,7 +10,6 @@ import { change } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { YEAR } from "../certification/world.ts";
 import { FileFixture } from "../files/file-fixture.ts";
-import { Company } from "../identity/staff-world.ts";
 import { CHARGE, digest, euro, LaterLifeFixture } from "./later-life-fixture.ts";
 
 let it: LaterLifeFixture;

@@ -1,6 +1,7 @@
 /** State invariants of reward programmes (RW-1 to RW-5). */
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import { holds, participants, type StateView } from "@touchmark/engine";
+import { type Reader, readAll, viewOf } from "../../../../engine/test/invariants/reader.ts";
 import {
   claimedWork,
   type Reward,
@@ -16,7 +17,6 @@ import { services } from "../../../src/records/meters.ts";
 import { jobPeriods } from "../../../src/records/recalls.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
 import { units } from "../../../src/records/units.ts";
-import { type Reader, readAll, viewOf } from "../../invariants/reader.ts";
 
 type ClaimEntry = readonly [Id<"rwcl">, RewardClaim];
 

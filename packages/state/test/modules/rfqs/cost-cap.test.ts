@@ -1,9 +1,9 @@
 import type { Named } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";
-import { Company } from "../identity/staff-world.ts";
 import { sendOk } from "../identity/world.ts";
 import { RfqFixture } from "./rfq-fixture.ts";
 

@@ -1,7 +1,7 @@
 /** State invariants of reviews. */
 import { bytesToHex, equalBytes } from "@touchmark/core";
+import { type Reader, readAll } from "../../../../engine/test/invariants/reader.ts";
 import { ratings, reviews } from "../../../src/modules/shop/reviews/records.ts";
-import { type Reader, readAll } from "../../invariants/reader.ts";
 
 /** Checks RV-1 and RV-2: each rating equals the totals of the maker's reviews. */
 export function reviewViolations(reader: Reader): readonly string[] {

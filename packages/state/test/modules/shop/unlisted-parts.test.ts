@@ -1,6 +1,7 @@
 import { bytesToHex, DAY, encode, type Id, must, SECOND, ZERO_DIGEST } from "@touchmark/core";
 import { arbiterRoster, payingCustomers, SINGLETON_KEY } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
 import { installedLine } from "../../../src/records/bills.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
@@ -10,7 +11,6 @@ import { fileViolations } from "../../invariants/files.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { idIn, plantRole } from "../certification/world.ts";
-import { Company } from "../identity/staff-world.ts";
 import { PurchaseFixture } from "./purchase-fixture.ts";
 
 const CONTENT = digestOf("bracket");

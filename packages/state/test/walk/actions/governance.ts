@@ -30,7 +30,7 @@ import {
   voteDigest,
   wasSecretUsed,
 } from "@touchmark/engine";
-import type { governanceModule } from "@touchmark/engine/internal";
+import type { governanceModule } from "@touchmark/engine/testing";
 import { endorsementDigest } from "@touchmark/engine/testing";
 import { LATER_SECRETS } from "../../support/genesis.ts";
 import { signerOfKey } from "../keys.ts";

@@ -18,7 +18,7 @@ import {
   type Scope,
   sessions,
 } from "@touchmark/engine";
-import type { identityModule } from "@touchmark/engine/internal";
+import type { identityModule } from "@touchmark/engine/testing";
 import { type Op, registry } from "../../../src/ledger/ledger.ts";
 import type { messagesModule } from "../../../src/modules/messages/module.ts";
 import type { machinesModule } from "../../../src/modules/production/machines/module.ts";

@@ -10,7 +10,7 @@ import {
   SINGLETON_KEY,
   supplies,
 } from "@touchmark/engine";
-import type { paymentsModule } from "@touchmark/engine/internal";
+import type { paymentsModule } from "@touchmark/engine/testing";
 import type { Op } from "../../../src/ledger/ledger.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 

@@ -20,7 +20,7 @@ import {
   versionsOf,
   withdrawn,
 } from "@touchmark/engine";
-import type { ValidatorMember } from "@touchmark/engine/internal";
+import type { ValidatorMember } from "@touchmark/engine/testing";
 import { registry } from "../../../src/ledger/ledger.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../../src/records/all.ts";
 import { drawMemberAddition, drawMemberRemoval } from "../../modules/channels/walk-actions.ts";

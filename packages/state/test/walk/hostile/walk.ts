@@ -4,8 +4,7 @@
  */
 import { Amount, bytesToHex, DAY, Duration, HOUR, MILLISECOND, Nanos, Prng, SECOND } from "@touchmark/core";
 import { type GenesisBody, participants, type Registry, ROLES, type Role } from "@touchmark/engine";
-import { allEntries } from "@touchmark/engine/internal";
-import { DecodedStore } from "@touchmark/engine/testing";
+import { allEntries, DecodedStore } from "@touchmark/engine/testing";
 import { catalog } from "../../../src/records/all.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { genesisBodyOf, VALIDATORS } from "../../support/genesis.ts";

@@ -34,7 +34,7 @@ import {
   rotateKey,
   suspendParticipant,
   transferOperation,
-} from "@touchmark/engine/internal";
+} from "@touchmark/engine/testing";
 import { grant as grantAccreditation } from "../../../src/modules/certification/accreditations.ts";
 import { amend, certify } from "../../../src/modules/certification/programmes.ts";
 import { register as registerDesign } from "../../../src/modules/designs/versions.ts";

@@ -1,0 +1,187 @@
+import { DAY, Duration, HOUR, MINUTE } from "@touchmark/core";
+import { previewOperations, versionsIn, versionsOf } from "@touchmark/engine";
+import { expect, test } from "vitest";
+import { codeOf, TestChain } from "../../support/chain.ts";
+import { digestOf, keyOf } from "../../support/parties.ts";
+import { testLedger } from "../../support/test-domain.ts";
+import {
+  activation,
+  declareReady,
+  doubleVote,
+  enact,
+  open,
+  pass,
+  READY_AFTER,
+  ready,
+  rotate,
+  statusOf,
+  vote,
+} from "./support.ts";
+
+const QUORUM = ["Reg", "Reg2", "Cert"];
+const WAIVED = { waivesDelay: true };
+const CANCEL = { kind: "upgrade.cancel" } as const;
+
+function scheduled(declaring = [...QUORUM, "Cert2"]) {
+  const ledger = new TestChain();
+  const action = activation(ledger, 8n * DAY);
+  expect(enact(ledger, action)).toBe("EXECUTED");
+  for (const by of declaring) expect(codeOf(declareReady(ledger, by))).toBe("ok");
+  return { ledger, time: action.time };
+}
+
+function versionAfter(ledger: TestChain, wait: bigint): number {
+  ledger.wait(wait);
+  return versionsOf(ledger.view).active;
+}
+
+function suspend(ledger: TestChain, name: string): void {
+  const proof = { kind: "votes", votes: doubleVote(ledger, `validator of ${name}`) } as const;
+  expect(codeOf(ledger.send("Cy", { kind: "evidence.submit", proof }))).toBe("ok");
+}
+
+test("L-18 a version starts in the first block at or after its time, which consensus is asked for", () => {
+  const { ledger, time } = scheduled();
+  expect(versionAfter(ledger, time - ledger.now - 1n)).toBe(1);
+  expect(ledger.engine.consensusState().nextTimerDue).toBe(time);
+  const recovery = { height: ledger.engine.height, timersUntil: time, transactions: [], keyChanges: [] };
+  expect(versionsIn(ledger.view, recovery).active).toBe(1);
+  ledger.wait(1n);
+  expect(versionsOf(ledger.view)).toMatchObject({
+    active: 100,
+    from: ledger.engine.height,
+    scheduled: undefined,
+  });
+});
+
+test("L-1002 an upgrade waits for a ready quorum, without suspended validators and retracted declarations", () => {
+  const { ledger, time } = scheduled();
+  suspend(ledger, "Cert2");
+  declareReady(ledger, "Reg", { isReady: false });
+  expect(codeOf(declareReady(ledger, "Reg2"))).toBe("DUPLICATE");
+  expect(codeOf(declareReady(ledger, "Reg", { version: 101 }))).toBe("WRONG_STATUS");
+  expect(versionAfter(ledger, 9n * DAY)).toBe(1);
+  expect(ledger.engine.consensusState().nextTimerDue).not.toBe(time);
+  declareReady(ledger, "Reg");
+  expect(versionAfter(ledger, 1n)).toBe(100);
+});
+
+test("L-1002 previews work during an overdue upgrade, until enough validators are ready for it", () => {
+  const { ledger } = scheduled(["Reg", "Reg2", "Cert2"]);
+  const preview = () => {
+    const { store, registry, chain, now } = ledger;
+    const request = {
+      ledger: { ...testLedger, registry },
+      chain,
+      now,
+      sender: keyOf("Reg"),
+      for: undefined,
+      ops: [],
+    };
+    return previewOperations(store, { ...request, validFor: Duration.of(MINUTE) });
+  };
+  ledger.wait(9n * DAY);
+  expect(preview().kind).toBe("ok");
+  declareReady(ledger, "Cert");
+  expect(preview()).toEqual({ kind: "unknown", reason: expect.stringContaining("an upgrade may start") });
+});
+
+test("L-1002 an upgrade waits for a joining node that the next epoch's quorum needs", () => {
+  const { ledger } = scheduled();
+  rotate(ledger, "Reg", "validator of Reg's new host");
+  ledger.wait(READY_AFTER);
+  expect(codeOf(ready(ledger, "Reg", "validator of Reg's new host"))).toBe("ok");
+  expect(versionAfter(ledger, 9n * DAY)).toBe(1);
+  declareReady(ledger, "Reg's new host");
+  expect(versionAfter(ledger, 1n)).toBe(100);
+});
+
+test("L-1003 a cancellation that has passed holds, even if the next block comes after the upgrade's time", () => {
+  const { ledger } = scheduled();
+  pass(ledger, CANCEL);
+  expect(versionAfter(ledger, 9n * DAY)).toBe(1);
+  expect(versionsOf(ledger.view).scheduled).toBeUndefined();
+});
+
+test("L-1000 postponing and cancelling need no notice, but an earlier time or another version does", () => {
+  const { ledger } = scheduled();
+  ledger.wait(8n * DAY - HOUR);
+  for (const action of [activation(ledger, MINUTE), activation(ledger, DAY, { version: 101 })])
+    expect(codeOf(open(ledger, "Reg", action))).toBe("NOTICE_TOO_SHORT");
+  expect(enact(ledger, activation(ledger, DAY))).toBe("EXECUTED");
+  expect(versionsOf(ledger.view).scheduled?.ready).toHaveLength(4);
+  expect(versionAfter(ledger, DAY - HOUR)).toBe(1);
+  expect(enact(ledger, CANCEL)).toBe("EXECUTED");
+  expect(versionAfter(ledger, DAY)).toBe(1);
+  expect(codeOf(open(ledger, "Reg", CANCEL))).toBe("NOT_FOUND");
+});
+
+test("L-1000 a lower version can replace a mistyped one, and inherits no readiness", () => {
+  const { ledger } = scheduled();
+  expect(enact(ledger, activation(ledger, 8n * DAY, { version: 10 }))).toBe("EXECUTED");
+  expect(versionsOf(ledger.view).scheduled).toMatchObject({ upgrade: { version: 10 }, ready: [] });
+});
+
+test("L-1000 the notice counts from the deciding vote, and is at most a year", () => {
+  const ledger = new TestChain();
+  const id = pass(ledger, activation(ledger, 7n * DAY + MINUTE), ["Reg", "Reg2"]);
+  ledger.wait(2n * MINUTE);
+  vote(ledger, "Cert", id);
+  ledger.wait(1n);
+  expect(statusOf(ledger, id)).toBe("FAILED");
+  expect(codeOf(open(ledger, "Reg", activation(ledger, 366n * DAY)))).toBe("DEADLINE_OUT_OF_BOUNDS");
+});
+
+test("L-1003 a cancellation rejects an open postponement", () => {
+  const { ledger } = scheduled();
+  const stale = pass(ledger, activation(ledger, 30n * DAY), ["Cert2"]);
+  enact(ledger, CANCEL);
+  expect(statusOf(ledger, stale)).toBe("REJECTED");
+});
+
+test("L-1003 of two proposals that pass at the same time, only one executes", () => {
+  const { ledger } = scheduled();
+  const ids = [
+    ["Reg", "Reg2"],
+    ["Reg2", "Reg"],
+  ].map((voters) => pass(ledger, CANCEL, voters));
+  ledger.sendAny({
+    by: "Cert",
+    ops: ids.map((proposal) => ({ kind: "proposal.vote", proposal, approves: true })),
+  });
+  ledger.wait(2n * DAY);
+  expect(new Set(ids.map((it) => statusOf(ledger, it)))).toEqual(new Set(["EXECUTED", "REJECTED"]));
+});
+
+test("L-1001 a waiver needs every validator that is not suspended, and ten minutes", () => {
+  const ledger = new TestChain();
+  expect(codeOf(open(ledger, "Reg", activation(ledger, 9n * MINUTE, WAIVED)))).toBe("NOTICE_TOO_SHORT");
+  const id = pass(ledger, activation(ledger, HOUR, WAIVED), QUORUM);
+  expect(statusOf(ledger, id)).toBe("OPEN");
+  vote(ledger, "Cert2", id, false);
+  expect(statusOf(ledger, id)).toBe("REJECTED");
+  expect(enact(ledger, activation(ledger, 2n * HOUR, WAIVED))).toBe("EXECUTED");
+  suspend(ledger, "Cert2");
+  expect(enact(ledger, activation(ledger, HOUR, WAIVED), QUORUM)).toBe("EXECUTED");
+});
+
+test.each([
+  [QUORUM, "WAIVER_BLOCKED"],
+  [["Cert2", ...QUORUM], "ok"],
+])("L-1001 after %j remove Cert2, a waiver is %s", (voters, code) => {
+  const ledger = new TestChain();
+  enact(ledger, { kind: "validator.remove", participant: ledger.id("Cert2") }, voters);
+  const waive = () => codeOf(open(ledger, "Reg", activation(ledger, HOUR, WAIVED)));
+  expect(waive()).toBe(code);
+  ledger.wait(7n * DAY);
+  expect(waive()).toBe("ok");
+});
+
+test("L-1004 the main chain refuses a custom module", () => {
+  const ledger = new TestChain();
+  const module = { name: "notes", version: "1.0.0", digest: digestOf("code") };
+  const { time, waivesDelay } = activation(ledger, 8n * DAY);
+  expect(codeOf(open(ledger, "Reg", { kind: "module.activate", module, time, waivesDelay }))).toBe(
+    "CHANNEL_ONLY",
+  );
+});

@@ -1,0 +1,164 @@
+import { binary, bytesToHex, compareBytes, integer, tuple } from "@touchmark/core";
+import { type Keyspace, keyspace, MemoryStore, type Write } from "@touchmark/engine";
+import fc from "fast-check";
+import { expect, test, vi } from "vitest";
+import { Overlay } from "../../src/store/overlay.ts";
+
+const value = tuple({ n: integer(0, 1_000) });
+const SPACES: readonly Keyspace<number, { readonly n: number }>[] = [
+  keyspace("lots", 40, integer(0, 300), value, "public"),
+  keyspace("holds", 52, integer(0, 300), value, "public"),
+];
+
+type Step =
+  | { readonly do: "put"; readonly space: number; readonly key: number; readonly n: number }
+  | { readonly do: "remove"; readonly space: number; readonly key: number }
+  | { readonly do: "get"; readonly space: number; readonly key: number }
+  | { readonly do: "begin" }
+  | { readonly do: "commit" }
+  | { readonly do: "revert" }
+  | { readonly do: "endBlock" };
+
+const location = { space: fc.nat(1), key: fc.constantFrom(0, 1, 127, 128, 200, 255, 256) };
+const only = <const Do extends string>(what: Do) => fc.record({ do: fc.constant(what) });
+const step: fc.Arbitrary<Step> = fc.oneof(
+  { weight: 6, arbitrary: fc.record({ do: fc.constant("put" as const), ...location, n: fc.nat(1_000) }) },
+  { weight: 2, arbitrary: fc.record({ do: fc.constant("remove" as const), ...location }) },
+  { weight: 2, arbitrary: fc.record({ do: fc.constant("get" as const), ...location }) },
+  ...[only("begin"), only("commit"), only("revert"), only("endBlock")],
+);
+
+function spaceOf(index: number) {
+  const space = SPACES[index];
+  if (space === undefined) throw new Error(`no keyspace at index ${index}`);
+  return space;
+}
+
+function textOf(writes: readonly Write[]): string {
+  return writes.map((it) => `${bytesToHex(it.key)}=${it.value ? bytesToHex(it.value) : "gone"}`).join(" ");
+}
+
+/** Runs the steps against an overlay and a reference Map, and returns each block's writes. */
+function run(steps: readonly Step[], cacheSize: number): readonly string[] {
+  const store = new MemoryStore();
+  const overlay = new Overlay(store, cacheSize);
+  let model = new Map<string, number>();
+  let marks: { readonly mark: number; readonly model: Map<string, number> }[] = [];
+  const blocks: string[] = [];
+  const endBlock = () => {
+    marks = [];
+    overlay.commit();
+    const writes = overlay.takeChanges();
+    store.write(writes);
+    overlay.evict();
+    blocks.push(textOf(writes));
+  };
+  for (const it of steps) {
+    if (it.do === "begin") marks.push({ mark: overlay.mark(), model: new Map(model) });
+    else if (it.do === "commit") {
+      if (marks.length === 0) overlay.commit();
+      else marks.pop();
+    } else if (it.do === "revert") {
+      const last = marks.pop();
+      if (last === undefined) continue;
+      overlay.revert(last.mark);
+      model = last.model;
+    } else if (it.do === "endBlock") endBlock();
+    else {
+      const name = `${it.space}/${it.key}`;
+      const space = spaceOf(it.space);
+      if (it.do === "put") {
+        overlay.put(space, it.key, { n: it.n });
+        model.set(name, it.n);
+      } else if (it.do === "remove") {
+        overlay.remove(space, it.key);
+        model.delete(name);
+      }
+      expect(overlay.get(space, it.key)?.n).toBe(model.get(name));
+    }
+  }
+  endBlock();
+  expect(store.size).toBe(model.size);
+  return blocks;
+}
+
+test("L-5, L-12 reads match a reference Map across writes, rollbacks and blocks, and writes do not depend on the cache size", () => {
+  fc.assert(
+    fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
+      const writes = run(steps, 1_000_000);
+      expect(run(steps, 0)).toEqual(writes);
+      expect(run(steps, 4)).toEqual(writes);
+    }),
+    { numRuns: 300, seed: 1 },
+  );
+});
+
+test("L-5 rolled-back changes produce no writes, even for existing entries", () => {
+  const store = new MemoryStore();
+  const overlay = new Overlay(store);
+  const space = spaceOf(0);
+  overlay.put(space, 1, { n: 1 });
+  overlay.commit();
+  store.write(overlay.takeChanges());
+  const mark = overlay.mark();
+  overlay.put(space, 1, { n: 2 });
+  overlay.remove(space, 1);
+  overlay.put(space, 2, { n: 3 });
+  overlay.revert(mark);
+  overlay.commit();
+  expect(overlay.takeChanges()).toEqual([]);
+  expect(overlay.get(space, 1)).toEqual({ n: 1 });
+});
+
+test("L-12 an entry created and removed in one block is not written, and writes are in key order", () => {
+  const overlay = new Overlay(new MemoryStore());
+  overlay.put(spaceOf(1), 0, { n: 0 });
+  overlay.put(spaceOf(0), 256, { n: 1 });
+  overlay.put(spaceOf(0), 3, { n: 2 });
+  overlay.put(spaceOf(0), 7, { n: 3 });
+  overlay.remove(spaceOf(0), 7);
+  overlay.commit();
+  expect(overlay.takeChanges().map((it) => bytesToHex(it.key))).toEqual(["002803", "0028cd0100", "003400"]);
+});
+
+test("L-5 taking the changes during a transaction throws", () => {
+  const overlay = new Overlay(new MemoryStore());
+  overlay.put(spaceOf(0), 1, { n: 1 });
+  expect(() => overlay.takeChanges()).toThrow("during a transaction");
+});
+
+test("T-4 a block's writes are in key order for keys of any length and prefix", () => {
+  const names = keyspace("credentials", 25, binary(0, 9), value, "public");
+  // A small alphabet makes shared prefixes likely.
+  const key = fc.array(fc.constantFrom(0, 1, 127, 255), { maxLength: 9 }).map((it) => Uint8Array.from(it));
+  fc.assert(
+    fc.property(fc.array(key, { maxLength: 60 }), (keys) => {
+      const overlay = new Overlay(new MemoryStore());
+      for (const it of keys) overlay.put(names, it, { n: it.length });
+      for (const space of SPACES) overlay.put(space, 7, { n: 7 });
+      overlay.commit();
+      const written = overlay.takeChanges().map((it) => it.key);
+      expect(written).toEqual(written.toSorted(compareBytes));
+      expect(written).toHaveLength(new Set(keys.map(bytesToHex)).size + SPACES.length);
+    }),
+  );
+});
+
+test("L-12 once the cache has been full, an entry stays decoded only after a second block reads it", () => {
+  const store = new MemoryStore();
+  const space = spaceOf(0);
+  const writer = new Overlay(store);
+  for (let key = 0; key < 20; key++) writer.put(space, key, { n: key });
+  writer.commit();
+  store.write(writer.takeChanges());
+  const overlay = new Overlay(store, 10);
+  const reads = vi.spyOn(store, "get");
+  const readsOfBlock = (keys: readonly number[]): number => {
+    reads.mockClear();
+    overlay.evict();
+    for (const key of keys) expect(overlay.get(space, key)).toEqual({ n: key });
+    return reads.mock.calls.length;
+  };
+  expect([[0], [0], [1, 2, 3, 4, 5]].map(readsOfBlock)).toEqual([1, 0, 5]);
+  expect([[9, 0, 9], [9], [9]].map(readsOfBlock)).toEqual([1, 1, 0]);
+});
