@@ -7,7 +7,7 @@ import { codeOf, type Ledger } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";
 
-const [TRANSFER, POST] = [520, 522];
+const TRANSFER = 520;
 
 function transferOp(ledger: Ledger, to: string, value: number) {
   return { kind: "pay.transfer", to: ledger.id(to), currency: "EUR", amount: amount(value) } as const;

@@ -20,10 +20,6 @@ function duration(value: bigint): StoredParameter {
   return { kind: "duration", value: Duration.of(value) };
 }
 
-function number(value: number): StoredParameter {
-  return { kind: "number", value };
-}
-
 /** The result code of opening a proposal for this action. */
 function openingCode(ledger: Ledger, action: Action): string {
   return codeOf(open(ledger, "Reg", action));

@@ -5,7 +5,6 @@ import {
   allowanceOfSender,
   keys,
   numberOfKey,
-  parameters,
   participants,
   type StateView,
   storeKey,

@@ -4,18 +4,11 @@ import { describe, expect, test } from "vitest";
 import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { manufacturingLedger, registry } from "../../../src/ledger/ledger.ts";
 import { rightsOf } from "../../../src/ledger/rights.ts";
-import { amount, fundedLedger } from "../../support/money.ts";
+import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";
 import { NET_60, SHARE } from "../orders/payment-terms.ts";
 import { RfqFixture } from "../rfqs/rfq-fixture.ts";
-
-/** Ada pays up to 100 a day, and Ben approves up to 1,000. */
-function company(): Company {
-  return new Company(fundedLedger({ Cy: 100_000 }))
-    .hire("Ada", "finance", 100)
-    .hire("Ben", "approver", 1_000);
-}
 
 describe("appointment", () => {
   test("I-20 the roles name only keyspaces and events that exist", () => {
