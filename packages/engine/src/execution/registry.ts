@@ -150,13 +150,15 @@ function operationsOf(module: Module): readonly Operation[] {
   });
 }
 
+/** A module that only handles hooks exists in every version. */
 function moduleVersion({ operations }: Module): number {
-  return Math.min(...Object.values(operations).map((it) => it.since));
+  const versions = Object.values(operations).map((it) => it.since);
+  return versions.length === 0 ? 1 : Math.min(...versions);
 }
 
 /** L-1021: a domain exists from the version of its first operation. */
-export function domainVersion({ modules }: Domain): number {
-  return Math.min(...modules.map(moduleVersion));
+export function domainVersion(domain: Domain): number {
+  return Math.min(...domainOperations(domain).map((it) => it.since));
 }
 
 function domainOperations({ modules }: Domain): readonly Operation[] {

@@ -43,7 +43,7 @@ import { entity, type Manifest } from "./manifest.ts";
 
 export const acct = idSchema("acct");
 export const publicKey = binary(32);
-/** Ed25519 (32 bytes), or compressed P-256 (33 bytes) for a seal's chip. */
+/** Ed25519 (32 bytes), or compressed P-256 (33 bytes) for a secure chip. */
 const anyKey = binary(32, 33);
 
 export const ROLES = [
@@ -198,7 +198,7 @@ export const admissionUsage = keyspace(
   "blinded",
 );
 
-/** I-26: the customers for which an issuer has minted, or whose order a maker has accepted. */
+/** I-26: the customers for which an issuer has minted, or whose payment a seller has accepted. */
 export const payingCustomers = keyspace(
   "payingCustomers",
   790,
@@ -229,7 +229,7 @@ export const customerStorageUsage = keyspace(
 );
 
 const accountUsageSchema = tuple({
-  /** The number of unfinished records (lots, holds, orders and so on), limited by `openObjectsMax`. */
+  /** The number of unfinished records (such as holds), limited by `openObjectsMax`. */
   openObjects: countSchema,
   /** How many records need this account, such as holds payable to it. */
   dependents: countSchema,
@@ -238,7 +238,7 @@ export type AccountUsage = ValueOf<typeof accountUsageSchema>;
 
 /**
  * I-12: the counts that must be zero to close an account. They are not in the public participant record,
- * because a change would show who placed a bid or an order in a block (L-38).
+ * because a change would show who opened a private record in a block (L-38).
  */
 export const accountUsage = keyspace(
   "accountUsage",
@@ -661,63 +661,4 @@ export const serversManifest = {
       "Ask another registrar or issuer to remove the address of a server that it no longer runs.",
     ],
   },
-} as const satisfies Manifest;
-
-// The keys with which participants sign and encrypt messages. The messages are outside the ledger.
-
-/** An `age` file for one recipient that holds 32 bytes has 232 bytes. */
-const PREVIOUS_SECRET_BYTES_MAX = 256;
-
-export const messageKeyFields = {
-  signingKey: publicKey,
-  encryptionKey: encryptionKeySchema,
-  /** Encrypts the conversations of orders. A company shares its secret with its staff. */
-  orderKey: encryptionKeySchema,
-  /** For delivery addresses. An integration server gets only this secret. */
-  addressKey: encryptionKeySchema,
-  /** The secret of the keys that these replace, encrypted to `encryptionKey`. Absent if it was lost. */
-  previousSecret: optional(binary(1, PREVIOUS_SECRET_BYTES_MAX)),
-} as const;
-
-const messageKey = tuple({
-  /** Counts the participant's message keys from 0. */
-  number: countSchema,
-  /** The participant's key when these keys were registered. */
-  participantKey: publicKey,
-  ...messageKeyFields,
-  replacedAt: optional(Nanos.schema),
-});
-export type MessageKey = ValueOf<typeof messageKey>;
-
-/** MS-1: each participant's latest message keys. */
-export const messageKeys = keyspace("messageKeys", 720, acct, messageKey, "public");
-
-/** MS-1: entries are never removed, so a participant cannot disown a message by replacing its keys. */
-export const replacedMessageKeys = keyspace(
-  "replacedMessageKeys",
-  721,
-  tuple({ participant: acct, number: countSchema }),
-  messageKey,
-  "public",
-);
-
-/** MS-2: message keys derive from the participant's key, so they are out of use once that key is replaced. */
-export function isMessageKeyActive(key: MessageKey, participant: Participant): boolean {
-  return participant.status !== "CLOSED" && equalBytes(key.participantKey, participant.key);
-}
-
-export function messageKeyAt(
-  state: StateView,
-  participant: Id<"acct">,
-  number: number,
-): MessageKey | undefined {
-  const latest = state.get(messageKeys, participant);
-  return latest?.number === number ? latest : state.get(replacedMessageKeys, { participant, number });
-}
-
-export const messagesManifest = {
-  name: "messages",
-  keyspaces: [messageKeys, replacedMessageKeys],
-  commands: {},
-  refusals: {},
 } as const satisfies Manifest;

@@ -1,6 +1,5 @@
 import { DAY, HOUR, ID_BYTES, MILLISECOND, MINUTE, must, toId } from "@touchmark/core";
 import {
-  accountUsage,
   budgetUsage,
   CHAIN_PARAMETERS,
   type ChainOp,
@@ -27,7 +26,7 @@ import {
 import { codeOf, TestChain } from "../support/chain.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { testLedger } from "../support/test-domain.ts";
+import { notes, testLedger } from "../support/test-domain.ts";
 
 const { registry } = testLedger;
 
@@ -223,9 +222,8 @@ describe("the state quota", () => {
       by: "Cy",
       ops: ["short", "a longer note"].map((text) => ({ kind: "note.post", text })),
     });
-    const engineKeyspaceMax = raisedLimits.number;
     const added = must(ledger.blocks.at(-1), "a block").writes.filter(
-      ({ key }) => numberOfKey(key) > engineKeyspaceMax && numberOfKey(key) !== accountUsage.number,
+      ({ key }) => numberOfKey(key) === notes.number,
     );
     expect(added.length).toBeGreaterThan(1);
     expect(usageOf(ledger)).toBe(

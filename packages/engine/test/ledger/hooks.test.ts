@@ -112,7 +112,9 @@ test("I-23 only a tracked id starts a list of staff actions", () => {
     ids = [ctx.newTrackedId("toy"), ctx.newId("toy")];
   });
   new Company(chain).hire("Ada", "production").send("Ada", [RUN]);
-  expect(ids.map((it) => chain.view.get(staffActions, it)?.length)).toEqual([1, undefined]);
+  expect(
+    ids.map((record) => chain.view.get(staffActions, { company: chain.id("Cy"), record })?.length),
+  ).toEqual([1, undefined]);
 });
 
 test.each<[string, Partial<Manifest>, string]>([

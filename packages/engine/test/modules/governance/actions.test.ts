@@ -18,13 +18,13 @@ import { describe, expect, test } from "vitest";
 import { codeOf, eventsOf, TestChain } from "../../support/chain.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
-import { TEST_MODULES } from "../../support/test-domain.ts";
+import { TEST_MODULES, testLedger } from "../../support/test-domain.ts";
 import { toyRegistry } from "../../support/toy.ts";
 import { plantUpgrade } from "../../support/upgrades.ts";
 import { enact, open, pass, proposalOf, READY_AFTER, ready, rotate, statusOf } from "./support.ts";
 
 function set(name: ParameterName, value: StoredParameter): Action {
-  return { kind: "params.set", parameter: CHAIN_PARAMETERS[name].number, value };
+  return { kind: "params.set", parameter: testLedger.catalog.parameter(name).number, value };
 }
 
 function duration(value: bigint): StoredParameter {
