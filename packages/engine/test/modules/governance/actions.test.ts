@@ -2,7 +2,6 @@ import { Amount, addNanos, DAY, Duration, HOUR, must } from "@touchmark/core";
 import {
   type Action,
   arbiterRoster,
-  CHAIN_PARAMETERS,
   createRegistry,
   currencies,
   type ParameterName,
