@@ -755,6 +755,9 @@ importers:
       '@touchmark/devnet':
         specifier: workspace:*
         version: link:../packages/devnet
+      '@touchmark/engine':
+        specifier: workspace:*
+        version: link:../packages/engine
       '@touchmark/integrations':
         specifier: workspace:*
         version: link:../packages/integrations
