@@ -1,5 +1,4 @@
-import type { ProofResponse } from "@touchmark/api";
-import { Problem, RETRY_AFTER } from "@touchmark/api";
+import { Problem, type ProofResponse, RETRY_AFTER } from "@touchmark/api";
 import { currentCharge, inTurn } from "@touchmark/client/native/scheduler";
 import { Height, must } from "@touchmark/core";
 import type { Service } from "./service.ts";
