@@ -148,6 +148,21 @@ importers:
         specifier: 5.1.1
         version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(happy-dom@21.0.4)(vite@8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1))
 
+  examples/name-registry:
+    dependencies:
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@touchmark/engine':
+        specifier: workspace:*
+        version: link:../../packages/engine
+      '@touchmark/light':
+        specifier: workspace:*
+        version: link:../../packages/light
+      '@touchmark/node':
+        specifier: workspace:*
+        version: link:../../packages/node
+
   packages/api:
     dependencies:
       '@touchmark/consensus':

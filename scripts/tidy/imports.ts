@@ -8,6 +8,9 @@ import { type Finding, isDirective, isJavaScript, isTypeScript, type Tree, type 
 
 const ALL_ENTRIES = [...LAYERED_PACKAGES, "core/native", "simulator/native", "light/native", "client/native"];
 
+/** This example shows that the chain layer runs without the other layers. */
+export const CHAIN_EXAMPLE = "examples/name-registry";
+
 /** The packages that run in a node's process. Each builds on those before it. */
 const NODE_PACKAGES = ["node", "services", "operator"];
 const SERVICE_IMPORTS = [
@@ -85,6 +88,7 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
       "state",
     ],
   ],
+  [CHAIN_EXAMPLE, ["core", "engine", "light", "node"]],
   ["bench", ALL_ENTRIES],
   ["test", ALL_ENTRIES],
   // The reference needs the routes.
@@ -133,8 +137,10 @@ function importerOf(path: string): Importer | undefined {
       isTest: part === "test",
     };
   }
-  if (top === "examples" && name !== undefined)
-    return { directory: `examples/${name}`, name: top, isTest: part === "test" };
+  if (top === "examples" && name !== undefined) {
+    const directory = `examples/${name}`;
+    return { directory, name: directory === CHAIN_EXAMPLE ? directory : top, isTest: part === "test" };
+  }
   if (top === "bench" || top === "test" || top === "scripts") {
     return { directory: top, name: top, isTest: top === "test" };
   }

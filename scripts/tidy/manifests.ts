@@ -1,4 +1,4 @@
-import { ALLOWED_IMPORTS } from "./imports.ts";
+import { ALLOWED_IMPORTS, CHAIN_EXAMPLE } from "./imports.ts";
 import { TEST_EXCEPTIONS } from "./layers.ts";
 import { type Finding, linesOf, type Tree, type TreeFile } from "./tree.ts";
 
@@ -30,6 +30,7 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
 /** The manifest's key in ALLOWED_IMPORTS, or undefined if a manifest is not expected at this path. */
 function packageOf(path: string): string | undefined {
   if (path === "package.json") return "scripts";
+  if (path === `${CHAIN_EXAMPLE}/package.json`) return CHAIN_EXAMPLE;
   if (/^examples\/[^/]+\/package\.json$/.test(path)) return "examples";
   return /^(?:packages\/)?([^/]+)\/package\.json$/.exec(path)?.[1];
 }
@@ -51,7 +52,8 @@ function checkManifest(path: string, manifest: Readonly<Record<string, unknown>>
   const from = packageOf(path);
   if (from === undefined) return [{ at: "{", message: "a package has one manifest, in its root directory" }];
   const problems: Problem[] = [];
-  const isNamed = path === "package.json" || from === "examples" || manifest["name"] === SCOPE + from;
+  const isNamed =
+    path === "package.json" || path.startsWith("examples/") || manifest["name"] === SCOPE + from;
   if (!isNamed)
     problems.push({ at: '"name"', message: `the name must be ${SCOPE}${from}, to match the directory` });
   if ("imports" in manifest)

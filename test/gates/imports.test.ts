@@ -22,6 +22,14 @@ test("text and tags in JSX do not hide an import", () => {
   expect(find("packages/web/src/a.tsx", page)).toEqual([expect.stringContaining("web must not import node")]);
 });
 
+test("the example chain may import only the chain layer, although other examples may import more", () => {
+  const source = 'import "@touchmark/state";';
+  expect(find("examples/name-registry/src/a.ts", source)).toEqual([
+    expect.stringContaining("must not import state"),
+  ]);
+  expect(find("examples/custom-module/src/a.ts", source)).toEqual([]);
+});
+
 describe("layers", () => {
   test.each([
     ["packages/node/src/a.ts", "state", "the chain layer cannot use the manufacturing layer"],

@@ -1,5 +1,6 @@
 /** Calls a node, builds and submits transactions, and reads seals. README.md lists the other entry points. */
 
+export type { BuiltGenesis, GenesisPlan, PlannedParticipant } from "@touchmark/light";
 export { requireGenesisFormat } from "@touchmark/light";
 export { ConfigSection } from "./config-file.ts";
 export {
@@ -15,13 +16,7 @@ export {
   isTrustError,
   type Suggestion,
 } from "./errors.ts";
-export {
-  type BuiltGenesis,
-  buildGenesis,
-  type GenesisPlan,
-  type PlannedParticipant,
-} from "./genesis/genesis-builder.ts";
-export { genesisDomains } from "./genesis/genesis-domains.ts";
+export { buildGenesis, genesisDomains } from "./genesis/genesis-domains.ts";
 export {
   type CurrencyDuties,
   type DraftPlan,

@@ -3,7 +3,7 @@ import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { keyFromSeed, newKey, signerOf } from "@touchmark/light";
 import { genesisSchema, initialStateOf, manufacturingLedger } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { buildGenesis } from "../src/genesis/genesis-builder.ts";
+import { buildGenesis } from "../src/genesis/genesis-domains.ts";
 import {
   describeTransaction,
   op,

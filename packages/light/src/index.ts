@@ -1,6 +1,7 @@
 /** Keys, and the verification of what a node returns, for any chain. It runs in browsers. */
 export * from "./certificate-verifier.ts";
 export * from "./errors.ts";
+export * from "./genesis-builder.ts";
 export * from "./genesis-format.ts";
 export * from "./headers.ts";
 export * from "./keys/encryption-keys.ts";

@@ -1,4 +1,5 @@
 export { EmbeddedNode } from "./app/embedded-node.ts";
+export { LocalNetwork } from "./app/local-network.ts";
 export { NodeClock } from "./clock/clock.ts";
 export { parsePeerFlag, readConfig } from "./config/config.ts";
 export { createHome, openHome } from "./config/home.ts";

@@ -1,5 +1,11 @@
+import { type BuiltGenesis, buildGenesis as buildChainGenesis, type GenesisPlan } from "@touchmark/light";
 import { DOMAIN_PRESETS, findDomainDefect, OPTIONAL_DOMAIN_NAMES, OPTIONAL_DOMAINS } from "@touchmark/state";
 import { InputError } from "../errors.ts";
+
+/** N-85: the chain has all optional domains, unless the plan lists some from `genesisDomains`. */
+export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
+  return buildChainGenesis({ ...plan, domains: plan.domains ?? OPTIONAL_DOMAIN_NAMES });
+}
 
 function expand(word: string): readonly string[] {
   if (word === "all") return OPTIONAL_DOMAIN_NAMES;

@@ -21,9 +21,8 @@ import {
   genesisSchema,
   type LedgerSecret,
   ledgerSecretDigest,
-  OPTIONAL_DOMAIN_NAMES,
   SUPPORTED_VERSION,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 
 export interface PlannedParticipant {
   readonly signer: Signer;
@@ -49,13 +48,13 @@ export interface GenesisPlan {
     readonly attestor: Signer;
   }[];
   readonly fund: Signer;
-  /** Participants that orders may name as arbiters. */
+  /** The first arbiters. */
   readonly arbiters?: readonly Signer[];
-  /** Overrides, from `genesisParameter`. */
+  /** The parameters that differ from their defaults. */
   readonly parameters?: GenesisBody["parameters"];
   /** L-30: the ledger secret, from `newLedgerSecret`. Omit it for a public chain. */
   readonly secret?: LedgerSecret;
-  /** L-60: the optional domains, from `genesisDomains`. The default is all of them. */
+  /** L-60: the optional domains that the chain has. */
   readonly domains?: readonly string[] | undefined;
   /** H-1: makes the chain a channel. */
   readonly channel?: GenesisBody["channel"];
@@ -99,7 +98,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     parameters: plan.parameters ?? [],
     secretDigest: plan.secret && ledgerSecretDigest(portableHasher, plan.name, plan.secret),
     ledgerVersion: SUPPORTED_VERSION,
-    domains: plan.domains ?? OPTIONAL_DOMAIN_NAMES,
+    domains: plan.domains ?? [],
     channel: plan.channel,
   };
   const digest = genesisDigest(hashing, body);
