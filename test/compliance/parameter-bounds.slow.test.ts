@@ -1,6 +1,7 @@
 /** L-17: no legal vote locks users out, or blocks the proposal that undoes it. */
 import { DEFAULT_VALIDITY } from "@touchmark/client";
 import { addNanos, Duration, HOUR, must, SECOND } from "@touchmark/core";
+import { openedBy, proposalOf, statusOf } from "@touchmark/engine/testing";
 import {
   type Action,
   accountUsage,
@@ -12,7 +13,6 @@ import {
   usageOf,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { openedBy, proposalOf, statusOf } from "../../packages/engine/test/modules/governance/support.ts";
 import { later } from "../../packages/state/test/modules/identity/world.ts";
 import { VALIDATORS } from "../../packages/state/test/support/genesis.ts";
 import { codeOf, type Ledger } from "../../packages/state/test/support/ledger.ts";

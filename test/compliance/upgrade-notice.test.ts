@@ -1,6 +1,6 @@
 import { DAY, MINUTE, Nanos } from "@touchmark/core";
+import { activation, pass } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import { activation, pass } from "../../packages/engine/test/modules/governance/support.ts";
 import { mayUpgradeBy } from "../../packages/services/test/api/handlers.ts";
 import { Ledger } from "../../packages/state/test/support/ledger.ts";
 

@@ -2,7 +2,7 @@
 import { subscribe } from "node:diagnostics_channel";
 import type { HttpServer } from "@touchmark/services/api/http/http-server";
 import { expect } from "vitest";
-import { type Doc, schemaErrors } from "../../packages/services/test/api/json-schema.ts";
+import type { Doc } from "../../packages/services/test/api/json-schema.ts";
 
 interface SentResponse {
   readonly server: "node" | "integration";
@@ -49,6 +49,8 @@ async function errorsOf({
 }: SentResponse): Promise<readonly string[]> {
   // Routes such as EPCIS follow their own standards, and share only the format of errors.
   if (!path.startsWith("/v1/") && type !== PROBLEM_TYPE) return [];
+  // Every test loads this file, and those of the chain layer must not load a higher layer.
+  const { schemaErrors } = await import("../../packages/services/test/api/json-schema.ts");
   const document = await documentOf(server);
   const responses = Object(document["paths"])[path]?.[method.toLowerCase()]?.responses;
   if (responses === undefined)

@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { DAY } from "@touchmark/core";
+import { activation, enact } from "@touchmark/engine/testing";
 import { expect } from "vitest";
-import { activation, enact } from "../../packages/engine/test/modules/governance/support.ts";
 import { rareSeries } from "../../packages/operator/test/program/rare-series.ts";
 import { Ledger } from "../../packages/state/test/support/ledger.ts";
 

@@ -1,4 +1,9 @@
 /** `@touchmark/engine/testing`: runs any ledger in memory. It works with every test runner. */
+
+export * from "./invariants/identity.ts";
+export * from "./invariants/payments.ts";
+export * from "./invariants/reader.ts";
+export * from "./modules/governance/support.ts";
 export { type Account, accountOf, plantAccount } from "./support/accounts.ts";
 export * from "./support/certificates.ts";
 export * from "./support/chain.ts";

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { previewError } from "@touchmark/client";
 import { DAY, type Id, toId } from "@touchmark/core";
+import { readAll } from "@touchmark/engine/testing";
 import { shortEntryId } from "@touchmark/integrations";
 import {
   allowanceOf,
@@ -16,7 +17,6 @@ import {
 } from "@touchmark/state";
 import { payInReference, payoutDigest } from "@touchmark/tasks/internal/payments";
 import { onTestFinished } from "vitest";
-import { readAll } from "../../../packages/engine/test/invariants/reader.ts";
 import {
   applyEvent,
   type Bank,

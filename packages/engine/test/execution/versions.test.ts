@@ -113,7 +113,7 @@ test("L-1021 a later field, keyspace or timer changes no cost until its version 
     return [before, ledger.lastCost];
   };
   const large = keyspace(
-    "lots",
+    "old",
     40,
     small,
     tuple({ name: text(1, 64), note: added(2, text(1, 8_192)) }),

@@ -6,7 +6,7 @@ import { Overlay } from "../../src/store/overlay.ts";
 
 const value = tuple({ n: integer(0, 1_000) });
 const SPACES: readonly Keyspace<number, { readonly n: number }>[] = [
-  keyspace("lots", 40, integer(0, 300), value, "public"),
+  keyspace("first", 40, integer(0, 300), value, "public"),
   keyspace("holds", 52, integer(0, 300), value, "public"),
 ];
 

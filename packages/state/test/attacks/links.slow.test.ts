@@ -1,8 +1,8 @@
 /** Attacks that use a correction or a mixture to harm bought goods, to drop a warning or to multiply a claim. */
 import { DAY, type Id, must } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
+import { enact } from "@touchmark/engine/testing";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { enact } from "../../../engine/test/modules/governance/support.ts";
 import { publicJobs } from "../../src/records/fabrication.ts";
 import { batchDetails, pieceLabels } from "../../src/records/materials.ts";
 import { type RecallSubject, recalls } from "../../src/records/recalls.ts";

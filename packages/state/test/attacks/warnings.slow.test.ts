@@ -1,8 +1,8 @@
 /** Attempts to harm goods after selling them, to hide a warning, and to prevent a failure report. */
 import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
+import { enact } from "@touchmark/engine/testing";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { enact } from "../../../engine/test/modules/governance/support.ts";
 import { batches, pieceLabels } from "../../src/records/materials.ts";
 import { qualitySources, type RecallSubject, recalls } from "../../src/records/recalls.ts";
 import { marksOf } from "../../src/shared/warnings/marks.ts";

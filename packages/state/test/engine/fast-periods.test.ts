@@ -1,7 +1,7 @@
 import { DAY, Duration, SECOND } from "@touchmark/core";
 import type { Action, DurationName, ParameterName, StoredParameter } from "@touchmark/engine";
+import { enact, open, ready, rotate } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import { enact, open, ready, rotate } from "../../../engine/test/modules/governance/support.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../src/records/all.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 

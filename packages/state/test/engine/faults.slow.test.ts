@@ -1,8 +1,7 @@
 import { Amount, addNanos, DAY, type Id } from "@touchmark/core";
 import { balanceOf, parkingOf, setCustomModules } from "@touchmark/engine";
-import { TEST_RIGHTS } from "@touchmark/engine/testing";
+import { enact, TEST_RIGHTS } from "@touchmark/engine/testing";
 import { afterEach, expect, test, vi } from "vitest";
-import { enact } from "../../../engine/test/modules/governance/support.ts";
 import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 import * as tm from "../../src/module-api.ts";
 import { moneyViolations } from "../invariants/payments.ts";

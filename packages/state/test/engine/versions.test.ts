@@ -1,7 +1,6 @@
 import { createRegistry, parameterAt, SUPPORTED_VERSION } from "@touchmark/engine";
-import { plantUpgrade, versionOfNumber } from "@touchmark/engine/testing";
+import { open, plantUpgrade, versionOfNumber } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import { open } from "../../../engine/test/modules/governance/support.ts";
 import { registry as ledgerRegistry, MODULES } from "../../src/ledger/ledger.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../src/records/all.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";

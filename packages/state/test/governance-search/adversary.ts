@@ -1,7 +1,7 @@
 /** Random transactions of a Byzantine validator. They depend on the ledger's state, but follow no plan. */
 import { DAY, equalBytes, HOUR, type Prng, SECOND } from "@touchmark/core";
 import { type Action, firstKeyBinding, proposals, readMembers, versionsOf } from "@touchmark/engine";
-import { doubleVote, proofOf as validatorProofOf } from "../../../engine/test/modules/governance/support.ts";
+import { doubleVote, proofOf as validatorProofOf } from "@touchmark/engine/testing";
 import type { Op } from "../../src/ledger/ledger.ts";
 import { later, proofOf } from "../modules/identity/world.ts";
 import type { Ledger } from "../support/ledger.ts";

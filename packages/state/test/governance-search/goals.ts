@@ -19,14 +19,8 @@ import {
   SINGLETON_KEY,
   versionsOf,
 } from "@touchmark/engine";
-import { isWithdrawn } from "@touchmark/engine/testing";
+import { activation, addValidatorAction, currentSet, isWithdrawn, recordOf } from "@touchmark/engine/testing";
 import { vi } from "vitest";
-import {
-  activation,
-  addValidatorAction,
-  currentSet,
-  recordOf,
-} from "../../../engine/test/modules/governance/support.ts";
 import { OPTIONAL_DOMAIN_NAMES } from "../../src/ledger/optional-domains.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 import { recalls } from "../../src/records/recalls.ts";

@@ -11,14 +11,7 @@ import {
   proposals,
   versionsOf,
 } from "@touchmark/engine";
-import { plantAccount } from "@touchmark/engine/testing";
-import {
-  currentSet,
-  enact,
-  recordOf,
-  rotate,
-  validatorKey,
-} from "../../../engine/test/modules/governance/support.ts";
+import { currentSet, enact, plantAccount, recordOf, rotate, validatorKey } from "@touchmark/engine/testing";
 import type { Op } from "../../src/ledger/ledger.ts";
 import { later } from "../modules/identity/world.ts";
 import { channelGenesisOf, mainAccountOf } from "../support/channel-genesis.ts";

@@ -1,7 +1,7 @@
 /** State invariants of bills of materials and sub-orders (BM-1 to BM-4). */
 import { bytesToHex, type Id } from "@touchmark/core";
 import type { StateView } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { type BillLines, bills, subOrders, versionsOfLine } from "../../src/records/bills.ts";
 import { designVersions } from "../../src/records/designs.ts";

@@ -1,7 +1,7 @@
 /** State invariants of the bonus for early bids (RW-7, RW-8). */
 import { bytesToHex, type Id, must } from "@touchmark/core";
 import { holds } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { orderBonuses, orders } from "../../src/records/orders.ts";
 

@@ -1,7 +1,7 @@
 /** Certification invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import { type Keyspace, machines, participants } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { certificates } from "../../src/records/certificates.ts";
 import {
   accreditationHolders,

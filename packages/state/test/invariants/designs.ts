@@ -1,7 +1,7 @@
 /** State invariants of designs, kits and licences. */
 import { bytesToHex, bytesToKey, compareBytes, equalBytes, type Id } from "@touchmark/core";
 import { BPS, holds, type StateView } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { isAvailable } from "../../src/modules/designs/versions.ts";
 import {
   contentDigests,

@@ -1,7 +1,7 @@
 /** State invariants of jobs (J-1, J-4). */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
 import { holds, machines } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { type Job, jobs } from "../../src/records/fabrication.ts";
 import { licences } from "../../src/records/licences.ts";
 import { openJobCounts } from "../../src/records/machines.ts";

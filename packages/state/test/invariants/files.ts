@@ -1,7 +1,7 @@
 /** State invariants of files. */
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { holds, storageUsage } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import {
   attachments,
   ciphertexts,

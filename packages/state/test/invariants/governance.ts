@@ -13,8 +13,15 @@ import {
   readValidatorSet,
   VALIDATORS_MAX,
 } from "@touchmark/engine";
-import { JOINER_SLOTS, joinersOf, maxChangesPerEpoch, nextValidatorSet } from "@touchmark/engine/testing";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import {
+  JOINER_SLOTS,
+  joinersOf,
+  maxChangesPerEpoch,
+  nextValidatorSet,
+  type Reader,
+  readAll,
+  viewOf,
+} from "@touchmark/engine/testing";
 
 type Violation = string;
 

@@ -1,6 +1,6 @@
 /** State invariants of company prefixes and GTINs. */
 import { bytesToHex } from "@touchmark/core";
-import { type Reader, readAll } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll } from "@touchmark/engine/testing";
 import {
   companyPrefixes,
   gtinLots,

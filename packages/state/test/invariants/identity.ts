@@ -4,8 +4,10 @@ import {
   identityViolations as chainViolations,
   isRegisteredTo,
   labelled,
-} from "../../../engine/test/invariants/identity.ts";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+  type Reader,
+  readAll,
+  viewOf,
+} from "@touchmark/engine/testing";
 import { registry as ledger } from "../../src/ledger/ledger.ts";
 import { machineSerials, openJobCounts } from "../../src/records/machines.ts";
 

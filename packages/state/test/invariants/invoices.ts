@@ -1,7 +1,7 @@
 /** State invariants of invoices and receivables (FI-4, FI-7 to FI-11). */
 import { bytesToHex, bytesToKey, equalBytes, type Id, must } from "@touchmark/core";
 import { holds, type StateView } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import {
   creditRecords,
   type Invoice,

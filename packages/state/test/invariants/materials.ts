@@ -1,7 +1,7 @@
 /** Lot invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, type Id, must } from "@touchmark/core";
 import { participants } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { certificates } from "../../src/records/certificates.ts";
 import { programmes, usedCapacity } from "../../src/records/certification.ts";
 import { type Lot, lotProducers, lots } from "../../src/records/materials.ts";

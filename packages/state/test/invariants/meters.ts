@@ -1,7 +1,7 @@
 /** State invariants of usage records and service records (MT-5, MT-7, MT-10). */
 import { bytesToHex, type Id, must } from "@touchmark/core";
 import { isSameId, type StateView } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import {
   faultsOf,
   METERS,

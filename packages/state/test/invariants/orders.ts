@@ -2,7 +2,7 @@
 
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import { holds, type StateView } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { licences } from "../../src/records/licences.ts";

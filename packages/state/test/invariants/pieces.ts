@@ -2,7 +2,7 @@
 import { bytesToHex as hex, type Id } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { isSameId } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import {
   type Lot,
   lots,

@@ -1,7 +1,7 @@
 /** L-36: every record's projection is stored and up to date. */
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { projectedKey, storeKey } from "@touchmark/engine";
-import { type Reader, readAll } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll } from "@touchmark/engine/testing";
 import { catalog } from "../../src/records/all.ts";
 
 export function projectionViolations(reader: Reader): readonly string[] {

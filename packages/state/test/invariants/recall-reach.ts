@@ -1,7 +1,7 @@
 /** RC-3, RC-5: compares the marks with a search of the records' own references. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
 import { isSameId } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { shipments } from "../../src/modules/purchasing/records.ts";
 import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
 import {

@@ -1,7 +1,7 @@
 /** State invariants of recalls (RC-2, RC-5, RC-8, RC-9). */
 import { bytesToHex, type Id, must, toId } from "@touchmark/core";
 import { holds, isSameId } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import {
   ISSUER_MARKS_MAX,
   qualitySources,

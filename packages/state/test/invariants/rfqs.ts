@@ -1,7 +1,7 @@
 /** State invariants of RFQs. */
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import { holds, type StateView } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { bids, type Rfq, rfqs } from "../../src/modules/trade/rfq-records.ts";
 
 export function rfqViolations(reader: Reader): readonly string[] {

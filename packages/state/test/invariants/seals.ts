@@ -1,7 +1,7 @@
 /** State invariants of seals (SE-1, SE-3, SE-6). */
 import { bytesToHex, bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import { holds, keys, type StateView } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { attestations, type Seal, sealCases, sealSlots, seals, sealUids } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 

@@ -1,6 +1,6 @@
 /** SH-1: the goods in transit are exactly the items of the open shipments, and are unchanged since their despatch. */
 import { bytesToHex as hex } from "@touchmark/core";
-import { type Reader, readAll } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll } from "@touchmark/engine/testing";
 import { shipments } from "../../src/modules/purchasing/records.ts";
 import { lots } from "../../src/records/materials.ts";
 import { units } from "../../src/records/units.ts";

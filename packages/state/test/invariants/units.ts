@@ -1,7 +1,7 @@
 /** State invariants of units (U-2, U-3, U-5). */
 import { bytesToHex, type Id } from "@touchmark/core";
 import { isSameId, type StateView } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { isOrderOpen } from "../../src/modules/trade/orders/hooks.ts";
 import { sealSlots, seals } from "../../src/records/seals.ts";
 import {

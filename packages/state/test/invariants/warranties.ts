@@ -1,7 +1,7 @@
 /** State invariants of warranty claims. */
 import { bytesToHex, type Id } from "@touchmark/core";
 import { holds, isSameId } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import type { Price } from "../../src/records/materials.ts";
 import { openWarrantyClaims, unhonouredWarranties, warrantyClaims } from "../../src/records/warranties.ts";
 

@@ -1,6 +1,6 @@
 /** Enters the model's goods in a ledger, and compares the two. */
 import { DAY, equalBytes, type Id, must } from "@touchmark/core";
-import { readAll } from "../../../engine/test/invariants/reader.ts";
+import { readAll } from "@touchmark/engine/testing";
 import { partLine } from "../../src/records/bills.ts";
 import { lots, type Positions } from "../../src/records/materials.ts";
 import { deliveryLinks } from "../../src/records/partners.ts";

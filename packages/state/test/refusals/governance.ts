@@ -11,7 +11,6 @@ import {
   type SignedBatch,
   validators,
 } from "@touchmark/engine";
-import { plantUpgrade } from "@touchmark/engine/testing";
 import {
   activation,
   addValidatorAction,
@@ -20,6 +19,7 @@ import {
   nextSecretOp,
   open,
   openedBy,
+  plantUpgrade,
   proofOf,
   READY_AFTER,
   ready,
@@ -29,7 +29,7 @@ import {
   validatedBy,
   validatorKey,
   vote,
-} from "../../../engine/test/modules/governance/support.ts";
+} from "@touchmark/engine/testing";
 import { code, later, registration } from "../modules/identity/world.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";

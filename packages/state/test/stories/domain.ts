@@ -1,5 +1,5 @@
 import type { Keyspace } from "@touchmark/engine";
-import type { Reader } from "../../../engine/test/invariants/reader.ts";
+import type { Reader } from "@touchmark/engine/testing";
 import type { Ledger } from "../support/ledger.ts";
 import type { Fail } from "./literals.ts";
 import type { Names } from "./names.ts";

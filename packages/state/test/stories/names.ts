@@ -20,13 +20,13 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { consentDigest, possessionDigest, requestedOperations } from "@touchmark/engine";
-import { profileSchema } from "@touchmark/engine/testing";
 import {
   doubleVote,
   nextSecretOp,
+  profileSchema,
   recoveryKeyOp,
   signedBatch,
-} from "../../../engine/test/modules/governance/support.ts";
+} from "@touchmark/engine/testing";
 import { claimDigest } from "../../src/modules/designs/versions.ts";
 import { loggerReadingDigest } from "../../src/modules/purchasing/shipments.ts";
 import { meterReadingDigest } from "../../src/modules/service/meters/reading-digest.ts";

@@ -3,7 +3,7 @@ import * as testing from "@touchmark/engine/testing";
 import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 import { PARAMETERS } from "../../src/records/all.ts";
 
-export { genesisName, genesisOf, LATER_SECRETS, SECRET, VALIDATORS } from "@touchmark/engine/testing";
+export { genesisOf, LATER_SECRETS, SECRET, VALIDATORS } from "@touchmark/engine/testing";
 
 /** AR-6: lets a test that is not about arbiters leave their fee out of its amounts. */
 const FREE_ARBITERS = {

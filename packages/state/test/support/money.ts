@@ -3,7 +3,7 @@ import { fund } from "../../../engine/test/support/money.ts";
 import { moneyViolations } from "../invariants/payments.ts";
 import { Ledger, type LedgerOptions } from "./ledger.ts";
 
-export { amount, free, held, withoutMinimum } from "../../../engine/test/support/money.ts";
+export { amount, free, held } from "../../../engine/test/support/money.ts";
 
 /** A ledger in which the named participants hold these amounts of EUR. */
 export function fundedLedger(funds: Readonly<Record<string, number>>, options: LedgerOptions = {}): Ledger {

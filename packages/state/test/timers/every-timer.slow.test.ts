@@ -2,9 +2,8 @@
 
 import { DAY, equalBytes, must } from "@touchmark/core";
 import { holds, parkedTimers, parkingOf, readAll } from "@touchmark/engine";
-import { governanceModule, outage } from "@touchmark/engine/testing";
+import { enact, governanceModule, outage, open as propose } from "@touchmark/engine/testing";
 import { afterEach, expect, test, vi } from "vitest";
-import { enact, open as propose } from "../../../engine/test/modules/governance/support.ts";
 import { registry } from "../../src/ledger/ledger.ts";
 import { REVIEWED_DOMAINS } from "../reviewed/domains.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";

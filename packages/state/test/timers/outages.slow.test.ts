@@ -12,9 +12,8 @@ import {
   toId,
 } from "@touchmark/core";
 import { holds, pauses, readAll, versionsOf } from "@touchmark/engine";
-import { outage, withOutages } from "@touchmark/engine/testing";
+import { activation, declareReady, enact, open, outage, withOutages } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import { activation, declareReady, enact, open } from "../../../engine/test/modules/governance/support.ts";
 import type { Op } from "../../src/ledger/ledger.ts";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { orderOutcomes, orders } from "../../src/records/orders.ts";

@@ -83,7 +83,7 @@ test.each([3, 4])(
 /** Each slot has at most one timer. The slot's remainder by 3 selects a fixed, business or governance timer. */
 const FIRST_SLOT = 300;
 const slotSchema = integer(FIRST_SLOT, 65_535);
-const deadlines = keyspace("lots", 40, slotSchema, tuple({ until: Nanos.schema }), "public");
+const deadlines = keyspace("slots", 40, slotSchema, tuple({ until: Nanos.schema }), "public");
 
 const kinds = [0, 1, 2].map((kind) =>
   timer({

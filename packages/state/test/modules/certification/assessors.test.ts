@@ -1,7 +1,7 @@
 /** Attempts to assess a company without its consent, and to escape an assessment. */
 import { DAY, type Id, must } from "@touchmark/core";
+import { enact } from "@touchmark/engine/testing";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import type { CertificateSubject } from "../../../src/records/certification.ts";
 import { marksOf } from "../../../src/shared/warnings/marks.ts";
 import { despatchLot, lotReceiptOp } from "../../support/shipments.ts";

@@ -11,8 +11,8 @@ import {
   SINGLETON_KEY,
   supplies,
 } from "@touchmark/engine";
+import { enact } from "@touchmark/engine/testing";
 import { expect } from "vitest";
-import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import type { Op } from "../../../src/ledger/ledger.ts";
 import {
   type Channel,

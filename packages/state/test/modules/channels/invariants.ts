@@ -8,7 +8,7 @@ import {
   SINGLETON_KEY,
   type StateView,
 } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import {
   type Channel,
   channelOutboxes,

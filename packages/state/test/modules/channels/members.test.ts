@@ -1,16 +1,17 @@
 import { DAY } from "@touchmark/core";
 import { arbiterRoster, CHANNEL_ACCOUNTS_MAX, channelLink, SINGLETON_KEY } from "@touchmark/engine";
-import { accountOf, plantAccount } from "@touchmark/engine/testing";
-import { expect, test } from "vitest";
 import {
+  accountOf,
   currentSet,
   enact,
   open,
+  plantAccount,
   READY_AFTER,
   ready,
   recordOf,
   validatorKey,
-} from "../../../../engine/test/modules/governance/support.ts";
+} from "@touchmark/engine/testing";
+import { expect, test } from "vitest";
 import { mainAccountOf, memberAdditionOf } from "../../support/channel-genesis.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";

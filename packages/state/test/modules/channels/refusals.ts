@@ -1,6 +1,6 @@
 import { DAY, HOUR, toId } from "@touchmark/core";
 import { balances } from "@touchmark/engine";
-import { open } from "../../../../engine/test/modules/governance/support.ts";
+import { open } from "@touchmark/engine/testing";
 import type { Op } from "../../../src/ledger/ledger.ts";
 import { type Case, casesOf, dropRoles, mergeLegalEntities, unverify } from "../../refusals/cases.ts";
 import { memberAdditionOf } from "../../support/channel-genesis.ts";

@@ -1,7 +1,7 @@
 /** State invariants of service contracts (SC-2, SC-3, SC-6, SC-12). */
 import { bytesToHex, type Id } from "@touchmark/core";
 import { holds, isSameId, type StateView } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import {
   type Contract,
   contractStatements,

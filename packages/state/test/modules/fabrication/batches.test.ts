@@ -1,7 +1,7 @@
 import { type Id, Nanos } from "@touchmark/core";
 import { allows } from "@touchmark/engine";
+import { readAll } from "@touchmark/engine/testing";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { readAll } from "../../../../engine/test/invariants/reader.ts";
 import { usedCapacity } from "../../../src/records/certification.ts";
 import { JOB_LOTS_MAX, JOB_UNITS_MAX, STOCK_PIECES_MAX } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";

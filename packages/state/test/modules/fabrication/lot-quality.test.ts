@@ -1,7 +1,7 @@
 import { type Id, must } from "@touchmark/core";
 import { stateUsage } from "@touchmark/engine";
+import { enact } from "@touchmark/engine/testing";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
 import { despatchLot, lotReceiptOp } from "../../support/shipments.ts";
 import { idIn } from "../certification/world.ts";

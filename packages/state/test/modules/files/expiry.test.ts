@@ -1,7 +1,7 @@
 import { DAY, HOUR } from "@touchmark/core";
 import { parameters } from "@touchmark/engine";
+import { readAll } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import { readAll } from "../../../../engine/test/invariants/reader.ts";
 import { REPORTED_FILES_MAX } from "../../../src/modules/files/expiry.ts";
 import { PARAMETERS } from "../../../src/records/all.ts";
 import { files, missingReports } from "../../../src/records/files.ts";

@@ -2,7 +2,7 @@
 
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import type { StateView } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { type Advance, advances } from "../../../src/records/finance.ts";
 import { orders } from "../../../src/records/orders.ts";
 

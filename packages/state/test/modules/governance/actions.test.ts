@@ -7,8 +7,8 @@ import {
   parameters,
   type StoredParameter,
 } from "@touchmark/engine";
+import { open, pass, statusOf } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
-import { open, pass, statusOf } from "../../../../engine/test/modules/governance/support.ts";
 import { catalog, PARAMETERS } from "../../../src/records/all.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 

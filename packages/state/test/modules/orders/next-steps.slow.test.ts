@@ -1,9 +1,9 @@
 /** A-19: compares what `nextSteps` shows each party with what the ledger then does. */
 import { equalBytes, must, Nanos, Prng, toId } from "@touchmark/core";
 import { allows, holds, type Named } from "@touchmark/engine";
+import { readAll } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import { readAll } from "../../../../engine/test/invariants/reader.ts";
 import {
   canTakeStep,
   type NextSteps,

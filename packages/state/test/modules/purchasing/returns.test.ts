@@ -1,7 +1,7 @@
 import { DAY, type Id } from "@touchmark/core";
 import { balances } from "@touchmark/engine";
+import { readAll } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
-import { readAll } from "../../../../engine/test/invariants/reader.ts";
 import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import { creditRecords } from "../../../src/records/finance.ts";

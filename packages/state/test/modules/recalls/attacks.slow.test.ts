@@ -1,8 +1,8 @@
 /** Attacks on recalls and batches by members that hold a valid role. */
 import { DAY, type Id, MINUTE, must, Nanos } from "@touchmark/core";
 import { budgetUsage, companyBudgetOf } from "@touchmark/engine";
+import { enact } from "@touchmark/engine/testing";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import { recalls, spreadQueues } from "../../../src/records/recalls.ts";
 import { countsOf } from "../../../src/shared/warnings/marks.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,7 +1,7 @@
 /** Defective goods get a warning, and sound goods get none. */
 import { addNanos, DAY, type Id, must, SECOND } from "@touchmark/core";
+import { enact } from "@touchmark/engine/testing";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
 import { ISSUER_MARKS_MAX } from "../../../src/records/recalls.ts";
 import { countsOf, markOf } from "../../../src/shared/warnings/marks.ts";

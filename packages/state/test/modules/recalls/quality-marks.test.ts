@@ -2,8 +2,8 @@
 
 import { DAY, type Id, must } from "@touchmark/core";
 import { audienceOf } from "@touchmark/engine";
+import { enact } from "@touchmark/engine/testing";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import { batches } from "../../../src/records/materials.ts";
 import { type RecallSubject, recalls } from "../../../src/records/recalls.ts";
 import { marksOf } from "../../../src/shared/warnings/marks.ts";

@@ -1,6 +1,6 @@
 import { type Id, must, Nanos, toId } from "@touchmark/core";
+import { enact } from "@touchmark/engine/testing";
 import { describe, expect, test } from "vitest";
-import { enact } from "../../../../engine/test/modules/governance/support.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { jobPeriods, recalls } from "../../../src/records/recalls.ts";
 import { marksOf } from "../../../src/shared/warnings/marks.ts";

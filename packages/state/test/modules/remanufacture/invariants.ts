@@ -1,7 +1,7 @@
 /** State invariants of remanufacture, recycling and core deposits. */
 
 import { bytesToHex } from "@touchmark/core";
-import { type Reader, readAll, viewOf } from "../../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import { jobInputs } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";

@@ -1,7 +1,7 @@
 /** State invariants of reward programmes (RW-1 to RW-5). */
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import { holds, participants, type StateView } from "@touchmark/engine";
-import { type Reader, readAll, viewOf } from "../../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll, viewOf } from "@touchmark/engine/testing";
 import {
   claimedWork,
   type Reward,

@@ -1,6 +1,6 @@
 /** State invariants of reviews. */
 import { bytesToHex, equalBytes } from "@touchmark/core";
-import { type Reader, readAll } from "../../../../engine/test/invariants/reader.ts";
+import { type Reader, readAll } from "@touchmark/engine/testing";
 import { ratings, reviews } from "../../../src/modules/shop/reviews/records.ts";
 
 /** Checks RV-1 and RV-2: each rating equals the totals of the maker's reviews. */
