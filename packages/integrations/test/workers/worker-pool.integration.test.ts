@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { InputError } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { workerParsers } from "../../src/tasks/file-parsers.ts";
+import { filePool, workerParsers } from "../../src/tasks/file-parsers.ts";
 import { JOBS_PER_CALLER_MAX, WALL_TIME_FACTOR, WorkerPool } from "../../src/workers/worker-pool.ts";
 import type { TestJobs } from "./test-pool-worker.ts";
 
@@ -63,7 +63,7 @@ test("a job that exceeds a memory limit or fails gets a clear error, and the nex
 test("a table with too many rows or cells for the server's thread does not leave the worker", async () => {
   const stopped = new AbortController();
   onTestFinished(() => stopped.abort());
-  const { parsers } = workerParsers(stopped.signal)("erp");
+  const { parsers } = workerParsers(filePool(stopped.signal))("erp");
   const countRows = async (text: string) =>
     (await parsers?.readSheets({ name: "a.csv", source: bytesSource(Buffer.from(text)) }))?.[0].rows.length;
   await expect(countRows("a\n".repeat(60_001))).rejects.toMatchObject({ status: 413 });

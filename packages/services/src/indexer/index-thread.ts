@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
+import { currentCharge } from "@touchmark/client/native/scheduler";
 import { type ErrorOrigin, startWorker } from "@touchmark/node/runtime/worker-rpc";
 import { firstFileOf } from "../ledger/chain-modules.ts";
-import { currentCharge } from "../scheduling/scheduler.ts";
 import { SupervisedThread } from "../supervision/supervised-thread.ts";
 import type { Dialect, Row, SqlValue } from "./database.ts";
 import {

@@ -1,11 +1,11 @@
-import { expect, test, vi } from "vitest";
 import {
   currentCharge,
   inTurn,
   type Payer,
   QUEUE_WAIT_MS,
   Scheduler,
-} from "../../src/scheduling/scheduler.ts";
+} from "@touchmark/client/native/scheduler";
+import { expect, test, vi } from "vitest";
 import { TestClock } from "./test-clock.ts";
 
 const RUN_MS = 20_000;

@@ -6,8 +6,8 @@ import { equalBytes, isRejection, portableHasher } from "@touchmark/core";
 import { decodeTransaction, envelopeSchema, registry, type Transaction } from "@touchmark/state";
 import type { AnyTask } from "@touchmark/tasks";
 import { expect, vi } from "vitest";
-import { wordsOf } from "../../../support/devnet.ts";
 import { type Attempt, repeatUntilFinished } from "../../../support/stories/signed-once.ts";
+import { wordsOf } from "../../../support/words.ts";
 import { silentIo } from "./channel-network.ts";
 
 interface Network {
