@@ -1,4 +1,4 @@
-import { globSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
@@ -59,6 +59,11 @@ const WORKERS = Math.max(2, Math.min(availableParallelism(), Math.floor(totalmem
 /** The passkey library probes experimental Web Crypto algorithms, and Node prints a warning for each. */
 const IN_PROCESS: Options = { execArgv: ["--disable-warning=ExperimentalWarning"] };
 
+/** A copy of the chain layer (scripts/extract-chain.ts) has no programs to bundle and no HTTP API to check. */
+const SETUP_FILES = ["bundled-workers.ts", "byte-equality.ts", "check-responses.ts"]
+  .map((it) => join(import.meta.dirname, "test/support", it))
+  .filter((it) => existsSync(it));
+
 const RUN_DIRECTORY = "test/support/run-directory.ts";
 const RELEASE_PORTS = "test/support/release-ports.ts";
 /** Each worker is a process, so that it can change its directory and so that its nodes stop when it exits. */
@@ -88,9 +93,7 @@ export default defineConfig({
     maxConcurrency: 4,
     sequence: { sequencer: LongestFilesFirst },
     server: { deps: { external: [NATIVE_SOURCES, BUNDLES] } },
-    setupFiles: ["bundled-workers.ts", "byte-equality.ts", "check-responses.ts"].map((it) =>
-      join(import.meta.dirname, "test/support", it),
-    ),
+    setupFiles: SETUP_FILES,
     expect: {
       requireAssertions: true,
       // The default of one second is too short for a busy host.

@@ -2,7 +2,7 @@
 
 import { isBuiltin } from "node:module";
 import { posix } from "node:path";
-import { checkLayers, isInChainLayer, LAYERED_PACKAGES, TEST_EXCEPTIONS } from "./layers.ts";
+import { checkLayers, isInChainLayer, LAYERED_PACKAGES } from "./layers.ts";
 import { type Token, tokensOf } from "./tokens.ts";
 import { type Finding, isDirective, isJavaScript, isTypeScript, type Tree, type TreeFile } from "./tree.ts";
 
@@ -217,7 +217,7 @@ function publicEntries(tree: Tree, name: string): ReadonlySet<string> {
 
 /** The tests of the chain layer must run without the other layers, so their shared helpers must too. */
 function checkSharedHelper(tree: Tree, from: Importer, helper: string): string | undefined {
-  if (!isInChainLayer(from.name) || TEST_EXCEPTIONS.has(from.name)) return undefined;
+  if (!isInChainLayer(from.name)) return undefined;
   const reached = new Set([helper]);
   for (const path of reached) {
     const file = tree.find((it) => it.path === path);
@@ -250,6 +250,8 @@ function checkRelativeImport(
   if (from.name === "test" && /^packages\/[^/]+\/test\//.test(target)) return undefined;
   // The fixtures that assert with Vitest are not part of the engine's published test harness.
   if (from.isTest && target.startsWith("packages/engine/test/")) return undefined;
+  // The client builds on the light client, and so do its tests.
+  if (from.name === "client" && from.isTest && target.startsWith("packages/light/test/")) return undefined;
   const below = NODE_PACKAGES.slice(0, NODE_PACKAGES.indexOf(from.name) + 1);
   if (from.isTest && below.some((it) => target.startsWith(`packages/${it}/test/`))) return undefined;
   if (!target.startsWith(`${from.directory}/`)) {
@@ -271,7 +273,6 @@ function checkPackageImport(tree: Tree, from: Importer, specifier: string): stri
     return `@touchmark/${name} has no public entry ${specifier}`;
 
   const target = entry === "./native" ? `${name}/native` : name;
-  if (from.isTest && TEST_EXCEPTIONS.get(from.name)?.includes(name) === true) return undefined;
   const crossing = checkLayers(from.name, target);
   if (crossing !== undefined) return crossing;
   const targets = ALLOWED_IMPORTS.get(from.name) ?? [];

@@ -8,11 +8,6 @@ const LAYERS = [
   },
 ];
 
-/** The higher packages that the tests of a package may use. The tests of `node` run the manufacturing ledger. */
-export const TEST_EXCEPTIONS: ReadonlyMap<string, readonly string[]> = new Map([
-  ["node", ["state", "client"]],
-]);
-
 export const LAYERED_PACKAGES = LAYERS.flatMap((it) => it.packages);
 
 /** Takes a package or one of its entry points, such as `core/native`. Gives -1 for other code, such as `bench`. */

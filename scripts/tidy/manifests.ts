@@ -1,5 +1,4 @@
 import { ALLOWED_IMPORTS } from "./imports.ts";
-import { TEST_EXCEPTIONS } from "./layers.ts";
 import { type Finding, linesOf, type Tree, type TreeFile } from "./tree.ts";
 
 /**
@@ -34,13 +33,12 @@ function packageOf(path: string): string | undefined {
   return /^(?:packages\/)?([^/]+)\/package\.json$/.exec(path)?.[1];
 }
 
-function checkDependency(from: string, table: string, name: string, version: unknown): string | undefined {
+function checkDependency(from: string, name: string, version: unknown): string | undefined {
   const text = String(version);
   if (!name.startsWith(SCOPE))
     return VERSION.test(text) ? undefined : `${name}: expected a version number, got ${text}`;
   if (text !== "workspace:*") return `${name} is a workspace package: use workspace:*`;
   const target = name.slice(SCOPE.length);
-  if (table === "devDependencies" && TEST_EXCEPTIONS.get(from)?.includes(target) === true) return undefined;
   const targets = ALLOWED_IMPORTS.get(from) ?? [];
   return targets.some((it) => it.split("/")[0] === target)
     ? undefined
@@ -59,7 +57,7 @@ function checkManifest(path: string, manifest: Readonly<Record<string, unknown>>
   for (const table of DEPENDENCY_FIELDS) {
     const dependencies = manifest[table];
     for (const [name, version] of isRecord(dependencies) ? Object.entries(dependencies) : []) {
-      const message = checkDependency(from, table, name, version);
+      const message = checkDependency(from, name, version);
       if (message !== undefined) problems.push({ at: `"${name}"`, message });
     }
   }

@@ -3,7 +3,7 @@ import { SET_CHANGES_PAGE } from "@touchmark/api";
 import { defaultParams, type SetChange } from "@touchmark/consensus";
 import { Epoch, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { CHAIN, changeOf, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
+import { CHAIN, changeOf, keysOf, validatorsOf } from "../../packages/light/test/signed-chain.ts";
 import { temporaryDirectory } from "../../packages/node/test/execution/threads.ts";
 import { ConfiguredPeers, SnapshotPolicy } from "../../packages/node/test/membership/support.ts";
 

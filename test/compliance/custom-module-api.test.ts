@@ -7,8 +7,8 @@ import { bytesToHex, decode, encode, isRejection, toJson } from "@touchmark/core
 import { genesisSchema, registry } from "@touchmark/state";
 import { readTransactionDetails } from "@touchmark/tasks/internal/views";
 import { expect, test } from "vitest";
-import { genesisOf } from "../../packages/node/test/execution/test-chain.ts";
 import { txidOf } from "../../packages/services/test/api/node.ts";
+import { genesisOf } from "../../packages/services/test/test-chain.ts";
 import { writeModulePackage } from "../support/custom-module.ts";
 import { NATIVE, NO_DELAY, ProvableNode, readAll } from "../support/provable-node.ts";
 

@@ -2,7 +2,7 @@ import { SET_CHANGES_PAGE, setChangesResponse } from "@touchmark/api";
 import type { PeerKey, SetChange } from "@touchmark/consensus";
 import { Epoch, encode } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { CHAIN, changeOf, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
+import { CHAIN, changeOf, keysOf, validatorsOf } from "../../packages/light/test/signed-chain.ts";
 import { MissedChanges } from "../../packages/node/test/membership/support.ts";
 
 const [OLD, NEW, OTHER] = [validatorsOf(1, 2), validatorsOf(3, 4), validatorsOf(5, 6)];

@@ -30,7 +30,7 @@ import {
 } from "@touchmark/state";
 import { signCodeUse } from "@touchmark/tasks/units";
 import { describe, expect, test } from "vitest";
-import { CHAIN, certify, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
+import { CHAIN, certify, keysOf, validatorsOf } from "../../packages/light/test/signed-chain.ts";
 import { idIn } from "../../packages/state/test/modules/certification/world.ts";
 import { REFUND, REPAIR, RecallFixture } from "../../packages/state/test/modules/recalls/recall-fixture.ts";
 import { finishSpreading, PassportFixture } from "../support/passport-fixture.ts";

@@ -2,13 +2,7 @@ import { setChangesResponse } from "@touchmark/api";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { Epoch, encode, Height, must, toDigest } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import {
-  CHAIN,
-  certify,
-  changeOf,
-  keysOf,
-  validatorsOf,
-} from "../../packages/client/test/light/signed-chain.ts";
+import { CHAIN, certify, changeOf, keysOf, validatorsOf } from "../../packages/light/test/signed-chain.ts";
 import {
   encodeLaneResponse,
   MissedChanges,

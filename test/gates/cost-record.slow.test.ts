@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { CountedNetwork } from "../../packages/node/test/costs/counted-network.ts";
 import { fund, manufacturingOrder, shipment, transfers } from "./cost-workloads.ts";
+import { CountedNetwork } from "./costs/counted-network.ts";
 
 const RECORD = join(import.meta.dirname, "cost-record.txt");
 const HEADER = `The work of four validators, added together. See "The cost record" in docs/contributing/testing.md.\n`;

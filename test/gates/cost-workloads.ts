@@ -2,10 +2,10 @@
 import { op } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
 import { Amount, addNanos, DAY, Duration, must } from "@touchmark/core";
-import type { CountedNetwork, Submission } from "../../packages/node/test/costs/counted-network.ts";
-import { clock } from "../../packages/node/test/costs/counted-validator.ts";
 import { idIn, quantity } from "../../packages/state/test/modules/certification/world.ts";
 import { digestOf, keyOf, signerOf } from "../../packages/state/test/support/parties.ts";
+import type { CountedNetwork, Submission } from "./costs/counted-network.ts";
+import { clock } from "./costs/counted-validator.ts";
 
 type Workload = () => Promise<unknown>;
 

@@ -11,7 +11,7 @@ import {
   TreeCommitment,
   threadEventSchema,
 } from "@touchmark/state";
-import { certify, changeOf, type TestValidator } from "../../packages/client/test/light/signed-chain.ts";
+import { certify, changeOf, type TestValidator } from "../../packages/light/test/signed-chain.ts";
 import type { Ledger } from "../../packages/state/test/support/ledger.ts";
 import { signerOf } from "../../packages/state/test/support/parties.ts";
 import { eventsOfUnit } from "../../packages/state/test/support/threads.ts";

@@ -63,7 +63,7 @@ import {
   votersOf,
   ZERO_SECRET,
 } from "@touchmark/state";
-import { certify, type TestValidator } from "../../packages/client/test/light/signed-chain.ts";
+import { certify, type TestValidator } from "../../packages/light/test/signed-chain.ts";
 import { MerkleLedger } from "../../packages/state/test/support/merkle-ledger.ts";
 
 export const NATIVE_CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };

@@ -22,7 +22,7 @@ import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import type { Op } from "@touchmark/state";
 import { balances, genesisSchema, validUntilOf } from "@touchmark/state";
 import { onTestFinished, vi } from "vitest";
-import { certify } from "../../packages/client/test/light/signed-chain.ts";
+import { certify } from "../../packages/light/test/signed-chain.ts";
 import { signerOf, validatorName } from "../../packages/node/test/execution/test-chain.ts";
 import { onFileFinished } from "../../packages/node/test/execution/threads.ts";
 import {

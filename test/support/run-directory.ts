@@ -1,5 +1,5 @@
 /** Vitest's global setup for tests on real processes. It provides one temporary directory for the whole run. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestProject } from "vitest/node";
@@ -17,8 +17,9 @@ export function setup(project: TestProject): (() => void) | undefined {
   // Projects inherit the root's values, so they all share the directory and its prepared chains.
   const root = project.vitest.getRootProject();
   if ("runDirectory" in root.getProvidedContext()) return undefined;
-  // Otherwise every worker would build the same bundles at the start of the run.
-  process.env["TEST_NODE_BUNDLE"] = join(currentBundles(), "touchmark-node.mjs");
+  // Otherwise every worker would build the same bundles at the start of the run. The chain layer alone has none.
+  if (existsSync(join(root.config.root, "packages/operator")))
+    process.env["TEST_NODE_BUNDLE"] = join(currentBundles(), "touchmark-node.mjs");
   const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   root.provide("runDirectory", directory);
   root.provide("rootDirectory", root.config.root);

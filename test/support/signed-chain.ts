@@ -1,9 +1,10 @@
 /** Validator keys and signed certificates, for benchmarks. */
+
+export { noted, threadOf } from "../../packages/client/test/light/thread-items.ts";
 export {
   CHAIN,
   certify,
   headEntry,
   keysOf,
   validatorsOf,
-} from "../../packages/client/test/light/signed-chain.ts";
-export { noted, threadOf } from "../../packages/client/test/light/thread-items.ts";
+} from "../../packages/light/test/signed-chain.ts";

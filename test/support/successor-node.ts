@@ -10,7 +10,7 @@ import { isValidatorKey } from "@touchmark/consensus";
 import { hexToBytes, type Json, must, toJson } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { onTestFinished } from "vitest";
-import { certify, changeOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
+import { certify, changeOf, validatorsOf } from "../../packages/light/test/signed-chain.ts";
 
 /**
  * Starts a server for a chain on which the genesis validator has been replaced, and returns its URL. For a client

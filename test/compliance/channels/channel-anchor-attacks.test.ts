@@ -22,7 +22,7 @@ import {
 } from "@touchmark/state";
 import { planRelay, type ReadableChain } from "@touchmark/tasks/internal/channels";
 import { describe, expect, test, vi } from "vitest";
-import { certify } from "../../../packages/client/test/light/signed-chain.ts";
+import { certify } from "../../../packages/light/test/signed-chain.ts";
 import {
   anchorBlockOp,
   anchorChangesOp,

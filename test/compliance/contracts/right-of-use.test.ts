@@ -12,7 +12,7 @@ import {
   headEntry,
   keysOf,
   validatorsOf,
-} from "../../../packages/client/test/light/signed-chain.ts";
+} from "../../../packages/light/test/signed-chain.ts";
 import { Ledger } from "../../../packages/state/test/support/ledger.ts";
 import { signerOf } from "../../../packages/state/test/support/parties.ts";
 

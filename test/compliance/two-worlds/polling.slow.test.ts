@@ -14,8 +14,8 @@ import {
   storeKey,
 } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
-import { ChainBuilder, genesisOf } from "../../../packages/node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
+import { ChainBuilder, genesisOf } from "../../../packages/services/test/test-chain.ts";
 import { SECRET } from "../../../packages/state/test/support/genesis.ts";
 
 /** A payment from the issuer is a deposit. "Reg" and "Att" start without money. */

@@ -12,7 +12,7 @@ import {
   type TransferKey,
   TreeCommitment,
 } from "@touchmark/state";
-import { certify, headEntry, type TestValidator } from "../../../packages/client/test/light/signed-chain.ts";
+import { certify, headEntry, type TestValidator } from "../../../packages/light/test/signed-chain.ts";
 import type { MemoryChain, ProvableState } from "../memory-chain.ts";
 
 /** The defaults are those of the chain's next block. */

@@ -5,9 +5,16 @@ import type { LightSource } from "@touchmark/light";
 import { newLedgerSecret } from "@touchmark/light";
 import { catalog, currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
+import {
+  CHAIN,
+  certify,
+  changeOf,
+  headEntry,
+  keysOf,
+  validatorsOf,
+} from "../../../light/test/signed-chain.ts";
 import { fetchProof, verifyProofFile } from "../../src/light/proof-file.ts";
 import { describeEntry, parseEntryKey } from "../../src/text/state-entries.ts";
-import { CHAIN, certify, changeOf, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
 const SETS = [

@@ -5,9 +5,9 @@ import type { LightSource } from "@touchmark/light";
 import { newLedgerSecret } from "@touchmark/light";
 import { catalog, MemoryStore, StateStore, storeKey, type UnitDetails, unitDetails } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { CHAIN, certify, headEntry, keysOf, validatorsOf } from "../../../light/test/signed-chain.ts";
 import { readThread, type ThreadSource } from "../../src/light/digital-thread.ts";
 import { LightClient } from "../../src/light/light-client.ts";
-import { CHAIN, certify, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";
 import { noted as notedAt, threadOf } from "./thread-items.ts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };

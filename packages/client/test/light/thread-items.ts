@@ -1,7 +1,7 @@
 import type { ThreadEntry } from "@touchmark/api";
 import { encode, Height, type Id, Nanos, toId, utf8ToBytes } from "@touchmark/core";
 import { appendToThread, EMPTY_THREAD, eventDigest, registry, type Thread } from "@touchmark/state";
-import { CHAIN } from "./signed-chain.ts";
+import { CHAIN } from "../../../light/test/signed-chain.ts";
 
 const digestOf = (text: string) => CHAIN.hasher.sha256(utf8ToBytes(text));
 

@@ -1,8 +1,8 @@
 import type { ThreadEntry } from "@touchmark/api";
 import { Height, must, Nanos, toId, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { CHAIN } from "../../../light/test/signed-chain.ts";
 import { verifyThread } from "../../src/light/digital-thread.ts";
-import { CHAIN } from "./signed-chain.ts";
 import { noted, threadOf } from "./thread-items.ts";
 
 const unit = toId("unit", new Uint8Array(20).fill(1));

@@ -7,10 +7,10 @@ import {
   storeKey,
   versions,
   viewOf,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 import { afterEach, expect, test, vi } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { watchLedgerVersion } from "../../src/app/version-watch.ts";
+import { ledger } from "../test-ledger.ts";
 
 afterEach(() => void vi.useRealTimers());
 
@@ -18,7 +18,7 @@ test("N-41 a scheduled unsupported version is logged once an hour", () => {
   vi.useFakeTimers();
   const store = new MemoryStore();
   const warnings: unknown[] = [];
-  const watch = watchLedgerVersion(nodeLedger, viewOf(store), { warn: (_, fields) => warnings.push(fields) });
+  const watch = watchLedgerVersion(ledger, viewOf(store), { warn: (_, fields) => warnings.push(fields) });
   vi.advanceTimersByTime(3_600_000);
   expect(warnings).toEqual([]);
   const upgrade = { kind: "ledger", version: 99 } as const;

@@ -9,7 +9,7 @@ import {
   VALIDATORS_MAX,
 } from "@touchmark/consensus";
 import { decode, encode } from "@touchmark/core";
-import { PARAMETERS, SUPPORTED_VERSION, TRANSACTION_BYTES_MAX } from "@touchmark/state";
+import { CHAIN_PARAMETERS, SUPPORTED_VERSION, TRANSACTION_BYTES_MAX } from "@touchmark/engine";
 import { expect, test } from "vitest";
 
 const NAMES = ["viewTimeout", "idleInterval", "blockTransactionsMax", "blockBytesMax"] as const;
@@ -18,13 +18,13 @@ const BASE = { params: defaultParams(4), genesis: { validators: { length: 4 } } 
 
 test("L-1040 the ledger shows the defaults that consensus uses", () => {
   for (const n of SIZES)
-    for (const name of NAMES) expect(defaultParams(n)[name]).toBe(PARAMETERS[name].defaultValue);
+    for (const name of NAMES) expect(defaultParams(n)[name]).toBe(CHAIN_PARAMETERS[name].defaultValue);
 });
 
 test("L-1040 E-11 every combination of extreme votes is valid in every version and for every committee", () => {
   let all = Array.from({ length: SUPPORTED_VERSION }, (_, i) => ({ ...DEFAULT_SETTINGS, version: i + 1 }));
   for (const name of NAMES) {
-    const { min, max } = PARAMETERS[name];
+    const { min, max } = CHAIN_PARAMETERS[name];
     all = all.flatMap((it) => [it, { ...it, [name]: min }, { ...it, [name]: max }]);
   }
   for (const settings of all) {
@@ -34,9 +34,9 @@ test("L-1040 E-11 every combination of extreme votes is valid in every version a
 });
 
 test("L-1040 no vote can exclude the largest transaction, or exceed what work limits and clients expect", () => {
-  expect(PARAMETERS.blockBytesMax.min).toBeGreaterThan(TRANSACTION_BYTES_MAX);
+  expect(CHAIN_PARAMETERS.blockBytesMax.min).toBeGreaterThan(TRANSACTION_BYTES_MAX);
   for (const name of ["idleInterval", "blockTransactionsMax", "blockBytesMax"] as const)
-    expect(PARAMETERS[name].max).toBeLessThanOrEqual(BASE.params[name]);
+    expect(CHAIN_PARAMETERS[name].max).toBeLessThanOrEqual(BASE.params[name]);
 });
 
 test("E-12 upgrades are in ascending order, and each belongs to a supported ledger version", () => {

@@ -10,10 +10,10 @@ import {
   toLedgerSecret,
   valueHashOf,
   ZERO_SECRET,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 import { expect, onTestFinished, test } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
+import { ledger } from "../test-ledger.ts";
 import { ChainBuilder, genesisOf } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
@@ -26,7 +26,7 @@ async function observe(secret: LedgerSecret) {
   const secretDigest = secret === ZERO_SECRET ? undefined : ledgerSecretDigest(hasher, "payments", secret);
   const genesis = genesisOf({ secretDigest });
   const path = join(temporaryDirectory(), "chain");
-  const executor = await BlockExecutor.open(nodeLedger, { path, genesis, secret, sync: false });
+  const executor = await BlockExecutor.open(ledger, { path, genesis, secret, sync: false });
   onTestFinished(() => executor.store.close());
   const builder = new ChainBuilder(genesis, secret);
   const now = builder.nextTime;

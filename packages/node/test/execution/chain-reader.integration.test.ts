@@ -13,14 +13,14 @@ import {
   Seq,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { balances, currencies, participants, storeKey, supplies } from "@touchmark/state";
+import { balances, currencies, participants, storeKey, supplies } from "@touchmark/engine";
 import { expect, onTestFinished, test } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { ChainStore } from "../../src/execution/chain-store.ts";
 import { segmentPath } from "../../src/execution/segment-reader.ts";
 import { outcomeRecord } from "../../src/execution/tables.ts";
+import { ledger } from "../test-ledger.ts";
 import {
   archivedOf,
   batchOf,
@@ -46,7 +46,7 @@ async function start(path = join(temporaryDirectory(), "chain")): Promise<Driver
 }
 
 async function openReader(path: string): Promise<ChainReader> {
-  const reader = await ChainReader.open(nodeLedger, path);
+  const reader = await ChainReader.open(ledger, path);
   onTestFinished(() => reader.close());
   return reader;
 }
@@ -181,7 +181,7 @@ test("N-40 a database whose state root contradicts its certificate is rejected a
   await driver.run(blocks.slice(0, 3));
   driver.thread.final(Height.of(3), finalityOf(at(3), digestOf("another root")));
   await driver.thread.close();
-  const opening = ChainStore.open({ path, sync: false }, readChainGenesis(nodeLedger, GENESIS));
+  const opening = ChainStore.open({ path, sync: false }, readChainGenesis(ledger, GENESIS));
   await expect(opening).rejects.toMatchObject({ name: "NodeError", code: "STORE_CORRUPT" });
 });
 

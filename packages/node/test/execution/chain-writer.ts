@@ -1,8 +1,7 @@
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
-import "../../../../test/support/bundled-workers.ts";
 import { flushCompileCache } from "node:module";
 import { bytesToHex, must } from "@touchmark/core";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
+import { ledger } from "../test-ledger.ts";
 import { archivedOf, batchOf, genesisOf, history, START } from "./test-chain.ts";
 
 /**
@@ -14,7 +13,7 @@ const [path = "", from = "", last = ""] = process.argv.slice(2);
 // A killed process does not write the cache at exit.
 flushCompileCache();
 const genesis = genesisOf();
-const thread = await ExecutorThread.start(nodeLedger, {
+const thread = await ExecutorThread.start(ledger, {
   path,
   genesis,
   sync: true,

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { bytesToHex, Height, must, type Prng } from "@touchmark/core";
 import { expect, onTestFinished } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
+import { ledger } from "../test-ledger.ts";
 import { genesisOf, history, rootsInMemory } from "./test-chain.ts";
 
 /** Enough heights for the writer to have started pruning. */
@@ -61,7 +61,7 @@ export async function heightOf(
 ): Promise<number> {
   const onTreeProgress = () =>
     expect(mayBuildTree, "the pages of the last flush must survive a crash").toBe(true);
-  const { store } = await BlockExecutor.open(nodeLedger, {
+  const { store } = await BlockExecutor.open(ledger, {
     path,
     genesis: genesisOf(),
     sync: false,

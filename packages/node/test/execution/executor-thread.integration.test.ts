@@ -15,7 +15,6 @@ import {
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import {
-  catalog,
   keys,
   MemoryStore,
   possessionDigest,
@@ -25,13 +24,13 @@ import {
   toStateRoot,
   upgradeOf,
   verifyProof,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 import { expect, test, vi } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
 import { SenderCache } from "../../src/execution/sender-cache.ts";
 import type { NodeErrorCode } from "../../src/runtime/errors.ts";
+import { ledger } from "../test-ledger.ts";
 import {
   archivedOf,
   batchOf,
@@ -59,7 +58,7 @@ function at(height: number): FullBlock {
 }
 
 async function expectStartError(path: string, genesis: Uint8Array, code: NodeErrorCode): Promise<void> {
-  const error: unknown = await ExecutorThread.start(nodeLedger, { path, genesis, sync: false }).catch(
+  const error: unknown = await ExecutorThread.start(ledger, { path, genesis, sync: false }).catch(
     (it: unknown) => it,
   );
   expect(error).toMatchObject({ name: "NodeError", code });
@@ -98,9 +97,9 @@ function idOfSession({ reader }: ExecutorThread): Id<"sess"> {
 
 test("N-41 T-7 blocks give the same roots as an in-memory engine, and entries are proven against the latest root", async () => {
   const driver = await Driver.start({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
-  const { genesis, chain, writes } = readChainGenesis(nodeLedger, GENESIS);
+  const { genesis, chain, writes } = readChainGenesis(ledger, GENESIS);
   expect(driver.thread).toMatchObject({ height: 0, genesis, chainId: chain.chainId });
-  const { head } = StateStore.create(catalog, chain, new MemoryStore(), writes);
+  const { head } = StateStore.create(ledger.catalog, chain, new MemoryStore(), writes);
   expect(genesis.stateRoot).toEqual(head.root);
   expect(driver.thread.reader.withSnapshot((it) => it.head)).toEqual(head);
   const reports = await driver.run(blocks);

@@ -1,5 +1,5 @@
 import { bytesToHex, Height, must } from "@touchmark/core";
-import { balances } from "@touchmark/state";
+import { balances } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { processClock } from "../consensus/fakes.ts";
 import type { ChainBuilder } from "./test-chain.ts";

@@ -8,9 +8,8 @@ import {
   readSavedTree,
   SINGLETON_KEY,
   type Write,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { BlockHistory } from "../../src/execution/block-history.ts";
@@ -19,6 +18,7 @@ import { firstStoredHeight, readRecord, tables } from "../../src/execution/table
 import { readLocation } from "../../src/execution/transaction-index.ts";
 import { NodeError } from "../../src/runtime/errors.ts";
 import { SimulatedDisk } from "../storage/simulated-disk.ts";
+import { ledger } from "../test-ledger.ts";
 import { archivedOf, batchOf, genesisOf, history, rootsInMemory, START } from "./test-chain.ts";
 
 const HEIGHTS = sampleSize({ quick: 8, full: 40 });
@@ -118,7 +118,7 @@ function open(storage: Storage, treeCacheBytes = 0): Promise<BlockExecutor> {
   const tree = { treeCacheBytes, onTreeProgress: () => expect.unreachable("the state tree was lost") };
   const pruning = { retention: { heights: 4, time: 0n }, laneHeights: 2 };
   return BlockExecutor.open(
-    nodeLedger,
+    ledger,
     { path: PATH, genesis: GENESIS, sync: true, segmentBytes: 600, ...pruning, ...tree },
     storage,
   );
@@ -160,7 +160,7 @@ function replay(
 
 /** Every height that the database lists must be complete in the segment files. */
 function checkHistory({ database, disk }: Storage, archivedTo: number): void {
-  const [stored, lanes] = [new BlockHistory(nodeLedger, database, disk), new LaneHistory(database, disk)];
+  const [stored, lanes] = [new BlockHistory(ledger, database, disk), new LaneHistory(database, disk)];
   const firstLanes = readRecord(database, tables.firstLanes, SINGLETON_KEY) ?? 1;
   for (const { block, bodies } of blocks.slice(
     firstStoredHeight(database) - 1,
@@ -292,7 +292,7 @@ test("T-17 a restart rejects an entry that was damaged after the tree was saved"
   const database = storage.database.copyTo(disk);
   database.write([...database.entries(balances.number)].map(({ key }) => ({ key, value: undefined })));
   const restart = BlockExecutor.open(
-    nodeLedger,
+    ledger,
     { path: PATH, genesis: GENESIS, sync: true },
     { database, disk },
   );

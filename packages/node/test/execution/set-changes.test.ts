@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { DEFAULT_SETTINGS, SET_CHANGES_MAX } from "@touchmark/consensus";
 import { bytesToHex, Epoch, Height, must } from "@touchmark/core";
-import { Engine, manufacturingLedger } from "@touchmark/state";
+import { Engine } from "@touchmark/engine";
 import { expect, onTestFinished, test } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { ChainStore } from "../../src/execution/chain-store.ts";
+import { ledger } from "../test-ledger.ts";
 import { digestOf, finalityOf, genesisOf, history } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
@@ -14,11 +14,11 @@ const GENESIS = genesisOf();
 
 test("N-86 a certificate and the new set are stored for exactly the epochs after which the validator set changes", async () => {
   const path = join(temporaryDirectory(), "chain");
-  const start = readChainGenesis(nodeLedger, GENESIS);
+  const start = readChainGenesis(ledger, GENESIS);
   const store = await ChainStore.open({ path, sync: false }, start);
   const { store: reader, commitment, recentList } = store.state;
   const engine = new Engine({
-    ledger: manufacturingLedger,
+    ledger,
     chain: start.chain,
     reader,
     commitment,
@@ -52,7 +52,7 @@ test("N-86 a certificate and the new set are stored for exactly the epochs after
     store.storeFinality(finalityOf(full, stateRoot));
   }
   store.flush();
-  const chain = await ChainReader.open(nodeLedger, path);
+  const chain = await ChainReader.open(ledger, path);
   onTestFinished(async () => {
     await chain.close();
     await store.close();
@@ -71,7 +71,7 @@ test.each([2, SET_CHANGES_MAX])(
   "N-710 %i set changes are restored from a checkpoint's epoch ends",
   async (count) => {
     const path = join(temporaryDirectory(), "chain");
-    const start = readChainGenesis(nodeLedger, GENESIS);
+    const start = readChainGenesis(ledger, GENESIS);
     const certificate = finalityOf(must([...history(GENESIS, 1)][0], "a block"), digestOf("root"));
     // The end of epoch 0 keeps the set, and every later end changes it.
     const ends = Array.from({ length: count + 1 }, (_, epoch) => ({
@@ -83,7 +83,7 @@ test.each([2, SET_CHANGES_MAX])(
     store.first = Height.of(4);
     store.restoreSetChanges(ends);
     await store.close();
-    const chain = await ChainReader.open(nodeLedger, path);
+    const chain = await ChainReader.open(ledger, path);
     onTestFinished(() => chain.close());
     const changes = ends.slice(1, 3);
     expect(await chain.setChanges(Epoch.of(1), 2)).toEqual(changes);

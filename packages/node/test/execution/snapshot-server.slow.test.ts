@@ -1,8 +1,7 @@
 import { join } from "node:path";
 import { Height, must, toTxid } from "@touchmark/core";
-import { Snapshot } from "@touchmark/state";
+import { Snapshot } from "@touchmark/engine";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { laneHeaderOf } from "../../src/execution/lane-history.ts";
@@ -10,6 +9,7 @@ import { LEASE_MS, SnapshotServer } from "../../src/execution/snapshot-server.ts
 import { installImport, StateImport } from "../../src/execution/state-import.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { LEASE_AGE_MAX_MS, LISTS_BYTES_MAX } from "../../src/sync/snapshot-protocol.ts";
+import { ledger } from "../test-ledger.ts";
 import { archivedOf, finalityOf, genesisOf, history } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
@@ -18,7 +18,7 @@ const blocks = [...history(genesis, 12, 1)];
 const blockAt = (height: number) => must(blocks[height - 1], "a block");
 
 async function open(path = join(temporaryDirectory(), "chain"), onTreeProgress?: () => void) {
-  const executor = await BlockExecutor.open(nodeLedger, { path, genesis, sync: false, onTreeProgress });
+  const executor = await BlockExecutor.open(ledger, { path, genesis, sync: false, onTreeProgress });
   onTestFinished(() => executor.store.close());
   return executor;
 }
@@ -149,7 +149,7 @@ test("T-12 an import writes many chunks in one batch, and syncs their pages firs
 
 test("N-702 a body that is in no block is served until the lanes of its height are pruned", async () => {
   const { store, start } = await open();
-  const reader = await ChainReader.open(nodeLedger, store.path);
+  const reader = await ChainReader.open(ledger, store.path);
   onTestFinished(() => reader.close());
   const bodies = [Uint8Array.of(1), Uint8Array.of(2)];
   const served = () => {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { bytesToHex, Height, must, Prng } from "@touchmark/core";
-import { balances, ledgerHead, SINGLETON_KEY, storeKey } from "@touchmark/state";
+import { balances, ledgerHead, SINGLETON_KEY, storeKey } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import type { SpeculatedReport } from "../../src/consensus/ports.ts";
 import { ChainBuilder, digestOf, finalityOf, genesisOf, history, rootsInMemory } from "./test-chain.ts";

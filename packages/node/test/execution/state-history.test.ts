@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { SINGLETON_KEY } from "@touchmark/state";
+import { SINGLETON_KEY } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { readRecord, tables } from "../../src/execution/tables.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
+import { ledger } from "../test-ledger.ts";
 import { type FullBlock, genesisOf, history } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
@@ -12,7 +12,7 @@ const GENESIS = genesisOf();
 
 /** Opens the database, executes the blocks, and reports the state of the history. */
 async function runOn(path: string, keepsHistory: boolean, blocks: readonly FullBlock[]) {
-  const executor = await BlockExecutor.open(nodeLedger, {
+  const executor = await BlockExecutor.open(ledger, {
     path,
     genesis: GENESIS,
     sync: false,

@@ -32,7 +32,8 @@ import {
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
 import {
   CHAIN_FORMAT,
-  catalog,
+  CHAIN_PARAMETERS,
+  type ChainOp,
   Engine,
   envelopeSchema,
   type GenesisBody,
@@ -41,18 +42,15 @@ import {
   keys,
   type LedgerSecret,
   MemoryStore,
-  manufacturingLedger,
-  OPTIONAL_DOMAIN_NAMES,
-  type Op,
-  PARAMETERS,
+  type Named,
   type Role,
-  registry,
   StateStore,
   signTransaction,
   viewOf,
-} from "@touchmark/state";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
+} from "@touchmark/engine";
+import { notesDomain } from "@touchmark/engine/testing";
 import { type ChainGenesis, readChainGenesis } from "../../src/execution/chain-genesis.ts";
+import { ledger as testLedger } from "../test-ledger.ts";
 
 /** A small deterministic ledger, and blocks of signed payments on it. */
 
@@ -73,13 +71,12 @@ const PARTICIPANTS = {
 const OPERATORS = ["Ada", "Ben", "Cy", "Reg"] as const;
 const FUNDS = 1_000_000;
 
-const envelope = envelopeSchema(registry);
 const signers = new Map<string, Signer>();
 
 /** L-54: tests skip days with one block. On a chain with this parameter, that is not an outage. */
 const NO_OUTAGES = {
-  number: PARAMETERS.outageGap.number,
-  value: { kind: "duration", value: PARAMETERS.outageGap.max },
+  number: CHAIN_PARAMETERS.outageGap.number,
+  value: { kind: "duration", value: CHAIN_PARAMETERS.outageGap.max },
 } as const;
 
 export function digestOf(text: string): Digest {
@@ -123,7 +120,7 @@ export function genesisOf(changes: Partial<GenesisBody> = {}): Uint8Array {
     arbiters: [],
     secretDigest: undefined,
     ledgerVersion: 1,
-    domains: OPTIONAL_DOMAIN_NAMES,
+    domains: [notesDomain.name],
     ...changes,
     parameters: [...(changes.parameters ?? []), NO_OUTAGES],
   };
@@ -146,14 +143,16 @@ export interface FullBlock {
 }
 
 /** Builds the transactions and blocks of a chain. */
-export class ChainBuilder {
+export class ChainBuilder<Op extends Named = ChainOp> {
   readonly start: ChainGenesis;
+  private readonly envelope: ReturnType<typeof envelopeSchema>;
   private readonly ids = new Map<string, Id<"acct">>();
   private last: Pick<Block, "height" | "blockHash" | "timersUntil">;
   private transactionCount = 0;
 
-  constructor(genesis: Uint8Array, secret?: LedgerSecret) {
-    this.start = readChainGenesis(nodeLedger, genesis, secret && { secret });
+  constructor(genesis: Uint8Array, secret?: LedgerSecret, ledger = testLedger) {
+    this.envelope = envelopeSchema(ledger.registry);
+    this.start = readChainGenesis(ledger, genesis, secret && { secret });
     const { digest, time } = this.start.genesis;
     this.last = { height: Height.of(0), blockHash: digest, timersUntil: time };
     const store = new MemoryStore();
@@ -174,11 +173,11 @@ export class ChainBuilder {
   }
 
   /** Returns a signed transaction. Each call gives a different one. */
-  transaction(by: string, ops: readonly Op[], now: Nanos): Uint8Array {
+  transaction(by: string, ops: readonly (Op | ChainOp)[], now: Nanos): Uint8Array {
     const at = addNanos(now, Duration.of(BigInt(this.transactionCount++ % 1_000)));
     const validUntil = addNanos(at, Duration.of(60n * SECOND));
     const { chainId } = this.start.chain;
-    return signTransaction(envelope, nativeHasher, signerOf(by), {
+    return signTransaction(this.envelope, nativeHasher, signerOf(by), {
       chainId,
       for: undefined,
       at,
@@ -235,8 +234,13 @@ export class ChainBuilder {
 /**
  * A funding block, followed by blocks of random transfers, some of which are refused, and holds that expire.
  */
-export function* history(genesis: Uint8Array, heights: number, perBlock = 8): Iterable<FullBlock> {
-  const builder = new ChainBuilder(genesis);
+export function* history(
+  genesis: Uint8Array,
+  heights: number,
+  perBlock = 8,
+  ledger = testLedger,
+): Iterable<FullBlock> {
+  const builder = new ChainBuilder(genesis, undefined, ledger);
   const prng = new Prng(7);
   yield builder.block(builder.funding(builder.nextTime));
   for (let height = 2; height <= heights; height++) {
@@ -290,10 +294,10 @@ export function archivedOf(
 
 /** The state root after each block, computed on an in-memory store. */
 export function rootsInMemory(genesis: Uint8Array, all: readonly FullBlock[]): readonly string[] {
-  const { chain, writes } = readChainGenesis(nodeLedger, genesis);
-  const state = StateStore.create(catalog, chain, new MemoryStore(), writes);
+  const { chain, writes } = readChainGenesis(testLedger, genesis);
+  const state = StateStore.create(testLedger.catalog, chain, new MemoryStore(), writes);
   const { store: reader, commitment, recentList } = state;
-  const engine = new Engine({ ledger: manufacturingLedger, chain, reader, commitment, recentList });
+  const engine = new Engine({ ledger: testLedger, chain, reader, commitment, recentList });
   return all.map(({ block, bodies }) => {
     const transactions = block.transactions.map((it, i) => ({
       ...it,

@@ -3,12 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { must } from "@touchmark/core";
 import { afterAll, onTestFinished } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import type { ExecutedReport } from "../../src/consensus/ports.ts";
 import type { ExecutorOptions } from "../../src/execution/block-executor.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
 import { connectToProver } from "../../src/execution/prover.ts";
 import type { NodeError } from "../../src/runtime/errors.ts";
+import type { NodeLedger } from "../../src/runtime/ledger.ts";
+import { ledger as testLedger } from "../test-ledger.ts";
 import type { FullBlock } from "./test-chain.ts";
 
 /** Registers a clean-up step. The steps run in reverse order. */
@@ -51,10 +52,10 @@ export class Driver {
   }
 
   static async start(
-    options: Omit<ExecutorOptions, "sync">,
+    { ledger = testLedger, ...options }: Omit<ExecutorOptions, "sync"> & { readonly ledger?: NodeLedger },
     onFinished: OnFinished = onTestFinished,
   ): Promise<Driver> {
-    const driver = new Driver(await ExecutorThread.start(nodeLedger, { ...options, sync: false }));
+    const driver = new Driver(await ExecutorThread.start(ledger, { ...options, sync: false }));
     onFinished(() => driver.thread.close());
     return driver;
   }

@@ -2,14 +2,14 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Amount, bytesToHex, encode, isRejection, must, Prng } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { balances, decodeStored, verifyProof, type Write } from "@touchmark/state";
+import { balances, decodeStored, verifyProof, type Write } from "@touchmark/engine";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { localDisk } from "../../src/storage/disk.ts";
 import { requireUndamaged } from "../../src/storage/level-files/damage-marker.ts";
 import { PageFiles, treeDirectory } from "../../src/storage/page-files.ts";
+import { ledger } from "../test-ledger.ts";
 import { genesisOf, history, rootsInMemory } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
@@ -20,7 +20,7 @@ const CORRUPT = expect.objectContaining({ code: "STORE_CORRUPT" });
 
 async function open(path = join(temporaryDirectory(), "chain"), onTreeProgress?: () => void) {
   const options = { path, genesis, sync: false, treeCacheBytes: 0, segmentBytes: 512, onTreeProgress };
-  const executor = await BlockExecutor.open(nodeLedger, options);
+  const executor = await BlockExecutor.open(ledger, options);
   onTestFinished(() => executor.store.close().catch(() => undefined));
   return executor;
 }

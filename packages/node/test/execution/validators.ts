@@ -22,24 +22,26 @@ import {
   type Txid,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { decodeTransaction, envelopeSchema, registry, toMetadata } from "@touchmark/state";
+import { decodeTransaction, envelopeSchema, optionalDomainsAt, toMetadata } from "@touchmark/engine";
 import { expect, onTestFinished } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { ConsensusLoop } from "../../src/consensus/loop.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
 import { pruningOf } from "../../src/execution/pruner.ts";
+import type { NodeLedger } from "../../src/runtime/ledger.ts";
 import { type ImportNeeds, type SnapshotRequest, snapshotRequest } from "../../src/sync/snapshot-protocol.ts";
 import { StateSync } from "../../src/sync/state-sync.ts";
 import type { SyncNetwork } from "../../src/sync/sync-peers.ts";
 import { FakeMempool, MemoryWal, processClock } from "../consensus/fakes.ts";
+import { ledger as testLedger } from "../test-ledger.ts";
 import { ChainBuilder, genesisOf, keyOf, signerOf, validatorName } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
 const INDEXES = [0, 1, 2, 3] as const;
 const TIMEOUT_MS = 100_000;
-const envelope = envelopeSchema(registry);
 
 interface Cluster {
+  readonly ledger: NodeLedger;
+  readonly envelope: ReturnType<typeof envelopeSchema>;
   readonly nodes: readonly TestValidator[];
   readonly params: Partial<Params>;
   readonly archives: boolean;
@@ -73,7 +75,7 @@ export class TestValidator {
     this.name = validatorName(node);
     this.genesis = genesis;
     this.cluster = cluster;
-    const validators = new ChainBuilder(genesis).start.genesis.validators;
+    const validators = new ChainBuilder(genesis, undefined, cluster.ledger).start.genesis.validators;
     this.key = must(
       validators.find((it) => equalBytes(it, keyOf(this.name))),
       "a validator",
@@ -91,7 +93,7 @@ export class TestValidator {
 
   async start(records: readonly WalRecord[] = []): Promise<void> {
     const params = { ...defaultParams(INDEXES.length), ...this.cluster.params };
-    const thread = await ExecutorThread.start(nodeLedger, {
+    const thread = await ExecutorThread.start(this.cluster.ledger, {
       path: this.directory,
       genesis: this.genesis,
       sync: true,
@@ -214,7 +216,7 @@ export class TestValidator {
   }
 
   submit(bytes: Uint8Array): Txid {
-    const transaction = decodeTransaction(envelope, nativeHasher, bytes);
+    const transaction = decodeTransaction(this.cluster.envelope, nativeHasher, bytes);
     if (isRejection(transaction)) throw new Error(`${transaction}`);
     this.cluster.bodies.set(bytesToKey(transaction.txid), bytes);
     this.mempool.stored.set(bytesToKey(transaction.txid), bytes);
@@ -229,19 +231,28 @@ export class TestValidator {
 let running: readonly TestValidator[] = [];
 
 export async function startAll({
+  ledger = testLedger,
   archives = true,
   ...params
-}: Partial<Params> & { readonly archives?: boolean } = {}) {
-  const genesis = genesisOf({ time: Nanos.of(processClock.now() - SECOND) });
+}: Partial<Params> & { readonly ledger?: NodeLedger; readonly archives?: boolean } = {}) {
+  const domains = optionalDomainsAt(ledger.registry, 1).map((it) => it.name);
+  const genesis = genesisOf({ domains, time: Nanos.of(processClock.now() - SECOND) });
   const nodes: TestValidator[] = [];
-  const cluster = { nodes, params, archives, bodies: new Map<string, Uint8Array>() };
+  const cluster = {
+    ledger,
+    envelope: envelopeSchema(ledger.registry),
+    nodes,
+    params,
+    archives,
+    bodies: new Map<string, Uint8Array>(),
+  };
   for (const node of INDEXES) nodes.push(new TestValidator(node, genesis, cluster));
   running = nodes;
   onTestFinished(async () => {
     await Promise.all(nodes.map((it) => it.stop()));
   });
   await Promise.all(nodes.map((it) => it.start()));
-  return { nodes, genesis, builder: new ChainBuilder(genesis) };
+  return { nodes, genesis, builder: new ChainBuilder(genesis, undefined, ledger) };
 }
 
 export async function until(condition: () => boolean): Promise<void> {

@@ -1,13 +1,14 @@
 import { defaultParams, type VerificationResult } from "@touchmark/consensus";
 import { equalBytes, isRejection, Nanos, SECOND, toId } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { decodeTransaction, envelopeSchema, registry, signedItemOf, signTransaction } from "@touchmark/state";
+import { decodeTransaction, envelopeSchema, signedItemOf, signTransaction } from "@touchmark/engine";
 import { TransactionCheck } from "../../src/gossip/transaction-check.ts";
 import { signerOf } from "../p2p/nodes.ts";
+import { ledger } from "../test-ledger.ts";
 
 const CHAIN_ID = "gossip-0011223344556677";
 const KNOWN_SENDER = 1;
-const schema = envelopeSchema(registry);
+const schema = envelopeSchema(ledger.registry);
 
 export const START = Nanos.of(1_790_000_000_000_000_000n);
 

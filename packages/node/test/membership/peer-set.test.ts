@@ -9,7 +9,7 @@ import {
   storeKey,
   validatorSet,
   viewOf,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { AddressBook } from "../../src/membership/address-book.ts";
 import { PeerSet } from "../../src/membership/peer-set.ts";

@@ -1,10 +1,10 @@
 import { setImmediate } from "node:timers/promises";
 import { must, ZERO_DIGEST } from "@touchmark/core";
-import { SUPPORTED_VERSION } from "@touchmark/state";
+import { SUPPORTED_VERSION } from "@touchmark/engine";
 import { expect, test, vi } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
 import { encodeVersionResponse, OWN_VERSION, PeerVersions } from "../../src/membership/peer-versions.ts";
+import { ledger } from "../test-ledger.ts";
 
 const PEER = must(toValidatorKeys([new Uint8Array(32)])[0], "a key");
 const LATER = { supported: 7, release: "7.0.0", hasOtherRules: false };
@@ -13,7 +13,7 @@ test("N-373 a peer is asked once per connection", async () => {
   const request = vi
     .fn<() => Promise<Uint8Array>>()
     .mockResolvedValue(encodeVersionResponse(LATER, ZERO_DIGEST));
-  const versions = new PeerVersions(nodeLedger, request);
+  const versions = new PeerVersions(ledger, request);
   expect([versions.versionOf(PEER), versions.versionOf(PEER)]).toEqual([undefined, undefined]);
   await setImmediate();
   request.mockResolvedValue(versions.serve());
@@ -26,7 +26,7 @@ test("N-373 a peer is asked once per connection", async () => {
 });
 
 test("L-1023 a peer with another digest for the same version has other rules", async () => {
-  const versions = new PeerVersions(nodeLedger, () =>
+  const versions = new PeerVersions(ledger, () =>
     Promise.resolve(encodeVersionResponse(OWN_VERSION, ZERO_DIGEST)),
   );
   await expect.poll(() => versions.versionOf(PEER)?.hasOtherRules).toBe(true);
@@ -38,7 +38,7 @@ test("N-373 after a timeout or a malformed response the version is unknown, and 
     .mockRejectedValueOnce(new Error("timed out"))
     .mockResolvedValueOnce(Uint8Array.of(0))
     .mockResolvedValueOnce(encodeVersionResponse(LATER, ZERO_DIGEST));
-  const versions = new PeerVersions(nodeLedger, request);
+  const versions = new PeerVersions(ledger, request);
   for (const expected of [undefined, undefined, undefined, LATER]) {
     expect(versions.versionOf(PEER)).toEqual(expected);
     await setImmediate();

@@ -17,22 +17,21 @@ import { nativeHasher } from "@touchmark/core/native";
 import {
   decodeTransaction,
   envelopeSchema,
-  registry,
   SINGLETON_KEY,
   storeKey,
   TIMESTAMP_TTL,
   validatorSet,
   validators,
   viewOf,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { ValidatorDuties } from "../../src/membership/validator-duties.ts";
 import { keyOf, signerOf } from "../p2p/nodes.ts";
+import { ledger } from "../test-ledger.ts";
 
 const START = Nanos.of(1_790_000_000_000_000_000n);
 const READY_AT = addNanos(START, TIMESTAMP_TTL) + 1n;
-const schema = envelopeSchema(registry);
+const schema = envelopeSchema(ledger.registry);
 const entries = new Map<string, Uint8Array>();
 let now: bigint = START;
 let isCaughtUp = true;
@@ -61,7 +60,7 @@ beforeEach(() => {
 
 function createDuties(): ValidatorDuties {
   return new ValidatorDuties({
-    ledger: nodeLedger,
+    ledger,
     chainId: "chain",
     hasher: nativeHasher,
     signer: signerOf(1),

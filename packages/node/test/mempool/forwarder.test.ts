@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { PeerKey, SubmitResult } from "@touchmark/consensus";
 import { toTxid } from "@touchmark/core";
-import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
+import { TRANSACTION_BYTES_MAX } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Forwarder, serveSubmit } from "../../src/mempool/forwarder.ts";
 import { keyOf } from "../p2p/nodes.ts";

@@ -22,20 +22,19 @@ import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/nati
 import {
   decodeTransaction,
   envelopeSchema,
-  registry,
   SUPPORTED_VERSION,
   signedItemOf,
   signTransaction,
   toMetadata,
-} from "@touchmark/state";
+} from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { NodeMempool } from "../../src/mempool/node-mempool.ts";
 import { bodiesRequest, bundle } from "../../src/mempool/ports.ts";
+import { ledger } from "../test-ledger.ts";
 
 const CHAIN_ID = "gate-0011223344556677";
 const NOW = 1_790_000_000_000_000_000n;
-const schema = envelopeSchema(registry);
+const schema = envelopeSchema(ledger.registry);
 const signerOf = (seed: number) => nativeSigner(secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed)));
 const signer = signerOf(1);
 
@@ -86,7 +85,7 @@ class Rig {
 
   constructor() {
     this.mempool = new NodeMempool({
-      registry: nodeLedger.registry,
+      registry: ledger.registry,
       chainId: CHAIN_ID,
       params: defaultParams(4),
       hasher: nativeHasher,

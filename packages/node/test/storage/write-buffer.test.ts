@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { compareBytes, Prng } from "@touchmark/core";
-import { MemoryStore, type Write } from "@touchmark/state";
+import { MemoryStore, type Write } from "@touchmark/engine";
 import { expect, onTestFinished, test } from "vitest";
 import { BufferedStore, type ReferencedFiles } from "../../src/storage/buffered-store.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";

@@ -1,14 +1,7 @@
 import { join } from "node:path";
 import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
 import { encode, Height, isRejection, must, u32ToBytes } from "@touchmark/core";
-import {
-  catalog,
-  type ImportCode,
-  MemoryStore,
-  Snapshot,
-  SnapshotImport,
-  StateStore,
-} from "@touchmark/state";
+import { type ImportCode, MemoryStore, Snapshot, SnapshotImport, StateStore } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { decodeTrusted } from "../../src/runtime/worker-rpc.ts";
 import { SnapshotDownload } from "../../src/sync/snapshot-download.ts";
@@ -23,6 +16,7 @@ import { StateSync } from "../../src/sync/state-sync.ts";
 import { type SyncNetwork, SyncPeers } from "../../src/sync/sync-peers.ts";
 import { ChainBuilder, genesisOf } from "../execution/test-chain.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
+import { ledger } from "../test-ledger.ts";
 
 /** All times are on a fake clock. */
 const ROUND_TRIP_MS = 50;
@@ -32,7 +26,7 @@ const entries = Array.from({ length: 2_048 }, (_, i) => ({
   key: Uint8Array.of(0, 1, ...u32ToBytes(i)),
   value: u32ToBytes(i),
 }));
-const state = StateStore.create(catalog, chain, new MemoryStore(), entries).pin();
+const state = StateStore.create(ledger.catalog, chain, new MemoryStore(), entries).pin();
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -74,7 +68,7 @@ function networkOf(peers: readonly Responder[]) {
 
 async function download(peers: readonly Responder[]) {
   const { network, asked, rejected } = networkOf(peers);
-  const target = SnapshotImport.begin(catalog, chain, new MemoryStore(), state.head);
+  const target = SnapshotImport.begin(ledger.catalog, chain, new MemoryStore(), state.head);
   if (isRejection(target)) throw new Error(target.code);
   const needs = () => target.nextChunk && { chunk: target.nextChunk, lists: [] };
   const startedAt = Date.now();

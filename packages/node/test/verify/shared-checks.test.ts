@@ -2,9 +2,9 @@ import { MessageChannel } from "node:worker_threads";
 import { must, type SignedItem, secretKeyFromSeed } from "@touchmark/core";
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { afterEach, expect, test } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { SharedVerifier } from "../../src/verify/shared-checks.ts";
 import { VerifierPool } from "../../src/verify/verifier-pool.ts";
+import { ledger } from "../test-ledger.ts";
 
 const failures: unknown[] = [];
 let pool: VerifierPool | undefined;
@@ -32,7 +32,7 @@ function verifyAll(verifier: SharedVerifier, items: readonly SignedItem[]): read
 
 test("N-62 shared verification gives the same results as verifying on one thread", () => {
   pool = new VerifierPool({
-    ledger: nodeLedger,
+    ledger,
     chainId: "x",
     threads: 2,
     onFailure: (error) => failures.push(error),

@@ -20,21 +20,21 @@ import {
   View,
 } from "@touchmark/core";
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
-import { decodeTransaction, envelopeSchema, registry, signTransaction } from "@touchmark/state";
+import { decodeTransaction, envelopeSchema, signTransaction } from "@touchmark/engine";
 import { afterEach, expect, test } from "vitest";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
 import { VerifierPool } from "../../src/verify/verifier-pool.ts";
+import { ledger } from "../test-ledger.ts";
 
 const CHAIN_ID = "pool-0011223344556677";
 const AT = 1_790_000_000_000_000_000n;
-const schema = envelopeSchema(registry);
+const schema = envelopeSchema(ledger.registry);
 const signerOf = (seed: number) => nativeSigner(secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed)));
 const failures: unknown[] = [];
 let pool: VerifierPool | undefined;
 
 function open(threads: number): VerifierPool {
   pool = new VerifierPool({
-    ledger: nodeLedger,
+    ledger,
     chainId: CHAIN_ID,
     threads,
     onFailure: (error) => failures.push(error),

@@ -22,9 +22,9 @@ import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { genesisOf, history, signerOf, validatorName } from "../../../node/test/execution/test-chain.ts";
 import { Driver, onFileFinished, temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { contentOf, randomFile, storedPath } from "../../../services/test/files/fixtures.ts";
+import { genesisOf, history, signerOf, validatorName } from "../../../services/test/test-chain.ts";
 import { requireSpace, stageBackup } from "../../src/admin/backup.ts";
 import { readStoppedChain } from "../../src/admin/databases.ts";
 import { readLastBackup } from "../../src/admin/last-backup.ts";
@@ -74,7 +74,7 @@ test("a backup taken during execution is consistent, and execution can continue 
   const genesis = genesisOf();
   const home = await homeWith(genesis, temporaryDirectory());
   const blocks = [...history(genesis, 120, 10)];
-  const driver = await Driver.start({ path: homePaths(home).chain, genesis });
+  const driver = await Driver.start({ ledger: nodeLedger, path: homePaths(home).chain, genesis });
   await driver.run(blocks.slice(0, 20));
   // The admin server does the same before it starts a backup.
   await driver.thread.flush();
@@ -302,7 +302,7 @@ test("N-113 an exported snapshot initialises another home and serves as a base f
   const other = emptyHome(genesis);
   const imported = await run("snapshot", "import", "--home", other, "--snapshot", file);
   expect(imported, imported.err).toMatchObject({ code: 0 });
-  const driver = await Driver.start({ path: homePaths(other).chain, genesis });
+  const driver = await Driver.start({ ledger: nodeLedger, path: homePaths(other).chain, genesis });
   expect([driver.thread.height, driver.thread.reader.first]).toEqual([height, height + 1]);
   expect(driver.thread.reader.withSnapshot(({ head }) => head.root)).toEqual(stateRoot);
   const [record] = await readWalRecords(homePaths(other).wal, start.chain);

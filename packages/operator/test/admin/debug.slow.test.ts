@@ -5,10 +5,10 @@ import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { balances } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { alterBlock } from "../../../node/test/execution/altered-history.ts";
-import { genesisOf, history } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+import { genesisOf, history } from "../../../services/test/test-chain.ts";
 import { run } from "../program/run.ts";
+import { alterBlock } from "./altered-history.ts";
 import { alter, homeWith } from "./signed-home.ts";
 
 const GENESIS = genesisOf();

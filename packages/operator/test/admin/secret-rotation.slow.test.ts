@@ -19,8 +19,8 @@ import {
   toLedgerSecret,
 } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ChainBuilder, genesisOf, validatorName } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+import { ChainBuilder, genesisOf, validatorName } from "../../../services/test/test-chain.ts";
 import { Replay } from "../../src/admin/replay.ts";
 import { importChunks } from "../../src/admin/snapshot.ts";
 

@@ -73,7 +73,7 @@ export interface SignedHome {
 
 /** Runs four validators, and writes the home of one of them to `directory`. Its latest height is certified. */
 export async function signedHome(directory: string): Promise<SignedHome> {
-  const { nodes, builder, genesis } = await startAll({ snapshotEvery: SNAPSHOT_EVERY });
+  const { nodes, builder, genesis } = await startAll({ ledger: nodeLedger, snapshotEvery: SNAPSHOT_EVERY });
   for (const transaction of builder.funding(processClock.now())) {
     const txids = submitToAll(nodes, [transaction]);
     await until(() => nodes.every((it) => hasAll(it, txids)));

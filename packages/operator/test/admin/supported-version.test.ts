@@ -17,8 +17,8 @@ import {
   versions,
 } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
-import { ChainBuilder, digestOf, finalityOf, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+import { ChainBuilder, digestOf, finalityOf, genesisOf } from "../../../services/test/test-chain.ts";
 import { Replay } from "../../src/admin/replay.ts";
 
 interface Entry {

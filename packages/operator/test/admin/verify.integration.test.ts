@@ -5,11 +5,11 @@ import { readRecord, recordWrite, tableKey, tables } from "@touchmark/node/execu
 import type { LevelStore } from "@touchmark/node/storage/level-store";
 import { headOf, SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { alterBlock, storedBlockAt } from "../../../node/test/execution/altered-history.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import type { VerifySummary } from "../../src/admin/verify.ts";
 import { certifiedHome } from "../damage/certified-chain.ts";
 import { run } from "../program/run.ts";
+import { alterBlock, storedBlockAt } from "./altered-history.ts";
 import { alter } from "./signed-home.ts";
 
 const OTHER = toDigest(new Uint8Array(32).fill(7));

@@ -22,6 +22,8 @@ import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { laneHeaderOf } from "@touchmark/node/execution/lane-history";
 import { createWal } from "@touchmark/node/storage/wal/offline-wal";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+import { advanceTime, GENESIS } from "../../../services/test/api/node.ts";
+import { printUnit } from "../../../services/test/api/print-unit.ts";
 import {
   batchOf,
   ChainBuilder,
@@ -29,9 +31,7 @@ import {
   finalityOf,
   signerOf,
   validatorName,
-} from "../../../node/test/execution/test-chain.ts";
-import { advanceTime, GENESIS } from "../../../services/test/api/node.ts";
-import { printUnit } from "../../../services/test/api/print-unit.ts";
+} from "../../../services/test/test-chain.ts";
 import { emptyHome } from "../admin/signed-home.ts";
 
 const VALIDATORS = [0, 1, 2, 3].map((index) => signerOf(validatorName(index)));

@@ -15,6 +15,7 @@ import {
 } from "@touchmark/core";
 import { generateKeyFile, homePaths } from "@touchmark/node/config/home";
 import { expect, vi } from "vitest";
+import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import {
   ChainBuilder,
   digestOf,
@@ -23,8 +24,7 @@ import {
   START,
   signerOf,
   validatorName,
-} from "../../../node/test/execution/test-chain.ts";
-import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+} from "../../../services/test/test-chain.ts";
 import { stageBackup } from "../../src/admin/backup.ts";
 import { writeArchive } from "../../src/backup/archive.ts";
 import { entriesUnder, manifestEntry } from "../../src/backup/contents.ts";

@@ -3,7 +3,7 @@ import { bytesToHex, DAY, Duration, Epoch, ID_BYTES, type Id, toId } from "@touc
 import { nativeHasher } from "@touchmark/core/native";
 import { type GenesisBody, ledgerSecretDigest, type Op, toLedgerSecret } from "@touchmark/state";
 import { expect } from "vitest";
-import { digestOf, genesisOf, keyOf, signerOf } from "../../../node/test/execution/test-chain.ts";
+import { digestOf, genesisOf, keyOf, signerOf } from "../test-chain.ts";
 import { startNode, type TestNode, type TestNodeOptions, txidOf } from "./node.ts";
 
 export const CHANNEL_SECRET = toLedgerSecret(digestOf("secret"));

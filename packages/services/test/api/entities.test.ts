@@ -1,7 +1,7 @@
 import { Amount, idToText, toId } from "@touchmark/core";
 import { claimDigest, type Op } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { type ChainBuilder, digestOf } from "../../../node/test/execution/test-chain.ts";
+import { type ChainBuilder, digestOf } from "../test-chain.ts";
 import { advanceTime, call, problem, startNode } from "./node.ts";
 
 const SALT = digestOf("salt");

@@ -1,6 +1,6 @@
 import { Amount, Height, Prng } from "@touchmark/core";
 import { expect } from "vitest";
-import type { ChainBuilder } from "../../../node/test/execution/test-chain.ts";
+import type { ChainBuilder } from "../test-chain.ts";
 import { FeedClient } from "./feed-client.ts";
 import { startNode, type TestNode } from "./node.ts";
 

@@ -2,7 +2,7 @@ import { bytesToKey, Height, idToText } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { catalog } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { history } from "../../../node/test/execution/test-chain.ts";
+import { history } from "../test-chain.ts";
 import { call, EUR, GENESIS, payment, problem, startNode } from "./node.ts";
 
 const ENTRIES_MAX = 10_000;

@@ -24,14 +24,6 @@ import type { Prover } from "@touchmark/node/execution/prover";
 import type { HashedTransaction } from "@touchmark/node/mempool/ports";
 import { decodeTransaction, envelopeSchema, type LedgerSecret, registry } from "@touchmark/state";
 import { onTestFinished } from "vitest";
-import {
-  ChainBuilder,
-  type FullBlock,
-  finalityOf,
-  genesisOf,
-  keyOf,
-  validatorName,
-} from "../../../node/test/execution/test-chain.ts";
 import { type OnFinished, temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import type { AccessMode } from "../../src/access/caller.ts";
 import type { HttpSettings } from "../../src/api/http/http-server.ts";
@@ -46,6 +38,7 @@ import { nodeLedger } from "../../src/ledger/node-ledger.ts";
 import { testFileSettings, testMessageSettings } from "../files/settings.ts";
 import { HEALTHY_LIVENESS } from "../healthy-liveness.ts";
 import { lazyIndex } from "../indexer/lazy-index.ts";
+import { ChainBuilder, type FullBlock, finalityOf, genesisOf, keyOf, validatorName } from "../test-chain.ts";
 import { openExecutor } from "./executor.ts";
 
 const LOCAL = { host: "127.0.0.1", port: 0 } as const;

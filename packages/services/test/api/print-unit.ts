@@ -1,7 +1,7 @@
 import { Amount, DAY, Height, type Id, must, Nanos, toId } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { claimDigest, type Op, possessionDigest } from "@touchmark/state";
-import { type ChainBuilder, digestOf, keyOf, signerOf } from "../../../node/test/execution/test-chain.ts";
+import { type ChainBuilder, digestOf, keyOf, signerOf } from "../test-chain.ts";
 import { advanceTime, type TestLoop } from "./node.ts";
 
 const [contentDigest, salt] = [digestOf("bracket"), digestOf("salt")];

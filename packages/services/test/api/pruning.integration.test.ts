@@ -21,17 +21,10 @@ import { localDisk } from "@touchmark/node/storage/disk";
 import { LevelStore } from "@touchmark/node/storage/level-store";
 import { headerDigest, isInRange, ledgerHead, rangeOfHead, SINGLETON_KEY, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
-import {
-  archivedOf,
-  batchOf,
-  finalityOf,
-  genesisOf,
-  history,
-  START,
-} from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { BlockProver } from "../../src/api/block-prover.ts";
 import { nodeLedger } from "../../src/ledger/node-ledger.ts";
+import { archivedOf, batchOf, finalityOf, genesisOf, history, START } from "../test-chain.ts";
 
 const GENESIS = genesisOf();
 const HEIGHTS = 60;

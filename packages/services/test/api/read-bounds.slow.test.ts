@@ -5,13 +5,13 @@ import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { countDecoded, PAGE_BYTES } from "@touchmark/node/execution/read-budget";
 import { JOB_UNITS_MAX, jobs, keyspace, type Op, parameterOf, units } from "@touchmark/state";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { digestOf, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { EventPageCache } from "../../src/api/event-feed.ts";
 import { entryPage } from "../../src/api/state-queries.ts";
 import type { Sql } from "../../src/indexer/database.ts";
 import { lastHeightOfSet, withHeight } from "../../src/indexer/statements/block-sets.ts";
 import { findMovements } from "../../src/indexer/statements/statement.ts";
 import { entry, FakeChainReader } from "../indexer/fake-chain-reader.ts";
+import { digestOf, genesisOf } from "../test-chain.ts";
 import { call, post, startNode, type TestNode } from "./node.ts";
 import { printUnit } from "./print-unit.ts";
 

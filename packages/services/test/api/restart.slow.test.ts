@@ -3,15 +3,10 @@ import type { WalRecord } from "@touchmark/consensus";
 import { Height, must } from "@touchmark/core";
 import { reconcileWithWal } from "@touchmark/node/execution/restart";
 import { expect, test } from "vitest";
-import {
-  archivedOf,
-  digestOf,
-  finalityOf,
-  genesisOf,
-  history,
-} from "../../../node/test/execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { checkpointOf } from "../../../node/test/storage/wal/records.ts";
+import { nodeLedger } from "../../src/ledger/node-ledger.ts";
+import { archivedOf, digestOf, finalityOf, genesisOf, history } from "../test-chain.ts";
 import { call, payment, startNode, txidOf } from "./node.ts";
 
 const GENESIS = genesisOf();
@@ -19,7 +14,11 @@ const blocks = [...history(GENESIS, 9)];
 const at = (height: number) => must(blocks[height - 1], "a block");
 
 test("N-396 a restart restores lost certificates, finds the height to replay to, and repeats lost archiving", async () => {
-  const driver = await Driver.start({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
+  const driver = await Driver.start({
+    ledger: nodeLedger,
+    path: join(temporaryDirectory(), "chain"),
+    genesis: GENESIS,
+  });
   const { thread } = driver;
   const reports = await driver.run(blocks.slice(0, 5));
   const certificateOf = (height: number) =>

@@ -3,7 +3,6 @@
 import { allItems } from "@touchmark/client";
 import { type IdKind, idToText, must } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { type DesignQuery, findDesigns } from "../../src/domains/designs/search.ts";
 import { adjustCustodyCounts, countCustody } from "../../src/domains/files/custody.ts";
 import { findSerialStock } from "../../src/domains/production/stock.ts";
@@ -14,6 +13,7 @@ import { unitsOfLot } from "../../src/indexer/lot-units.ts";
 import { findSupplierParts } from "../../src/indexer/mapped-parts.ts";
 import type { NewRow } from "../../src/indexer/row-rule.ts";
 import { writeTerms } from "../../src/indexer/terms.ts";
+import { ChainBuilder, genesisOf } from "../test-chain.ts";
 import { FakeChainReader } from "./fake-chain-reader.ts";
 import { createTables, type IndexSettings, openDatabase, openSqlite } from "./indexed-node.ts";
 import { plantedId } from "./planted-designs.ts";

@@ -2,7 +2,6 @@ import { join } from "node:path";
 import { allItems } from "@touchmark/client";
 import { Amount, ID_BYTES, type Id, type IdKind, idToText, must, Nanos, toId } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
-import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { ANONYMOUS } from "../../src/access/caller.ts";
 import { Viewer } from "../../src/access/viewer.ts";
@@ -21,6 +20,7 @@ import { patternsOf, searchText } from "../../src/indexer/matching.ts";
 import { findNames } from "../../src/indexer/names.ts";
 import { findRecords } from "../../src/indexer/records.ts";
 import { findEarnings } from "../../src/indexer/statements/statement.ts";
+import { ChainBuilder, genesisOf } from "../test-chain.ts";
 import { digestOf, FakeChainReader } from "./fake-chain-reader.ts";
 import { createTables, openSqlite } from "./indexed-node.ts";
 

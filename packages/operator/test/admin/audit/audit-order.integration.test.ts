@@ -10,19 +10,19 @@ import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { genesisSchema } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { processClock } from "../../../../node/test/consensus/fakes.ts";
-import { alterBatches, alterBlock } from "../../../../node/test/execution/altered-history.ts";
-import { genesisOf, history } from "../../../../node/test/execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../../../../node/test/execution/threads.ts";
 import { hasAll, pay, startAll, submitToAll, until } from "../../../../node/test/execution/validators.ts";
+import { genesisOf, history } from "../../../../services/test/test-chain.ts";
 import { auditOrder } from "../../../src/admin/order-audit.ts";
 import { run } from "../../program/run.ts";
+import { alterBatches, alterBlock } from "../altered-history.ts";
 
 const TIMEOUT_MS = 60_000;
 const NANO = Duration.of(1n);
 
 /** Runs four validators and returns the archived chain of one of them. */
 async function archivedChain() {
-  const { nodes: validators, builder, genesis } = await startAll();
+  const { nodes: validators, builder, genesis } = await startAll({ ledger: nodeLedger });
   for (const transaction of builder.funding(processClock.now())) {
     const txids = submitToAll(validators, [transaction]);
     await until(() => validators.every((it) => hasAll(it, txids)));
@@ -182,7 +182,7 @@ test("N-45 the audit accepts an honest chain and detects each kind of tampering"
 test("N-45 the audit fails with CHAIN_NOT_ARCHIVED when heights are not archived", async () => {
   const path = join(temporaryDirectory(), "chain");
   const genesis = genesisOf();
-  const driver = await Driver.start({ path, genesis });
+  const driver = await Driver.start({ ledger: nodeLedger, path, genesis });
   await driver.run(history(genesis, 3));
   await driver.thread.close();
   await expect(runAudit(path, genesis)).rejects.toMatchObject({ code: "CHAIN_NOT_ARCHIVED" });

@@ -11,6 +11,10 @@ import {
   must,
   portableHasher,
 } from "@touchmark/core";
+import type { ExecutedBlock } from "@touchmark/node/execution/chain-store";
+import { PageFiles } from "@touchmark/node/storage/page-files";
+import { type PreparedCommit, SegmentWriter } from "@touchmark/node/storage/wal/segment-writer";
+import { Wal } from "@touchmark/node/storage/wal/wal";
 import {
   envelopeSchema,
   keys,
@@ -21,21 +25,9 @@ import {
   viewOf,
 } from "@touchmark/state";
 import { expect, onTestFinished, vi } from "vitest";
-import {
-  count,
-  countLedgerWork,
-  genesisBodyOf,
-  genesisBytesOf,
-  keyOf,
-  onCall,
-  signerOf,
-  VALIDATORS,
-  workOf,
-} from "../../../../test/support/counted-ledger.ts";
-import type { ExecutedBlock } from "../../src/execution/chain-store.ts";
-import { PageFiles } from "../../src/storage/page-files.ts";
-import { type PreparedCommit, SegmentWriter } from "../../src/storage/wal/segment-writer.ts";
-import { Wal } from "../../src/storage/wal/wal.ts";
+import { count, countLedgerWork, onCall, workOf } from "../../../packages/state/test/costs/work-counts.ts";
+import { genesisBodyOf, genesisBytesOf, VALIDATORS } from "../../../packages/state/test/support/genesis.ts";
+import { keyOf, signerOf } from "../../../packages/state/test/support/parties.ts";
 import { CountedValidator, clock, PARAMS } from "./counted-validator.ts";
 
 /** Enough event loop iterations for the WAL and the executor to finish before virtual time advances. */

@@ -8,6 +8,19 @@ import {
   type VerificationResult,
 } from "@touchmark/consensus";
 import { encode, equalBytes, MILLISECOND, must, Nanos, type Signer } from "@touchmark/core";
+import type { Clock } from "@touchmark/node/clock/clock";
+import { ConsensusLoop } from "@touchmark/node/consensus/loop";
+import type { ExecutorPort, LoopListener } from "@touchmark/node/consensus/ports";
+import { BlockExecutor } from "@touchmark/node/execution/block-executor";
+import { laneHeaderOf } from "@touchmark/node/execution/lane-history";
+import { pruningOf } from "@touchmark/node/execution/pruner";
+import { SenderCache } from "@touchmark/node/execution/sender-cache";
+import { NodeMempool } from "@touchmark/node/mempool/node-mempool";
+import type { DurableStore } from "@touchmark/node/storage/buffered-store";
+import type { DiskFile, OpenMode } from "@touchmark/node/storage/disk";
+import { Wal } from "@touchmark/node/storage/wal/wal";
+import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   budgetLevel,
   MemoryStore,
@@ -17,21 +30,8 @@ import {
   viewOf,
   type Write,
 } from "@touchmark/state";
-import { count } from "../../../../test/support/counted-ledger.ts";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
-import type { Clock } from "../../src/clock/clock.ts";
-import { ConsensusLoop } from "../../src/consensus/loop.ts";
-import type { ExecutorPort, LoopListener } from "../../src/consensus/ports.ts";
-import { BlockExecutor } from "../../src/execution/block-executor.ts";
-import { laneHeaderOf } from "../../src/execution/lane-history.ts";
-import { pruningOf } from "../../src/execution/pruner.ts";
-import { SenderCache } from "../../src/execution/sender-cache.ts";
-import { NodeMempool } from "../../src/mempool/node-mempool.ts";
-import type { DurableStore } from "../../src/storage/buffered-store.ts";
-import type { DiskFile, OpenMode } from "../../src/storage/disk.ts";
-import { Wal } from "../../src/storage/wal/wal.ts";
-import { transactionVerifierOf } from "../../src/verify/verify-transaction.ts";
-import { SimulatedDisk } from "../storage/simulated-disk.ts";
+import { SimulatedDisk } from "../../../packages/node/test/storage/simulated-disk.ts";
+import { count } from "../../../packages/state/test/costs/work-counts.ts";
 
 export const PARAMS = defaultParams(4);
 const LINK_DELAY_MS = 1;

@@ -3,146 +3,30 @@ import {
   endorsementDigest,
   type FinalityCertificate,
   recoveryVoteDigest,
-  type SetChange,
-  setFingerprint,
 } from "@touchmark/consensus";
+import { DAY, Duration, Epoch, must, toDigest, View, ZERO_DIGEST } from "@touchmark/core";
+import { jsonTrustStore } from "@touchmark/light";
+import { expect, test } from "vitest";
+import { CHAIN, certify, changeOf, keysOf, validatorsOf } from "./signed-chain.ts";
 import {
-  DAY,
-  Duration,
-  Epoch,
-  Height,
-  MILLISECOND,
-  must,
-  Nanos,
-  toDigest,
-  utf8ToBytes,
-  View,
-  ZERO_DIGEST,
-} from "@touchmark/core";
-import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import type { LightSource } from "@touchmark/light";
-import { jsonTrustStore, memoryTrustStore, type TrustPoint } from "@touchmark/light";
-import { catalog, currencies, MemoryStore, StateStore, storeKey, ZERO_SECRET } from "@touchmark/state";
-import { describe, expect, test } from "vitest";
-import { ClientError } from "../../src/errors.ts";
-import { LightClient, refreshTrust } from "../../src/light/light-client.ts";
-import { fetchProof, verifyProofFile } from "../../src/light/proof-file.ts";
-import {
-  CHAIN,
-  certify,
-  changeOf,
-  headEntry,
-  keysOf,
-  type TestValidator,
-  validatorsOf,
-} from "./signed-chain.ts";
+  CURRENT,
+  FINGERPRINT,
+  FORGED,
+  HANDOVER,
+  HONEST,
+  RETIRED,
+  resultOf,
+  type State,
+  timeOf,
+  User,
+  WITHHELD_CHANGES,
+  withholding,
+} from "./trusting-user.ts";
 
-const DAY_MS = 86_400_000;
-const GENESIS_MS = Date.UTC(2027, 0, 1);
-const [RETIRED, CURRENT] = [validatorsOf(1, 2, 3, 4), validatorsOf(5, 6, 7, 8)];
-const HANDOVER = changeOf({ epoch: 0, height: 10, by: RETIRED, next: CURRENT });
-const FINGERPRINT = setFingerprint(CHAIN, Epoch.of(1), keysOf(CURRENT));
-const KEY = storeKey(currencies, "EUR");
-
-interface State {
-  readonly by: readonly TestValidator[];
-  readonly epoch: number;
-  readonly height: number;
-  readonly value: string;
-  readonly validatorsSince?: number;
-  readonly signerIndexes?: readonly number[];
-  readonly changes?: readonly SetChange[];
-}
-
-const HONEST: State = { by: CURRENT, epoch: 1, height: 20, value: "stolen", changes: [HANDOVER] };
-const FORGED: State = { by: RETIRED, epoch: 0, height: 30, value: "genuine" };
-
-/** One user with a store, on a given day after the genesis. */
-class User {
-  day = 1;
-  trusted: TrustPoint;
-  witnesses: readonly (State | undefined)[];
-  readonly crypto = {
-    hasher: nativeHasher,
-    verifier: nativeVerifier,
-    now: () => GENESIS_MS + this.day * DAY_MS,
-  };
-
-  constructor(...witnesses: readonly (State | undefined)[]) {
-    this.witnesses = witnesses;
-    const expiry = {
-      confirmedAt: timeOf(0),
-      period: Duration.of(30n * DAY),
-    };
-    const named = witnesses.length > 0 && { witnesses: { urls: witnesses.map((_, i) => `${i}`), quorum: 2 } };
-    const store = memoryTrustStore();
-    this.trusted = {
-      chainId: CHAIN.chainId,
-      epoch: Epoch.min,
-      validators: keysOf(RETIRED),
-      expiry,
-      store,
-      ...named,
-    };
-  }
-
-  node({ value, changes = [], ...signed }: State): LightSource {
-    const entries = [{ key: KEY, value: utf8ToBytes(value) }, headEntry(signed.height, this.crypto.now())];
-    const { commitment, head, store } = StateStore.create(
-      catalog,
-      { ...this.crypto, secret: ZERO_SECRET },
-      new MemoryStore(),
-      entries,
-    );
-    const certified = {
-      height: Height.of(signed.height),
-      stateRoot: head.root,
-      finality: certify({ ...signed, stateRoot: head.root }),
-    };
-    return {
-      url: "node",
-      setChanges: (from) => Promise.resolve({ items: changes.filter((it) => it.finality.epoch >= from) }),
-      proof: (key) =>
-        Promise.resolve({
-          ...certified,
-          key,
-          value: store.get(key),
-          proof: commitment.prove(key, store.get(key)),
-        }),
-    };
-  }
-
-  client(state: State): LightClient {
-    const witnessAt = (url: string): LightSource => {
-      const witness = this.witnesses[Number(url)];
-      const down = () => Promise.reject(new ClientError("NODE_UNREACHABLE", url));
-      return witness === undefined ? { url, proof: down, setChanges: down } : this.node(witness);
-    };
-    return new LightClient(this.node(state), this.trusted, { ...this.crypto, witnessAt });
-  }
-
-  /** Each read is a new run with a new client. */
-  read(state: State): Promise<string> {
-    return resultOf(this.client(state));
-  }
-}
-
-/** The entry's value, or the error code. */
-function resultOf(client: LightClient): Promise<string> {
-  return client.readEntry(KEY).then(
-    ({ value }) => new TextDecoder().decode(value),
-    (error: unknown) => (error instanceof ClientError ? error.code : Promise.reject(error)),
-  );
-}
-
-test("N-157 after a client has seen the new validators, retired keys forge neither a read nor a proof file", async () => {
+test("N-157 after a client has seen the new validators, retired keys cannot forge a read", async () => {
   const user = new User();
   expect(await user.read(HONEST)).toBe("stolen");
   expect([await user.read(FORGED), await user.read({ ...FORGED, epoch: 9 })]).toEqual(["STALE", "UNPROVEN"]);
-  const file = await fetchProof(user.node(FORGED), CHAIN.chainId, KEY);
-  expect(() => verifyProofFile(user.trusted, file, user.crypto)).toThrow(
-    expect.objectContaining({ code: "SIGNERS_RETIRED" }),
-  );
 });
 
 test("N-86 a node without keys cannot raise the epoch with a certificate from the middle of an epoch", async () => {
@@ -162,10 +46,6 @@ test("N-157 each read renews the trust, and after the period nothing verifies or
   const before = user.trusted.store?.load();
   const later = { ...HONEST, height: 200 };
   expect([await user.read(later), await user.read(later)]).toEqual(["TRUST_EXPIRED", "TRUST_EXPIRED"]);
-  const file = await fetchProof(user.node(later), CHAIN.chainId, KEY);
-  expect(() => verifyProofFile(user.trusted, file, user.crypto)).toThrow(
-    "last confirmed on 2027-02-28T00:00:00Z",
-  );
   expect(user.trusted.store?.load()).toEqual(before);
 });
 
@@ -238,12 +118,6 @@ test("N-159 retired keys cannot postpone the daily check of the witnesses, which
   expect(user.trusted.store?.load()?.conflict?.map((it) => it.height)).toEqual([30, 10]);
 });
 
-test("N-157 a proof file does not exempt a new client from asking its witnesses", async () => {
-  const [user, forged] = [new User(HONEST, HONEST), { ...FORGED, height: 5 }];
-  verifyProofFile(user.trusted, await fetchProof(user.node(forged), CHAIN.chainId, KEY), user.crypto);
-  expect(await user.read(forged)).toBe("STALE");
-});
-
 test("N-157 neither one witness nor the node of a checkpoint chooses the set's first epoch", async () => {
   const changes = [changeOf({ epoch: 4, height: 10, by: RETIRED, next: CURRENT })];
   const [honest, lowered] = [
@@ -277,36 +151,16 @@ const [BEFORE, ROTATED] = [FIVE.toSpliced(4, 1), FIVE.toSpliced(3, 1)];
 const ROTATION = changeOf({ epoch: 0, height: 10, by: BEFORE, next: ROTATED });
 const REVERSAL = changeOf({ epoch: 1, validatorsSince: 1, height: 15, by: ROTATED, next: BEFORE });
 
-describe.each([
-  ["a key rotation", ROTATED, [ROTATION]],
-  ["a change and its reversal", BEFORE, [ROTATION, REVERSAL]],
-])("a node withholds %s, and the unchanged keys are a quorum", (_, by, changes) => {
-  const honest = { ...HONEST, by, epoch: 5, validatorsSince: changes.length, changes };
-  const withheld = { ...honest, changes: [] };
-  const createUser = () => {
-    const user = new User();
-    user.trusted = { ...user.trusted, validators: keysOf(BEFORE) };
-    return user;
-  };
-
-  test("N-86 attack: a read fails, and does not renew the trust in the former set", async () => {
-    const user = createUser();
+test.each(WITHHELD_CHANGES)(
+  "N-86 attack: a node withholds %s, so a read fails and does not renew the trust",
+  async (_, by, changes) => {
+    const { user, honest, withheld } = withholding(by, changes);
     expect(await user.read(withheld)).toBe("UNPROVEN");
     expect(user.trusted.store?.load()).toBeUndefined();
     expect(await user.read(honest)).toBe("stolen");
     expect(user.trusted.store?.load()?.epoch).toBe(changes.length);
-  });
-
-  test("N-122 attack: a proof file fails", async () => {
-    const user = createUser();
-    const file = await fetchProof(user.node(withheld), CHAIN.chainId, storeKey(currencies, "USD"));
-    expect(() => verifyProofFile(user.trusted, file, user.crypto)).toThrow("SET_CHANGE_MISSING");
-  });
-});
-
-function timeOf(day: number): Nanos {
-  return Nanos.of(BigInt(GENESIS_MS + day * DAY_MS) * MILLISECOND);
-}
+  },
+);
 
 test("N-157 a recent trust point does not renew another set that has expired in the store", async () => {
   const [user, by] = [new User(), validatorsOf(21)];
@@ -335,13 +189,6 @@ test.each([
   user.day = 400;
   user.trusted = { ...user.trusted, readCheckpoint: () => Promise.resolve(anchor) };
   expect([await user.read(FORGED), await user.read(HONEST)]).toEqual(results);
-});
-
-test("N-157 witnesses renew expired trust before a file is verified", async () => {
-  const user = Object.assign(new User(HONEST, HONEST), { day: 400 });
-  const file = await fetchProof(user.node(HONEST), CHAIN.chainId, storeKey(currencies, "USD"));
-  await refreshTrust(user.trusted, { ...user.crypto, witnessAt: () => user.node(HONEST) });
-  expect(verifyProofFile(user.trusted, file, user.crypto).asOf).toBe("2028-02-05T00:00:00Z");
 });
 
 test("N-157 a read-only store keeps the newest set in memory, and a damaged store verifies nothing", async () => {

@@ -2,20 +2,20 @@
 
 import { type LaneBatch, laneBatch } from "@touchmark/consensus";
 import { encode, type Height, must } from "@touchmark/core";
-import { nodeLedger } from "../../../../test/support/node-ledger.ts";
-import { BlockHistory, blockLogRecords, type EncodedBlock } from "../../src/execution/block-history.ts";
-import { LaneHistory } from "../../src/execution/lane-history.ts";
-import type { SegmentRecord } from "../../src/execution/segment-reader.ts";
-import { SegmentWriter } from "../../src/execution/segment-writer.ts";
+import { BlockHistory, blockLogRecords, type EncodedBlock } from "@touchmark/node/execution/block-history";
+import { LaneHistory } from "@touchmark/node/execution/lane-history";
+import type { SegmentRecord } from "@touchmark/node/execution/segment-reader";
+import { SegmentWriter } from "@touchmark/node/execution/segment-writer";
 import {
   type BlockRecord,
   blockRecord,
   type LogName,
   type OutcomeRecord,
   outcomeRecord,
-} from "../../src/execution/tables.ts";
-import { localDisk } from "../../src/storage/disk.ts";
-import type { LevelStore } from "../../src/storage/level-store.ts";
+} from "@touchmark/node/execution/tables";
+import { localDisk } from "@touchmark/node/storage/disk";
+import type { LevelStore } from "@touchmark/node/storage/level-store";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 
 interface StoredBlock extends Pick<EncodedBlock, "bodies" | "receipts" | "events"> {
   readonly block: BlockRecord;

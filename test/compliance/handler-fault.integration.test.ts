@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { loadModules, readModulePackage } from "@touchmark/client/native";
 import { bytesToHex, must } from "@touchmark/core";
+import type { FaultReport } from "@touchmark/node/execution/block-executor";
 import { balances, type Op } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { NOTES_MODULE, writeModulePackage } from "../../../../test/support/custom-module.ts";
-import type { FaultReport } from "../../src/execution/block-executor.ts";
-import { ChainBuilder, genesisOf } from "./test-chain.ts";
-import { Driver, temporaryDirectory } from "./threads.ts";
+import { Driver, temporaryDirectory } from "../../packages/node/test/execution/threads.ts";
+import { ChainBuilder, genesisOf } from "../../packages/services/test/test-chain.ts";
+import { NOTES_MODULE, writeModulePackage } from "../support/custom-module.ts";
 
 test("L-50 N-478 the executor reports an exception in a handler once per block, and continues across a restart", async () => {
   const broken = NOTES_MODULE.replace(

@@ -1,7 +1,7 @@
 import { Epoch, Height, isRejection, portableHasher, portableVerifier, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { MemoryStore, StateStore } from "@touchmark/engine";
 import { newLedgerSecret, TrustedSet } from "@touchmark/light";
-import { catalog, MemoryStore, StateStore } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { CHAIN, certify, changeOf, keysOf, validatorsOf } from "./signed-chain.ts";
 

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { secretKeyFromSeed } from "@touchmark/core";
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { writeKeyFile } from "@touchmark/light/native";
+import { isSignerAvailable, RemoteSigner } from "@touchmark/node/signer/remote-signer";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { isSignerAvailable, RemoteSigner } from "../../src/signer/remote-signer.ts";
-import { MemoryWal } from "../consensus/fakes.ts";
-import { until } from "../p2p/nodes.ts";
-import { recordOf } from "../storage/wal/records.ts";
-import { signingPayloads } from "./payloads.ts";
+import { MemoryWal } from "../../../node/test/consensus/fakes.ts";
+import { until } from "../../../node/test/p2p/nodes.ts";
+import { signingPayloads } from "../../../node/test/signer/payloads.ts";
+import { recordOf } from "../../../node/test/storage/wal/records.ts";
 
 const MAIN = join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");
 const KEY = secretKeyFromSeed("ed25519", new Uint8Array(32).fill(7));

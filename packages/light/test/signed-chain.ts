@@ -20,8 +20,8 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { ledgerHead, SINGLETON_KEY, type StoredEntry, storeKey } from "@touchmark/engine";
 import { keyFromSeed, signerOf } from "@touchmark/light";
-import { ledgerHead, SINGLETON_KEY, type StoredEntry, storeKey } from "@touchmark/state";
 
 export const CHAIN = { chainId: "mint-0123456789abcdef", hasher: nativeHasher };
 

@@ -1,11 +1,11 @@
 import type { SetChange } from "@touchmark/consensus";
 import { Epoch, Height, must, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { currencies, MemoryStore, StateStore, storeKey } from "@touchmark/engine";
+import { testLedger } from "@touchmark/engine/testing";
 import type { LightSource } from "@touchmark/light";
-import { newLedgerSecret } from "@touchmark/light";
-import { catalog, currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
+import { LightClient, newLedgerSecret } from "@touchmark/light";
 import { expect, test } from "vitest";
-import { LightClient } from "../../src/light/light-client.ts";
 import { CHAIN, certify, changeOf, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
@@ -20,7 +20,12 @@ const NOW_MS = Date.now();
 function sourceOf(value: Uint8Array, changes = CHANGES, { at = 12, ageMs = 0 } = {}): LightSource {
   const store = new MemoryStore();
   const entries = [{ key: storeKey(currencies, "EUR"), value }, headEntry(at, NOW_MS - ageMs)];
-  const { commitment, head } = StateStore.create(catalog, { ...CRYPTO, secret: SECRET }, store, entries);
+  const { commitment, head } = StateStore.create(
+    testLedger.catalog,
+    { ...CRYPTO, secret: SECRET },
+    store,
+    entries,
+  );
   const height = Height.of(at);
   const finality = certify({ epoch: 2, height, by: SECOND, stateRoot: head.root });
   return {
