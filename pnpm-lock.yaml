@@ -476,13 +476,6 @@ importers:
       smol-toml:
         specifier: 1.9.1
         version: 1.9.1
-    devDependencies:
-      '@touchmark/client':
-        specifier: workspace:*
-        version: link:../client
-      '@touchmark/state':
-        specifier: workspace:*
-        version: link:../state
 
   packages/operator:
     dependencies:
