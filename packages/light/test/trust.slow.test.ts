@@ -146,11 +146,6 @@ test("N-157 witnesses agree on a new set, although only unchanged keys signed on
   expect(await user.read(state)).toBe("stolen");
 });
 
-const FIVE = validatorsOf(1, 2, 3, 4, 5);
-const [BEFORE, ROTATED] = [FIVE.toSpliced(4, 1), FIVE.toSpliced(3, 1)];
-const ROTATION = changeOf({ epoch: 0, height: 10, by: BEFORE, next: ROTATED });
-const REVERSAL = changeOf({ epoch: 1, validatorsSince: 1, height: 15, by: ROTATED, next: BEFORE });
-
 test.each(WITHHELD_CHANGES)(
   "N-86 attack: a node withholds %s, so a read fails and does not renew the trust",
   async (_, by, changes) => {

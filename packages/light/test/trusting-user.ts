@@ -117,6 +117,11 @@ export function timeOf(day: number): Nanos {
   return Nanos.of(BigInt(GENESIS_MS + day * DAY_MS) * MILLISECOND);
 }
 
+const FIVE = validatorsOf(1, 2, 3, 4, 5);
+const [BEFORE, ROTATED] = [FIVE.toSpliced(4, 1), FIVE.toSpliced(3, 1)];
+const ROTATION = changeOf({ epoch: 0, height: 10, by: BEFORE, next: ROTATED });
+const REVERSAL = changeOf({ epoch: 1, validatorsSince: 1, height: 15, by: ROTATED, next: BEFORE });
+
 /** After each of these changes, the unchanged keys are a quorum. */
 export const WITHHELD_CHANGES = [
   ["a key rotation", ROTATED, [ROTATION]],

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { secretKeyFromSeed } from "@touchmark/core";
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
-import { writeKeyFile } from "@touchmark/light/native";
+import { writeKeyFile } from "@touchmark/client/native";
 import { isSignerAvailable, RemoteSigner } from "@touchmark/node/signer/remote-signer";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryWal } from "../../../node/test/consensus/fakes.ts";
