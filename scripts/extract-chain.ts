@@ -37,7 +37,8 @@ const PATHS = [
   "vitest.config.ts",
 ];
 const SCRIPTS = ["test", "test:slow", "test:integration"];
-const TOOLS = ["@types/node", "node", "typescript", "vite", "vitest"];
+/** The tests of `consensus` and `node` find the simulator through the root manifest. */
+const TOOLS = ["@touchmark/simulator", "@types/node", "node", "typescript", "vite", "vitest"];
 
 function readJson(path: string) {
   return JSON.parse(readFileSync(join(ROOT, path), "utf8"));

@@ -72,7 +72,7 @@ test("N-86 inclusion and absence proofs verify only against a certified root of 
     value: utf8ToBytes(`value ${it}`),
   }));
   const { commitment, head, store } = StateStore.create(
-    catalog,
+    testLedger.catalog,
     { ...CRYPTO, secret: newLedgerSecret() },
     new MemoryStore(),
     writes,
