@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { loadModules, readModulePackage } from "@touchmark/client/native";
 import { bytesToHex, must } from "@touchmark/core";
 import type { FaultReport } from "@touchmark/node/execution/block-executor";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { balances, type Op } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { Driver, temporaryDirectory } from "../../packages/node/test/execution/threads.ts";
@@ -14,7 +15,7 @@ test("L-50 N-478 the executor reports an exception in a handler once per block, 
     'throw new TypeError("a planted bug");',
   );
   loadModules([readModulePackage(writeModulePackage(broken))]);
-  const options = { path: join(temporaryDirectory(), "chain"), genesis: genesisOf() };
+  const options = { ledger: nodeLedger, path: join(temporaryDirectory(), "chain"), genesis: genesisOf() };
   const chain = new ChainBuilder(options.genesis);
   const post = () =>
     chain.transaction("Iss", [{ kind: "note.post", count: 1 } as unknown as Op], chain.nextTime);
