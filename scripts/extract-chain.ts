@@ -6,7 +6,7 @@ import { isInChainLayer, LAYERED_PACKAGES } from "./tidy/layers.ts";
 const HELP = `Usage: node scripts/extract-chain.ts DIRECTORY
 
 Copies the chain layer, its tests and the example chain to a new directory, as a workspace of its own.
-In that directory, run pnpm install, pnpm check and pnpm test.
+In that directory, run pnpm install --no-frozen-lockfile, and then pnpm check, pnpm test or pnpm example.
 `;
 
 const ROOT = join(import.meta.dirname, "..");
@@ -36,7 +36,7 @@ const PATHS = [
   "tsconfig.base.json",
   "vitest.config.ts",
 ];
-const SCRIPTS = ["test", "test:slow", "test:integration"];
+const SCRIPTS = ["example", "test", "test:slow", "test:integration"];
 /** The tests of `consensus` and `node` find the simulator through the root manifest. */
 const TOOLS = ["@touchmark/simulator", "@types/node", "node", "typescript", "vite", "vitest"];
 
