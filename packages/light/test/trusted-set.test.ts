@@ -1,6 +1,7 @@
 import { Epoch, Height, isRejection, portableHasher, portableVerifier, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { MemoryStore, StateStore } from "@touchmark/engine";
+import { testLedger } from "@touchmark/engine/testing";
 import { newLedgerSecret, TrustedSet } from "@touchmark/light";
 import { expect, test } from "vitest";
 import { CHAIN, certify, changeOf, keysOf, validatorsOf } from "./signed-chain.ts";
