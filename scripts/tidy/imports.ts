@@ -323,6 +323,7 @@ function checkImport(
     return `${specifier} is an absolute path or URL: use a relative path or a package name`;
   if (/[%\\]/.test(specifier)) return `${specifier} contains an escape character: use a plain path`;
   if (isUrl || RELATIVE.test(specifier)) return checkRelativeImport(tree, path, from, specifier);
+  if (specifier.split("/").includes("..")) return `${specifier} leaves its package: remove the ".."`;
   if (specifier.startsWith("@touchmark/")) return checkPackageImport(tree, from, specifier);
   if (!PURE_PACKAGES.has(from.name) || from.isTest) return undefined;
   if (isBuiltin(specifier)) return `${from.name} is pure and cannot import the Node module ${specifier}`;

@@ -208,6 +208,8 @@ describe("imports between packages", () => {
     ['import "..\\\\..\\\\node/src/index.ts";', "use a plain path"],
     ['import "../node_modules/@touchmark/node/src/index.ts";', "node_modules"],
     ['import "commander/node_modules/@touchmark/node";', "node_modules"],
+    ['import "pino/../../../state/src/index.ts";', "leaves its package"],
+    ['import "@touchmark/state/../../node/src/index.ts";', "leaves its package"],
     ['/// <reference path="../../node/src/index.ts" />', "triple-slash directive"],
     ["///<reference types='node'/>", "triple-slash directive"],
     ["const a = {} / 2; require('a'); const b = 1 / 2;", "CommonJS"],

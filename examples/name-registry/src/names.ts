@@ -23,8 +23,8 @@ const NAME_LENGTH_MAX = 32;
 
 const nameSchema = text(1, NAME_LENGTH_MAX);
 
-// The numbers identify keyspaces, events, timers, operations and refusal codes on the wire and on disk.
-// Each of these five kinds has its own numbers. Choose them from 20,000 to 29,999, which the engine does not use.
+// The numbers identify keyspaces, events, timers, operations, refusal codes and parameters on the wire and on disk.
+// Each of these kinds has its own numbers. Choose them from 20,000 to 29,999, which the engine does not use.
 
 /** The record: a table from a name to its owner. Anyone may read it. */
 export const names = keyspace(

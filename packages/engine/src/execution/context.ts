@@ -189,7 +189,7 @@ export class RunContext implements Context {
       if (stopped !== undefined || refusal === undefined) return stopped;
       const { code } = refusal;
       const isDeclared = codes.includes(code) || common.includes(code);
-      if (!isDeclared) throw new AssertionFailed(`${name} refused with ${code}, which it does not declare`);
+      if (!isDeclared) throw new AssertionFailed(`${name} refused with ${code}. List that in its "codes"`);
       if (this.validatesOutput) encode(refusalSchemaOf(this.catalog), toRefusalRecord(refusal, undefined));
       if (this.nextVersion !== undefined) {
         const { number } = must(

@@ -337,7 +337,7 @@ export interface Module {
   readonly hooks?: readonly HookHandler[];
 }
 
-/** A business area, declared in `modules/NAME/domain.ts`. Every module belongs to exactly one. */
+/** A set of modules with their manifests and parameters. Every module belongs to exactly one domain. */
 export interface Domain extends CatalogPart {
   readonly name: string;
   /** A network can do without it, so no required domain may depend on it. */

@@ -2,7 +2,6 @@
  * L-5, L-6: indexes the operations, timers and events of a set of modules and builds their wire schemas.
  * Duplicate names and numbers fail at startup.
  */
-
 import {
   AssertionFailed,
   assert,
@@ -112,7 +111,7 @@ export function schemaOf(entries: readonly Entry[]): Schema<Named> {
 function assertDistinct(entries: readonly Entry[], label: string): void {
   const [names, numbers] = [entries.map((it) => it.name), entries.map((it) => it.number)];
   assertUnique(`${label} name`, names);
-  assertUnique(`${label} number`, numbers);
+  assertUnique(`${label} number`, numbers, names);
   assert(Math.min(...numbers) > 0, `${label} numbers must be positive`);
 }
 

@@ -96,7 +96,7 @@ function parametersOf(parts: readonly CatalogPart[]): Pick<Catalog, "parameterNa
   const entries = parts.flatMap((it) => Object.entries(it.parameters));
   const [names, numbers] = [entries.map(([name]) => name), entries.map(([, it]) => it.number)];
   assertUnique("parameter name", names);
-  assertUnique("parameter number", numbers);
+  assertUnique("parameter number", numbers, names);
   for (const [name, { defaultValue, min, max }] of entries)
     assert(defaultValue >= min && defaultValue <= max, `the default of ${name} must be within its bounds`);
   const byName = new Map(entries);

@@ -113,7 +113,8 @@ export function isLinked(it: Entity): it is LinkedEntity {
   return it.linkIndex !== undefined;
 }
 
-export function assertUnique(label: string, values: readonly (string | number)[]): void {
+export function assertUnique(label: string, values: readonly (string | number)[], names?: string[]): void {
   const duplicate = values.find((value, index) => values.indexOf(value) !== index);
-  assert(duplicate === undefined, `${label} ${duplicate} is declared twice`);
+  const by = names && `, by ${names.filter((_, index) => values[index] === duplicate).join(" and ")}`;
+  assert(duplicate === undefined, `${label} ${duplicate} is declared twice${by ?? ""}`);
 }

@@ -94,7 +94,7 @@ test("N-471 two modules need different numbers", () => {
     linkIndex: 30_100,
   };
   expect(() => setCustomModules(testLedger, [tips(), tips(other)])).toThrow(
-    "operation number 30000 is declared twice",
+    "operation number 30000 is declared twice, by tip.give and gift.give",
   );
   setCustomModules(testLedger, [tips(), tips({ ...other, number: 30_100 })]);
   expect(registry.operation("gift.give").number).toBe(30_100);
