@@ -1,7 +1,14 @@
 /** The participants and the two genesis files of a run. Every key is derived from a name. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type BuiltGenesis, buildGenesis, type GenesisPlan, genesisParameter } from "@touchmark/client";
+import {
+  type BuiltGenesis,
+  buildGenesis,
+  type ChannelGenesis,
+  channelGenesisOf,
+  type GenesisPlan,
+  genesisParameter,
+} from "@touchmark/client";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { type TrustPoint, trustGenesis, withSharedStore } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
@@ -17,7 +24,6 @@ import {
   Nanos,
 } from "@touchmark/core";
 import { genesisDigest, genesisSchema, ledgerSecretToText } from "@touchmark/state";
-import { type ChannelGenesis, channelGenesisOf } from "@touchmark/tasks/channels";
 import { participant, signerNamed } from "../support/memory-chain.ts";
 import type { Plan } from "./plan.ts";
 

@@ -67,9 +67,8 @@ const LABEL_IDS = ["unit", "seal", "job", "srvc"];
 /** The plain keyspaces whose class does not follow from their declaration, by the reason. */
 const REVIEWED: Readonly<Record<string, readonly string[]>> = {
   "money depends on proven absence": [
-    ...["freezes", "bankCredits", "creditRecords", "reputation", "ordersLeft"],
-    ...["channelPools", "channelInflows", "channelOutboxes", "payoutProposals"],
-    ...["sentTransfers", "receivedTransfers"],
+    ...["freezes", "bankCredits", "creditRecords", "reputation"],
+    ...REVIEWED_DOMAINS.flatMap((it) => it.provenAbsences ?? []),
   ],
   "it concerns the whole chain or its governance": [
     ...["recent", "timerQueues", "timerPages", "parkedTimers", "spreadTurns"],

@@ -16,6 +16,7 @@ export {
   isTrustError,
   type Suggestion,
 } from "./errors.ts";
+export * from "./genesis/channel-genesis.ts";
 export { buildGenesis, genesisDomains } from "./genesis/genesis-domains.ts";
 export {
   type CurrencyDuties,

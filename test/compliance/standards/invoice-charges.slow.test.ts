@@ -11,11 +11,8 @@ import {
 } from "@touchmark/tasks/internal/invoices";
 import { expect, test } from "vitest";
 import { brokenRules, isAbsent, textsAt } from "../../../packages/standards/test/ubl/schematron.ts";
-import {
-  FinanceFixture,
-  NET_60,
-  SHARE,
-} from "../../../packages/state/test/modules/finance/finance-fixture.ts";
+import { InvoiceFixture } from "../../../packages/state/test/modules/invoices/invoice-fixture.ts";
+import { NET_60, SHARE } from "../../../packages/state/test/modules/orders/payment-terms.ts";
 import { difference } from "../../../packages/state/test/modules/purchasing/purchasing-fixture.ts";
 import { ON_TERMS, ReturnFixture } from "../../../packages/state/test/modules/purchasing/return-fixture.ts";
 import { amount } from "../../../packages/state/test/support/money.ts";
@@ -34,7 +31,7 @@ test.each([
 ])(
   "an order that settles %s is invoiced for what the buyer loses",
   async (_, voided, buyerBps, delay, reasons) => {
-    const fixture = new FinanceFixture();
+    const fixture = new InvoiceFixture();
     const [before = 0] = fixture.free("Cy");
     const order = fixture.ready();
     const { units, terms } = fixture.order(order);
@@ -62,7 +59,7 @@ test.each([
 );
 
 test("with payment terms, the totals of the order and its invoice add up to the price of the goods", async () => {
-  const fixture = new FinanceFixture();
+  const fixture = new InvoiceFixture();
   const { invoice } = fixture.invoiced(NET_60);
   const order = must(fixture.invoice(invoice).order, "the order");
   const { quantity, unitPrice } = fixture.terms(order);
@@ -75,15 +72,15 @@ test("with payment terms, the totals of the order and its invoice add up to the 
 });
 
 test("payments before and after a default count as paid, and interest does not", async () => {
-  const fixture = new FinanceFixture();
+  const fixture = new InvoiceFixture();
   const { invoice } = fixture.invoiced();
   const paid = async () => (await readInvoiceCharge(readerOf(fixture), invoice)).paid;
   fixture.mustSend("Cy", { kind: "invoice.pay", invoice, amount: amount(1_000) });
   expect(await paid()).toBe(1_000);
   fixture.defaulted(invoice, 500);
   expect(await paid()).toBe(1_500);
-  fixture.mustSend("Cert", {
-    kind: "pay.transfer",
+  fixture.mustSend("Iss", {
+    kind: "currency.mint",
     to: fixture.ledger.id("Cy"),
     currency: "EUR",
     amount: amount(20_000),

@@ -11,11 +11,12 @@ import {
   type RelayRound,
 } from "@touchmark/tasks/internal/channels";
 import { command } from "../session/command.ts";
-import { onMainChain, savedChannelId } from "../session/find-channel.ts";
 import { ignoreHangUp } from "../session/hang-up.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
+import { savedChannelId } from "../session/saved-genesis.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { parseDuration, parseInteger } from "../terminal/flags.ts";
+import { onMainChain } from "./find-channel.ts";
 import { RelayMetrics } from "./relay-metrics.ts";
 
 const INTERVAL_MIN = Duration.of(100n * MILLISECOND);

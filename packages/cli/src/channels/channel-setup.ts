@@ -26,11 +26,11 @@ import {
 } from "@touchmark/tasks/internal/channels";
 import { Argument } from "commander";
 import { commands } from "../session/command.ts";
-import { onMainChain, readSavedGenesis } from "../session/find-channel.ts";
 import { type Invocation, parsePeriod } from "../session/invocation.ts";
 import { modulesForJoin, saveChannelModules } from "../session/modules.ts";
 import { PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
 import { readNewModules } from "../session/new-modules.ts";
+import { readSavedGenesis } from "../session/saved-genesis.ts";
 import type { Session } from "../session/session.ts";
 import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
@@ -38,6 +38,7 @@ import { readJson, readText, writeJson } from "../terminal/files.ts";
 import { collect, type Flag, requiredOption } from "../terminal/flags.ts";
 import { objectOf } from "../terminal/output.ts";
 import { ChannelNode, type ChannelNodeFlags } from "./channel-node.ts";
+import { onMainChain } from "./find-channel.ts";
 
 interface RequestFlags extends ChannelNodeFlags {
   readonly role?: readonly string[];

@@ -5,12 +5,13 @@ import { channels, quorumOf } from "@touchmark/state";
 import { participantName, TaskClient } from "@touchmark/tasks/internal";
 import { channelRole, listChannels, readChannelSummary } from "@touchmark/tasks/internal/channels";
 import { command, commands } from "../session/command.ts";
-import { absentFounders, findChannel, onMainChain, savedChannelId } from "../session/find-channel.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
+import { savedChannelId } from "../session/saved-genesis.ts";
 import { toCliError } from "../terminal/errors.ts";
 import type { Row } from "../terminal/output.ts";
 import { type ChannelOutage, channelJson, channelRows, nextStep } from "./channel-output.ts";
 import { openDisclosure, printDisclosure } from "./disclosure-output.ts";
+import { absentFounders, findChannel, onMainChain } from "./find-channel.ts";
 
 interface ReadFlags {
   readonly as?: string;

@@ -20,12 +20,13 @@ import {
 } from "@touchmark/tasks/internal/channels";
 import { rethrowInChannel } from "../session/channel-hints.ts";
 import { commands } from "../session/command.ts";
-import { absentFounders, findChannel, onMainChain, savedChannelId } from "../session/find-channel.ts";
 import type { Invocation } from "../session/invocation.ts";
+import { savedChannelId } from "../session/saved-genesis.ts";
 import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { saveOutput } from "../terminal/files.ts";
 import { invite } from "./channel-invite.ts";
+import { absentFounders, findChannel, onMainChain } from "./find-channel.ts";
 
 /** Asks the main chain, because a channel that lacks founders may have no block to prove anything with. */
 async function requireFounders(main: Invocation, name: string): Promise<void> {

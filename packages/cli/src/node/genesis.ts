@@ -1,5 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
-import { type DraftPlan, defaultGenesisTime, GenesisDraft, genesisParameter } from "@touchmark/client";
+import {
+  channelGenesisOf,
+  type DraftPlan,
+  defaultGenesisTime,
+  GenesisDraft,
+  genesisParameter,
+} from "@touchmark/client";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { writeDurably } from "@touchmark/client/native";
 import { timeFromText } from "@touchmark/client/text";
@@ -13,7 +19,6 @@ import {
   toDigest,
 } from "@touchmark/core";
 import { chainName, ledgerSecretToText, ROLES } from "@touchmark/state";
-import { channelGenesisOf } from "@touchmark/tasks/channels";
 import { parseRole } from "@touchmark/tasks/internal";
 import { Option } from "commander";
 import { command, commands } from "../session/command.ts";

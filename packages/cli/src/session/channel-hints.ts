@@ -1,6 +1,5 @@
 /** Keeps the commands that the CLI suggests on the chain that the user is working on. */
-import { ClientError, isTrustError } from "@touchmark/client";
-import { channelGenesisOf } from "@touchmark/tasks/channels";
+import { ClientError, channelGenesisOf, isTrustError } from "@touchmark/client";
 import { CliError, toCliError } from "../terminal/errors.ts";
 import type { Channels } from "./channels.ts";
 

@@ -41,7 +41,7 @@ import { type Output, printable, type Row } from "../terminal/output.ts";
 import { askPrompts } from "../terminal/prompts.ts";
 import { ProgressLine, paint, WARNING_STYLE } from "../terminal/terminal.ts";
 import { type ChipFlags, loadChips } from "./chips.ts";
-import { savedChannelName } from "./find-channel.ts";
+import { savedChannelName } from "./saved-genesis.ts";
 import type { Session } from "./session.ts";
 import { commandFor, shellComment } from "./suggestions.ts";
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type Api, Submitter, TransactionBuilder } from "@touchmark/client";
+import { type Api, channelGenesisOf, Submitter, TransactionBuilder } from "@touchmark/client";
 import {
   type Checkpoint,
   LightClient,
@@ -19,7 +19,6 @@ import {
 } from "@touchmark/client/native";
 import { HOUR, MILLISECOND, SECOND } from "@touchmark/core";
 import { genesisFormatMismatch, type Op } from "@touchmark/state";
-import { channelGenesisOf } from "@touchmark/tasks/channels";
 import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";

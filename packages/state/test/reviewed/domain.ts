@@ -26,6 +26,8 @@ export interface ReviewedDomain {
   readonly unmovedTimers?: readonly string[];
   /** The operations that accept another party's terms, so that their tasks must show a digest. */
   readonly acceptances?: readonly Op["kind"][];
+  /** T-14: the keyspaces whose keys can be guessed, because money depends on the proven absence of an entry. */
+  readonly provenAbsences?: readonly string[];
   /** The kinds of id that only the parties to a record know. */
   readonly privateIds: readonly string[];
 }

@@ -1,9 +1,9 @@
+export { type ChannelGenesis, channelGenesisOf } from "@touchmark/client";
 export { linkClients } from "./channel-field.ts";
 export { closeChannel } from "./closing.ts";
 export * from "./confirm-recovery.ts";
 export * from "./create.ts";
 export { disclose, type PublishedDisclosure } from "./disclose.ts";
-export { type ChannelGenesis, channelGenesisOf } from "./invitation.ts";
 export { createChannel, joinChannel } from "./join.ts";
 export { addChannelMember, type NodeReplacement, removeChannelMember } from "./members.ts";
 export { type ChannelClients, Relayer, type RelayerOptions, type RelayRound } from "./relayer.ts";

@@ -4,31 +4,11 @@
  * records the secret's digest.
  */
 
-import { InputError, requireGenesisFormat } from "@touchmark/client";
+import { type ChannelGenesis, channelGenesisOf, InputError, requireGenesisFormat } from "@touchmark/client";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { trustGenesis } from "@touchmark/client/light";
-import {
-  binary,
-  fromJson,
-  type Id,
-  isRejection,
-  type Json,
-  portableHasher,
-  toJson,
-  tuple,
-} from "@touchmark/core";
-import {
-  type ChannelRegistration,
-  chainIdOf,
-  channelIdOf,
-  type GenesisBody,
-  type GenesisChannel,
-  genesisDigest,
-  genesisSchema,
-  LEDGER_SECRET_BYTES,
-  type LedgerSecret,
-  registrationOf,
-} from "@touchmark/state";
+import { binary, fromJson, isRejection, type Json, toJson, tuple } from "@touchmark/core";
+import { genesisSchema, LEDGER_SECRET_BYTES, type LedgerSecret } from "@touchmark/state";
 import {
   type Envelopes,
   envelopeList,
@@ -47,17 +27,6 @@ export interface ChannelAccess {
   readonly peers: PeerList;
 }
 
-/** A valid channel genesis, and the values derived from it. It has not been compared with the main chain. */
-export interface ChannelGenesis {
-  /** The contents of genesis.json. */
-  readonly json: Json;
-  readonly body: GenesisBody;
-  readonly terms: GenesisChannel;
-  readonly mainChainId: string;
-  readonly id: Id<"chan">;
-  readonly registration: ChannelRegistration;
-}
-
 export interface ChannelInvitation {
   readonly genesis: ChannelGenesis;
   readonly envelopes: Envelopes;
@@ -65,18 +34,6 @@ export interface ChannelInvitation {
 
 const ASK_AGAIN =
   "Ask a member for the invitation file that it got when it created the channel or added you.";
-
-/** Undefined unless the file is the genesis of a channel. Its signatures are not checked. */
-export function channelGenesisOf(json: Json): ChannelGenesis | undefined {
-  const genesis = fromJson(genesisSchema, json);
-  if (isRejection(genesis) || genesis.body.channel === undefined) return undefined;
-  const { body } = genesis;
-  const terms = genesis.body.channel;
-  const mainChainId = chainIdOf(terms.main.name, terms.main.genesis);
-  const registration = registrationOf(body, terms, genesisDigest({ hasher: portableHasher }, body));
-  const id = channelIdOf({ hasher: portableHasher, chainId: mainChainId }, registration);
-  return { json, body, terms, mainChainId, id, registration };
-}
 
 /** Returns the contents of an invitation file for the nodes with these encryption keys. */
 export async function sealInvitation(

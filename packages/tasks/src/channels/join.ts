@@ -1,5 +1,6 @@
 /** N-464: checks a channel's genesis against the proven main chain, and joins the channel there. */
 
+import type { ChannelGenesis } from "@touchmark/client";
 import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { LightClient } from "@touchmark/client/light";
@@ -26,7 +27,6 @@ import { participantName } from "../records/names.ts";
 import type { PeerList } from "../records/node-access.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import type { ChannelGenesis } from "./invitation.ts";
 import { requireChannelHost, requireMainChainIdentity } from "./request.ts";
 
 /** C-2: with fewer validators, every block needs the lanes of all of them. */

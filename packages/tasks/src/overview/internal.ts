@@ -3,6 +3,4 @@ export { isVoter } from "../governance/proposals.ts";
 export { listConversations } from "../messages/conversations.ts";
 export { findKeyring, messageSecretOf } from "../messages/keys.ts";
 export { findTown, townsOf } from "../pricing/towns.ts";
-export { designPart } from "../shop/goods.ts";
-export { Market, noQuoteError } from "../shop/market.ts";
 export { applicationItems, readInbox } from "./inbox.ts";

@@ -1,5 +1,5 @@
 import { LightApi } from "@touchmark/client";
-import { trustChannelNode } from "@touchmark/tasks/internal";
+import { trustChannelNode } from "@touchmark/tasks/internal/channels/trust-node";
 import { anonymousClient } from "../account/connection.ts";
 import { mainChain, saveChannel, savedChannel } from "../network/chains.ts";
 import { callDevnet, isDevnet } from "../network/devnet.ts";

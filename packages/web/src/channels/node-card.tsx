@@ -1,6 +1,6 @@
 import { ClientError, InputError, LightApi } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
-import { trustChannelNode } from "@touchmark/tasks/internal";
+import { trustChannelNode } from "@touchmark/tasks/internal/channels/trust-node";
 import { useState } from "preact/hooks";
 import { anonymousClient } from "../account/connection.ts";
 import { addressOn } from "../network/address.ts";

@@ -2,8 +2,8 @@
 import type { InputError } from "@touchmark/client";
 import { equalBytes } from "@touchmark/core";
 import { ORDER_UNITS_MAX } from "@touchmark/state";
-import { Market, noQuoteError } from "@touchmark/tasks/internal/overview";
 import type { MakerQuote, MarketPart, MaterialOption } from "@touchmark/tasks/internal/shop";
+import { Market, noQuoteError } from "@touchmark/tasks/internal/shop/market";
 import { useState } from "preact/hooks";
 import type { Checkout } from "../account/database.ts";
 import { useRead } from "../account/reads.tsx";

@@ -1,7 +1,8 @@
 /** What the shop adds to the catalogue. It is on the first page, so it must load no task. */
 import type { Id } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
-import { designPart, type Market } from "@touchmark/tasks/internal/overview";
+import { designPart } from "@touchmark/tasks/internal/shop/goods";
+import type { Market } from "@touchmark/tasks/internal/shop/market";
 import { Upload } from "lucide-preact";
 import { useRead } from "../account/reads.tsx";
 import type { Storefront } from "../designs/slots.ts";

@@ -16,18 +16,13 @@ import {
 } from "@touchmark/engine";
 import { type Advance, advanceId, advances, lateInterestSchema } from "../../records/finance.ts";
 import { orderId, orderProposal, orders } from "../../records/orders.ts";
-import {
-  advanceCancelled,
-  advanceConsented,
-  advanceEnded,
-  advanceFunded,
-  advanceRequested,
-} from "../invoices/events.ts";
+import { advanceCancelled, advanceEnded } from "../invoices/events.ts";
 import { requireCreditworthy } from "../invoices/issuing.ts";
 import { cancelAdvanceRequest, endAdvance, loanFields } from "../trade/orders/financing.ts";
 import { changeOrder, replaceOrder, requireOrder, requireOwnOrder } from "../trade/orders/lifecycle.ts";
 import { proposalDigest } from "../trade/orders/proposals.ts";
 import { makerShare } from "../trade/orders/terms.ts";
+import { advanceConsented, advanceFunded, advanceRequested } from "./events.ts";
 import { requireNotFrozen } from "./receivables.ts";
 
 /** The maker has accepted the order, and nobody disputes it. */

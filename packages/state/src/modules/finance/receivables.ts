@@ -26,8 +26,10 @@ import {
   receivables,
   receivableTermsFields,
 } from "../../records/finance.ts";
+import { invoiceIssued } from "../invoices/events.ts";
+import { issueInvoice, putReceivable, requireCreditworthy } from "../invoices/issuing.ts";
+import { requireFirstClaimant, requireInDefault } from "../invoices/waivers.ts";
 import {
-  invoiceIssued,
   receivableOffered,
   receivablePledged,
   receivableRedeemed,
@@ -35,9 +37,7 @@ import {
   receivableReturned,
   receivableSold,
   receivableSplit,
-} from "../invoices/events.ts";
-import { issueInvoice, putReceivable, requireCreditworthy } from "../invoices/issuing.ts";
-import { requireFirstClaimant, requireInDefault } from "../invoices/waivers.ts";
+} from "./events.ts";
 
 const objects = (fields: { readonly receivable: Id<"rcv"> }) => [fields.receivable];
 

@@ -1,15 +1,8 @@
 /** The events of invoices, receivables and advances. No event that a debtor can read names a later holder. */
-import { Amount, boolean, digestSchema, Nanos, optional } from "@touchmark/core";
+import { boolean, Nanos, optional } from "@touchmark/core";
 import { acct, choice, event, moneyFields, named, readersOf } from "@touchmark/engine";
-import {
-  advanceId,
-  invoiceId,
-  invoiceOrigin,
-  invoices,
-  receivableId,
-  receivableTermsFields,
-} from "../../records/finance.ts";
-import { orderId, orders } from "../../records/orders.ts";
+import { advanceId, invoiceId, invoiceOrigin, invoices, receivableId } from "../../records/finance.ts";
+import { orderId } from "../../records/orders.ts";
 
 const debt = { invoice: invoiceId, debtor: acct } as const;
 const invoiceReaders = readersOf(invoices, "invoice");
@@ -51,48 +44,13 @@ export const invoiceClosed = event(
   invoiceReaders,
 );
 
-const part = { invoice: invoiceId, receivable: receivableId } as const;
-const deal = { ...part, from: acct, to: acct, currency: moneyFields.currency, ...receivableTermsFields };
+export const part = { invoice: invoiceId, receivable: receivableId } as const;
 
-/** `receivable` is new, and took `amount` from `source`. */
-export const receivableSplit = event(
-  "receivable.split",
-  1610,
-  { ...part, source: receivableId, holder: acct, ...moneyFields },
-  named("holder"),
-);
-export const receivableOffered = event(
-  "receivable.offered",
-  1611,
-  { ...deal, until: Nanos.schema },
-  named("from", "to"),
-);
-export const receivableRescinded = event(
-  "receivable.rescinded",
-  1612,
-  { ...part, from: acct, to: acct },
-  named("from", "to"),
-);
-export const receivableSold = event("receivable.sold", 1613, deal, named("from", "to"));
-export const receivablePledged = event("receivable.pledged", 1614, deal, named("from", "to"));
-export const receivableRedeemed = event(
-  "receivable.redeemed",
-  1615,
-  { ...part, holder: acct, financier: acct, ...moneyFields },
-  named("holder", "financier"),
-);
 export const receivablePaid = event(
   "receivable.paid",
   1616,
   { ...part, payee: acct, holder: acct, ...moneyFields },
   named("payee", "holder"),
-);
-/** `claim` is the new invoice against `seller`, which is the receivable's unencumbered holder again. */
-export const receivableReturned = event(
-  "receivable.returned",
-  1617,
-  { ...part, by: acct, seller: acct, claim: invoiceId },
-  named("by", "seller"),
 );
 /** `by` is the holder, or the financier of a pledge. */
 export const receivableWaived = event(
@@ -108,23 +66,10 @@ export const recourseEnded = event(
   named("holder", "seller", "financier"),
 );
 
-const loan = { advance: advanceId, order: orderId, maker: acct, financier: acct } as const;
-const loanParties = named("maker", "financier");
+export const loan = { advance: advanceId, order: orderId, maker: acct, financier: acct } as const;
+export const loanParties = named("maker", "financier");
 
-export const advanceRequested = event(
-  "advance.requested",
-  1630,
-  { ...loan, ...moneyFields, repayment: Amount.schema },
-  loanParties,
-);
 export const advanceCancelled = event("advance.cancelled", 1631, loan, loanParties);
-export const advanceFunded = event("advance.funded", 1632, { ...loan, ...moneyFields }, loanParties);
-export const advanceConsented = event(
-  "advance.consented",
-  1633,
-  { order: orderId, digest: digestSchema },
-  readersOf(orders, "order"),
-);
 /** `amount` was repaid. `shortfall` is the invoice for the rest. */
 export const advanceEnded = event(
   "advance.ended",

@@ -6,7 +6,6 @@ import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { channelGenesisOf } from "../../support/channel-genesis.ts";
 import { digestOf } from "../../support/parties.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";
-import { LaterLifeFixture } from "../remanufacture/later-life-fixture.ts";
 
 const IN_CHANNEL = { genesis: channelGenesisOf() };
 const digest = digestOf("reasons");
@@ -32,15 +31,4 @@ test("H-16 AR-6 a single arbiter can rule in the backup's term, and is paid once
   expect([it.order(order).status, ...it.free("Arb")]).toEqual(["SETTLED", 600]);
   expect(accountOf(it.ledger.view, arbiter).dependents).toBe(dependents);
   it.expectInvariants();
-});
-
-test("H-16 a single arbiter rules on a warranty claim", () => {
-  const it = new LaterLifeFixture(IN_CHANNEL);
-  const unit = it.liveUnit();
-  it.mustSend("Mia", it.repairOp(unit, it.warranty(90n * DAY)));
-  it.sell(unit, "Mia", "Cy");
-  const claim = it.claim(unit);
-  it.mustSend("Mia", it.answerOp(claim));
-  it.mustSend("Cy", { kind: "warranty.dispute", claim });
-  it.mustSend("Arb", { kind: "warranty.rule", claim, upheld: true, digest });
 });

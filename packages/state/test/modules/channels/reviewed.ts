@@ -26,5 +26,13 @@ export const channelsReviewed: ReviewedDomain = {
       "`withdrawAll` ignores refusals.",
     ],
   ],
+  provenAbsences: [
+    "channelPools",
+    "channelInflows",
+    "channelOutboxes",
+    "payoutProposals",
+    "sentTransfers",
+    "receivedTransfers",
+  ],
   privateIds: [],
 };

@@ -6,6 +6,7 @@ import { orders } from "../../../src/records/orders.ts";
 import { unhonouredWarranties, unitWarranties } from "../../../src/records/warranties.ts";
 import { change, close, mergeLegalEntities } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
+import { channelGenesisOf } from "../../support/channel-genesis.ts";
 import { arbiterName, endDraw } from "../../support/draws.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { YEAR } from "../certification/world.ts";
@@ -231,4 +232,15 @@ test("I-5 attack: a suspension does not keep an owner from claiming under its wa
   plantAccount(it.ledger, participant, { registrar: it.ledger.id("Reg") });
   it.mustSend("Reg", { kind: "participant.suspend", participant });
   expect(it.trySend("Cy", claim)).toBe("ok");
+});
+
+test("H-16 a single arbiter rules on a warranty claim", () => {
+  it = new LaterLifeFixture({ genesis: channelGenesisOf() });
+  const unit = it.liveUnit();
+  it.mustSend("Mia", it.repairOp(unit, it.warranty(90n * DAY)));
+  it.sell(unit, "Mia", "Cy");
+  const claim = it.claim(unit);
+  it.mustSend("Mia", it.answerOp(claim));
+  it.mustSend("Cy", { kind: "warranty.dispute", claim });
+  it.mustSend("Arb", { kind: "warranty.rule", claim, upheld: true, digest });
 });

@@ -12,5 +12,6 @@ export const shopReviewed: ReviewedDomain = {
     ["BOND_TOO_LOW", "order.buy", "`rateCard.set` checked the bond."],
   ],
   acceptances: ["order.buy"],
+  provenAbsences: ["ordersLeft"],
   privateIds: [],
 };

@@ -1,17 +1,13 @@
-import { InputError, requireGenesisFormat } from "@touchmark/client";
-import { closestMatch, equalBytes, type Id } from "@touchmark/core";
+import { InputError } from "@touchmark/client";
+import { closestMatch, type Id } from "@touchmark/core";
 import type { Channel } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks/internal";
-import {
-  type ChannelGenesis,
-  channelGenesisOf,
-  channelRole,
-  resolveChannel,
-} from "@touchmark/tasks/internal/channels";
+import { channelRole, resolveChannel } from "@touchmark/tasks/internal/channels";
+import type { AddCommands } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
+import { savedChannelGenesis, savedChannelId, savedChannelName } from "../session/saved-genesis.ts";
+import type { GlobalOptions } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
-import type { AddCommands } from "./command.ts";
-import type { Invocation } from "./invocation.ts";
-import type { GlobalOptions, Session } from "./session.ts";
 
 /** For the commands that name their channel in an argument, and start on the main chain. */
 export function onMainChain(add: AddCommands): AddCommands {
@@ -28,26 +24,6 @@ export function onMainChain(add: AddCommands): AddCommands {
     });
 }
 
-/** Undefined if the genesis is corrupt. Another format is an error, so that no command replaces its files. */
-export function readSavedGenesis(channels: Session["channels"], name: string): ChannelGenesis | undefined {
-  const { genesis } = channels.get(name);
-  requireGenesisFormat(genesis, channels.directoryOf(name));
-  return channelGenesisOf(genesis);
-}
-
-function savedChannelGenesis({ channels }: Session, name: string): ChannelGenesis {
-  const genesis = readSavedGenesis(channels, name);
-  if (genesis !== undefined) return genesis;
-  throw usageError(
-    `the saved genesis of channel ${name} is corrupt`,
-    `Delete channel.json in ${channels.directoryOf(name)}, and run \`touchmark channel join\` again.`,
-  );
-}
-
-export function savedChannelId(session: Session, name: string): Id<"chan"> {
-  return savedChannelGenesis(session, name).id;
-}
-
 /** Finds a channel by its saved name or, on the main chain, by its id or name. `saved` is its saved name. */
 export async function findChannel(
   { session, client }: Invocation,
@@ -62,10 +38,6 @@ export async function findChannel(
       : error;
   });
   return { id, saved: savedChannelName(session, id) };
-}
-
-export function savedChannelName(session: Session, id: Id<"chan">): string | undefined {
-  return session.channels.names.find((it) => equalBytes(savedChannelId(session, it), id));
 }
 
 /** Only the genesis names the founders. The main chain knows just their validator keys. */
