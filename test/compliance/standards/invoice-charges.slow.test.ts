@@ -73,18 +73,15 @@ test("with payment terms, the totals of the order and its invoice add up to the 
 
 test("payments before and after a default count as paid, and interest does not", async () => {
   const fixture = new InvoiceFixture();
+  const funds = { currency: "EUR", amount: amount(20_000) };
+  fixture.mustSend("Iss", { kind: "currency.mint", to: fixture.ledger.id("Cert"), ...funds });
   const { invoice } = fixture.invoiced();
   const paid = async () => (await readInvoiceCharge(readerOf(fixture), invoice)).paid;
   fixture.mustSend("Cy", { kind: "invoice.pay", invoice, amount: amount(1_000) });
   expect(await paid()).toBe(1_000);
   fixture.defaulted(invoice, 500);
   expect(await paid()).toBe(1_500);
-  fixture.mustSend("Iss", {
-    kind: "currency.mint",
-    to: fixture.ledger.id("Cy"),
-    currency: "EUR",
-    amount: amount(20_000),
-  });
+  fixture.mustSend("Cert", { kind: "pay.transfer", to: fixture.ledger.id("Cy"), ...funds });
   expect(
     fixture.codeAt(fixture.after(10n * DAY), "Cy", {
       kind: "invoice.pay",
