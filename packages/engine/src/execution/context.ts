@@ -22,7 +22,7 @@ import {
   u64ToBytes,
   versionOf,
 } from "@touchmark/core";
-import type { Catalog, ParameterName, ParameterValue } from "../records/catalog.ts";
+import { type Catalog, type ParameterName, type ParameterValue, perCatalog } from "../records/catalog.ts";
 import { isCustomNumber } from "../records/custom.ts";
 import { delegations, type Scope, sessions } from "../records/identity.ts";
 import { parameters } from "../records/parameters.ts";
@@ -73,6 +73,8 @@ interface TimerChange {
 }
 
 type Handler = Pick<Operation, "name" | "codes">;
+
+const listedKeyspaces = perCatalog((it) => new Set(it.keyspaceNumbers));
 
 export class RunContext implements Context {
   readonly chain: Chain;
@@ -273,6 +275,9 @@ export class RunContext implements Context {
   }
 
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {
+    // L-1: snapshots and rebuilt trees would lack the entry.
+    if (!listedKeyspaces(this.catalog).has(keyspace.number))
+      throw new AssertionFailed(`keyspace ${keyspace.name} is in no manifest. List it in "keyspaces"`);
     const bytes = this.work.isPricedBySize(keyspace.value) ? encodePooled(keyspace.value, value) : undefined;
     this.work.chargeRecord("write", bytes?.length ?? 0);
     if (keyspace.projections !== undefined) this.work.charge(this.work.prices.projection);

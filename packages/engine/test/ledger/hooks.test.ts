@@ -181,10 +181,10 @@ test("L-17 a proposal cannot violate a domain's constraint on the parameters", (
   expect([set(DAY), set(defaultValue - DAY)]).toEqual(["PARAMETERS_CONFLICT", "ok"]);
 });
 
-test("L-1 a test fails if it writes to a keyspace that no manifest lists", () => {
+test("L-1 an operation cannot write to a keyspace that no manifest lists", () => {
   const unlisted = keyspace("unlisted", 9_001, integer(0, 9), integer(0, 9), "public");
   const chain = chainRunning((ctx) => ctx.put(unlisted, 0, 1));
-  expect(() => chain.sendAny({ by: "Ada", ops: [RUN] })).toThrow("keyspace 9001 is in no manifest");
+  expect(() => chain.sendAny({ by: "Ada", ops: [RUN] })).toThrow("keyspace unlisted is in no manifest");
 });
 
 test("L-1 a ledger cannot use a keyspace number that a domain has retired", () => {

@@ -32,9 +32,7 @@ import {
   type LedgerSecret,
   type LimitName,
   type Named,
-  numberOfKey,
   participants,
-  perCatalog,
   type Receipt,
   type Registry,
   raisedLimits,
@@ -281,8 +279,6 @@ export class TestChain<Op extends Named = ChainOp> {
         return { txid: body.txid, time: it.time, body };
       }),
     });
-    // Tests of the engine replace the registry with toy modules, which have no manifests.
-    if (this.registry === this.ledger.registry) assertListed(this.ledger, applied.writes);
     this.store.write(applied.writes);
     if (applied.recentList !== undefined) this.lists.set(height, applied.recentList);
     for (const expired of applied.expiredRecent) this.lists.delete(expired);
@@ -314,15 +310,6 @@ export class TestChain<Op extends Named = ChainOp> {
   newEpoch(): void {
     this.epoch = Epoch.of(this.epoch + 1);
   }
-}
-
-const listedNumbers = perCatalog((it) => new Set(it.keyspaceNumbers));
-
-/** L-1: the engine accepts such a write, but snapshots and rebuilt trees would lack the entry. */
-function assertListed({ catalog }: Ledger, writes: readonly Write[]): void {
-  for (const number of writes.map((it) => numberOfKey(it.key)))
-    if (!listedNumbers(catalog).has(number))
-      throw new Error(`keyspace ${number} is in no manifest. Add it to "keyspaces" in its domain's manifest`);
 }
 
 export function lastCostOf({ recentList }: AppliedBlock): number {

@@ -89,12 +89,15 @@ const remove = operation({
   },
 });
 
+/** Tests that replace the registry with toy modules define their keyspaces with these numbers. */
+const TOY_KEYSPACES = [40, 200].map((number) => ({ name: `toy${number}`, number }));
+
 export const notesDomain = domain({
   name: "notes",
   isOptional: true,
   dependsOn: [],
   modules: [{ name: "notes", operations: { "note.post": post, "note.remove": remove }, timers: [expires] }],
-  manifests: [{ name: "notes", keyspaces: [notes], commands: {}, refusals: {} }],
+  manifests: [{ name: "notes", keyspaces: [notes, ...TOY_KEYSPACES], commands: {}, refusals: {} }],
   parameters: {},
 });
 
