@@ -1,5 +1,6 @@
 import { checkCycles } from "./cycles.ts";
 import { checkDomains } from "./domains.ts";
+import { checkExports } from "./exports.ts";
 import { checkImports } from "./imports.ts";
 import { checkManifests } from "./manifests.ts";
 import { checkPurity } from "./purity.ts";
@@ -11,6 +12,7 @@ import { checkWriters } from "./writers.ts";
 
 const RULES: readonly Rule[] = [
   checkImports,
+  checkExports,
   checkCycles,
   checkDomains,
   checkManifests,

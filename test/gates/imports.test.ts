@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { checkExports } from "../../scripts/tidy/exports.ts";
 import { ALLOWED_IMPORTS, checkImports } from "../../scripts/tidy/imports.ts";
 import { checkLayers } from "../../scripts/tidy/layers.ts";
 import { messagesOf, treeOf } from "./fixtures.ts";
@@ -214,4 +215,13 @@ describe("imports between packages", () => {
   ])("reports an import that cannot be checked: %s", (text, message) => {
     expect(find("packages/cli/src/a.ts", text)).toEqual([expect.stringContaining(message)]);
   });
+});
+
+test("an exported value that no other file mentions is reported, even behind export *", () => {
+  const tree = treeOf({
+    "packages/core/src/index.ts": 'export * from "./a.ts";\n',
+    "packages/core/src/a.ts": "export const used = 1;\nexport function dead() {}\nexport type Shape = 1;\n",
+    "packages/state/src/b.ts": 'import { used } from "@touchmark/core";\n',
+  });
+  expect(messagesOf(checkExports(tree))).toEqual([expect.stringMatching(/a\.ts:2 .*uses dead\./)]);
 });

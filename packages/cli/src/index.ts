@@ -1,4 +1,4 @@
 export { runCliMain } from "./process.ts";
 export { run } from "./run.ts";
-export { EXIT, type ExitCode } from "./terminal/errors.ts";
+export { EXIT } from "./terminal/errors.ts";
 export type { Io } from "./terminal/io.ts";

@@ -1,7 +1,11 @@
 /** Calls a node, builds and submits transactions, and reads seals. README.md lists the other entry points. */
 
-export type { BuiltGenesis, GenesisPlan, PlannedParticipant } from "@touchmark/light";
-export { requireGenesisFormat } from "@touchmark/light";
+export {
+  type BuiltGenesis,
+  type GenesisPlan,
+  type PlannedParticipant,
+  requireGenesisFormat,
+} from "@touchmark/light";
 export { ConfigSection } from "./config-file.ts";
 export {
   ApiError,

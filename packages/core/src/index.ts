@@ -1,8 +1,9 @@
 export * from "./bech32m.ts";
 export * from "./codec/index.ts";
+export { isObject } from "./codec/tuple.ts";
 export * from "./hash.ts";
 export * from "./ids.ts";
-export { fromJson, type Json, type JsonCode, toJson } from "./json.ts";
+export { fromJson, type Json, type JsonCode, parseJson, toJson } from "./json.ts";
 export * from "./signature/index.ts";
 export * from "./time.ts";
 export * from "./units.ts";

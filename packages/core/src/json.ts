@@ -1,5 +1,6 @@
 import { fromBech32m, toBech32m } from "./bech32m.ts";
 import { type CodecCode, type FieldShapes, type Schema, type Shape, validate } from "./codec/index.ts";
+import { isObject } from "./codec/tuple.ts";
 import { DURATION_FORMAT, Duration, durationFromText, durationToText } from "./time.ts";
 import { bytesToHex, hexToBytes } from "./util/bytes.ts";
 import { isRejection, type Rejection, type Result, reject } from "./util/errors.ts";
@@ -16,12 +17,17 @@ export type JsonCode = CodecCode | "JSON_TYPE" | "JSON_UNKNOWN_FIELD" | "JSON_TE
 
 const U64_DIGITS_MAX = 20;
 
-export function toJson<T>(schema: Schema<T>, value: T): Json {
-  return valueToJson(schema.shape, value) ?? null;
+/** Undefined for invalid JSON. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }
 
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+export function toJson<T>(schema: Schema<T>, value: T): Json {
+  return valueToJson(schema.shape, value) ?? null;
 }
 
 /** Returns undefined for an absent optional value. */

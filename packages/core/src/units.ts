@@ -51,7 +51,7 @@ export const Amount: Unit<Amount> = integerUnit("Amount", 0, Number.MAX_SAFE_INT
 export type Quantity = Brand<number, "Quantity">;
 export const Quantity: Unit<Quantity> = integerUnit("Quantity", 0, Number.MAX_SAFE_INTEGER);
 
-export const BASIS_POINTS_WHOLE = 10_000;
+const BASIS_POINTS_WHOLE = 10_000;
 
 /** Hundredths of a percent, from 0 to 10,000. */
 export type BasisPoints = Brand<number, "BasisPoints">;

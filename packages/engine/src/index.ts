@@ -50,7 +50,7 @@ export { initialStateOf } from "./ledger/initial-state.ts";
 export * from "./ledger/ledger.ts";
 export * from "./ledger/optional-domains.ts";
 export { type BuildListener, buildTree } from "./merkle/build.ts";
-export { CHANGES_MAX, ChangeList } from "./merkle/changes.ts";
+export { ChangeList } from "./merkle/changes.ts";
 export * from "./merkle/chunk.ts";
 export * from "./merkle/digest.ts";
 export { entrySalt, positionOf } from "./merkle/entry-hasher.ts";

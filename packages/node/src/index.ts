@@ -8,7 +8,6 @@ export { checkTransport } from "./config/tls.ts";
 export type { ReplicaFactory } from "./consensus/loop.ts";
 export { outcomeOf } from "./execution/block-executor.ts";
 export { indexWrites } from "./execution/block-records.ts";
-export * from "./execution/chain-reader.ts";
 export { ChainStore } from "./execution/chain-store.ts";
 export { SenderBudgets } from "./mempool/sender-budgets.ts";
 export { Libp2pTransport, type Libp2pTransportOptions } from "./p2p/libp2p-transport.ts";

@@ -27,21 +27,10 @@ export * from "./records/warnings.ts";
 export { batchesOf } from "./runtime/batches.ts";
 export * from "./runtime/client.ts";
 export * from "./runtime/disabled-domains.ts";
-export type {
-  AnyField,
-  Control,
-  ControlOption,
-  Entry,
-  FieldContext,
-  RecordControl,
-  Structure,
-  Viewer,
-} from "./runtime/field.ts";
-export * from "./runtime/ids.ts";
+export type { AnyField, Control, ControlOption, Entry, Structure } from "./runtime/field.ts";
 export { applies, currencyOfRecord, readEntries, TaskInput, viewerOf } from "./runtime/input.ts";
 export { getIfReadable } from "./runtime/ledger-reads.ts";
 export * from "./runtime/preview.ts";
-export { withProvenState } from "./runtime/proven-state.ts";
 export * from "./runtime/receipt.ts";
 export { explainRefusal } from "./runtime/refusals.ts";
 export { isStepKey, storageName } from "./runtime/run.ts";

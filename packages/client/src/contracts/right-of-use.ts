@@ -17,8 +17,13 @@ import {
   toJson,
   tuple,
 } from "@touchmark/core";
-import type { AsyncSigner, LightCrypto, TrustPoint } from "@touchmark/light";
-import { type LightSource, PORTABLE_CRYPTO } from "@touchmark/light";
+import {
+  type AsyncSigner,
+  type LightCrypto,
+  type LightSource,
+  PORTABLE_CRYPTO,
+  type TrustPoint,
+} from "@touchmark/light";
 import { chainDigest, type Keyspace, participants, storeKey, unitId } from "@touchmark/state";
 import { type RightOfUse, rightsOfUse } from "@touchmark/state/contracts";
 import { ClientError, InputError } from "../errors.ts";

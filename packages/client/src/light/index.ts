@@ -1,12 +1,12 @@
 /** The light client: reads state, digital threads, passports and disclosures, and verifies their proofs. */
 
-export type { LightCrypto } from "@touchmark/light";
 export {
   type Checkpoint,
   certificateVerifier,
   followSetChanges,
   HEAD_KEY,
   jsonTrustStore,
+  type LightCrypto,
   type LightOptions,
   type LightSource,
   memoryTrustStore,

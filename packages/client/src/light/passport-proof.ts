@@ -30,8 +30,15 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import type { LightCrypto, TrustPoint } from "@touchmark/light";
-import { fetchSetChanges, HEAD_KEY, type LightOptions, PORTABLE_CRYPTO, type Proven } from "@touchmark/light";
+import {
+  fetchSetChanges,
+  HEAD_KEY,
+  type LightCrypto,
+  type LightOptions,
+  PORTABLE_CRYPTO,
+  type Proven,
+  type TrustPoint,
+} from "@touchmark/light";
 import {
   type Attachment,
   isPassportEvent,

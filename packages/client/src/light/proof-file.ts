@@ -16,7 +16,6 @@ import {
   toJson,
   tuple,
 } from "@touchmark/core";
-import type { TrustPoint } from "@touchmark/light";
 import {
   FILE_CHANGES_MAX,
   fetchSetChanges,
@@ -27,6 +26,7 @@ import {
   offlineError,
   PORTABLE_CRYPTO,
   TrustedSet,
+  type TrustPoint,
 } from "@touchmark/light";
 import { type LedgerHeader, ledgerHead } from "@touchmark/state";
 import { ClientError } from "../errors.ts";

@@ -3,6 +3,7 @@ import {
   addNanos,
   durationFromText,
   type FieldShapes,
+  isObject,
   isRejection,
   MILLISECOND,
   Nanos,
@@ -47,10 +48,6 @@ export function timeFromText(
 ): Nanos | undefined {
   const time = nanosecondsOf(ISO_DATE.test(text) ? text + TIME_OF_DAY[ofDay] : text, nowMs);
   return Nanos.is(time) ? time : undefined;
-}
-
-function isObject(json: unknown): json is Readonly<Record<string, unknown>> {
-  return typeof json === "object" && json !== null && !Array.isArray(json);
 }
 
 /**

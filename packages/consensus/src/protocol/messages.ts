@@ -133,7 +133,7 @@ const laneEndFields = {
   /** S-5: the owner was proven faulty on chain, and the lane no longer counts. */
   dead: boolean,
 };
-export const laneEnd = tuple(laneEndFields);
+const laneEnd = tuple(laneEndFields);
 export type LaneEnd = ValueOf<typeof laneEnd>;
 
 /** E-1: the joiners whose lanes are part of the cuts from height `from` on. */

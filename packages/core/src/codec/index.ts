@@ -29,15 +29,7 @@ export {
   type ValueOf,
   where,
 } from "./schema.ts";
-export {
-  type Fields,
-  KIND_NUMBER_MAX,
-  type Kinds,
-  type TupleOf,
-  tuple,
-  type VariantOf,
-  variant,
-} from "./tuple.ts";
+export { type Fields, type Kinds, type TupleOf, tuple, type VariantOf, variant } from "./tuple.ts";
 export { added, extended, type TrailingField, trailing } from "./versioned.ts";
 export { Writer } from "./writer.ts";
 

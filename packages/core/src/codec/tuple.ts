@@ -33,7 +33,7 @@ export type TupleOf<F extends Fields> = Merged<
 /** An object whose fields are incomplete or not yet validated. */
 type RawObject = Record<string, unknown>;
 
-function isObject(value: unknown): value is RawObject {
+export function isObject(value: unknown): value is RawObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
@@ -175,7 +175,7 @@ export type VariantOf<K extends Kinds> = {
 }[keyof K & string];
 
 /** W-7: bounds kind numbers so that the lookup table stays small. */
-export const KIND_NUMBER_MAX = 65_535;
+const KIND_NUMBER_MAX = 65_535;
 
 function kindsAt(kinds: Kinds, version: number): Kinds {
   return Object.fromEntries(

@@ -1,7 +1,7 @@
 /** L-1020: a value that later ledger versions change, such as a price, a limit or a permission. */
 import { assert } from "./errors.ts";
 
-export class VersionedValue<T> {
+class VersionedValue<T> {
   /** In ascending order. */
   readonly changes: readonly { readonly from: number; readonly value: T }[];
   readonly first: T;

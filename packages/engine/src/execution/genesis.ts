@@ -95,7 +95,7 @@ export const genesisValidator = tuple({
   encryptionKey: optional(encryptionKeySchema),
 });
 
-export const genesisBody = tuple({
+const genesisBody = tuple({
   name: chainName,
   time: Nanos.schema,
   participants: list(genesisParticipant, 1, PARTICIPANTS_MAX),

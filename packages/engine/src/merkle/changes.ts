@@ -6,7 +6,7 @@ import { copyDigest, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
  * A reusable, unordered list of leaf changes. It is stored in typed arrays, because allocating an object per
  * change would cost more than hashing it.
  */
-export const CHANGES_MAX = 0x100_0000;
+const CHANGES_MAX = 0x100_0000;
 
 const INITIAL_CAPACITY = 1_024;
 /** For a leaf whose entry is never read through the tree. */

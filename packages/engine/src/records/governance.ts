@@ -64,7 +64,7 @@ export const newOperator = tuple({
 });
 export type NewOperator = ValueOf<typeof newOperator>;
 
-export const ACTION_KINDS = {
+const ACTION_KINDS = {
   /** `proof` is the key holder's proof of possession for this participant. */
   "validator.add": [1, { ...participant, key: publicKey, proof: binary(SIGNATURE_BYTES) }],
   /** Names the participant rather than the key, so that rotating the key does not avoid removal. */

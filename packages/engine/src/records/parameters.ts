@@ -39,7 +39,7 @@ export const parameters = keyspace(
   "public",
 );
 
-export const FAST_PERIOD_MIN: Duration = SECOND;
+const FAST_PERIOD_MIN: Duration = SECOND;
 
 export function hasFastPeriods(state: Pick<StateView, "get">): boolean {
   return state.get(parameters, CHAIN_PARAMETERS.fastPeriods.number)?.value === 1;

@@ -118,11 +118,11 @@ export function spentBy({ spent }: Pick<Staff, "spent">, now: Nanos): number {
   return spent.reduce((sum, it) => (now <= it.until ? sum + it.amount : sum), 0);
 }
 
-export const APPROVAL_OPERATIONS_BYTES_MAX = 16 * 1_024;
+const APPROVAL_OPERATIONS_BYTES_MAX = 16 * 1_024;
 export const approvalId = idSchema("aprq");
 
 /** The money that a transaction takes out of a company's balance or escrow. */
-export const outflowSchema = tuple({ currency: currencyCode, amount: Amount.schema });
+const outflowSchema = tuple({ currency: currencyCode, amount: Amount.schema });
 export type Outflow = ValueOf<typeof outflowSchema>;
 
 export const approvalRequestFields = {

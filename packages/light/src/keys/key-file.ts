@@ -7,6 +7,7 @@ import { scryptAsync } from "@noble/hashes/scrypt.js";
 import {
   bytesToHex,
   hexToBytes,
+  isObject,
   isSecretKey,
   portableSigner,
   type SecretKey,
@@ -167,17 +168,13 @@ export async function decryptKeyFile(
   return bytesToHex(using.signerOf(key).publicKey) === publicKey ? key : "KEY_FILE_FORMAT";
 }
 
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** The number of bytes in a hex string, or -1 for any other value. */
 function hexLength(value: unknown): number {
   return (typeof value === "string" ? hexToBytes(value)?.length : undefined) ?? -1;
 }
 
 export function isSealedSecret(secret: unknown): secret is SealedSecret {
-  if (!isRecord(secret)) return false;
+  if (!isObject(secret)) return false;
   const { scheme, cost, salt, nonce, box } = secret;
   const fields = Object.keys(secret).length;
   if (scheme === PLAIN) return fields === 2 && hexLength(box) >= 0;
@@ -189,7 +186,7 @@ export function isSealedSecret(secret: unknown): secret is SealedSecret {
 }
 
 function isKeyFile(value: unknown): value is KeyFile {
-  if (!isRecord(value) || Object.keys(value).length !== 4) return false;
+  if (!isObject(value) || Object.keys(value).length !== 4) return false;
   const { touchmarkKey, algorithm, publicKey, secret } = value;
   return (
     touchmarkKey === VERSION && algorithm === "ed25519" && hexLength(publicKey) >= 0 && isSealedSecret(secret)

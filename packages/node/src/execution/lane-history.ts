@@ -2,6 +2,7 @@
  * N-44: the lane log, which has the cut and the batches of each final height. The first record of a height is
  * its header, and each further record is one batch.
  */
+
 import {
   type ArchivedBlock,
   type BatchId,
@@ -27,6 +28,7 @@ import {
 } from "@touchmark/core";
 import { SINGLETON_KEY, type Write } from "@touchmark/engine";
 import { type Disk, localDisk } from "../storage/disk.ts";
+import { viewOfBytes } from "../storage/level-files/encoding.ts";
 import { type Extent, SegmentReader, unlessPruned } from "./segment-reader.ts";
 import type { SegmentWriter } from "./segment-writer.ts";
 import {
@@ -79,10 +81,6 @@ function offsetInGroup({ seq }: BatchName): number {
   return (seq % BATCH_GROUP_SIZE) * HEIGHT_BYTES;
 }
 
-function viewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView {
-  return new DataView(buffer, byteOffset, byteLength);
-}
-
 /** Records the height of each batch. A group is rewritten in the write buffer, and stored once per flush. */
 function batchIndexWrites(source: RecordSource, { cut, batches }: LaneHeader): readonly Write[] {
   const groups: { readonly key: ReturnType<typeof groupOf>; readonly heights: Uint8Array }[] = [];
@@ -95,7 +93,7 @@ function batchIndexWrites(source: RecordSource, { cut, batches }: LaneHeader): r
       found = { key, heights };
       groups.push(found);
     }
-    viewOf(found.heights).setFloat64(offsetInGroup(batch), cut.height);
+    viewOfBytes(found.heights).setFloat64(offsetInGroup(batch), cut.height);
   }
   return groups.map(({ key, heights }) => recordWrite(tables.batchHeights, key, heights));
 }
@@ -151,7 +149,7 @@ export class LaneHistory {
   batch(name: BatchName): LaneBatch | undefined {
     const heights = readRecord(this.source, tables.batchHeights, groupOf(name));
     const extent =
-      heights && this.segments.locate(Height.of(viewOf(heights).getFloat64(offsetInGroup(name))));
+      heights && this.segments.locate(Height.of(viewOfBytes(heights).getFloat64(offsetInGroup(name))));
     if (extent === undefined) return undefined;
     const { batches } = this.header(extent);
     const index = batches.findIndex(({ lane, seq }) => seq === name.seq && equalBytes(lane, name.lane));

@@ -3,7 +3,7 @@ import { bytesToHex, bytesToKey } from "@touchmark/core";
 import type { RunEvent, RunEventKind, RunListener } from "../world/events.ts";
 import type { Expectation, ExpectedNumber } from "./scenario.ts";
 
-export class ObservedHost {
+class ObservedHost {
   readonly blocks = new Map<number, string>();
   /** The txids that the host has delivered, in order. */
   readonly order: string[] = [];

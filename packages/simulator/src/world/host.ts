@@ -596,7 +596,7 @@ export class Host implements Endpoint {
 }
 
 /** The committees that one host has learned from its executed states. */
-export class CommitteeHistory {
+class CommitteeHistory {
   private readonly world: World;
   private readonly committees = new Map<number, Committee>();
   private adoptedEpoch = 0;

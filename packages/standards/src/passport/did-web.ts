@@ -1,8 +1,8 @@
 /** N-604: `did:web` identifiers and their documents, with Ed25519 keys. */
 import { InputError } from "@touchmark/client";
-import type { Json } from "@touchmark/core";
+import { type Json, parseJson } from "@touchmark/core";
 import { base64url, calculateJwkThumbprint } from "jose";
-import { field, itemsOf, parseJson } from "./json.ts";
+import { field, itemsOf } from "./json.ts";
 
 const DID_DOCUMENT_BYTES_MAX = 65_536;
 const RESOLVE_TIMEOUT_MS = 10_000;

@@ -4,15 +4,6 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null;
 }
 
-/** Undefined for invalid JSON. */
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 /** The value at a path of property names, or undefined. */
 export function field(json: unknown, ...path: readonly string[]): unknown {
   return path.reduce((it, name) => (isObject(it) && Object.hasOwn(it, name) ? it[name] : undefined), json);

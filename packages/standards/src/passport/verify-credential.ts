@@ -1,10 +1,12 @@
 /** N-606: verifies a passport credential's signature, its ledger proof, and that its claims follow from the proof. */
+
 import { ClientError, InputError, isTrustError } from "@touchmark/client";
+import { parseJson } from "@touchmark/core";
 import { compactVerify, decodeProtectedHeader, errors } from "jose";
 import { baseUrlOf } from "../digital-link/uri.ts";
 import { type CredentialContents, type CredentialInput, deriveCredential, JWS_HEADER } from "./credential.ts";
 import { assertionKey, didDocumentUrl } from "./did-web.ts";
-import { field, firstDifference, parseJson } from "./json.ts";
+import { field, firstDifference } from "./json.ts";
 import { CLAIMS_VERSION } from "./untp.ts";
 
 export const CREDENTIAL_BYTES_MAX = 64 * 2 ** 20;

@@ -137,7 +137,7 @@ export const author = tuple({ payee: acct, bps });
 const versionParent = tuple({ version: versionId, bps, minIn: Amount.schema });
 
 /** The royalty per unit for one version's authors. The payouts in a table add up to the price. */
-export const payout = tuple({ version: versionId, amount: Amount.schema });
+const payout = tuple({ version: versionId, amount: Amount.schema });
 export type Payout = ValueOf<typeof payout>;
 export const payoutTable = list(payout, 1, TABLE_MAX);
 

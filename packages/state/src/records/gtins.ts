@@ -16,7 +16,7 @@ import { isUnitParty, namingConsents, unitId } from "./units.ts";
 const GTIN_DIGITS = 14;
 export const PREFIX_DIGITS_MIN = 4;
 export const PREFIX_DIGITS_MAX = 12;
-export const PREDECESSORS_MAX = 8;
+const PREDECESSORS_MAX = 8;
 export const GS1_TEXT_LENGTH_MAX = 20;
 
 const DIGITS = /^[0-9]+$/;

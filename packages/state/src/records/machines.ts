@@ -32,8 +32,8 @@ export const machineSerials = keyspace(
 
 /** The state keeps this many reports per machine. The events have them all. */
 export const MACHINE_CONDITIONS_MAX = 16;
-export const CONDITION_CODE_BYTES_MAX = 64;
-export const CONDITION_TEXT_BYTES_MAX = 256;
+const CONDITION_CODE_BYTES_MAX = 64;
+const CONDITION_TEXT_BYTES_MAX = 256;
 
 export const conditionFields = {
   level: choice(["normal", "warning", "fault"]),

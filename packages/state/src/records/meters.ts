@@ -53,7 +53,7 @@ export const meterSchema = choice(METERS);
 /** MT-13: far enough below the largest safe integer that the sums of nested assemblies cannot overflow. */
 export const METER_TOTAL_MAX = 1_000_000_000_000;
 const CONDITION_LIMITS_MAX = 8;
-export const SERVICE_PARTS_MAX = 16;
+const SERVICE_PARTS_MAX = 16;
 /** One for the unit's own plan, and one for the assembly that it was damaged in. */
 const SERVICE_CERTIFICATES_MAX = 2;
 

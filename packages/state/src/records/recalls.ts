@@ -181,7 +181,7 @@ export const recallCounts = keyspace("recallCounts", 221, recallSubject, markCou
 
 /** QU-3: what an owner can decide about a failure. */
 export const OWNER_DECISIONS = ["useAsIs", "rework", "return", "scrap"] as const;
-export const markDecision = choice([...OWNER_DECISIONS, "accepted", "reworked"]);
+const markDecision = choice([...OWNER_DECISIONS, "accepted", "reworked"]);
 export type MarkDecision = ValueOf<typeof markDecision>;
 
 export function isResolved(decision: MarkDecision | undefined): boolean {

@@ -42,7 +42,7 @@ export type UnitCondition = ValueOf<typeof unitCondition>;
 export const unitConditions = keyspace("unitConditions", 240, unitId, unitCondition, passportReaders);
 
 /** `in` is the unit of measurement. */
-export const materialQuantityFields = { class: className, in: unitName, quantity: Quantity.schema } as const;
+const materialQuantityFields = { class: className, in: unitName, quantity: Quantity.schema } as const;
 const materialQuantity = tuple(materialQuantityFields);
 export type MaterialQuantity = ValueOf<typeof materialQuantity>;
 export const materialQuantities = list(materialQuantity, 0, VERSION_MATERIALS_MAX);

@@ -2,7 +2,6 @@
 
 import { InputError, op } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
-import type { VerifiedDisclosure } from "@touchmark/client/light";
 import {
   DISCLOSURE_EXTRAS,
   type DisclosureReport,
@@ -16,6 +15,7 @@ import {
   type ReportRow,
   reportOf,
   revealedRecalls,
+  type VerifiedDisclosure,
 } from "@touchmark/client/light";
 import { formatSize, timeToText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Json, must } from "@touchmark/core";

@@ -1,4 +1,4 @@
-export { channelClientOf, clientsOf } from "./channel-field.ts";
+export { clientsOf } from "./channel-field.ts";
 export * from "./disclose.ts";
 export * from "./index.ts";
 export * from "./invitation.ts";
@@ -6,13 +6,7 @@ export * from "./join.ts";
 export * from "./lookup.ts";
 export * from "./members.ts";
 export * from "./relay-chain.ts";
-export {
-  anchorInterval,
-  planRelay,
-  type RelayPlan,
-  type RelayProblem,
-  type RelayStep,
-} from "./relay-plan.ts";
+export { anchorInterval, planRelay } from "./relay-plan.ts";
 export * from "./relayer.ts";
 export { readChannelRequest, requireChannelName, verifyChannelRequest } from "./request.ts";
 export * from "./summary.ts";

@@ -166,7 +166,7 @@ function readOwnBalances(client: TaskClient, account: Id<"acct">, { currencies }
 }
 
 /** The unfinished transfers that this client's chain has sent, oldest first. */
-export async function readPendingTransfers(
+async function readPendingTransfers(
   client: TaskClient,
   channel: Id<"chan">,
 ): Promise<readonly PendingTransfer[]> {

@@ -77,7 +77,7 @@ export async function requireContractIn(
 }
 
 /** Reports a message with the contract's new status, the right of use and the payouts. */
-export async function contractReport(client: TaskClient, id: Id<"ctrt">, message: string) {
+async function contractReport(client: TaskClient, id: Id<"ctrt">, message: string) {
   const contract = await client.require(contracts, id);
   const { status, terms } = contract;
   const right = status === "ACTIVE" ? await getIfReadable(client, rightsOfUse, terms.unit) : undefined;

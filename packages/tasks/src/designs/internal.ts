@@ -1,6 +1,6 @@
 export * from "./design-contests.ts";
-export { type DesignOptions, REMIX_BPS_DEFAULT } from "./design-options.ts";
+export type { DesignOptions } from "./design-options.ts";
 export * from "./design-page.ts";
-export { mayRemix, type Royalty } from "./design-royalties.ts";
+export { mayRemix } from "./design-royalties.ts";
 export * from "./index.ts";
 export * from "./reads.ts";

@@ -3,13 +3,12 @@
 import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { type Order, orders, type PublicUnit, type Unit, units } from "@touchmark/state";
+import { distinctIds, type Order, orders, type PublicUnit, type Unit, units } from "@touchmark/state";
 import { participantName, resolve } from "../records/names.ts";
 import { namedUnits, resolveUnit } from "../records/production-names.ts";
 import { rememberIds } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
-import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";

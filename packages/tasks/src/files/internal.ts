@@ -1,11 +1,11 @@
 export * from "./confidential.ts";
 export * from "./documents.ts";
-export { type FileRef, fileOwnerOf, mayReadFile } from "./file-access.ts";
+export { type FileRef, mayReadFile } from "./file-access.ts";
 export * from "./file-details.ts";
 export * from "./file-names.ts";
 export * from "./index.ts";
-export { fileAccessLog, fileGrantsOf, type LoggedRequest } from "./manage-file.ts";
-export { type HashedFile, hashFile, messageOf } from "./order-documents.ts";
+export { fileAccessLog, type LoggedRequest } from "./manage-file.ts";
+export { hashFile, messageOf } from "./order-documents.ts";
 export { keepPartnerKeys, partnerKeyFor } from "./partner-list.ts";
 export * from "./reads.ts";
 export * from "./store-file.ts";

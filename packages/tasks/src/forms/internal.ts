@@ -1,6 +1,6 @@
 export { ROWS } from "../fields/rows.ts";
 export * from "../records/field-labels.ts";
-export type { Column, Editor, RowEditor } from "../runtime/field.ts";
+export type { Editor, RowEditor } from "../runtime/field.ts";
 export * from "./audience.ts";
 export * from "./common-tasks.ts";
 export * from "./editors.ts";

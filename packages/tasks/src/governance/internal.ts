@@ -1,4 +1,3 @@
-export { TIMING_FIELDS, upgradeTiming } from "./activation.ts";
 export { admitOperator, currentPeers } from "./admission.ts";
 export * from "./arbitration.ts";
 export * from "./index.ts";

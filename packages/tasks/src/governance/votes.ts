@@ -7,8 +7,14 @@ import { field } from "../fields/field.ts";
 import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { describeAction } from "./proposal-text.ts";
-import type { Tally } from "./proposals.ts";
-import { findProposal, isPendingProposal, isVoter, outlookOf, requireVoter } from "./proposals.ts";
+import {
+  findProposal,
+  isPendingProposal,
+  isVoter,
+  outlookOf,
+  requireVoter,
+  type Tally,
+} from "./proposals.ts";
 import { PROPOSAL_HINT, proposalOutput, reportProposal, WAIT_FIELD } from "./reads.ts";
 
 export type MemberBallot = "open" | "for" | "against" | "notVerified" | "tooNew";

@@ -58,7 +58,7 @@ async function findApplication(client: TaskClient, id: string): Promise<QueuedAp
 }
 
 /** The request that the applicant signed. Its proof of possession fails if the server changed a field. */
-export function requestOfApplication(
+function requestOfApplication(
   chainId: string,
   registrar: Id<"acct">,
   { key, name, country, legalId, proof, recovery }: QueuedApplication,

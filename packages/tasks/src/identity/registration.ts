@@ -221,7 +221,7 @@ export async function isNameTaken(client: TaskClient, name: string): Promise<boo
 }
 
 /** Throws the error that `approveRegistration` would throw before it signs. */
-export async function checkApproval(client: TaskClient, input: Approval): Promise<void> {
+async function checkApproval(client: TaskClient, input: Approval): Promise<void> {
   const { request } = input;
   const { name, country, legalId, registrar } = request;
   verifyKeyRequest(client, request);

@@ -4,4 +4,3 @@ export * from "./bank-server.ts";
 export * from "./index.ts";
 export * from "./payments.ts";
 export * from "./reads.ts";
-export * from "./sales.ts";

@@ -14,5 +14,5 @@ export * from "./serials.ts";
 export { batchStockField, isOpenLot } from "./stock-changes.ts";
 export * from "./supply-chain.ts";
 export * from "./supply-chain-groups.ts";
-export { TRACE_EDGES_DEFAULT, type Trace, type TraceOptions } from "./trace.ts";
+export { TRACE_EDGES_DEFAULT, type Trace } from "./trace.ts";
 export { proveBatch, readBatches, reportedBatchesOf } from "./whole-batch.ts";

@@ -14,6 +14,7 @@ import {
   suppliedBy,
 } from "@touchmark/state";
 import type { NamedLine } from "../records/bill-lines.ts";
+import { totalOf } from "./stock-changes.ts";
 
 type LotDates = Partial<Pick<Lot, "bestBefore" | "producedAt">>;
 type MaterialKind = Pick<Lot, "class" | "unit">;
@@ -25,10 +26,6 @@ type Target = (line: NamedLine) => bigint;
 
 function isOf(material: MaterialKind, stock: MaterialKind): boolean {
   return stock.class === material.class && stock.unit === material.unit;
-}
-
-function totalOf(stocks: readonly Stock[]): number {
-  return stocks.reduce((sum, it) => sum + it.quantity, 0);
 }
 
 /** Takes up to `wanted` from the stocks, in order. */

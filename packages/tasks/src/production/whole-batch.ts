@@ -2,14 +2,21 @@
 import { BATCH_QUERY_LOTS_MAX, listStockBatches, type StockBatch } from "@touchmark/api";
 import { ignoreDenial, withinRateLimit } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { batches, foundStock, type Lot, lots, type PublicLot, publicLots } from "@touchmark/state";
+import {
+  batches,
+  distinctIds,
+  foundStock,
+  type Lot,
+  lots,
+  type PublicLot,
+  publicLots,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { readerOf, unlessUnindexed } from "../reads/read-fields.ts";
 import { batchIdentity } from "../records/batch-identity.ts";
 import type { Found } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 /** The batches that one scope includes because stock was found when they were counted. */

@@ -1,12 +1,11 @@
 /** RT-6: a credit note names no pieces, so only the issuer can decide whether a refund would repeat one. */
 import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
-import { creditNotes, shipments, unitDetails } from "@touchmark/state";
+import { creditNotes, distinctIds, shipments, unitDetails } from "@touchmark/state";
 import { describeCreditNote, readEarlierCredits } from "../purchasing/credit-page.ts";
 import { readPacking } from "../purchasing/shipment-page.ts";
 import { participantName } from "../records/names.ts";
 import { findMine } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Review } from "./refund-requests.ts";
 

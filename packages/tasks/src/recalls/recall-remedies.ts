@@ -29,7 +29,7 @@ import {
 } from "./refund-requests.ts";
 
 /** For example "a refund of 12.00 EUR". */
-export async function describeRemedy(client: TaskClient, remedy: Remedy): Promise<string> {
+async function describeRemedy(client: TaskClient, remedy: Remedy): Promise<string> {
   if (remedy.kind === "repair") return "a repair";
   if (remedy.kind === "refund") return `a refund of ${await client.money(remedy.amount, remedy.currency)}`;
   return `the replacement ${(await client.get(publicUnits, remedy.unit))?.serial}`;

@@ -7,6 +7,7 @@ import { equalBytes, type Id, idToText, must, Nanos, utf8Length } from "@touchma
 import {
   batches,
   certificates,
+  distinctIds,
   isImplicitJob,
   isQualityCause,
   jobs,
@@ -36,7 +37,6 @@ import { recordName } from "../records/record-names.ts";
 import { WITHDRAWAL_NOTE, withdrawalProposal } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
-import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
 import { suggest } from "../runtime/task.ts";

@@ -3,6 +3,7 @@ import { listRecalledUnits, listRefundRequests } from "@touchmark/api";
 import { InputError, op } from "@touchmark/client";
 import { equalBytes, type Id, must } from "@touchmark/core";
 import {
+  distinctIds,
   type JobPeriod,
   jobPeriods,
   jobs,
@@ -22,7 +23,6 @@ import { task } from "../reads/task.ts";
 import { collectPages, type PageReader } from "../records/pages.ts";
 import { batchesOf, rememberIds } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { counted } from "../runtime/summary.ts";

@@ -64,7 +64,7 @@ export async function findSerials(
 }
 
 /** The only match, if any. Several are an error that lists them. */
-export async function onlySerial(client: TaskClient, items: readonly SerialItem[]) {
+async function onlySerial(client: TaskClient, items: readonly SerialItem[]) {
   if (items.length <= 1) return items[0];
   const choices: { readonly item: SerialItem; readonly line: string }[] = [];
   for (const item of items) {

@@ -1,4 +1,4 @@
-import { bytesToKey, toJson } from "@touchmark/core";
+import { toJson } from "@touchmark/core";
 import type { Keyspace } from "@touchmark/state";
 
 export { shortId, shortIdText } from "@touchmark/client/text";
@@ -12,9 +12,4 @@ export function keyText<K>(space: Pick<Keyspace<K, unknown>, "key">, key: K): st
 /** What a message calls a record of this kind. */
 export function nounOf({ noun }: { readonly noun: string }): string {
   return noun === "version" ? "part or design" : noun;
-}
-
-/** Each id once, in the order of its first occurrence. */
-export function distinctIds<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
-  return [...new Map(ids.map((it) => [bytesToKey(it), it])).values()];
 }

@@ -5,6 +5,7 @@ import { ApiError, ClientError, DEFAULT_VALIDITY, readProvenEntries } from "@tou
 import { certificateVerifier, HEAD_KEY, PORTABLE_CRYPTO } from "@touchmark/client/light";
 import { bytesToKey, type Id, isRegistrableKey } from "@touchmark/core";
 import {
+  distinctIds,
   enabledDomains,
   keys,
   manufacturingLedger,
@@ -22,7 +23,6 @@ import {
   withdrawn,
 } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
-import { distinctIds } from "./ids.ts";
 import { ignoreForbidden } from "./ledger-reads.ts";
 
 export interface PreviewOptions extends Pick<PreviewRequest, "sender" | "for"> {

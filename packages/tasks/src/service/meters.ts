@@ -4,7 +4,16 @@ import { type FieldsOf, InputError, ignoreDenial, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { FAULT_TEXT, type Usage, unlessRestricted } from "@touchmark/client/light";
 import { formatTotals, timeToText } from "@touchmark/client/text";
-import { fromJson, hexToBytes, type Id, idToText, isRejection, portableHasher, tuple } from "@touchmark/core";
+import {
+  fromJson,
+  hexToBytes,
+  type Id,
+  idToText,
+  isRejection,
+  parseJson,
+  portableHasher,
+  tuple,
+} from "@touchmark/core";
 import {
   METER_TOTAL_MAX,
   METERS,
@@ -53,14 +62,6 @@ export function parseMeterValue(text: string): MeterValues[number] {
     `invalid meter value ${JSON.stringify(text)}`,
     "Write a whole number, as in hours=1200.",
   );
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Parses one signed reading per line, and ignores empty lines. */

@@ -4,12 +4,11 @@ export {
   type Choice,
   distanceToMaker,
   type Part,
-  type PartSize,
   priceLines,
   type Quote,
   quote,
 } from "../pricing/quote.ts";
-export { findTown, type Position, type Town, townsOf } from "../pricing/towns.ts";
+export { type Town, townsOf } from "../pricing/towns.ts";
 export * from "../trade/rate-card-orders.ts";
 export * from "./buy.ts";
 export { lotsForPurchase } from "./declared-material.ts";

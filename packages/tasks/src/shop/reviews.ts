@@ -18,6 +18,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import {
+  distinctIds,
   files,
   NO_RATING,
   orderReviews,
@@ -36,7 +37,6 @@ import { task } from "../reads/task.ts";
 import { indexesInPeriod } from "../records/pages.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { counted } from "../runtime/summary.ts";

@@ -136,7 +136,7 @@ export interface AssemblyState extends Found<"unit", UnitDetails> {
 }
 
 /** The parts that are installed in each of these units. */
-export async function readAssemblies(
+async function readAssemblies(
   client: Pick<TaskClient, "get" | "require">,
   ids: readonly Id<"unit">[],
 ): Promise<readonly AssemblyState[]> {

@@ -2,6 +2,7 @@
 import type { Id } from "@touchmark/core";
 import {
   designVersions,
+  distinctIds,
   type Job,
   jobs,
   type Order,
@@ -16,7 +17,6 @@ import type { Found } from "../records/names.ts";
 import { detailedUnits } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { distinctIds } from "../runtime/ids.ts";
 
 type Reader = Pick<TaskClient, "get" | "require">;
 
@@ -34,7 +34,7 @@ export interface OrderProduction {
   readonly incomplete: readonly SealedUnit[];
 }
 
-export async function readSealedUnit(client: Reader, id: Id<"unit">): Promise<SealedUnit> {
+async function readSealedUnit(client: Reader, id: Id<"unit">): Promise<SealedUnit> {
   const [record, seals] = await Promise.all([client.require(detailedUnits, id), sealsOnUnits(client, [id])]);
   return { id, record, seals };
 }

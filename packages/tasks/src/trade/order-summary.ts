@@ -1,6 +1,7 @@
 /** Describes an order's money and terms for people. */
 
 import { ignoreDenial } from "@touchmark/client";
+import { formatShare } from "@touchmark/client/files";
 import { durationInWords } from "@touchmark/client/text";
 import { equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
 import {
@@ -19,7 +20,7 @@ import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { counted, formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { compensationOf, formatPercent } from "./order-terms.ts";
+import { compensationOf } from "./order-terms.ts";
 import { type OrderPayout, payoutTotal, plannedPayouts } from "./payouts.ts";
 
 /** For example "3 × Wheel hub". */
@@ -75,7 +76,7 @@ export async function buyerLines(client: TaskClient, terms: Terms): Promise<read
 
 export function describeLateInterest({ bpsPerYear, capBps }: LateInterest): string {
   if (bpsPerYear === 0 || capBps === 0) return "Late payment carries no interest.";
-  return `Late payment costs ${formatPercent(bpsPerYear)} a year, up to ${formatPercent(capBps)} in total.`;
+  return `Late payment costs ${formatShare(bpsPerYear)} a year, up to ${formatShare(capBps)} in total.`;
 }
 
 export function describePaymentTerms({ period, lateInterest }: PaymentTerms): string {
@@ -121,7 +122,7 @@ export async function describeTerms(
       "An inspector or carrier does not sign these terms, and may not have agreed to them.",
     `The payment is released when the buyer confirms, or ${durationInWords(terms.window)} after it has accepted every unit. Until then, either side can dispute.`,
     terms.paymentTerms !== undefined && describePaymentTerms(terms.paymentTerms),
-    `Late delivery costs the maker ${formatPercent(lateBpsPerDay)} per day, up to ${formatPercent(lateCapBps)}.`,
+    `Late delivery costs the maker ${formatShare(lateBpsPerDay)} per day, up to ${formatShare(lateCapBps)}.`,
     `The maker's bond is ${await client.money(terms.bond, currency)}. If the maker does not ship, the buyer receives ${await client.money(compensationOf(terms), currency)} of it.`,
     `A ruling on a dispute costs ${await client.money(terms.arbiterFee, currency)}. Arbiter: ${await name(terms.arbiter)}.`,
     "The arbiter decides which side pays that fee. The buyer's deposit and the maker's bond each cover it.",

@@ -1,6 +1,7 @@
 /** Turns written terms into the complete terms of an order, offer or RFQ. */
 
 import { InputError } from "@touchmark/client";
+import { formatShare } from "@touchmark/client/files";
 import { Amount, DAY, type Digest, Duration, durationToText, type Id, ZERO_DIGEST } from "@touchmark/core";
 import {
   BPS,
@@ -26,10 +27,6 @@ const DEFAULT_LATE_CAP_BPS = 1_000;
 const DEFAULT_COMPENSATION: Charge = { bps: 1_000 };
 const DEFAULT_ARBITER_FEE: Charge = { bps: 500 };
 export const DEFAULT_LATE_INTEREST: LateInterest = { bpsPerYear: 800, capBps: 1_000 };
-
-export function formatPercent(bps: number): string {
-  return `${bps / 100}%`;
-}
 
 /** A-9: the most that the buyer can receive from the maker's bond. The rest covers the arbiter's fee. */
 export function compensationOf({ bond, arbiterFee }: Pick<Terms, "bond" | "arbiterFee">): Amount {
@@ -71,8 +68,8 @@ export async function checkLimits(client: TaskClient, terms: OrderTerms) {
   const maxBps = penalty === 0 ? BPS : await client.parameter("lateBpsMax");
   if (penalty > maxBps)
     throw new InputError(
-      `${formatPercent(penalty)} is above this network's limit`,
-      `Choose at most ${formatPercent(maxBps)}.`,
+      `${formatShare(penalty)} is above this network's limit`,
+      `Choose at most ${formatShare(maxBps)}.`,
     );
 }
 

@@ -18,6 +18,7 @@ import {
   type Certificate,
   certificates,
   designVersions,
+  distinctIds,
   finalDeadline,
   handleEvent,
   isEvent,
@@ -36,7 +37,6 @@ import {
 import { versionTitle } from "../records/design-metadata.ts";
 import { describeWarning, readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { distinctIds } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { counted, formatDeadline } from "../runtime/summary.ts";
 import { FACT_TEXTS, ORDER_EVENTS, type Sentence, STANDING_EVENTS } from "./timeline-text.ts";

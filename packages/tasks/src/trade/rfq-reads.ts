@@ -1,4 +1,5 @@
 import { getBestPrice } from "@touchmark/api";
+import { formatShare } from "@touchmark/client/files";
 import { idToText } from "@touchmark/core";
 import { type Bid, BPS, bids, type Eligibility, type Rfq, rfqs, standards } from "@touchmark/state";
 import { entityList } from "../reads/entity-list.ts";
@@ -12,7 +13,6 @@ import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { rfqBonusNotes } from "./bid-bonus.ts";
 import { describeGoods, describeTerms } from "./order-summary.ts";
-import { formatPercent } from "./order-terms.ts";
 import { awardedOrder, readBids } from "./rfqs.ts";
 
 const STATUSES: Badges<Rfq["status"]> = {
@@ -58,7 +58,7 @@ async function describeEligibility(client: TaskClient, criteria: Eligibility): P
     regions.length > 0 && `region ${regions.join(" or ")}`,
     ...codes.map((it) => `certified to ${it}`),
     minCompleted > 0 && `completed orders for ${minCompleted} buyers`,
-    maxDisputedBps < BPS && `at most ${formatPercent(maxDisputedBps)} disputed`,
+    maxDisputedBps < BPS && `at most ${formatShare(maxDisputedBps)} disputed`,
   ];
   return parts.filter((it) => it !== false).join(", ") || "every maker";
 }

@@ -1,5 +1,12 @@
-import type { ActivityPeriod, ActivityResponse, StatusResponse } from "@touchmark/api";
-import { getActivity, getLedgerVersions, listBlocks, listTransactions } from "@touchmark/api";
+import {
+  type ActivityPeriod,
+  type ActivityResponse,
+  getActivity,
+  getLedgerVersions,
+  listBlocks,
+  listTransactions,
+  type StatusResponse,
+} from "@touchmark/api";
 import type { Api } from "@touchmark/client";
 import { Pause, Play } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";

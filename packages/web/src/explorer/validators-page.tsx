@@ -1,9 +1,11 @@
-import type { ClocksResponse, ValidatorsResponse, ViewChange } from "@touchmark/api";
 import {
+  type ClocksResponse,
   getLedgerVersions,
   getOverview,
   listClocks,
   listValidators,
+  type ValidatorsResponse,
+  type ViewChange,
   validatorName,
   viewChangeCause,
 } from "@touchmark/api";

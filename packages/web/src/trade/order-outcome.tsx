@@ -1,9 +1,10 @@
 /** Who gets what and when, during a notice, a dispute or a ruling. The workspace and the shop both show it. */
 
+import { formatShare } from "@touchmark/client/files";
 import { type Id, idToText } from "@touchmark/core";
 import type { NextSteps, OrderAction } from "@touchmark/state";
 import { goodsOfOrder } from "@touchmark/tasks/internal";
-import { formatPercent, type OrderPayout, payoutTotal } from "@touchmark/tasks/internal/trade";
+import { type OrderPayout, payoutTotal } from "@touchmark/tasks/internal/trade";
 import { Fragment } from "preact";
 import { useMe } from "../account/account.ts";
 import { ParticipantName } from "../records/links.tsx";
@@ -184,7 +185,7 @@ function notesOf({ view, isShop, expected: { settlement, payouts } }: OutcomePro
       </>
     ),
     division.penalty > 0 && <>The maker's payment is lower by a late penalty of {money(division.penalty)}.</>,
-    ruling.buyerBps > 0 && `The ruling refunds ${formatPercent(ruling.buyerBps)} of the maker's earnings.`,
+    ruling.buyerBps > 0 && `The ruling refunds ${formatShare(ruling.buyerBps)} of the maker's earnings.`,
     order.ruling !== undefined && (
       <>
         Of the arbiter's fee, the buyer pays {money(arbiterFee.buyer)} and the maker {money(arbiterFee.maker)}

@@ -12,7 +12,6 @@ import {
   MINUTE,
   type Nanos,
 } from "@touchmark/core";
-import type { TrustPoint } from "@touchmark/light";
 import {
   followSetChanges,
   type LightCrypto,
@@ -20,6 +19,7 @@ import {
   PORTABLE_CRYPTO,
   type Proven,
   TrustedSet,
+  type TrustPoint,
 } from "@touchmark/light";
 import {
   type Channel,

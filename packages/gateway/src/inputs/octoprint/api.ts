@@ -1,5 +1,7 @@
 /** The parts of OctoPrint's REST API that the gateway uses. */
+
 import { InputError, inputErrorFrom } from "@touchmark/client";
+import { parseJson } from "@touchmark/core";
 import { field, listField, numberField, textField } from "../json-field.ts";
 
 export interface PrinterStatus {
@@ -49,14 +51,6 @@ async function readBody({ body }: Response): Promise<string> {
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 function temperaturesOf(entry: unknown): TemperatureSample["values"] {

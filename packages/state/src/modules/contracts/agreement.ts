@@ -53,7 +53,7 @@ import { readingOf, requireRecentReading, updateRightOfUse } from "./periods.ts"
 import { type ContractAccount, type ContractTerms, contracts, contractTermsFields } from "./records.ts";
 
 /** Why the prices contradict each other, if they do. */
-export function priceConflict(
+function priceConflict(
   terms: Pick<
     ContractTerms,
     "meter" | "usagePrice" | "periodPrice" | "minimum" | "cap" | "availabilityCredit"

@@ -39,7 +39,7 @@ function periodAt(prices: Pick<Prices, "period">, schedule: Schedule, time: Nano
 }
 
 /** SC-3: the charge for a period with this usage. */
-export function periodCharge({ usagePrice, periodPrice, minimum, cap }: Prices, usage: number): Amount {
+function periodCharge({ usagePrice, periodPrice, minimum, cap }: Prices, usage: number): Amount {
   const price = BigInt(periodPrice) + BigInt(usage) * BigInt(usagePrice);
   return clampAmount(price < minimum ? BigInt(minimum) : min(price, BigInt(cap)));
 }

@@ -1,5 +1,4 @@
-export { priceConflict } from "./agreement.ts";
-export { fundsNeeded, periodCharge, periodEnd, spreadUsage, unreadReserve } from "./billing.ts";
+export { fundsNeeded, periodEnd, spreadUsage, unreadReserve } from "./billing.ts";
 export { canAcceptReturn, divideCharges } from "./closing.ts";
 export { awardLimit, disputants } from "./disputes.ts";
 export { hasOpenDispute, isRunning as isContractRunning } from "./lifecycle.ts";

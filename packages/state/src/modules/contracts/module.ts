@@ -2,8 +2,7 @@
 
 import type { Context, Module } from "@touchmark/engine";
 import type { Unit } from "../../records/units.ts";
-import type { Lease } from "../../shared/digital-thread/lease.ts";
-import { leaseHook } from "../../shared/digital-thread/lease.ts";
+import { type Lease, leaseHook } from "../../shared/digital-thread/lease.ts";
 import { accept, cancel, offer, offerExpires } from "./agreement.ts";
 import { acceptReturn, refundablePeriodEnds, returnUnit, reviewEnds } from "./closing.ts";
 import { dispute, returnEnds, rule, rulingTermEnds } from "./disputes.ts";

@@ -53,7 +53,7 @@ export const PURCHASE_LINES_MAX = 256;
 export const SHIPMENT_ITEMS_MAX = 256;
 export const SHIPMENT_PALLETS_MAX = 256;
 export const SHIPMENT_CARRIERS_MAX = 8;
-export const SHIPMENT_LIMITS_MAX = 4;
+const SHIPMENT_LIMITS_MAX = 4;
 export const TRADE_REFERENCE_BYTES_MAX = 64;
 
 /** A company's own number for a purchase order or a shipment. */

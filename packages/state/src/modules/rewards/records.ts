@@ -38,7 +38,7 @@ import { unitId } from "../../records/units.ts";
 export const rewardId = idSchema("rwrd");
 export const rewardClaimId = idSchema("rwcl");
 
-export const REWARD_ATTESTORS_MAX = 8;
+const REWARD_ATTESTORS_MAX = 8;
 const REWARD_DESIGNS_MAX = 32;
 const REWARD_REGIONS_MAX = 16;
 

@@ -18,11 +18,11 @@ import {
 import { bps } from "../../records/designs.ts";
 import { colourName, materialName, rateCardId, taxRate } from "../../records/orders.ts";
 
-export const CARD_MATERIALS_MAX = 16;
-export const CARD_COLOURS_MAX = 16;
-export const CARD_DISCOUNTS_MAX = 8;
-export const CARD_ZONES_MAX = 8;
-export const ZONE_COUNTRIES_MAX = 64;
+const CARD_MATERIALS_MAX = 16;
+const CARD_COLOURS_MAX = 16;
+const CARD_DISCOUNTS_MAX = 8;
+const CARD_ZONES_MAX = 8;
+const ZONE_COUNTRIES_MAX = 64;
 /** Coordinates are in hundredths of a degree, which is about one kilometre. */
 export const COORDINATE_SCALE = 100;
 const BUILD_SIZE_MM_MAX = 100_000;
