@@ -1,12 +1,16 @@
 import { open, readdir, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Spool } from "@touchmark/client/files";
-import { ignoreMissing } from "@touchmark/core/native";
-import { createDirectory, syncParentDirectory } from "@touchmark/light/native";
+import { createDirectory, errnoOf, syncParentDirectory } from "@touchmark/light/native";
 import { pathSource } from "./path-source.ts";
 
 /** A transfer that has not been resumed for a week is assumed to be abandoned. */
 const ABANDONED_AFTER_MS = 7 * 24 * 3_600_000;
+
+function ignoreMissing(error: unknown): undefined {
+  if (errnoOf(error) === "ENOENT") return undefined;
+  throw error;
+}
 
 async function removeAbandoned(directory: string): Promise<void> {
   for (const name of await readdir(directory)) {

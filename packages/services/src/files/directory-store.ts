@@ -1,9 +1,8 @@
 import { copyFile, link, mkdir, readdir, rename, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { ignoreMissing } from "@touchmark/core/native";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import { type ByteRange, type Chunks, type Content, nameOf, parseName } from "./content.ts";
-import { flush, OWNER_ONLY_DIRECTORY, readChunks } from "./disk.ts";
+import { flush, ignoreMissing, OWNER_ONLY_DIRECTORY, readChunks } from "./disk.ts";
 import type { FileStore } from "./file-store.ts";
 
 /** The first two hex digits of a digest name its subdirectory, which keeps directories small. */

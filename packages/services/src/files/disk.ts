@@ -1,12 +1,16 @@
 /** Asynchronous file system helpers. Synchronous calls would stall API requests. */
-
 import { createReadStream } from "node:fs";
 import { open } from "node:fs/promises";
-import { ignoreMissing } from "@touchmark/core/native";
 import { countBuffer } from "./buffer-collection.ts";
 import { type ByteRange, CHUNK_BYTES, type Chunks } from "./content.ts";
 
 export const OWNER_ONLY_DIRECTORY = { recursive: true, mode: 0o700 } as const;
+
+/** For `catch`: turns a missing file into undefined. */
+export function ignoreMissing(error: unknown): undefined {
+  if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
+  throw error;
+}
 
 /** Ends early if the file is short or missing. */
 export async function* readChunks(path: string, { start, end }: ByteRange): Chunks {

@@ -1,9 +1,8 @@
 import { mkdir, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { ignoreMissing } from "@touchmark/core/native";
 import { throttled } from "@touchmark/node/runtime/progress";
 import pLimit from "p-limit";
-import { OWNER_ONLY_DIRECTORY } from "./disk.ts";
+import { ignoreMissing, OWNER_ONLY_DIRECTORY } from "./disk.ts";
 import { isIntact } from "./local-copies.ts";
 import { type SweepParts, sweep } from "./sweep.ts";
 import type { Throttle } from "./throttle.ts";

@@ -1,9 +1,8 @@
 import { mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { ignoreMissing } from "@touchmark/core/native";
 import { hasReserve } from "@touchmark/node/storage/disk-space";
 import { countBuffer } from "./buffer-collection.ts";
-import { OWNER_ONLY_DIRECTORY } from "./disk.ts";
+import { ignoreMissing, OWNER_ONLY_DIRECTORY } from "./disk.ts";
 
 /** A large backlog of unwritten data would delay the WAL's next sync, and with it consensus. */
 const SYNC_BYTES = 4 * 1_048_576;

@@ -1,9 +1,7 @@
 /** Reads the lines of a log file that may grow, or be rotated by renaming or by copying and truncating. */
-
 import { createHash } from "node:crypto";
 import { open, readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { ignoreMissing } from "@touchmark/core/native";
 
 export const LINE_BYTES_MAX = 256 * 1024;
 /** A file is recognised by this many bytes before the offset. They contain timestamps, so no other log has them. */
@@ -44,6 +42,11 @@ function fingerprintOf(bytes: Buffer): string {
 }
 
 const START: LogPlace = { offset: 0, lines: 0, isInLongLine: false, fingerprint: fingerprintOf(Buffer.of()) };
+
+function ignoreMissing(error: unknown): undefined {
+  if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
+  throw error;
+}
 
 async function readBytes({ path, inode }: LogFile, position: number, length: number): Promise<Buffer> {
   const handle = await open(path, "r");
