@@ -28,7 +28,7 @@ export const COMPANY = "mia";
 export type ServerName = "company" | "registrar" | "issuer";
 
 /** The company's server with its largest data. */
-export interface Scene {
+interface Scene {
   readonly devnet: WorldDevnet;
   readonly world: World;
   readonly batch: ListedBatch;
