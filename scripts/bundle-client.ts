@@ -9,7 +9,7 @@ const ENTRY = "\0touchmark";
 /** The entry points of a package that run in browsers, each with its name and its file as a string literal. */
 function entriesOf(name: string): readonly (readonly [name: string, file: string])[] {
   return publicEntries(name)
-    .filter(({ specifier }) => !specifier.endsWith("/native"))
+    .filter(({ specifier }) => !specifier.includes("/native"))
     .map(({ specifier, file }) => [basename(specifier), JSON.stringify(file)]);
 }
 
