@@ -12,7 +12,8 @@ services:
   server:
     image: touchmark
     pull_policy: never
-    entrypoint: [/usr/bin/tini, --, touchmark, --trust, genesis.json, --passphrase-file, /run/secrets/passphrase]
+    entrypoint:
+      [/usr/bin/tini, --, touchmark, --trust, genesis.json, --passphrase-file, /run/secrets/passphrase]
     command: [integrations, serve]
     working_dir: /var/lib/touchmark-integrations
     environment:

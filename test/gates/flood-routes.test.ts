@@ -27,6 +27,7 @@ async function companyRoutes(): Promise<readonly Route[]> {
     ...{ settings, db, shared, events: new EventLog(db), organisation: new Uint8Array(20) },
     client: { options: {}, publicKey: () => Promise.resolve(new Uint8Array(32)) },
     route: (route: Route) => routes.push(route),
+    log: { info: () => undefined },
     background: () => undefined,
     onStop: () => undefined,
   };

@@ -12,7 +12,7 @@ export interface Manifest {
   readonly name: string;
   /** Every keyspace of the module, including its entities. */
   readonly keyspaces: readonly KeyspaceName[];
-  /** The CLI help for each of the module's nouns, such as `session` in `touchmark session grant`. */
+  /** The CLI help for each of the module's nouns, such as `pay` in `touchmark pay transfer`. */
   readonly commands: Readonly<Record<string, string>>;
   /** L-6: numbers appear in receipts and are never reused. N-72: the API serves the message and advice. */
   readonly refusals: Readonly<Record<string, readonly [number: number, message: string, advice: string]>>;
