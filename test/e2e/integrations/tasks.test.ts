@@ -336,7 +336,7 @@ test("a file is uploaded, stored and downloaded, and other keys stay within thei
   const { body: upload } = await max.post("/v1/uploads?name=note.json", "secret");
   const { file } = await max.task("file/create", { file: { upload: upload.id } });
   const { download } = await max.task("file/download", { file });
-  expect((await max.get(download.url)).body).toBe("secret");
+  expect((await max.get(download.url)).text).toBe(JSON.stringify("secret"));
   const other = await max.server.apiKey("cad", "imports:write", "parts:read");
   expect((await max.get(download.url, other)).status).toBe(404);
   expect((await post("import/parts", { file: { upload: upload.id } }, other)).body.field).toBe("file");

@@ -68,6 +68,6 @@ export class Company {
     });
     const text = await checkedText(`${request.method}`, response);
     const body = JSON.parse(response.headers.get("content-type")?.includes("json") ? text : "{}");
-    return { status: response.status, headers: response.headers, body };
+    return { status: response.status, headers: response.headers, body, text };
   }
 }
