@@ -77,7 +77,7 @@ export interface Context {
   readonly workload: Workload;
   /** The number of validator processes of `net`, `manufacturing` and `soak`. */
   readonly validators: number;
-  /** The size of the state in `state` and `sync`, unless it is their default. */
+  /** The size of the state in `state`, `sync` and the large manufacturing blocks, unless it is their default. */
   readonly entries?: number | undefined;
   /** The shortest flood of one route. */
   readonly floodMs: number;

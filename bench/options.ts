@@ -59,7 +59,7 @@ Flags:
   --html FILE     also write an HTML page with plots
   --protocol FILE run the nodes of a network suite with this consensus fork
   --validators N  validator processes of net, manufacturing, flood and soak, 4 to 31 (default: 4)
-  --entries N     state entries of state (default: 1000000) and sync (default: 5000000)
+  --entries N     state entries of state and block.manufacturing.large (default: 1000000) and sync (default: 5000000)
   --with COMMIT   the commit, branch or tag that compare or peer builds
   --separate      compare gives each build its own network, even if they could share one
   --scale N       compare warms up and measures N times as long (default: 1)

@@ -129,18 +129,18 @@ async function measure(entries: number, { plan, isTiny }: Context): Promise<read
   }
 }
 
-function benchOf(size: string, entries: number): Bench {
+function benchOf(size: string, entriesOf: (context: Context) => number): Bench {
   return {
     kinds: FIGURES.map((name) => ({
       bench: `block.manufacturing.${size}.${name}`,
       unit: "ns",
       baselineLabel: "one signature verification",
     })),
-    run: (context) => measure(entries, context),
+    run: (context) => measure(entriesOf(context), context),
   };
 }
 
 export const manufacturingBlockBenches: readonly Bench[] = [
-  benchOf("small", SMALL_STATE),
-  benchOf("million", MEDIUM_STATE),
+  benchOf("small", () => SMALL_STATE),
+  benchOf("large", ({ entries = MEDIUM_STATE }) => entries),
 ];

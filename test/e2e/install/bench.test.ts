@@ -12,7 +12,7 @@ test("bench measures whole blocks, and reports, plots and compares the figures",
     .trimEnd()
     .split("\n")
     .map((line) => JSON.parse(line));
-  const manufacturing = ["small.total", "small.stage.execute", "million.stage.tree", "million.op.seal.prove"];
+  const manufacturing = ["small.total", "small.stage.execute", "large.stage.tree", "large.op.seal.prove"];
   const transfers = ["block.one-core", "block.two-core", "envelope.64"];
   for (const name of [...transfers, ...manufacturing.map((it) => `block.manufacturing.${it}`)]) {
     const figure = figures.find((it) => it.bench === name);
