@@ -55,7 +55,7 @@ export type ImportProgress = ValueOf<typeof importProgress>;
 const [HEAD, LIST, IMPORT, TREE, CHANGED] = [1, 2, 3, 4, 5];
 
 /** T-15: at least one of this many flushes saves the tree. A restart repeats the updates of the others. */
-export const FLUSHES_PER_TREE_SAVE = 8;
+export const FLUSHES_PER_TREE_SAVE = 16;
 
 function metadataKey(kind: number, rest: Uint8Array = new Uint8Array()): Uint8Array {
   return concatBytes(Uint8Array.of(0, 0, kind), rest);

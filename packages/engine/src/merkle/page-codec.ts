@@ -53,12 +53,18 @@ export interface LeafLocation {
   readonly at: number;
 }
 
-/** Follows a key's path through a page without links, which starts at this depth. */
-export function searchPage(words: Uint32Array, firstDepth: number, keyHash: Uint8Array): LeafLocation {
-  for (let at = 1, depth = firstDepth; ; depth++) {
+/** Follows a key's path from a page that starts at this depth, through the pages that it links to. */
+export function searchPages(
+  page: Uint32Array,
+  firstDepth: number,
+  keyHash: Uint8Array,
+  read: (address: number) => Uint32Array,
+): LeafLocation {
+  for (let words = page, at = 1, depth = firstDepth; ; depth++) {
     const tag = words[at] ?? EMPTY;
     if (tag !== NODE) return { words, at: tag < NODE ? at + HASHES_AT : -1 };
     at = bitAt(keyHash, depth) === 0 ? at + 1 : subtreeEnd(words, at + 1);
+    if (words[at] === LINK) [words, at] = [read(linkAt(words, at)), 1];
   }
 }
 

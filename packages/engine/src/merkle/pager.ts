@@ -4,7 +4,7 @@
  */
 import { type Hasher, integer, tuple, type ValueOf } from "@touchmark/core";
 import type { Leaves } from "./leaves.ts";
-import { hasLinks, type LeafLocation, PageCodec, searchPage } from "./page-codec.ts";
+import { hasLinks, type LeafLocation, PageCodec, searchPages } from "./page-codec.ts";
 import type { Paging } from "./page-store.ts";
 import { type Nodes, ON_DISK, ROOT_SLOT } from "./rows.ts";
 
@@ -20,6 +20,11 @@ const COMPACTION_RATE = 0.5;
 const CACHE_BYTES_PER_DUE_VISIT = 4_096;
 /** A page is cold once the store has grown by this share of the cache's size since the page was written. */
 const COLD_AFTER_SHARE = 1 / 8;
+/**
+ * One in this many searches that start at a page with links loads that page. Loading and evicting it costs several
+ * times as much as searching it, so only the pages that are needed often should enter the cache.
+ */
+const SEARCHES_PER_LOAD = 16;
 
 const address = integer(1, Number.MAX_SAFE_INTEGER);
 
@@ -45,6 +50,7 @@ export class Pager {
   #compactionDue = 0;
   #evictionCursor = 0;
   #hasBeenFull = false;
+  #searches = 0;
   /** The slots of the cold pages of leaves that `modify` has loaded. */
   readonly #cold: number[] = [];
 
@@ -78,14 +84,14 @@ export class Pager {
   }
 
   /**
-   * Finds the end of a key's path in a page of leaves, without loading it. Only its checksum is verified, which is
-   * enough to confirm an entry. Returns undefined if loading is better: until the cache has been full, and for a
-   * page with links, which many more keys need.
+   * Finds the end of a key's path below a slot, without loading pages. Only their checksums are verified, which is
+   * enough to confirm an entry. Returns undefined if the slot is loaded, and until the cache has been full.
    */
   search(slot: number, depth: number, keyHash: Uint8Array): LeafLocation | undefined {
     if (!this.#hasBeenFull || this.#nodes.refs[slot] !== ON_DISK) return undefined;
     const page = this.#read(slot);
-    if (!hasLinks(page)) return searchPage(page, depth, keyHash);
+    if (!hasLinks(page) || ++this.#searches % SEARCHES_PER_LOAD !== 0)
+      return searchPages(page, depth, keyHash, this.#readAt);
     this.#load(slot, page);
     return undefined;
   }
@@ -160,12 +166,15 @@ export class Pager {
   }
 
   #read(slot: number): Uint32Array {
-    const at = this.#nodes.addresses[slot] ?? 0;
+    return this.#readAt(this.#nodes.addresses[slot] ?? 0);
+  }
+
+  readonly #readAt = (at: number): Uint32Array => {
     const { pages } = this.#paging;
     const page = pages.read(at);
     if (page === undefined) throw pages.damaged("page", `tree page ${at} is missing or fails its checksum`);
     return page;
-  }
+  };
 
   #load(slot: number, page: Uint32Array): void {
     this.#codec.load(slot, page);

@@ -158,7 +158,8 @@ export class StateTree {
     this.#modify(this.#trim);
     for (let slot = ROOT_SLOT, depth = 0; ; depth++) {
       const found = this.#pager?.search(slot, depth, keyHash);
-      if (found !== undefined) return isUnchangedBy(changes, index, found.words, found.at);
+      // After a mismatch, loading the pages verifies them, and so shows whether a page or the entry is damaged.
+      if (found !== undefined && isUnchangedBy(changes, index, found.words, found.at)) return true;
       const ref = this.#refAt(slot);
       if (ref <= 0) return isUnchangedBy(changes, index, this.#leaves.words, toLeafRow(ref) * WORDS_PER_ROW);
       slot = 2 * ref + bitAt(keyHash, depth);

@@ -143,18 +143,32 @@ test("T-15 a full cache keeps a page of leaves only if it changes again soon", (
   expect([readsPages(), readsPages(), readsPages()]).toEqual([true, true, false]);
 });
 
-test("T-15 a check loads the pages above its leaves into a full cache, so the next one reads one page", () => {
+test("T-15 a full cache loads the pages above a leaf only after repeated checks", () => {
   const prng = new Prng(12);
   const hashes = Array.from({ length: 4_000 }, () => drawHash(prng));
   const { pages, tree } = pagedTree(hashes, 200_000);
   const hash = must(hashes.toSorted()[100], "a hash");
-  const readsOfCheck = () => {
+  const reads = Array.from({ length: 50 }, () => {
     pages.reads = 0;
     expect(tree.includes(listOf([[hash, hash]]))).toBe(true);
     return pages.reads;
-  };
-  expect(readsOfCheck()).toBeGreaterThan(1);
-  expect(readsOfCheck()).toBe(1);
+  });
+  expect(reads[1]).toBeGreaterThan(1);
+  expect(reads.at(-1)).toBe(1);
+});
+
+test("T-17 a check that fails on a changed page with a valid checksum reports the page, not the entry", () => {
+  const prng = new Prng(13);
+  const hashes = Array.from({ length: 400 }, () => drawHash(prng));
+  const { pages, tree } = pagedTree(hashes, 0);
+  const hash = must(hashes[0], "a hash");
+  expect(tree.includes(listOf([[hash, hash]]))).toBe(true);
+  for (const page of pages.stored.values()) {
+    const bytes = Buffer.from(page.buffer);
+    const leaf = bytes.indexOf(bytesOf(hash + hash));
+    if (leaf >= 0) bytes.set(bytesOf(hash + drawHash(prng)), leaf);
+  }
+  expect(() => tree.includes(listOf([[hash, hash]]))).toThrow("damaged page");
 });
 
 test("T-16 cold pages are reclaimed although the caller never saves the tree", () => {
