@@ -3,10 +3,10 @@ import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "@touchmark/core";
+import { median } from "@touchmark/core/report";
 import { existingDevnet, NodeProcesses } from "@touchmark/devnet";
 import { claimPorts } from "../test/support/ports.ts";
 import type { Bench } from "./figure.ts";
-import { median } from "./harness.ts";
 import { makeDirectory, removeDirectory } from "./temporary.ts";
 
 const ROOT = join(import.meta.dirname, "..");

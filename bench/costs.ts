@@ -1,10 +1,10 @@
 /** The time per quota unit (L-9) of every operation. docs/guide/benchmarks.md describes the method. */
 import { certificateVerifier } from "@touchmark/client/light";
 import { assert, must } from "@touchmark/core";
+import { median } from "@touchmark/core/report";
 import { registry } from "@touchmark/state";
 import type { Sample, Trial } from "../test/support/costs.ts";
 import type { Bench, Context, Measured } from "./figure.ts";
-import { median } from "./harness.ts";
 
 const RATIO_MAX = 4;
 const ROUNDS_PER_RUN = 8;

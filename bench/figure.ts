@@ -1,5 +1,6 @@
 import { must, type Prng } from "@touchmark/core";
-import { measureTogether, median, type Plan, Subject, type Work } from "./harness.ts";
+import { median } from "@touchmark/core/report";
+import { measureTogether, type Plan, Subject, type Work } from "./harness.ts";
 
 type Unit =
   | "ns"

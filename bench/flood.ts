@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { STREAM_TYPE } from "@touchmark/api";
 import { Api, op, Submitter, TransactionBuilder } from "@touchmark/client";
 import { Amount, must } from "@touchmark/core";
+import { median } from "@touchmark/core/report";
 import { Actors, existingDevnet, metricsUrl } from "@touchmark/devnet";
 import { loadRoutes } from "@touchmark/services/api/routes/table";
 import { World, type WorldDevnet } from "../test/support/access-world.ts";
@@ -22,7 +23,6 @@ import {
 } from "../test/support/flood-requests.ts";
 import { startFloodServers } from "../test/support/flood-servers.ts";
 import { atTurn, type Bench, type Context, type FigureKind, type Measured } from "./figure.ts";
-import { median } from "./harness.ts";
 import { viewChangesKind, withViewChanges } from "./net/view-changes.ts";
 import { until } from "./until.ts";
 

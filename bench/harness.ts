@@ -1,4 +1,4 @@
-import { AssertionFailed, assert, must } from "@touchmark/core";
+import { AssertionFailed } from "@touchmark/core";
 import { collectGarbage } from "./garbage.ts";
 
 /**
@@ -111,17 +111,4 @@ export function measureTogether(subjects: readonly Measurable[], plan: Plan): vo
     alternate(subjects, plan.runMs);
     for (const subject of subjects) subject.endRun();
   }
-}
-
-export function median(values: readonly number[]): number {
-  assert(values.length > 0, "a median needs at least one value");
-  const sorted = values.toSorted((a, b) => a - b);
-  const upper = must(sorted[sorted.length >> 1], "the upper middle");
-  return sorted.length % 2 === 1
-    ? upper
-    : (upper + must(sorted[(sorted.length >> 1) - 1], "the lower middle")) / 2;
-}
-
-export function mean(values: readonly number[]): number {
-  return values.reduce((sum, it) => sum + it, 0) / values.length;
 }

@@ -1,6 +1,6 @@
 import { assert, must, Prng } from "@touchmark/core";
+import { mean, median } from "@touchmark/core/report";
 import type { Bench, Figure, Measured } from "./figure.ts";
-import { mean, median } from "./harness.ts";
 import type { Options } from "./options.ts";
 
 /** Announces long benchmarks, because they print nothing until they finish. */

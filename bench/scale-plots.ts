@@ -1,8 +1,8 @@
 /** `pnpm bench plot`: measures how Touchmark scales, and writes the results as JSON and as SVG plots. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { linePlot } from "@touchmark/cli/load";
 import { must, Prng } from "@touchmark/core";
+import { linePlot } from "@touchmark/core/report";
 import { measureProtocol, NETWORKS, PROTOCOLS } from "@touchmark/simulator";
 import { hostInfo } from "./host.ts";
 import { markdownTable } from "./markdown.ts";

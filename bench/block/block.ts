@@ -1,7 +1,7 @@
 import { must, type Prng } from "@touchmark/core";
+import { mean, median } from "@touchmark/core/report";
 import { FLUSHES_PER_TREE_SAVE, OPS_MAX } from "@touchmark/state";
 import type { Bench, Context, Measured } from "../figure.ts";
-import { mean, median } from "../harness.ts";
 import { Baselines } from "../net/baselines.ts";
 import { onOneCore } from "../one-core.ts";
 import { RawLevel } from "../raw-level.ts";

@@ -1,5 +1,5 @@
 import { assert, type Prng } from "@touchmark/core";
-import { median } from "../harness.ts";
+import { median } from "@touchmark/core/report";
 import { ReplicaCluster, type Step } from "../replica-cluster.ts";
 
 /**

@@ -1,13 +1,13 @@
 /** Validates the blocks of the manufacturing workload. docs/guide/benchmarks.md describes the method. */
 
 import { assert, equalBytes, must } from "@touchmark/core";
+import { median } from "@touchmark/core/report";
 import type { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { registry, SUPPORTED_VERSION } from "@touchmark/state";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { collectGarbage } from "../garbage.ts";
-import { median } from "../harness.ts";
 import { cpuMs } from "../laps.ts";
 import { MEDIUM_STATE, SMALL_STATE } from "../state/state.ts";
 import { makeDirectory, removeDirectory } from "../temporary.ts";

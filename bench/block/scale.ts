@@ -1,6 +1,6 @@
 import { must, type Prng } from "@touchmark/core";
+import { mean } from "@touchmark/core/report";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
-import { mean } from "../harness.ts";
 import { signatureNanos } from "../verifying.ts";
 import { BenchChain } from "./bench-chain.ts";
 import { busyNanos } from "./busy-validators.ts";

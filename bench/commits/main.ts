@@ -1,6 +1,6 @@
 /** `pnpm bench compare --with COMMIT`: compares the CPU time of a commit's validators and the working tree's. */
 import { must } from "@touchmark/core";
-import { mean } from "../harness.ts";
+import { mean } from "@touchmark/core/report";
 import { cellOf, markdownTable } from "../markdown.ts";
 import { type Load, NODES } from "../net/load.ts";
 import { makeDirectory } from "../temporary.ts";

@@ -6,12 +6,10 @@
  * host's drift.
  */
 import { must } from "@touchmark/core";
-import { mean } from "../harness.ts";
+import { mean, studentT } from "@touchmark/core/report";
 
 /** With two workloads, equal builds then appear to differ in about 1 of 25 comparisons. */
 export const CONFIDENCE_PERCENT = 98;
-/** Student's t at that confidence, from 1 degree of freedom. Using the last for more widens the interval. */
-const STUDENT_T = [31.821, 6.965, 4.541, 3.747, 3.365, 3.143, 2.998, 2.896, 2.821, 2.764];
 
 export type Layout = "mixed" | "separate";
 
@@ -68,8 +66,8 @@ export function estimate(pairs: readonly Pair[]): Estimate {
   const centre = mean(groups.map(mean));
   const change = Math.expm1(centre);
   const degrees = pairs.length - groups.length;
-  const t = STUDENT_T[Math.min(degrees, STUDENT_T.length) - 1];
-  if (t === undefined) return { change, interval: undefined };
+  if (degrees < 1) return { change, interval: undefined };
+  const t = studentT(CONFIDENCE_PERCENT / 100, degrees);
   const squares = groups.flatMap((group) => group.map((it) => (it - mean(group)) ** 2));
   const variance = (mean(squares) * pairs.length) / degrees;
   const margin = t * Math.sqrt(mean(groups.map((it) => variance / it.length)) / groups.length);

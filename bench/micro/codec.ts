@@ -1,7 +1,8 @@
 import { assert, bytesToHex, decode, encode, isRejection, must, type Prng } from "@touchmark/core";
+import { median } from "@touchmark/core/report";
 import { Packr } from "msgpackr";
 import { atTurn, type Bench, type Context, type FigureKind, type Measured } from "../figure.ts";
-import { measureTogether, median, Subject, type Work } from "../harness.ts";
+import { measureTogether, Subject, type Work } from "../harness.ts";
 import { drawTransaction, OPS_MAX, type Transaction, transactionSchema } from "./transaction.ts";
 
 /**

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { must, type Prng } from "@touchmark/core";
+import { median } from "@touchmark/core/report";
 import { LevelStore } from "@touchmark/node";
 import type { Write } from "@touchmark/state";
 import type { Bench } from "../figure.ts";
-import { median } from "../harness.ts";
 import { RawLevel } from "../raw-level.ts";
 import { makeDirectory, removeDirectory } from "../temporary.ts";
 

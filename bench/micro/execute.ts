@@ -13,6 +13,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import { median } from "@touchmark/core/report";
 import {
   type Commitment,
   decodeTransaction,
@@ -25,7 +26,7 @@ import {
 } from "@touchmark/state";
 import { Packr } from "msgpackr";
 import { againstBaseline, atTurn, type Bench, type Context, type Measured } from "../figure.ts";
-import { measureTogether, median } from "../harness.ts";
+import { measureTogether } from "../harness.ts";
 import { cpuMs, Laps, type Tally } from "../laps.ts";
 import { type Account, CHAIN_ID, drawAccounts, drawBlock, FUNDS, ledgerEntries } from "./ledger.ts";
 

@@ -18,6 +18,7 @@ import {
   toJson,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { median } from "@touchmark/core/report";
 import { storeKey, TreeCommitment, unitDetails, ZERO_SECRET } from "@touchmark/state";
 import {
   CHAIN,
@@ -29,7 +30,6 @@ import {
   validatorsOf,
 } from "../../test/support/signed-chain.ts";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
-import { median } from "../harness.ts";
 import { drawAccounts, unitOf } from "./ledger.ts";
 
 /**

@@ -5,10 +5,11 @@ import { multiaddr } from "@multiformats/multiaddr";
 import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
 import { assert, must, type Prng, secretKeyFromSeed } from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
+import { median } from "@touchmark/core/report";
 import { Libp2pTransport, type TransportHandlers } from "@touchmark/node";
 import { createLibp2p } from "libp2p";
 import type { Bench } from "../figure.ts";
-import { median, type Plan } from "../harness.ts";
+import type { Plan } from "../harness.ts";
 
 /**
  * The cost of frames between two transports on loopback, with both ends in one thread.

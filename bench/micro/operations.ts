@@ -1,5 +1,6 @@
 import { must, ZERO_DIGEST } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import { median } from "@touchmark/core/report";
 import {
   type Commitment,
   createRegistry,
@@ -13,7 +14,6 @@ import {
 } from "@touchmark/state";
 import type { LedgerHistory } from "../../test/support/history.ts";
 import type { Bench, Context, Measured } from "../figure.ts";
-import { median } from "../harness.ts";
 import { signatureNanos } from "../verifying.ts";
 
 /**

@@ -21,8 +21,9 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { median } from "@touchmark/core/report";
 import type { Bench, Context, Measured } from "../figure.ts";
-import { measureTogether, median } from "../harness.ts";
+import { measureTogether } from "../harness.ts";
 import { Laps, type Tally } from "../laps.ts";
 
 /**

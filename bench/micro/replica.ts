@@ -1,8 +1,9 @@
 import { type Message, Replica } from "@touchmark/consensus";
 import { assert, bytesToKey, must, type Txid } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { median } from "@touchmark/core/report";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
-import { measureTogether, median } from "../harness.ts";
+import { measureTogether } from "../harness.ts";
 import { Laps, type Tally } from "../laps.ts";
 import { type InputKind, type Load, type Recorded, type Recording, recordRun } from "./replica-run.ts";
 

@@ -23,6 +23,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import { median } from "@touchmark/core/report";
 import { SharedVerifier, VerifierPool } from "@touchmark/node";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
@@ -42,7 +43,6 @@ import {
   ZERO_SECRET,
 } from "@touchmark/state";
 import type { Bench, Context } from "../figure.ts";
-import { median } from "../harness.ts";
 import { type BaselineWork, COUNTERS, READY, VALID, verifyShare } from "./baseline-verifier.ts";
 import { type Account, CHAIN_ID, drawAccounts, ledgerEntries, unitOf } from "./ledger.ts";
 import { drawSigner } from "./signed.ts";

@@ -11,6 +11,7 @@ import {
   toDigest,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { median } from "@touchmark/core/report";
 import {
   ChangeList,
   type KeyHash,
@@ -23,7 +24,7 @@ import {
   verifyProof,
 } from "@touchmark/state";
 import { atTurn, type Bench, type Context, type Measured } from "../figure.ts";
-import { type Measurable, measureTogether, median, Subject, type Work } from "../harness.ts";
+import { type Measurable, measureTogether, Subject, type Work } from "../harness.ts";
 import { cpuMs, Laps, type Tally } from "../laps.ts";
 
 /**

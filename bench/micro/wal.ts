@@ -3,9 +3,10 @@ import { join } from "node:path";
 import type { WalEntry } from "@touchmark/consensus";
 import { must, Nanos, type Prng, toTxid } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { median } from "@touchmark/core/report";
 import { Wal } from "@touchmark/node";
 import type { Bench } from "../figure.ts";
-import { median, type Plan } from "../harness.ts";
+import type { Plan } from "../harness.ts";
 import { makeDirectory, removeDirectory } from "../temporary.ts";
 
 /**

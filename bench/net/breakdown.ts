@@ -1,7 +1,7 @@
 /** Splits the latency and the cost of a phase into parts, from the nodes' metrics before and after it. */
 import { NODE_STAGES, parseMetrics } from "@touchmark/cli/load";
 import { must } from "@touchmark/core";
-import { mean } from "../harness.ts";
+import { mean } from "@touchmark/core/report";
 import type { Load } from "./load.ts";
 import { threadSecondsOf } from "./node-figures.ts";
 

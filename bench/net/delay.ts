@@ -1,9 +1,9 @@
 import { createConnection, createServer, type Server, type Socket } from "node:net";
+import { quantile } from "@touchmark/core/report";
 import type { TestNetwork } from "../../test/support/network.ts";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { type Setup, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
 import type { NetworkProxy } from "./load.ts";
-import { quantile } from "./node-figures.ts";
 import { viewChangesKind } from "./view-changes.ts";
 
 /**

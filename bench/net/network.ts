@@ -1,12 +1,12 @@
 /** Measures validator processes on this host: throughput, latency, memory and CPU time. */
 import { must } from "@touchmark/core";
+import { median, quantile } from "@touchmark/core/report";
 import type { Bench, FigureKind, Measured } from "../figure.ts";
-import { median } from "../harness.ts";
 import { until } from "../until.ts";
 import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
 import { breakdown, scrape } from "./breakdown.ts";
 import { delayBench } from "./delay.ts";
-import { quantile, readNodes, threadSecondsOf, WORKERS } from "./node-figures.ts";
+import { readNodes, threadSecondsOf, WORKERS } from "./node-figures.ts";
 import { outageBench } from "./outage.ts";
 import { saturationBenches } from "./saturation.ts";
 import { singleNodeBench } from "./single-node.ts";

@@ -1,5 +1,4 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { must } from "@touchmark/core";
 import type { Load } from "./load.ts";
 
 const BYTES_PER_MB = 1e6;
@@ -57,11 +56,6 @@ export function threadSecondsOf(pid: number): ReadonlyMap<WorkerName, number> {
 /** The number of open file descriptors, or 0 on systems other than Linux. */
 export function handlesOf(pid: number): number {
   return process.platform === "linux" ? readdirSync(`/proc/${pid}/fd`).length : 0;
-}
-
-export function quantile(values: readonly number[], share: number): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  return must(sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))], "a value");
 }
 
 /** `name` includes the labels of the series. */

@@ -1,9 +1,9 @@
+import { mean, quantile } from "@touchmark/core/report";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
-import { mean } from "../harness.ts";
 import { until } from "../until.ts";
 import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
 import { type Load, type MakeTransaction, PARTIES } from "./load.ts";
-import { quantile, readNodes } from "./node-figures.ts";
+import { readNodes } from "./node-figures.ts";
 import { ignoreBusy, type Offer, type OfferResult, offer } from "./offer.ts";
 import { viewChangesKind } from "./view-changes.ts";
 

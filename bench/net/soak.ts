@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { Measurements, type Sample as Result, runLoad, steadyStage } from "@touchmark/cli/load";
 import { must } from "@touchmark/core";
+import { median } from "@touchmark/core/report";
 import { directorySize } from "@touchmark/node";
 import type { Bench, Context, Measured } from "../figure.ts";
-import { median } from "../harness.ts";
 import { until } from "../until.ts";
 import { type MethodSetup, withNetwork } from "./baselines.ts";
 import { openFactory } from "./factory.ts";

@@ -1,4 +1,4 @@
-import { median } from "../harness.ts";
+import { median } from "@touchmark/core/report";
 import { cellOf, markdownTable } from "../markdown.ts";
 
 const MEASURES = [

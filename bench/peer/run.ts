@@ -1,8 +1,8 @@
 /** One run of one system. Every system goes through the same phases, and is observed in the same way. */
-import { mean } from "../harness.ts";
+import { mean, quantile } from "@touchmark/core/report";
 import { DelayProxy } from "../net/delay.ts";
 import { Method, type Sizes, startCpuMeter } from "../net/method.ts";
-import { processUsageOf, quantile } from "../net/node-figures.ts";
+import { processUsageOf } from "../net/node-figures.ts";
 import { type Accounts, withBalanceCheck } from "./balances.ts";
 import type { Run } from "./report.ts";
 

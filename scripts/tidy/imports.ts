@@ -103,6 +103,9 @@ export const PURE_PACKAGES: ReadonlySet<string> = new Set([
   "engine",
   "state",
 ]);
+/** Only this entry of a pure package may use functions such as `Math.log10`, so validators must not depend on it. */
+const REPORT_ENTRY = "@touchmark/core/report";
+const REPLICATED_PACKAGES = ["consensus", "engine", "state"];
 /** Libraries with native code. Among the pure packages, only `core/native` may import them. */
 const NATIVE_LIBRARIES = /^(?:sodium-native|@chainsafe\/hashtree)(?:\/|$)/;
 
@@ -277,6 +280,9 @@ function checkPackageImport(tree: Tree, from: Importer, specifier: string): stri
   const entries = publicEntries(tree, name);
   if (!entries.has(entry) && !entries.has("./*"))
     return `@touchmark/${name} has no public entry ${specifier}`;
+
+  if (specifier === REPORT_ENTRY && REPLICATED_PACKAGES.includes(from.name) && !from.isTest)
+    return `${from.name} must not import ${specifier}: its inexact arithmetic can differ between hosts`;
 
   const target = entry === "./native" ? `${name}/native` : name;
   const crossing = checkLayers(from.name, target);

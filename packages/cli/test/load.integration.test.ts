@@ -12,7 +12,6 @@ import { Latencies } from "../src/load/latencies.ts";
 import { type RequestResult, runLoad } from "../src/load/load-run.ts";
 import { Measurements } from "../src/load/measurements.ts";
 import { parseMix } from "../src/load/payments.ts";
-import { linePlot } from "../src/load/plot.ts";
 import { actionRows, missedTargets, stageRows } from "../src/load/report.ts";
 import { Resources } from "../src/load/resources.ts";
 import { dueTimeOf, requestCountOf, steadyStage } from "../src/load/schedule.ts";
@@ -362,16 +361,6 @@ test("the report counts confirmed orders, and no line turns back when throughput
     const positions = points.split(" ").map(Number.parseFloat);
     expect(positions).toEqual(positions.toSorted((a, b) => a - b));
   }
-});
-
-test("a plot omits the points that its axes cannot show, and escapes names", () => {
-  const plot = (...values: readonly number[]) => {
-    const series = [{ name: "<a>", points: values.map((y) => ({ x: 0, y })) }];
-    return linePlot({ title: "", x: { label: "" }, y: { label: "", isLog: true }, series });
-  };
-  expect(plot(0, Number.NaN)).toBe("");
-  expect(plot(0, 10)).toContain("&lt;a>: 10 at 0");
-  expect(plot(0, 10)).not.toMatch(/NaN|Infinity/);
 });
 
 test("flags override the workload file", () => {

@@ -1,8 +1,9 @@
 /** The HTML report of a load test. */
+
+import { escapeHtml, htmlPage, htmlTable, linePlot, type Series } from "@touchmark/core/report";
 import { meaningOf } from "./bottleneck.ts";
 import { type Measurements, NOT_SENT, type Period } from "./measurements.ts";
 import { NODE_STAGES } from "./node-metrics.ts";
-import { escapeHtml, htmlPage, htmlTable, linePlot, type Series } from "./plot.ts";
 import { actionRows, type Findings, stageRows, summarise, timeRows, totalsOf, usageRows } from "./report.ts";
 import type { Resources } from "./resources.ts";
 

@@ -13,6 +13,5 @@ export {
 export { Measurements } from "./measurements.ts";
 export { NODE_STAGES, parseMetrics } from "./node-metrics.ts";
 export { newOrderSteps, type Step, type Steps } from "./order-steps.ts";
-export { escapeHtml, formatNumber, htmlPage, htmlTable, linePlot } from "./plot.ts";
 export { type Stage, steadyStage } from "./schedule.ts";
 export { builderOf, chooseIndex } from "./workload.ts";

@@ -1,7 +1,7 @@
 /** Parses and formats money, times, measurements and operations, and writes CSV. */
 
+export { csvLines } from "@touchmark/core/report";
 export { type CsvColumn, csvColumns } from "./csv/columns.ts";
-export { csvLines } from "./csv/writer.ts";
 export * from "./digital-link.ts";
 export { extensionOf, formatSize, mediaTypeOf, SIZE_FORMAT, sizeFromText } from "./file-text.ts";
 export * from "./gtin-text.ts";

@@ -77,11 +77,3 @@ export const SYMBOLS: ReadonlyMap<string, readonly [symbol: string, meaning: str
   ["complained", ["!", "complained about the leader (P-12)"]],
   ["attack", ["✗", "attacked"]],
 ]);
-
-export function escapeText(text: string): string {
-  return text
-    .replaceAll("&", "&amp;")
-    .replaceAll("<", "&lt;")
-    .replaceAll(">", "&gt;")
-    .replaceAll('"', "&quot;");
-}

@@ -1,4 +1,5 @@
-import { escapeText, MESSAGE_COLORS, type NotableEvent, SYMBOLS } from "./timeline-model.ts";
+import { escapeHtml } from "@touchmark/core/report";
+import { MESSAGE_COLORS, type NotableEvent, SYMBOLS } from "./timeline-model.ts";
 import type { Picture } from "./timeline-picture.ts";
 
 export interface TimelinePage {
@@ -113,7 +114,7 @@ function notableEventList(notableEvents: readonly NotableEvent[]): string {
   if (notableEvents.length === 0) return "<p>No notable events.</p>";
   const items = notableEvents
     .slice(0, NOTABLE_EVENTS_MAX)
-    .map(({ at, text }, i) => `<li><a href="#at-${i}">${at.toFixed(3)} ms</a> ${escapeText(text)}</li>`);
+    .map(({ at, text }, i) => `<li><a href="#at-${i}">${at.toFixed(3)} ms</a> ${escapeHtml(text)}</li>`);
   const rest =
     notableEvents.length > NOTABLE_EVENTS_MAX
       ? `<p>${notableEvents.length - NOTABLE_EVENTS_MAX} more are not shown.</p>`
@@ -144,11 +145,11 @@ export function timelinePage(page: TimelinePage): string {
       ({ at }, i) => `<a class="anchor" id="at-${i}" style="left:${((100 * at) / last).toFixed(4)}%"></a>`,
     );
   return `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><title>${escapeText(title)}</title>
+<html lang="en"><head><meta charset="utf-8"><title>${escapeHtml(title)}</title>
 <style>${STYLE}${rules}
 ${[...zoomRules, ...hides].join("\n")}</style></head><body>
-<h1>${escapeText(title)}</h1>
-<p>${summary.map(escapeText).join(" · ")}</p>
+<h1>${escapeHtml(title)}</h1>
+<p>${summary.map(escapeHtml).join(" · ")}</p>
 ${notableEventList(notableEvents)}
 <details><summary>Legend (hover over any element for details)</summary>${legend().join("\n")}</details>
 <b>Zoom</b> ${zooms.join("\n")}<br>

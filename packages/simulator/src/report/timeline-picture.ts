@@ -1,6 +1,6 @@
+import { escapeHtml } from "@touchmark/core/report";
 import {
   type CutSpan,
-  escapeText,
   type Mark,
   MESSAGE_COLORS,
   type MessageLine,
@@ -106,18 +106,18 @@ class Drawing {
     const end = until ?? this.last;
     const width = (Number(this.x(end)) - Number(this.x(from))).toFixed(4);
     const style = `left:${this.x(from)}%;width:${width}%;top:${y}px;height:${height}px`;
-    return `<div class="bar ${css}" style="${style}" title="${escapeText(text)}"><span>${escapeText(label)}</span></div>`;
+    return `<div class="bar ${css}" style="${style}" title="${escapeHtml(text)}"><span>${escapeHtml(label)}</span></div>`;
   }
 
   symbol(css: string, at: number, y: number, text: string, symbol: string, label = ""): string {
     const style = `left:${this.x(at)}%;top:${y}px`;
-    const name = label === "" ? "" : `<small>${escapeText(label)}</small>`;
-    return `<i class="${css}" style="${style}" title="${escapeText(text)}">${symbol}${name}</i>`;
+    const name = label === "" ? "" : `<small>${escapeHtml(label)}</small>`;
+    return `<i class="${css}" style="${style}" title="${escapeHtml(text)}">${symbol}${name}</i>`;
   }
 
   line({ kind, from, to, sentAt, receivedAt, text }: MessageLine): string {
     const ends = `x1="${this.x(sentAt)}" y1="${lineOf(from)}" x2="${this.x(receivedAt)}" y2="${lineOf(to)}"`;
-    return `<line class="${kind}" ${ends}><title>${escapeText(text)}</title></line>`;
+    return `<line class="${kind}" ${ends}><title>${escapeHtml(text)}</title></line>`;
   }
 
   /** Draws the time axis, with a step of 1, 2 or 5 times a power of ten. */

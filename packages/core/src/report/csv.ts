@@ -1,4 +1,4 @@
-/** The CSV writer (RFC 4180) of the CLI, the web app and the node. */
+/** The CSV writer (RFC 4180) of the CLI, the web app, the node and the simulator. */
 
 /** Spreadsheets skip white space before a formula, and some also accept the full-width signs. */
 const FORMULA = /^(?:[\t\r\n]|\s*[=+\-@\uff1d\uff0b\uff0d\uff20])/;

@@ -1,14 +1,18 @@
-/** Line plots, tables and pages for reports. The output loads no scripts, fonts or images. */
+/** Line plots in SVG. They use only attributes, so that converters to PDF draw them as browsers do. */
+import { must } from "../util/errors.ts";
+import { escapeHtml, formatNumber } from "./html.ts";
 
 interface Point {
   readonly x: number;
   readonly y: number;
+  /** The ends of an error bar for `y`. */
+  readonly interval?: readonly [low: number, high: number] | undefined;
 }
 
 export interface Series {
   readonly name: string;
   readonly points: readonly Point[];
-  /** An index into the palette. The default is the position of the series. */
+  /** An index into the colours and markers. The default is the position of the series. */
   readonly colour?: number;
   readonly isDashed?: boolean;
 }
@@ -27,33 +31,32 @@ export interface Plot {
   readonly x: Axis;
   readonly y: Axis;
   readonly series: readonly Series[];
+  /** Makes the plot narrow, so that its text is legible in one column of a paper. */
+  readonly isNarrow?: boolean;
 }
 
-const [WIDTH, HEIGHT, LEFT, RIGHT, TOP, BOTTOM] = [900, 320, 76, 230, 36, 46] as const;
-const LEGEND_ROW = 20;
+const [WIDE, NARROW] = [900, 460] as const;
+/** The margins surround the grid. The legend is below `HEIGHT`. */
+const [HEIGHT, LEFT, RIGHT, TOP, BOTTOM] = [310, 76, 36, 36, 46] as const;
+const [LEGEND_ROW, LEGEND_KEY, LEGEND_GAP] = [18, 34, 14] as const;
+/** An estimate, because the viewer chooses the font. */
+const CHARACTER_WIDTH = 6.5;
 /** Readers with colour blindness can distinguish these colours (Okabe and Ito). */
 const COLOURS = ["#0072b2", "#e69f00", "#d55e00", "#009e73", "#cc79a7", "#56b4e9", "#555555"] as const;
+/** Paths from a point. They distinguish the series in a print without colours. */
+const MARKERS = [
+  "m-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0-7 0", // circle
+  "m-3.5-3.5h7v7h-7z", // square
+  "m0-4.5l4.5 8h-9z", // triangle
+  "m0-5l5 5-5 5-5-5z", // diamond
+  "m-4-4l8 8m0-8l-8 8", // cross
+  "m0 4.5l4.5-8h-9z", // inverted triangle
+  "m-5 0h10m-5-5v10", // plus
+] as const;
 /** A longer series has no markers, which would hide its line. */
 const MARKERS_MAX = 40;
 const INTERVALS_MAX = 8;
 const ROUND_FACTORS = [1, 2, 5] as const;
-
-const STYLE = `
-body { font: 15px/1.5 system-ui, sans-serif; margin: 24px auto; padding: 0 16px; max-width: 960px; color: #222 }
-h1 { font-size: 22px } h2 { font-size: 17px; margin: 32px 0 4px } p { color: #555; margin: 4px 0 12px } svg { width: 100% }
-table { border-collapse: collapse; width: 100%; margin-bottom: 16px; font-variant-numeric: tabular-nums }
-td, th { padding: 3px 8px; border-bottom: 1px solid #ddd; text-align: right } td:first-child, th:first-child { text-align: left }
-`;
-
-export function escapeHtml(text: string): string {
-  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;");
-}
-
-/** Whole numbers keep all their digits. Other numbers have about four. */
-export function formatNumber(value: number): string {
-  const digits = value >= 1_000 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: 4 };
-  return value.toLocaleString("en", digits);
-}
 
 /** Multiples of `factors` and a power of ten, which enclose the range from `min` to `max`. */
 function roundValues(min: number, max: number, factors: readonly number[]): readonly number[] {
@@ -90,13 +93,28 @@ function scaleOf(axis: Axis, values: readonly number[], from: number, to: number
   const ticks = ticksOf(axis, values);
   const transform = axis.isLog === true ? Math.log10 : (value: number) => value;
   const [low, high] = [transform(Math.min(...ticks)), transform(Math.max(...ticks))];
-  const at = (value: number) =>
-    (from + ((to - from) * (transform(value) - low)) / (high - low || 1)).toFixed(1);
+  const at = (value: number) => {
+    // An error bar can extend beyond the axis.
+    const inside = Math.min(Math.max(value, Math.min(...ticks)), Math.max(...ticks));
+    return (from + ((to - from) * (transform(inside) - low)) / (high - low || 1)).toFixed(1);
+  };
   return { ticks, at };
 }
 
 function fits(axis: Axis, value: number): boolean {
   return Number.isFinite(value) && (axis.isLog !== true || value > 0);
+}
+
+/** The position of each entry of the legend. An entry that does not fit starts a new row. */
+function legendPositions(names: readonly string[], width: number): readonly Point[] {
+  let [x, y] = [LEFT, HEIGHT + LEGEND_ROW / 2];
+  return names.map((name) => {
+    const length = LEGEND_KEY + CHARACTER_WIDTH * name.length;
+    if (x > LEFT && x + length > width) [x, y] = [LEFT, y + LEGEND_ROW];
+    const position = { x, y };
+    x += length + LEGEND_GAP;
+    return position;
+  });
 }
 
 /** An SVG image, which can be part of a page or a file of its own. It is an empty string without points. */
@@ -105,16 +123,23 @@ export function linePlot(plot: Plot): string {
     .map((it, at) => ({
       ...it,
       colour: COLOURS[(it.colour ?? at) % COLOURS.length],
+      marker: MARKERS[(it.colour ?? at) % MARKERS.length],
       points: it.points.filter((point) => fits(plot.x, point.x) && fits(plot.y, point.y)),
     }))
     .filter((it) => it.points.length > 0);
   if (series.length === 0) return "";
-  const allY = series.flatMap(({ points }) => points.map((it) => it.y));
-  const [right, bottom] = [WIDTH - RIGHT, HEIGHT - BOTTOM];
+  const allY = series.flatMap(({ points }) => points.flatMap((it) => [it.y, ...(it.interval ?? [])]));
+  const width = plot.isNarrow === true ? NARROW : WIDE;
+  const [right, bottom] = [width - RIGHT, HEIGHT - BOTTOM];
   // Includes points without a value, so that plots of the same periods have the same axis.
   const allX = plot.series.flatMap(({ points }) => points.map((it) => it.x)).filter((it) => fits(plot.x, it));
   const x = scaleOf(plot.x, allX, LEFT, right);
-  const y = scaleOf(plot.y, allY, bottom, TOP);
+  const y = scaleOf(
+    plot.y,
+    allY.filter((it) => fits(plot.y, it)),
+    bottom,
+    TOP,
+  );
   const grid = [
     ...x.ticks.map(
       (it) =>
@@ -125,38 +150,30 @@ export function linePlot(plot: Plot): string {
         `<path d="M${LEFT} ${y.at(it)}H${right}" stroke="#ddd"/><text x="${LEFT - 8}" y="${y.at(it)}" dy="4" text-anchor="end">${formatNumber(it)}</text>`,
     ),
   ];
-  const lines = series.map(({ name, points, colour, isDashed }, row) => {
-    const stroke = `fill="none" stroke="${colour}" stroke-width="2"${isDashed === true ? ' stroke-dasharray="6 4"' : ""}`;
-    const markers = (points.length > MARKERS_MAX ? [] : points).map(
-      (it) =>
-        `<circle cx="${x.at(it.x)}" cy="${y.at(it.y)}" r="3" fill="${colour}"><title>${escapeHtml(name)}: ${formatNumber(it.y)} at ${formatNumber(it.x)}</title></circle>`,
-    );
-    const legendY = TOP + 6 + row * LEGEND_ROW;
-    return `<polyline ${stroke} stroke-linejoin="round" points="${points.map((it) => `${x.at(it.x)},${y.at(it.y)}`).join(" ")}"/>${markers.join("")}
-<path d="M${right + 20} ${legendY}h22" ${stroke}/><text x="${right + 48}" y="${legendY + 4}">${escapeHtml(name)}</text>`;
+  const legend = legendPositions(
+    series.map((it) => it.name),
+    width,
+  );
+  const lines = series.map(({ name, points, colour, marker, isDashed }, at) => {
+    const dashes = isDashed === true ? ' stroke-dasharray="6 4"' : "";
+    const markers = (points.length > MARKERS_MAX ? [] : points).map((it) => {
+      const [low, high] = it.interval?.map(y.at) ?? [];
+      const bar =
+        low === high ? "" : `<path d="M${x.at(it.x)} ${low}h-3h6h-3V${high}h-3h6" stroke-width="1"/>`;
+      return `${bar}<path d="M${x.at(it.x)} ${y.at(it.y)}${marker}"><title>${escapeHtml(name)}: ${formatNumber(it.y)} at ${formatNumber(it.x)}</title></path>`;
+    });
+    const key = must(legend[at], "a position in the legend");
+    return `<g fill="none" stroke="${colour}" stroke-width="1.5" stroke-linejoin="round">
+<polyline${dashes} points="${points.map((it) => `${x.at(it.x)},${y.at(it.y)}`).join(" ")}"/>${markers.join("")}
+<path d="M${key.x} ${key.y}h28"${dashes}/><path d="M${key.x + 14} ${key.y}${marker}"/></g>
+<text x="${key.x + LEGEND_KEY}" y="${key.y + 4}">${escapeHtml(name)}</text>`;
   });
+  const height = Math.max(...legend.map((it) => it.y)) + LEGEND_ROW;
   const title = escapeHtml(plot.title);
-  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${title}" font-family="system-ui, sans-serif" font-size="12" fill="#222">
-<rect width="${WIDTH}" height="${HEIGHT}" fill="#fff"/><text x="${LEFT}" y="20" font-size="14" font-weight="600">${title}</text>
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img" aria-label="${title}" font-family="Helvetica, Arial, sans-serif" font-size="12" fill="#222">
+<rect width="${width}" height="${height}" fill="#fff"/><text x="${width / 2}" y="20" text-anchor="middle" font-size="14" font-weight="600">${title}</text>
 <text x="${(LEFT + right) / 2}" y="${HEIGHT - 8}" text-anchor="middle">${escapeHtml(plot.x.label)}</text>
 <text transform="translate(14 ${(TOP + bottom) / 2}) rotate(-90)" text-anchor="middle">${escapeHtml(plot.y.label)}</text>
 ${[...grid, ...lines].join("\n")}
 </svg>`;
-}
-
-/** An empty string without rows. */
-export function htmlTable(head: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
-  const rowOf = (tag: string, cells: readonly (string | number)[]) =>
-    `<tr>${cells.map((it) => `<${tag}>${typeof it === "number" ? formatNumber(it) : escapeHtml(it)}</${tag}>`).join("")}</tr>`;
-  if (rows.length === 0) return "";
-  return `<table>${[rowOf("th", head), ...rows.map((it) => rowOf("td", it))].join("\n")}</table>`;
-}
-
-/** `parts` are HTML, and `style` is CSS that only this page needs. */
-export function htmlPage(title: string, parts: readonly string[], style = ""): string {
-  return `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<title>${escapeHtml(title)}</title><style>${STYLE}${style}</style>
-<h1>${escapeHtml(title)}</h1>
-${parts.join("\n")}</html>
-`;
 }
