@@ -53,7 +53,7 @@ test("bench plot writes JSON and SVG for simulated validators", async () => {
   const out = scratchDirectory();
   await bench("plot", "regions", "--tiny", "--out", out);
   expect(JSON.parse(readFileSync(join(out, "scale-regions.json"), "utf8")).rows).toHaveLength(1);
-  expect(readFileSync(join(out, "scale-regions-latency.svg"), "utf8")).toContain("<circle");
+  expect(readFileSync(join(out, "scale-regions-latency.svg"), "utf8")).toContain("<polyline");
 });
 
 test("bench compare --with builds a commit, and measures it beside the working tree", async () => {
