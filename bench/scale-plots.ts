@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { must, Prng } from "@touchmark/core";
-import { linePlot } from "@touchmark/core/report";
-import { measureProtocol, NETWORKS, PROTOCOLS } from "@touchmark/simulator";
+import { type Estimate, estimateMean, linePlot, mean } from "@touchmark/core/report";
+import { type Measurement, measureProtocol, NETWORKS, PROTOCOLS } from "@touchmark/simulator";
 import { hostInfo } from "./host.ts";
 import { markdownTable } from "./markdown.ts";
 import { headlineBench } from "./net/network.ts";
@@ -17,6 +17,8 @@ interface Panel {
   readonly title: string;
   readonly unit: string;
   readonly values: Readonly<Record<string, number>>;
+  /** The confidence interval of a panel with one series. */
+  readonly interval?: Estimate["interval"];
 }
 
 /** The results at one size. All sizes of a part have the same panels and series. */
@@ -36,6 +38,7 @@ const [PROCESSES, PROCESSES_TINY] = [[4, 7, 10], [1]];
 const [SIMULATED, SIMULATED_TINY] = [[4, 7, 10, 16, 22, 31], [4]];
 /** The same workload as `pnpm sim compare`. */
 const [PAIRS, PAIRS_TINY] = [30, 1];
+const [SEEDS, SEEDS_TINY] = [5, 2];
 const LARGE_STATE = 20_000_000;
 const NS_PER_MICROSECOND = 1_000;
 const BYTES_PER_KB = 1_000;
@@ -66,18 +69,19 @@ function* measureRegions({ isTiny, seed }: Options): Iterable<Sample> {
   const delays = must(NETWORKS.get("five regions"), "the delays between five regions");
   const protocol = must(PROTOCOLS.get("touchmark"), "the standard protocol");
   for (const validators of isTiny ? SIMULATED_TINY : SIMULATED) {
-    const workload = { seed, validators, pairs: isTiny ? PAIRS_TINY : PAIRS, delays };
-    const { latencyMs, messages, bytes } = measureProtocol(protocol, "honest", workload);
-    const panel = (name: string, measure: string, unit: string, value: number): Panel => ({
-      name,
-      title: `${measure}, simulated over five regions`,
-      unit,
-      values: { [measure]: value },
-    });
+    const workload = { validators, pairs: isTiny ? PAIRS_TINY : PAIRS, delays };
+    const runs = Array.from({ length: isTiny ? SEEDS_TINY : SEEDS }, (_, at) =>
+      measureProtocol(protocol, "honest", { ...workload, seed: seed + at }),
+    );
+    const panel = (name: string, measure: string, unit: string, of: (run: Measurement) => number): Panel => {
+      const { value, interval } = estimateMean(runs.map(of));
+      const title = `${measure}, simulated over five regions`;
+      return { name, title, unit, values: { [measure]: value }, interval };
+    };
     const panels = [
-      panel("latency", "Mean time to finality", "ms", latencyMs),
-      panel("messages", "Messages per transaction", "count", messages),
-      panel("traffic", "Traffic per transaction", "kB", bytes / BYTES_PER_KB),
+      panel("latency", "Mean time to finality", "ms", (it) => mean(it.latenciesMs)),
+      panel("messages", "Messages per transaction", "count", (it) => it.messages),
+      panel("traffic", "Traffic per transaction", "kB", (it) => it.bytes / BYTES_PER_KB),
     ];
     yield { size: validators, panels };
   }
@@ -111,18 +115,24 @@ export const PARTS: readonly Part[] = [
 function plotOf(part: Part, samples: readonly Sample[], { name, title, unit, values }: Panel): string {
   const series = Object.keys(values).map((key) => ({
     name: key,
-    points: samples.map(({ size, panels }) => ({
-      x: size,
-      y: must(panels.find((it) => it.name === name)?.values[key], "a value at each size"),
-    })),
+    points: samples.map(({ size, panels }) => {
+      const panel = panels.find((it) => it.name === name);
+      return { x: size, y: must(panel?.values[key], "a value at each size"), interval: panel?.interval };
+    }),
   }));
   const x = { label: part.sizeLabel, isLog: part.isLog, ticks: samples.map((it) => it.size) };
   return linePlot({ title, x, y: { label: unit }, series });
 }
 
 function rowOf(part: Part, { size, panels }: Sample): Readonly<Record<string, number>> {
-  const cells = panels.flatMap(({ unit, values }) =>
-    Object.entries(values).map(([key, value]) => [`${key}, ${unit}`, Number(value.toPrecision(4))] as const),
+  const cells = panels.flatMap(({ unit, values, interval }) =>
+    Object.entries(values).flatMap(([key, value]) => {
+      const cell = (name: string, number: number) =>
+        [`${name}, ${unit}`, Number(number.toPrecision(4))] as const;
+      return interval === undefined
+        ? [cell(key, value)]
+        : [cell(key, value), cell(`${key} ±`, interval[1] - value)];
+    }),
   );
   return { [part.sizeLabel]: size, ...Object.fromEntries(cells) };
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { parse } from "csv-parse/sync";
 import { expect, test } from "vitest";
 import { scratchDirectory, scratchFile } from "../support/devnet.ts";
 import { sim } from "./run-sim.ts";
@@ -7,6 +8,8 @@ import { sim } from "./run-sim.ts";
 const ROOT = join(import.meta.dirname, "../..");
 /** Nearly every seed exposes a short quorum. This seed gives a short run, which is quick to shrink. */
 const SHORT_SEARCH = ["--validators", "4", "--from", "10", "--seeds", "20", "--jobs", "1"];
+const LATE_ORDER = `import { RULES } from "@touchmark/consensus";
+export const rules = { ...RULES, order: { ...RULES.order, timestampsBelow: (_, f) => 2 * f } };`;
 
 test("a search without a violation reports its totals", () => {
   const { status, stdout } = sim("--seeds", "2", "--jobs", "2", "--json");
@@ -69,6 +72,7 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
       "must export rules, a function createReplica",
     ],
     [["compare", "--validators", "3"], '--validators must be an integer from 4 to 31, got "3".'],
+    [["compare", "--protocol", "touchmark=a.ts"], 'already has a protocol "touchmark"'],
   ];
   for (const [args, message] of wrong) {
     const { status, stdout, stderr } = sim(...args);
@@ -78,18 +82,33 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
   }
 });
 
-test("sim compare measures every protocol on both networks under both leaders, and plots the results", () => {
-  const out = join(scratchDirectory(), "report.html");
-  const { status, stdout } = sim("compare", "--validators", "4", "--pairs", "12", "--json", "--out", out);
-  expect(status).toBe(0);
-  const rows = stdout
-    .trimEnd()
-    .split("\n")
-    .map((line) => JSON.parse(line));
-  expect(rows.map((it) => it.pairs)).toEqual(Array.from({ length: 12 }, () => 12));
-  const unfair = rows.filter((it) => it.unfair > 0).map((it) => it.protocol);
-  expect(new Set(unfair)).toEqual(new Set(["leader-ordered", "tendermint"]));
-  const page = readFileSync(out, "utf8");
-  expect(page.match(/<figure>/g)?.length).toBe(10);
-  expect(page).not.toContain("NaN");
+test("a fork with another order formula is told which property to exclude, and then passes", () => {
+  const scenario = scratchFile("a.scenario", "validators 4\nexpect recovery with 3 more heights\n");
+  const failed = sim("--protocol", scratchFile("fork.ts", LATE_ORDER), "--scenario", scenario);
+  const [exclusion = ""] = /export const simulation = .*"deterministic-order".*/.exec(failed.stderr) ?? [];
+  expect(failed.status).toBe(1);
+  const fork = scratchFile("fork.ts", `${LATE_ORDER}\n${exclusion}`);
+  expect(sim("--protocol", fork, "--scenario", scenario).status).toBe(0);
+});
+
+test("sim compare measures named forks with several seeds, and its summary follows from its runs", () => {
+  const [out, fork] = [scratchDirectory(), scratchFile("late.ts", LATE_ORDER)];
+  const flags = ["--validators", "4", "--pairs", "6", "--seeds", "2", "--out", out];
+  expect(sim("compare", "--protocol", fork, "--protocol", "<pbft>=leader-ordered", ...flags).status).toBe(0);
+  const read = (name: string) => readFileSync(join(out, name), "utf8");
+  const table = (name: string) => parse<Record<string, string>>(read(name), { columns: true });
+  const [summary, runs] = [table("summary.csv"), table("runs.csv")];
+  expect([summary.length, runs.length]).toEqual([20, 40]);
+  const unfair = summary.filter((it) => Number(it["unfair_percent"]) > 0).map((it) => it["protocol"]);
+  expect(unfair).toContain("leader-ordered");
+  expect(unfair).not.toContain("touchmark");
+  const [first = 0, second = 0] = runs.map((it) => Number(it["bytes_per_tx"]));
+  const high = (first + second) / 2 + (12.706 * Math.abs(first - second)) / 2;
+  expect(first).not.toBe(second);
+  expect(Number(summary[0]?.["bytes_per_tx_high"])).toBeCloseTo(high, 0);
+  // Tendermint pauses only when the crashed validator's turn comes.
+  for (const it of runs.filter((run) => run["leader"] === "honest"))
+    expect(Number(it["recovery_ms"])).toBeGreaterThan(500);
+  expect(read("recovery-ms-five-regions-honest-leader.svg")).toMatch(/^<svg.*>late<.*>&lt;pbft&gt;</s);
+  expect(read("report.html")).not.toContain("NaN");
 });

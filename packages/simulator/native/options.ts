@@ -6,6 +6,7 @@ import {
   type SearchOptions,
 } from "../src/index.ts";
 import { integerFlag, nameFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
+import { PROPERTIES_HELP } from "./properties.ts";
 import { loadProtocol } from "./protocol.ts";
 
 export const SEED_MAX = 2 ** 48;
@@ -13,7 +14,7 @@ const SEEDS_MAX = 100_000_000;
 const SECONDS_MAX = 30 * 86_400;
 const VALIDATORS_MAX = 31;
 const WINDOW_MAX = 16;
-const JOBS_MAX = 256;
+export const JOBS_MAX = 256;
 const SECONDS = 120;
 
 export const HELP = `Usage: sim [flags]
@@ -41,6 +42,9 @@ and writes a short scenario file that reproduces it.
   --jobs N              number of worker threads (default: one per core)
   --json                print a JSON object instead of the table
   --help                show this help
+
+Properties (a fork can exclude some: export const simulation = { excludedProperties: ["NAME"] }):
+${PROPERTIES_HELP}
 
 Adversaries: ${[...ADVERSARIES.keys()].join(", ")}
 

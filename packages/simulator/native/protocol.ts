@@ -65,7 +65,10 @@ export async function loadProtocol(nameOrPath: string): Promise<Protocol> {
   const { createReplica = TOUCHMARK.createReplica, rules, simulation } = fork;
   if (rules !== undefined) requireFastElection(rules, nameOrPath);
   const protocol: Protocol = { ...TOUCHMARK, ...simulation, createReplica, rules };
-  const unknown = protocol.properties.find((it) => !PROPERTY_NAMES.includes(it));
+  const { properties, excludedProperties = [] } = protocol;
+  if (![properties, excludedProperties].every(Array.isArray))
+    throw new UsageError(`In ${nameOrPath}, properties and excludedProperties must be arrays of names.`);
+  const unknown = [...properties, ...excludedProperties].find((it) => !PROPERTY_NAMES.includes(it));
   if (unknown !== undefined)
     throw new UsageError(
       `${nameOrPath} names the unknown property "${unknown}". Choose from: ${PROPERTY_NAMES.join(", ")}.`,

@@ -14,6 +14,7 @@ import {
 } from "../src/index.ts";
 import { EXIT_OK, EXIT_USAGE, EXIT_VIOLATION, UsageError } from "./flags.ts";
 import type { Options } from "./options.ts";
+import { exclusionHelp } from "./properties.ts";
 import { violationText } from "./report.ts";
 
 /** Writes a short scenario that reproduces the violation, and returns its path. */
@@ -34,8 +35,9 @@ export function saveFailure(
   });
   const protocol = spec.protocol === DEFAULT_PROTOCOL ? "" : ` --protocol ${spec.protocol}`;
   const fault = spec.plantedFault === undefined ? "" : ` --planted-fault ${spec.plantedFault}`;
+  const exclusion = exclusionHelp(first, spec.protocol, run.protocol);
   console.error(
-    `\n${text}\nTo see every event, run:\n  ${command} --scenario ${path}${protocol}${fault} --trace`,
+    `\n${text}\n${exclusion}To see every event, run:\n  ${command} --scenario ${path}${protocol}${fault} --trace`,
   );
   return path;
 }
@@ -61,7 +63,10 @@ function runText(name: string, text: string, options: Options, run: SearchOption
   }
   if (options.shrink)
     saveFailure(`shrunk-${basename(name, ".scenario").replaceAll(" ", "-")}`, [text], first, options, run);
-  else console.error([...violations.map(violationText), `${name}: failed`].join("\n"));
+  else {
+    const exclusion = exclusionHelp(first, options.spec.protocol, run.protocol);
+    console.error([...violations.map(violationText), `${exclusion}${name}: failed`].join("\n"));
+  }
   return EXIT_VIOLATION;
 }
 

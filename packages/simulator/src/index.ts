@@ -3,7 +3,7 @@
  * directories.
  */
 export { ADVERSARIES } from "./adversaries/registry.ts";
-export { PROPERTY_NAMES } from "./checker/property.ts";
+export { PROPERTY_NAMES, type PropertyName } from "./checker/property.ts";
 export { BRIEF_CASES, CASES } from "./explore/cases.ts";
 export { type Exploration, explore } from "./explore/explore.ts";
 export { executedOf, speculatedOf } from "./explore/instant-host.ts";
@@ -11,6 +11,7 @@ export { type Leader, measureProtocol, orderPairsUnderAttack } from "./fairness/
 export type { Measurement } from "./fairness/measurements.ts";
 export type { OrderedPair } from "./fairness/pairs.ts";
 export { NETWORKS } from "./fairness/plans.ts";
+export { measureRecovery } from "./fairness/recovery.ts";
 export { quietPlan } from "./plan/plan.ts";
 export {
   FORGET_AT_EXPIRY,

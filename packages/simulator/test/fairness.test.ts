@@ -1,7 +1,10 @@
+import { RULES } from "@touchmark/consensus";
 import { must } from "@touchmark/core";
+import { mean } from "@touchmark/core/report";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
 import { measureProtocol } from "../src/fairness/fairness.ts";
+import { measureRecovery } from "../src/fairness/recovery.ts";
 import { PROTOCOLS, type Protocol, TOUCHMARK } from "../src/run/run.ts";
 
 const BASELINE = must(PROTOCOLS.get("leader-ordered"), "the baseline");
@@ -42,12 +45,20 @@ describe("a Byzantine leader that tries to reverse concurrent transactions", () 
 test("with 10 ms between validators, latency and traffic match each protocol's design", () => {
   const [touchmark, baseline] = [measure(TOUCHMARK, 4).honest, measure(BASELINE, 4).honest];
   // Finality takes at least 5 message delays. Jitter and the other transaction of a pair add some.
-  expect(touchmark.latencyMs).toBeGreaterThan(50);
-  expect(touchmark.latencyMs).toBeLessThan(90);
-  expect(baseline.latencyMs).toBeGreaterThan(50);
-  expect(baseline.latencyMs).toBeLessThan(90);
+  expect(mean(touchmark.latenciesMs)).toBeGreaterThan(50);
+  expect(mean(touchmark.latenciesMs)).toBeLessThan(90);
+  expect(mean(baseline.latenciesMs)).toBeGreaterThan(50);
+  expect(mean(baseline.latenciesMs)).toBeLessThan(90);
   // A block takes three phases of 12 votes, and holds one or both transactions of a pair.
   expect(baseline.messages).toBeGreaterThan(18);
   expect(touchmark.messages).toBeGreaterThan(baseline.messages);
   expect(baseline.bytes).toBeGreaterThan(3 * 200);
+});
+
+test("recovery from a crashed leader takes about the view timeout, and never ends if a quorum needs every validator", () => {
+  const options = { seed: 3, validators: 4 };
+  const rules = { ...RULES, agreement: { ...RULES.agreement, quorum: () => 4 } };
+  for (const protocol of [TOUCHMARK, BASELINE])
+    expect(measureRecovery(protocol, options)).toSatisfy((ms) => ms > 800 && ms < 1_400);
+  expect(measureRecovery({ ...TOUCHMARK, rules }, options)).toBe(Number.POSITIVE_INFINITY);
 });

@@ -24,6 +24,8 @@ interface Axis {
   readonly isLog?: boolean;
   /** The values of the grid lines, in ascending order. The first and the last are the ends of the axis. */
   readonly ticks?: readonly number[];
+  /** For the x axis: draws the series side by side at each tick, so that their error bars do not overlap. */
+  readonly isDiscrete?: boolean;
 }
 
 export interface Plot {
@@ -39,8 +41,10 @@ const [WIDE, NARROW] = [900, 460] as const;
 /** The margins surround the grid. The legend is below `HEIGHT`. */
 const [HEIGHT, LEFT, RIGHT, TOP, BOTTOM] = [310, 76, 36, 36, 46] as const;
 const [LEGEND_ROW, LEGEND_KEY, LEGEND_GAP] = [18, 34, 14] as const;
+/** The distance between the series on a discrete axis with several ticks, and with a single one. */
+const [SERIES_GAP, SERIES_GAP_SINGLE] = [5, 40] as const;
 /** An estimate, because the viewer chooses the font. */
-const CHARACTER_WIDTH = 6.5;
+const CHARACTER_WIDTH = 7;
 /** Readers with colour blindness can distinguish these colours (Okabe and Ito). */
 const COLOURS = ["#0072b2", "#e69f00", "#d55e00", "#009e73", "#cc79a7", "#56b4e9", "#555555"] as const;
 /** Paths from a point. They distinguish the series in a print without colours. */
@@ -93,10 +97,11 @@ function scaleOf(axis: Axis, values: readonly number[], from: number, to: number
   const ticks = ticksOf(axis, values);
   const transform = axis.isLog === true ? Math.log10 : (value: number) => value;
   const [low, high] = [transform(Math.min(...ticks)), transform(Math.max(...ticks))];
-  const at = (value: number) => {
+  const at = (value: number, shift = 0) => {
     // An error bar can extend beyond the axis.
     const inside = Math.min(Math.max(value, Math.min(...ticks)), Math.max(...ticks));
-    return (from + ((to - from) * (transform(inside) - low)) / (high - low || 1)).toFixed(1);
+    const share = high === low ? 0.5 : (transform(inside) - low) / (high - low);
+    return (from + (to - from) * share + shift).toFixed(1);
   };
   return { ticks, at };
 }
@@ -133,7 +138,9 @@ export function linePlot(plot: Plot): string {
   const [right, bottom] = [width - RIGHT, HEIGHT - BOTTOM];
   // Includes points without a value, so that plots of the same periods have the same axis.
   const allX = plot.series.flatMap(({ points }) => points.map((it) => it.x)).filter((it) => fits(plot.x, it));
-  const x = scaleOf(plot.x, allX, LEFT, right);
+  const discreteGap = new Set(allX).size > 1 ? SERIES_GAP : SERIES_GAP_SINGLE;
+  const gap = plot.x.isDiscrete === true ? discreteGap : 0;
+  const x = scaleOf(plot.x, allX, LEFT + gap * series.length, right - gap * series.length);
   const y = scaleOf(
     plot.y,
     allY.filter((it) => fits(plot.y, it)),
@@ -156,15 +163,15 @@ export function linePlot(plot: Plot): string {
   );
   const lines = series.map(({ name, points, colour, marker, isDashed }, at) => {
     const dashes = isDashed === true ? ' stroke-dasharray="6 4"' : "";
+    const xOf = (point: Point) => x.at(point.x, gap * (at - (series.length - 1) / 2));
     const markers = (points.length > MARKERS_MAX ? [] : points).map((it) => {
-      const [low, high] = it.interval?.map(y.at) ?? [];
-      const bar =
-        low === high ? "" : `<path d="M${x.at(it.x)} ${low}h-3h6h-3V${high}h-3h6" stroke-width="1"/>`;
-      return `${bar}<path d="M${x.at(it.x)} ${y.at(it.y)}${marker}"><title>${escapeHtml(name)}: ${formatNumber(it.y)} at ${formatNumber(it.x)}</title></path>`;
+      const [low, high] = it.interval?.map((end) => y.at(end)) ?? [];
+      const bar = low === high ? "" : `<path d="M${xOf(it)} ${low}h-3h6h-3V${high}h-3h6" stroke-width="1"/>`;
+      return `${bar}<path d="M${xOf(it)} ${y.at(it.y)}${marker}"><title>${escapeHtml(name)}: ${formatNumber(it.y)} at ${formatNumber(it.x)}</title></path>`;
     });
     const key = must(legend[at], "a position in the legend");
     return `<g fill="none" stroke="${colour}" stroke-width="1.5" stroke-linejoin="round">
-<polyline${dashes} points="${points.map((it) => `${x.at(it.x)},${y.at(it.y)}`).join(" ")}"/>${markers.join("")}
+<polyline${dashes} points="${points.map((it) => `${xOf(it)},${y.at(it.y)}`).join(" ")}"/>${markers.join("")}
 <path d="M${key.x} ${key.y}h28"${dashes}/><path d="M${key.x + 14} ${key.y}${marker}"/></g>
 <text x="${key.x + LEGEND_KEY}" y="${key.y + 4}">${escapeHtml(name)}</text>`;
   });

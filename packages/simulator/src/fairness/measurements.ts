@@ -24,8 +24,8 @@ export interface Measurement {
   readonly overlappingFlipped: number;
   /** Violations of fair ordering, judged by arrival times at correct validators. */
   readonly unfair: number;
-  /** The mean time from submission to finality at the correct validators. */
-  readonly latencyMs: number;
+  /** The time from submission to finality, for each transaction at each correct validator. */
+  readonly latenciesMs: readonly number[];
   /** Per transaction, between all validators, including transaction bodies. */
   readonly messages: number;
   readonly bytes: number;
@@ -50,7 +50,7 @@ function toLog(log: RunLog, byzantine: number): RunListener {
   };
 }
 
-function assertClean(cluster: Cluster): void {
+export function assertClean(cluster: Cluster): void {
   const [failure] = cluster.failures;
   if (failure !== undefined) throw new Error(`host ${failure.host}: ${failure.detail}`);
 }
@@ -95,7 +95,7 @@ export function measurePairs(run: PairsRun): Measurement {
   const { log, cluster, costs } = recordPairs(run);
   const arrivals = hasLanes ? arrivalTimestamps(log) : firstArrivals(log, cluster);
   const unfair = findInversions(log, arrivals).length;
-  return { ...countPairs(log, pairTracker, hasLanes ? log.timestamps : arrivals), unfair, ...costs.means };
+  return { ...countPairs(log, pairTracker, hasLanes ? log.timestamps : arrivals), unfair, ...costs.results };
 }
 
 function countPairs(log: RunLog, pairTracker: PairTracker, timestampOf: TimestampOf) {
@@ -133,10 +133,10 @@ class Costs implements RunListener {
     this.byzantine = byzantine;
   }
 
-  get means(): Pick<Measurement, "latencyMs" | "messages" | "bytes"> {
+  get results(): Pick<Measurement, "latenciesMs" | "messages" | "bytes"> {
     const { latencies, submitted, messages, bytes } = this;
-    const latencyMs = latencies.reduce((a, b) => a + b, 0) / latencies.length / MILLIS;
-    return { latencyMs, messages: messages / submitted.size, bytes: bytes / submitted.size };
+    const latenciesMs = latencies.map((it) => it / MILLIS);
+    return { latenciesMs, messages: messages / submitted.size, bytes: bytes / submitted.size };
   }
 
   observe(event: RunEvent): void {

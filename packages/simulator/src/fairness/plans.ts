@@ -40,7 +40,7 @@ export interface PairsOptions {
   readonly delays?: Delays;
 }
 
-function submit(at: SimTime, to: number): Submission {
+export function submit(at: SimTime, to: number): Submission {
   return { at, to: [to], validFor: VALID_FOR, bytes: TRANSACTION_BYTES, sender: "known", isInvalid: false };
 }
 

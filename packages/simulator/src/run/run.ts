@@ -21,6 +21,8 @@ export interface Protocol {
   /** The rules that `createReplica` receives. The hosts and the checker use their election. */
   readonly rules?: Rules | undefined;
   readonly properties: readonly PropertyName[];
+  /** Violations of these properties are ignored. Scenarios and attacks still follow `properties`. */
+  readonly excludedProperties?: readonly PropertyName[];
   /** Whether it supports validator set changes. */
   readonly hasEpochs: boolean;
   /** Whether a host can catch up after its peers have deleted old blocks. True by default. */
@@ -141,8 +143,10 @@ export class RunCheck implements RunListener {
   readonly ending: Ending;
   private readonly cluster: Cluster;
   private readonly checker: Checker;
+  private readonly excluded: readonly string[];
 
-  constructor(cluster: Cluster, plan: Plan, properties: readonly PropertyName[]) {
+  constructor(cluster: Cluster, plan: Plan, { properties, excludedProperties = [] }: Protocol) {
+    this.excluded = excludedProperties;
     const setup = checkerSetupOf(cluster, plan);
     // Omit `delayMax`: without lanes, validators need not see a transaction within a fixed time of each other.
     const { delayMax: _, ...laneless } = setup;
@@ -162,7 +166,8 @@ export class RunCheck implements RunListener {
     const failures = failuresOf(this.cluster);
     // A missed target height is a symptom, so any violation that may explain it comes first.
     const isSymptom = ({ property }: RunViolation) => property === "progress";
-    return [...failures.filter((it) => !isSymptom(it)), ...violations, ...failures.filter(isSymptom)];
+    const all = [...failures.filter((it) => !isSymptom(it)), ...violations, ...failures.filter(isSymptom)];
+    return all.filter((it) => !this.excluded.includes(it.property));
   }
 }
 
@@ -170,7 +175,7 @@ export class RunCheck implements RunListener {
 export function runPlan(plan: Plan, options: RunOptions): RunResult {
   const { protocol, plantedFault, adversaries = ADVERSARIES } = options;
   const cluster = new Cluster({ ...protocol, plan, adversaries, plantedFault });
-  const check = new RunCheck(cluster, plan, protocol.properties);
+  const check = new RunCheck(cluster, plan, protocol);
   const counter = new RunCounter();
   for (const listener of [check, counter, ...(options.listeners ?? [])]) cluster.listen(listener);
   cluster.runToEnd(check.ending);

@@ -215,7 +215,11 @@ export class ScenarioRun {
 
   private startCheck(plan: Plan, isChecked: (property: string) => boolean = () => true): RunCheck {
     const properties = this.options.protocol.properties.filter(isChecked);
-    const check = new RunCheck(this.cluster, { ...plan, faults: this.clockJumps }, properties);
+    const check = new RunCheck(
+      this.cluster,
+      { ...plan, faults: this.clockJumps },
+      { ...this.options.protocol, properties },
+    );
     for (const event of this.events.splice(0)) check.observe(event);
     this.check = check;
     return check;
