@@ -82,8 +82,9 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
   }
 });
 
-test("a fork with another order formula is told which property to exclude, and then passes", () => {
-  const scenario = scratchFile("a.scenario", "validators 4\nexpect recovery with 3 more heights\n");
+test("a fork with another order formula passes after the exclusion that its error suggests", () => {
+  const steps = "validators 4\nbyzantine 1 running past-timestamps\nexpect recovery with 1 more heights\n";
+  const scenario = scratchFile("a.scenario", steps);
   const failed = sim("--protocol", scratchFile("fork.ts", LATE_ORDER), "--scenario", scenario);
   const [exclusion = ""] = /export const simulation = .*"deterministic-order".*/.exec(failed.stderr) ?? [];
   expect(failed.status).toBe(1);
