@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { assertNativeCrypto } from "@touchmark/core/native";
+import { calibrate } from "./calibrate.ts";
 import { compareWithCommit } from "./commits/main.ts";
 import { comparison } from "./compare.ts";
 import { parseFactoryOptions, runFactory } from "./factory/main.ts";
@@ -116,6 +117,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (command.kind === "peer") return await printComparison(compareWithPeer(options, command.hash));
   if (command.kind === "compare") return await printComparison(compareWithCommit(command));
   if (command.kind === "help") console.log(HELP);
+  else if (command.kind === "calibrate") console.log(await calibrate(options));
   else for (const part of command.parts) console.log(`${await plotPart(part, command.out, options)}\n`);
   return EXIT_OK;
 }

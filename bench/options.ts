@@ -13,6 +13,7 @@ export const HELP = `Usage: pnpm bench [suite ...] [flags]
        pnpm bench factory [--tiny] [--keep DIRECTORY]
        pnpm bench peer [--with COMMIT] [flags]
        pnpm bench plot [part ...] [flags]
+       pnpm bench calibrate [--validators 10] > FILE
        pnpm bench compare --with COMMIT [--separate] [--runs N] [--scale N] [--tiny]
        pnpm bench compare BEFORE AFTER
        pnpm bench flame PROFILE OUTPUT [FUNCTION]
@@ -46,6 +47,9 @@ plot writes JSON and SVG files that show how Touchmark scales. Its parts are:
   validators      net --quick with 4, 7 and 10 validator processes
   regions         4 to 31 simulated validators in five regions
   state           the state suite with 10,000 to 20 million entries, or up to --entries
+
+calibrate prints this host's costs for the simulator's CPU model (sim compare capacity --costs FILE). With
+--validators 10, it also measures 7 and 10 validators, to check the model. It needs Linux.
 
 compare --with builds a commit, runs it beside the working tree, and compares their CPU time per
 transaction and per block. Without --with, it shows the changes between two files written with --json.
@@ -85,7 +89,7 @@ export interface Selection {
 }
 
 type Command =
-  | { readonly kind: "help" }
+  | { readonly kind: "help" | "calibrate" }
   | ({ readonly kind: "suites" } & Selection)
   | { readonly kind: "peer"; readonly hash: string | undefined }
   | ({ readonly kind: "compare" } & Comparison)
@@ -147,6 +151,7 @@ const COMPARE_FLAGS = ["with", "separate", "scale"];
 const COMMAND_FLAGS: ReadonlyMap<string | undefined, readonly string[]> = new Map([
   ["peer", [...COMMON_FLAGS, "with"]],
   ["compare", [...COMPARE_FLAGS, "runs", "tiny", "help"]],
+  ["calibrate", ["validators", "seed", "tiny", "help"]],
   ["plot", [...COMMON_FLAGS, "out", "entries"]],
 ]);
 const SUITE_FLAGS = Object.keys(FLAGS).filter((it) => !COMPARE_FLAGS.includes(it) && it !== "out");
@@ -276,6 +281,7 @@ function commandOf(
 ): Command {
   const [first, ...rest] = positionals;
   if (values.help === true) return { kind: "help" };
+  if (first === "calibrate") return { kind: "calibrate" };
   if (first === "peer") return peerCommand(values, rest);
   if (first === "compare") return compareCommand(values, rest);
   if (first === "plot") return plotCommand(values, rest, parts);

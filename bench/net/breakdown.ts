@@ -1,6 +1,5 @@
 /** Splits the latency and the cost of a phase into parts, from the nodes' metrics before and after it. */
 import { NODE_STAGES, parseMetrics } from "@touchmark/cli/load";
-import { must } from "@touchmark/core";
 import { mean } from "../harness.ts";
 import type { Load } from "./load.ts";
 import { threadSecondsOf } from "./node-figures.ts";
@@ -36,10 +35,20 @@ function section(title: string, rows: readonly Row[], hasTotal = true): readonly
   return [title, ...lines];
 }
 
+/** Returns a function that gives a series' mean increase per validator. A name without labels adds up all its series. */
+export function increaseOf(before: Scrape, after: Scrape): (name: string) => number {
+  const meanOf = ({ nodes }: Scrape, name: string): number =>
+    mean(
+      nodes.map((series) =>
+        [...series].reduce((sum, [it, value]) => (it === name || it.startsWith(`${name}{`) ? sum + value : sum), 0),
+      ),
+    );
+  return (name) => meanOf(after, name) - meanOf(before, name);
+}
+
 /** Every value is a mean over the validators. */
 export function breakdown(title: string, before: Scrape, after: Scrape): string {
-  const increase = (name: string): number =>
-    mean(after.nodes.map((it, i) => (it.get(name) ?? 0) - (must(before.nodes[i], "a node").get(name) ?? 0)));
+  const increase = increaseOf(before, after);
   const blocks = increase('height{stage="final"}');
   const names = [...new Set(after.nodes.flatMap((it) => [...it.keys()]))];
   const perBlock = (metric: string, factor = 1): readonly Row[] =>

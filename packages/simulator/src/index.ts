@@ -34,3 +34,7 @@ export { shrink } from "./search/shrink.ts";
 export { SimSignatures } from "./world/crypto.ts";
 export { MemoryArchive } from "./world/memory-archive.ts";
 export { RUN_EPOCH } from "./world/time.ts";
+export type { Costs, Hardware } from "./world/resources.ts";
+export { type CurvePoint, capacityCurve } from "./capacity/curve.ts";
+export { TRANSFER_BYTES } from "./capacity/load.ts";
+export { type Calibration, type Peak, predictPeak } from "./capacity/prediction.ts";

@@ -2,6 +2,7 @@ import { defaultParams, type Params } from "@touchmark/consensus";
 import type { HostTraits } from "../world/host.ts";
 import type { SettingsChange } from "../world/model-state.ts";
 import type { Bias, LinkQuality } from "../world/network.ts";
+import type { Hardware } from "../world/resources.ts";
 import { MICROS, MILLIS, SECONDS, type SimTime, toSimTime } from "../world/time.ts";
 import type { SenderKind } from "../world/transactions.ts";
 import type { PlannedSetChange } from "../world/world.ts";
@@ -88,6 +89,8 @@ export interface Plan extends Ending {
   readonly submissions: readonly Submission[];
   /** Whether messages are encoded and decoded in transit. */
   readonly encodes: boolean;
+  /** Without it, hosts have unlimited CPU time and bandwidth. */
+  readonly hardware?: Hardware;
 }
 
 export interface QuietPlanOptions {

@@ -13,6 +13,7 @@ import {
   type WalRecord,
 } from "@touchmark/consensus";
 import type { Height, Prng, Txid } from "@touchmark/core";
+import type { Resources } from "./resources.ts";
 import { MILLIS, type SimTime, toDuration } from "./time.ts";
 import type { SimTransaction, TransactionRegistry } from "./transactions.ts";
 
@@ -27,13 +28,17 @@ export interface BodyStorePorts
   extends Pick<MempoolPorts<SimTransaction>, "now" | "step" | "accepts" | "whenDurable"> {
   readonly pool: TransactionRegistry;
   readonly prng: Prng;
+  /** If the host models its threads, they replace `BodyTiming`. */
+  readonly resources: Resources | undefined;
   elapsed(): SimTime;
   /** Runs after a delay, unless the host crashes first. */
   after(delay: SimTime, run: () => void): void;
+  /** Returns a function that does nothing once the host has crashed. */
+  unlessStopped(run: () => void): () => void;
   /** The transaction is about to get a timestamp (S-1). */
   arrived(txid: Txid): void;
-  gossip(transaction: SimTransaction): void;
-  request(peer: PeerKey, transaction: SimTransaction): void;
+  gossip(bodies: readonly SimTransaction[]): void;
+  request(peer: PeerKey, bodies: readonly SimTransaction[]): void;
 }
 
 export type BodyOrigin = "bundle" | "fetched";
@@ -58,8 +63,8 @@ export class BodyStore {
   private readonly timing: BodyTiming;
   /** A planted fault sets this to false, so the replica learns of a body only after verification. */
   private readonly timestampsArrival: boolean;
-  /** S-1: the bodies that wait in the streams of paused peers. */
-  private readonly paused = new Map<PeerKey, SimTransaction[]>();
+  /** S-1: the bundles that wait in the streams of paused peers. */
+  private readonly paused = new Map<PeerKey, (readonly SimTransaction[])[]>();
   private readonly retrying = new Set<SimTransaction>();
   /** The heights of delivered bodies, which stay available to peers that are catching up (Y-1). */
   private readonly inBlocks = new Map<SimTransaction, Height>();
@@ -85,24 +90,27 @@ export class BodyStore {
     return this.holds(transaction) || this.inBlocks.has(transaction);
   }
 
-  /** Submits as a client that retries for as long as the transaction is valid. */
-  submit(transaction: SimTransaction): void {
+  /** Submits as a client that retries for as long as the transactions are valid. */
+  submit(transactions: readonly SimTransaction[]): void {
     const { ports, retrying } = this;
-    this.mempool.submit([incoming(transaction)], "client", ([result]) => {
-      if (result?.status !== "busy" || transaction.metadata.validUntil <= ports.now()) return;
-      retrying.add(transaction);
+    this.mempool.submit(transactions.map(incoming), "client", (results) => {
+      const busy = transactions.filter(
+        (it, at) => results[at]?.status === "busy" && it.metadata.validUntil > ports.now(),
+      );
+      if (busy.length === 0) return;
+      for (const it of busy) retrying.add(it);
       ports.after(CLIENT_RETRY_AFTER, () => {
-        retrying.delete(transaction);
-        this.submit(transaction);
+        for (const it of busy) retrying.delete(it);
+        this.submit(busy);
       });
     });
   }
 
-  receive(from: PeerKey, transaction: SimTransaction, origin: BodyOrigin): void {
+  receive(from: PeerKey, bodies: readonly SimTransaction[], origin: BodyOrigin): void {
     const stream = this.paused.get(from);
-    if (origin === "fetched") this.mempool.receiveRequested(from, [incoming(transaction)]);
-    else if (stream === undefined) this.mempool.receiveBundle(from, [incoming(transaction)]);
-    else stream.push(transaction);
+    if (origin === "fetched") this.mempool.receiveRequested(from, bodies.map(incoming));
+    else if (stream === undefined) this.mempool.receiveBundle(from, bodies.map(incoming));
+    else stream.push(bodies);
   }
 
   delivered(height: Height, transactions: readonly { readonly txid: Txid }[]): void {
@@ -143,14 +151,17 @@ export class BodyStore {
     this.ports.after(0, () => {
       const stream = this.paused.get(peer) ?? [];
       this.paused.delete(peer);
-      for (const transaction of stream) this.receive(peer, transaction, "bundle");
+      for (const bodies of stream) this.receive(peer, bodies, "bundle");
     });
   }
 
   private createMempool(): Mempool<SimTransaction> {
     const { ports, timing, paused } = this;
-    const { now, accepts, whenDurable } = ports;
-    return new Mempool<SimTransaction>(this.params, {
+    const { now, accepts, whenDurable, resources } = ports;
+    // Separate packets let a random fault lose or delay each body. A real node sends them together.
+    const toBundles = (bodies: readonly SimTransaction[]) =>
+      resources === undefined ? bodies.map((it) => [it]) : [bodies];
+    const mempoolPorts: MempoolPorts<SimTransaction> = {
       now,
       accepts,
       whenDurable,
@@ -162,16 +173,19 @@ export class BodyStore {
       verify(bodies, onResults) {
         const sample = ports.prng.fraction();
         const delay = timing.checkMin + Math.ceil(timing.checkSpread * sample * sample * sample);
-        ports.after(delay, () => onResults(bodies.map(verify)));
+        const report = () => onResults(bodies.map(verify));
+        if (resources === undefined) ports.after(delay, report);
+        else resources.verifyTransfers(bodies.length, ports.unlessStopped(report));
       },
       // The simulated WAL holds a body whenever it holds the replica's record of it.
       storeBody: () => undefined,
       gossip(bodies) {
-        for (const body of bodies) ports.gossip(body);
+        for (const bundle of toBundles(bodies)) ports.gossip(bundle);
       },
       request(peer, txids) {
         // A Byzantine lane can sight txids that do not exist.
-        for (const body of txids.flatMap((txid) => ports.pool.find(txid) ?? [])) ports.request(peer, body);
+        const bodies = txids.flatMap((txid) => ports.pool.find(txid) ?? []);
+        for (const bundle of toBundles(bodies)) ports.request(peer, bundle);
       },
       pause: (peer) => paused.set(peer, paused.get(peer) ?? []),
       resume: (peer) => this.resume(peer),
@@ -179,6 +193,7 @@ export class BodyStore {
       trace(txid, stage) {
         if (stage === "timestamped") ports.arrived(txid);
       },
-    });
+    };
+    return new Mempool(this.params, mempoolPorts, resources?.verifiers.length);
   }
 }

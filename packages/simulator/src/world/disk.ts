@@ -20,7 +20,7 @@ interface Waiter {
  * crash keeps the synced records and a random prefix of the unsynced ones.
  */
 export class Disk {
-  private readonly scheduler: Scheduler;
+  private readonly scheduler: Pick<Scheduler, "now" | "after">;
   private readonly prng: Prng;
   private readonly speed: DiskSpeed;
   /** A planted fault sets this to false, so callbacks do not wait for the sync. */
@@ -35,7 +35,7 @@ export class Disk {
   private factor = 1;
   private lost = 0;
 
-  constructor(scheduler: Scheduler, prng: Prng, speed: DiskSpeed, waits: boolean) {
+  constructor(scheduler: Pick<Scheduler, "now" | "after">, prng: Prng, speed: DiskSpeed, waits: boolean) {
     this.scheduler = scheduler;
     this.prng = prng;
     this.speed = speed;

@@ -10,6 +10,8 @@ export interface ExecutionSpeed {
 }
 
 export interface ExecutorPorts {
+  /** Calls `done` after a task of this length. */
+  readonly compute: (time: SimTime, done: () => void) => void;
   /** Receives the state after a delivered block. */
   readonly onExecuted: (state: ModelState) => void;
   /** P-11: receives the state root of a block that may never be delivered. */
@@ -21,7 +23,7 @@ export interface ExecutorPorts {
 /** Installing a snapshot takes this multiple of the time to execute a block. */
 const INSTALL_FACTOR = 20;
 /** P-11: storing the result of a speculative execution takes this share of the time to execute the block. */
-const STORE_SHARE = 0.2;
+export const STORE_SHARE = 0.2;
 
 type Task =
   | { readonly kind: "block" | "speculate"; readonly block: Block }
@@ -135,7 +137,7 @@ export class Executor {
   private startNext(): void {
     const [task] = this.queue;
     if (task === undefined) return;
-    this.scheduler.after(Math.ceil(this.timeFor(task) * this.factor), () => {
+    this.ports.compute(Math.ceil(this.timeFor(task) * this.factor), () => {
       // The task was cancelled, or it was started again and has finished.
       if (this.queue[0] !== task) return;
       this.queue.shift();

@@ -34,6 +34,7 @@ import { Disk, type DiskSpeed, WalTruncator } from "./disk.ts";
 import { type ExecutionSpeed, Executor } from "./executor.ts";
 import { MemoryArchive } from "./memory-archive.ts";
 import type { ModelState } from "./model-state.ts";
+import type { Resources } from "./resources.ts";
 import { Clock, type SimTime, toSimTime, WakeTimer } from "./time.ts";
 import { acceptsSender, type SimTransaction } from "./transactions.ts";
 import type { Endpoint, World } from "./world.ts";
@@ -88,6 +89,8 @@ export class Host implements Endpoint {
   readonly bodies: BodyStore;
   readonly archive: MemoryArchive;
   readonly isCorrect: boolean;
+  /** Undefined if the host has unlimited CPU time and bandwidth. */
+  readonly resources: Resources | undefined;
   private readonly world: World;
   private readonly setup: HostSetup;
   private readonly recoverWal: HostBehaviour["recover"];
@@ -128,10 +131,19 @@ export class Host implements Endpoint {
     // Changing a `prng.fork` label changes the random numbers of every run.
     this.prng = world.prng.fork(`machine ${number}`);
     this.clock = new Clock(traits.clock.offset, traits.clock.driftPpm);
-    this.disk = new Disk(scheduler, this.prng.fork("disk"), traits.disk, behaviour.waitsForDisk);
+    this.resources = world.createResources();
+    const diskTimer = {
+      get now() {
+        return scheduler.now;
+      },
+      after: (delay: SimTime, run: () => void) => scheduler.after(delay, () => this.onConsensusThread(run)),
+    };
+    this.disk = new Disk(diskTimer, this.prng.fork("disk"), traits.disk, behaviour.waitsForDisk);
     this.executor = new Executor(world.ledger, scheduler, this.prng.fork("executor"), traits.execution, {
-      onExecuted: (state) => this.executed(state),
-      onSpeculated: (result) => this.speculated(result),
+      compute: (time, done) =>
+        this.resources === undefined ? scheduler.after(time, done) : this.resources.executor.work(time, done),
+      onExecuted: (state) => this.onConsensusThread(() => this.executed(state)),
+      onSpeculated: (result) => this.onConsensusThread(() => this.speculated(result)),
       onInvalidBlock: (diagnosis) => this.fail("delivery", diagnosis),
     });
     this.bodies = new BodyStore(
@@ -228,8 +240,13 @@ export class Host implements Endpoint {
 
   private inTurn(run: () => void): void {
     if (!this.isUp) return;
-    if (this.turnInterval === 0) run();
+    if (this.turnInterval === 0) this.onConsensusThread(run);
     else if (this.queued.push(run) === 1) this.after(this.turnInterval, () => this.takeTurn());
+  }
+
+  private onConsensusThread(run: () => void): void {
+    if (this.resources === undefined) run();
+    else this.resources.consensus.enqueue(this.unlessStopped(run));
   }
 
   private takeTurn(): void {
@@ -259,8 +276,14 @@ export class Host implements Endpoint {
     // M-4: a real host screens first. The order does not matter to the replica, and the checkers need every result.
     const needed =
       from === this || this.replica?.screen === undefined ? verified : this.replica.screen(verified);
-    if (needed !== undefined)
-      this.step({ kind: "message", now: this.time, from: from.key, message: ownMessage(needed) });
+    if (needed === undefined) return;
+    const step = () => this.step({ kind: "message", now: this.time, from: from.key, message: ownMessage(needed) });
+    if (this.resources === undefined || from === this) step();
+    else
+      this.resources.verifyMessage(
+        verification.signaturesIn(needed, this.committees.known),
+        this.unlessStopped(step),
+      );
   }
 
   /** M-5: the checker does not see the message, so it reports any vote that depends on it as unjustified. */
@@ -270,19 +293,23 @@ export class Host implements Endpoint {
     if (!isRejection(message)) this.step({ kind: "message", now: this.time, from: from.key, message });
   }
 
-  /** Receives a transaction from a client. */
-  submit(transaction: SimTransaction): void {
-    this.inTurn(() => this.bodies.submit(transaction));
+  /** Receives a client's request. */
+  submit(...transactions: readonly SimTransaction[]): void {
+    this.inTurn(() => this.bodies.submit(transactions));
   }
 
-  receiveBody(from: Endpoint, transaction: SimTransaction, origin: BodyOrigin): void {
-    this.inTurn(() => this.bodies.receive(from.key, transaction, origin));
+  receiveBodies(from: Endpoint, bodies: readonly SimTransaction[], origin: BodyOrigin): void {
+    this.inTurn(() => this.bodies.receive(from.key, bodies, origin));
   }
 
-  onBodyRequest(by: Endpoint, transaction: SimTransaction): void {
-    if (!this.isUp || !this.bodies.serves(transaction)) return;
-    if (this.adversary?.sendsBody?.(transaction, by.key) === false) return;
-    this.world.sendBody(this, by, transaction, "fetched");
+  onBodyRequest(by: Endpoint, bodies: readonly SimTransaction[]): void {
+    const served = bodies.filter((it) => this.bodies.serves(it));
+    if (this.isUp) this.sendBodies(by, served, "fetched");
+  }
+
+  private sendBodies(to: Endpoint, bodies: readonly SimTransaction[], origin: BodyOrigin): void {
+    const sent = bodies.filter((it) => this.adversary?.sendsBody?.(it, to.key) !== false);
+    if (sent.length > 0) this.world.sendBodies(this, to, sent, origin);
   }
 
   private step(input: Input): void {
@@ -290,6 +317,7 @@ export class Host implements Endpoint {
     if (!this.isUp || replica === undefined) return;
     try {
       const effects = replica.step(input);
+      this.resources?.chargeStep(input, effects);
       if (input.kind === "start") checkStartingPoint(effects, input.recovered.stateHeight);
       for (const effect of adversary?.intercept(input, effects) ?? effects) this.perform(effect);
     } catch (thrown) {
@@ -302,6 +330,7 @@ export class Host implements Endpoint {
     const sign: DigestSigner["sign"] = (digest) => {
       const signature = signer.sign(digest);
       this.freshSignatures.add(signature);
+      this.resources?.chargeSignature();
       return signature;
     };
     return { ...signer, sign };
@@ -501,10 +530,17 @@ export class Host implements Endpoint {
   }
 
   private after(delay: SimTime, run: () => void): void {
+    this.world.scheduler.after(
+      delay,
+      this.unlessStopped(() => this.onConsensusThread(run)),
+    );
+  }
+
+  private unlessStopped(run: () => void): () => void {
     const { incarnation } = this;
-    this.world.scheduler.after(delay, () => {
+    return () => {
       if (incarnation === this.incarnation) run();
-    });
+    };
   }
 
   private get otherEndpoints(): readonly Endpoint[] {
@@ -517,7 +553,9 @@ export class Host implements Endpoint {
     return {
       pool: world.pool,
       prng: this.prng.fork("content"),
+      resources: this.resources,
       after: (delay, run) => this.after(delay, run),
+      unlessStopped: (run) => this.unlessStopped(run),
       step: (input) => this.step({ ...input, now: this.time }),
       now: () => this.time,
       elapsed: () => world.scheduler.now,
@@ -525,13 +563,11 @@ export class Host implements Endpoint {
       whenDurable: (run) => this.disk.whenDurable(run),
       arrived: (txid) =>
         events.emit({ at: events.at, host: this.number, kind: "arrived", txid, clock: this.time }),
-      gossip: (transaction) => {
-        for (const to of this.otherEndpoints)
-          if (this.adversary?.sendsBody?.(transaction, to.key) !== false)
-            world.sendBody(this, to, transaction, "bundle");
+      gossip: (bodies) => {
+        for (const to of this.otherEndpoints) this.sendBodies(to, bodies, "bundle");
       },
-      request: (peer, transaction) => {
-        for (const endpoint of world.endpointsOf(peer)) world.requestBody(this, endpoint, transaction);
+      request: (peer, bodies) => {
+        for (const endpoint of world.endpointsOf(peer)) world.requestBodies(this, endpoint, bodies);
       },
     };
   }
@@ -588,7 +624,7 @@ export class Host implements Endpoint {
       sendBody: (transaction, to) => {
         for (const key of to) {
           for (const endpoint of world.endpointsOf(key))
-            world.sendBody(this, endpoint, transaction, "bundle");
+            world.sendBodies(this, endpoint, [transaction], "bundle");
         }
       },
     };

@@ -21,6 +21,7 @@ import {
   AssertionFailed,
   bytesToKey,
   compareBytes,
+  DIGEST_BYTES,
   decode,
   type Epoch,
   encode,
@@ -34,11 +35,13 @@ import {
   toDigest,
 } from "@touchmark/core";
 import type { BodyOrigin } from "./body-store.ts";
+import { Cores } from "./cores.ts";
 import { SimSignatures, simHasher } from "./crypto.ts";
 import { EventBus, NO_HOST } from "./events.ts";
 import { inLeaderOrder } from "./leader-order.ts";
 import { ModelLedger, type SettingsChange } from "./model-state.ts";
-import { type LinkQuality, Network } from "./network.ts";
+import { type LinkQuality, Network, type Traffic } from "./network.ts";
+import { type Hardware, lengthOf, Resources } from "./resources.ts";
 import { RUN_EPOCH, Scheduler } from "./time.ts";
 import { accusedKey, readyJoiner, type SimTransaction, TransactionRegistry } from "./transactions.ts";
 
@@ -46,6 +49,7 @@ type KnownCommittees = ReadonlyMap<number, Committee>;
 
 interface CachedVerification {
   readonly result: Result<Verified, VerifyCode>;
+  readonly signatures: number;
   /** The committees that verification looked up. */
   readonly committeesUsed: ReadonlyMap<Epoch, Committee | undefined>;
 }
@@ -59,6 +63,7 @@ class VerificationCache {
   private readonly verifier: MessageVerifier;
   private known: KnownCommittees = new Map();
   private committeesUsed = new Map<Epoch, Committee | undefined>();
+  private signatureCount = 0;
   private readonly rejectionCounts = new Map<string, number>();
 
   constructor(chain: Chain, signatures: SignatureVerifier, Verifier: typeof MessageVerifier) {
@@ -67,7 +72,16 @@ class VerificationCache {
       this.committeesUsed.set(epoch, committee);
       return committee;
     };
-    this.verifier = new Verifier(chain, committeeOf, signatures);
+    this.verifier = new Verifier(chain, committeeOf, {
+      verify: (item) => {
+        this.signatureCount = 1;
+        return signatures.verify(item);
+      },
+      verifyBatch: (items) => {
+        this.signatureCount = items.length;
+        return signatures.verifyBatch(items);
+      },
+    });
   }
 
   /** The number of rejected messages, by code. */
@@ -84,11 +98,18 @@ class VerificationCache {
     return result;
   }
 
+  /** The number of signatures that a recipient of the message checks. */
+  signaturesIn(message: Message, known: KnownCommittees): number {
+    if (!this.cache.has(message)) this.verify(message, known);
+    return this.cache.get(message)?.signatures ?? 0;
+  }
+
   private verify(message: Message, known: KnownCommittees): Result<Verified, VerifyCode> {
     this.known = known;
     this.committeesUsed = new Map();
+    this.signatureCount = 0;
     const result = this.verifier.verify(message);
-    this.cache.set(message, { result, committeesUsed: this.committeesUsed });
+    this.cache.set(message, { result, signatures: this.signatureCount, committeesUsed: this.committeesUsed });
     return result;
   }
 }
@@ -102,10 +123,17 @@ function isReusable(cache: CachedVerification, known: KnownCommittees): boolean 
 export interface Endpoint {
   readonly number: number;
   readonly key: ValidatorKey;
+  readonly resources: Resources | undefined;
   receive(from: Endpoint, message: Message): void;
   receiveForgery(from: Endpoint, message: Message, epoch: Epoch): void;
-  receiveBody(from: Endpoint, transaction: SimTransaction, origin: BodyOrigin): void;
-  onBodyRequest(by: Endpoint, transaction: SimTransaction): void;
+  receiveBodies(from: Endpoint, bodies: readonly SimTransaction[], origin: BodyOrigin): void;
+  onBodyRequest(by: Endpoint, bodies: readonly SimTransaction[]): void;
+}
+
+interface Frame {
+  readonly traffic: Traffic;
+  readonly bytes: number;
+  readonly message?: Message;
 }
 
 /** A failure of a correct host that the simulator observes directly, without the checker. */
@@ -141,6 +169,7 @@ export interface WorldSetup {
   /** The number of signatures that a certificate needs. A planted fault can lower it. */
   readonly quorum: (committee: Committee) => number;
   readonly verifier: typeof MessageVerifier;
+  readonly hardware?: Hardware;
 }
 
 /** A committee with an overridden quorum size, for planted faults. */
@@ -181,6 +210,8 @@ export class World {
   /** S-5: submits evidence against a validator to the chain. */
   accuse: (by: number, accused: ValidatorKey) => void = () => undefined;
   private readonly encodes: boolean;
+  private readonly hardware: Hardware | undefined;
+  private cores: Cores | undefined;
   private readonly quorumOf: WorldSetup["quorum"];
   private readonly committees = new Map<string, readonly Committee[]>();
   private readonly defectiveElections = new Set<Election>();
@@ -197,6 +228,7 @@ export class World {
     this.params = setup.params;
     this.rules = setup.rules;
     this.encodes = setup.encodes;
+    this.hardware = setup.hardware;
     this.quorumOf = setup.quorum;
     const prng = this.prng.fork("keys");
     const createKey = (): ValidatorKey => this.signatures.createKey(prng);
@@ -234,6 +266,14 @@ export class World {
 
   signerOf(key: ValidatorKey): DigestSigner {
     return this.signatures.signerOf(key);
+  }
+
+  /** The threads and the link of a new host, if the run models them. */
+  createResources(): Resources | undefined {
+    const { scheduler, hardware } = this;
+    if (hardware === undefined) return undefined;
+    if (this.cores === undefined || !hardware.isShared) this.cores = new Cores(scheduler, hardware.cores);
+    return new Resources(scheduler, this.cores, hardware);
   }
 
   register(endpoint: Endpoint): void {
@@ -309,12 +349,14 @@ export class World {
     return transaction;
   }
 
-  sendBody(from: Endpoint, to: Endpoint, transaction: SimTransaction, origin: BodyOrigin): void {
-    this.network.send(from.number, to.number, "body", () => to.receiveBody(from, transaction, origin));
+  sendBodies(from: Endpoint, to: Endpoint, bodies: readonly SimTransaction[], origin: BodyOrigin): void {
+    const bytes = bodies.reduce((sum, it) => sum + it.metadata.bytes, 0);
+    this.sendFrame(from, to, { traffic: "body", bytes }, () => to.receiveBodies(from, bodies, origin));
   }
 
-  requestBody(from: Endpoint, peer: Endpoint, transaction: SimTransaction): void {
-    this.network.send(from.number, peer.number, "getBody", () => peer.onBodyRequest(from, transaction));
+  requestBodies(from: Endpoint, peer: Endpoint, bodies: readonly SimTransaction[]): void {
+    const bytes = bodies.length * DIGEST_BYTES;
+    this.sendFrame(from, peer, { traffic: "getBody", bytes }, () => peer.onBodyRequest(from, bodies));
   }
 
   transmit(from: Endpoint, to: Endpoint, message: Message): void {
@@ -323,7 +365,23 @@ export class World {
       events.emit({ at: events.at, host: from.number, kind: "sent", message, to: to.number });
     }
     const arriving = this.encodes && from !== to ? this.roundTrip(from, message) : message;
-    this.network.send(from.number, to.number, message.kind, () => to.receive(from, arriving), message);
+    const bytes = from.resources === undefined ? 0 : lengthOf(message);
+    this.sendFrame(from, to, { traffic: message.kind, bytes, message }, () => to.receive(from, arriving));
+  }
+
+  private sendFrame(from: Endpoint, to: Endpoint, frame: Frame, deliver: () => void): void {
+    const { traffic, bytes, message } = frame;
+    if (from.resources === undefined || from === to) {
+      this.network.send(from.number, to.number, traffic, deliver, message);
+      return;
+    }
+    const receive = (): void => {
+      to.resources?.receive(from.number, bytes);
+      deliver();
+    };
+    from.resources.send(to.number, bytes, () =>
+      this.network.send(from.number, to.number, traffic, receive, message),
+    );
   }
 
   private roundTrip(from: Endpoint, message: Message): Message {

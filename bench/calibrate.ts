@@ -1,0 +1,168 @@
+/**
+ * `pnpm bench calibrate`: measures the costs of the simulator's CPU model on this host. The micro-benchmarks run in
+ * tight loops, so a real node is slower. Four validators at two loads show by how much. Larger networks are measured
+ * only to check the model's predictions.
+ */
+import { availableParallelism } from "node:os";
+import { must, Prng } from "@touchmark/core";
+import { type Calibration, type Costs, type Peak, TRANSFER_BYTES } from "@touchmark/simulator";
+import { hostInfo } from "./host.ts";
+import { withNetwork } from "./net/baselines.ts";
+import { increaseOf, scrape } from "./net/breakdown.ts";
+import { NODES } from "./net/load.ts";
+import { WORKERS, type WorkerName } from "./net/node-figures.ts";
+import type { Options } from "./options.ts";
+import { figureNamed, runBench } from "./run-bench.ts";
+import { SUITES } from "./suites.ts";
+import { until } from "./until.ts";
+
+const SIZES = [NODES, 7, 10];
+const [NS_PER_SECOND, NS_PER_MICROSECOND] = [1e9, 1e3];
+const SIGHTING_BYTES = 45;
+/** The inputs of `micro.network`, `micro.hash` and `micro.wal`. */
+const [FRAME_BYTES, HASHED_BYTES, RECORDS_PER_WRITE] = [300, 200, 100];
+
+/** One validator's mean totals during one load. */
+interface Phase {
+  readonly cpu: (thread: WorkerName) => number;
+  readonly work: (kind: string) => number;
+  readonly transfers: number;
+  /** The requests that this validator served. */
+  readonly requests: number;
+  readonly blocks: number;
+  readonly messages: number;
+}
+
+/** The costs of the consensus thread in the micro-benchmarks, in nanoseconds. */
+async function measureMicro(options: Options) {
+  const figure = async (name: string) => {
+    const bench = SUITES.get("micro")?.find((it) => it.kinds.some((kind) => kind.bench === `micro.${name}`));
+    return figureNamed(await runBench(must(bench, `the benchmark ${name}`), options), `micro.${name}`);
+  };
+  const value = async (name: string) => (await figure(name)).value;
+  const hashByte = (await value(`hash.native-${HASHED_BYTES}`)) / HASHED_BYTES;
+  const wal = await figure("wal.append");
+  // A round trip is two writes and two reads, and a frame is sent and received.
+  const packet = (await value("network.round-trip")) / 4;
+  const streamByte = (await value("network.frame-of-100-in-a-turn")) / FRAME_BYTES / 2;
+  return {
+    sign: NS_PER_SECOND / (await value("sign.ed25519-native")),
+    verify: NS_PER_SECOND / (await value("verify.ed25519-native")),
+    walSync: wal.baseline * RECORDS_PER_WRITE,
+    packet,
+    message: await value("replica.vote-of-4"),
+    block: await value("replica.height-of-4"),
+    byte: streamByte + hashByte,
+    sighting: await value("replica.sighting"),
+    // The WAL stores a record and a body.
+    arrival: (await value("replica.arrival")) + 2 * Math.max(0, wal.value - wal.baseline),
+  };
+}
+
+/** Runs the peak load of `net --quick`. Four validators then also serve 100 single transfers per second. */
+async function measureNodes(options: Options, validators: number) {
+  const phases: Phase[] = [];
+  let rate = 0;
+  const context = { ...options, validators, prng: new Prng(options.seed), isWanted: () => true };
+  await withNetwork(context, async ({ load, method, sizes }) => {
+    const record = async (batch: number, send: () => Promise<unknown>): Promise<void> => {
+      const before = await scrape(load);
+      await send();
+      const increase = increaseOf(before, await scrape(load));
+      const transfers = increase("transactions_total");
+      phases.push({
+        cpu: (thread) => NS_PER_SECOND * increase(`thread_seconds{kind="${thread}"}`),
+        work: (kind) => increase(`work_total{kind="${kind}"}`),
+        transfers,
+        requests: transfers / batch / validators,
+        blocks: increase('height{stage="final"}'),
+        messages: increase("messages_sent_total"),
+      });
+    };
+    await method.warmUp();
+    const peak = method.preparePeak();
+    await record(sizes.batch, async () => {
+      rate = await peak();
+    });
+    if (validators > NODES) return [];
+    await until(performance.now() + sizes.settleMs);
+    await record(1, () => method.latenciesAt100());
+    return [];
+  });
+  return { rate, phases };
+}
+
+/** Finds the two costs that explain the CPU time of both phases. `row` gives their amounts and that time. */
+function solve(phases: readonly Phase[], row: (phase: Phase) => readonly [number, number, number]) {
+  const [a, b, time] = row(must(phases[0], "the peak load"));
+  const [c, d, otherTime] = row(must(phases[1], "the light load"));
+  const determinant = a * d - b * c;
+  return [(time * d - b * otherTime) / determinant, (a * otherTime - time * c) / determinant] as const;
+}
+
+function totalCpu(phase: Phase): number {
+  return WORKERS.reduce((sum, thread) => sum + phase.cpu(thread), 0);
+}
+
+function fitCosts(micro: Awaited<ReturnType<typeof measureMicro>>, phases: readonly Phase[]): Costs {
+  const peak = must(phases[0], "the peak load");
+  const verifyTransfer = peak.cpu("verifier") / peak.transfers;
+  const bytes = 2 * (NODES - 1) * (TRANSFER_BYTES / NODES + SIGHTING_BYTES);
+  const [perMessage, perTransfer] = solve(phases, (it) => [
+    it.messages * (2 * micro.packet + micro.message) +
+      it.work("signature_made") * micro.packet +
+      it.blocks * micro.block,
+    it.transfers * (micro.arrival + NODES * micro.sighting + bytes * micro.byte),
+    // The consensus thread verifies the signatures for which the verifier thread spent no time.
+    it.cpu("loop") -
+      it.work("signature_made") * micro.sign -
+      (it.work("signature_verified") - it.cpu("verifier") / verifyTransfer) * micro.verify,
+  ]);
+  process.stderr.write(
+    `A node needs ${perMessage.toFixed(1)} times the micro-benchmarks' time for a message, and ${perTransfer.toFixed(1)} times for a transfer.\n`,
+  );
+  const [executeBlock, executeTransfer] = solve(phases, (it) => [it.blocks, it.transfers, it.cpu("executor")]);
+  const [apiRequest, apiTransfer] = solve(phases, (it) => [it.requests, it.transfers / NODES, it.cpu("api")]);
+  const background = peak.cpu("indexer") + peak.cpu("runtime") + peak.cpu("files");
+  return {
+    sign: micro.sign,
+    verify: micro.verify,
+    packet: perMessage * micro.packet,
+    message: perMessage * micro.message,
+    block: perMessage * micro.block,
+    // Like a packet, it is a system call and a callback.
+    walWrite: perMessage * micro.packet,
+    walSync: micro.walSync,
+    byte: perTransfer * micro.byte,
+    sighting: perTransfer * micro.sighting,
+    arrival: perTransfer * micro.arrival,
+    verifyTransfer,
+    executeBlock,
+    executeTransfer,
+    apiRequest,
+    apiTransfer,
+    backgroundShare: background / (totalCpu(peak) - background),
+  };
+}
+
+/** Returns the calibration as JSON. */
+export async function calibrate(options: Options): Promise<string> {
+  const micro = await measureMicro(options);
+  process.stderr.write(`${JSON.stringify(micro)}\n`);
+  const peaks: Peak[] = [];
+  let costs: Costs | undefined;
+  for (const validators of SIZES.filter((it) => it <= options.validators)) {
+    const { rate, phases } = await measureNodes(options, validators);
+    for (const it of phases) process.stderr.write(`${JSON.stringify([it, WORKERS.map(it.cpu), ["signature_made", "signature_verified"].map(it.work)])}\n`);
+    const peak = must(phases[0], "the peak load");
+    costs ??= fitCosts(micro, phases);
+    peaks.push({ validators, rate, cpuMicros: totalCpu(peak) / peak.transfers / NS_PER_MICROSECOND });
+  }
+  const calibration: Calibration = {
+    host: hostInfo().cpu,
+    cores: availableParallelism(),
+    costs: must(costs, "the costs of four validators"),
+    peaks,
+  };
+  return JSON.stringify(calibration, (_, it) => (typeof it === "number" ? Number(it.toPrecision(3)) : it), 2);
+}

@@ -1,0 +1,190 @@
+/** `sim compare capacity`: latency against throughput, on hosts with limited CPU time and bandwidth. */
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { must } from "@touchmark/core";
+import { csvLines, formatNumber, linePlot } from "@touchmark/core/report";
+import {
+  type Calibration,
+  type CurvePoint,
+  capacityCurve,
+  DEFAULT_PROTOCOL,
+  type Hardware,
+  NETWORKS,
+  predictPeak,
+} from "../src/index.ts";
+import DEFAULT_CALIBRATION from "./calibration.json" with { type: "json" };
+import { EXIT_OK, integerFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
+import { SEED_MAX } from "./options.ts";
+import { loadCheckedProtocol } from "./protocol.ts";
+
+const SIZES = [4, 10, 16, 31];
+const [CORES, CORES_MAX] = [8, 256];
+const [MBPS, MBPS_MAX] = [1_000, 400_000];
+const VERIFIERS_MAX = 64;
+const OUT = "out/sim";
+/** Every result has a warning if a prediction differs from its measurement by more than this share. */
+const ERROR_MAX = 1 / 3;
+const SITES = new Map([
+  ["one data centre", must(NETWORKS.get("one host"), "short delays")],
+  ["five regions", must(NETWORKS.get("five regions"), "long delays")],
+]);
+
+const HELP = `Usage: sim compare capacity [flags]
+
+Simulates ${SIZES.join(", ")} validators on separate hosts, in one data centre and in five regions. It raises the rate of
+transfers until the cluster falls behind, names what saturates first, and writes capacity.csv and capacity.svg.
+It first compares the model with measurements of real nodes. The whole run takes about ten minutes.
+
+  --validators N   use only this cluster size, 4 to 31
+  --cores N        cores of each host (default ${CORES})
+  --verifiers N    verifier threads of each node (default 1)
+  --mbps N         outgoing bandwidth of each host, in Mbit/s (default ${MBPS})
+  --costs FILE     the output of pnpm bench calibrate (default: measured on ${DEFAULT_CALIBRATION.host})
+  --protocol FILE  simulate this fork
+  --seed N         seed of the run (default 1)
+  --out DIRECTORY  where to write the files (default ${OUT})
+  --help           show this help
+`;
+
+interface Curve {
+  readonly network: string;
+  readonly validators: number;
+  readonly points: readonly CurvePoint[];
+}
+
+/** Returns the path of a value that is missing, has another type than in `example`, or is a negative number. */
+function findDefect(value: unknown, example: unknown, path: string): string | undefined {
+  if (typeof example === "number") return Number.isFinite(value) && Number(value) >= 0 ? undefined : path;
+  if (typeof example !== "object" || example === null) return typeof value === typeof example ? undefined : path;
+  if (typeof value !== "object" || value === null || Array.isArray(value) !== Array.isArray(example)) return path;
+  const fields = Array.isArray(example)
+    ? Object.keys(value).map((key) => [key, example[0]] as const)
+    : Object.entries(example);
+  return fields.map(([key, it]) => findDefect(Reflect.get(value, key), it, `${path}.${key}`)).find(Boolean);
+}
+
+function readCalibration(path: string): Calibration {
+  const fix = "Write the file with pnpm bench calibrate.";
+  let calibration: Calibration;
+  try {
+    calibration = JSON.parse(readFileSync(path, "utf8"));
+  } catch (cause) {
+    throw new UsageError(`Cannot read ${path}: ${cause}. ${fix}`, { cause });
+  }
+  const defect = findDefect(calibration, DEFAULT_CALIBRATION, "");
+  if (defect !== undefined) throw new UsageError(`${path} has no valid value at "${defect.slice(1)}". ${fix}`);
+  return calibration;
+}
+
+function printRow(widths: readonly number[], cells: readonly (string | number)[]): void {
+  const texts = cells.map((it) => (typeof it === "number" ? formatNumber(it) : it));
+  console.log(texts.map((it, at) => it.padEnd(widths[at] ?? 0)).join("").trimEnd());
+}
+
+function percent(share: number): string {
+  return `${Math.round(100 * share)} %`;
+}
+
+/** Prints the predictions beside the measurements. Returns a warning if they differ too much. */
+function checkModel(calibration: Calibration): string | undefined {
+  const widths = [12, 13, 10, 8, 18, 10];
+  console.log(`The model and real nodes, with all validators on ${calibration.host}:\n`);
+  printRow(widths, ["validators", "transfers/s", "measured", "error", "CPU µs/transfer", "measured", "error"]);
+  const errors = calibration.peaks.flatMap((real) => {
+    const model = predictPeak(calibration, real.validators);
+    const [rate, cpu] = [model.rate / real.rate - 1, model.cpuMicros / real.cpuMicros - 1];
+    const cells = [model.rate, real.rate, percent(rate), model.cpuMicros, real.cpuMicros, percent(cpu)];
+    printRow(widths, [real.validators, ...cells]);
+    return [
+      { error: rate, text: `throughput of ${real.validators} real validators` },
+      { error: cpu, text: `CPU time of ${real.validators} real validators` },
+    ];
+  });
+  const [worst] = errors.toSorted((a, b) => Math.abs(b.error) - Math.abs(a.error));
+  if (worst === undefined || Math.abs(worst.error) <= ERROR_MAX) return undefined;
+  const verb = worst.error > 0 ? "overestimates" : "underestimates";
+  return `The model ${verb} the ${worst.text} on shared cores by ${percent(Math.abs(worst.error))}.`;
+}
+
+function toCsv(curves: readonly Curve[], warning: string | undefined): string {
+  const rows = curves.flatMap(({ network, validators, points }) =>
+    points.map((it) => ({
+      network,
+      validators,
+      offered_per_second: it.offered,
+      transfers_per_second: Math.round(it.throughput),
+      median_ms: it.medianMs.toFixed(1),
+      p99_ms: it.p99Ms.toFixed(1),
+      ...Object.fromEntries(
+        Object.entries(it.utilisation).map(([name, share]) => [
+          `${name.toLowerCase().replaceAll(" ", "_")}_utilisation`,
+          share.toFixed(3),
+        ]),
+      ),
+      limit: it.limit,
+      warning,
+    })),
+  );
+  return csvLines([Object.keys(rows[0] ?? {}), ...rows.map(Object.values)]);
+}
+
+function toSvg(curves: readonly Curve[], hosts: string, warning: string | undefined): string {
+  const sizes = [...new Set(curves.map((it) => it.validators))];
+  return linePlot({
+    title: `Simulated capacity on separate hosts (${hosts})`,
+    x: { label: "Transfers per second" },
+    y: { label: "Median time to finality (ms)", isLog: true },
+    note: warning,
+    series: curves.map(({ network, validators, points }) => ({
+      name: `${validators} validators, ${network}: ${points.at(-1)?.limit}`,
+      colour: sizes.indexOf(validators),
+      isDashed: network !== curves[0]?.network,
+      points: points.map((it) => ({ x: it.throughput, y: it.medianMs })),
+    })),
+  });
+}
+
+export async function compareCapacity(args: readonly string[]): Promise<number> {
+  const names = ["validators", "cores", "verifiers", "mbps", "costs", "protocol", "seed", "out"];
+  const flags = parseFlags(args, names, ["help"]);
+  if (flags.has("help")) {
+    console.log(HELP);
+    return EXIT_OK;
+  }
+  const size = integerFlag(flags, "validators", 4, 31);
+  const cores = integerFlag(flags, "cores", 1, CORES_MAX) ?? CORES;
+  const verifiers = integerFlag(flags, "verifiers", 1, VERIFIERS_MAX) ?? 1;
+  const mbps = integerFlag(flags, "mbps", 1, MBPS_MAX) ?? MBPS;
+  const seed = integerFlag(flags, "seed", 0, SEED_MAX) ?? 1;
+  const [path, out = OUT] = [textFlag(flags, "costs"), textFlag(flags, "out")];
+  const calibration = path === undefined ? DEFAULT_CALIBRATION : readCalibration(path);
+  const protocol = await loadCheckedProtocol(textFlag(flags, "protocol") ?? DEFAULT_PROTOCOL);
+  const { costs } = calibration;
+  const hardware: Hardware = { costs, cores, isShared: false, verifiers, bitsPerSecond: mbps * 1e6 };
+  const hosts = `${cores} cores, ${formatNumber(mbps)} Mbit/s`;
+  mkdirSync(out, { recursive: true });
+
+  const warning = checkModel(calibration);
+  const widths = [17, 12, 9, 13, 11, 9, 24];
+  console.log(`\nSimulated validators on separate hosts (${hosts}):\n`);
+  printRow(widths, ["network", "validators", "offered", "transfers/s", "median ms", "p99 ms", "busiest", "limit"]);
+  const curves: Curve[] = [];
+  for (const validators of size === undefined ? SIZES : [size]) {
+    for (const [network, delays] of SITES) {
+      const points: CurvePoint[] = [];
+      for (const it of capacityCurve({ protocol, seed, validators, delays, hardware })) {
+        const busiest = `${it.busiest} ${percent(it.utilisation[it.busiest] ?? 0)}`;
+        const figures = [it.offered, it.throughput, it.medianMs, it.p99Ms];
+        printRow(widths, [network, validators, ...figures, busiest, it.limit ?? ""]);
+        points.push(it);
+      }
+      curves.push({ network, validators, points });
+      // An interrupted run keeps its finished curves.
+      writeFileSync(join(out, "capacity.csv"), toCsv(curves, warning));
+      writeFileSync(join(out, "capacity.svg"), `${toSvg(curves, hosts, warning)}\n`);
+    }
+  }
+  if (warning !== undefined) console.log(`\nWarning: ${warning}`);
+  console.error(`capacity.csv and capacity.svg are in ${out}`);
+  return EXIT_OK;
+}
