@@ -6,7 +6,9 @@
 import { availableParallelism } from "node:os";
 import { must, Prng } from "@touchmark/core";
 import { type Calibration, type Costs, type Peak, TRANSFER_BYTES } from "@touchmark/simulator";
+import { executionNanos } from "./block/scale.ts";
 import { hostInfo } from "./host.ts";
+import { LARGE_FRAME_BYTES } from "./micro/network.ts";
 import { withNetwork } from "./net/baselines.ts";
 import { increaseOf, scrape } from "./net/breakdown.ts";
 import { NODES } from "./net/load.ts";
@@ -19,8 +21,8 @@ import { until } from "./until.ts";
 const SIZES = [NODES, 7, 10];
 const [NS_PER_SECOND, NS_PER_MICROSECOND] = [1e9, 1e3];
 const SIGHTING_BYTES = 45;
-/** The inputs of `micro.network`, `micro.hash` and `micro.wal`. */
-const [FRAME_BYTES, HASHED_BYTES, RECORDS_PER_WRITE] = [300, 200, 100];
+/** `micro.wal.append` divides the time of a write by this. */
+const RECORDS_PER_WRITE = 100;
 
 /** One validator's mean totals during one load. */
 interface Phase {
@@ -33,29 +35,31 @@ interface Phase {
   readonly messages: number;
 }
 
-/** The costs of the consensus thread in the micro-benchmarks, in nanoseconds. */
+/** The results of the micro-benchmarks, in nanoseconds. */
 async function measureMicro(options: Options) {
   const figure = async (name: string) => {
     const bench = SUITES.get("micro")?.find((it) => it.kinds.some((kind) => kind.bench === `micro.${name}`));
     return figureNamed(await runBench(must(bench, `the benchmark ${name}`), options), `micro.${name}`);
   };
   const value = async (name: string) => (await figure(name)).value;
-  const hashByte = (await value(`hash.native-${HASHED_BYTES}`)) / HASHED_BYTES;
-  const wal = await figure("wal.append");
-  // A round trip is two writes and two reads, and a frame is sent and received.
-  const packet = (await value("network.round-trip")) / 4;
-  const streamByte = (await value("network.frame-of-100-in-a-turn")) / FRAME_BYTES / 2;
+  const hashByte =
+    Math.max(0, (await value("hash.native-200")) - (await value("hash.native-32"))) / (200 - 32);
   return {
     sign: NS_PER_SECOND / (await value("sign.ed25519-native")),
     verify: NS_PER_SECOND / (await value("verify.ed25519-native")),
-    walSync: wal.baseline * RECORDS_PER_WRITE,
-    packet,
+    walSync: (await figure("wal.append")).baseline * RECORDS_PER_WRITE,
+    // A round trip is two writes and two reads.
+    packet: (await value("network.round-trip")) / 4,
     message: await value("replica.vote-of-4"),
     block: await value("replica.height-of-4"),
-    byte: streamByte + hashByte,
-    sighting: await value("replica.sighting"),
-    // The WAL stores a record and a body.
-    arrival: (await value("replica.arrival")) + 2 * Math.max(0, wal.value - wal.baseline),
+    // The mean of the sender, who encrypts a byte, and the receiver, who decrypts and hashes it.
+    byte: ((await value("network.large-frame")) / LARGE_FRAME_BYTES + hashByte) / 2,
+    // A sighting has about the size and the fields of an operation.
+    sighting:
+      (await value("codec.decode-further-op")) +
+      (await value("replica.sighting")) +
+      (await value("order.merge-4-lanes")) / NODES,
+    executeTransfer: await executionNanos(new Prng(options.seed), options.isTiny),
   };
 }
 
@@ -107,35 +111,43 @@ function totalCpu(phase: Phase): number {
 function fitCosts(micro: Awaited<ReturnType<typeof measureMicro>>, phases: readonly Phase[]): Costs {
   const peak = must(phases[0], "the peak load");
   const verifyTransfer = peak.cpu("verifier") / peak.transfers;
+  const [executeBlock, executeTransfer] = solve(phases, (it) => [
+    it.blocks,
+    it.transfers,
+    it.cpu("executor"),
+  ]);
+  // Bulk work, such as a loop over a batch, is assumed to slow down as much as the executor's.
+  const bulkFactor = executeTransfer / micro.executeTransfer;
+  const [byte, sighting] = [bulkFactor * micro.byte, bulkFactor * micro.sighting];
   const bytes = 2 * (NODES - 1) * (TRANSFER_BYTES / NODES + SIGHTING_BYTES);
-  const [perMessage, perTransfer] = solve(phases, (it) => [
+  const [messageFactor, arrival] = solve(phases, (it) => [
     it.messages * (2 * micro.packet + micro.message) +
       it.work("signature_made") * micro.packet +
       it.blocks * micro.block,
-    it.transfers * (micro.arrival + NODES * micro.sighting + bytes * micro.byte),
-    // The consensus thread verifies the signatures for which the verifier thread spent no time.
+    it.transfers,
     it.cpu("loop") -
+      it.transfers * (NODES * sighting + bytes * byte) -
       it.work("signature_made") * micro.sign -
+      // At light load, the consensus thread also verifies the transfers.
       (it.work("signature_verified") - it.cpu("verifier") / verifyTransfer) * micro.verify,
   ]);
   process.stderr.write(
-    `A node needs ${perMessage.toFixed(1)} times the micro-benchmarks' time for a message, and ${perTransfer.toFixed(1)} times for a transfer.\n`,
+    `A node needs ${messageFactor.toFixed(1)} times the micro-benchmarks' time for a message, and ${bulkFactor.toFixed(1)} times for bulk work.\n`,
   );
-  const [executeBlock, executeTransfer] = solve(phases, (it) => [it.blocks, it.transfers, it.cpu("executor")]);
   const [apiRequest, apiTransfer] = solve(phases, (it) => [it.requests, it.transfers / NODES, it.cpu("api")]);
   const background = peak.cpu("indexer") + peak.cpu("runtime") + peak.cpu("files");
   return {
     sign: micro.sign,
     verify: micro.verify,
-    packet: perMessage * micro.packet,
-    message: perMessage * micro.message,
-    block: perMessage * micro.block,
+    packet: messageFactor * micro.packet,
+    message: messageFactor * micro.message,
+    block: messageFactor * micro.block,
     // Like a packet, it is a system call and a callback.
-    walWrite: perMessage * micro.packet,
+    walWrite: messageFactor * micro.packet,
     walSync: micro.walSync,
-    byte: perTransfer * micro.byte,
-    sighting: perTransfer * micro.sighting,
-    arrival: perTransfer * micro.arrival,
+    byte,
+    sighting,
+    arrival,
     verifyTransfer,
     executeBlock,
     executeTransfer,
@@ -153,7 +165,10 @@ export async function calibrate(options: Options): Promise<string> {
   let costs: Costs | undefined;
   for (const validators of SIZES.filter((it) => it <= options.validators)) {
     const { rate, phases } = await measureNodes(options, validators);
-    for (const it of phases) process.stderr.write(`${JSON.stringify([it, WORKERS.map(it.cpu), ["signature_made", "signature_verified"].map(it.work)])}\n`);
+    for (const it of phases)
+      process.stderr.write(
+        `${JSON.stringify([it, WORKERS.map(it.cpu), ["signature_made", "signature_verified"].map(it.work)])}\n`,
+      );
     const peak = must(phases[0], "the peak load");
     costs ??= fitCosts(micro, phases);
     peaks.push({ validators, rate, cpuMicros: totalCpu(peak) / peak.transfers / NS_PER_MICROSECOND });

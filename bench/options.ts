@@ -45,7 +45,6 @@ medians, their ranges and their ratios. --with adds a commit as a fourth system.
 
 plot writes JSON and SVG files that show how Touchmark scales. Its parts are:
   validators      net --quick with 4, 7 and 10 validator processes
-  regions         4 to 31 simulated validators in five regions
   state           the state suite with 10,000 to 20 million entries, or up to --entries
 
 calibrate prints this host's costs for the simulator's CPU model (sim compare capacity --costs FILE). With

@@ -3,7 +3,6 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { must, Prng } from "@touchmark/core";
 import { linePlot } from "@touchmark/core/report";
-import { measureProtocol, NETWORKS, PROTOCOLS } from "@touchmark/simulator";
 import { hostInfo } from "./host.ts";
 import { markdownTable } from "./markdown.ts";
 import { headlineBench } from "./net/network.ts";
@@ -29,16 +28,12 @@ export interface Part {
   readonly name: string;
   readonly sizeLabel: string;
   readonly isLog: boolean;
-  measure(options: Options): Iterable<Sample> | AsyncIterable<Sample>;
+  measure(options: Options): AsyncIterable<Sample>;
 }
 
 const [PROCESSES, PROCESSES_TINY] = [[4, 7, 10], [1]];
-const [SIMULATED, SIMULATED_TINY] = [[4, 7, 10, 16, 22, 31], [4]];
-/** The same workload as `pnpm sim compare`. */
-const [PAIRS, PAIRS_TINY] = [30, 1];
 const LARGE_STATE = 20_000_000;
 const NS_PER_MICROSECOND = 1_000;
-const BYTES_PER_KB = 1_000;
 
 async function* measureValidators(options: Options): AsyncIterable<Sample> {
   for (const validators of options.isTiny ? PROCESSES_TINY : PROCESSES) {
@@ -57,27 +52,6 @@ async function* measureValidators(options: Options): AsyncIterable<Sample> {
       { name: "latency", title: "Time to finality on one host", unit: "ms", values: latencies },
       { name: "cpu", title: "CPU time at peak throughput", unit: "µs", values: cpu },
       { name: "memory", title: "Memory under load", unit: "MB", values: memory },
-    ];
-    yield { size: validators, panels };
-  }
-}
-
-function* measureRegions({ isTiny, seed }: Options): Iterable<Sample> {
-  const delays = must(NETWORKS.get("five regions"), "the delays between five regions");
-  const protocol = must(PROTOCOLS.get("touchmark"), "the standard protocol");
-  for (const validators of isTiny ? SIMULATED_TINY : SIMULATED) {
-    const workload = { seed, validators, pairs: isTiny ? PAIRS_TINY : PAIRS, delays };
-    const { latencyMs, messages, bytes } = measureProtocol(protocol, "honest", workload);
-    const panel = (name: string, measure: string, unit: string, value: number): Panel => ({
-      name,
-      title: `${measure}, simulated over five regions`,
-      unit,
-      values: { [measure]: value },
-    });
-    const panels = [
-      panel("latency", "Mean time to finality", "ms", latencyMs),
-      panel("messages", "Messages per transaction", "count", messages),
-      panel("traffic", "Traffic per transaction", "kB", bytes / BYTES_PER_KB),
     ];
     yield { size: validators, panels };
   }
@@ -104,7 +78,6 @@ async function* measureState(options: Options): AsyncIterable<Sample> {
 
 export const PARTS: readonly Part[] = [
   { name: "validators", sizeLabel: "Validators", isLog: false, measure: measureValidators },
-  { name: "regions", sizeLabel: "Validators", isLog: false, measure: measureRegions },
   { name: "state", sizeLabel: "State entries", isLog: true, measure: measureState },
 ];
 

@@ -18,6 +18,9 @@ import type { Plan } from "../harness.ts";
  */
 const FRAME_BYTES = 300;
 const FRAMES_PER_TURN = 100;
+/** About the size of a bundle of transactions. */
+export const LARGE_FRAME_BYTES = 16_384;
+const LARGE_FRAMES_PER_TURN = 4;
 const LISTEN = "/ip4/127.0.0.1/tcp/0";
 const NS_PER_MS = 1_000_000;
 
@@ -68,7 +71,7 @@ async function plainLink(frame: Uint8Array): Promise<Link> {
   echo.addEventListener("message", ({ data }) => arrivals.add(data.byteLength));
   return {
     send(frames, isEchoed) {
-      const arrived = arrivals.expect(frames * FRAME_BYTES);
+      const arrived = arrivals.expect(frames * frame.length);
       for (let i = 0; i < frames; i++) (isEchoed ? echo : sink).send(frame);
       return arrived;
     },
@@ -122,7 +125,7 @@ async function transportLink(prng: Prng, frame: Uint8Array): Promise<Link> {
   await joined;
   return {
     send(frames, isEchoed) {
-      const arrived = arrivals.expect(frames * FRAME_BYTES);
+      const arrived = arrivals.expect(frames * frame.length);
       const streamName = isEchoed ? "consensus" : "content";
       for (let i = 0; i < frames; i++) client.transport.send(server.key, streamName, frame);
       return arrived;
@@ -159,6 +162,17 @@ async function measure(plan: Plan, ours: Link, baseline: Link, frames: number, i
   return { value: median(counted.map((it) => it.ours)), baseline: median(counted.map((it) => it.baseline)) };
 }
 
+async function withLinks<T>(prng: Prng, bytes: number, use: (ours: Link, baseline: Link) => Promise<T>) {
+  const frame = prng.bytes(bytes);
+  const [ours, baseline] = [await transportLink(prng, frame), await plainLink(frame)];
+  try {
+    return await use(ours, baseline);
+  } finally {
+    await ours.close();
+    await baseline.close();
+  }
+}
+
 const BASELINE_LABEL = "a plain libp2p stream";
 
 export const networkBenches: readonly Bench[] = [
@@ -171,18 +185,17 @@ export const networkBenches: readonly Bench[] = [
         baselineLabel: BASELINE_LABEL,
       },
     ],
-    async run({ prng, plan }) {
-      const frame = prng.bytes(FRAME_BYTES);
-      const [ours, baseline] = [await transportLink(prng, frame), await plainLink(frame)];
-      try {
-        return [
-          await measure(plan, ours, baseline, 1, true),
-          await measure(plan, ours, baseline, FRAMES_PER_TURN, false),
-        ];
-      } finally {
-        await ours.close();
-        await baseline.close();
-      }
-    },
+    run: ({ prng, plan }) =>
+      withLinks(prng, FRAME_BYTES, async (ours, baseline) => [
+        await measure(plan, ours, baseline, 1, true),
+        await measure(plan, ours, baseline, FRAMES_PER_TURN, false),
+      ]),
+  },
+  {
+    kinds: [{ bench: "micro.network.large-frame", unit: "ns", baselineLabel: BASELINE_LABEL }],
+    run: ({ prng, plan }) =>
+      withLinks(prng, LARGE_FRAME_BYTES, async (ours, baseline) => [
+        await measure(plan, ours, baseline, LARGE_FRAMES_PER_TURN, false),
+      ]),
   },
 ];

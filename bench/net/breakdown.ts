@@ -40,7 +40,10 @@ export function increaseOf(before: Scrape, after: Scrape): (name: string) => num
   const meanOf = ({ nodes }: Scrape, name: string): number =>
     mean(
       nodes.map((series) =>
-        [...series].reduce((sum, [it, value]) => (it === name || it.startsWith(`${name}{`) ? sum + value : sum), 0),
+        [...series].reduce(
+          (sum, [it, value]) => (it === name || it.startsWith(`${name}{`) ? sum + value : sum),
+          0,
+        ),
       ),
     );
   return (name) => meanOf(after, name) - meanOf(before, name);

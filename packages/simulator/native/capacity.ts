@@ -55,8 +55,10 @@ interface Curve {
 /** Returns the path of a value that is missing, has another type than in `example`, or is a negative number. */
 function findDefect(value: unknown, example: unknown, path: string): string | undefined {
   if (typeof example === "number") return Number.isFinite(value) && Number(value) >= 0 ? undefined : path;
-  if (typeof example !== "object" || example === null) return typeof value === typeof example ? undefined : path;
-  if (typeof value !== "object" || value === null || Array.isArray(value) !== Array.isArray(example)) return path;
+  if (typeof example !== "object" || example === null)
+    return typeof value === typeof example ? undefined : path;
+  if (typeof value !== "object" || value === null || Array.isArray(value) !== Array.isArray(example))
+    return path;
   const fields = Array.isArray(example)
     ? Object.keys(value).map((key) => [key, example[0]] as const)
     : Object.entries(example);
@@ -72,13 +74,19 @@ function readCalibration(path: string): Calibration {
     throw new UsageError(`Cannot read ${path}: ${cause}. ${fix}`, { cause });
   }
   const defect = findDefect(calibration, DEFAULT_CALIBRATION, "");
-  if (defect !== undefined) throw new UsageError(`${path} has no valid value at "${defect.slice(1)}". ${fix}`);
+  if (defect !== undefined)
+    throw new UsageError(`${path} has no valid value at "${defect.slice(1)}". ${fix}`);
   return calibration;
 }
 
 function printRow(widths: readonly number[], cells: readonly (string | number)[]): void {
   const texts = cells.map((it) => (typeof it === "number" ? formatNumber(it) : it));
-  console.log(texts.map((it, at) => it.padEnd(widths[at] ?? 0)).join("").trimEnd());
+  console.log(
+    texts
+      .map((it, at) => it.padEnd(widths[at] ?? 0))
+      .join("")
+      .trimEnd(),
+  );
 }
 
 function percent(share: number): string {
@@ -89,7 +97,15 @@ function percent(share: number): string {
 function checkModel(calibration: Calibration): string | undefined {
   const widths = [12, 13, 10, 8, 18, 10];
   console.log(`The model and real nodes, with all validators on ${calibration.host}:\n`);
-  printRow(widths, ["validators", "transfers/s", "measured", "error", "CPU µs/transfer", "measured", "error"]);
+  printRow(widths, [
+    "validators",
+    "transfers/s",
+    "measured",
+    "error",
+    "CPU µs/transfer",
+    "measured",
+    "error",
+  ]);
   const errors = calibration.peaks.flatMap((real) => {
     const model = predictPeak(calibration, real.validators);
     const [rate, cpu] = [model.rate / real.rate - 1, model.cpuMicros / real.cpuMicros - 1];
@@ -167,7 +183,16 @@ export async function compareCapacity(args: readonly string[]): Promise<number> 
   const warning = checkModel(calibration);
   const widths = [17, 12, 9, 13, 11, 9, 24];
   console.log(`\nSimulated validators on separate hosts (${hosts}):\n`);
-  printRow(widths, ["network", "validators", "offered", "transfers/s", "median ms", "p99 ms", "busiest", "limit"]);
+  printRow(widths, [
+    "network",
+    "validators",
+    "offered",
+    "transfers/s",
+    "median ms",
+    "p99 ms",
+    "busiest",
+    "limit",
+  ]);
   const curves: Curve[] = [];
   for (const validators of size === undefined ? SIZES : [size]) {
     for (const [network, delays] of SITES) {

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { measureProtocol, NETWORKS, PROTOCOLS, type Protocol } from "../src/index.ts";
+import { compareCapacity } from "./capacity.ts";
 import { comparisonPage, METRICS, type Row } from "./comparison-page.ts";
 import { EXIT_OK, integerFlag, parseFlags, textFlag } from "./flags.ts";
 import { SEED_MAX } from "./options.ts";
@@ -48,6 +49,7 @@ export async function compare(
   args: readonly string[],
   forks: Readonly<Record<string, string>> = {},
 ): Promise<number> {
+  if (args[0] === "capacity") return await compareCapacity(args.slice(1));
   const flags = parseFlags(args, ["protocol", "validators", "pairs", "seed", "out"], ["json", "help"]);
   if (flags.has("help")) {
     console.log(HELP);

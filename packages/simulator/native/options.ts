@@ -18,6 +18,7 @@ const SECONDS = 120;
 
 export const HELP = `Usage: sim [flags]
        sim compare [flags]
+       sim compare capacity [flags]
        sim explore [case ...] [flags]
 
 Runs random scenarios, and checks the safety, fairness and liveness of each. It stops at the first violation,

@@ -3,6 +3,9 @@
  * directories.
  */
 export { ADVERSARIES } from "./adversaries/registry.ts";
+export { type CurvePoint, capacityCurve } from "./capacity/curve.ts";
+export { TRANSFER_BYTES } from "./capacity/load.ts";
+export { type Calibration, type Peak, predictPeak } from "./capacity/prediction.ts";
 export { PROPERTY_NAMES } from "./checker/property.ts";
 export { BRIEF_CASES, CASES } from "./explore/cases.ts";
 export { type Exploration, explore } from "./explore/explore.ts";
@@ -33,8 +36,5 @@ export { type RandomRun, runSeed, Search, type SearchOptions } from "./search/se
 export { shrink } from "./search/shrink.ts";
 export { SimSignatures } from "./world/crypto.ts";
 export { MemoryArchive } from "./world/memory-archive.ts";
-export { RUN_EPOCH } from "./world/time.ts";
 export type { Costs, Hardware } from "./world/resources.ts";
-export { type CurvePoint, capacityCurve } from "./capacity/curve.ts";
-export { TRANSFER_BYTES } from "./capacity/load.ts";
-export { type Calibration, type Peak, predictPeak } from "./capacity/prediction.ts";
+export { RUN_EPOCH } from "./world/time.ts";

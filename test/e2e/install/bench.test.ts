@@ -49,13 +49,6 @@ test("bench peer without Go says how to install it", async () => {
   await expect(runBench(["peer"], { PATH: scratchDirectory() })).rejects.toThrow(/Go is needed.*go\.dev/);
 });
 
-test("bench plot writes JSON and SVG for simulated validators", async () => {
-  const out = scratchDirectory();
-  await bench("plot", "regions", "--tiny", "--out", out);
-  expect(JSON.parse(readFileSync(join(out, "scale-regions.json"), "utf8")).rows).toHaveLength(1);
-  expect(readFileSync(join(out, "scale-regions-latency.svg"), "utf8")).toContain("<circle");
-});
-
 test("bench compare --with builds a commit, and measures it beside the working tree", async () => {
   const out = await bench("compare", "--with", "HEAD", "--tiny");
   // Uncommitted changes may alter a format.
@@ -76,8 +69,17 @@ test("bench factory imports parts, then makes, ships, labels and recalls pieces"
   expect(out).toMatch(/^recall +piece \S+ is recalled/m);
 });
 
-test("bench plot measures real validators", async () => {
-  expect(await bench("plot", "validators", "--tiny", "--out", scratchDirectory())).toMatch(/^\| 1 \| \d/m);
+test("bench plot measures real validators, and writes JSON and SVG", async () => {
+  const out = scratchDirectory();
+  expect(await bench("plot", "validators", "--tiny", "--out", out)).toMatch(/^\| 1 \| \d/m);
+  expect(JSON.parse(readFileSync(join(out, "scale-validators.json"), "utf8")).rows).toHaveLength(1);
+  expect(readFileSync(join(out, "scale-validators-latency.svg"), "utf8")).toContain("<polyline");
+});
+
+test("bench calibrate prints the costs of the simulator's model", async () => {
+  const { costs, peaks } = JSON.parse(await bench("calibrate", "--tiny"));
+  expect(costs.verify).toBeGreaterThan(0);
+  expect(peaks).toMatchObject([{ validators: 4 }]);
 });
 
 test("bench compare --separate runs one network of each build", async () => {

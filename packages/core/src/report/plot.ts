@@ -31,6 +31,8 @@ export interface Plot {
   readonly x: Axis;
   readonly y: Axis;
   readonly series: readonly Series[];
+  /** One line of text below the legend. */
+  readonly note?: string | undefined;
   /** Makes the plot narrow, so that its text is legible in one column of a paper. */
   readonly isNarrow?: boolean;
 }
@@ -168,12 +170,17 @@ export function linePlot(plot: Plot): string {
 <path d="M${key.x} ${key.y}h28"${dashes}/><path d="M${key.x + 14} ${key.y}${marker}"/></g>
 <text x="${key.x + LEGEND_KEY}" y="${key.y + 4}">${escapeHtml(name)}</text>`;
   });
-  const height = Math.max(...legend.map((it) => it.y)) + LEGEND_ROW;
+  const legendEnd = Math.max(...legend.map((it) => it.y)) + LEGEND_ROW;
+  const note =
+    plot.note === undefined
+      ? []
+      : [`<text x="${LEFT}" y="${legendEnd + 6}" font-style="italic">${escapeHtml(plot.note)}</text>`];
+  const height = legendEnd + note.length * LEGEND_ROW;
   const title = escapeHtml(plot.title);
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img" aria-label="${title}" font-family="Helvetica, Arial, sans-serif" font-size="12" fill="#222">
 <rect width="${width}" height="${height}" fill="#fff"/><text x="${width / 2}" y="20" text-anchor="middle" font-size="14" font-weight="600">${title}</text>
 <text x="${(LEFT + right) / 2}" y="${HEIGHT - 8}" text-anchor="middle">${escapeHtml(plot.x.label)}</text>
 <text transform="translate(14 ${(TOP + bottom) / 2}) rotate(-90)" text-anchor="middle">${escapeHtml(plot.y.label)}</text>
-${[...grid, ...lines].join("\n")}
+${[...grid, ...lines, ...note].join("\n")}
 </svg>`;
 }

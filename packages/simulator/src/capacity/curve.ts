@@ -2,7 +2,7 @@
 import { must } from "@touchmark/core";
 import { mean, median, quantile } from "@touchmark/core/report";
 import type { Resources } from "../world/resources.ts";
-import { MILLIS, SECONDS } from "../world/time.ts";
+import { MILLIS, SECONDS, type SimTime } from "../world/time.ts";
 import { BATCH, Load, type LoadSetup } from "./load.ts";
 
 /** Transfers per second. Light loads are further apart, because they differ little. */
@@ -10,11 +10,11 @@ const [FIRST_RATE, LIGHT_RATE_MAX] = [250, 2_000];
 const RATE_STEP = 1.4;
 /** The in-flight limit (N-68) needs this long to follow a higher rate. */
 const SETTLE = 1.5 * SECONDS;
-const MEASURE = 2 * SECONDS;
-/** A cluster that delivers no block for this long has a throughput of zero. */
+const [MEASURE, MEASURE_SATURATED] = [2 * SECONDS, 4 * SECONDS];
+/** A cluster that finalizes no block for this long has a throughput of zero. */
 const BLOCK_WAIT_MAX = 10 * SECONDS;
-/** A cluster that delivers a smaller share of the offered load is saturated. */
-const DELIVERED_SHARE_MIN = 0.9;
+/** A cluster that finalizes a smaller share of the offered load is saturated. */
+const FINAL_SHARE_MIN = 0.9;
 /** A resource with this utilisation is saturated. It never reaches 1, because the stages of a block wait for each other. */
 const SATURATED = 0.85;
 /** The in-flight limit is the cause if transfers wait for admission for this share of their latency. */
@@ -44,17 +44,17 @@ export interface CurvePoint {
   readonly limit: string | undefined;
 }
 
-/** Blocks are large, so the measurement starts and ends when the first host delivers one. */
-function measure(load: Load, setup: LoadSetup, offered: number): CurvePoint {
+/** Blocks are large, so the measurement starts and ends when one becomes final at the first host. */
+function measure(load: Load, setup: LoadSetup, offered: number, length: SimTime): CurvePoint {
   const { cluster, resources } = load;
-  const runToBlock = (length: number) => {
-    load.run(length);
-    const { delivered } = load;
-    load.run(BLOCK_WAIT_MAX, () => load.delivered > delivered);
+  const runToBlock = (after: SimTime) => {
+    load.run(after);
+    const before = load.finalAtFirstHost;
+    load.run(BLOCK_WAIT_MAX, () => load.finalAtFirstHost > before);
     const busy = Object.values(BUSY_TIMES).map((timeOf) => resources.map((it) => timeOf(it, setup)));
-    return { at: cluster.now, delivered: load.delivered, finals: load.finals.length, busy };
+    return { at: cluster.now, transfers: load.finalAtFirstHost, finals: load.finals.length, busy };
   };
-  const [start, end] = [runToBlock(SETTLE), runToBlock(MEASURE)];
+  const [start, end] = [runToBlock(0), runToBlock(length)];
   const elapsed = end.at - start.at;
   const utilisation = Object.fromEntries(
     Object.keys(BUSY_TIMES).map((name, at) => {
@@ -62,15 +62,23 @@ function measure(load: Load, setup: LoadSetup, offered: number): CurvePoint {
       return [name, Math.min(1, Math.max(...times) / elapsed)];
     }),
   );
-  const throughput = ((end.delivered - start.delivered) * SECONDS) / elapsed;
+  const throughput = ((end.transfers - start.transfers) * SECONDS) / elapsed;
   const finals = load.finals.slice(start.finals);
   const latencies = finals.length === 0 ? [Number.NaN] : finals.map((it) => it.latency / MILLIS);
   const queuedShare = mean(finals.map((it) => it.queued / it.latency));
   const [busiest, share] = Object.entries(utilisation).reduce((a, b) => (b[1] > a[1] ? b : a));
   const protocolLimit = queuedShare >= QUEUED_SHARE ? "in-flight limit" : "block rate";
   const cause = share >= SATURATED ? busiest : protocolLimit;
-  const limit = throughput < DELIVERED_SHARE_MIN * offered ? cause : undefined;
-  return { offered, throughput, medianMs: median(latencies), p99Ms: quantile(latencies, 0.99), utilisation, busiest, limit };
+  const limit = throughput < FINAL_SHARE_MIN * offered ? cause : undefined;
+  return {
+    offered,
+    throughput,
+    medianMs: median(latencies),
+    p99Ms: quantile(latencies, 0.99),
+    utilisation,
+    busiest,
+    limit,
+  };
 }
 
 /** Clients send batches at even intervals, whether or not earlier ones are final. */
@@ -83,7 +91,10 @@ export function* capacityCurve(setup: LoadSetup): Iterable<CurvePoint> {
   };
   send();
   for (;;) {
-    const point = measure(load, setup, rate);
+    load.run(SETTLE);
+    const first = measure(load, setup, rate, MEASURE);
+    // Blocks grow for a while after the cluster falls behind, which makes the first result too low.
+    const point = first.limit === undefined ? first : measure(load, setup, rate, MEASURE_SATURATED);
     yield point;
     if (point.limit !== undefined) return;
     rate = Math.round(rate * (rate < LIGHT_RATE_MAX ? 2 : RATE_STEP));

@@ -38,7 +38,11 @@ function planOf({ seed, validators, delays, hardware }: LoadSetup): Plan {
     hosts: quiet.hosts.map((traits) => ({
       ...traits,
       disk: { min: walSync, spread: 0 },
-      execution: { min: withoutStoring(executeBlock), perTransaction: withoutStoring(executeTransfer), spread: 0 },
+      execution: {
+        min: withoutStoring(executeBlock),
+        perTransaction: withoutStoring(executeTransfer),
+        spread: 0,
+      },
     })),
     links: {
       ...quiet.links,
@@ -68,12 +72,12 @@ export class Load {
   readonly finals: FinalTransfer[] = [];
   /** The number of transfers sent. */
   sent = 0;
-  /** The number of transfers in the first host's blocks. */
-  delivered = 0;
+  /** The number of transfers that are final at the first host, whichever host received them. */
+  finalAtFirstHost = 0;
   private readonly prng: Prng;
   private readonly senders: readonly Uint8Array[];
   private readonly pending = new Map<SimTransaction, { readonly request: Request; queued?: SimTime }>();
-  /** For each host, its clients' transfers in the blocks that are not final yet. */
+  /** For each host, the transfers in the blocks that are not final yet. */
   private readonly blocks: readonly Map<number, readonly SimTransaction[]>[];
 
   constructor(setup: LoadSetup) {
@@ -121,25 +125,26 @@ export class Load {
       const pending = transfer && this.pending.get(transfer);
       if (pending !== undefined) pending.queued ??= now - pending.request.sentAt;
     } else if (event.kind === "delivered") {
-      const transfers = event.block.transactions.flatMap(({ txid }) => world.pool.find(txid) ?? []);
-      if (event.host === 0) this.delivered += transfers.length;
+      const { height, transactions } = event.block;
       blocks.set(
-        event.block.height,
-        transfers.filter((it) => this.pending.get(it)?.request.host === event.host),
+        height,
+        transactions.flatMap(({ txid }) => world.pool.find(txid) ?? []),
       );
     } else {
       const { finalHeight, executor } = must(hosts[event.host], "a host");
       for (const [height, transfers] of blocks) {
         if (height > Math.min(finalHeight, executor.newest.height)) break;
         blocks.delete(height);
-        for (const it of transfers) this.finish(it);
+        if (event.host === 0) this.finalAtFirstHost += transfers.length;
+        for (const it of transfers) this.finish(it, event.host);
       }
     }
   }
 
-  private finish(transfer: SimTransaction): void {
+  private finish(transfer: SimTransaction, host: number): void {
     const { now } = this.cluster;
-    const { request, queued = 0 } = must(this.pending.get(transfer), "a pending transfer");
+    const { request, queued = 0 } = this.pending.get(transfer) ?? {};
+    if (request?.host !== host) return;
     this.pending.delete(transfer);
     this.finals.push({ latency: now - request.sentAt, queued });
     request.unfinished -= 1;

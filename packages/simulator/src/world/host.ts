@@ -277,7 +277,8 @@ export class Host implements Endpoint {
     const needed =
       from === this || this.replica?.screen === undefined ? verified : this.replica.screen(verified);
     if (needed === undefined) return;
-    const step = () => this.step({ kind: "message", now: this.time, from: from.key, message: ownMessage(needed) });
+    const step = () =>
+      this.step({ kind: "message", now: this.time, from: from.key, message: ownMessage(needed) });
     if (this.resources === undefined || from === this) step();
     else
       this.resources.verifyMessage(

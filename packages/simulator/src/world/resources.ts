@@ -146,7 +146,9 @@ export class Resources {
   }
 
   private useVerifier(time: number, done: () => void): void {
-    this.consensus.charge(0, () => leastLoaded(this.verifiers).work(time, () => this.consensus.enqueue(done)));
+    this.consensus.charge(0, () =>
+      leastLoaded(this.verifiers).work(time, () => this.consensus.enqueue(done)),
+    );
   }
 
   /** Charges the consensus thread for a frame. Call it just before the job that handles the frame is enqueued. */
