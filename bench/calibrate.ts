@@ -6,7 +6,6 @@
 import { availableParallelism } from "node:os";
 import { must, Prng } from "@touchmark/core";
 import { type Calibration, type Costs, type Peak, TRANSFER_BYTES } from "@touchmark/simulator";
-import { executionNanos } from "./block/scale.ts";
 import { hostInfo } from "./host.ts";
 import { LARGE_FRAME_BYTES } from "./micro/network.ts";
 import { withNetwork } from "./net/baselines.ts";
@@ -59,7 +58,6 @@ async function measureMicro(options: Options) {
       (await value("codec.decode-further-op")) +
       (await value("replica.sighting")) +
       (await value("order.merge-4-lanes")) / NODES,
-    executeTransfer: await executionNanos(new Prng(options.seed), options.isTiny),
   };
 }
 
@@ -116,37 +114,28 @@ function fitCosts(micro: Awaited<ReturnType<typeof measureMicro>>, phases: reado
     it.transfers,
     it.cpu("executor"),
   ]);
-  // Bulk work, such as a loop over a batch, is assumed to slow down as much as the executor's.
-  const bulkFactor = executeTransfer / micro.executeTransfer;
-  const [byte, sighting] = [bulkFactor * micro.byte, bulkFactor * micro.sighting];
   const bytes = 2 * (NODES - 1) * (TRANSFER_BYTES / NODES + SIGHTING_BYTES);
+  // The fixed costs are several times higher than in a tight loop. The remaining time belongs to the transfers.
   const [messageFactor, arrival] = solve(phases, (it) => [
     it.messages * (2 * micro.packet + micro.message) +
       it.work("signature_made") * micro.packet +
       it.blocks * micro.block,
     it.transfers,
     it.cpu("loop") -
-      it.transfers * (NODES * sighting + bytes * byte) -
+      it.transfers * (NODES * micro.sighting + bytes * micro.byte) -
       it.work("signature_made") * micro.sign -
       // At light load, the consensus thread also verifies the transfers.
       (it.work("signature_verified") - it.cpu("verifier") / verifyTransfer) * micro.verify,
   ]);
-  process.stderr.write(
-    `A node needs ${messageFactor.toFixed(1)} times the micro-benchmarks' time for a message, and ${bulkFactor.toFixed(1)} times for bulk work.\n`,
-  );
   const [apiRequest, apiTransfer] = solve(phases, (it) => [it.requests, it.transfers / NODES, it.cpu("api")]);
   const background = peak.cpu("indexer") + peak.cpu("runtime") + peak.cpu("files");
   return {
-    sign: micro.sign,
-    verify: micro.verify,
+    ...micro,
     packet: messageFactor * micro.packet,
     message: messageFactor * micro.message,
     block: messageFactor * micro.block,
     // Like a packet, it is a system call and a callback.
     walWrite: messageFactor * micro.packet,
-    walSync: micro.walSync,
-    byte,
-    sighting,
     arrival,
     verifyTransfer,
     executeBlock,
@@ -160,15 +149,10 @@ function fitCosts(micro: Awaited<ReturnType<typeof measureMicro>>, phases: reado
 /** Returns the calibration as JSON. */
 export async function calibrate(options: Options): Promise<string> {
   const micro = await measureMicro(options);
-  process.stderr.write(`${JSON.stringify(micro)}\n`);
   const peaks: Peak[] = [];
   let costs: Costs | undefined;
   for (const validators of SIZES.filter((it) => it <= options.validators)) {
     const { rate, phases } = await measureNodes(options, validators);
-    for (const it of phases)
-      process.stderr.write(
-        `${JSON.stringify([it, WORKERS.map(it.cpu), ["signature_made", "signature_verified"].map(it.work)])}\n`,
-      );
     const peak = must(phases[0], "the peak load");
     costs ??= fitCosts(micro, phases);
     peaks.push({ validators, rate, cpuMicros: totalCpu(peak) / peak.transfers / NS_PER_MICROSECOND });

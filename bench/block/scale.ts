@@ -34,7 +34,7 @@ async function measureValidators({ prng, plan, isTiny }: Context): Promise<reado
 }
 
 /** Nanoseconds to execute and store one payment. Excludes ordering, which the replica does. */
-export async function executionNanos(prng: Prng, isTiny: boolean): Promise<number> {
+async function executionNanos(prng: Prng, isTiny: boolean): Promise<number> {
   const transactions = isTiny ? BLOCK_TINY : BLOCK;
   const chain = await smallChain(prng, transactions);
   chain.ms.clear();

@@ -17,7 +17,7 @@ import { EXIT_OK, integerFlag, parseFlags, textFlag, UsageError } from "./flags.
 import { SEED_MAX } from "./options.ts";
 import { loadCheckedProtocol } from "./protocol.ts";
 
-const SIZES = [4, 10, 16, 31];
+const SIZES = [4, 10, 31];
 const [CORES, CORES_MAX] = [8, 256];
 const [MBPS, MBPS_MAX] = [1_000, 400_000];
 const VERIFIERS_MAX = 64;

@@ -1,4 +1,3 @@
-import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { capacityCurve } from "../src/capacity/curve.ts";
 import { predictPeak } from "../src/capacity/prediction.ts";
@@ -57,14 +56,15 @@ const LIMITS: readonly (readonly [limit: string, Hardware])[] = [
   ["link", hardwareWith({}, { bitsPerSecond: 320 * 330 * 8 })],
 ];
 
-test.each(LIMITS)("a curve ends near the calculated capacity if the limit is the %s", (limit, hardware) => {
+test.each(LIMITS)("a curve ends at the first rate above the calculated capacity if the limit is the %s", (limit, hardware) => {
   const points = [
     ...capacityCurve({ protocol: TOUCHMARK, seed: 1, validators: 4, delays: [[MILLIS]], hardware }),
   ];
-  const last = must(points.at(-1), "a point");
-  expect(last.limit).toBe(limit);
-  expect(last.throughput / 320).toBeGreaterThan(0.75);
-  expect(last.throughput / 320).toBeLessThan(1.25);
+  expect(points).toMatchObject([
+    { offered: 250, limit: undefined },
+    { offered: 500, limit },
+  ]);
+  expect(points[1]?.throughput).toBeLessThan(1.2 * 320);
 });
 
 test("validators that share two cores get two seconds of CPU time per second", () => {
