@@ -1,18 +1,20 @@
 /** `sim compare capacity`: latency against throughput, on hosts with limited CPU time and bandwidth. */
+import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { Worker } from "node:worker_threads";
 import { must } from "@touchmark/core";
 import { csvLines, formatNumber, linePlot } from "@touchmark/core/report";
 import {
   type Calibration,
   type CurvePoint,
-  capacityCurve,
   DEFAULT_PROTOCOL,
   type Hardware,
   NETWORKS,
   predictPeak,
 } from "../src/index.ts";
 import DEFAULT_CALIBRATION from "./calibration.json" with { type: "json" };
+import type { CurveTask } from "./capacity-worker.ts";
 import { EXIT_OK, integerFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
 import { SEED_MAX } from "./options.ts";
 import { loadCheckedProtocol } from "./protocol.ts";
@@ -22,8 +24,8 @@ const [CORES, CORES_MAX] = [8, 256];
 const [MBPS, MBPS_MAX] = [1_000, 400_000];
 const VERIFIERS_MAX = 64;
 const OUT = "out/sim";
-/** Every result has a warning if a prediction differs from its measurement by more than this share. */
-const ERROR_MAX = 1 / 3;
+/** One thread holds the memory of all validators of a curve. */
+const resourceLimits = { maxYoungGenerationSizeMb: 128, maxOldGenerationSizeMb: 8_192 };
 const SITES = new Map([
   ["one data centre", must(NETWORKS.get("one host"), "short delays")],
   ["five regions", must(NETWORKS.get("five regions"), "long delays")],
@@ -45,6 +47,9 @@ It first compares the model with measurements of real nodes. The whole run takes
   --out DIRECTORY  where to write the files (default ${OUT})
   --help           show this help
 `;
+
+const HEADINGS = ["network", "validators", "offered", "transfers/s", "median ms", "p99 ms", "busiest", "limit"];
+const WIDTHS = [17, 12, 9, 13, 11, 9, 24];
 
 interface Curve {
   readonly network: string;
@@ -93,8 +98,8 @@ function percent(share: number): string {
   return `${Math.round(100 * share)} %`;
 }
 
-/** Prints the predictions beside the measurements. Returns a warning if they differ too much. */
-function checkModel(calibration: Calibration): string | undefined {
+/** Prints the predictions beside the measurements. Returns a sentence about the largest error. */
+function checkModel(calibration: Calibration): string {
   const widths = [12, 13, 10, 8, 18, 10];
   console.log(`The model and real nodes, with all validators on ${calibration.host}:\n`);
   printRow(widths, [
@@ -117,12 +122,26 @@ function checkModel(calibration: Calibration): string | undefined {
     ];
   });
   const [worst] = errors.toSorted((a, b) => Math.abs(b.error) - Math.abs(a.error));
-  if (worst === undefined || Math.abs(worst.error) <= ERROR_MAX) return undefined;
+  if (worst === undefined) return "The model was not compared with real nodes.";
   const verb = worst.error > 0 ? "overestimates" : "underestimates";
-  return `The model ${verb} the ${worst.text} on shared cores by ${percent(Math.abs(worst.error))}.`;
+  return `Largest known error: the model ${verb} the ${worst.text} on shared cores by ${percent(Math.abs(worst.error))}.`;
 }
 
-function toCsv(curves: readonly Curve[], warning: string | undefined): string {
+async function simulate(workerData: CurveTask): Promise<readonly CurvePoint[]> {
+  const url = new URL("./capacity-worker.ts", import.meta.url);
+  const [points] = await once(new Worker(url, { workerData, resourceLimits }), "message");
+  return points;
+}
+
+function printCurve({ network, validators, points }: Curve): void {
+  for (const it of points) {
+    const busiest = `${it.busiest} ${percent(it.utilisation[it.busiest] ?? 0)}`;
+    const figures = [it.offered, it.throughput, it.medianMs, it.p99Ms];
+    printRow(WIDTHS, [network, validators, ...figures, busiest, it.limit ?? ""]);
+  }
+}
+
+function toCsv(curves: readonly Curve[], accuracy: string): string {
   const rows = curves.flatMap(({ network, validators, points }) =>
     points.map((it) => ({
       network,
@@ -138,21 +157,21 @@ function toCsv(curves: readonly Curve[], warning: string | undefined): string {
         ]),
       ),
       limit: it.limit,
-      warning,
+      accuracy,
     })),
   );
   return csvLines([Object.keys(rows[0] ?? {}), ...rows.map(Object.values)]);
 }
 
-function toSvg(curves: readonly Curve[], hosts: string, warning: string | undefined): string {
+function toSvg(curves: readonly Curve[], hosts: string, accuracy: string): string {
   const sizes = [...new Set(curves.map((it) => it.validators))];
   return linePlot({
     title: `Simulated capacity on separate hosts (${hosts})`,
     x: { label: "Transfers per second" },
     y: { label: "Median time to finality (ms)", isLog: true },
-    note: warning,
+    note: accuracy,
     series: curves.map(({ network, validators, points }) => ({
-      name: `${validators} validators, ${network}: ${points.at(-1)?.limit}`,
+      name: `${validators} validators, ${network} (limit: ${points.at(-1)?.limit ?? "not reached"})`,
       colour: sizes.indexOf(validators),
       isDashed: network !== curves[0]?.network,
       points: points.map((it) => ({ x: it.throughput, y: it.medianMs })),
@@ -174,42 +193,28 @@ export async function compareCapacity(args: readonly string[]): Promise<number> 
   const seed = integerFlag(flags, "seed", 0, SEED_MAX) ?? 1;
   const [path, out = OUT] = [textFlag(flags, "costs"), textFlag(flags, "out")];
   const calibration = path === undefined ? DEFAULT_CALIBRATION : readCalibration(path);
-  const protocol = await loadCheckedProtocol(textFlag(flags, "protocol") ?? DEFAULT_PROTOCOL);
+  const protocol = textFlag(flags, "protocol") ?? DEFAULT_PROTOCOL;
+  await loadCheckedProtocol(protocol);
   const { costs } = calibration;
   const hardware: Hardware = { costs, cores, isShared: false, verifiers, bitsPerSecond: mbps * 1e6 };
   const hosts = `${cores} cores, ${formatNumber(mbps)} Mbit/s`;
   mkdirSync(out, { recursive: true });
 
-  const warning = checkModel(calibration);
-  const widths = [17, 12, 9, 13, 11, 9, 24];
-  console.log(`\nSimulated validators on separate hosts (${hosts}):\n`);
-  printRow(widths, [
-    "network",
-    "validators",
-    "offered",
-    "transfers/s",
-    "median ms",
-    "p99 ms",
-    "busiest",
-    "limit",
-  ]);
-  const curves: Curve[] = [];
-  for (const validators of size === undefined ? SIZES : [size]) {
-    for (const [network, delays] of SITES) {
-      const points: CurvePoint[] = [];
-      for (const it of capacityCurve({ protocol, seed, validators, delays, hardware })) {
-        const busiest = `${it.busiest} ${percent(it.utilisation[it.busiest] ?? 0)}`;
-        const figures = [it.offered, it.throughput, it.medianMs, it.p99Ms];
-        printRow(widths, [network, validators, ...figures, busiest, it.limit ?? ""]);
-        points.push(it);
-      }
-      curves.push({ network, validators, points });
-      // An interrupted run keeps its finished curves.
-      writeFileSync(join(out, "capacity.csv"), toCsv(curves, warning));
-      writeFileSync(join(out, "capacity.svg"), `${toSvg(curves, hosts, warning)}\n`);
-    }
-  }
-  if (warning !== undefined) console.log(`\nWarning: ${warning}`);
+  const accuracy = checkModel(calibration);
+  console.log(`\n${accuracy}\n\nSimulated validators on separate hosts (${hosts}):\n`);
+  printRow(WIDTHS, HEADINGS);
+  const cases = (size === undefined ? SIZES : [size]).flatMap((validators) =>
+    [...SITES].map(([network, delays]) => ({ network, validators, delays })),
+  );
+  const curves = await Promise.all(
+    cases.map(async (it) => {
+      const curve = { ...it, points: await simulate({ ...it, protocol, seed, hardware }) };
+      printCurve(curve);
+      return curve;
+    }),
+  );
+  writeFileSync(join(out, "capacity.csv"), toCsv(curves, accuracy));
+  writeFileSync(join(out, "capacity.svg"), `${toSvg(curves, hosts, accuracy)}\n`);
   console.error(`capacity.csv and capacity.svg are in ${out}`);
   return EXIT_OK;
 }

@@ -4,7 +4,7 @@
  */
 export { ADVERSARIES } from "./adversaries/registry.ts";
 export { type CurvePoint, capacityCurve } from "./capacity/curve.ts";
-export { TRANSFER_BYTES } from "./capacity/load.ts";
+export { type LoadSetup, TRANSFER_BYTES } from "./capacity/load.ts";
 export { type Calibration, type Peak, predictPeak } from "./capacity/prediction.ts";
 export { PROPERTY_NAMES } from "./checker/property.ts";
 export { BRIEF_CASES, CASES } from "./explore/cases.ts";

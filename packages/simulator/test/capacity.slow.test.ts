@@ -57,9 +57,7 @@ const LIMITS: readonly (readonly [limit: string, Hardware])[] = [
 ];
 
 test.each(LIMITS)("a curve ends at the first rate above the calculated capacity if the limit is the %s", (limit, hardware) => {
-  const points = [
-    ...capacityCurve({ protocol: TOUCHMARK, seed: 1, validators: 4, delays: [[MILLIS]], hardware }),
-  ];
+  const points = capacityCurve({ protocol: TOUCHMARK, seed: 1, validators: 4, delays: [[MILLIS]], hardware });
   expect(points).toMatchObject([
     { offered: 250, limit: undefined },
     { offered: 500, limit },

@@ -8,6 +8,8 @@ import { BATCH, Load, type LoadSetup } from "./load.ts";
 /** Transfers per second. Light loads are further apart, because they differ little. */
 const [FIRST_RATE, LIGHT_RATE_MAX] = [250, 2_000];
 const RATE_STEP = 1.4;
+/** A simulation of higher rates would need too much memory. */
+const RATE_MAX = 50_000;
 /** The in-flight limit (N-68) needs this long to follow a higher rate. */
 const SETTLE = 1.5 * SECONDS;
 const [MEASURE, MEASURE_SATURATED] = [2 * SECONDS, 4 * SECONDS];
@@ -40,7 +42,7 @@ export interface CurvePoint {
   /** From 0 to 1 for each resource, on the host where it is busiest. */
   readonly utilisation: Readonly<Record<string, number>>;
   readonly busiest: string;
-  /** Only the last point of a curve has a limit. */
+  /** What saturates. Only the last point of a curve has a limit. */
   readonly limit: string | undefined;
 }
 
@@ -82,7 +84,7 @@ function measure(load: Load, setup: LoadSetup, offered: number, length: SimTime)
 }
 
 /** Clients send batches at even intervals, whether or not earlier ones are final. */
-export function* capacityCurve(setup: LoadSetup): Iterable<CurvePoint> {
+export function capacityCurve(setup: LoadSetup): readonly CurvePoint[] {
   const load = new Load(setup);
   let rate = FIRST_RATE;
   const send = (): void => {
@@ -90,13 +92,14 @@ export function* capacityCurve(setup: LoadSetup): Iterable<CurvePoint> {
     load.cluster.world.scheduler.after(Math.round((BATCH * SECONDS) / rate), send);
   };
   send();
+  const points: CurvePoint[] = [];
   for (;;) {
     load.run(SETTLE);
     const first = measure(load, setup, rate, MEASURE);
     // Blocks grow for a while after the cluster falls behind, which makes the first result too low.
     const point = first.limit === undefined ? first : measure(load, setup, rate, MEASURE_SATURATED);
-    yield point;
-    if (point.limit !== undefined) return;
+    points.push(point);
+    if (point.limit !== undefined || rate >= RATE_MAX) return points;
     rate = Math.round(rate * (rate < LIGHT_RATE_MAX ? 2 : RATE_STEP));
   }
 }
