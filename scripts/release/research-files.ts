@@ -7,7 +7,7 @@ const FILES = [
   "packages/{consensus,simulator}/README.md",
   "packages/consensus/spec/*.{md,qnt}",
   "docs/glossary.md",
-  "docs/guide/{forking-consensus,scenarios}.md",
+  "docs/guide/{capacity,forking-consensus,scenarios}.md",
   "docs/spec/chain/{agreement,lanes,mempool,order,recovery}.md",
   "examples/consensus-fork/{README.md,src/*.ts}",
 ];

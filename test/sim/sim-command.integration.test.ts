@@ -69,6 +69,7 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
       "must export rules, a function createReplica",
     ],
     [["compare", "--validators", "3"], '--validators must be an integer from 4 to 31, got "3".'],
+    [["compare", "capacity", "--costs", scratchFile("costs.json", '{"host":"","cores":2,"costs":{}}')], 'at "costs.sign"'],
   ];
   for (const [args, message] of wrong) {
     const { status, stdout, stderr } = sim(...args);
@@ -92,4 +93,18 @@ test("sim compare measures every protocol on both networks under both leaders, a
   const page = readFileSync(out, "utf8");
   expect(page.match(/<figure>/g)?.length).toBe(10);
   expect(page).not.toContain("NaN");
+});
+
+test("sim compare capacity names the limit of slow hosts, and states the model's error in every result", () => {
+  const calibration = JSON.parse(readFileSync(join(ROOT, "packages/simulator/native/calibration.json"), "utf8"));
+  calibration.costs.executeTransfer = 2e6;
+  calibration.peaks = [{ validators: 4, rate: 10, cpuMicros: 4_000 }];
+  const [costs, out] = [scratchFile("costs.json", JSON.stringify(calibration)), scratchDirectory()];
+  const { status, stdout } = sim("compare", "capacity", "--validators", "4", "--costs", costs, "--out", out);
+  expect(status).toBe(0);
+  const files = ["csv", "svg"].map((it) => readFileSync(join(out, `capacity.${it}`), "utf8"));
+  for (const text of [stdout, ...files]) {
+    expect(text).toContain("overestimates the throughput of 4 real validators");
+    expect(text).toMatch(/five regions.*executor thread/);
+  }
 });

@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { must } from "@touchmark/core";
 import { csvLines, formatNumber, linePlot } from "@touchmark/core/report";
@@ -25,7 +26,7 @@ const [MBPS, MBPS_MAX] = [1_000, 400_000];
 const VERIFIERS_MAX = 64;
 const OUT = "out/sim";
 /** One thread holds the memory of all validators of a curve. */
-const resourceLimits = { maxYoungGenerationSizeMb: 128, maxOldGenerationSizeMb: 8_192 };
+const resourceLimits = { maxYoungGenerationSizeMb: 96, maxOldGenerationSizeMb: 8_192 };
 const SITES = new Map([
   ["one data centre", must(NETWORKS.get("one host"), "short delays")],
   ["five regions", must(NETWORKS.get("five regions"), "long delays")],
@@ -206,6 +207,8 @@ export async function compareCapacity(args: readonly string[]): Promise<number> 
   const cases = (size === undefined ? SIZES : [size]).flatMap((validators) =>
     [...SITES].map(([network, delays]) => ({ network, validators, delays })),
   );
+  // By default, V8 lets a large heap grow to four times its live size.
+  setFlagsFromString("--heap-growing-percent=50");
   const curves = await Promise.all(
     cases.map(async (it) => {
       const curve = { ...it, points: await simulate({ ...it, protocol, seed, hardware }) };

@@ -13,6 +13,7 @@ const PAIRS_MAX = 100;
 const OUT = "out/sim/comparison.html";
 
 const HELP = `Usage: sim compare [flags]
+       sim compare capacity [flags]
 
 Compares Touchmark with other protocols, such as leader-ordered PBFT, and writes an HTML report. Each protocol
 orders pairs of concurrent transactions with 4 to 31 validators, on one host and across five regions. A Byzantine

@@ -44,8 +44,8 @@ test("a thread runs one job at a time, and runnable threads share the cores equa
   expect(ends).toEqual([20, 20, 20, 30, 35]);
 });
 
-/** Each of these hosts can handle 320 transfers per second. */
-const TIME = SECONDS / 320;
+/** Each of these hosts can handle 640 transfers per second. */
+const TIME = SECONDS / 640;
 const LIMITS: readonly (readonly [limit: string, Hardware])[] = [
   ["consensus thread", hardwareWith({ sighting: TIME / 4 })],
   ["verifier threads", hardwareWith({ verifyTransfer: 2 * TIME }, { verifiers: 2 })],
@@ -53,16 +53,16 @@ const LIMITS: readonly (readonly [limit: string, Hardware])[] = [
   ["API thread", hardwareWith({ apiTransfer: 4 * TIME })],
   ["cores", hardwareWith({ verifyTransfer: TIME / 2, executeTransfer: TIME / 2 }, { cores: 1 })],
   // A host sends a quarter of the bodies and all its sightings to three peers: about 330 bytes per transfer.
-  ["link", hardwareWith({}, { bitsPerSecond: 320 * 330 * 8 })],
+  ["link", hardwareWith({}, { bitsPerSecond: 640 * 330 * 8 })],
 ];
 
 test.each(LIMITS)("a curve ends at the first rate above the calculated capacity if the limit is the %s", (limit, hardware) => {
   const points = capacityCurve({ protocol: TOUCHMARK, seed: 1, validators: 4, delays: [[MILLIS]], hardware });
   expect(points).toMatchObject([
-    { offered: 250, limit: undefined },
-    { offered: 500, limit },
+    { offered: 500, limit: undefined },
+    { offered: 1_000, limit },
   ]);
-  expect(points[1]?.throughput).toBeLessThan(1.2 * 320);
+  expect(points[1]?.throughput).toBeLessThan(1.2 * 640);
 });
 
 test("validators that share two cores get two seconds of CPU time per second", () => {

@@ -6,13 +6,14 @@ import { MILLIS, SECONDS, type SimTime } from "../world/time.ts";
 import { BATCH, Load, type LoadSetup } from "./load.ts";
 
 /** Transfers per second. Light loads are further apart, because they differ little. */
-const [FIRST_RATE, LIGHT_RATE_MAX] = [250, 2_000];
+const [FIRST_RATE, LIGHT_RATE_MAX] = [500, 4_000];
 const RATE_STEP = 1.4;
 /** A simulation of higher rates would need too much memory. */
 const RATE_MAX = 50_000;
-/** The in-flight limit (N-68) needs this long to follow a higher rate. */
-const SETTLE = 1.5 * SECONDS;
-const [MEASURE, MEASURE_SATURATED] = [2 * SECONDS, 4 * SECONDS];
+/** The in-flight limit (N-68) needs time to follow a higher rate. */
+const SETTLE = 0.75 * SECONDS;
+/** These are short, because a simulated second of 31 busy validators takes about ten real seconds. */
+const [MEASURE, MEASURE_SATURATED] = [SECONDS, 2 * SECONDS];
 /** A cluster that finalizes no block for this long has a throughput of zero. */
 const BLOCK_WAIT_MAX = 10 * SECONDS;
 /** A cluster that finalizes a smaller share of the offered load is saturated. */
@@ -96,7 +97,7 @@ export function capacityCurve(setup: LoadSetup): readonly CurvePoint[] {
   for (;;) {
     load.run(SETTLE);
     const first = measure(load, setup, rate, MEASURE);
-    // Blocks grow for a while after the cluster falls behind, which makes the first result too low.
+    // Blocks grow for a while after the rate rises, which can make the first result too low.
     const point = first.limit === undefined ? first : measure(load, setup, rate, MEASURE_SATURATED);
     points.push(point);
     if (point.limit !== undefined || rate >= RATE_MAX) return points;
