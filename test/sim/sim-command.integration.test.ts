@@ -69,7 +69,10 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
       "must export rules, a function createReplica",
     ],
     [["compare", "--validators", "3"], '--validators must be an integer from 4 to 31, got "3".'],
-    [["compare", "capacity", "--costs", scratchFile("costs.json", '{"host":"","cores":2,"costs":{}}')], 'at "costs.sign"'],
+    [
+      ["compare", "capacity", "--costs", scratchFile("costs.json", '{"host":"","cores":2,"costs":{}}')],
+      'at "costs.sign"',
+    ],
   ];
   for (const [args, message] of wrong) {
     const { status, stdout, stderr } = sim(...args);
@@ -96,7 +99,9 @@ test("sim compare measures every protocol on both networks under both leaders, a
 });
 
 test("sim compare capacity names the limit of slow hosts, and states the model's error in every result", () => {
-  const calibration = JSON.parse(readFileSync(join(ROOT, "packages/simulator/native/calibration.json"), "utf8"));
+  const calibration = JSON.parse(
+    readFileSync(join(ROOT, "packages/simulator/native/calibration.json"), "utf8"),
+  );
   calibration.costs.executeTransfer = 2e6;
   calibration.peaks = [{ validators: 4, rate: 10, cpuMicros: 4_000 }];
   const [costs, out] = [scratchFile("costs.json", JSON.stringify(calibration)), scratchDirectory()];

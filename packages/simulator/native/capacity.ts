@@ -49,7 +49,16 @@ It first compares the model with measurements of real nodes. The whole run takes
   --help           show this help
 `;
 
-const HEADINGS = ["network", "validators", "offered", "transfers/s", "median ms", "p99 ms", "busiest", "limit"];
+const HEADINGS = [
+  "network",
+  "validators",
+  "offered",
+  "transfers/s",
+  "median ms",
+  "p99 ms",
+  "busiest",
+  "limit",
+];
 const WIDTHS = [17, 12, 9, 13, 11, 9, 24];
 
 interface Curve {

@@ -56,14 +56,23 @@ const LIMITS: readonly (readonly [limit: string, Hardware])[] = [
   ["link", hardwareWith({}, { bitsPerSecond: 640 * 330 * 8 })],
 ];
 
-test.each(LIMITS)("a curve ends at the first rate above the calculated capacity if the limit is the %s", (limit, hardware) => {
-  const points = capacityCurve({ protocol: TOUCHMARK, seed: 1, validators: 4, delays: [[MILLIS]], hardware });
-  expect(points).toMatchObject([
-    { offered: 500, limit: undefined },
-    { offered: 1_000, limit },
-  ]);
-  expect(points[1]?.throughput).toBeLessThan(1.2 * 640);
-});
+test.each(LIMITS)(
+  "a curve ends at the first rate above the calculated capacity if the limit is the %s",
+  (limit, hardware) => {
+    const points = capacityCurve({
+      protocol: TOUCHMARK,
+      seed: 1,
+      validators: 4,
+      delays: [[MILLIS]],
+      hardware,
+    });
+    expect(points).toMatchObject([
+      { offered: 500, limit: undefined },
+      { offered: 1_000, limit },
+    ]);
+    expect(points[1]?.throughput).toBeLessThan(1.2 * 640);
+  },
+);
 
 test("validators that share two cores get two seconds of CPU time per second", () => {
   const costs = { ...COSTS, executeBlock: 0, verifyTransfer: 100 * MICROS, backgroundShare: 0.25 };
