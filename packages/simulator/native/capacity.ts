@@ -36,7 +36,7 @@ const HELP = `Usage: sim compare capacity [flags]
 
 Simulates ${SIZES.join(", ")} validators on separate hosts, in one data centre and in five regions. It raises the rate of
 transfers until the cluster falls behind, names what saturates first, and writes capacity.csv and capacity.svg.
-It first compares the model with measurements of real nodes. The whole run takes about ten minutes.
+It first compares the model with measurements of real nodes. The whole run takes about ten minutes of CPU time.
 
   --validators N   use only this cluster size, 4 to 31
   --cores N        cores of each host (default ${CORES})
@@ -184,7 +184,11 @@ function toSvg(curves: readonly Curve[], hosts: string, accuracy: string): strin
       name: `${validators} validators, ${network} (limit: ${points.at(-1)?.limit ?? "not reached"})`,
       colour: sizes.indexOf(validators),
       isDashed: network !== curves[0]?.network,
-      points: points.map((it) => ({ x: it.throughput, y: it.medianMs })),
+      // Below saturation, the throughput differs from the offered rate only because a step has few blocks.
+      points: points.map((it) => ({
+        x: it.limit === undefined ? it.offered : it.throughput,
+        y: it.medianMs,
+      })),
     })),
   });
 }
@@ -213,18 +217,18 @@ export async function compareCapacity(args: readonly string[]): Promise<number> 
   const accuracy = checkModel(calibration);
   console.log(`\n${accuracy}\n\nSimulated validators on separate hosts (${hosts}):\n`);
   printRow(WIDTHS, HEADINGS);
-  const cases = (size === undefined ? SIZES : [size]).flatMap((validators) =>
-    [...SITES].map(([network, delays]) => ({ network, validators, delays })),
-  );
   // By default, V8 lets a large heap grow to four times its live size.
   setFlagsFromString("--heap-growing-percent=50");
-  const curves = await Promise.all(
-    cases.map(async (it) => {
-      const curve = { ...it, points: await simulate({ ...it, protocol, seed, hardware }) };
-      printCurve(curve);
-      return curve;
-    }),
-  );
+  const curves: Curve[] = [];
+  // One network at a time, because the largest curve needs several gigabytes.
+  for (const [network, delays] of SITES) {
+    const running = (size === undefined ? SIZES : [size]).map(async (validators) => {
+      const points = await simulate({ protocol, seed, validators, delays, hardware });
+      printCurve({ network, validators, points });
+      return { network, validators, points };
+    });
+    curves.push(...(await Promise.all(running)));
+  }
   writeFileSync(join(out, "capacity.csv"), toCsv(curves, accuracy));
   writeFileSync(join(out, "capacity.svg"), `${toSvg(curves, hosts, accuracy)}\n`);
   console.error(`capacity.csv and capacity.svg are in ${out}`);
