@@ -6,7 +6,7 @@ export { ADVERSARIES } from "./adversaries/registry.ts";
 export { type CurvePoint, capacityCurve } from "./capacity/curve.ts";
 export { type LoadSetup, TRANSFER_BYTES } from "./capacity/load.ts";
 export { type Calibration, type Peak, predictPeak } from "./capacity/prediction.ts";
-export { PROPERTY_NAMES } from "./checker/property.ts";
+export { PROPERTY_NAMES, type PropertyName } from "./checker/property.ts";
 export { BRIEF_CASES, CASES } from "./explore/cases.ts";
 export { type Exploration, explore } from "./explore/explore.ts";
 export { executedOf, speculatedOf } from "./explore/instant-host.ts";
@@ -14,6 +14,7 @@ export { type Leader, measureProtocol, orderPairsUnderAttack } from "./fairness/
 export type { Measurement } from "./fairness/measurements.ts";
 export type { OrderedPair } from "./fairness/pairs.ts";
 export { NETWORKS } from "./fairness/plans.ts";
+export { measureRecovery } from "./fairness/recovery.ts";
 export { quietPlan } from "./plan/plan.ts";
 export {
   FORGET_AT_EXPIRY,

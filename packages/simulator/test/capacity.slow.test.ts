@@ -52,8 +52,8 @@ const LIMITS: readonly (readonly [limit: string, Hardware])[] = [
   ["executor thread", hardwareWith({ executeTransfer: TIME })],
   ["API thread", hardwareWith({ apiTransfer: 4 * TIME })],
   ["cores", hardwareWith({ verifyTransfer: TIME / 2, executeTransfer: TIME / 2 }, { cores: 1 })],
-  // A host sends a quarter of the bodies and all its sightings and votes to three peers: about 400 bytes per transfer.
-  ["link", hardwareWith({}, { bitsPerSecond: 750 * 400 * 8 })],
+  // A host sends a quarter of the bodies and all its sightings and votes to three peers: about 330 bytes per transfer.
+  ["link", hardwareWith({}, { bitsPerSecond: 750 * 330 * 8 })],
 ];
 
 test.each(LIMITS)(
