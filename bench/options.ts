@@ -88,7 +88,8 @@ export interface Selection {
 }
 
 type Command =
-  | { readonly kind: "help" | "calibrate" }
+  | { readonly kind: "help" }
+  | { readonly kind: "calibrate" }
   | ({ readonly kind: "suites" } & Selection)
   | { readonly kind: "peer"; readonly hash: string | undefined }
   | ({ readonly kind: "compare" } & Comparison)
