@@ -4,6 +4,7 @@ import { availableParallelism } from "node:os";
 import { parse } from "node:path";
 import { Worker } from "node:worker_threads";
 import { NETWORKS, PROTOCOLS } from "../src/index.ts";
+import { compareCapacity } from "./capacity.ts";
 import type { RunRequest } from "./compare-worker.ts";
 import { type Case, type Point, pointOf, type Run } from "./comparison-metrics.ts";
 import { comparisonTable, createDirectory, writeComparison } from "./comparison-report.ts";
@@ -30,6 +31,7 @@ const PROTOCOLS_MAX = 7;
 const OUT = "out/sim/comparison";
 
 const HELP = `Usage: sim compare [flags]
+       sim compare capacity [flags]
 
 Compares Touchmark with leader-ordered PBFT and your forks, on one host and across five regions. It measures
 latency, traffic, the order of concurrent transactions under an honest and a Byzantine leader, and recovery from a
@@ -105,6 +107,7 @@ export async function compare(
   args: readonly string[],
   forks: Readonly<Record<string, string>> = {},
 ): Promise<number> {
+  if (args[0] === "capacity") return await compareCapacity(args.slice(1));
   const flags = parseFlags(
     args,
     ["seeds", "from", "pairs", "jobs", "out"],

@@ -1,0 +1,10 @@
+/** Simulates one curve of `sim compare capacity`, and posts its points to the parent thread. */
+import { parentPort, workerData } from "node:worker_threads";
+import { capacityCurve, type LoadSetup } from "../src/index.ts";
+import { loadProtocol } from "./protocol.ts";
+
+/** The protocol is a name or a path, because functions cannot be cloned. */
+export type CurveTask = Omit<LoadSetup, "protocol"> & { readonly protocol: string };
+
+const task: CurveTask = workerData;
+parentPort?.postMessage(capacityCurve({ ...task, protocol: await loadProtocol(task.protocol) }));
