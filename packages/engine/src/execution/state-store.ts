@@ -52,7 +52,7 @@ export type StateHead = ValueOf<typeof stateHead>;
 export const importProgress = tuple({ head: stateHead, next: optional(binary(DIGEST_BYTES)) });
 export type ImportProgress = ValueOf<typeof importProgress>;
 
-const [HEAD, LIST, IMPORT, TREE, CHANGED] = [1, 2, 3, 4, 5];
+const [HEAD, LIST, IMPORT, TREE, CHANGED, IMPORT_RUNS] = [1, 2, 3, 4, 5, 6];
 
 /** T-15: at least one of this many flushes saves the tree. A restart repeats the updates of the others. */
 export const FLUSHES_PER_TREE_SAVE = 16;
@@ -68,6 +68,8 @@ const CHANGED_KEYS: readonly Uint8Array[] = Array.from({ length: FLUSHES_PER_TRE
   metadataKey(CHANGED, Uint8Array.of(flush)),
 );
 export const IMPORT_KEY: Uint8Array = metadataKey(IMPORT);
+/** N-47: where a node keeps the imported entries until it has sorted them. */
+export const IMPORT_RUNS_KEY: Uint8Array = metadataKey(IMPORT_RUNS);
 
 export function listKey(height: Height): Uint8Array {
   return metadataKey(LIST, encode(Height.schema, height));

@@ -2,7 +2,9 @@ import {
   assert,
   binary,
   DIGEST_BYTES,
+  decodeFirst,
   digestSchema,
+  isRejection,
   list,
   trailing,
   tuple,
@@ -37,6 +39,16 @@ export const snapshotChunk = tuple({
   secret: trailing(digestSchema),
 });
 export type SnapshotChunk = ValueOf<typeof snapshotChunk>;
+
+/** The depth that an encoded chunk claims, without the cost of decoding its entries. Undefined if it is malformed. */
+export function claimedDepth(chunk: Uint8Array): number | undefined {
+  const read: typeof chunkProof.read = (reader) => {
+    reader.listLength();
+    return chunkProof.read(reader);
+  };
+  const proof = decodeFirst({ read }, chunk);
+  return isRejection(proof) ? undefined : proof.depth;
+}
 
 const FRAMING_BYTES = 18 + DIGEST_BYTES;
 /** Longer input is rejected without being decoded. */

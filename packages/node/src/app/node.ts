@@ -425,7 +425,7 @@ export class TouchmarkNode {
     // The replica would collect blocks that cannot be executed yet, and then adopt a newer checkpoint.
     this.protocol.loop.stop();
     log.info("local state is too far behind; starting state sync", { height, localHeight: executor.height });
-    if (await sync.download(height, needs, (chunk) => executor.importChunk(chunk)))
+    if (await sync.download(height, needs, (chunks) => executor.importChunks(chunks)))
       log.info("state sync complete; restarting", { height });
     else if (lifecycle.isRunning) {
       log.warn("state sync failed; restarting", { height, error: "no peer serves the snapshot" });

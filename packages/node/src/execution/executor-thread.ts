@@ -40,19 +40,14 @@ import { WriteBuffer } from "../storage/write-buffer.ts";
 import {
   type ImportChunk,
   type ImportNeeds,
+  type ImportProgress,
   type SnapshotRequest,
   snapshotRequest,
   snapshotResponse,
 } from "../sync/snapshot-protocol.ts";
 import type { ExecutorOptions, FaultReport } from "./block-executor.ts";
 import { ChainReader } from "./chain-reader.ts";
-import type {
-  ExecutorApi,
-  ExecutorEvents,
-  ExecutorInfo,
-  ImportProgress,
-  Startup,
-} from "./executor-worker.ts";
+import type { ExecutorApi, ExecutorEvents, ExecutorInfo, Startup } from "./executor-worker.ts";
 import { laneHeader, laneHeaderOf } from "./lane-history.ts";
 import { SenderCache } from "./sender-cache.ts";
 import { installImport } from "./state-import.ts";
@@ -266,9 +261,9 @@ export class ExecutorThread implements ExecutorPort {
     });
   }
 
-  /** N-47: imports a chunk. Await the result before sending the next. Stays pending if the thread fails. */
-  importChunk(chunk: ImportChunk): Promise<ImportProgress> {
-    return new Promise((done) => void this.call("importChunk", [chunk]).then(done, ignore));
+  /** N-47: imports chunks in order. Await the result before sending more. Stays pending if the thread fails. */
+  importChunks(chunks: readonly ImportChunk[]): Promise<ImportProgress> {
+    return new Promise((done) => void this.call("importChunks", [chunks]).then(done, ignore));
   }
 
   /** S-2 (b): whether the latest executed state allows this key to send transactions. */

@@ -13,7 +13,7 @@ import {
   setChange,
 } from "@touchmark/consensus";
 import { encode, type Height, must, packList, toDigest, unpackList } from "@touchmark/core";
-import type { BuildListener, ImportCode } from "@touchmark/engine";
+import type { BuildListener } from "@touchmark/engine";
 import type { SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { importLedger } from "../runtime/ledger.ts";
@@ -38,6 +38,7 @@ import { isDamage, reportDamage } from "../storage/damage-reports.ts";
 import {
   type ImportChunk,
   type ImportNeeds,
+  type ImportProgress,
   snapshotRequest,
   snapshotResponse,
 } from "../sync/snapshot-protocol.ts";
@@ -66,7 +67,7 @@ export interface ExecutorApi {
   readArchive(request: ArchiveRequest, peer?: PeerKey): readonly Uint8Array[];
   serveProofs(port: MessagePort): void;
   serveSnapshot(request: Uint8Array, peer?: PeerKey): Uint8Array;
-  importChunk(chunk: ImportChunk): ImportProgress;
+  importChunks(chunks: readonly ImportChunk[]): ImportProgress;
   close(): void;
 }
 
@@ -79,13 +80,6 @@ export interface ExecutorEvents {
   rotationPrepared(percent: number): void;
   waitingForTree(entries: number, total?: number): void;
   failed(error: SerializedError): void;
-}
-
-export interface ImportProgress {
-  /** Why the chunk was rejected, if it was. */
-  readonly rejection: ImportCode | undefined;
-  /** Undefined once the import is complete. */
-  readonly needs: ImportNeeds | undefined;
 }
 
 export interface ExecutorInfo {
@@ -261,10 +255,14 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     });
   }
 
-  async importChunk(chunk: ImportChunk): Promise<ImportProgress> {
+  async importChunks(chunks: readonly ImportChunk[]): Promise<ImportProgress> {
     try {
-      const rejection = must(this.stateImport, "a state import in progress").accept(chunk);
-      return { rejection, needs: await this.finishImportIfComplete() };
+      const stateImport = must(this.stateImport, "a state import in progress");
+      for (const [index, chunk] of chunks.entries()) {
+        const code = stateImport.accept(chunk);
+        if (code !== undefined) return { rejection: { index, code }, needs: stateImport.needs };
+      }
+      return { rejection: undefined, needs: await this.finishImportIfComplete() };
     } catch (error) {
       this.fail(error);
       throw error;
@@ -344,7 +342,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   /** Returns what an incomplete import needs. */
   private async finishImportIfComplete(): Promise<ImportNeeds | undefined> {
     const stateImport = must(this.stateImport, "a state import in progress");
-    if (!stateImport.isComplete) return stateImport.needs;
+    if (!stateImport.isSorted) return stateImport.needs;
     this.stateImport = undefined;
     await stateImport.finish();
     return undefined;

@@ -5,9 +5,12 @@ import {
   blocks,
   Engine,
   type ImportCode,
+  numberOfKey,
+  recent,
   SINGLETON_KEY,
   SnapshotImport,
   type StateHead,
+  type Store,
   toStateRoot,
   viewOf,
   type Write,
@@ -16,6 +19,7 @@ import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { BufferedStore } from "../storage/buffered-store.ts";
 import { localDisk } from "../storage/disk.ts";
 import { isOtherFormat } from "../storage/disk-format.ts";
+import { EntrySorter } from "../storage/entry-sorter.ts";
 import { LevelStore, requireState } from "../storage/level-store.ts";
 import { PageFiles } from "../storage/page-files.ts";
 import { WriteBuffer } from "../storage/write-buffer.ts";
@@ -28,8 +32,8 @@ import { recordWrite, tables } from "./tables.ts";
 /** Chunks arrive in the order of the tree, so few pages are needed twice. */
 const TREE_CACHE_BYTES = 8 * 1024 * 1024;
 
-/** A background flush starts after this many chunks or lists. After a crash, the unflushed ones are fetched again. */
-const PARTS_PER_FLUSH = 16;
+/** A background flush starts after this many bytes of entries. After a crash, the unflushed ones are fetched again. */
+const FLUSH_BYTES = 8 * 1024 * 1024;
 
 /** Directory suffixes of an import in progress and of a complete one. */
 const [IN_PROGRESS, COMPLETE] = [".import", ".next"];
@@ -45,6 +49,21 @@ interface ImportStorage {
   readonly database: LevelStore;
   readonly store: BufferedStore;
   readonly pages: PageFiles;
+  readonly sorter: EntrySorter;
+}
+
+/** The import reads back its metadata and the digests of the lists (T-12). All other entries wait in the sorter. */
+function sortingStore({ store, sorter }: ImportStorage): Store {
+  const isReadBack = ({ key }: Write) => numberOfKey(key) === 0 || numberOfKey(key) === recent.number;
+  return {
+    get: (key) => store.get(key),
+    entries: (number) => store.entries(number),
+    write(batch) {
+      // The entries come first, so that no flush has the progress without them.
+      sorter.add(batch.filter((it) => !isReadBack(it)));
+      store.write(batch.filter(isReadBack));
+    },
+  };
 }
 
 /**
@@ -55,7 +74,6 @@ export class StateImport {
   private readonly target: ImportTarget;
   private readonly storage: ImportStorage;
   private readonly chunks: SnapshotImport;
-  private parts = 0;
 
   private constructor(target: ImportTarget, storage: ImportStorage, chunks: SnapshotImport) {
     this.target = target;
@@ -70,8 +88,8 @@ export class StateImport {
     const head: StateHead = { height, root: toStateRoot(stateRoot) };
     for (;;) {
       const storage = await openStorage(directory);
-      const { database, store, pages } = storage;
-      const chunks = SnapshotImport.begin(start.ledger.catalog, start.chain, store, head, {
+      const { database, pages } = storage;
+      const chunks = SnapshotImport.begin(start.ledger.catalog, start.chain, sortingStore(storage), head, {
         pages,
         cacheBytes: TREE_CACHE_BYTES,
       });
@@ -85,17 +103,24 @@ export class StateImport {
     return { chunk: this.chunks.nextChunk, lists: this.chunks.nextLists(LISTS_PER_REQUEST_MAX) };
   }
 
+  /** Whether every chunk and list has arrived. */
   get isComplete(): boolean {
     return this.chunks.isComplete;
   }
 
+  /** Whether `finish` has no entries left to sort, which would take minutes for a large state. */
+  get isSorted(): boolean {
+    return this.isComplete && this.storage.sorter.isEmpty;
+  }
+
   /** Returns the rejection code if the chunk is invalid, in which case nothing changes. */
   accept(chunk: ImportChunk): ImportCode | undefined {
+    if (chunk.kind === "sort") return void this.sortBatch();
     const result =
       chunk.kind === "chunk"
         ? this.chunks.acceptChunk(chunk.bytes)
         : this.chunks.acceptList(chunk.of, chunk.bytes);
-    if (++this.parts % PARTS_PER_FLUSH === 0) this.startFlush();
+    if (this.storage.sorter.pendingBytes >= FLUSH_BYTES) this.startFlush();
     if (!isRejection<ImportCode>(result)) return undefined;
     if (result.code !== "CHUNK_KEYSPACE") return result.code;
     // N-372: a quorum has certified this entry, so its sender is not to blame.
@@ -104,15 +129,24 @@ export class StateImport {
   }
 
   private startFlush(): void {
-    const { store, pages } = this.storage;
+    const { database, store, pages } = this.storage;
     const { oldestPage } = this.chunks;
     store.whenDurable(() => pages.releaseBefore(oldestPage));
+    // A disk that is slower than the download must not let the entries pile up in memory.
+    database.finishWrite();
     store.startFlush();
+  }
+
+  private sortBatch(): void {
+    assert(this.isComplete, "the entries must be sorted only after the last chunk");
+    this.storage.store.flush();
+    this.storage.sorter.mergeBatch();
   }
 
   /** Stores the outcome of the snapshot's height and any `records`, and marks the directory as complete. */
   async finish(records: readonly Write[] = []): Promise<void> {
     try {
+      while (!this.isSorted) this.sortBatch();
       this.storeOutcome(records);
     } finally {
       await this.close();
@@ -151,17 +185,18 @@ export class StateImport {
   }
 
   async close(): Promise<void> {
-    const { database, store, pages } = this.storage;
+    const { database, store, pages, sorter } = this.storage;
     try {
       if (store.hasUnflushedWrites) store.flush();
     } finally {
+      await sorter.close();
       await pages.close();
       await database.close();
     }
   }
 }
 
-/** T-15: each flush first makes the new pages durable. */
+/** T-15: each flush first makes the new pages and entries durable. */
 async function openStorage(path: string): Promise<ImportStorage> {
   const database = await LevelStore.open({ path }).catch((error: unknown) => {
     if (!isOtherFormat(error)) throw error;
@@ -170,10 +205,12 @@ async function openStorage(path: string): Promise<ImportStorage> {
     return LevelStore.open({ path });
   });
   const pages = await PageFiles.open(database.path, { disk: localDisk, sync: true });
+  const sorter = new EntrySorter(database);
   const store = new BufferedStore(database, WriteBuffer.create(), [
+    sorter,
     { prepareFlush: () => ({ paths: pages.takeUnsynced(), writes: [] }), completeFlush: () => undefined },
   ]);
-  return { database, store, pages };
+  return { database, store, pages, sorter };
 }
 
 /** Call after modifying the chain database, which invalidates an import in progress. */

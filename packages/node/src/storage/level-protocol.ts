@@ -62,8 +62,8 @@ const HEADER_BYTES = 8;
 const REMOVED = 0xffff_ffff;
 
 /**
- * Packs writes into one buffer for another thread. Each write is key length, value length, key and value. The
- * format never leaves the process, so it has no version.
+ * Packs writes into one buffer for another thread. Each write is key length, value length, key and value. Only
+ * an unfinished state import stores this format (N-47).
  *
  * N-400: `addsChecksums` appends each value's checksum. Key and value are adjacent here, so that takes one call.
  */
@@ -106,4 +106,20 @@ export function* unpack(packed: Uint8Array): Iterable<Write> {
     yield { key: packed.subarray(at + HEADER_BYTES, keyEnd), value };
     at = end;
   }
+}
+
+/** The end of the packed write that starts at `at`. It must not be a deletion. */
+export function packedEnd(packed: DataView, at: number): number {
+  return at + HEADER_BYTES + packed.getUint32(at) + packed.getUint32(at + 4);
+}
+
+/** Compares the keys of the packed writes that start at these offsets, in LevelDB's order. */
+export function comparePackedKeys(a: DataView, atA: number, b: DataView, atB: number): number {
+  const [lengthA, lengthB] = [a.getUint32(atA), b.getUint32(atB)];
+  const end = HEADER_BYTES + Math.min(lengthA, lengthB);
+  for (let i = HEADER_BYTES; i < end; i++) {
+    const difference = a.getUint8(atA + i) - b.getUint8(atB + i);
+    if (difference !== 0) return difference;
+  }
+  return lengthA - lengthB;
 }

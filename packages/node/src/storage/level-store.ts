@@ -202,13 +202,18 @@ export class LevelStore implements SnapshotStore {
 
   /** N-392: like `write`, but in the background, and only after the files and directories are synced. */
   startWrite(batch: readonly Write[], syncFirst: readonly string[]): void {
-    this.checkUsable();
     for (const { key } of batch)
       assert(key.length > NUMBER_BYTES, "a store key must consist of a keyspace number and a non-empty key");
-    this.writes++;
-    this.client.send({ kind: "write", packed: pack(batch, true), syncFirst });
+    this.startPackedWrite(pack(batch, true), syncFirst);
     if (this.cache !== undefined)
       for (const { key, value } of batch) if (isStateEntry(key)) this.cache.update(key, value);
+  }
+
+  /** Like `startWrite`, for a batch that is packed with checksums. It does not update the cache of entries. */
+  startPackedWrite(packed: Uint8Array, syncFirst: readonly string[]): void {
+    this.checkUsable();
+    this.writes++;
+    this.client.send({ kind: "write", packed, syncFirst });
   }
 
   get isWriting(): boolean {

@@ -42,6 +42,12 @@ const MEMTABLE_BYTES = { min: 4 * MIB, max: 16 * MIB };
 /** A table has about 2 MiB. */
 const MEMTABLE_BYTES_PER_TABLE = MIB / 2;
 
+/**
+ * The tables of about 20 GB. A read takes seven times as long if its table is not open. LevelDB maps 1,000 tables
+ * into memory, and keeps 30 to 50 kB for each further one. It uses at most a fifth of the process's file descriptors.
+ */
+const OPEN_TABLES_MAX = 10_000;
+
 const CURRENT_MARKER = encodeMarker({ format: DISK_FORMAT });
 /** The lowest key after the format marker. */
 export const FIRST_DATA_KEY = Uint8Array.of(0, 0);
@@ -106,6 +112,7 @@ export async function openLevel(options: OpenLevelOptions): Promise<Database> {
     ...LEVEL_OPTIONS,
     createIfMissing: isNew,
     cacheSize: cacheBytes,
+    maxOpenFiles: OPEN_TABLES_MAX,
     writeBufferSize: memtableBytesOf(path),
   });
   try {

@@ -3,11 +3,12 @@
  * of state entries, sorted by key hash, and a "list" of the transactions of each recent height. Chunks are
  * imported in order, and each is verified against the certified state root.
  */
-import { bytesToKey, decode, encode, type Height, isRejection, must } from "@touchmark/core";
-import { chunkEnd, shareBefore, snapshotChunk } from "@touchmark/engine";
+import { bytesToKey, encode, type Height, must } from "@touchmark/core";
+import { chunkEnd, claimedDepth, shareBefore } from "@touchmark/engine";
 import {
   type ImportChunk,
   type ImportNeeds,
+  type ImportProgress,
   type SnapshotRequest,
   type SnapshotResponse,
   snapshotRequest,
@@ -24,11 +25,7 @@ const DEPTHS_KEPT = 8;
 /** A smaller share does not count as progress. Otherwise tiny chunks could prolong a download for ever. */
 const PROGRESS_MIN = 1 / 1_024;
 
-/** Resolves to the rejection code, if the chunk is invalid, and to what the import still needs. */
-export type ChunkImporter = (chunk: ImportChunk) => Promise<{
-  readonly rejection: string | undefined;
-  readonly needs: ImportNeeds | undefined;
-}>;
+export type ChunkImporter = (chunks: readonly ImportChunk[]) => Promise<ImportProgress>;
 
 interface Received {
   readonly from: SyncPeer;
@@ -39,8 +36,9 @@ interface Received {
 
 interface Transfer {
   readonly request: SnapshotRequest;
-  readonly result: PromiseWithResolvers<Received | undefined>;
-  depth?: number;
+  /** Resolves once the data has arrived, or is no longer wanted. */
+  readonly done: PromiseWithResolvers<void>;
+  received?: Received | undefined;
 }
 
 /** Empty unless the response has the kind of data that was requested. */
@@ -76,30 +74,53 @@ export class SnapshotDownload {
   }
 
   /** Resolves to false if the download was stopped, or if no peer serves the snapshot. */
-  async run(initial: ImportNeeds | undefined, importChunk: ChunkImporter): Promise<boolean> {
+  async run(initial: ImportNeeds | undefined, importChunks: ChunkImporter): Promise<boolean> {
     void this.renewLeases();
     let needs = initial;
     while (needs !== undefined && !this.isStopped) {
       this.recordProgress(needs);
-      this.prefetch(needs);
-      const [name, { result }] = must([...this.transfers][0], "the next part of the snapshot");
-      const received = await result.promise;
-      if (received === undefined || this.isStopped) break;
-      this.transfers.delete(name);
-      const { from, parts, depth } = received;
-      for (const part of parts) {
-        const outcome = await importChunk(part);
-        needs = outcome.needs;
-        if (outcome.rejection !== undefined) {
-          this.peers.exclude(from, outcome.rejection);
-          break;
-        }
-        if (part.kind === "list") this.peers.progressed();
-        else this.depths = [...this.depths, depth].slice(-DEPTHS_KEPT);
+      if (needs.chunk === undefined && needs.lists.length === 0) {
+        // The leases must continue, because the node still needs the blocks after the snapshot.
+        this.peers.progressed();
+        ({ needs } = await importChunks([{ kind: "sort" }]));
+        continue;
       }
+      this.prefetch(needs);
+      await must([...this.transfers.values()][0], "the next part of the snapshot").done.promise;
+      if (!this.isStopped) needs = await this.importAll(this.takeReceived(needs), importChunks);
     }
     this.stop();
     return needs === undefined;
+  }
+
+  /**
+   * Removes the leading transfers that have arrived, and requests the ones after them. On a busy host, one call to
+   * the importing thread for each chunk would leave that thread idle for much of the time.
+   */
+  private takeReceived(needs: ImportNeeds): readonly Received[] {
+    // The claimed depths may have revealed gaps. Each chunk must start where the previous one claims to end.
+    this.prefetch(needs);
+    const taken: Received[] = [];
+    let chunk: Uint8Array | undefined;
+    for (const [name, { request, received }] of this.transfers) {
+      if (received === undefined) break;
+      this.transfers.delete(name);
+      taken.push(received);
+      chunk = request.kind === "chunk" ? chunkEnd(request.at, received.depth) : undefined;
+    }
+    this.prefetch({ chunk, lists: [] });
+    return taken;
+  }
+
+  private async importAll(taken: readonly Received[], importChunks: ChunkImporter) {
+    const parts = taken.flatMap((received) => received.parts.map((part) => ({ ...received, part })));
+    const { rejection, needs } = await importChunks(parts.map((it) => it.part));
+    for (const { part, depth } of parts.slice(0, rejection?.index))
+      if (part.kind === "list") this.peers.progressed();
+      else this.depths = [...this.depths, depth].slice(-DEPTHS_KEPT);
+    if (rejection !== undefined)
+      this.peers.exclude(must(parts[rejection.index], "the rejected part").from, rejection.code);
+    return needs;
   }
 
   private async renewLeases(): Promise<void> {
@@ -129,25 +150,25 @@ export class SnapshotDownload {
     this.transfers = new Map();
     const want = (request: SnapshotRequest): Transfer => {
       const name = bytesToKey(encode(snapshotRequest, request));
-      const transfer: Transfer = earlier.get(name) ?? { request, result: Promise.withResolvers() };
+      const transfer: Transfer = earlier.get(name) ?? { request, done: Promise.withResolvers() };
       this.transfers.set(name, transfer);
-      if (!earlier.has(name)) transfer.result.resolve(this.fetch(name, transfer));
+      if (!earlier.has(name)) transfer.done.resolve(this.fetch(name, transfer));
       return transfer;
     };
     if (lists.length > 0) want({ kind: "lists", height, of: lists });
     // Gaps do not count towards the limit at first, so that they do not displace downloads that have started.
     for (let at = chunk, count = 0; at !== undefined && count < PREFETCH; ) {
-      const { depth = this.expectedDepth } = want({ kind: "chunk", height, at });
+      const depth: number = want({ kind: "chunk", height, at }).received?.depth ?? this.expectedDepth;
       if (depth <= this.expectedDepth || this.transfers.size > 2 * PREFETCH) count++;
       at = chunkEnd(at, depth);
     }
   }
 
   /** Tries the peers, fastest first, for as long as the transfer is wanted. */
-  private async fetch(name: string, transfer: Transfer): Promise<Received | undefined> {
+  private async fetch(name: string, transfer: Transfer): Promise<void> {
     const tried = new Set<SyncPeer>();
     const waitOf = ({ cost, pending }: SyncPeer) => (cost + 1) * (pending + 1);
-    while (!this.isStopped && this.transfers.get(name) === transfer) {
+    while (!this.isStopped && transfer.received === undefined && this.transfers.get(name) === transfer) {
       const [from] = this.peers.sources.filter((it) => !tried.has(it)).sort((a, b) => waitOf(a) - waitOf(b));
       if (from === undefined) {
         tried.clear();
@@ -155,12 +176,8 @@ export class SnapshotDownload {
         continue;
       }
       tried.add(from);
-      const received = await this.fetchFrom(from, transfer.request);
-      if (received === undefined) continue;
-      transfer.depth = received.depth;
-      return received;
+      transfer.received = await this.fetchFrom(from, transfer.request);
     }
-    return undefined;
   }
 
   private async fetchFrom(from: SyncPeer, request: SnapshotRequest): Promise<Received | undefined> {
@@ -170,8 +187,7 @@ export class SnapshotDownload {
     from.pending--;
     const parts = partsOf(request, response);
     const [first] = parts;
-    const chunk = first?.kind === "chunk" ? decode(snapshotChunk, first.bytes) : undefined;
-    const depth = chunk === undefined || isRejection(chunk) ? this.expectedDepth : chunk.proof.depth;
+    const depth = (first?.kind === "chunk" ? claimedDepth(first.bytes) : undefined) ?? this.expectedDepth;
     const shortfall = request.kind === "lists" ? request.of.length / Math.max(1, parts.length) : 1;
     // Late responses and small ones both raise the cost. A few good responses do not make up for a bad one.
     from.cost = Math.max(from.cost / 2, (this.network.now() - startedAt + 1) * 2 ** depth * shortfall);

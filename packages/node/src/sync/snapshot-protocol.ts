@@ -49,7 +49,7 @@ export const snapshotResponse = variant({
 });
 export type SnapshotResponse = ValueOf<typeof snapshotResponse>;
 
-/** What a state import needs next. */
+/** What a state import needs next. If that is neither a chunk nor a list, it still has entries to sort. */
 export interface ImportNeeds {
   /** The start of the next chunk. Undefined once all chunks are imported. */
   readonly chunk: Uint8Array | undefined;
@@ -57,7 +57,15 @@ export interface ImportNeeds {
   readonly lists: readonly Height[];
 }
 
-/** Snapshot data as received from a peer. */
+export interface ImportProgress {
+  /** The first invalid chunk. The import has ignored the later ones. */
+  readonly rejection: { readonly index: number; readonly code: string } | undefined;
+  /** Undefined once the import is complete. */
+  readonly needs: ImportNeeds | undefined;
+}
+
+/** Snapshot data as received from a peer, or one step of sorting the entries. */
 export type ImportChunk =
+  | { readonly kind: "sort" }
   | { readonly kind: "chunk"; readonly bytes: Uint8Array }
   | { readonly kind: "list"; readonly of: Height; readonly bytes: Uint8Array };

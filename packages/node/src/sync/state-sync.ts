@@ -70,12 +70,12 @@ export class StateSync {
   async download(
     height: Height,
     needs: ImportNeeds | undefined,
-    importChunk: ChunkImporter,
+    importChunks: ChunkImporter,
   ): Promise<boolean> {
     this.peers = undefined;
     this.snapshot = new SnapshotDownload(height, this.options.network);
     writeFileSync(this.marker, "");
-    return await this.snapshot.run(needs, importChunk);
+    return await this.snapshot.run(needs, importChunks);
   }
 
   /** Lets the next start look for a newer snapshot at once. */

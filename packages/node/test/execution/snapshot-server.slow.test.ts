@@ -132,19 +132,18 @@ test("T-11 T-12 an import from a pin survives a restart after every part, and ne
   expect(target.store.state.head).toEqual(store.state.head);
 });
 
-test("T-12 an import writes many chunks in one batch, and syncs their pages first", async () => {
+test("T-12 an import writes many chunks in one batch, and syncs their pages and entries first", async () => {
   const { start, store } = await open();
   const snapshot = new Snapshot(start.chain, store.state.pin(), { leaves: 1, bytes: 100_000 });
   const path = join(temporaryDirectory(), "chain");
   const state = await StateImport.begin(path, start, finalityOf(blockAt(1), snapshot.head.root));
-  onTestFinished(() => state.close());
   const write = vi.spyOn(LevelStore.prototype, "startWrite");
   onTestFinished(() => write.mockRestore());
   for (let i = 0; i < 20; i++)
     state.accept({ kind: "chunk", bytes: snapshot.chunk(must(state.needs.chunk, "the next chunk")) });
-  expect(write.mock.calls).toEqual([
-    [expect.anything(), expect.arrayContaining([expect.stringMatching(/pages$/)])],
-  ]);
+  await state.close();
+  const files = [/tree.\d+\.pages$/, /runs.\d+\.pages$/].map((it) => expect.stringMatching(it));
+  expect(write.mock.calls).toEqual([[expect.anything(), expect.arrayContaining(files)]]);
 });
 
 test("N-702 a body that is in no block is served until the lanes of its height are pruned", async () => {

@@ -130,7 +130,7 @@ export class TestValidator {
     needs: ImportNeeds | undefined,
   ): Promise<void> {
     this.loop?.stop();
-    if (!(await sync.download(height, needs, (chunk) => thread.importChunk(chunk)))) return;
+    if (!(await sync.download(height, needs, (chunks) => thread.importChunks(chunks)))) return;
     await this.start(await this.crash());
     this.fetched.push(height);
   }

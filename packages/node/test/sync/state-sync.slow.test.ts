@@ -4,8 +4,10 @@ import { encode, Height, isRejection, must, u32ToBytes } from "@touchmark/core";
 import { type ImportCode, MemoryStore, Snapshot, SnapshotImport, StateStore } from "@touchmark/engine";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { decodeTrusted } from "../../src/runtime/worker-rpc.ts";
-import { SnapshotDownload } from "../../src/sync/snapshot-download.ts";
+import { type ChunkImporter, SnapshotDownload } from "../../src/sync/snapshot-download.ts";
 import {
+  type ImportChunk,
+  type ImportNeeds,
   LISTS_PER_REQUEST_MAX,
   type SnapshotRequest,
   type SnapshotResponse,
@@ -66,22 +68,39 @@ function networkOf(peers: readonly Responder[]) {
   return { network, asked, rejected };
 }
 
-async function download(peers: readonly Responder[]) {
+/** Like the executor thread, imports parts until `accept` returns a code. Each call takes `delayMs`. */
+function importer(
+  accept: (part: ImportChunk) => string | undefined,
+  needs: () => ImportNeeds | undefined,
+  delayMs = 0,
+): ChunkImporter {
+  return async (parts) => {
+    if (delayMs > 0) await sleep(delayMs);
+    for (const [index, part] of parts.entries()) {
+      const code = accept(part);
+      if (code !== undefined) return { rejection: { index, code }, needs: needs() };
+    }
+    return { rejection: undefined, needs: needs() };
+  };
+}
+
+async function download(peers: readonly Responder[], importMs = 0) {
   const { network, asked, rejected } = networkOf(peers);
   const target = SnapshotImport.begin(ledger.catalog, chain, new MemoryStore(), state.head);
   if (isRejection(target)) throw new Error(target.code);
   const needs = () => target.nextChunk && { chunk: target.nextChunk, lists: [] };
   const startedAt = Date.now();
   let [chunks, roundTrips] = [0, 0];
-  const done = new SnapshotDownload(state.head.height, network).run(needs(), ({ bytes }) => {
-    const result = target.acceptChunk(bytes);
+  const accept = (part: ImportChunk) => {
+    const result = part.kind === "chunk" ? target.acceptChunk(part.bytes) : expect.unreachable();
     chunks++;
     roundTrips = (Date.now() - startedAt) / ROUND_TRIP_MS;
-    return Promise.resolve({
-      rejection: isRejection<ImportCode>(result) ? result.code : undefined,
-      needs: needs(),
-    });
-  });
+    return isRejection<ImportCode>(result) ? result.code : undefined;
+  };
+  const done = new SnapshotDownload(state.head.height, network).run(
+    needs(),
+    importer(accept, needs, importMs),
+  );
   await vi.runAllTimersAsync();
   expect(await done).toBe(target.isComplete);
   return { isComplete: target.isComplete, asked, rejected, chunks, roundTrips };
@@ -101,6 +120,38 @@ test("N-47 a peer that sends an invalid chunk is reported and excluded", async (
     honest,
   ]);
   expect([isComplete, rejected]).toEqual([true, [0]]);
+});
+
+test("N-47 the chunks that arrive during one call to the importing thread share the next call", async () => {
+  const { chunks, roundTrips } = await download([honest, honest, honest], ROUND_TRIP_MS);
+  expect(roundTrips).toBeLessThan(chunks / 3);
+});
+
+test.each<[string, (at: Uint8Array) => Uint8Array]>([
+  ["from another position", (at) => at.map((it) => ~it)],
+  ["that it has sent before", () => new Uint8Array(32)],
+])("N-47 attack: a peer that sends a chunk %s among valid ones is the only one blamed", async (_, move) => {
+  let count = 0;
+  const hostile: Responder = (it) =>
+    honest(it.kind === "chunk" && ++count === 5 ? { ...it, at: move(it.at) } : it);
+  const result = await download([honest, hostile, honest], ROUND_TRIP_MS);
+  expect(result).toMatchObject({ isComplete: true, rejected: [1] });
+});
+
+test("N-700 the leases continue while the import sorts its entries for longer than a download may stall", async () => {
+  let [steps, leasedAtStep] = [0, 0];
+  const { network } = networkOf([
+    (request) => {
+      leasedAtStep = steps;
+      return honest(request);
+    },
+  ]);
+  const needs = () => (steps < 200 ? { chunk: undefined, lists: [] } : undefined);
+  const sort = importer(() => void steps++, needs, 1_000);
+  const done = new SnapshotDownload(LATEST, network).run(needs(), sort);
+  await vi.runAllTimersAsync();
+  expect(await done).toBe(true);
+  expect(leasedAtStep).toBeGreaterThan(195);
 });
 
 test("N-47 attack: an excluded peer stays excluded after it reconnects", () => {
@@ -142,11 +193,12 @@ test("N-47 many lists share a request, although one peer sends a single list and
   ]);
   const needs = () =>
     missing.length === 0 ? undefined : { chunk: undefined, lists: missing.slice(0, LISTS_PER_REQUEST_MAX) };
-  const done = new SnapshotDownload(LATEST, network).run(needs(), (part) => {
+  const accept = (part: ImportChunk) => {
     const isValid = part.kind === "list" && part.of === missing[0] && part.bytes[0] === part.of;
     if (isValid) missing.shift();
-    return Promise.resolve({ rejection: isValid ? undefined : "LIST_DIGEST", needs: needs() });
-  });
+    return isValid ? undefined : "LIST_DIGEST";
+  };
+  const done = new SnapshotDownload(LATEST, network).run(needs(), importer(accept, needs));
   await vi.runAllTimersAsync();
   expect([await done, rejected, requests]).toEqual([true, [1], 6]);
 });

@@ -205,7 +205,7 @@ async function nextChunk(
   chunks: StateChunks,
   { chunk, lists }: ImportNeeds,
   at: string,
-): Promise<ImportChunk> {
+): Promise<Exclude<ImportChunk, { readonly kind: "sort" }>> {
   reportProgress("Percentage of the snapshot verified", Math.floor(100 * shareBefore(chunk)));
   const [of] = lists;
   const bytes = await (chunk === undefined ? of && chunks.list(of) : chunks.chunk(chunk));
