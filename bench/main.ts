@@ -114,7 +114,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (options.protocol !== undefined) process.env["TOUCHMARK_CONSENSUS_PROTOCOL"] = resolve(options.protocol);
   const { command } = options;
   if (command.kind === "suites") return await runAll(options, command);
-  if (command.kind === "peer") return await printComparison(compareWithPeer(options, command.hash));
+  if (command.kind === "peer") return await printComparison(compareWithPeer(options, command));
   if (command.kind === "compare") return await printComparison(compareWithCommit(command));
   if (command.kind === "help") console.log(HELP);
   else if (command.kind === "calibrate") console.log(await calibrate(options));

@@ -6,6 +6,7 @@ import type { Comparison } from "./commits/main.ts";
 import { type Bench, WORKLOADS, type Workload } from "./figure.ts";
 import type { Plan } from "./harness.ts";
 import { NODES } from "./net/load.ts";
+import type { PeerComparison } from "./peer/main.ts";
 import type { Part } from "./scale-plots.ts";
 import { SMALL_STATE } from "./state/state.ts";
 
@@ -42,6 +43,7 @@ network in a new directory.
 
 peer measures Touchmark, a Cosmos SDK chain and bare CometBFT in turn with the same method, and prints the
 medians, their ranges and their ratios. --with adds a commit as a fourth system. It needs Go and Linux.
+With --quick, it measures only the peak load, and omits the Cosmos SDK.
 
 plot writes JSON and SVG files that show how Touchmark scales. Its parts are:
   validators      net --quick with 4, 7 and 10 validator processes
@@ -61,7 +63,7 @@ Flags:
   --only PATTERN  only figures whose name contains PATTERN; * matches anything
   --html FILE     also write an HTML page with plots
   --protocol FILE run the nodes of a network suite with this consensus fork
-  --validators N  validator processes of net, manufacturing, flood and soak, 4 to 31 (default: 4)
+  --validators N  validator processes of net, peer, manufacturing, flood and soak, 4 to 31 (default: 4)
   --entries N     state entries of state and block.manufacturing.large (default: 1000000) and sync (default: 5000000)
   --with COMMIT   the commit, branch or tag that compare or peer builds
   --separate      compare gives each build its own network, even if they could share one
@@ -91,7 +93,7 @@ type Command =
   | { readonly kind: "help" }
   | { readonly kind: "calibrate" }
   | ({ readonly kind: "suites" } & Selection)
-  | { readonly kind: "peer"; readonly hash: string | undefined }
+  | ({ readonly kind: "peer" } & PeerComparison)
   | ({ readonly kind: "compare" } & Comparison)
   | { readonly kind: "plot"; readonly parts: readonly Part[]; readonly out: string };
 
@@ -149,7 +151,7 @@ type Values = Readonly<Partial<Record<keyof typeof FLAGS, string | boolean>>>;
 const COMMON_FLAGS = ["protocol", "seed", "runs", "tiny", "help"];
 const COMPARE_FLAGS = ["with", "separate", "scale"];
 const COMMAND_FLAGS: ReadonlyMap<string | undefined, readonly string[]> = new Map([
-  ["peer", [...COMMON_FLAGS, "with"]],
+  ["peer", [...COMMON_FLAGS, "with", "quick", "validators"]],
   ["compare", [...COMPARE_FLAGS, "runs", "tiny", "help"]],
   ["calibrate", ["validators", "seed", "tiny", "help"]],
   ["plot", [...COMMON_FLAGS, "out", "entries"]],
@@ -244,10 +246,10 @@ function toCommit(name: string): string {
   throw new UsageError(`This checkout has no commit ${name}. Check the name, or run git fetch.`);
 }
 
-function peerCommand({ with: commit }: Values, rest: readonly string[]): Command {
+function peerCommand({ with: commit, quick }: Values, rest: readonly string[]): Command {
   if (typeof commit === "boolean" || rest.length > 0)
     throw new UsageError("Usage: pnpm bench peer [--with COMMIT] [flags]");
-  return { kind: "peer", hash: commit === undefined ? undefined : toCommit(commit) };
+  return { kind: "peer", hash: commit === undefined ? undefined : toCommit(commit), isQuick: quick === true };
 }
 
 function compareCommand(values: Values, rest: readonly string[]): Command {

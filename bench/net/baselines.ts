@@ -38,7 +38,7 @@ export interface MethodSetup extends Setup {
  * More validators share the same cores, so the throughput measurement sends fewer transfers. Transfers that were
  * signed in advance would otherwise expire.
  */
-function sizesOf({ isTiny, validators }: Context): Sizes {
+export function sizesOf({ isTiny, validators }: Pick<Context, "isTiny" | "validators">): Sizes {
   if (isTiny) return TINY_SIZES;
   return { ...FULL_SIZES, transfers: Math.round((FULL_SIZES.transfers * NODES) / validators) };
 }

@@ -6,12 +6,10 @@ import { text } from "node:stream/consumers";
 import { must, Prng } from "@touchmark/core";
 import { claimPorts } from "../../test/support/ports.ts";
 import { drawSigner } from "../micro/signed.ts";
-import { NODES } from "../net/load.ts";
-import type { Sizes } from "../net/method.ts";
 import { makeDirectory, removeDirectory } from "../temporary.ts";
 import type { Application } from "./applications.ts";
 import { type Account, CometDriver } from "./comet-driver.ts";
-import type { System } from "./run.ts";
+import type { NetworkSize, System } from "./run.ts";
 
 const SOURCES = join(import.meta.dirname, "../cometbft");
 const PROGRAMS = join(import.meta.dirname, "../../out/bench-builds");
@@ -73,19 +71,23 @@ function build({ name, directory }: Application): string {
   return program;
 }
 
-export function buildPeer(application: Application, { senders }: Sizes): System {
+export function buildPeer(application: Application, { senders, nodes: length }: NetworkSize): System {
   const program = build(application);
   return {
     name: application.name,
     async withNetwork(proxy, measure) {
       const [home, base] = [makeDirectory(), await claimPorts()];
       const portOf = (node: number) => base + PORTS_PER_NODE * node;
-      const nodes = Array.from({ length: NODES }, (_, node) => node);
+      const nodes = Array.from({ length }, (_, node) => node);
       const flags = [`-home=${home}`, `-port=${base}`, `-dial-offset=${proxy?.port ?? P2P_PORT_OFFSET}`];
       const validators: Validator[] = [];
       try {
-        const driver = new CometDriver(application, nodes.map(portOf), initNetwork(program, flags, senders));
-        await proxy?.open({ portOf }, NODES);
+        const driver = new CometDriver(
+          application,
+          nodes.map(portOf),
+          initNetwork(program, [...flags, `-validators=${length}`], senders),
+        );
+        await proxy?.open({ portOf }, length);
         for (const node of nodes)
           validators.push(await startValidator(program, [...flags, `-index=${node}`]));
         await driver.ready();

@@ -33,7 +33,8 @@ function withRange(values: readonly number[]): string {
 
 /** Divides the first column's medians by each other column's. */
 export function reportOf(columns: readonly Column[]): string {
-  const rows = MEASURES.map(([measure, title]) => {
+  const isMeasured = (measure: Measure) => columns.some(({ runs }) => runs.some((it) => measure in it));
+  const rows = MEASURES.filter(([measure]) => isMeasured(measure)).map(([measure, title]) => {
     const values = columns.map(({ runs }) => runs.flatMap((it) => it[measure] ?? []));
     const [value = Number.NaN, ...others] = values.map((it) => (it.length > 0 ? median(it) : Number.NaN));
     const ratios = others.map((it) => value / it);

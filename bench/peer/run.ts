@@ -15,13 +15,19 @@ interface Network extends Accounts {
   readonly viewChanges?: () => Promise<number>;
 }
 
+export interface NetworkSize {
+  readonly nodes: number;
+  readonly senders: number;
+}
+
 export interface System {
   readonly name: string;
-  /** Starts four validators, measures them and stops them. */
+  /** Starts the validators, measures them and stops them. */
   withNetwork(proxy: DelayProxy | undefined, measure: (network: Network) => Promise<Run>): Promise<Run>;
 }
 
 async function measurePeak({ pids }: Network, method: Method, { transfers }: Sizes): Promise<Run> {
+  await method.warmUp();
   const cpuSeconds = () => mean(pids.map((it) => processUsageOf(it).cpuSeconds));
   const peak = method.preparePeak();
   const [before, readCpu] = [cpuSeconds(), startCpuMeter()];
@@ -37,7 +43,6 @@ async function measurePeak({ pids }: Network, method: Method, { transfers }: Siz
 async function measureDirect(network: Network, sizes: Sizes): Promise<Run> {
   const { driver, prepareWithSdk, viewChanges } = network;
   const method = new Method(driver, sizes);
-  await method.warmUp();
   const peak = await measurePeak(network, method, sizes);
   const busy = await method.latenciesAt100();
   const rest = await method.latenciesAtRest();
@@ -75,4 +80,12 @@ export async function runSystem(system: System, sizes: Sizes): Promise<Run> {
   } finally {
     proxy.close();
   }
+}
+
+export function runPeak(system: System, sizes: Sizes): Promise<Run> {
+  const measure = async (network: Network): Promise<Run> => ({
+    ...(await measurePeak(network, new Method(network.driver, sizes), sizes)),
+    ...(network.viewChanges && { viewChanges: await network.viewChanges() }),
+  });
+  return system.withNetwork(undefined, (it) => withBalanceCheck(it, measure));
 }

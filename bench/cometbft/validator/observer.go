@@ -101,7 +101,7 @@ func (o *observer) handler(n *node.Node) http.Handler {
 	number := func(r *http.Request, name string) int { return Must(strconv.Atoi(r.FormValue(name))) }
 	mux := http.NewServeMux()
 	mux.HandleFunc("/ready", func(http.ResponseWriter, *http.Request) {
-		for n.Switch().Peers().Size() < validators-1 || n.ConsensusReactor().WaitSync() || rpc.MempoolReactor.WaitSync() {
+		for n.Switch().Peers().Size() < len(n.GenesisDoc().Validators)-1 || n.ConsensusReactor().WaitSync() || rpc.MempoolReactor.WaitSync() {
 			time.Sleep(readyPoll)
 		}
 		o.waitUntil(func() bool { return o.committed > 0 })

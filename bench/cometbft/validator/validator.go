@@ -1,4 +1,4 @@
-// Package validator runs an application on four CometBFT validators, for `pnpm bench peer`.
+// Package validator runs an application on CometBFT validators, for `pnpm bench peer`.
 // Each validator is a process with the application inside it. Timers are tuned for loopback.
 package validator
 
@@ -26,8 +26,7 @@ import (
 )
 
 const (
-	ChainID    = "peer"
-	validators = 4
+	ChainID = "peer"
 
 	portsPerNode = 10
 	p2pOffset    = 1
@@ -109,7 +108,7 @@ func (chain Chain) runNode(home string, port, dialOffset, k int) {
 }
 
 // initNetwork reads the genesis state from standard input, and prints the address of each account.
-func (chain Chain) initNetwork(home string, port int) {
+func (chain Chain) initNetwork(home string, port, validators int) {
 	state := Must(io.ReadAll(os.Stdin))
 	genesis := types.GenesisDoc{ChainID: ChainID, GenesisTime: time.Now(), ConsensusParams: types.DefaultConsensusParams(), AppState: state}
 	for k := range validators {
@@ -137,10 +136,11 @@ func (chain Chain) Main() {
 	home := flags.String("home", "", "the directory of the network")
 	port := flags.Int("port", 24700, "the first port of the network")
 	dialOffset := flags.Int("dial-offset", p2pOffset, "the port offset at which peers or their proxies listen")
+	validators := flags.Int("validators", 4, "the number of validators to create")
 	index := flags.Int("index", 0, "the validator to run")
 	flags.Parse(os.Args[2:])
 	if os.Args[1] == "init" {
-		chain.initNetwork(*home, *port)
+		chain.initNetwork(*home, *port, *validators)
 	} else {
 		chain.runNode(*home, *port, *dialOffset, *index)
 	}
