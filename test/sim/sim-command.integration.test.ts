@@ -11,6 +11,10 @@ const SHORT_SEARCH = ["--validators", "4", "--from", "10", "--seeds", "20", "--j
 const LATE_ORDER = `import { RULES } from "@touchmark/consensus";
 export const rules = { ...RULES, order: { ...RULES.order, timestampsBelow: (_, f) => 2 * f } };`;
 
+const CALIBRATION = JSON.parse(
+  readFileSync(join(ROOT, "packages/simulator/native/calibration.json"), "utf8"),
+);
+
 test("a search without a violation reports its totals", () => {
   const { status, stdout } = sim("--seeds", "2", "--jobs", "2", "--json");
   expect(JSON.parse(stdout)).toMatchObject({
@@ -77,6 +81,15 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
       ["compare", "capacity", "--costs", scratchFile("costs.json", '{"host":"","cores":2,"costs":{}}')],
       'at "costs.sign"',
     ],
+    [
+      [
+        "compare",
+        "capacity",
+        "--costs",
+        scratchFile("costs.json", JSON.stringify({ ...CALIBRATION, cores: 0 })),
+      ],
+      'at "cores"',
+    ],
   ];
   for (const [args, message] of wrong) {
     const { status, stdout, stderr } = sim(...args);
@@ -119,9 +132,7 @@ test("sim compare measures named forks with several seeds, and its summary follo
 });
 
 test("sim compare capacity names the limit of slow hosts, and states the model's error in every result", () => {
-  const calibration = JSON.parse(
-    readFileSync(join(ROOT, "packages/simulator/native/calibration.json"), "utf8"),
-  );
+  const calibration = structuredClone(CALIBRATION);
   calibration.costs.executeTransfer = 2e6;
   calibration.peaks = [{ validators: 4, rate: 10, cpuMicros: 4_000 }];
   const [costs, out] = [scratchFile("costs.json", JSON.stringify(calibration)), scratchDirectory()];
@@ -131,5 +142,6 @@ test("sim compare capacity names the limit of slow hosts, and states the model's
   for (const text of [stdout, ...files]) {
     expect(text).toContain("overestimates the throughput of 4 real validators");
     expect(text).toMatch(/five regions.*executor thread/);
+    expect(text).toContain("touchmark");
   }
 });

@@ -1,7 +1,7 @@
 /** `sim compare capacity`: latency against throughput, on hosts with limited CPU time and bandwidth. */
 import { once } from "node:events";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { must } from "@touchmark/core";
@@ -16,11 +16,13 @@ import {
 } from "../src/index.ts";
 import DEFAULT_CALIBRATION from "./calibration.json" with { type: "json" };
 import type { CurveTask } from "./capacity-worker.ts";
-import { EXIT_OK, integerFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
+import { createDirectory } from "./comparison-report.ts";
+import { EXIT_OK, integerFlag, integerListFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
 import { SEED_MAX } from "./options.ts";
 import { loadCheckedProtocol } from "./protocol.ts";
 
 const SIZES = [4, 10, 31];
+const [SIZE_MIN, SIZE_MAX] = [4, 31];
 const [CORES, CORES_MAX] = [8, 256];
 const [MBPS, MBPS_MAX] = [1_000, 400_000];
 const VERIFIERS_MAX = 64;
@@ -38,7 +40,7 @@ Simulates ${SIZES.join(", ")} validators on separate hosts, in one data centre a
 transfers until the cluster falls behind, names what saturates first, and writes capacity.csv and capacity.svg.
 It first compares the model with measurements of real nodes. The whole run takes about ten minutes of CPU time.
 
-  --validators N   use only this cluster size, 4 to 31
+  --validators N,N cluster sizes, ${SIZE_MIN} to ${SIZE_MAX} (default ${SIZES})
   --cores N        cores of each host (default ${CORES})
   --verifiers N    verifier threads of each node (default 1)
   --mbps N         outgoing bandwidth of each host, in Mbit/s (default ${MBPS})
@@ -80,6 +82,14 @@ function findDefect(value: unknown, example: unknown, path: string): string | un
   return fields.map(([key, it]) => findDefect(Reflect.get(value, key), it, `${path}.${key}`)).find(Boolean);
 }
 
+function findInvalidCount({ cores, peaks }: Calibration): string | undefined {
+  const isWithin = (count: number, min: number, max: number) =>
+    Number.isInteger(count) && count >= min && count <= max;
+  if (!isWithin(cores, 1, CORES_MAX)) return ".cores";
+  const at = peaks.findIndex((it) => !isWithin(it.validators, SIZE_MIN, SIZE_MAX));
+  return at < 0 ? undefined : `.peaks.${at}.validators`;
+}
+
 function readCalibration(path: string): Calibration {
   const fix = "Write the file with pnpm bench calibrate.";
   let calibration: Calibration;
@@ -88,7 +98,8 @@ function readCalibration(path: string): Calibration {
   } catch (cause) {
     throw new UsageError(`Cannot read ${path}: ${cause}. ${fix}`, { cause });
   }
-  const defect = findDefect(calibration, DEFAULT_CALIBRATION, "");
+  const defect = findDefect(calibration, DEFAULT_CALIBRATION, "") ?? findInvalidCount(calibration);
+  if (defect === "") throw new UsageError(`${path} must contain a JSON object. ${fix}`);
   if (defect !== undefined)
     throw new UsageError(`${path} has no valid value at "${defect.slice(1)}". ${fix}`);
   return calibration;
@@ -151,9 +162,11 @@ function printCurve({ network, validators, points }: Curve): void {
   }
 }
 
-function toCsv(curves: readonly Curve[], accuracy: string): string {
+/** `settings` are repeated in each row, so that the rows of several runs can be combined. */
+function toCsv(curves: readonly Curve[], settings: object, accuracy: string): string {
   const rows = curves.flatMap(({ network, validators, points }) =>
     points.map((it) => ({
+      ...settings,
       network,
       validators,
       offered_per_second: it.offered,
@@ -173,10 +186,10 @@ function toCsv(curves: readonly Curve[], accuracy: string): string {
   return csvLines([Object.keys(rows[0] ?? {}), ...rows.map(Object.values)]);
 }
 
-function toSvg(curves: readonly Curve[], hosts: string, accuracy: string): string {
+function toSvg(curves: readonly Curve[], setup: string, accuracy: string): string {
   const sizes = [...new Set(curves.map((it) => it.validators))];
   return linePlot({
-    title: `Simulated capacity on separate hosts (${hosts})`,
+    title: `Simulated capacity on separate hosts (${setup})`,
     x: { label: "Transfers per second" },
     y: { label: "Median time to finality (ms)", isLog: true },
     note: accuracy,
@@ -194,13 +207,13 @@ function toSvg(curves: readonly Curve[], hosts: string, accuracy: string): strin
 }
 
 export async function compareCapacity(args: readonly string[]): Promise<number> {
-  const names = ["validators", "cores", "verifiers", "mbps", "costs", "protocol", "seed", "out"];
-  const flags = parseFlags(args, names, ["help"]);
+  const names = ["cores", "verifiers", "mbps", "costs", "protocol", "seed", "out"];
+  const flags = parseFlags(args, names, ["help"], ["validators"]);
   if (flags.has("help")) {
     console.log(HELP);
     return EXIT_OK;
   }
-  const size = integerFlag(flags, "validators", 4, 31);
+  const sizes = integerListFlag(flags, "validators", SIZE_MIN, SIZE_MAX) ?? SIZES;
   const cores = integerFlag(flags, "cores", 1, CORES_MAX) ?? CORES;
   const verifiers = integerFlag(flags, "verifiers", 1, VERIFIERS_MAX) ?? 1;
   const mbps = integerFlag(flags, "mbps", 1, MBPS_MAX) ?? MBPS;
@@ -211,26 +224,29 @@ export async function compareCapacity(args: readonly string[]): Promise<number> 
   await loadCheckedProtocol(protocol);
   const { costs } = calibration;
   const hardware: Hardware = { costs, cores, isShared: false, verifiers, bitsPerSecond: mbps * 1e6 };
-  const hosts = `${cores} cores, ${formatNumber(mbps)} Mbit/s`;
-  mkdirSync(out, { recursive: true });
+  const setup = `${basename(protocol)}, ${cores} cores, ${formatNumber(mbps)} Mbit/s, one seed`;
+  createDirectory(out);
 
   const accuracy = checkModel(calibration);
-  console.log(`\n${accuracy}\n\nSimulated validators on separate hosts (${hosts}):\n`);
+  console.log(`\n${accuracy}\n\nSimulated validators on separate hosts (${setup}):\n`);
   printRow(WIDTHS, HEADINGS);
   // By default, V8 lets a large heap grow to four times its live size.
   setFlagsFromString("--heap-growing-percent=50");
   const curves: Curve[] = [];
   // One network at a time, because the largest curve needs several gigabytes.
   for (const [network, delays] of SITES) {
-    const running = (size === undefined ? SIZES : [size]).map(async (validators) => {
+    const running = sizes.map(async (validators) => {
       const points = await simulate({ protocol, seed, validators, delays, hardware });
       printCurve({ network, validators, points });
       return { network, validators, points };
     });
     curves.push(...(await Promise.all(running)));
   }
-  writeFileSync(join(out, "capacity.csv"), toCsv(curves, accuracy));
-  writeFileSync(join(out, "capacity.svg"), `${toSvg(curves, hosts, accuracy)}\n`);
+  writeFileSync(
+    join(out, "capacity.csv"),
+    toCsv(curves, { protocol, seed, cores, verifiers, mbps }, accuracy),
+  );
+  writeFileSync(join(out, "capacity.svg"), `${toSvg(curves, setup, accuracy)}\n`);
   console.error(`capacity.csv and capacity.svg are in ${out}`);
   return EXIT_OK;
 }

@@ -7,7 +7,7 @@ import { NETWORKS, PROTOCOLS } from "../src/index.ts";
 import { compareCapacity } from "./capacity.ts";
 import type { RunRequest } from "./compare-worker.ts";
 import { type Case, type Point, pointOf, type Run } from "./comparison-metrics.ts";
-import { comparisonTable, createDirectory, writeComparison } from "./comparison-report.ts";
+import { comparisonTable, createDirectory, SIMULATION_NOTE, writeComparison } from "./comparison-report.ts";
 import {
   EXIT_OK,
   type Flags,
@@ -35,7 +35,8 @@ const HELP = `Usage: sim compare [flags]
 
 Compares Touchmark with leader-ordered PBFT and your forks, on one host and across five regions. It measures
 latency, traffic, the order of concurrent transactions under an honest and a Byzantine leader, and recovery from a
-crashed leader. Each figure has a 95 % confidence interval over the seeds. The same flags give the same results.
+crashed leader. Each figure has a 95 % confidence interval over the seeds. The 99th percentile has one only from
+300 pairs in total. The same flags give the same results.
 
   --protocol [NAME=]FILE  also measure this fork. Repeat the flag for more forks
   --validators N,N,...    cluster sizes, ${SIZE_MIN} to ${SIZE_MAX} (default ${SIZES})
@@ -151,6 +152,7 @@ export async function compare(
   }
   if (seeds.length > 1)
     console.log(`In parentheses: the 95 % confidence interval over ${seeds.length} seeds.`);
+  console.log(`${SIMULATION_NOTE} To model CPU time and bandwidth, run sim compare capacity.`);
   console.log(`The CSV and SVG files are in ${out}. Open report.html there to see all plots.`);
   return EXIT_OK;
 }

@@ -18,6 +18,8 @@ interface Settings {
   readonly pairs: number;
 }
 
+export const SIMULATION_NOTE = "Simulated hosts take no time to compute.";
+
 const COLUMN_GAP = 3;
 const [TABLE_DIGITS, CSV_DIGITS] = [3, 6];
 const KEY_COLUMNS = ["network", "leader", "validators", "protocol"] as const;
@@ -79,7 +81,7 @@ function plotOf(metric: Metric, title: string, points: readonly Point[]): string
     }),
   }));
   const x = { label: "Validators", ticks: [...new Set(points.map((it) => it.validators))], isDiscrete: true };
-  return linePlot({ title, x, y: { label: metric.label }, series, isNarrow: true });
+  return linePlot({ title, x, y: { label: metric.label }, series, note: SIMULATION_NOTE, isNarrow: true });
 }
 
 export function createDirectory(directory: string): void {
@@ -101,7 +103,7 @@ export function writeComparison(
   const parts = [
     `<p>Command: <code>${escapeHtml(["sim compare", ...args].join(" "))}</code>. Data: <a href="summary.csv">summary.csv</a>, <a href="runs.csv">runs.csv</a>. Each plot links to its SVG file.</p>`,
     `<p>Each point combines simulated runs with the seeds ${seeds[0]} to ${seeds.at(-1)}, and its bar is the 95 % confidence interval.
-A run has ${pairs} pairs of concurrent transactions. Hosts take no time to compute. With a Byzantine leader, the first f validators
+A run has ${pairs} pairs of concurrent transactions. ${SIMULATION_NOTE} With a Byzantine leader, the first f validators
 try to swap each pair. Where leaders take turns, as in Tendermint, the correct validators lead the other heights.</p>`,
   ];
   for (const metric of METRICS) {

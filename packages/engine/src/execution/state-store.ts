@@ -68,7 +68,7 @@ const CHANGED_KEYS: readonly Uint8Array[] = Array.from({ length: FLUSHES_PER_TRE
   metadataKey(CHANGED, Uint8Array.of(flush)),
 );
 export const IMPORT_KEY: Uint8Array = metadataKey(IMPORT);
-/** N-47: where a node keeps the imported entries until it has sorted them. */
+/** N-47: the addresses of the sorted runs of imported entries, until a node has merged them. */
 export const IMPORT_RUNS_KEY: Uint8Array = metadataKey(IMPORT_RUNS);
 
 export function listKey(height: Height): Uint8Array {

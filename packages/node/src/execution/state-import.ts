@@ -192,6 +192,8 @@ export class StateImport {
       await sorter.close();
       await pages.close();
       await database.close();
+      // The next start would otherwise resume the merge, and stop at the same page.
+      if (sorter.isDamaged) rmSync(database.path, { recursive: true, force: true });
     }
   }
 }

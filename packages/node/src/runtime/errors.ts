@@ -100,6 +100,8 @@ const DISK_ERRORS = {
     "The database is corrupt. Stop the node and run `touchmark-node repair`, or restore from a backup or snapshot.",
   TREE_DAMAGED:
     "A page of the state tree is damaged. No data is lost. Check the disk and restart the node, which then builds the tree again.",
+  IMPORT_DAMAGED:
+    "A file of the state that was being imported is damaged, so the import was deleted. No data is lost. Check the disk, and start again.",
   REPAIR_INCOMPLETE:
     "A block is damaged or pruned, and no connected peer has it. Nothing was changed. Add a peer that keeps all blocks with --peer, pass a later --snapshot, or restore from a backup.",
   STORE_IMPORT_INCOMPLETE:

@@ -65,6 +65,8 @@ function* inKeyOrder(entries: DataView): Generator<Pick<Cursor, "entries" | "at"
 export class EntrySorter implements ReferencedFiles {
   /** The size of the entries that the next flush writes. */
   pendingBytes = 0;
+  /** Whether the merge has found a damaged page. Its entries exist nowhere else. */
+  isDamaged = false;
   private readonly pending: Uint8Array[] = [];
   private readonly database: LevelStore;
   private readonly directory: string;
@@ -157,8 +159,8 @@ export class EntrySorter implements ReferencedFiles {
   private readPage(address: number): Cursor {
     const page = this.pages.read(address)?.slice().buffer;
     if (page === undefined) {
-      const detail = "downloaded entries are damaged; delete this directory to download them again";
-      throw new NodeError("STORE_CORRUPT", { at: this.database.path, detail });
+      this.isDamaged = true;
+      throw new NodeError("IMPORT_DAMAGED", { at: this.directory });
     }
     const [nextPage = NO_PAGE, length] = new Float64Array(page, 0, 2);
     return { entries: new DataView(page, PAGE_HEADER_BYTES, length), at: 0, nextPage };

@@ -56,6 +56,8 @@ export class SnapshotDownload {
   readonly height: Height;
   /** The imported fraction of the state entries, from 0 to 1. */
   share = 0;
+  /** Whether everything has arrived, and the entries are being sorted into the database. */
+  isSorting = false;
   private readonly network: SyncNetwork;
   private readonly peers: SyncPeers;
   /** The upcoming requests by their encoding, in the order of import. */
@@ -80,6 +82,7 @@ export class SnapshotDownload {
     while (needs !== undefined && !this.isStopped) {
       this.recordProgress(needs);
       if (needs.chunk === undefined && needs.lists.length === 0) {
+        this.isSorting = true;
         // The leases must continue, because the node still needs the blocks after the snapshot.
         this.peers.progressed();
         ({ needs } = await importChunks([{ kind: "sort" }]));

@@ -1,3 +1,4 @@
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Height, must, toTxid } from "@touchmark/core";
 import { Snapshot } from "@touchmark/engine";
@@ -9,6 +10,7 @@ import { LEASE_MS, SnapshotServer } from "../../src/execution/snapshot-server.ts
 import { installImport, StateImport } from "../../src/execution/state-import.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { LEASE_AGE_MAX_MS, LISTS_BYTES_MAX } from "../../src/sync/snapshot-protocol.ts";
+import { flipBit } from "../storage/bit-flips.ts";
 import { ledger } from "../test-ledger.ts";
 import { archivedOf, finalityOf, genesisOf, history } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
@@ -130,6 +132,31 @@ test("T-11 T-12 an import from a pin survives a restart after every part, and ne
   const target = await open(path, () => expect.unreachable("the entries were scanned"));
   executeTo(target, 12);
   expect(target.store.state.head).toEqual(store.state.head);
+});
+
+test("N-47 an import with a damaged run fails once, and then starts from the beginning", async () => {
+  const source = await open();
+  executeTo(source, 3);
+  const snapshot = new Snapshot(source.start.chain, source.store.state.pin());
+  const path = join(temporaryDirectory(), "chain");
+  const begin = () => StateImport.begin(path, source.start, finalityOf(blockAt(3), snapshot.head.root));
+  const downloadAll = async () => {
+    const state = await begin();
+    for (let { chunk } = state.needs; chunk !== undefined; { chunk } = state.needs)
+      state.accept({ kind: "chunk", bytes: snapshot.chunk(chunk) });
+    for (const of of state.needs.lists) {
+      const bytes = snapshot.list(of);
+      if (bytes instanceof Uint8Array) state.accept({ kind: "list", of, bytes });
+    }
+    return state;
+  };
+  await (await downloadAll()).close();
+  const runs = join(`${path}.import`, "runs");
+  flipBit(join(runs, must(readdirSync(runs)[0], "a file")), 1_000);
+  await expect((await begin()).finish()).rejects.toMatchObject({ code: "IMPORT_DAMAGED" });
+  await (await downloadAll()).finish();
+  installImport(path);
+  expect((await open(path)).store.state.head).toEqual(snapshot.head);
 });
 
 test("T-12 an import writes many chunks in one batch, and syncs their pages and entries first", async () => {

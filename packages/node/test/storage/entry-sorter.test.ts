@@ -1,12 +1,10 @@
 import { readdirSync } from "node:fs";
-import { join } from "node:path";
 import { compareBytes, must, Prng } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { EntrySorter } from "../../src/storage/entry-sorter.ts";
 import { unpack } from "../../src/storage/level-protocol.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
-import { flipBit } from "./bit-flips.ts";
 
 /** Some keys are prefixes of others. The entries fill two batches, and one of them is larger than a page. */
 const entries = Array.from({ length: 600 }, (_, i) => ({
@@ -49,15 +47,4 @@ test("N-47 entries reach the database in key order, and an interrupted merge sta
     true,
     false,
   ]);
-});
-
-test("N-47 a damaged run stops the merge, and the error says what to delete", async () => {
-  const database = await storeRuns();
-  const directory = join(database.path, "runs");
-  flipBit(join(directory, must(readdirSync(directory)[0], "a file")), 1_000);
-  const sorter = new EntrySorter(database);
-  onTestFinished(() => sorter.close());
-  expect(() => {
-    while (!sorter.isEmpty) sorter.mergeBatch();
-  }).toThrow(/delete this directory/);
 });
