@@ -361,8 +361,7 @@ export class Sightings {
     if (hasSightings) return at;
     // S-4: a head that is past every pending transaction matters only if the leader holds other batches.
     const isSpare = mode === "forTransactions" && head >= this.neededHead;
-    const spareGap = isSpare ? state.params.spareHeartbeatInterval + state.batching.extension : 0n;
-    return maxTime(at, last + maxTime(this.heartbeatGap, spareGap));
+    return maxTime(at, last + maxTime(this.heartbeatGap, isSpare ? state.params.spareHeartbeatInterval : 0n));
   }
 
   /** S-4: a lane far ahead of the delivered cuts sends no heartbeats, which would only add to its backlog. */

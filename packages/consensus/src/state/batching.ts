@@ -82,10 +82,7 @@ export class Batching {
     this.blockTime = this.state.lag.blockTime(this.state.now);
   }
 
-  /**
-   * How much longer than `batchingDelay` an overloaded host waits. Offers, requests and spare heartbeats also
-   * wait this long.
-   */
+  /** How much longer than `batchingDelay` an overloaded host waits. Offers and requests also wait this long. */
   get extension(): bigint {
     const { batchingDelay } = this.state.params;
     return batchingDelay === 0n ? 0n : maxTime(DELAY_BLOCKS * this.blockTime - batchingDelay, 0n);

@@ -192,21 +192,6 @@ describe("batch timing", () => {
     expect(heads).toEqual([1n, 51n, 70n, 120n]);
   });
 
-  test("S-4, P-10 an overloaded host delays spare heartbeats, but not one that a transaction needs", () => {
-    const rig = new Rig().to(MS);
-    const { lag, batching } = rig.context.state;
-    // The host wakes 100 ms late, and its block takes 200 ms.
-    lag.onBlockStarted(at(MS));
-    lag.onWake(at(201n * MS), at(101n * MS));
-    lag.onBlockFinal(at(201n * MS));
-    rig.to(201n * MS).arrive("a");
-    batching.refresh();
-    rig.otherLanesAt = 295n * MS;
-    rig.to(300n * MS).carried(1, "a");
-    rig.to(700n * MS);
-    expect(rig.batches.map((it) => (it.head - at(0n)) / MS)).toEqual([201n, 300n, 650n]);
-  });
-
   test("S-4 heartbeats continue while a transaction is unordered, backing off to 1 s after ten", () => {
     const rig = new Rig(NO_SPARE_INTERVAL).to(MS);
     rig.arrive("a");
