@@ -5,7 +5,7 @@ import { median } from "@touchmark/core/report";
 import type { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
-import { registry, SUPPORTED_VERSION } from "@touchmark/state";
+import { LEDGER_VERSION, registry } from "@touchmark/state";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { collectGarbage } from "../garbage.ts";
 import { cpuMs } from "../laps.ts";
@@ -69,7 +69,7 @@ class Stopwatch {
 function validate(executor: BlockExecutor, { block, bodies, outcome }: ProducedBlock, watch: Stopwatch) {
   const { chainId } = executor.start.chain;
   const verifyTransaction = transactionVerifierOf(nodeLedger, chainId);
-  const verify = (body: Uint8Array) => verifyTransaction(body, SUPPORTED_VERSION);
+  const verify = (body: Uint8Array) => verifyTransaction(body, LEDGER_VERSION);
   const transactions = watch.time("verify", () => bodies.map(verify));
   const replayed = watch.time("executor", () => executor.execute(block, bodies)).outcome;
   watch.time("flush", () => executor.store.flush());

@@ -4,13 +4,13 @@ import {
   catalog,
   DEFAULT_VIA,
   type EventDefinition,
+  LEDGER_VERSION,
   type Manifest,
   MODULES,
   type Module,
   type Operation,
   PARAMETERS,
   registry,
-  SUPPORTED_VERSION,
   type TimerDefinition,
 } from "@touchmark/state";
 
@@ -96,8 +96,8 @@ function sectionOf({ name, refusals }: Manifest): readonly string[] {
         code(it.name),
         it.number,
         fieldsOf(it),
-        senderOf(valuesAt(it, SUPPORTED_VERSION)),
-        ...rightsOf(valuesAt(it, SUPPORTED_VERSION)),
+        senderOf(valuesAt(it, LEDGER_VERSION)),
+        ...rightsOf(valuesAt(it, LEDGER_VERSION)),
         ...outcomeOf(it),
       ]),
     ),
@@ -130,7 +130,7 @@ export function operationsReference(): string {
       .map(([name, it]) => [
         code(name),
         it.number,
-        ...(["defaultValue", "min", "max"] as const).map((key) => formatValue(it.at(SUPPORTED_VERSION)[key])),
+        ...(["defaultValue", "min", "max"] as const).map((key) => formatValue(it.at(LEDGER_VERSION)[key])),
         it.by,
       ]),
   );

@@ -50,6 +50,7 @@ function launcher(name: string): string {
   return `#!/bin/sh
 self=$(command -p readlink -f -- "$0") || exit
 root=\${self%/bin/*}
+export TOUCHMARK_RELEASE="$root"
 exec "$root/runtime/bin/node" "$root/lib/${name}/src/main.js" "$@"
 `;
 }

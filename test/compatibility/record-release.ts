@@ -1,7 +1,7 @@
 /** Records the interfaces of this minor release, for later releases to test. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { SUPPORTED_VERSION } from "@touchmark/state";
+import { LEDGER_VERSION } from "@touchmark/state";
 import { interfaceNames } from "./interfaces.ts";
 import {
   CURRENT_RELEASE,
@@ -19,5 +19,5 @@ export async function recordRelease(): Promise<void> {
     rmSync(join(RELEASES_DIRECTORY, name), { recursive: true });
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, INTERFACES_FILE), `${names.join("\n")}\n`);
-  writeFileSync(join(directory, LEDGER_VERSION_FILE), `${SUPPORTED_VERSION}\n`);
+  writeFileSync(join(directory, LEDGER_VERSION_FILE), `${LEDGER_VERSION}\n`);
 }

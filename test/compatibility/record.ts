@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { SUPPORTED_VERSION } from "@touchmark/state";
+import { LEDGER_VERSION } from "@touchmark/state";
 import { recordChains } from "../../packages/state/test/replay/record.ts";
 import { recordDeclarations } from "./declarations/recording.ts";
 import { recordRelease } from "./record-release.ts";
@@ -16,7 +16,7 @@ Records the test fixtures again, except those of release 1.0 or later. The defau
 /** Filters for the test files that call `expectGolden` or have a Vitest snapshot. */
 const VECTOR_TESTS = ["golden.test.ts", "wire/wal-codec.test.ts", "gates/cost-record.slow.test.ts"];
 
-const released = releasedFixtures(RELEASES_DIRECTORY, CURRENT_RELEASE, SUPPORTED_VERSION);
+const released = releasedFixtures(RELEASES_DIRECTORY, CURRENT_RELEASE, LEDGER_VERSION);
 
 function recordVectors(): void {
   const script = join(import.meta.dirname, "../../scripts/test.ts");
@@ -33,9 +33,7 @@ const PARTS: Readonly<Record<string, () => void | Promise<void>>> = {
   vectors: recordVectors,
   chains() {
     if (released.chains) {
-      console.log(
-        `  Skipped: ledger version ${SUPPORTED_VERSION} is released. A changed rule needs a new one.`,
-      );
+      console.log(`  Skipped: ledger version ${LEDGER_VERSION} is released. A changed rule needs a new one.`);
       return;
     }
     recordChains();

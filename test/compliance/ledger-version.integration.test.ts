@@ -2,7 +2,7 @@
 
 import { getLedgerVersions } from "@touchmark/api";
 import { DAY } from "@touchmark/core";
-import { SUPPORTED_VERSION } from "@touchmark/state";
+import { LEDGER_VERSION } from "@touchmark/state";
 import { type Summary, TaskClient } from "@touchmark/tasks";
 import { proposeVersion, voteOnProposal } from "@touchmark/tasks/internal/governance";
 import { expect, test } from "vitest";
@@ -53,7 +53,7 @@ test("N-373 N-375 a proposal names the validators that lack the version, and the
   expect(await node.api.call(getLedgerVersions)).toMatchObject({
     active: 1,
     scheduled: { upgrade: { version: 2 }, ready: [] },
-    supported: SUPPORTED_VERSION,
+    supported: LEDGER_VERSION,
     validators: expect.arrayContaining([expect.objectContaining({ name: "Ada", isReady: false })]),
   });
 });

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { valueAt } from "@touchmark/core";
 import { LOCAL_REASONS, taskAndReadRoutes } from "@touchmark/integrations";
-import { registry, roleCovers, SUPPORTED_VERSION } from "@touchmark/state";
+import { LEDGER_VERSION, registry, roleCovers } from "@touchmark/state";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { expect, test } from "vitest";
 import { checkedText, takeResponseErrors } from "../support/http-responses.ts";
@@ -31,10 +31,10 @@ test("no task with a route needs a local value, or a chip or a key that the comp
         name !== "destination" &&
         (options.isRequired || name.startsWith("chip")),
     );
-    if (needsValue || main === undefined || roleCovers(["integration"], main, SUPPORTED_VERSION))
+    if (needsValue || main === undefined || roleCovers(["integration"], main, LEDGER_VERSION))
       return needsValue;
     const { by, carriesFileKey } = registry.operation(main);
-    return carriesFileKey || valueAt(by, SUPPORTED_VERSION)?.includes("key") === false;
+    return carriesFileKey || valueAt(by, LEDGER_VERSION)?.includes("key") === false;
   });
   expect(blocked.map((it) => it.name)).toEqual([]);
 });

@@ -19,9 +19,9 @@ import {
   genesisDigest,
   genesisEntryDigest,
   genesisSchema,
+  LEDGER_VERSION,
   type LedgerSecret,
   ledgerSecretDigest,
-  SUPPORTED_VERSION,
 } from "@touchmark/engine";
 
 export interface PlannedParticipant {
@@ -97,7 +97,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     arbiters: (plan.arbiters ?? []).map((it) => it.publicKey),
     parameters: plan.parameters ?? [],
     secretDigest: plan.secret && ledgerSecretDigest(portableHasher, plan.name, plan.secret),
-    ledgerVersion: SUPPORTED_VERSION,
+    ledgerVersion: LEDGER_VERSION,
     domains: plan.domains ?? [],
     channel: plan.channel,
   };

@@ -36,8 +36,8 @@ import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction
 import {
   allowanceOfSender,
   budgetLevel,
+  LEDGER_VERSION,
   refundedBytes,
-  SUPPORTED_VERSION,
   type Transaction,
 } from "@touchmark/state";
 import { vi } from "vitest";
@@ -113,7 +113,7 @@ export class InProcessChain {
       params: defaultParams(validators.length),
       ledger: {
         allowanceOf: (sender) => allowanceOfSender(reader.view, sender),
-        activeVersion: () => SUPPORTED_VERSION,
+        activeVersion: () => LEDGER_VERSION,
         refundedBytes: (budget) => refundedBytes(reader.view, budget),
         budgetLevel: (budget) => budgetLevel(reader.view, budget, this.time),
       },
@@ -220,7 +220,7 @@ export class InProcessChain {
         status: this.statusOf(key),
         peers: { peers, bans: [] },
         clocks: { uncertainty: 0, lanes: [] },
-        versions: keys.map((it) => ({ key: it, supported: SUPPORTED_VERSION })),
+        versions: keys.map((it) => ({ key: it, supported: LEDGER_VERSION })),
         network: {
           time: Nanos.of(BigInt(Date.now()) * MILLISECOND),
           consensus: undefined,

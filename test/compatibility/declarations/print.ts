@@ -11,7 +11,7 @@ const RULE_FILES =
 const LOCAL_FILES = /\/(state-store|replay-markers|preview|declarations|chain-format)\.ts$/;
 const CONSTANT = /(?<=^(?:export )?const )[A-Z][A-Z_0-9]+\b/gm;
 /** These span all versions, have lines of their own, or decide no result. */
-const IGNORED = /CODES$|_NAMES$|NUMBERS$|_READS$|^(SUPPORTED_VERSION|PRICES|LOOKAHEAD|ENGINE_KEYSPACES)$/;
+const IGNORED = /CODES$|_NAMES$|NUMBERS$|_READS$|^(LEDGER_VERSION|PRICES|LOOKAHEAD|ENGINE_KEYSPACES)$/;
 
 const ledgerConstants: Readonly<Record<string, unknown>>[] = [];
 Object.assign(globalThis, { ledgerConstants });
@@ -24,7 +24,7 @@ registerHooks({
     return { ...loaded, source: `${source}\nledgerConstants.push({ ${names.join()} });` };
   },
 });
-const { declarationLine, catalog, manufacturingLedger, registry, SUPPORTED_VERSION } = await import(
+const { declarationLine, catalog, manufacturingLedger, registry, LEDGER_VERSION } = await import(
   "@touchmark/state"
 );
 const { versionDeclarations } = await import("@touchmark/node/membership/version-digest");
@@ -64,7 +64,7 @@ function linesOf(name: string, declared: unknown, version: number): readonly str
   return Object.entries(value).flatMap(([key, it]) => linesOf(`${name}.${key}`, it, version));
 }
 
-const versions = Array.from({ length: SUPPORTED_VERSION }, (_, at) => [
+const versions = Array.from({ length: LEDGER_VERSION }, (_, at) => [
   ...versionDeclarations(manufacturingLedger, at + 1),
   ...ledgerConstants
     .flatMap((it) => Object.entries(it))

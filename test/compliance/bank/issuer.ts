@@ -11,8 +11,8 @@ import {
   budgetLevel,
   CLIENT_LEVEL_MAX,
   holds,
+  LEDGER_VERSION,
   participants,
-  SUPPORTED_VERSION,
   sessionOperations,
 } from "@touchmark/state";
 import { payInReference, payoutDigest } from "@touchmark/tasks/internal/payments";
@@ -38,7 +38,7 @@ import { PAYER_IBAN, PAYER_NAME } from "../../support/bank-files.ts";
 /** Mia starts with 100 EUR, and the issuer's server has a session. */
 export function bankLedger(): Ledger {
   const ledger = fundedLedger({ Mia: 10_000 });
-  const ops = sessionOperations("bank", SUPPORTED_VERSION).map((it) => ledger.registry.operation(it).number);
+  const ops = sessionOperations("bank", LEDGER_VERSION).map((it) => ledger.registry.operation(it).number);
   sendOk(ledger, "Iss", { ...sessionGrant(ledger, ledger.id("Iss"), "server", 30n * DAY), ops, limits: [] });
   return ledger;
 }

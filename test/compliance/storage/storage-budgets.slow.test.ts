@@ -6,10 +6,10 @@ import {
   allowanceOfSender,
   budgetLevel,
   envelopeSchema,
+  LEDGER_VERSION,
   type Named,
   refundedBytes,
   registry,
-  SUPPORTED_VERSION,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { Company } from "../../../packages/engine/test/modules/identity/staff-world.ts";
@@ -48,7 +48,7 @@ class Network {
       params: defaultParams(4),
       ledger: {
         allowanceOf: (sender) => allowanceOfSender(ledger.view, sender),
-        activeVersion: () => SUPPORTED_VERSION,
+        activeVersion: () => LEDGER_VERSION,
         refundedBytes: (budget) => refundedBytes(ledger.view, budget),
         budgetLevel: (it) => budgetLevel(ledger.view, it, ledger.now),
       },

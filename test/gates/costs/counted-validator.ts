@@ -23,9 +23,9 @@ import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   budgetLevel,
+  LEDGER_VERSION,
   MemoryStore,
   refundedBytes,
-  SUPPORTED_VERSION,
   toMetadata,
   viewOf,
   type Write,
@@ -163,7 +163,7 @@ export class CountedValidator {
     const { start, store } = this.executor;
     const { chainId, hasher } = start.chain;
     const verify = (body: Uint8Array): VerificationResult => {
-      const result = transactionVerifierOf(nodeLedger, chainId)(body, SUPPORTED_VERSION);
+      const result = transactionVerifierOf(nodeLedger, chainId)(body, LEDGER_VERSION);
       return typeof result === "string"
         ? unexpected(result)
         : { metadata: toMetadata(result), code: undefined };
@@ -188,7 +188,7 @@ export class CountedValidator {
       stages: { begin: ignore, passed: ignore, forget: ignore },
       ledger: {
         allowanceOf: (sender) => this.senders.allowanceOf(sender),
-        activeVersion: () => SUPPORTED_VERSION,
+        activeVersion: () => LEDGER_VERSION,
         refundedBytes: (budget) => refundedBytes(viewOf(store.state.store), budget),
         budgetLevel: (budget) => budgetLevel(viewOf(store.state.store), budget, clock.now()),
       },

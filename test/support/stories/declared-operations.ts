@@ -1,5 +1,5 @@
 /** Compares a task's `operations` with the transactions that it has submitted. */
-import { type Op, roleCovers, SUPPORTED_VERSION, type Transaction } from "@touchmark/state";
+import { LEDGER_VERSION, type Op, roleCovers, type Transaction } from "@touchmark/state";
 import type { AnyTask } from "@touchmark/tasks";
 import { expect } from "vitest";
 
@@ -19,7 +19,7 @@ function expectServerCanFinish(
   { name, localReason, operations: [main] }: AnyTask,
   executed: readonly Transaction[],
 ): void {
-  if (localReason !== undefined || main === undefined || roleCovers(["integration"], main, SUPPORTED_VERSION))
+  if (localReason !== undefined || main === undefined || roleCovers(["integration"], main, LEDGER_VERSION))
     return;
   const at = executed.findIndex(({ ops }) => ops.some((it) => it.kind === main));
   const later = at < 0 ? [] : executed.slice(at + 1).flatMap(({ ops }) => ops.map((it) => it.kind));

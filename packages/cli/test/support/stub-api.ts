@@ -6,7 +6,7 @@ import { readTransaction } from "@touchmark/client";
 import { keyFromSeed, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText, isRejection, toId, toJson, unpackList } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { decodeTransaction, envelopeSchema, registry, SUPPORTED_VERSION } from "@touchmark/state";
+import { decodeTransaction, envelopeSchema, LEDGER_VERSION, registry } from "@touchmark/state";
 
 const ZERO = "00".repeat(32);
 const HORIZON = "1800000000000000000";
@@ -153,9 +153,9 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
       };
     case "ledger-versions":
       return {
-        active: SUPPORTED_VERSION,
+        active: LEDGER_VERSION,
         modules: [],
-        supported: SUPPORTED_VERSION,
+        supported: LEDGER_VERSION,
         validators: [],
         readyNeeded: 1,
       };

@@ -53,6 +53,7 @@ import {
   type InitialState,
   initialStateOf,
   isPrivateChain,
+  LEDGER_VERSION,
   type LedgerSecret,
   ledgerSecretDigest,
   MemoryStore,
@@ -63,7 +64,6 @@ import {
   parameterValueSchema,
   participants,
   readAll,
-  SUPPORTED_VERSION,
   type TradeGap,
   viewOf,
 } from "@touchmark/state";
@@ -104,7 +104,7 @@ const draftSchema = tuple({
     arbiters: list(key, 0, ENTRIES_MAX),
     parameters: list(tuple({ number: integer(1, 65_535), value: parameterValueSchema }), 0, ENTRIES_MAX),
     secretDigest: optional(digestSchema),
-    ledgerVersion: integer(1, SUPPORTED_VERSION),
+    ledgerVersion: integer(1, LEDGER_VERSION),
     domains: domainListSchema,
     channel: trailing(genesisChannel),
   }),
@@ -188,7 +188,7 @@ export class GenesisDraft {
       ...{ name, time, parameters, participants: [], validators: [], arbiters: [], fund: fund.publicKey },
       currencies: currencyList.map((it) => ({ ...it, issuer: undefined, attestor: undefined })),
       secretDigest: secret && ledgerSecretDigest(portableHasher, name, secret),
-      ledgerVersion: SUPPORTED_VERSION,
+      ledgerVersion: LEDGER_VERSION,
       domains,
       channel,
     };
@@ -356,7 +356,7 @@ export function genesisParameter(
   text: string,
   isFast = false,
 ): DraftBody["parameters"][number] {
-  const parsed = parseParameter(name, text, isFast, SUPPORTED_VERSION);
+  const parsed = parseParameter(name, text, isFast, LEDGER_VERSION);
   if (typeof parsed === "string") throw invalid(parsed);
   return { number: parameterOf(parsed.name).number, value: parsed.value };
 }

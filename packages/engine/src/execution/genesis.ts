@@ -71,7 +71,7 @@ import { updateDefaults } from "./limits/parameter-versions.ts";
 import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
-import { INITIAL_VERSIONS, SUPPORTED_VERSION, versions } from "./versions.ts";
+import { INITIAL_VERSIONS, LEDGER_VERSION, versions } from "./versions.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;
@@ -113,7 +113,7 @@ const genesisBody = tuple({
   /** L-30: the digest of the ledger secret. A public chain has none. */
   secretDigest: optional(digestSchema),
   /** L-18: the ledger version at height 0. */
-  ledgerVersion: integer(1, SUPPORTED_VERSION),
+  ledgerVersion: integer(1, LEDGER_VERSION),
   /** L-60: the optional domains that the chain starts with. */
   domains: domainListSchema,
   /** H-1: present if the chain is a channel. */

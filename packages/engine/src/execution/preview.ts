@@ -31,7 +31,7 @@ import { Refusal } from "./refusal.ts";
 import type { Ledger, Named } from "./registry.ts";
 import { runAll } from "./runner.ts";
 import type { Envelope } from "./transaction.ts";
-import { hasReadyQuorum, SUPPORTED_VERSION, versionsOf } from "./versions.ts";
+import { hasReadyQuorum, LEDGER_VERSION, versionsOf } from "./versions.ts";
 
 export interface PreviewRequest extends Pick<Envelope, "sender" | "for" | "ops"> {
   readonly ledger: Ledger;
@@ -79,7 +79,7 @@ function predict(reader: EntryReader, request: PreviewRequest): Preview {
   const header = state.get(ledgerHead, SINGLETON_KEY)?.header;
   if (header === undefined) return { kind: "unknown", reason: "the chain has no block yet" };
   const { active, scheduled } = versionsOf(state);
-  if (active > SUPPORTED_VERSION)
+  if (active > LEDGER_VERSION)
     return { kind: "unknown", reason: "the chain has a ledger version that this client does not support" };
   const time = now > header.time ? now : header.time;
   if (scheduled !== undefined && scheduled.time <= time + validFor && hasReadyQuorum(state, scheduled))

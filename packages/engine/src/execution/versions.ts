@@ -41,7 +41,7 @@ import { LATER_VERSIONS, latestVersion } from "./version-numbers.ts";
 export const VERSION_MAX = 65_535;
 
 /** The newest ledger version that this binary supports. It must not execute newer blocks (N-41). */
-export const SUPPORTED_VERSION = latestVersion(LATER_VERSIONS);
+export const LEDGER_VERSION = latestVersion(LATER_VERSIONS);
 
 /** L-41: the first ledger version that supports the operation with these field values. */
 export function requiredVersion(

@@ -6,9 +6,9 @@ import {
   type GenesisBody,
   genesisEntryDigest,
   genesisSchema,
+  LEDGER_VERSION,
   optionalDomainsAt,
   type Role,
-  SUPPORTED_VERSION,
   toLedgerSecret,
 } from "@touchmark/engine";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
@@ -90,8 +90,8 @@ export function genesisBodyOf(changes: Partial<GenesisBody> = {}, { registry } =
     fund: keyOf("Fund"),
     arbiters: [keyOf("Arb"), keyOf("Backup")],
     secretDigest: undefined,
-    ledgerVersion: SUPPORTED_VERSION,
-    domains: optionalDomainsAt(registry, changes.ledgerVersion ?? SUPPORTED_VERSION).map((it) => it.name),
+    ledgerVersion: LEDGER_VERSION,
+    domains: optionalDomainsAt(registry, changes.ledgerVersion ?? LEDGER_VERSION).map((it) => it.name),
     ...changes,
     parameters: testParameters(changes.parameters),
   };

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
 import { bytesToHex, closestMatch, hexToBytes } from "@touchmark/core";
+import { LAUNCHER_VARIABLES } from "@touchmark/core/internal/launcher";
 import { parse, TomlError } from "smol-toml";
 import { NodeError } from "../runtime/errors.ts";
 import {
@@ -145,7 +146,12 @@ function checkVariables(env: ConfigSources["env"]): void {
 }
 
 /** Valid variables that are not settings. */
-const OTHER_VARIABLES = ["TOUCHMARK_HOME", "TOUCHMARK_PASSPHRASE", "TOUCHMARK_VECTORS"];
+const OTHER_VARIABLES = [
+  "TOUCHMARK_HOME",
+  "TOUCHMARK_PASSPHRASE",
+  "TOUCHMARK_VECTORS",
+  ...LAUNCHER_VARIABLES,
+];
 
 function hint(word: string, known: readonly string[]): string {
   const suggestion = closestMatch(word, known);

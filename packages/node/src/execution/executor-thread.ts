@@ -19,10 +19,10 @@ import {
   type Budget,
   type BuildListener,
   budgetLevel,
+  LEDGER_VERSION,
   ledgerHead,
   refundedBytes,
   SINGLETON_KEY,
-  SUPPORTED_VERSION,
 } from "@touchmark/engine";
 import type { ExecutedReport, ExecutorPort, SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
@@ -288,7 +288,7 @@ export class ExecutorThread implements ExecutorPort {
 
   /** N-370: the ledger version of the latest executed block. */
   activeVersion(): number {
-    if (this.knownVersion < SUPPORTED_VERSION) this.knownVersion = this.reader.versions.active;
+    if (this.knownVersion < LEDGER_VERSION) this.knownVersion = this.reader.versions.active;
     return this.knownVersion;
   }
 

@@ -2,8 +2,8 @@
 import { assert } from "@touchmark/core";
 import {
   type BlockTiming,
+  LEDGER_VERSION,
   type Reader,
-  SUPPORTED_VERSION,
   type Upgrade,
   versionsIn,
   versionsOf,
@@ -13,7 +13,7 @@ import { NodeError } from "../runtime/errors.ts";
 import type { NodeLedger } from "../runtime/ledger.ts";
 
 export function upgradeRequired(at: string, need: string): NodeError {
-  const detail = `${need}, but this binary supports up to version ${SUPPORTED_VERSION}`;
+  const detail = `${need}, but this binary supports up to version ${LEDGER_VERSION}`;
   return new NodeError("UPGRADE_REQUIRED", { at, detail });
 }
 
@@ -29,7 +29,7 @@ export function loadRules(
 ): void {
   const view = viewOf(store);
   const { active, modules, from } = block === undefined ? versionsOf(view) : versionsIn(view, block);
-  if (active > SUPPORTED_VERSION) throw upgradeRequired(at, `height ${from} requires version ${active}`);
+  if (active > LEDGER_VERSION) throw upgradeRequired(at, `height ${from} requires version ${active}`);
   // N-474: without its modules, this thread would compute another state root.
   assert(
     ledger.customModules !== undefined || modules.length === 0,
@@ -42,6 +42,6 @@ export function loadRules(
 export function upgradeObstacle({ customModules }: NodeLedger, upgrade: Upgrade): string | undefined {
   if (upgrade.kind === "module")
     return customModules ? customModules.obstacleTo(upgrade.module) : "this binary runs no custom modules";
-  if (upgrade.version <= SUPPORTED_VERSION) return undefined;
-  return `this binary supports up to version ${SUPPORTED_VERSION}`;
+  if (upgrade.version <= LEDGER_VERSION) return undefined;
+  return `this binary supports up to version ${LEDGER_VERSION}`;
 }

@@ -13,7 +13,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { type Ledger, SUPPORTED_VERSION, VERSION_MAX } from "@touchmark/engine";
+import { LEDGER_VERSION, type Ledger, VERSION_MAX } from "@touchmark/engine";
 import { RELEASE } from "../runtime/release.ts";
 import { versionDigest } from "./version-digest.ts";
 
@@ -29,7 +29,7 @@ export interface PeerVersion {
 }
 
 export const OWN_VERSION: PeerVersion = {
-  supported: SUPPORTED_VERSION,
+  supported: LEDGER_VERSION,
   release: RELEASE,
   hasOtherRules: false,
 };
@@ -53,7 +53,7 @@ export class PeerVersions {
   }
 
   serve(): Uint8Array {
-    return encodeVersionResponse(OWN_VERSION, this.digestOf(SUPPORTED_VERSION));
+    return encodeVersionResponse(OWN_VERSION, this.digestOf(LEDGER_VERSION));
   }
 
   /** Asks the peer if necessary. Undefined until it has responded. */
@@ -75,7 +75,7 @@ export class PeerVersions {
   }
 
   private toPeerVersion({ supported, release, digest }: ValueOf<typeof response>): PeerVersion {
-    const hasOtherRules = supported <= SUPPORTED_VERSION && !equalBytes(digest, this.digestOf(supported));
+    const hasOtherRules = supported <= LEDGER_VERSION && !equalBytes(digest, this.digestOf(supported));
     return { supported, release, hasOtherRules };
   }
 

@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import type { ReplicaEvent } from "@touchmark/consensus";
 import { equalBytes, type Height, SECOND } from "@touchmark/core";
-import { type StateView, SUPPORTED_VERSION, type Upgrade, versionsOf, votersOf } from "@touchmark/engine";
+import { LEDGER_VERSION, type StateView, type Upgrade, versionsOf, votersOf } from "@touchmark/engine";
 import type { Gauge } from "prom-client";
 import { busySeconds } from "../runtime/thread-activity.ts";
 import { workTotals } from "../runtime/work-counters.ts";
@@ -228,7 +228,7 @@ export class NodeMetrics {
     const { active, scheduled } = versionsOf(view);
     this.ledgerVersion.reset();
     this.ledgerVersion.set({ stage: "active" }, active);
-    this.ledgerVersion.set({ stage: "supported" }, SUPPORTED_VERSION);
+    this.ledgerVersion.set({ stage: "supported" }, LEDGER_VERSION);
     setOrRemove(this.upgradeTime, scheduled && Number(scheduled.time / SECOND));
     this.upgradeRequired.set(scheduled === undefined || canRun(scheduled.upgrade) ? 0 : 1);
     this.upgradeReady.reset();

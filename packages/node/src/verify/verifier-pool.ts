@@ -1,7 +1,7 @@
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
 import type { Committee, VerificationResult } from "@touchmark/consensus";
 import { assert, packList } from "@touchmark/core";
-import { SUPPORTED_VERSION, toMetadata } from "@touchmark/engine";
+import { LEDGER_VERSION, toMetadata } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import { type NodeLedger, startLedgerWorker } from "../runtime/ledger.ts";
 import { stopWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
@@ -50,7 +50,7 @@ export class VerifierPool {
     forks = [],
     threads,
     onFailure,
-    activeVersion = () => SUPPORTED_VERSION,
+    activeVersion = () => LEDGER_VERSION,
   }: VerifierOptions) {
     assert(threads >= 1, "the verifier pool needs at least one thread");
     this.verifyTransaction = transactionVerifierOf(ledger, chainId);

@@ -1,9 +1,9 @@
 import { encode, Nanos } from "@touchmark/core";
 import {
   INITIAL_VERSIONS,
+  LEDGER_VERSION,
   MemoryStore,
   SINGLETON_KEY,
-  SUPPORTED_VERSION,
   storeKey,
   versions,
   viewOf,
@@ -31,7 +31,7 @@ test("N-41 a scheduled unsupported version is logged once an hour", () => {
   expect(warnings).toEqual(
     Array.from({ length: 2 }, () => ({
       upgrade: "ledger version 99 at 1970-01-01T00:00:00Z",
-      reason: `this binary supports up to version ${SUPPORTED_VERSION}`,
+      reason: `this binary supports up to version ${LEDGER_VERSION}`,
     })),
   );
   watch.close();

@@ -9,7 +9,7 @@ import {
   VALIDATORS_MAX,
 } from "@touchmark/consensus";
 import { decode, encode } from "@touchmark/core";
-import { CHAIN_PARAMETERS, SUPPORTED_VERSION, TRANSACTION_BYTES_MAX } from "@touchmark/engine";
+import { CHAIN_PARAMETERS, LEDGER_VERSION, TRANSACTION_BYTES_MAX } from "@touchmark/engine";
 import { expect, test } from "vitest";
 
 const NAMES = ["viewTimeout", "idleInterval", "blockTransactionsMax", "blockBytesMax"] as const;
@@ -22,7 +22,7 @@ test("L-1040 the ledger shows the defaults that consensus uses", () => {
 });
 
 test("L-1040 E-11 every combination of extreme votes is valid in every version and for every committee", () => {
-  let all = Array.from({ length: SUPPORTED_VERSION }, (_, i) => ({ ...DEFAULT_SETTINGS, version: i + 1 }));
+  let all = Array.from({ length: LEDGER_VERSION }, (_, i) => ({ ...DEFAULT_SETTINGS, version: i + 1 }));
   for (const name of NAMES) {
     const { min, max } = CHAIN_PARAMETERS[name];
     all = all.flatMap((it) => [it, { ...it, [name]: min }, { ...it, [name]: max }]);
@@ -45,5 +45,5 @@ test("E-12 upgrades are in ascending order, and each belongs to a supported ledg
     expect(version).toBeGreaterThan(previous);
     previous = version;
   }
-  expect(previous).toBeLessThanOrEqual(SUPPORTED_VERSION);
+  expect(previous).toBeLessThanOrEqual(LEDGER_VERSION);
 });

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { must, ZERO_DIGEST } from "@touchmark/core";
-import { SUPPORTED_VERSION } from "@touchmark/engine";
+import { LEDGER_VERSION } from "@touchmark/engine";
 import { expect, test, vi } from "vitest";
 import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
 import { encodeVersionResponse, OWN_VERSION, PeerVersions } from "../../src/membership/peer-versions.ts";
@@ -21,7 +21,7 @@ test("N-373 a peer is asked once per connection", async () => {
   versions.forget(PEER);
   expect(versions.versionOf(PEER)).toBeUndefined();
   await setImmediate();
-  expect(versions.versionOf(PEER)).toMatchObject({ supported: SUPPORTED_VERSION, hasOtherRules: false });
+  expect(versions.versionOf(PEER)).toMatchObject({ supported: LEDGER_VERSION, hasOtherRules: false });
   expect(request).toHaveBeenCalledTimes(2);
 });
 

@@ -22,7 +22,7 @@ import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/nati
 import {
   decodeTransaction,
   envelopeSchema,
-  SUPPORTED_VERSION,
+  LEDGER_VERSION,
   signedItemOf,
   signTransaction,
   toMetadata,
@@ -121,7 +121,7 @@ class Rig {
       ledger: {
         allowanceOf: () => ALLOWANCE,
         budgetLevel: () => 0n,
-        activeVersion: () => SUPPORTED_VERSION,
+        activeVersion: () => LEDGER_VERSION,
         refundedBytes: () => 0,
       },
       isReplicaRunning: () => this.isReplicaRunning,

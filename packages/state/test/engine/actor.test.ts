@@ -1,5 +1,5 @@
 import { addNanos, Duration, SECOND, toId, valueAt } from "@touchmark/core";
-import { keys, machines, type Scope, SUPPORTED_VERSION, sessions } from "@touchmark/engine";
+import { keys, LEDGER_VERSION, machines, type Scope, sessions } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { isDelegable } from "../../../engine/test/support/delegable.ts";
 import { registry } from "../../src/ledger/ledger.ts";
@@ -60,7 +60,7 @@ test("L-7 an active machine's key can sign only the machine operations", () => {
   expect(codeOf(ledger.sendAny({ by: "machine", ops: [op] }))).toBe("UNKNOWN_SENDER");
   expect(
     registry.operations
-      .filter((it) => valueAt(it.by, SUPPORTED_VERSION)?.includes("machine"))
+      .filter((it) => valueAt(it.by, LEDGER_VERSION)?.includes("machine"))
       .map((it) => it.name),
   ).toEqual([
     "job.start",
@@ -78,8 +78,7 @@ test("L-7 an active machine's key can sign only the machine operations", () => {
 test("L-8 key, permission, governance and currency operations cannot be delegated", () => {
   const delegated = registry.operations
     .filter(
-      ({ by }) =>
-        valueAt(by, SUPPORTED_VERSION)?.some((it) => it === "session" || it === "delegation") ?? true,
+      ({ by }) => valueAt(by, LEDGER_VERSION)?.some((it) => it === "session" || it === "delegation") ?? true,
     )
     .map((it) => it.name);
   // I-22: only a company's server registers a machine for its owner, and it needs an approval.

@@ -1,4 +1,4 @@
-import { createRegistry, parameterAt, SUPPORTED_VERSION } from "@touchmark/engine";
+import { createRegistry, LEDGER_VERSION, parameterAt } from "@touchmark/engine";
 import { open, plantUpgrade, versionOfNumber } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import { registry as ledgerRegistry, MODULES } from "../../src/ledger/ledger.ts";
@@ -34,7 +34,7 @@ test("L-40 a parameter of version 2 cannot be set before that version is active"
 });
 
 test("L-1022 every default is within its version's bounds, and those that a genesis fixes never change", () => {
-  for (let version = 1; version <= SUPPORTED_VERSION; version++)
+  for (let version = 1; version <= LEDGER_VERSION; version++)
     for (const name of PARAMETER_NAMES) {
       const { defaultValue, min, max, by } = parameterAt(parameterOf(name), version);
       expect(min, name).toBeLessThanOrEqual(defaultValue);

@@ -3,12 +3,12 @@ import {
   budgetUsage,
   createRegistry,
   DEFAULT_VIA,
+  LEDGER_VERSION,
   type Module,
   type Named,
   type Operation,
   parameters,
   SINGLETON_KEY,
-  SUPPORTED_VERSION,
   stateUsage,
   type Via,
   withdrawn,
@@ -90,7 +90,7 @@ function sampleOf({ name }: Operation): Named {
 }
 
 function allowsVia(operation: Operation, via: Via): boolean {
-  return (valueAt(operation.by, SUPPORTED_VERSION) ?? DEFAULT_VIA).includes(via);
+  return (valueAt(operation.by, LEDGER_VERSION) ?? DEFAULT_VIA).includes(via);
 }
 
 /** L-8: whether a session can run the operation. */
@@ -102,7 +102,7 @@ function allowsSessions(operation: Operation): boolean {
 const laterModules: readonly Module[] = MODULES.map(({ operations, ...rest }) => ({
   ...rest,
   operations: Object.fromEntries(
-    Object.entries(operations).map(([name, it]) => [name, { ...it, since: SUPPORTED_VERSION + 1 }]),
+    Object.entries(operations).map(([name, it]) => [name, { ...it, since: LEDGER_VERSION + 1 }]),
   ),
 }));
 const laterRegistry = createRegistry(laterModules);

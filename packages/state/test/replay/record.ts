@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { SUPPORTED_VERSION } from "@touchmark/engine";
+import { LEDGER_VERSION } from "@touchmark/engine";
 import { load, STORIES } from "../stories/files.ts";
 import { lastVersionOf } from "../stories/setup.ts";
 import { SERIES_SEED } from "../walk/themes/all.ts";
@@ -14,12 +14,12 @@ const OPS_PER_WALK = 2_000;
 /** Replaces the random walks and the stories' roots of the latest ledger version. */
 export function recordChains(): void {
   // Everything runs before the first write, so that a failure leaves the fixtures as they were.
-  const stories = STORIES.filter((it) => lastVersionOf(load(it)) === SUPPORTED_VERSION);
-  const roots = Object.fromEntries(stories.map((it) => [it, replayStory(it, SUPPORTED_VERSION)]));
+  const stories = STORIES.filter((it) => lastVersionOf(load(it)) === LEDGER_VERSION);
+  const roots = Object.fromEntries(stories.map((it) => [it, replayStory(it, LEDGER_VERSION)]));
   const walks = SEEDS.map((seed) => [`walk-${seed}.br`, recordWalk(seed, OPS_PER_WALK)] as const);
-  const directory = join(import.meta.dirname, `fixtures/version-${SUPPORTED_VERSION}`);
+  const directory = join(import.meta.dirname, `fixtures/version-${LEDGER_VERSION}`);
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
-  writeFileSync(storyResultsFile(SUPPORTED_VERSION), `${JSON.stringify(roots, undefined, 2)}\n`);
+  writeFileSync(storyResultsFile(LEDGER_VERSION), `${JSON.stringify(roots, undefined, 2)}\n`);
   for (const [name, walk] of walks) writeRecording(join(directory, name), walk);
 }

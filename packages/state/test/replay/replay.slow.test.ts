@@ -1,7 +1,7 @@
 import { globSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { SUPPORTED_VERSION } from "@touchmark/engine";
+import { LEDGER_VERSION } from "@touchmark/engine";
 import { expect, onTestFinished, test } from "vitest";
 import { recordWalk } from "./record-walk.ts";
 import { firstDivergence, readRecording, writeRecording } from "./recording.ts";
@@ -9,7 +9,7 @@ import { firstDivergence, readRecording, writeRecording } from "./recording.ts";
 const FIXTURES = globSync("fixtures/**/*.br", { cwd: import.meta.dirname });
 
 test("L-18 every ledger version has recorded chains", () => {
-  const versions = Array.from({ length: SUPPORTED_VERSION }, (_, at) => `version-${at + 1}`);
+  const versions = Array.from({ length: LEDGER_VERSION }, (_, at) => `version-${at + 1}`);
   expect(new Set(FIXTURES.map((it) => basename(dirname(it))))).toEqual(new Set(versions));
 });
 

@@ -1,6 +1,6 @@
 /** Builds a story's initial state from its headers: participants, balances, parameters and named times. */
 import { Amount, addNanos, DAY, Duration, must, NANOSECOND } from "@touchmark/core";
-import { type GenesisBody, ROLES, type StoredParameter, SUPPORTED_VERSION } from "@touchmark/engine";
+import { type GenesisBody, LEDGER_VERSION, ROLES, type StoredParameter } from "@touchmark/engine";
 import { isParameterName, parameterOf } from "../../src/records/all.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
@@ -47,9 +47,9 @@ function itemsOf({ file, headers }: Story, header: string): readonly Item[] {
 /** L-1024: the newest ledger version under which the story holds. */
 export function lastVersionOf(story: Story): number {
   const [until] = itemsOf(story, "until");
-  if (until === undefined) return SUPPORTED_VERSION;
+  if (until === undefined) return LEDGER_VERSION;
   return until.name === "version" && /^[1-9]\d*$/.test(until.value)
-    ? Math.min(Number(until.value), SUPPORTED_VERSION)
+    ? Math.min(Number(until.value), LEDGER_VERSION)
     : until.fail('expected a ledger version, as in "until: version 1"');
 }
 

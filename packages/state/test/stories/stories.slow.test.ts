@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { SUPPORTED_VERSION } from "@touchmark/engine";
+import { LEDGER_VERSION } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { recordedStories, replayStory } from "../replay/story-roots.ts";
@@ -81,7 +81,7 @@ test("a story fails at the right row when any one expectation is changed", () =>
   }
 });
 
-const VERSIONS = Array.from({ length: SUPPORTED_VERSION }, (_, at) => ({
+const VERSIONS = Array.from({ length: LEDGER_VERSION }, (_, at) => ({
   version: at + 1,
   recorded: recordedStories(at + 1),
 }));

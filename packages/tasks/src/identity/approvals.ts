@@ -6,11 +6,11 @@ import { equalBytes, type Id, idToText, valueAt } from "@touchmark/core";
 import {
   type ApprovalRequest,
   approvalRequests,
+  LEDGER_VERSION,
   type Op,
   orders,
   registry,
   type StaffRole,
-  SUPPORTED_VERSION,
   staffAccess,
   useGrants,
 } from "@touchmark/state";
@@ -60,7 +60,7 @@ export function reasonFor(request: ApprovalRequest, roles?: readonly StaffRole[]
   if (effects.length > 0)
     return printable(`No order or approved bill covers: ${effects.map(effectText).join(", ")}`);
   const mayLackRole = operationsOf(request)?.some(({ kind }) => {
-    const rights = valueAt(registry.operation(kind).rights, SUPPORTED_VERSION);
+    const rights = valueAt(registry.operation(kind).rights, LEDGER_VERSION);
     return roles ? staffAccess(roles, rights) !== "alone" : rights.withApproval !== undefined;
   });
   if (cost === undefined || (mayLackRole && roles)) return "Their roles do not cover this";

@@ -61,6 +61,7 @@ import {
   isCurrencyCode,
   type Keyspace,
   keys,
+  LEDGER_VERSION,
   machines,
   type Op,
   PARAMETERS,
@@ -73,7 +74,6 @@ import {
   QUOTA_PERIOD,
   registry,
   SINGLETON_KEY,
-  SUPPORTED_VERSION,
   sessions,
   storeKey,
   type Versions,
@@ -463,7 +463,7 @@ export class TaskClient {
 
   /** L-1020: the version whose permissions apply. Versions only rise, so the newest one is not read again. */
   async activeVersion(): Promise<number> {
-    if (this.knownVersion < SUPPORTED_VERSION) this.knownVersion = (await this.ledgerVersions()).active;
+    if (this.knownVersion < LEDGER_VERSION) this.knownVersion = (await this.ledgerVersions()).active;
     return this.knownVersion;
   }
 

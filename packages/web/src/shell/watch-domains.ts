@@ -1,4 +1,4 @@
-import { SUPPORTED_VERSION } from "@touchmark/state";
+import { LEDGER_VERSION } from "@touchmark/state";
 import { readDisabledDomains } from "@touchmark/tasks/internal";
 import { activeVersion, currentClient } from "../account/account.ts";
 import { disabledDomains } from "../declarations/registry.ts";
@@ -24,7 +24,7 @@ export async function watchDomains(): Promise<void> {
     activeVersion.value = await currentClient()
       .activeVersion()
       .catch(() => activeVersion.peek());
-    needsRead = disabled?.length !== 0 || activeVersion.peek() < SUPPORTED_VERSION;
+    needsRead = disabled?.length !== 0 || activeVersion.peek() < LEDGER_VERSION;
   };
   const first = read();
   ledgerRevision.subscribe(() => void read());

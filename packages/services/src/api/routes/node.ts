@@ -12,7 +12,7 @@ import {
 } from "@touchmark/api";
 import { inTurn } from "@touchmark/client/native/scheduler";
 import { bytesToHex, Duration, Epoch, equalBytes, MILLISECOND, must, Nanos } from "@touchmark/core";
-import { readyNeeded, SINGLETON_KEY, SUPPORTED_VERSION, validatorSet, validators } from "@touchmark/state";
+import { LEDGER_VERSION, readyNeeded, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { namedValidatorOf, overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";
 
@@ -38,7 +38,7 @@ export const NODE_ROUTES: readonly Route[] = [
       active,
       modules,
       scheduled,
-      supported: SUPPORTED_VERSION,
+      supported: LEDGER_VERSION,
       validators: items,
       readyNeeded: needed,
     };

@@ -1,0 +1,47 @@
+/**
+ * N-376: a release runs one ledger version. Its archive also has a release of the previous version, in `previous/`.
+ * The newer program always starts first. It replaces itself with the older one while the chain needs that, and the
+ * older one does the reverse at the activation. The process id stays the same, so a supervisor sees no restart.
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+
+type Environment = Readonly<Record<string, string | undefined>>;
+export type ProgramName = "touchmark" | "touchmark-node";
+
+/** The directory of the running release. The scripts in an archive's `bin/` set it. */
+const OWN_RELEASE = "TOUCHMARK_RELEASE";
+/** The directory of the release that started this one. It runs the next ledger version. */
+const NEXT_RELEASE = "TOUCHMARK_NEXT_RELEASE";
+export const LAUNCHER_VARIABLES = [OWN_RELEASE, NEXT_RELEASE];
+
+export const PREVIOUS_DIRECTORY = "previous";
+
+/** A program of another release, with the environment that it needs. */
+export interface OtherProgram {
+  readonly path: string;
+  readonly env: Environment;
+}
+
+function programIn(release: string, name: ProgramName, env: Environment): OtherProgram | undefined {
+  const path = join(release, "bin", name);
+  return existsSync(path) ? { path, env } : undefined;
+}
+
+/** Undefined in an npm installation and in a checkout. */
+export function previousProgram(name: ProgramName, env: Environment): OtherProgram | undefined {
+  const own = env[OWN_RELEASE];
+  return own ? programIn(join(own, PREVIOUS_DIRECTORY), name, { ...env, [NEXT_RELEASE]: own }) : undefined;
+}
+
+/** Undefined unless the next release has started this process. */
+export function nextProgram(name: ProgramName, env: Environment): OtherProgram | undefined {
+  const { [NEXT_RELEASE]: next, ...others } = env;
+  return next ? programIn(next, name, others) : undefined;
+}
+
+/** Replaces this process. Only the standard streams stay open, and buffered output is lost. */
+export function execute({ path, env }: OtherProgram, args: readonly string[]): never {
+  process.execve?.(path, [path, ...args], env);
+  throw new Error(`Cannot run ${path}: this platform cannot replace a process.`);
+}
