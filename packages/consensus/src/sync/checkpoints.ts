@@ -56,10 +56,13 @@ export class Checkpoints {
   private transactions = 0;
   /** The horizon of the last checkpoint height, or of the genesis. */
   private horizon: Nanos;
+  /** The version (E-12) of the last checkpoint height, or of the genesis. */
+  private version: number;
 
   constructor(context: CheckpointsContext) {
     this.context = context;
     this.horizon = context.state.delivered.horizon;
+    this.version = context.state.settings.version;
     this.maker = new SnapshotMaker(context.state.chain);
   }
 
@@ -72,6 +75,8 @@ export class Checkpoints {
     if (height % snapshotEvery === 0 || this.coveredBytes + bytes >= snapshotBytes) return true;
     if (recovery !== undefined) return false;
     if (this.transactions >= snapshotTransactions) return true;
+    // A host that cannot execute the blocks of the earlier version needs a snapshot of this one.
+    if (this.context.state.settings.version !== this.version) return true;
     // A vote for more frequent empty blocks must not multiply the snapshots.
     const { idleInterval } = this.context.state.config.params;
     // A host that has restarted can serve no earlier state than its latest, and a quiet chain needs hours to
@@ -92,6 +97,7 @@ export class Checkpoints {
     this.coveredBytes = 0;
     this.transactions = 0;
     this.horizon = cut.horizon;
+    this.version = state.settings.version;
     const isDead = (key: ValidatorKey): boolean => lanes.get(key)?.dead === true;
     const orderState = order.exportState({ epoch: state.committee.epoch, digest, blockHash, isDead });
     const running = new Set(orderState.lanes.map(({ key }) => bytesToKey(key)));

@@ -10,12 +10,21 @@ import {
   type ValidatorKey,
 } from "@touchmark/consensus";
 import { bytesToHex, Epoch, equalBytes, Height } from "@touchmark/core";
+import { previousProgram } from "@touchmark/core/internal/launcher";
 import { nativeVerifier } from "@touchmark/core/native";
-import { deadlinesToMove, parkingOf, SINGLETON_KEY, type Upgrade, validatorSet } from "@touchmark/engine";
+import {
+  deadlinesToMove,
+  LEDGER_VERSION,
+  parkingOf,
+  SINGLETON_KEY,
+  type Upgrade,
+  validatorSet,
+} from "@touchmark/engine";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
 import { splitList } from "../config/config.ts";
 import { type OpenedHome, readForks } from "../config/home.ts";
+import { readHomeVersion, writeHomeVersion } from "../config/home-version.ts";
 import type { LoopStart, ReplicaFactory } from "../consensus/loop.ts";
 import type { LoopListener } from "../consensus/ports.ts";
 import { type LoadedFork, loadFork } from "../consensus/protocol-file.ts";
@@ -24,7 +33,7 @@ import { FinalHeights } from "../execution/final-heights.ts";
 import { pruningOf } from "../execution/pruner.ts";
 import { reconcileWithWal } from "../execution/restart.ts";
 import { interruptedImport } from "../execution/state-import.ts";
-import { upgradeObstacle } from "../execution/supported-version.ts";
+import { earlierVersion, upgradeObstacle } from "../execution/supported-version.ts";
 import { type Liveness, LivenessMonitor, namedValidators, shortKey } from "../membership/liveness.ts";
 import { MEMBER_REQUESTS, Membership } from "../membership/membership.ts";
 import { membersIn } from "../membership/peer-set.ts";
@@ -60,6 +69,9 @@ const BLOCK_UNAVAILABLE_WARNING =
   "no peer serves the next block; set storage.archive = false to continue from the latest snapshot instead";
 const SNAPSHOT_UNAVAILABLE_WARNING =
   "no peer serves the next block or a snapshot; check the peers, or start from a file with `touchmark node snapshot import`";
+
+const EARLIER_BLOCK_WARNING =
+  "the next block has an earlier ledger version, so this node waits for a snapshot; if the chain is still at that version, run a release of that version instead";
 
 export interface NodeOptions {
   /** Replaces the standard replica, to run a consensus fork. Called again on each restart in this process. */
@@ -145,10 +157,15 @@ async function openStorage(
   );
   if (executor.hasRebuiltTree)
     log.warn("rebuilt a missing or damaged state tree. Unless you restored this node, check its disk");
+  // N-377: a state sync changes the version without an activation.
+  if (executor.reader.versions.active === LEDGER_VERSION && readHomeVersion(paths.home) !== LEDGER_VERSION)
+    writeHomeVersion(paths.home, LEDGER_VERSION);
   const metrics = new NodeMetrics();
   lifecycle.add(logDamage(paths.data, log, metrics));
   executor.onFault = (report) => logFault(report, log, metrics);
-  executor.onFailure = lifecycle.fail;
+  // N-371: the end of a ledger version is no fault. The caller switches programs or reports it.
+  executor.onFailure = (error) =>
+    error.code === "UPGRADE_REQUIRED" ? lifecycle.stop(error) : lifecycle.fail(error);
 
   const chain: Chain = { chainId: executor.chainId, hasher: holder.hasher, forks: readForks(paths) };
   const wal = lifecycle.add(await Wal.open({ path: paths.wal, chain, onFailure: lifecycle.fail, log }));
@@ -247,6 +264,7 @@ export class TouchmarkNode {
     );
     executor.useVerifiers(pool.executorPorts);
     executor.onStateMissing = (height, needs) => this.watchSync(this.syncState(height, needs));
+    executor.onEarlierBlock = (height, version) => this.handleEarlierBlock(height, version);
     this.sync = lifecycle.add(this.createSync());
     this.snapshots = this.createSnapshotPolicy();
 
@@ -418,6 +436,18 @@ export class TouchmarkNode {
     this.lifecycle.restart();
   }
 
+  /** N-378: otherwise the replica stalls, because no block is executed. It then asks for a snapshot. */
+  private handleEarlierBlock(height: Height, version: number): void {
+    const at = this.home.paths.home;
+    if (version === LEDGER_VERSION - 1 && previousProgram("touchmark-node", process.env) !== undefined)
+      this.lifecycle.stop(new NodeError("PREVIOUS_PROGRAM_REQUIRED", { at }));
+    else if (this.snapshots.needsEveryBlock) this.lifecycle.fail(earlierVersion(at, height, version));
+    else {
+      this.snapshots.canExecuteBlocks = false;
+      this.log.warn(EARLIER_BLOCK_WARNING, { height, version, programVersion: LEDGER_VERSION });
+    }
+  }
+
   /** N-47: runs state sync, then restarts from the new state, or from the old one if it failed. */
   private async syncState(height: Height, needs: ImportNeeds | undefined): Promise<void> {
     const { executor, log, lifecycle, sync } = this;
@@ -577,7 +607,7 @@ export class TouchmarkNode {
   }
 
   private get prefersBlocks(): boolean {
-    return this.sync.prefersBlocks || this.snapshots.needsEveryBlock;
+    return (this.sync.prefersBlocks && this.snapshots.canExecuteBlocks) || this.snapshots.needsEveryBlock;
   }
 
   private get paramsInForce(): Params {

@@ -107,6 +107,8 @@ export interface HomePaths {
   readonly diskUsage: string;
   /** The time and height of the latest successful backup. */
   readonly lastBackup: string;
+  /** N-377: The ledger version whose program must run next. */
+  readonly ledgerVersion: string;
 }
 
 export function homePaths(home: string): HomePaths {
@@ -136,6 +138,7 @@ export function homePaths(home: string): HomePaths {
     diskUsage: at("data", "disk-usage.json"),
     profile: at("data", "loop.cpuprofile"),
     lastBackup: at("data", "last_backup.json"),
+    ledgerVersion: at("data", "ledger-version"),
   };
 }
 
@@ -285,7 +288,7 @@ export function readJsonFile(path: string, code: NodeErrorCode, detail?: string)
   }
 }
 
-interface GenesisFile extends Pick<GenesisBody, "name" | "secretDigest" | "channel"> {
+interface GenesisFile extends Pick<GenesisBody, "name" | "secretDigest" | "channel" | "ledgerVersion"> {
   readonly chainId: string;
   readonly isPrivate: boolean;
   readonly bytes: Uint8Array;
@@ -310,7 +313,8 @@ export function readGenesis(ledger: Ledger, path: string): GenesisFile {
   const initial = initialStateOf(ledger, ports, bytes);
   if (isRejection(initial)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${initial}` });
   const { chainId, name, secretDigest, channel, isPrivate, validators } = initial;
-  return { chainId, name, secretDigest, channel, isPrivate, bytes, validators };
+  const { ledgerVersion } = genesis.body;
+  return { chainId, name, secretDigest, channel, ledgerVersion, isPrivate, bytes, validators };
 }
 
 /** N-148, N-490: public mode would serve the whole ledger to anyone. */
@@ -347,12 +351,8 @@ export function checkConfig({
   checkTransport(config);
 }
 
-/** Loads the configuration, genesis, ledger secret and keys that a node needs to start. */
-export async function openHome(
-  ledger: Ledger,
-  home: string,
-  { flags, env, passphrase }: OpenHomeOptions,
-): Promise<OpenedHome> {
+/** Loads and checks everything that a node needs to start, except its keys. */
+export function readHome(ledger: Ledger, home: string, { flags, env }: Omit<ConfigSources, "path">) {
   if (!existsSync(home)) throw new NodeError("HOME_MISSING", { at: home });
   const paths = homePaths(home);
   const config = readConfig({ path: paths.config, flags, env });
@@ -360,7 +360,13 @@ export async function openHome(
   const secrets = readSecretFile(paths.secret, genesis);
   requireOwnerOnly(paths.secret);
   checkConfig({ paths, config, genesis, secrets });
-  const tls = readTlsFiles(home, config);
+  return { paths, config, genesis, secrets, tls: readTlsFiles(home, config) };
+}
+
+/** Loads the configuration, genesis, ledger secret and keys that a node needs to start. */
+export async function openHome(ledger: Ledger, home: string, options: OpenHomeOptions): Promise<OpenedHome> {
+  const { paths, config, genesis, secrets, tls } = readHome(ledger, home, options);
+  const { passphrase } = options;
   const nodeKey = await readKeyFile(paths.nodeKey, passphrase);
   // N-590: The two key derivations run in parallel, so the second does not delay the start.
   const decrypting = readEncryptionKeys(paths.encryptionKeys, passphrase);

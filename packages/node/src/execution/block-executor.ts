@@ -8,6 +8,7 @@ import {
   admissionChanges,
   type BlockInput,
   Engine,
+  LEDGER_VERSION,
   proveEntry,
   type SaltSource,
   versionsIn,
@@ -106,13 +107,22 @@ export class BlockExecutor {
     const store = await ChainStore.open(options, start, storage);
     try {
       const executor = new BlockExecutor(start, store, options);
-      for (const { block, bodies } of store.unflushed.splice(0)) executor.execute(block, bodies);
+      for (const { block, bodies } of store.unflushed.splice(0)) {
+        // Consensus delivers the block again, and the node then decides how to continue (N-378).
+        if (executor.versionOf(block) < LEDGER_VERSION) break;
+        executor.execute(block, bodies);
+      }
       store.flush();
       return executor;
     } catch (error) {
       await store.close();
       throw error;
     }
+  }
+
+  /** The ledger version under which the next block runs. */
+  versionOf(block: BlockRecord): number {
+    return versionsIn(viewOf(this.store.state.store), block).active;
   }
 
   /** Executes the next block. For a height that is already executed, returns the stored outcome. */
@@ -156,7 +166,8 @@ export class BlockExecutor {
     const { height, parentBlockHash } = block;
     const isNext = height === this.store.height + 1 && equalBytes(this.latestBlockHash(), parentBlockHash);
     // N-371: only a decided block may start an upgrade, which can stop the node or change its modules.
-    if (!isNext || versionsIn(viewOf(this.store.state.store), block).from === height) return undefined;
+    const { from, active } = versionsIn(viewOf(this.store.state.store), block);
+    if (!isNext || from === height || active !== LEDGER_VERSION) return undefined;
     return this.engine.speculate(inputOf(block, bodies));
   }
 

@@ -80,6 +80,8 @@ export class ExecutorThread implements ExecutorPort {
    * that state from peers (state sync).
    */
   onStateMissing: (height: Height, needs: ImportNeeds | undefined) => void = ignore;
+  /** N-378: called if the next block has an earlier ledger version. Nothing is executed afterwards. */
+  onEarlierBlock: (height: Height, version: number) => void = ignore;
   /** L-50: the block has been executed, and the node continues. */
   onFault: (report: FaultReport) => void = ignore;
   /** T-18: called every few seconds while a block waits for the tree of a new ledger secret. */
@@ -126,6 +128,7 @@ export class ExecutorThread implements ExecutorPort {
         executed: (outcome, changedKeys, writeMs) => this.handleExecuted(outcome, changedKeys, writeMs),
         speculated: (report) => this.onSpeculated(report),
         stateMissing: (height, needs) => this.onStateMissing(height, needs),
+        earlierBlock: (height, version) => this.onEarlierBlock(height, version),
         faulted: (report) => this.onFault(report),
         rotationPrepared: (percent) => {
           this.rotationPercent = percent;

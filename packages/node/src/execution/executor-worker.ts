@@ -13,7 +13,7 @@ import {
   setChange,
 } from "@touchmark/consensus";
 import { encode, type Height, must, packList, toDigest, unpackList } from "@touchmark/core";
-import type { BuildListener } from "@touchmark/engine";
+import { type BuildListener, LEDGER_VERSION } from "@touchmark/engine";
 import type { SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { importLedger } from "../runtime/ledger.ts";
@@ -46,7 +46,7 @@ import { BlockExecutor, type BlockResult, type FaultReport } from "./block-execu
 import { laneHeader } from "./lane-history.ts";
 import { serveProofs } from "./prover.ts";
 import { StateImport } from "./state-import.ts";
-import { blockRecord, outcomeRecord } from "./tables.ts";
+import { type BlockRecord, blockRecord, outcomeRecord } from "./tables.ts";
 
 /** The methods that the main thread calls. Arguments are encoded as bytes, to be moved without copying. */
 export interface ExecutorApi {
@@ -76,6 +76,8 @@ export interface ExecutorEvents {
   executed(outcome: Uint8Array, changedKeys: Uint8Array, writeMs: number): void;
   speculated(report: SpeculatedReport): void;
   stateMissing(height: Height, needs: ImportNeeds | undefined): void;
+  /** N-378: this block has an earlier ledger version. It and all later blocks are ignored. */
+  earlierBlock(height: Height, version: number): void;
   faulted(report: FaultReport): void;
   rotationPrepared(percent: number): void;
   waitingForTree(entries: number, total?: number): void;
@@ -128,6 +130,8 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   private stateImport: StateImport | undefined;
   /** N-47: set during state sync. New blocks are ignored, since consensus resends them after the restart. */
   private isStateMissing = false;
+  /** N-378: set after a block of an earlier ledger version. Only a snapshot can then advance the state. */
+  private skipsBlocks = false;
 
   constructor(executor: BlockExecutor) {
     this.executor = executor;
@@ -139,15 +143,23 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     this.attempt(() => this.executor.verifier.useVerifiers(ports));
   }
 
-  execute(block: Uint8Array, packedBodies: Uint8Array, isCheckpoint: boolean, finals: Uint8Array): void {
+  execute(encoded: Uint8Array, packedBodies: Uint8Array, isCheckpoint: boolean, finals: Uint8Array): void {
     reportedAt = performance.now();
     this.updateChain(() => {
+      const block = decodeTrusted(blockRecord, encoded);
+      if (this.skips(block)) return;
       const bodies = must(unpackList(packedBodies), "the packed list of transaction bodies");
-      this.reportExecuted(
-        this.executor.execute(decodeTrusted(blockRecord, block), bodies, isCheckpoint, block),
-      );
+      this.reportExecuted(this.executor.execute(block, bodies, isCheckpoint, encoded));
     });
     this.storeFinals(finals);
+  }
+
+  private skips(block: BlockRecord): boolean {
+    if (this.skipsBlocks || block.height <= this.executor.store.height) return this.skipsBlocks;
+    const version = this.executor.versionOf(block);
+    this.skipsBlocks = version < LEDGER_VERSION;
+    if (this.skipsBlocks) this.rpc.notify("earlierBlock", [block.height, version]);
+    return this.skipsBlocks;
   }
 
   speculate(encoded: Uint8Array, packedBodies: Uint8Array): void {

@@ -1,5 +1,6 @@
-/** N-372: a binary stops instead of working on a state or a block of a ledger version that it does not know. */
+/** N-372: a program executes the blocks of one ledger version, and reads the states of that and earlier versions. */
 import { assert } from "@touchmark/core";
+import { nextProgram } from "@touchmark/core/internal/launcher";
 import {
   type BlockTiming,
   LEDGER_VERSION,
@@ -12,14 +13,24 @@ import {
 import { NodeError } from "../runtime/errors.ts";
 import type { NodeLedger } from "../runtime/ledger.ts";
 
+/** N-376: the newest ledger version that this process can switch to. */
+export function supportedVersion(): number {
+  return LEDGER_VERSION + (nextProgram("touchmark-node", process.env) === undefined ? 0 : 1);
+}
+
 export function upgradeRequired(at: string, need: string): NodeError {
-  const detail = `${need}, but this binary supports up to version ${LEDGER_VERSION}`;
+  const detail = `${need}, but this program runs version ${LEDGER_VERSION}`;
   return new NodeError("UPGRADE_REQUIRED", { at, detail });
 }
 
+export function earlierVersion(at: string, height: number, version: number): NodeError {
+  const detail = `height ${height} has version ${version}, but this program runs version ${LEDGER_VERSION}`;
+  return new NodeError("EARLIER_VERSION", { at, detail });
+}
+
 /**
- * L-18, N-1020: prepares this thread for the store's state, or for the block that follows it. Throws if the binary
- * lacks the ledger version, or the home lacks a custom module.
+ * L-18, N-1020: prepares this thread for the store's state, or for the block that follows it. Throws if this
+ * program cannot read that state or execute that block, or if the home lacks a custom module.
  */
 export function loadRules(
   ledger: NodeLedger,
@@ -30,6 +41,7 @@ export function loadRules(
   const view = viewOf(store);
   const { active, modules, from } = block === undefined ? versionsOf(view) : versionsIn(view, block);
   if (active > LEDGER_VERSION) throw upgradeRequired(at, `height ${from} requires version ${active}`);
+  if (block !== undefined && active < LEDGER_VERSION) throw earlierVersion(at, block.height, active);
   // N-474: without its modules, this thread would compute another state root.
   assert(
     ledger.customModules !== undefined || modules.length === 0,
@@ -42,6 +54,6 @@ export function loadRules(
 export function upgradeObstacle({ customModules }: NodeLedger, upgrade: Upgrade): string | undefined {
   if (upgrade.kind === "module")
     return customModules ? customModules.obstacleTo(upgrade.module) : "this binary runs no custom modules";
-  if (upgrade.version <= LEDGER_VERSION) return undefined;
-  return `this binary supports up to version ${LEDGER_VERSION}`;
+  const supported = supportedVersion();
+  return upgrade.version <= supported ? undefined : `this installation supports up to version ${supported}`;
 }

@@ -14,6 +14,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { LEDGER_VERSION, type Ledger, VERSION_MAX } from "@touchmark/engine";
+import { supportedVersion } from "../execution/supported-version.ts";
 import { RELEASE } from "../runtime/release.ts";
 import { versionDigest } from "./version-digest.ts";
 
@@ -29,7 +30,7 @@ export interface PeerVersion {
 }
 
 export const OWN_VERSION: PeerVersion = {
-  supported: LEDGER_VERSION,
+  supported: supportedVersion(),
   release: RELEASE,
   hasOtherRules: false,
 };

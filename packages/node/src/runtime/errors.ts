@@ -17,6 +17,8 @@ const SETUP_ERRORS = {
     "Cannot read the API key file. Delete it, then issue new keys with `touchmark node admin api-key issue`.",
   FORMAT_UNSUPPORTED:
     "Unsupported format. Use the version of Touchmark that created it, or start a new chain in a new directory.",
+  OTHER_RELEASE_REQUIRED:
+    "This home needs another release. Install the release archive, which also contains the previous ledger version. Or run a release of the home's version until it stops at the activation. See docs/guide/upgrading.md.",
   STORE_TOO_NEW:
     "A later release has written this data. Run that release or a newer one. Migrations cannot be undone; see docs/guide/upgrading.md.",
   MIGRATION_REQUIRED:
@@ -132,7 +134,11 @@ const HALTED_ERRORS = {
   MODULE_REQUIRED:
     "The channel runs a custom module that this node cannot load. Get its package from another member, install it with `touchmark channel module install`, and start the node again.",
   UPGRADE_REQUIRED:
-    "The chain has activated a ledger version that this binary does not support. Upgrade the binary and restart the node.",
+    "The chain has activated a later ledger version. Install a release of that version, and start the node again.",
+  EARLIER_VERSION:
+    "This program cannot execute blocks of an earlier ledger version. Run a release of that version first. Or let the node skip those blocks: with storage.archive = false, it continues from a peer's snapshot and deletes its stored blocks.",
+  PREVIOUS_PROGRAM_REQUIRED:
+    "The next block belongs to the previous ledger version. Start the node again with the release archive.",
 };
 
 const INTERNAL_ERRORS = {

@@ -17,6 +17,8 @@ interface SnapshotPolicyOptions {
 
 /** N-47: decides which snapshots a node may adopt. A node is "new" from its first start until it has caught up. */
 export class SnapshotPolicy {
+  /** N-378: false once the node has met a block of an earlier ledger version. */
+  canExecuteBlocks = true;
   private readonly options: SnapshotPolicyOptions;
   /** This empty file exists while the node is new. */
   private readonly marker: string;
@@ -46,7 +48,8 @@ export class SnapshotPolicy {
   accepts(from: PeerKey, height: number, signers: readonly ValidatorKey[]): boolean {
     if (!this.isNew) return !this.needsEveryBlock;
     const { config, params, finalHeight } = this.options;
-    if (config["storage.archive"] && height <= finalHeight() + params.retainedHeights) return false;
+    const isNear = height <= finalHeight() + params.retainedHeights;
+    if (config["storage.archive"] && isNear && this.canExecuteBlocks) return false;
     const { witnesses } = this;
     if (witnesses.some((it) => equalBytes(it, from))) this.offers.set(bytesToKey(from), signers);
     const agreeing = witnesses.filter((it) => isSameSet(this.offers.get(bytesToKey(it)) ?? [], signers));
@@ -56,7 +59,7 @@ export class SnapshotPolicy {
 
   /** A height would not show that the node has caught up, because it cannot verify those of later epochs. */
   delivered(horizon: Nanos): void {
-    if (!this.isNew || horizon < this.options.startedAt) return;
+    if (!this.isNew || !this.canExecuteBlocks || horizon < this.options.startedAt) return;
     this.isNew = false;
     rmSync(this.marker, { force: true });
   }

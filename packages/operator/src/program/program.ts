@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import {
   becomeUser,
   KeyFileError,
@@ -11,6 +12,7 @@ import {
   unprivilegedOwnerOf,
 } from "@touchmark/client/native";
 import { bytesToHex, Height } from "@touchmark/core";
+import { execute, type OtherProgram } from "@touchmark/core/internal/launcher";
 import { assertNativeCrypto } from "@touchmark/core/native";
 import type { NodeOptions } from "@touchmark/node/app/node";
 import { parsePeerFlag } from "@touchmark/node/config/config";
@@ -19,6 +21,7 @@ import {
   generateKeyFile,
   homePaths,
   openHome,
+  readHome,
   requireHomeAccess,
   resolveHome,
   toHomeError,
@@ -53,6 +56,13 @@ import { connectToPeers } from "../repair/connect.ts";
 import { repairChain } from "../repair/repair.ts";
 import { addBackupCommands, addTransferCommands } from "./backup-commands.ts";
 import { addDoctorCommands } from "./doctor-commands.ts";
+import {
+  canReadAgain,
+  previousProgramFor,
+  programAfter,
+  requireOwnTurn,
+  withoutPassphraseFile,
+} from "./launcher.ts";
 import { addSecretCommands } from "./secret-commands.ts";
 import { addSignerCommands } from "./signer-commands.ts";
 import { Supervisor } from "./supervisor.ts";
@@ -86,6 +96,8 @@ const BASE_SNAPSHOT = [
 const SAFE_AS_ROOT = ["hsm", "diff", "new-key", "doctor"];
 /** These commands do not read the chain in the home directory, so they do not need its custom modules. */
 const WITHOUT_OWN_CHAIN = [...SAFE_AS_ROOT, "init", "signer", "restore", "set", "secret", "reload"];
+/** N-376: These commands read the chain, but do not hand it to the previous program. `start` decides later. */
+const IN_NEWEST_PROGRAM = ["start", "migrate", "rehearse", "import"];
 
 type GlobalFlags = { readonly home?: string; readonly json?: true; readonly passphraseFile?: string };
 
@@ -106,10 +118,12 @@ class Invocation {
   readonly io: ProgramIo;
   readonly program: Command;
   exitCode: number = EXIT.ok;
+  private readonly args: readonly string[];
   private filePassphrase: string | undefined;
 
-  constructor(io: ProgramIo) {
+  constructor(io: ProgramIo, args: readonly string[]) {
     this.io = io;
+    this.args = args;
     this.program = new Command("touchmark-node")
       .description("Run and maintain a Touchmark node.")
       .option("--home <dir>", "home directory (default: $TOUCHMARK_HOME or ~/.touchmark)")
@@ -128,8 +142,11 @@ class Invocation {
           this.leaveRoot();
           requireHomeAccess(this.home);
         }
-        if (!WITHOUT_OWN_CHAIN.some((it) => names.includes(it))) loadHomeModules(this.home);
-        else if (names.includes("set") || names.includes("signer")) requireHomeFormat(this.home);
+        if (!WITHOUT_OWN_CHAIN.some((it) => names.includes(it))) {
+          loadHomeModules(this.home);
+          if (!IN_NEWEST_PROGRAM.includes(command.name()))
+            this.switchTo(previousProgramFor(this.home, io.env));
+        } else if (names.includes("set") || names.includes("signer")) requireHomeFormat(this.home);
       });
   }
 
@@ -173,6 +190,15 @@ class Invocation {
     // The file can be a pipe, which can be read only once.
     this.filePassphrase ??= readPassphrase(file);
     return this.filePassphrase;
+  }
+
+  /** N-376: replaces this process with the program, if there is one, and runs the same command there. */
+  switchTo(program: OtherProgram | undefined): void {
+    if (program === undefined) return;
+    const file = this.flags.passphraseFile;
+    if (file === undefined || canReadAgain(file)) execute(program, this.args);
+    const env = { ...program.env, TOUCHMARK_PASSPHRASE: this.passphrase() };
+    execute({ ...program, env }, withoutPassphraseFile(this.args));
   }
 
   private leaveRoot(): void {
@@ -237,6 +263,11 @@ async function start(run: Invocation, command: Command, options: NodeOptions): P
     );
   const passphrase = () => run.requirePassphrase();
   const overrides = { flags: settingsOf(command), env: io.env };
+  const previous = previousProgramFor(run.home, io.env);
+  // L-1002: the previous program declares that this one is ready, so this one must first accept the home.
+  if (previous !== undefined) readHome(nodeLedger, run.home, overrides);
+  run.switchTo(previous);
+  requireOwnTurn(run.home, io.env);
   // Unlocking the keys takes a while, and the files may change after they have been read.
   const created = Promise.withResolvers<Supervisor>();
   io.onHangUp?.(() => void created.promise.then((it) => it.reload()));
@@ -245,8 +276,23 @@ async function start(run: Invocation, command: Command, options: NodeOptions): P
   const log = new Log({ level, format, write: io.log ?? io.out, now: Date.now });
   const supervisor = new Supervisor(home, overrides, log, options);
   created.resolve(supervisor);
-  io.onSignal(() => supervisor.stop());
-  await supervisor.run();
+  let isSignalled = false;
+  io.onSignal(() => {
+    isSignalled = true;
+    supervisor.stop();
+  });
+  try {
+    await supervisor.run();
+  } catch (error) {
+    const other = programAfter(error, run.home, io.env);
+    if (other === undefined) throw error;
+    // Without this turn of the event loop, a signal that has just arrived would be lost.
+    await setImmediate();
+    if (!isSignalled) {
+      log.info("switching to the program of another ledger version", { program: other.path });
+      run.switchTo(other);
+    }
+  }
   log.info("stopped");
 }
 
@@ -504,7 +550,7 @@ export async function runNode(
   io: ProgramIo,
   options: NodeOptions = {},
 ): Promise<number> {
-  const run = new Invocation(io);
+  const run = new Invocation(io, args);
   addNodeCommands(run, options);
   addSignerCommands(run);
   addRecoverCommands(run, options);

@@ -1,13 +1,13 @@
 import type { NamedValidator, Overview, OverviewValidator, StatusResponse } from "@touchmark/api";
 import { equalBytes, must, toDigest } from "@touchmark/core";
 import type { NodeStatus } from "@touchmark/node/app/node";
+import { supportedVersion } from "@touchmark/node/execution/supported-version";
 import { describeStall } from "@touchmark/node/membership/liveness";
 import {
   currencies,
   findTradeGaps,
   hasFastPeriods,
   keys,
-  LEDGER_VERSION,
   participants,
   SINGLETON_KEY,
   type StateView,
@@ -89,7 +89,7 @@ export async function overviewOf(service: Service, isOperator: boolean): Promise
     ledger: {
       active: chain.versions.active,
       scheduled: chain.versions.scheduled,
-      supported: LEDGER_VERSION,
+      supported: supportedVersion(),
       secret: view.get(secretRotations, SINGLETON_KEY)?.at(-1),
     },
     activity: finality.activity.report("5m"),

@@ -12,7 +12,8 @@ import {
 } from "@touchmark/api";
 import { inTurn } from "@touchmark/client/native/scheduler";
 import { bytesToHex, Duration, Epoch, equalBytes, MILLISECOND, must, Nanos } from "@touchmark/core";
-import { LEDGER_VERSION, readyNeeded, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
+import { supportedVersion } from "@touchmark/node/execution/supported-version";
+import { readyNeeded, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { namedValidatorOf, overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";
 
@@ -38,7 +39,7 @@ export const NODE_ROUTES: readonly Route[] = [
       active,
       modules,
       scheduled,
-      supported: LEDGER_VERSION,
+      supported: supportedVersion(),
       validators: items,
       readyNeeded: needed,
     };

@@ -1,0 +1,61 @@
+/** N-376: chooses between this program and those of the previous and the next ledger version. */
+import { accessSync, constants, existsSync, statSync } from "node:fs";
+import { nextProgram, type OtherProgram, previousProgram } from "@touchmark/core/internal/launcher";
+import { homePaths, readGenesis } from "@touchmark/node/config/home";
+import { readHomeVersion, writeHomeVersion } from "@touchmark/node/config/home-version";
+import { NodeError } from "@touchmark/node/runtime/errors";
+import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+import { LEDGER_VERSION } from "@touchmark/state";
+
+type Environment = OtherProgram["env"];
+
+const PASSPHRASE_FLAG = "--passphrase-file";
+
+/** The previous program, if this release has one and the home still needs it. */
+export function previousProgramFor(home: string, env: Environment): OtherProgram | undefined {
+  const previous = previousProgram("touchmark-node", env);
+  const { genesis } = homePaths(home);
+  if (previous === undefined || !existsSync(genesis)) return undefined;
+  const version = readHomeVersion(home) ?? readGenesis(nodeLedger, genesis).ledgerVersion;
+  return version < LEDGER_VERSION ? previous : undefined;
+}
+
+/**
+ * Throws if this program was installed alone, and before the activation. Otherwise the node would wait for a snapshot
+ * of a version that the chain may not have yet.
+ */
+export function requireOwnTurn(home: string, env: Environment): void {
+  const version = readHomeVersion(home);
+  if (version !== LEDGER_VERSION - 1 || nextProgram("touchmark-node", env) !== undefined) return;
+  const detail = `the home is at ledger version ${version}, and this installation runs only version ${LEDGER_VERSION}`;
+  throw new NodeError("OTHER_RELEASE_REQUIRED", { at: home, detail });
+}
+
+/**
+ * Call after the node has closed its databases. If the error shows that another version must continue, records that
+ * in the home, and returns that version's program if it is installed.
+ */
+export function programAfter(error: unknown, home: string, env: Environment): OtherProgram | undefined {
+  const code = error instanceof NodeError ? error.code : undefined;
+  if (code === "UPGRADE_REQUIRED") {
+    writeHomeVersion(home, LEDGER_VERSION + 1);
+    return nextProgram("touchmark-node", env);
+  }
+  if (code !== "PREVIOUS_PROGRAM_REQUIRED") return undefined;
+  writeHomeVersion(home, LEDGER_VERSION - 1);
+  return previousProgram("touchmark-node", env);
+}
+
+/** False for a pipe, and for a file that only root can read after the process has given up root (N-597). */
+export function canReadAgain(file: string): boolean {
+  try {
+    accessSync(file, constants.R_OK);
+    return statSync(file).isFile() && !/^\/(dev|proc\/self)\/fd\//.test(file);
+  } catch {
+    return false;
+  }
+}
+
+export function withoutPassphraseFile(args: readonly string[]): readonly string[] {
+  return args.filter((it, at) => it.split("=")[0] !== PASSPHRASE_FLAG && args[at - 1] !== PASSPHRASE_FLAG);
+}
