@@ -1,67 +1,126 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { getLedgerVersions } from "@touchmark/api";
+import { LEDGER_VERSION } from "@touchmark/state";
 import { afterEach, expect, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
-import { NEXT_VERSION } from "./support/next-release.ts";
+import { buildArchive, NEXT_VERSION, SWITCH_STEPS } from "./support/next-release.ts";
 import { nodeCommand } from "./support/node-command.ts";
-import { Rehearsal } from "./support/rehearsal.ts";
-import { expectRulesOf } from "./support/rehearsal-business.ts";
+import { expectRulesOf } from "./support/upgrade-business.ts";
+import { buildTestArchive, UpgradeNetwork } from "./support/upgrade-network.ts";
 
 const CLIENTS = 8;
-const EXIT_HALTED = 6;
+const [EXIT_INTERNAL, EXIT_HALTED] = [1, 6];
 
 afterEach(() => TestNetwork.stopAll());
 
+async function addFollower({ network }: UpgradeNetwork, voters: readonly number[]): Promise<number> {
+  const node = await network.addNode(network.validators);
+  await network.admitFollower(network.signerOf(node).publicKey, voters);
+  return node;
+}
+
 test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and new nodes all cross an upgrade", async () => {
-  const rehearsal = await Rehearsal.create({ access: "members", flags: [] });
-  const { network } = rehearsal;
-  const scheduled = async () => (await network.api(0).call(getLedgerVersions)).scheduled;
-  const addFollower = async () => {
-    const node = await network.addNode(network.validators);
-    await network.admitFollower(network.signerOf(node).publicKey, [1, 2]);
-    return node;
-  };
+  const upgrade = await UpgradeNetwork.create({ access: "members", flags: [] });
+  const [{ network }, archive] = [upgrade, await buildTestArchive("next")];
+  const scheduled = async () => (await upgrade.versions()).scheduled;
   const [backup, passphrase] = [join(network.directory, "backup"), join(network.directory, "passphrase")];
   writeFileSync(passphrase, "insecure test passphrase");
 
-  await rehearsal.run({ clients: CLIENTS }, async (business) => {
-    const outdated = await addFollower();
+  await upgrade.run({ clients: CLIENTS }, async (business) => {
+    const outdated = await addFollower(upgrade, [1, 2]);
     await network.startNodes([outdated]);
-    await nodeCommand("backup", "--home", network.homeOf(0), "--to", backup, "--passphrase-file", passphrase);
-    await rehearsal.upgradeValidators(business);
-
-    await rehearsal.vote(`activate-version ${NEXT_VERSION} --in 30d`, [1, 2]);
-    await expect.poll(async () => (await scheduled())?.ready.length).toBe(network.validators.length);
-    await rehearsal.vote("cancel-upgrade", [1, 2]);
-    await expect.poll(scheduled).toBeUndefined();
-    await expectRulesOf(1, business, 3);
     await network.expectAtHead([outdated]);
+    await nodeCommand("backup", "--home", network.homeOf(outdated), "--to", backup, "--passphrase-file", passphrase);
+    await upgrade.install(archive, [0, 1, 2]);
+    await upgrade.stop(3);
+    upgrade.startUntilKilled(archive, 3, SWITCH_STEPS[0]);
 
-    await rehearsal.activate(business);
-    await network.untilLogged(outdated, "UPGRADE_REQUIRED");
+    await upgrade.vote(`activate-version ${NEXT_VERSION} --in 30d`);
+    await expect.poll(async () => (await scheduled())?.ready.length).toBe(network.validators.length);
+    await upgrade.vote("cancel-upgrade");
+    await expect.poll(scheduled).toBeUndefined();
+    await expectRulesOf(LEDGER_VERSION, business, 3);
+
+    await upgrade.vote(`activate-version ${NEXT_VERSION} --in 20s`);
+    await upgrade.untilActive(NEXT_VERSION);
+    await upgrade.killAtEachStep(archive, 3, false);
     expect(await network.exitCodeOf(outdated)).toBe(EXIT_HALTED);
-    await expect(rehearsal.command(outdated, "verify")).rejects.toThrow("MIGRATION_REQUIRED");
-    await rehearsal.command(outdated, "migrate");
-    await rehearsal.start(outdated);
+    expect(network.outputOf(outdated)).toContain("UPGRADE_REQUIRED");
+    // As with npm, the newer program alone continues where the older one has stopped.
+    await upgrade.start({ ...archive, env: {} }, outdated);
     await expectRulesOf(NEXT_VERSION, business, outdated);
     await network.kill(outdated);
 
+    const restored = network.addHome();
+    await upgrade.command(archive, restored, "restore", "--backup", backup, "--passphrase-file", passphrase);
+    await upgrade.command(archive, restored, "verify");
+    await upgrade.start(archive, restored, "--port-base", `${network.portOf(restored)}`);
+    await network.kill(restored);
+
     for (const keepsHistory of [true, false]) {
-      const node = await addFollower();
-      await rehearsal.start(
-        node,
-        "--storage-history",
-        `${keepsHistory}`,
-        "--storage-archive",
-        `${keepsHistory}`,
-      );
+      const node = await addFollower(upgrade, [1, 2]);
+      const flags = ["--storage-history", `${keepsHistory}`, "--storage-archive", `${keepsHistory}`];
+      await upgrade.start(archive, node, ...flags);
       expect(network.outputOf(node).includes("state sync complete")).toBe(!keepsHistory);
       await network.kill(node);
     }
   });
+});
 
-  const restored = network.addHome();
-  await rehearsal.command(restored, "restore", "--backup", backup, "--passphrase-file", passphrase);
-  await rehearsal.command(restored, "verify");
+test("N-378 after two upgrades, validators that missed one or both, and a node with the first genesis, all catch up", async () => {
+  const upgrade = await UpgradeNetwork.create({ validators: 7 });
+  const { network } = upgrade;
+  const programs = { "touchmark-node": "test/e2e/faults/support/test-node.ts", touchmark: "packages/cli/src/main.ts" };
+  const [next, later] = [await buildArchive("next", programs), await buildArchive("later", programs)];
+  const [missesOne, missesBoth, others] = [5, 6, [0, 1, 2, 3, 4]];
+  const activateWithoutAbsent = async (version: number, archive: typeof next) => {
+    await upgrade.vote(`activate-version ${version} --in 30s`, archive);
+    const { scheduled } = await upgrade.versions();
+    await network.until("the scheduled time", () => BigInt(Date.now()) * 1_000_000n > (scheduled?.time ?? 0n));
+    await upgrade.vote(`activate-version ${version}`, archive);
+    await upgrade.untilActive(version);
+  };
+
+  await upgrade.run({ clients: 2 }, async (business) => {
+    await upgrade.install(next, others);
+    await Promise.all([upgrade.stop(missesOne), upgrade.stop(missesBoth)]);
+    await activateWithoutAbsent(NEXT_VERSION, next);
+    await upgrade.start(next, missesOne);
+    expect(network.outputOf(missesOne)).not.toContain("state sync");
+
+    await upgrade.install(later, [...others, missesOne]);
+    await activateWithoutAbsent(NEXT_VERSION + 1, later);
+    await expectRulesOf(NEXT_VERSION + 1, business, missesOne);
+
+    const joiner = await addFollower(upgrade, [1, 2, 3, 4]);
+    await upgrade.start(later, joiner);
+    expect(network.outputOf(joiner)).toContain("state sync complete");
+    await network.kill(joiner);
+
+    // By default a node keeps its blocks, so it needs each release in turn.
+    network.startWith(missesBoth, later);
+    expect(await network.exitCodeOf(missesBoth)).toBe(EXIT_HALTED);
+    expect(network.outputOf(missesBoth)).toContain("EARLIER_VERSION");
+    network.startWith(missesBoth, next);
+    expect(await network.exitCodeOf(missesBoth)).toBe(EXIT_HALTED);
+    await upgrade.start(later, missesBoth);
+  });
+});
+
+test("N-371 a release that crashes on every validator at the activation is replaced, and no final block is lost", async () => {
+  const upgrade = await UpgradeNetwork.create();
+  const { network } = upgrade;
+  const [faulty, fixed] = [await buildTestArchive("faulty"), await buildTestArchive("next")];
+
+  await upgrade.run({ clients: 2 }, async (business) => {
+    await upgrade.install(faulty, network.validators);
+    await upgrade.vote(`activate-version ${NEXT_VERSION} --in 20s`);
+    for (const node of network.validators) {
+      expect(await network.exitCodeOf(node)).toBe(EXIT_INTERNAL);
+      expect(network.outputOf(node)).toContain("a bug in the new release");
+    }
+    for (const node of network.validators) network.startWith(node, fixed);
+    await upgrade.untilActive(NEXT_VERSION);
+    await expectRulesOf(NEXT_VERSION, business, 0);
+  });
 });

@@ -1,14 +1,62 @@
-import { afterEach, test } from "vitest";
+import { listPeers } from "@touchmark/api";
+import { LEDGER_VERSION } from "@touchmark/state";
+import { afterEach, expect, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
 import { LONG_PAUSE_MS } from "./support/load.ts";
-import { Rehearsal } from "./support/rehearsal.ts";
+import { NEXT_VERSION, SWITCH_STEPS } from "./support/next-release.ts";
+import { expectRulesOf } from "./support/upgrade-business.ts";
+import { buildTestArchive, UpgradeNetwork } from "./support/upgrade-network.ts";
+
+const EXIT_SETUP = 3;
 
 afterEach(() => TestNetwork.stopAll());
 
-test("L-18 N-370 N-373 N-1041 N-1044 four validators upgrade under load, one is killed in its migration, and no payment is lost", async () => {
-  const rehearsal = await Rehearsal.create();
-  await rehearsal.run({ clients: 1, pauseMs: LONG_PAUSE_MS }, async (business) => {
-    await rehearsal.upgradeValidators(business);
-    await rehearsal.activate(business);
+test("L-18 N-373 N-376 N-377 N-1041 N-1044 four validators upgrade under load, one loses power at each step, and no payment is lost", async () => {
+  const [upgrade, archive] = await Promise.all([UpgradeNetwork.create(), buildTestArchive("next")]);
+  const { network } = upgrade;
+  const wireVersions = async (node: number) =>
+    (await network.api(node).call(listPeers)).items.map((it) => it.wireVersion).toSorted();
+  const supported = async () => (await upgrade.versions()).validators.map((it) => it.supported).toSorted();
+
+  await upgrade.run({ clients: 1, pauseMs: LONG_PAUSE_MS }, async (business) => {
+    await upgrade.install(archive, [0]);
+    expect(network.outputOf(0)).toMatch(/starting the migration.*completed the migration/s);
+
+    await upgrade.stop(1);
+    expect(await runAlone(1)).toBe(EXIT_SETUP);
+    expect(network.outputOf(1)).toContain("OTHER_RELEASE_REQUIRED");
+    upgrade.startUntilKilled(archive, 1, "migration");
+    expect(await network.exitCodeOf(1)).toBeNull();
+    expect(await network.runUntilExit(1)).toBe(EXIT_SETUP);
+    expect(network.outputOf(1)).toMatch(/STORE_TOO_NEW.*partly migrated/);
+    await upgrade.start(archive, 1);
+    expect(network.outputOf(1)).toMatch(/resuming the migration.*completed the migration/s);
+
+    // Neither release has a quorum now, so every block needs both to agree.
+    await expect.poll(() => wireVersions(0)).toEqual([1, 1, 2]);
+    await expect.poll(() => wireVersions(2)).toEqual([1, 1, 1]);
+    await expect.poll(supported).toEqual([LEDGER_VERSION, LEDGER_VERSION, NEXT_VERSION, NEXT_VERSION]);
+    await expectRulesOf(LEDGER_VERSION, business, 0);
+    await upgrade.install(archive, [2]);
+    await upgrade.stop(3);
+    upgrade.startUntilKilled(archive, 3, SWITCH_STEPS[0]);
+    await upgrade.expectCaughtUp(3);
+
+    await upgrade.vote(`activate-version ${NEXT_VERSION} --in 20s`);
+    await upgrade.untilActive(NEXT_VERSION);
+    await upgrade.killAtEachStep(archive, 3, true);
+    await expectRulesOf(NEXT_VERSION, business, 0);
   });
+
+  const height = await network.heightOf(1);
+  await Promise.all(network.validators.map((it) => upgrade.stop(it)));
+  const replay = JSON.parse(await upgrade.command(archive, 1, "verify", "--signatures", "--json"));
+  expect(replay.certifiedTo).toBeGreaterThanOrEqual(height);
+  await upgrade.command(archive, 1, "audit", "order");
+
+  /** Runs the newer program as an npm installation does, without the previous one. */
+  function runAlone(node: number): Promise<number | null> {
+    network.startWith(node, { main: archive.main });
+    return network.exitCodeOf(node);
+  }
 });

@@ -34,7 +34,7 @@ test("E-11 a replica takes the defaults of its new committee", () => {
 
 // The version changes at height 3, so the epoch ends at 7. Checkpoints fall before, at and after that end.
 test.each([1_000, 1, 5, 7])(
-  "E-10 E-12 an upgrade applies from the next epoch, with restarts and a checkpoint every %i heights",
+  "E-10 E-12 S-8 an upgrade applies from the next epoch, with restarts and a checkpoint every %i heights",
   (snapshotEvery) => {
     const cluster = new SmallCluster(4, { params: { snapshotEvery }, rules: UPGRADED });
     cluster.resultAt = (height) => ({ nextSettings: { ...DEFAULT_SETTINGS, version: height < 3 ? 1 : 2 } });
@@ -50,6 +50,8 @@ test.each([1_000, 1, 5, 7])(
     for (const { height, transactions } of blocks.values())
       for (const { time } of transactions) expect(time % STEP === 0n).toBe(height > 7);
     expect([7, 8, 13, 14].map((it) => must(blocks.get(it), "a block").epoch)).toEqual([0, 1, 1, 2]);
+    const checkpoints = [...blocks.values()].filter((it) => it.isCheckpoint).map((it) => it.height);
+    expect(checkpoints).toEqual([...blocks.keys()].filter((it) => it % snapshotEvery === 0 || it === 8));
     for (const { halted, replica, finalAt } of cluster.nodes)
       expect([halted, replica.inForce().version, finalAt.has(blocks.size)]).toEqual([undefined, 2, true]);
   },

@@ -20,14 +20,14 @@ const INDEXING_NODE = 1;
 
 /** Records which writes were synced, so that the test can simulate a power loss. */
 const WATCHED_DISK = new URL("../../../../packages/node/test/storage/watched-disk.ts", import.meta.url);
+export const WATCHED_DISK_ENV = { NODE_OPTIONS: `--import=${WATCHED_DISK}` };
 
 function witnessFileOf(network: TestNetwork): string {
   return join(network.homeOf(WITNESS), "witness");
 }
 
 async function startNode(network: TestNetwork, node: number): Promise<void> {
-  const env = { NODE_OPTIONS: `--import=${WATCHED_DISK}` };
-  network.startWith(node, { env }, "--index-enabled", `${node === INDEXING_NODE}`);
+  network.startWith(node, { env: WATCHED_DISK_ENV }, "--index-enabled", `${node === INDEXING_NODE}`);
   // Otherwise a node that crashes by itself would show only as a timeout, without its output.
   void network.exitCodeOf(node).then((code) => {
     if (code === null || code === 0) return;

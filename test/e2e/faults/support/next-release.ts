@@ -1,30 +1,50 @@
 /**
- * A release that exists only in tests. It is built from the sources with the edits that its author would make, one
- * of each kind, so the product needs no switch for tests.
+ * Releases that exist only in tests. Each is built from the sources with the edits that its author would make, so the
+ * product needs no switch for tests.
  */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type BundleOptions, bundle } from "../../../../scripts/bundle.ts";
+import { PREVIOUS_DIRECTORY } from "@touchmark/core/internal/launcher";
+import { LEDGER_VERSION } from "@touchmark/state";
+import { inject } from "vitest";
+import { bundle } from "../../../../scripts/bundle.ts";
 
 const PACKAGES = join(import.meta.dirname, "../../../../packages");
 
-export const NEXT_VERSION = 2;
-/** Version 2 refuses a transfer of this amount. */
+export const NEXT_VERSION = LEDGER_VERSION + 1;
+/** The next version refuses a transfer of this amount. */
 export const REFUSED_AMOUNT = 7_777;
-/** Version 2 gives certificates a field `remarks` of this size. */
+/** The next version gives certificates a field `remarks` of this size. */
 export const REMARKS_BYTES = 2_048;
-/** The last three digits of every transaction's time under the consensus rules of version 2. */
+/** The last three digits of every transaction's time under the consensus rules of the next version. */
 export const TIME_SUFFIX = 7n;
-/** With this variable, the node gets SIGKILL in the second step of its migration. */
-export const KILL_VARIABLE = "KILL_DURING_MIGRATION";
 
-/** `from` must occur exactly once in the file. In `to`, `$&` stands for it. */
+/** If this variable names a step, the node gets SIGKILL there. */
+export const KILL_VARIABLE = "KILL_AT_STEP";
+/** The steps of the switch between two programs, in order. */
+export const SWITCH_STEPS = ["before flush", "before record", "after record", "before block", "after block"] as const;
+export type Step = (typeof SWITCH_STEPS)[number] | "migration";
+
+/** `from` must occur exactly once in the file. In `to`, `$&` stands for it. Each edited file can use `core`. */
 type Edit = readonly [file: string, from: string, to: string];
+type Changes = Readonly<Record<string, readonly Edit[]>>;
 
+const VERSION_FILE = "engine/src/execution/ledger-version.ts";
+const EXECUTOR = "node/src/execution/block-executor.ts";
 const TRANSFERS = "engine/src/modules/payments/transfers.ts";
 const CERTIFICATES = "state/src/modules/certification/certificates.ts";
-const REMARKS = `remarks: core.added(2, core.text(1, ${REMARKS_BYTES})),`;
-const RIGHTS = '{ staff: ["finance", "integration"], session: "daily", essential: "basic" }';
+const REMARKS = `remarks: core.trailing(core.text(1, ${REMARKS_BYTES})),`;
+const RECORD_VERSION = "writeHomeVersion(home, LEDGER_VERSION + 1);";
+const APPLY_BLOCK = "const applied = this.engine.applyBlock(inputOf(block, bodies));";
+const IS_ACTIVATION = "versionsIn(viewOf(this.store.state.store), block).from === height";
+
+function killAt(step: Step): string {
+  return `if (process.env.${KILL_VARIABLE} === "${step}") process.kill(process.pid, "SIGKILL");`;
+}
+
+function raiseVersion(version: number): readonly Edit[] {
+  return [[VERSION_FILE, `LEDGER_VERSION = ${version - 1}`, `LEDGER_VERSION = ${version}`]];
+}
 
 /** A ping is an array whose first item is its tag. */
 const PING_CONVERSION = `{
@@ -36,7 +56,7 @@ const PING_CONVERSION = `{
 const MIGRATION = `{
   description: "move the block index",
   async step(database, cursor) {
-    if (cursor.length > 0 && process.env.${KILL_VARIABLE}) process.kill(process.pid, "SIGKILL");
+    if (cursor.length > 0) ${killAt("migration")}
     const gt = cursor.length > 0 ? cursor : Uint8Array.of(0x80, 0x30);
     const entries = await database.range({ gt, lt: Uint8Array.of(0x80, 0x31), limit: 3 });
     const writes = entries.flatMap(({ key, value }) => [{ key, value: undefined }, { key: key.with(1, 0xf0), value }]);
@@ -44,39 +64,8 @@ const MIGRATION = `{
   },
 }`;
 
-/** Each edited file can use `core`. */
-const CHANGES: Readonly<Record<string, readonly Edit[]>> = {
-  "ledger version": [
-    [
-      "engine/src/execution/version-numbers.ts",
-      "VersionStart[] = [",
-      "$&{ version: 2, handler: 29_000, record: 29_000 }",
-    ],
-  ],
-  "ledger rule": [
-    [
-      TRANSFERS,
-      "money.transfer(ctx, { from, to, currency, amount });",
-      `if (ctx.version >= 2 && amount === ${REFUSED_AMOUNT}) refuse("NOT_PERMITTED"); $&`,
-    ],
-  ],
-  price: [["engine/src/execution/limits/work-meter.ts", "event: 8,", "event: core.versioned(8, { 2: 9 }),"]],
-  field: [
-    ["state/src/records/certification.ts", "revokedAt: trailing(Nanos.schema),", `$& ${REMARKS}`],
-    [CERTIFICATES, "...partChangesField,", `$& ${REMARKS}`],
-    [CERTIFICATES, "run(ctx, { subject, standard,", "$& remarks,"],
-    [CERTIFICATES, "revokedBy: undefined,", "$& remarks,"],
-  ],
-  "staff permission": [
-    [TRANSFERS, RIGHTS, `core.versioned($&, { 2: ${RIGHTS.replace("[", '["buyer", ')} })`],
-  ],
-  "consensus rule": [
-    [
-      "consensus/src/protocol/rules.ts",
-      "UPGRADES: readonly Upgrade[] = [",
-      `$&{ version: 2, order: { time: (...args) => ((FAIR_ORDER.time(...args) + 999n) / 1000n) * 1000n + ${TIME_SUFFIX}n } }`,
-    ],
-  ],
+/** These need no vote. */
+const PATCH: Changes = {
   "wire version": [
     ["consensus/src/protocol/messages.ts", "ping: [17,", "ping: [117,"],
     ["node/src/p2p/wire-versions.ts", "changes: []", `changes: [${PING_CONVERSION}]`],
@@ -85,11 +74,59 @@ const CHANGES: Readonly<Record<string, readonly Edit[]>> = {
     ["node/src/execution/tables.ts", "number: 0x8030", "number: 0x80f0"],
     ["node/src/storage/migrations.ts", "Migration[] = []", `Migration[] = [${MIGRATION}]`],
   ],
+  "points for SIGKILL": [
+    ["node/src/execution/supported-version.ts", "const detail = `${need}", `${killAt("before flush")} $&`],
+    ["operator/src/program/launcher.ts", RECORD_VERSION, `${killAt("before record")} $& ${killAt("after record")}`],
+    [EXECUTOR, APPLY_BLOCK, `if (${IS_ACTIVATION}) ${killAt("before block")} $&`],
+    [EXECUTOR, "const writeMs = performance.now() - executedAt;", `if (${IS_ACTIVATION}) ${killAt("after block")} $&`],
+  ],
 };
 
-function editedSources(): ReadonlyMap<string, string> {
+const NEXT: Changes = {
+  ...PATCH,
+  "ledger version": raiseVersion(NEXT_VERSION),
+  "tighter rule": [
+    [TRANSFERS, "money.transfer(ctx, { from, to, currency, amount });", `if (amount === ${REFUSED_AMOUNT}) refuse("NOT_PERMITTED"); $&`],
+  ],
+  price: [["engine/src/execution/limits/work-meter.ts", "event: 8,", "event: 9,"]],
+  field: [
+    ["state/src/records/certification.ts", "revokedAt: trailing(Nanos.schema),", `$& ${REMARKS}`],
+    [CERTIFICATES, "...partChangesField,", `$& ${REMARKS}`],
+    [CERTIFICATES, "run(ctx, { subject, standard,", "$& remarks,"],
+    [CERTIFICATES, "revokedBy: undefined,", "$& remarks,"],
+  ],
+  "staff permission": [[TRANSFERS, '"finance", "integration"], session: "daily", essential: "basic"', '"buyer", $&']],
+  "consensus rule": [
+    [
+      "consensus/src/protocol/rules.ts",
+      "UPGRADES: readonly Upgrade[] = [",
+      `$&{ version: ${NEXT_VERSION}, order: { time: (...args) => ((FAIR_ORDER.time(...args) + 999n) / 1000n) * 1000n + ${TIME_SUFFIX}n } }`,
+    ],
+  ],
+};
+
+const RELEASES = {
+  patch: { changes: PATCH },
+  next: { changes: NEXT, previous: "patch" },
+  /** Like `next`, with a bug that stops every node in the first block. */
+  faulty: {
+    changes: { ...NEXT, bug: [[EXECUTOR, APPLY_BLOCK, 'throw new Error("a bug in the new release"); $&']] },
+    previous: "patch",
+  },
+  later: {
+    changes: {
+      ...NEXT,
+      "later version": raiseVersion(NEXT_VERSION + 1),
+      "later price": [["engine/src/execution/limits/work-meter.ts", "event: 9,", "event: 10,"]],
+    },
+    previous: "next",
+  },
+} as const satisfies Record<string, { changes: Changes; previous?: string }>;
+export type ReleaseName = keyof typeof RELEASES;
+
+function editedSources(changes: Changes): ReadonlyMap<string, string> {
   const sources = new Map<string, string>();
-  for (const [name, edits] of Object.entries(CHANGES))
+  for (const [name, edits] of Object.entries(changes))
     for (const [file, from, to] of edits) {
       const path = join(PACKAGES, file);
       const original = existsSync(path) ? readFileSync(path, "utf8") : "";
@@ -104,7 +141,41 @@ function editedSources(): ReadonlyMap<string, string> {
   return sources;
 }
 
-/** Writes `NAME.mjs` for each program. */
-export function buildNextRelease(programs: BundleOptions["programs"], directory: string): Promise<void> {
-  return bundle({ programs, directory, sources: editedSources() });
+/** Bundles a source file of a release, and returns the path of the bundle. */
+export function bundleOf(release: ReleaseName, name: string, source: string): Promise<string> {
+  const directory = mkdtempSync(join(inject("runDirectory"), "bundle-"));
+  const sources = editedSources(RELEASES[release].changes);
+  return bundle({ programs: { [name]: source }, directory, sources }).then(() => join(directory, `${name}.mjs`));
+}
+
+/** The source files of an archive's programs, by their names in `bin/`. */
+export type Programs = { readonly "touchmark-node": string; readonly touchmark?: string };
+
+export interface Archive {
+  readonly directory: string;
+  /** The bundle of the newest `touchmark-node`. Without `env`, it behaves like an npm installation. */
+  readonly main: string;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** Lays out the release and its previous one as `pnpm release` does. */
+export async function buildArchive(release: ReleaseName, programs: Programs): Promise<Archive> {
+  const directory = mkdtempSync(join(inject("runDirectory"), "archive-"));
+  const main = await install(release, programs, directory);
+  const built = RELEASES[release];
+  if ("previous" in built) await install(built.previous, programs, join(directory, PREVIOUS_DIRECTORY));
+  return { directory, main, env: { TOUCHMARK_RELEASE: directory } };
+}
+
+/** Returns the bundle of `touchmark-node`. */
+async function install(release: ReleaseName, programs: Programs, root: string): Promise<string> {
+  mkdirSync(join(root, "bin"), { recursive: true });
+  const write = async (name: string, source: string) => {
+    const main = await bundleOf(release, name, source);
+    const script = `#!/bin/sh\nexport TOUCHMARK_RELEASE="${root}"\nexec "${process.execPath}" "${main}" "$@"\n`;
+    writeFileSync(join(root, "bin", name), script, { mode: 0o755 });
+    return main;
+  };
+  if (programs.touchmark !== undefined) await write("touchmark", programs.touchmark);
+  return await write("touchmark-node", programs["touchmark-node"]);
 }

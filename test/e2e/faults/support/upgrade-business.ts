@@ -97,7 +97,7 @@ export interface Business {
 export async function expectRulesOf(version: number, business: Business, node: number): Promise<void> {
   const { network, certificate, NextBuilder } = business;
   const { chainId, idOf } = network.genesis;
-  const [api, isNext] = [network.api(node), version === NEXT_VERSION];
+  const [api, isNext] = [network.api(node), version >= NEXT_VERSION];
   const transfer = op("pay.transfer", { to: idOf(network.party(2)), currency: "EUR", amount: Amount.of(1) });
   const asStaff = (signer: Signer) =>
     new TransactionBuilder({ chainId, signer, validFor, for: idOf(network.party(1)) }).build(transfer);
@@ -121,7 +121,7 @@ export async function expectRulesOf(version: number, business: Business, node: n
   const extended = { ...certificate, remarks };
   const signed = new NextBuilder({ chainId, signer: LAB, validFor }).build(extended);
   const submitting = api.submit(signed, { wait: "received" });
-  if (!isNext) return await expect(submitting).rejects.toMatchObject({ code: "VERSION_NOT_ACTIVE" });
+  if (!isNext) return await expect(submitting).rejects.toMatchObject({ status: 400 });
   await submitting;
   const path = `/v1/certificates/${idToText("cert", createdId("cert", signed))}`;
   await expect.poll(async () => JSON.stringify(await api.unvalidated({ path }))).toContain(remarks);
