@@ -4,7 +4,7 @@ import { createdId, op } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
 import { bytesToHex, HOUR, must, SECOND } from "@touchmark/core";
 import type { Action } from "@touchmark/state";
-import { buildNextRelease, NEXT_VERSION } from "../e2e/faults/support/next-release.ts";
+import { buildArchive, NEXT_VERSION, NODE_SOURCE } from "../e2e/faults/support/next-release.ts";
 import { signerNamed } from "../support/memory-chain.ts";
 import { type Clients, fromNow } from "./clients.ts";
 import { collectBlocks } from "./collect.ts";
@@ -13,7 +13,6 @@ import type { Host } from "./host.ts";
 import { hexKeyOf, type Network } from "./network.ts";
 import { type PowerCut, quorumSize, specialNodeOf, toleratedFaults } from "./plan.ts";
 
-const NEXT_RELEASE = "/run/next-release";
 const UPGRADE_NOTICE = 5n * SECOND;
 
 export class Procedures {
@@ -61,12 +60,8 @@ export class Procedures {
     const { network, clients } = this;
     const validators = network.validators("main");
     const followers = network.nodes("main").filter((it) => !validators.includes(it));
-    await buildNextRelease(
-      { "touchmark-node": specialNodeOf(network.plan) ?? "packages/operator/src/main.ts" },
-      NEXT_RELEASE,
-    );
-    const program = `${NEXT_RELEASE}/touchmark-node.mjs`;
-    for (const host of network.hosts.filter((it) => it.chain === "main")) host.program = program;
+    const { main } = await buildArchive("next", [specialNodeOf(network.plan) ?? NODE_SOURCE], "/run");
+    for (const host of network.hosts.filter((it) => it.chain === "main")) host.program = main;
     const restart = async (host: Host) => {
       await host.stop("SIGTERM");
       host.start();

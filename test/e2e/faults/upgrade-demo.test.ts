@@ -4,15 +4,17 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { nodeHome } from "@touchmark/devnet";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { scratchFile, stoppedDevnet } from "../../support/devnet.ts";
+import { scratchDirectory, scratchFile, stoppedDevnet } from "../../support/devnet.ts";
 import { wordsOf } from "../../support/words.ts";
-import { buildArchive, NEXT_VERSION } from "./support/next-release.ts";
+import { buildArchive, CLI_SOURCE, NEXT_VERSION, NODE_SOURCE } from "./support/next-release.ts";
 
-const PROGRAMS = { "touchmark-node": "packages/operator/src/main.ts", touchmark: "packages/cli/src/main.ts" };
 const WAIT = { timeout: 240_000, interval: 250 };
 
 test("N-376 the demo's chain upgrades with an open order, a dispute and a recall, and its old proofs still verify", async () => {
-  const [devnet, { directory }] = await Promise.all([stoppedDevnet("manufacturing"), buildArchive("next", PROGRAMS)]);
+  const [devnet, { directory }] = await Promise.all([
+    stoppedDevnet("manufacturing"),
+    buildArchive("next", [NODE_SOURCE, CLI_SOURCE], scratchDirectory()),
+  ]);
   const home = nodeHome(devnet.actors.devnet, 0);
   const node = spawn(join(directory, "bin/touchmark-node"), ["start", "--unsafe-storage", "--home", home]);
   let log = "";
@@ -23,11 +25,14 @@ test("N-376 the demo's chain upgrades with an open order, a dispute and a recall
   /** Runs the archive's command line, which chooses its own program. */
   const touchmark = async (line: string) => {
     const env = { TOUCHMARK_HOME: devnet.home, TOUCHMARK_NODE: devnet.url };
-    return (await promisify(execFile)(join(directory, "bin/touchmark"), [...wordsOf(line), "--yes"], { env })).stdout;
+    return (await promisify(execFile)(join(directory, "bin/touchmark"), [...wordsOf(line), "--yes"], { env }))
+      .stdout;
   };
   const balance = async () => JSON.parse(await touchmark("pay balance --as ada --json")).free;
 
-  await devnet.run(`design create ${scratchFile("gear.step", "gear")} --title Cog --price 1 --currency EUR --as ben`);
+  await devnet.run(
+    `design create ${scratchFile("gear.step", "gear")} --title Cog --price 1 --currency EUR --as ben`,
+  );
   const place = async () => {
     const { order, txid } = await devnet.json("order create Cog --maker mia --price 10 --as cy");
     await devnet.run(`order accept ${order} --as mia`);

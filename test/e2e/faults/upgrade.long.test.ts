@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { LEDGER_VERSION } from "@touchmark/state";
 import { afterEach, expect, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
-import { buildArchive, NEXT_VERSION, SWITCH_STEPS } from "./support/next-release.ts";
+import { CLI_SOURCE, NEXT_VERSION, SWITCH_STEPS } from "./support/next-release.ts";
 import { nodeCommand } from "./support/node-command.ts";
 import { expectRulesOf } from "./support/upgrade-business.ts";
 import { buildTestArchive, UpgradeNetwork } from "./support/upgrade-network.ts";
@@ -30,7 +30,15 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
     const outdated = await addFollower(upgrade, [1, 2]);
     await network.startNodes([outdated]);
     await network.expectAtHead([outdated]);
-    await nodeCommand("backup", "--home", network.homeOf(outdated), "--to", backup, "--passphrase-file", passphrase);
+    await nodeCommand(
+      "backup",
+      "--home",
+      network.homeOf(outdated),
+      "--to",
+      backup,
+      "--passphrase-file",
+      passphrase,
+    );
     await upgrade.install(archive, [0, 1, 2]);
     await upgrade.stop(3);
     upgrade.startUntilKilled(archive, 3, SWITCH_STEPS[0]);
@@ -47,7 +55,7 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
     expect(await network.exitCodeOf(outdated)).toBe(EXIT_HALTED);
     expect(network.outputOf(outdated)).toContain("UPGRADE_REQUIRED");
     // As with npm, the newer program alone continues where the older one has stopped.
-    await upgrade.start({ ...archive, env: {} }, outdated);
+    await upgrade.start({ ...archive, main: archive.alone }, outdated);
     await expectRulesOf(NEXT_VERSION, business, outdated);
     await network.kill(outdated);
 
@@ -70,13 +78,18 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
 test("N-378 after two upgrades, validators that missed one or both, and a node with the first genesis, all catch up", async () => {
   const upgrade = await UpgradeNetwork.create({ validators: 7 });
   const { network } = upgrade;
-  const programs = { "touchmark-node": "test/e2e/faults/support/test-node.ts", touchmark: "packages/cli/src/main.ts" };
-  const [next, later] = [await buildArchive("next", programs), await buildArchive("later", programs)];
+  const [next, later] = [
+    await buildTestArchive("next", CLI_SOURCE),
+    await buildTestArchive("later", CLI_SOURCE),
+  ];
   const [missesOne, missesBoth, others] = [5, 6, [0, 1, 2, 3, 4]];
   const activateWithoutAbsent = async (version: number, archive: typeof next) => {
     await upgrade.vote(`activate-version ${version} --in 30s`, archive);
     const { scheduled } = await upgrade.versions();
-    await network.until("the scheduled time", () => BigInt(Date.now()) * 1_000_000n > (scheduled?.time ?? 0n));
+    await network.until(
+      "the scheduled time",
+      () => BigInt(Date.now()) * 1_000_000n > (scheduled?.time ?? 0n),
+    );
     await upgrade.vote(`activate-version ${version}`, archive);
     await upgrade.untilActive(version);
   };

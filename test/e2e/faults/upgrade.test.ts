@@ -56,7 +56,7 @@ test("L-18 N-373 N-376 N-377 N-1041 N-1044 four validators upgrade under load, o
 
   /** Runs the newer program as an npm installation does, without the previous one. */
   function runAlone(node: number): Promise<number | null> {
-    network.startWith(node, { main: archive.main });
+    network.startWith(node, { main: archive.alone });
     return network.exitCodeOf(node);
   }
 });

@@ -4,12 +4,14 @@
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { PREVIOUS_DIRECTORY } from "@touchmark/core/internal/launcher";
+import { PREVIOUS_DIRECTORY, type ProgramName } from "@touchmark/core/internal/launcher";
 import { LEDGER_VERSION } from "@touchmark/state";
-import { inject } from "vitest";
 import { bundle } from "../../../../scripts/bundle.ts";
 
 const PACKAGES = join(import.meta.dirname, "../../../../packages");
+
+export const NODE_SOURCE = "packages/operator/src/main.ts";
+export const CLI_SOURCE = "packages/cli/src/main.ts";
 
 export const NEXT_VERSION = LEDGER_VERSION + 1;
 /** The next version refuses a transfer of this amount. */
@@ -22,7 +24,13 @@ export const TIME_SUFFIX = 7n;
 /** If this variable names a step, the node gets SIGKILL there. */
 export const KILL_VARIABLE = "KILL_AT_STEP";
 /** The steps of the switch between two programs, in order. */
-export const SWITCH_STEPS = ["before flush", "before record", "after record", "before block", "after block"] as const;
+export const SWITCH_STEPS = [
+  "before flush",
+  "before record",
+  "after record",
+  "before block",
+  "after block",
+] as const;
 export type Step = (typeof SWITCH_STEPS)[number] | "migration";
 
 /** `from` must occur exactly once in the file. In `to`, `$&` stands for it. Each edited file can use `core`. */
@@ -76,9 +84,17 @@ const PATCH: Changes = {
   ],
   "points for SIGKILL": [
     ["node/src/execution/supported-version.ts", "const detail = `${need}", `${killAt("before flush")} $&`],
-    ["operator/src/program/launcher.ts", RECORD_VERSION, `${killAt("before record")} $& ${killAt("after record")}`],
+    [
+      "operator/src/program/launcher.ts",
+      RECORD_VERSION,
+      `${killAt("before record")} $& ${killAt("after record")}`,
+    ],
     [EXECUTOR, APPLY_BLOCK, `if (${IS_ACTIVATION}) ${killAt("before block")} $&`],
-    [EXECUTOR, "const writeMs = performance.now() - executedAt;", `if (${IS_ACTIVATION}) ${killAt("after block")} $&`],
+    [
+      EXECUTOR,
+      "const writeMs = performance.now() - executedAt;",
+      `if (${IS_ACTIVATION}) ${killAt("after block")} $&`,
+    ],
   ],
 };
 
@@ -86,7 +102,11 @@ const NEXT: Changes = {
   ...PATCH,
   "ledger version": raiseVersion(NEXT_VERSION),
   "tighter rule": [
-    [TRANSFERS, "money.transfer(ctx, { from, to, currency, amount });", `if (amount === ${REFUSED_AMOUNT}) refuse("NOT_PERMITTED"); $&`],
+    [
+      TRANSFERS,
+      "money.transfer(ctx, { from, to, currency, amount });",
+      `if (amount === ${REFUSED_AMOUNT}) refuse("NOT_PERMITTED"); $&`,
+    ],
   ],
   price: [["engine/src/execution/limits/work-meter.ts", "event: 8,", "event: 9,"]],
   field: [
@@ -95,7 +115,9 @@ const NEXT: Changes = {
     [CERTIFICATES, "run(ctx, { subject, standard,", "$& remarks,"],
     [CERTIFICATES, "revokedBy: undefined,", "$& remarks,"],
   ],
-  "staff permission": [[TRANSFERS, '"finance", "integration"], session: "daily", essential: "basic"', '"buyer", $&']],
+  "staff permission": [
+    [TRANSFERS, '"finance", "integration"], session: "daily", essential: "basic"', '"buyer", $&'],
+  ],
   "consensus rule": [
     [
       "consensus/src/protocol/rules.ts",
@@ -141,41 +163,54 @@ function editedSources(changes: Changes): ReadonlyMap<string, string> {
   return sources;
 }
 
-/** Bundles a source file of a release, and returns the path of the bundle. */
-export function bundleOf(release: ReleaseName, name: string, source: string): Promise<string> {
-  const directory = mkdtempSync(join(inject("runDirectory"), "bundle-"));
-  const sources = editedSources(RELEASES[release].changes);
-  return bundle({ programs: { [name]: source }, directory, sources }).then(() => join(directory, `${name}.mjs`));
+/** Bundles a source file of a release into a new directory below `parent`, and returns the bundle's path. */
+export async function bundleOf(release: ReleaseName, source: string, parent: string): Promise<string> {
+  const directory = mkdtempSync(join(parent, "bundle-"));
+  await bundle({
+    programs: { [nameOf(source)]: source },
+    directory,
+    sources: editedSources(RELEASES[release].changes),
+  });
+  return join(directory, `${nameOf(source)}.mjs`);
 }
 
-/** The source files of an archive's programs, by their names in `bin/`. */
-export type Programs = { readonly "touchmark-node": string; readonly touchmark?: string };
+function nameOf(source: string): ProgramName {
+  return source === CLI_SOURCE ? "touchmark" : "touchmark-node";
+}
 
 export interface Archive {
   readonly directory: string;
-  /** The bundle of the newest `touchmark-node`. Without `env`, it behaves like an npm installation. */
+  /** A script that runs `touchmark-node` as the archive's `bin/` does. */
   readonly main: string;
-  readonly env: Readonly<Record<string, string>>;
+  /** The newest `touchmark-node` without its archive, as npm installs it. */
+  readonly alone: string;
 }
 
-/** Lays out the release and its previous one as `pnpm release` does. */
-export async function buildArchive(release: ReleaseName, programs: Programs): Promise<Archive> {
-  const directory = mkdtempSync(join(inject("runDirectory"), "archive-"));
-  const main = await install(release, programs, directory);
+/** Lays out the programs of a release and of its previous one as `pnpm release` does. The first source is the node's. */
+export async function buildArchive(
+  release: ReleaseName,
+  sources: readonly string[],
+  parent: string,
+): Promise<Archive> {
+  const directory = mkdtempSync(join(parent, "archive-"));
+  const [alone = ""] = await install(release, sources, directory);
   const built = RELEASES[release];
-  if ("previous" in built) await install(built.previous, programs, join(directory, PREVIOUS_DIRECTORY));
-  return { directory, main, env: { TOUCHMARK_RELEASE: directory } };
+  if ("previous" in built) await install(built.previous, sources, join(directory, PREVIOUS_DIRECTORY));
+  const main = join(directory, "main.mjs");
+  writeFileSync(
+    main,
+    `process.env.TOUCHMARK_RELEASE = "${directory}"; await import(process.argv[1] = "${alone}");`,
+  );
+  return { directory, main, alone };
 }
 
-/** Returns the bundle of `touchmark-node`. */
-async function install(release: ReleaseName, programs: Programs, root: string): Promise<string> {
+function install(release: ReleaseName, sources: readonly string[], root: string): Promise<string[]> {
   mkdirSync(join(root, "bin"), { recursive: true });
-  const write = async (name: string, source: string) => {
-    const main = await bundleOf(release, name, source);
+  const write = async (source: string) => {
+    const main = await bundleOf(release, source, root);
     const script = `#!/bin/sh\nexport TOUCHMARK_RELEASE="${root}"\nexec "${process.execPath}" "${main}" "$@"\n`;
-    writeFileSync(join(root, "bin", name), script, { mode: 0o755 });
+    writeFileSync(join(root, "bin", nameOf(source)), script, { mode: 0o755 });
     return main;
   };
-  if (programs.touchmark !== undefined) await write("touchmark", programs.touchmark);
-  return await write("touchmark-node", programs["touchmark-node"]);
+  return Promise.all(sources.map(write));
 }

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { getLedgerVersions } from "@touchmark/api";
 import { writeKeyFile } from "@touchmark/client/native";
 import { Prng } from "@touchmark/core";
-import { expect } from "vitest";
+import { expect, inject } from "vitest";
 import { TestUser } from "../../../../packages/cli/test/support/test-io.ts";
 import { losePower } from "../../../../packages/node/test/storage/torn-leveldb.ts";
 import { importBundle } from "../../../../scripts/bundle-cache.ts";
@@ -27,8 +27,8 @@ import { type Business, PARTICIPANTS, prepareBusiness } from "./upgrade-business
 /** A slow handshake counts as FLOOD, and depends only on the host's load. */
 const PENALTIES = /^touchmark_(?:peer_faults|bans)_total\{(?!fault="FLOOD").*/gm;
 
-export function buildTestArchive(release: ReleaseName): Promise<Archive> {
-  return buildArchive(release, { "touchmark-node": "test/e2e/faults/support/test-node.ts" });
+export function buildTestArchive(release: ReleaseName, ...others: readonly string[]): Promise<Archive> {
+  return buildArchive(release, ["test/e2e/faults/support/test-node.ts", ...others], inject("runDirectory"));
 }
 
 export class UpgradeNetwork {
@@ -54,7 +54,7 @@ export class UpgradeNetwork {
   /** Starts the current release, and runs the steps under load. Then checks every acknowledged payment. */
   async run(size: LoadSize, steps: (business: Business) => Promise<void>): Promise<void> {
     const { network } = this;
-    const sdk = await bundleOf("next", "sdk", "packages/client/src/submission/transaction.ts");
+    const sdk = await bundleOf("next", "packages/client/src/submission/transaction.ts", network.directory);
     const { TransactionBuilder: NextBuilder } = await importBundle(sdk);
     await expectNoLoss(network, {
       ...size,
@@ -100,8 +100,8 @@ export class UpgradeNetwork {
     }
   }
 
-  startUntilKilled({ main, env }: Archive, node: number, step: Step): void {
-    this.network.startWith(node, { main, env: { ...env, ...WATCHED_DISK_ENV, [KILL_VARIABLE]: step } });
+  startUntilKilled({ main }: Archive, node: number, step: Step): void {
+    this.network.startWith(node, { main, env: { ...WATCHED_DISK_ENV, [KILL_VARIABLE]: step } });
   }
 
   /** The node must be running with `startUntilKilled` for the first step. Returns once it has passed all steps. */
