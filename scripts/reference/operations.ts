@@ -1,10 +1,9 @@
 /** Generates docs/reference/operations.md from the modules and their manifests. */
-import { type Duration, durationToText, type Fields, type ValuesAt, valuesAt } from "@touchmark/core";
+import { type Duration, durationToText, type Fields } from "@touchmark/core";
 import {
   catalog,
   DEFAULT_VIA,
   type EventDefinition,
-  LEDGER_VERSION,
   type Manifest,
   MODULES,
   type Module,
@@ -46,7 +45,7 @@ function fieldsOf({ fields }: { readonly fields: Fields }): string {
   return names.join(", ") || "–";
 }
 
-function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed, isDisposal }: ValuesAt<Operation>): string {
+function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed, isDisposal }: Operation): string {
   const notes = [
     ...(by === DEFAULT_VIA ? [] : [`via ${by.join(", ")}`]),
     ...(alwaysAllowed ? ["always allowed"] : []),
@@ -55,7 +54,7 @@ function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed, isDisposal }: ValuesAt
   return notes.length === 0 ? who : `${who} (${notes.join("; ")})`;
 }
 
-function rightsOf({ rights: { staff, withApproval = [], session, essential } }: ValuesAt<Operation>): Row {
+function rightsOf({ rights: { staff, withApproval = [], session, essential } }: Operation): Row {
   const roles = [...staff, ...withApproval.map((it) => `${it} (with approval)`)];
   return [roles.join(", ") || "–", session, essential === true ? "yes" : essential || "–"];
 }
@@ -96,8 +95,8 @@ function sectionOf({ name, refusals }: Manifest): readonly string[] {
         code(it.name),
         it.number,
         fieldsOf(it),
-        senderOf(valuesAt(it, LEDGER_VERSION)),
-        ...rightsOf(valuesAt(it, LEDGER_VERSION)),
+        senderOf(it),
+        ...rightsOf(it),
         ...outcomeOf(it),
       ]),
     ),
@@ -130,7 +129,7 @@ export function operationsReference(): string {
       .map(([name, it]) => [
         code(name),
         it.number,
-        ...(["defaultValue", "min", "max"] as const).map((key) => formatValue(it.at(LEDGER_VERSION)[key])),
+        ...(["defaultValue", "min", "max"] as const).map((key) => formatValue(it[key])),
         it.by,
       ]),
   );

@@ -10,7 +10,7 @@ const HELP = `Usage: pnpm record [PART...]
 
 Records the test fixtures again, except those of release 1.0 or later. The default is every part:
   vectors   the golden.json files, Vitest snapshots and the cost record
-  chains    the random walks, the stories' results and the declarations of the latest ledger version
+  chains    the random walks, the stories' results and the declarations
   release   the interface names`;
 
 /** Filters for the test files that call `expectGolden` or have a Vitest snapshot. */

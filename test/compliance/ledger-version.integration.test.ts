@@ -18,16 +18,16 @@ async function start() {
   return { node, summaries, as };
 }
 
-test("N-374 a submission that every node rejects as not active ends at once, with that reason", async () => {
+test("N-374 a submission that every node rejects as unknown ends at once, with that reason", async () => {
   const { node } = await start();
   let attempts = 0;
   node.node.loop.submitOverride = () => {
     attempts++;
-    return { status: "rejected", code: "VERSION_NOT_ACTIVE" };
+    return { status: "rejected", code: "CODEC_UNKNOWN_KIND" };
   };
   await expect(submitterOf(node.api).submit(node.sign(node.transfer(1)))).rejects.toMatchObject({
     code: "OUTCOME_PENDING",
-    message: expect.stringContaining("needs a ledger version that is not active"),
+    message: expect.stringContaining("Unknown operation number"),
   });
   expect(attempts).toBe(1);
 });
@@ -38,6 +38,10 @@ test("N-373 N-375 a proposal names the validators that lack the version, and the
   await expect(proposeVersion(as("Ada"), { version: 2 })).rejects.toThrow(
     "2 of 4 validators are known to support",
   );
+  await expect(proposeVersion(as("Ada"), { version: LEDGER_VERSION + 2 })).rejects.toMatchObject({
+    code: "VERSION_ORDER",
+    advice: expect.stringContaining("one version at a time"),
+  });
   const input = { version: 2, allowUnsupported: true };
   await expect(proposeVersion(as("Ada"), { ...input, notice: DAY })).rejects.toMatchObject({
     code: "NOTICE_TOO_SHORT",

@@ -252,8 +252,7 @@ test("N-155 every submission error says whether the transaction may still execut
     expect((await node.api.batch([{ bytes }])).transactions[0]?.mayExecute).toBe(body["mayExecute"]);
     return body["mayExecute"];
   };
-  for (const code of ["OUTSIDE_WINDOW", "VERSION_NOT_ACTIVE", "busy"])
-    expect(await mayExecute(code), code).toBe(true);
+  for (const code of ["OUTSIDE_WINDOW", "busy"]) expect(await mayExecute(code), code).toBe(true);
   for (const code of ["BAD_SIGNATURE", "NO_TRANSACTION", "CODEC_TYPE"])
     expect(await mayExecute(code), code).toBe(false);
   expect((await post(url, "/v1/transactions", bytes, "text/plain")).body["mayExecute"]).toBe(true);

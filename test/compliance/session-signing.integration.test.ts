@@ -1,7 +1,7 @@
 import { op, Submitter } from "@touchmark/client";
 import { type AsyncSigner, newWebCryptoKey, webCryptoSigner } from "@touchmark/client/keys";
 import { Amount, DAY, Duration, must } from "@touchmark/core";
-import { LEDGER_VERSION, sessionOperations } from "@touchmark/state";
+import { sessionOperations } from "@touchmark/state";
 import { memoryStore, type StepToSign, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import {
   activeSessions,
@@ -28,7 +28,7 @@ async function start() {
     const signer = webCryptoSigner(key);
     const { session } = await createSession(connect(), {
       signer,
-      operations: sessionOperations("daily", LEDGER_VERSION),
+      operations: sessionOperations("daily"),
       limits: [{ currency: "EUR", amount: Amount.of(LIMIT) }],
       validFor: Duration.of(DAY),
       mayRead: true,
@@ -111,7 +111,7 @@ test("the daily scope covers no step that needs the participant's key, and nothi
     "job.declare",
     "batch.inspect",
   ])
-    expect(sessionOperations("daily", LEDGER_VERSION)).not.toContain(name);
+    expect(sessionOperations("daily")).not.toContain(name);
   const activeIds = async () => (await activeSessions(connect())).map((it) => it.id);
   expect(await activeIds()).toContainEqual(session);
   await revokeSession(connect(), { session });

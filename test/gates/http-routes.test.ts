@@ -2,9 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { valueAt } from "@touchmark/core";
 import { LOCAL_REASONS, taskAndReadRoutes } from "@touchmark/integrations";
-import { LEDGER_VERSION, registry, roleCovers } from "@touchmark/state";
+import { registry, roleCovers } from "@touchmark/state";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { expect, test } from "vitest";
 import { checkedText, takeResponseErrors } from "../support/http-responses.ts";
@@ -31,10 +30,9 @@ test("no task with a route needs a local value, or a chip or a key that the comp
         name !== "destination" &&
         (options.isRequired || name.startsWith("chip")),
     );
-    if (needsValue || main === undefined || roleCovers(["integration"], main, LEDGER_VERSION))
-      return needsValue;
+    if (needsValue || main === undefined || roleCovers(["integration"], main)) return needsValue;
     const { by, carriesFileKey } = registry.operation(main);
-    return carriesFileKey || valueAt(by, LEDGER_VERSION)?.includes("key") === false;
+    return carriesFileKey || by?.includes("key") === false;
   });
   expect(blocked.map((it) => it.name)).toEqual([]);
 });

@@ -13,4 +13,3 @@ export { closestMatch } from "./util/closest-match.ts";
 export * from "./util/errors.ts";
 export { offHeapCopier } from "./util/off-heap.ts";
 export * from "./util/prng.ts";
-export * from "./util/versioned-value.ts";

@@ -5,7 +5,7 @@ import { ConfigSection } from "@touchmark/client";
 import { writeDurably } from "@touchmark/client/native";
 import { Amount, Duration, MINUTE } from "@touchmark/core";
 import type { ServerPlan } from "@touchmark/integrations";
-import { LEDGER_VERSION, sessionOperations } from "@touchmark/state";
+import { sessionOperations } from "@touchmark/state";
 import { serverOf } from "@touchmark/tasks/internal";
 import {
   appointServer,
@@ -136,7 +136,7 @@ export class DevnetServers {
     const bank = new TestBank(this.actors);
     this.cleanups.push(() => bank.stop());
     this.cleanups.push(await serveTestBank(bank, servicePort(this.actors.devnet, "testBank")));
-    await this.renewSession("bank", BANK_KEY, sessionOperations("bank", LEDGER_VERSION));
+    await this.renewSession("bank", BANK_KEY, sessionOperations("bank"));
     await this.publish({
       name: "bank",
       service: "issuer",

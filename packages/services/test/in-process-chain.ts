@@ -113,7 +113,6 @@ export class InProcessChain {
       params: defaultParams(validators.length),
       ledger: {
         allowanceOf: (sender) => allowanceOfSender(reader.view, sender),
-        activeVersion: () => LEDGER_VERSION,
         refundedBytes: (budget) => refundedBytes(reader.view, budget),
         budgetLevel: (budget) => budgetLevel(reader.view, budget, this.time),
       },

@@ -1,8 +1,7 @@
-import { LEDGER_VERSION } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { createAdvance } from "../src/finance/index.ts";
 import { isTaskForSuspended } from "../src/forms/internal.ts";
 
 test("I-5 a suspended company is not offered an advance", () => {
-  expect(isTaskForSuspended(createAdvance, LEDGER_VERSION)).toBe(false);
+  expect(isTaskForSuspended(createAdvance)).toBe(false);
 });

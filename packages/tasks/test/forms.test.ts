@@ -1,6 +1,6 @@
 import { ContentError, InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import { LEDGER_VERSION, ROLES, registry, roleCovers, STAFF_ROLES, type StaffRole } from "@touchmark/state";
+import { ROLES, registry, roleCovers, STAFF_ROLES, type StaffRole } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { loadAllTasks } from "../src/domains.ts";
 import { ROWS } from "../src/fields/rows.ts";
@@ -70,7 +70,7 @@ test.each<[string, StaffRole | undefined, string, string]>([
 ])("a %s with the staff role %s is offered %s, but not %s", (traits, role, ...names) => {
   const offered = names
     .map(taskNamed)
-    .map((it) => isTaskFor(it, traits.split(" ")) && isTaskForStaff(it, role && [role], LEDGER_VERSION));
+    .map((it) => isTaskFor(it, traits.split(" ")) && isTaskForStaff(it, role && [role]));
   expect(offered).toEqual([true, false]);
 });
 
@@ -78,7 +78,7 @@ test("each operation of a staff role has a task, unless the runtime or a server 
   const roles = STAFF_ROLES.filter((it) => it !== "integration");
   const declared = new Set<string>(tasks.flatMap((it) => it.operations));
   const names = registry.operations.map((it) => it.name);
-  expect(names.filter((it) => roleCovers(roles, it, LEDGER_VERSION) && !declared.has(it))).toEqual([
+  expect(names.filter((it) => roleCovers(roles, it) && !declared.has(it))).toEqual([
     "approval.request",
     "delegation.addDevice",
     "delegation.removeDevice",
@@ -100,11 +100,11 @@ test.each([
 test("I-5 a suspended company is offered the tasks that end its deals, but none that start one", () => {
   const allowed = ["order.ship", "dispute.create.order", "order.note", "order.receive"];
   const names = [...allowed, "order.accept", "production.lot.split"];
-  expect(names.filter((it) => isTaskForSuspended(taskNamed(it), LEDGER_VERSION))).toEqual(allowed);
+  expect(names.filter((it) => isTaskForSuspended(taskNamed(it)))).toEqual(allowed);
 });
 
 function offeredTo(traits: readonly string[], staff?: readonly StaffRole[]) {
-  return tasks.filter((it) => isTaskFor(it, traits) && isTaskForStaff(it, staff, LEDGER_VERSION));
+  return tasks.filter((it) => isTaskFor(it, traits) && isTaskForStaff(it, staff));
 }
 
 function shownTo(roles: readonly string[], staff?: readonly StaffRole[]) {

@@ -11,7 +11,6 @@ import {
   budgetLevel,
   CLIENT_LEVEL_MAX,
   holds,
-  LEDGER_VERSION,
   participants,
   sessionOperations,
 } from "@touchmark/state";
@@ -38,7 +37,7 @@ import { PAYER_IBAN, PAYER_NAME } from "../../support/bank-files.ts";
 /** Mia starts with 100 EUR, and the issuer's server has a session. */
 export function bankLedger(): Ledger {
   const ledger = fundedLedger({ Mia: 10_000 });
-  const ops = sessionOperations("bank", LEDGER_VERSION).map((it) => ledger.registry.operation(it).number);
+  const ops = sessionOperations("bank").map((it) => ledger.registry.operation(it).number);
   sendOk(ledger, "Iss", { ...sessionGrant(ledger, ledger.id("Iss"), "server", 30n * DAY), ops, limits: [] });
   return ledger;
 }

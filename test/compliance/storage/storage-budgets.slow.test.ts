@@ -6,7 +6,6 @@ import {
   allowanceOfSender,
   budgetLevel,
   envelopeSchema,
-  LEDGER_VERSION,
   type Named,
   refundedBytes,
   registry,
@@ -48,7 +47,6 @@ class Network {
       params: defaultParams(4),
       ledger: {
         allowanceOf: (sender) => allowanceOfSender(ledger.view, sender),
-        activeVersion: () => LEDGER_VERSION,
         refundedBytes: (budget) => refundedBytes(ledger.view, budget),
         budgetLevel: (it) => budgetLevel(ledger.view, it, ledger.now),
       },

@@ -5,7 +5,7 @@ import { Rehearsal } from "./support/rehearsal.ts";
 
 afterEach(() => TestNetwork.stopAll());
 
-test("L-18 N-370 N-373 N-1041 N-1044 four validators upgrade under load, one is killed in its migration, and no payment is lost", async () => {
+test("L-18 N-373 N-1041 N-1044 four validators upgrade under load, one is killed in its migration, and no payment is lost", async () => {
   const rehearsal = await Rehearsal.create();
   await rehearsal.run({ clients: 1, pauseMs: LONG_PAUSE_MS }, async (business) => {
     await rehearsal.upgradeValidators(business);

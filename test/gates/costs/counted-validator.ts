@@ -188,7 +188,6 @@ export class CountedValidator {
       stages: { begin: ignore, passed: ignore, forget: ignore },
       ledger: {
         allowanceOf: (sender) => this.senders.allowanceOf(sender),
-        activeVersion: () => LEDGER_VERSION,
         refundedBytes: (budget) => refundedBytes(viewOf(store.state.store), budget),
         budgetLevel: (budget) => budgetLevel(viewOf(store.state.store), budget, clock.now()),
       },

@@ -1,5 +1,5 @@
 /** Compares a task's `operations` with the transactions that it has submitted. */
-import { LEDGER_VERSION, type Op, roleCovers, type Transaction } from "@touchmark/state";
+import { type Op, roleCovers, type Transaction } from "@touchmark/state";
 import type { AnyTask } from "@touchmark/tasks";
 import { expect } from "vitest";
 
@@ -19,8 +19,7 @@ function expectServerCanFinish(
   { name, localReason, operations: [main] }: AnyTask,
   executed: readonly Transaction[],
 ): void {
-  if (localReason !== undefined || main === undefined || roleCovers(["integration"], main, LEDGER_VERSION))
-    return;
+  if (localReason !== undefined || main === undefined || roleCovers(["integration"], main)) return;
   const at = executed.findIndex(({ ops }) => ops.some((it) => it.kind === main));
   const later = at < 0 ? [] : executed.slice(at + 1).flatMap(({ ops }) => ops.map((it) => it.kind));
   // New staff also get the list of partners with its next change.

@@ -265,10 +265,6 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
     "`validUntil` has passed, and this node has pruned the blocks that could contain the transaction",
     "The transaction may have executed, so do not sign it again. Resend the same bytes to a node that keeps all blocks.",
   ],
-  VERSION_NOT_ACTIVE: [
-    "The transaction needs a ledger version that is not active on this node yet",
-    "See `touchmark chain status` for the scheduled upgrade. The transaction can still execute if the version is activated before its `validUntil`.",
-  ],
   BAD_SIGNATURE: [
     "The signature does not match the sender's key",
     "Sign the transaction with the key named as its sender.",
@@ -288,17 +284,16 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
   CODEC_REFUSED: ["A value violates a constraint of its field", SEE_OPERATION_FIELDS],
 };
 
-/** Another node may have another clock, budget level, history or version, and so accept the same bytes. */
+/** Another node may have another clock, budget level or history, and so accept the same bytes. */
 const LOCAL_REJECTIONS: readonly string[] = [
   "OUTSIDE_WINDOW",
   "NODE_CLOCK_WRONG",
   "BUDGET_EXCEEDED",
   "OUTCOME_PRUNED",
-  "VERSION_NOT_ACTIVE",
 ];
 
 /** W-31: a later ledger version can add an operation, a field, a list item or a choice. */
-const VERSION_REJECTIONS: readonly string[] = [
+export const VERSION_REJECTIONS: readonly string[] = [
   "CODEC_UNKNOWN_KIND",
   "CODEC_UNKNOWN_FIELD",
   "CODEC_LENGTH",

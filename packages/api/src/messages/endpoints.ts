@@ -103,13 +103,13 @@ export function isOrderTopic(kind: Topic["kind"]): boolean {
   return kind === "order" || kind === "address";
 }
 
-export function staffHandlesOrders(role: StaffRole | "auditor", version: number): boolean {
-  return role !== "auditor" && roleCovers([role], "order.note", version);
+export function staffHandlesOrders(role: StaffRole | "auditor"): boolean {
+  return role !== "auditor" && roleCovers([role], "order.note");
 }
 
 /** MS-12: whether the delegation opens the delegator's order conversations. */
-export function coversOrderMessages({ ops, objects, staff }: Delegation, version: number): boolean {
-  if (staff !== undefined) return staff.roles.some((it) => staffHandlesOrders(it, version));
+export function coversOrderMessages({ ops, objects, staff }: Delegation): boolean {
+  if (staff !== undefined) return staff.roles.some((it) => staffHandlesOrders(it));
   return objects === undefined && ops.includes(registry.operation("order.note").number);
 }
 

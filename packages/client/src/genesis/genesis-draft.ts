@@ -356,7 +356,7 @@ export function genesisParameter(
   text: string,
   isFast = false,
 ): DraftBody["parameters"][number] {
-  const parsed = parseParameter(name, text, isFast, LEDGER_VERSION);
+  const parsed = parseParameter(name, text, isFast);
   if (typeof parsed === "string") throw invalid(parsed);
   return { number: parameterOf(parsed.name).number, value: parsed.value };
 }

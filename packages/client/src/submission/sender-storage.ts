@@ -23,7 +23,6 @@ import {
   storageLimitOf,
   storeKey,
   validatorSet,
-  versionsOf,
   viewOf,
 } from "@touchmark/state";
 import { ApiError, ClientError, ignoreDenial } from "../errors.ts";
@@ -112,7 +111,7 @@ function storageOf(state: StateView, { sender, ops }: Request): SenderStorage | 
     it.id.payer === undefined || isSharedByCustomers(it) ? 0n : budgetLevel(state, it, now);
   const reserveShare = () => {
     const bytes = ops.reduce((sum, it) => sum + encode(registry.operationSchema, it).length, 0);
-    return reserveShareOf(registry, { ops, bytes }, versionsOf(state).active);
+    return reserveShareOf(registry, { ops, bytes });
   };
   const wait = budgetWait(allowance, { levelMax: CLIENT_LEVEL_MAX, levelOf, reserveShare });
   return {

@@ -7,7 +7,7 @@
  * therefore reports only outcomes that are proven, and rejections that it can check by itself.
  */
 
-import type { TransactionStatus } from "@touchmark/api";
+import { type TransactionStatus, VERSION_REJECTIONS } from "@touchmark/api";
 import { faultsTolerated } from "@touchmark/consensus";
 import { bytesToHex, decode, type Height, isRejection, must, type Txid } from "@touchmark/core";
 import { type LightOptions, type TrustPoint, withSharedStore } from "@touchmark/light";
@@ -208,7 +208,7 @@ export class Submitter {
  * away (N-374), and a channel's node keeps rejecting the same credentials (N-492).
  */
 const LASTING_ERRORS: ReadonlySet<string> = new Set([
-  "VERSION_NOT_ACTIVE",
+  ...VERSION_REJECTIONS,
   "SIGN_IN_REQUIRED",
   "SIGN_IN_DENIED",
   "API_KEY_INVALID",

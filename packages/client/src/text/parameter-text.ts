@@ -4,7 +4,6 @@ import {
   isParameterValue,
   PARAMETER_NAMES,
   type ParameterName,
-  parameterAt,
   parameterMin,
   parameterOf,
   type StoredParameter,
@@ -23,25 +22,19 @@ export function parseParameter(
   name: string,
   text: string,
   isFast: boolean,
-  version: number,
 ): { readonly name: ParameterName; readonly value: StoredParameter } | string {
   if (!isParameterName(name)) {
     const suggestion = closestMatch(name, PARAMETER_NAMES);
     return `unknown parameter ${name}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`;
   }
   if (text === "default")
-    return parseParameter(
-      name,
-      formatParameter(parameterAt(parameterOf(name), version).defaultValue),
-      isFast,
-      version,
-    );
+    return parseParameter(name, formatParameter(parameterOf(name).defaultValue), isFast);
   const duration = durationFromText(text);
   const value: StoredParameter =
     duration === undefined
       ? { kind: "number", value: /^\d{1,15}$/.test(text) ? Number(text) : -1 }
       : { kind: "duration", value: duration };
-  const parameter = parameterAt(parameterOf(name), version);
+  const parameter = parameterOf(name);
   if (isParameterValue(parameter, value, isFast)) return { name, value };
   const { unit, max } = parameter;
   return `${name} must be a ${unit} from ${formatParameter(parameterMin(parameter, isFast))} to ${formatParameter(max)}, got ${text}`;

@@ -3,7 +3,7 @@
  * untrusted values. The output is plain MessagePack (W-8), but the decoder accepts only one encoding of each
  * value: the shortest, called canonical.
  */
-import { AssertionFailed, isRejection, type Result } from "../util/errors.ts";
+import { AssertionFailed, type Result } from "../util/errors.ts";
 import { type CodecCode, Failure, fail, failureToRejection } from "./failure.ts";
 import { Reader } from "./reader.ts";
 import type { Schema } from "./schema.ts";
@@ -22,15 +22,15 @@ export {
   refine,
   type Schema,
   type Shape,
-  schemaAt,
   shaped,
+  type TrailingField,
   text,
+  trailing,
   u64,
   type ValueOf,
   where,
 } from "./schema.ts";
 export { type Fields, type Kinds, type TupleOf, tuple, type VariantOf, variant } from "./tuple.ts";
-export { added, extended, type TrailingField, trailing } from "./versioned.ts";
 export { Writer } from "./writer.ts";
 
 /** Reused across calls, because allocating a buffer costs more than a typical encoding. */
@@ -70,17 +70,6 @@ export function withEncoded<T, R>(schema: Schema<T>, value: T, use: (bytes: Uint
   return withWriter((writer) => {
     encodeTo(writer, schema, value);
     return use(writer.view());
-  });
-}
-
-/** W-31: the first format version that can represent a trusted value. */
-export function versionOf<T>(schema: Schema<T>, value: T): number {
-  if (schema.maxVersion === 1) return 1;
-  return withEncoded(schema, value, (bytes) => {
-    let format: Schema<unknown> = schema;
-    while (format.previous !== undefined && !isRejection(decode(format.previous, bytes)))
-      format = format.previous;
-    return format.maxVersion;
   });
 }
 

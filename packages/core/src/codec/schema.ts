@@ -36,10 +36,6 @@ export type FieldShapes = Readonly<Record<string, Shape>>;
 export interface Schema<T> {
   /** Upper bound on the encoded size, used to check size limits against each other. */
   readonly maxBytes: number;
-  /** W-31: the newest format version that any value can need. 1 unless the schema has an `extended` part. */
-  readonly maxVersion: number;
-  /** W-31: the format before `maxVersion`, if there was one. It can lack predicates that all versions share. */
-  readonly previous: Schema<unknown> | undefined;
   /** A description of the schema as data. It does not include `refine` predicates. */
   readonly shape: Shape;
   /** Reads one value or throws a `Failure`. */
@@ -49,12 +45,6 @@ export interface Schema<T> {
 }
 
 export type ValueOf<S> = S extends Schema<infer T> ? T : never;
-
-/** W-31: the format in a version. A field that a later version added gives its first format. */
-export function schemaAt(schema: Schema<unknown>, version: number): Schema<unknown> {
-  const { maxVersion, previous } = schema;
-  return previous !== undefined && maxVersion > version ? schemaAt(previous, version) : schema;
-}
 
 /** W-1: the maximum size of any encoding. */
 export const ENCODED_BYTES_MAX = 64 * 1024 * 1024;
@@ -78,8 +68,6 @@ export function integer(min: number, max: number): Schema<number> {
   assert(Number.isSafeInteger(min) && Number.isSafeInteger(max) && min <= max, "invalid integer bounds");
   return {
     maxBytes: Math.max(integerBytes(min), integerBytes(max)),
-    maxVersion: 1,
-    previous: undefined,
     shape: { kind: "integer", min, max },
     read(reader) {
       const value = reader.integer();
@@ -97,8 +85,6 @@ export function integer(min: number, max: number): Schema<number> {
 /** An integer from 0 to 2^64 - 1, always represented as a bigint. */
 export const u64: Schema<bigint> = {
   maxBytes: 9,
-  maxVersion: 1,
-  previous: undefined,
   shape: { kind: "u64" },
   read: (reader) => reader.u64(),
   write(writer, value) {
@@ -109,8 +95,6 @@ export const u64: Schema<bigint> = {
 
 export const boolean: Schema<boolean> = {
   maxBytes: 1,
-  maxVersion: 1,
-  previous: undefined,
   shape: { kind: "boolean" },
   read: (reader) => reader.boolean(),
   write(writer, value) {
@@ -124,8 +108,6 @@ export function binary(min: number, max: number = min): Schema<Uint8Array> {
   assert(min >= 0 && min <= max, "invalid byte string bounds");
   return bounded({
     maxBytes: HEADER_BYTES_MAX + max,
-    maxVersion: 1,
-    previous: undefined,
     shape: { kind: "binary", min, max },
     read: (reader) => reader.binary(min, max),
     write(writer, value) {
@@ -142,8 +124,6 @@ export function text(min: number, max: number): Schema<string> {
   assert(min >= 0 && min <= max, "invalid string bounds");
   return bounded({
     maxBytes: HEADER_BYTES_MAX + max,
-    maxVersion: 1,
-    previous: undefined,
     shape: { kind: "text", min, max },
     read: (reader) => reader.text(min, max),
     write(writer, value) {
@@ -157,8 +137,6 @@ export function list<T>(item: Schema<T>, min: number, max: number): Schema<reado
   assert(min >= 0 && min <= max, "invalid list bounds");
   return bounded({
     maxBytes: HEADER_BYTES_MAX + max * item.maxBytes,
-    maxVersion: item.maxVersion,
-    previous: item.previous && list(item.previous, min, max),
     shape: { kind: "list", of: item.shape, min, max },
     read(reader) {
       const length = reader.listLength();
@@ -198,8 +176,6 @@ export function list<T>(item: Schema<T>, min: number, max: number): Schema<reado
 export function optional<T>(schema: Schema<T>): Schema<T | undefined> {
   return {
     maxBytes: Math.max(1, schema.maxBytes),
-    maxVersion: schema.maxVersion,
-    previous: schema.previous && optional(schema.previous),
     shape: { kind: "optional", of: schema.shape },
     read: (reader) => (reader.nil() ? undefined : schema.read(reader)),
     write(writer, value) {
@@ -209,6 +185,16 @@ export function optional<T>(schema: Schema<T>): Schema<T | undefined> {
   };
 }
 
+/** W-31: an optional field at the end of a tuple or variant kind, which takes no bytes while it is absent. */
+export interface TrailingField<T> extends Schema<T | undefined> {
+  readonly isTrailing: true;
+}
+
+/** An optional field that must follow all other kinds of field. Callers can leave it out. */
+export function trailing<T>(schema: Schema<T>): TrailingField<T> {
+  return { ...optional(schema), isTrailing: true };
+}
+
 /** Narrows a schema with a type guard. The encoding is unchanged. */
 export function refine<T, Narrow extends T>(
   schema: Schema<T>,
@@ -216,8 +202,6 @@ export function refine<T, Narrow extends T>(
 ): Schema<Narrow> {
   return {
     maxBytes: schema.maxBytes,
-    maxVersion: schema.maxVersion,
-    previous: schema.previous,
     shape: schema.shape,
     read(reader) {
       const value = schema.read(reader);
@@ -247,8 +231,6 @@ export function shaped<T>(schema: Schema<T>, shape: Shape): Schema<T> {
   // Not a spread: schemas with the same hidden class are faster to call.
   return {
     maxBytes: schema.maxBytes,
-    maxVersion: schema.maxVersion,
-    previous: schema.previous && shaped(schema.previous, shape),
     shape,
     read: schema.read,
     write: schema.write,

@@ -8,7 +8,6 @@ import {
   HEADER_BYTES_MAX,
   integerBytes,
   type Schema,
-  schemaAt,
   type ValueOf,
 } from "./schema.ts";
 import { isPlain, ownField, rejectUnknownFields } from "./untrusted.ts";
@@ -58,7 +57,6 @@ class FieldList {
   /** W-31: the number of fields that precede the trailing fields. */
   private readonly minLength: number;
   readonly maxBytes: number;
-  readonly maxVersion: number;
   readonly shapes: FieldShapes;
   /** A template with every field present. Copies of it stay out of dictionary mode. */
   private readonly template: RawObject;
@@ -78,7 +76,6 @@ class FieldList {
       "trailing fields must come last",
     );
     this.maxBytes = this.fields.reduce((sum, field) => sum + field.schema.maxBytes, 0);
-    this.maxVersion = Math.max(1, ...this.fields.map((field) => field.schema.maxVersion));
   }
 
   /** Creates the object that `read` fills. */
@@ -132,24 +129,11 @@ class FieldList {
   }
 }
 
-/** W-31: the fields that exist in a version, each in its format of that version. */
-function fieldsAt(fields: Fields, version: number): Fields {
-  const all = Object.entries(fields).map(([name, it]) => [name, schemaAt(it, version)] as const);
-  const known = all.filter(([, it]) => it.maxVersion <= version);
-  assert(
-    known.every((it, at) => it === all[at]),
-    "a field must follow all fields of earlier versions",
-  );
-  return Object.fromEntries(known);
-}
-
 /** An object with named fields, encoded as a list of their values in declaration order. */
 export function tuple<const F extends Fields>(fields: F): Schema<TupleOf<F>> {
   const list = new FieldList(fields);
   return bounded({
     maxBytes: HEADER_BYTES_MAX + list.maxBytes,
-    maxVersion: list.maxVersion,
-    previous: list.maxVersion > 1 ? tuple(fieldsAt(fields, list.maxVersion - 1)) : undefined,
     shape: { kind: "tuple", fields: list.shapes },
     read(reader) {
       const value = list.createTarget();
@@ -177,15 +161,6 @@ export type VariantOf<K extends Kinds> = {
 /** W-7: bounds kind numbers so that the lookup table stays small. */
 const KIND_NUMBER_MAX = 65_535;
 
-function kindsAt(kinds: Kinds, version: number): Kinds {
-  return Object.fromEntries(
-    Object.entries(kinds).map(([name, [number, fields]]) => [
-      name,
-      [number, fieldsAt(fields, version)] as const,
-    ]),
-  );
-}
-
 /** A union discriminated by `kind`, encoded as a list of the kind's number followed by its fields. */
 export function variant<const K extends Kinds>(kinds: K): Schema<VariantOf<K>> {
   const byName = new Map<string, { number: number; list: FieldList }>();
@@ -203,11 +178,8 @@ export function variant<const K extends Kinds>(kinds: K): Schema<VariantOf<K>> {
     byNumber[number] = { name, list };
     maxBytes = Math.max(maxBytes, integerBytes(number) + list.maxBytes);
   }
-  const maxVersion = Math.max(1, ...[...byName.values()].map((kind) => kind.list.maxVersion));
   return bounded({
     maxBytes: HEADER_BYTES_MAX + maxBytes,
-    maxVersion,
-    previous: maxVersion > 1 ? variant(kindsAt(kinds, maxVersion - 1)) : undefined,
     shape: {
       kind: "variant",
       kinds: Object.fromEntries([...byName].map(([name, kind]) => [name, kind.list.shapes])),

@@ -14,7 +14,6 @@ import {
   type Nanos,
   type Result,
   reject,
-  valueAt,
 } from "@touchmark/core";
 import type { RefusalCode } from "../records/catalog.ts";
 import {
@@ -324,41 +323,39 @@ export function checkPermission(
   actor: Actor,
   operation: Operation,
   fields: { readonly kind: string },
-  version: number,
 ): "NOT_PERMITTED" | "OUT_OF_SCOPE" | "SUSPENDED" | undefined {
-  if (!isAllowedVia(actor.via, operation, version)) return "NOT_PERMITTED";
+  if (!isAllowedVia(actor.via, operation)) return "NOT_PERMITTED";
   // I-5: a thief could still vote with a suspended participant's key, so the recovery key must keep working.
   const isBlocked = actor.isSuspended && actor.via !== "recovery";
-  if (isBlocked && valueAt(operation.alwaysAllowed, version) !== true) return "SUSPENDED";
+  if (isBlocked && operation.alwaysAllowed !== true) return "SUSPENDED";
   const { via, participant: from, delegate: to, session, staffRoles } = actor;
   if (via !== "session" && via !== "delegation") return undefined;
   // A session may always revoke itself, because that grants it nothing.
   if (via === "session" && operation.name === "session.revoke") return undefined;
   if (session !== undefined) {
-    if (!isAllowedVia("session", operation, version)) return "NOT_PERMITTED";
-    if (!isInScope(state.get(sessions, session), operation, fields, version)) return "OUT_OF_SCOPE";
+    if (!isAllowedVia("session", operation)) return "NOT_PERMITTED";
+    if (!isInScope(state.get(sessions, session), operation, fields)) return "OUT_OF_SCOPE";
   }
   if (via === "session") return undefined;
   const isAllowed =
     staffRoles === undefined
-      ? isInScope(from && to && state.get(delegations, { from, to }), operation, fields, version)
-      : staffAccess(staffRoles, valueAt(operation.rights, version)) !== "denied";
+      ? isInScope(from && to && state.get(delegations, { from, to }), operation, fields)
+      : staffAccess(staffRoles, operation.rights) !== "denied";
   return isAllowed ? undefined : "OUT_OF_SCOPE";
 }
 
-function isAllowedVia(via: Via, operation: Operation, version: number): boolean {
-  return (valueAt(operation.by, version) ?? DEFAULT_VIA).includes(via);
+function isAllowedVia(via: Via, operation: Operation): boolean {
+  return (operation.by ?? DEFAULT_VIA).includes(via);
 }
 
 function isInScope(
   scope: Scope | undefined,
   operation: Operation,
   fields: { readonly kind: string },
-  version: number,
 ): boolean {
   if (scope === undefined || !scope.ops.includes(operation.number)) return false;
   if (scope.objects === undefined) return true;
-  const touched = operation.objects?.(fields, version) ?? [];
+  const touched = operation.objects?.(fields) ?? [];
   const allowed = new Set(scope.objects.map(bytesToKey));
   return touched.length > 0 && touched.every((id) => allowed.has(bytesToKey(id)));
 }

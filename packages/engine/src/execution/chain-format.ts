@@ -2,7 +2,7 @@
  * L-20: the format number of genesis files, and so of homes, and of backups and snapshots. Before release 1.0, raise
  * it with each change after which an existing chain cannot continue. From 1.0 on, add a ledger version instead.
  */
-export const CHAIN_FORMAT = 16;
+export const CHAIN_FORMAT = 17;
 
 /** Describes the mismatch for an error message. Undefined if this version reads the format. */
 export function formatMismatch(format: number): string | undefined {

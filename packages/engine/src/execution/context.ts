@@ -20,7 +20,6 @@ import {
   type TupleOf,
   toDigest,
   u64ToBytes,
-  versionOf,
 } from "@touchmark/core";
 import { type Catalog, type ParameterName, type ParameterValue, perCatalog } from "../records/catalog.ts";
 import { isCustomNumber } from "../records/custom.ts";
@@ -32,7 +31,7 @@ import type { Overlay } from "../store/overlay.ts";
 import { encodePooled } from "../store/pooled-encoding.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
-import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
+import { type HandlerFault, isFatal } from "./fault.ts";
 import type { HookHandler } from "./hooks.ts";
 import { type GoodsReport, unpermittedEffects } from "./limits/goods-effects.ts";
 import { chargeAcceptedWork } from "./limits/queued-work.ts";
@@ -51,19 +50,11 @@ import {
 } from "./module.ts";
 import { EVENTS_MAX, refusalSchemaOf, toRefusalRecord } from "./receipt.ts";
 import { catchRefusal, commonCodes, Refusal, refuse } from "./refusal.ts";
-import {
-  domainVersion,
-  type Ledger,
-  type Named,
-  type Registry,
-  type TimerEntry,
-  type TimerKey,
-} from "./registry.ts";
+import type { Ledger, Named, Registry, TimerEntry, TimerKey } from "./registry.ts";
 import type { StaffEffect } from "./staff.ts";
 import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
 import type { Transaction } from "./transaction.ts";
-import { type VersionStart, versionOfNumber } from "./version-numbers.ts";
 
 /** A change reaches the timer queue only if its transaction or timer succeeds, so a preview never reads the queue. */
 interface TimerChange {
@@ -114,9 +105,6 @@ export class RunContext implements Context {
   private declaredEvents: readonly EventDefinition[] = [];
   /** W-10: the signature of the transaction. Undefined in a timer or a preview. */
   private signature: Uint8Array | undefined;
-  private activeVersion = 0;
-  /** Undefined at the latest version, which skips the checks of L-42. They encode each value a second time. */
-  private nextVersion: VersionStart | undefined;
   private idCount = 0;
   private isDryRun = false;
   private lateBy: Duration | undefined;
@@ -128,18 +116,6 @@ export class RunContext implements Context {
     this.chain = meteredChain(chain, this.work);
     this.salts = this.chain;
     this.parameters = new ParameterCache(overlay, catalog);
-    this.version = 1;
-  }
-
-  get version(): number {
-    return this.activeVersion;
-  }
-
-  set version(version: number) {
-    if (version === this.activeVersion) return;
-    this.activeVersion = version;
-    this.nextVersion = this.registry.laterVersions.find((it) => it.version > version);
-    this.work.setVersion(version);
   }
 
   /** Resets the context for a new transaction, or for a timer if `actor` is undefined. `lateBy` marks a retry. */
@@ -193,13 +169,6 @@ export class RunContext implements Context {
       const isDeclared = codes.includes(code) || common.includes(code);
       if (!isDeclared) throw new AssertionFailed(`${name} refused with ${code}. List that in its "codes"`);
       if (this.validatesOutput) encode(refusalSchemaOf(this.catalog), toRefusalRecord(refusal, undefined));
-      if (this.nextVersion !== undefined) {
-        const { number } = must(
-          this.catalog.refusals.find((it) => it.code === code),
-          "the number of a refusal code",
-        );
-        this.assertActive(code, "handler", number);
-      }
       return refusal;
     } catch (error) {
       this.overlay.rethrowReadFailure();
@@ -260,7 +229,6 @@ export class RunContext implements Context {
   }
 
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {
-    if (this.isLater("record", keyspace.number)) return undefined;
     const value = this.overlay.get(keyspace, key);
     this.work.chargeRecord(
       "read",
@@ -281,10 +249,6 @@ export class RunContext implements Context {
     const bytes = this.work.isPricedBySize(keyspace.value) ? encodePooled(keyspace.value, value) : undefined;
     this.work.chargeRecord("write", bytes?.length ?? 0);
     if (keyspace.projections !== undefined) this.work.charge(this.work.prices.projection);
-    if (this.nextVersion !== undefined) {
-      const format = Math.max(versionOf(keyspace.key, key), versionOf(keyspace.value, value));
-      this.assertActive(keyspace.name, "record", keyspace.number, format);
-    }
     if (this.validatesOutput) {
       encode(keyspace.value, value);
       for (const projection of keyspace.projections ?? []) projection.encode(value);
@@ -293,7 +257,6 @@ export class RunContext implements Context {
   }
 
   remove<K>(keyspace: Keyspace<K, unknown>, key: K): void {
-    if (this.isLater("record", keyspace.number)) return;
     this.work.charge(this.work.prices.write);
     this.overlay.remove(keyspace, key);
   }
@@ -320,10 +283,6 @@ export class RunContext implements Context {
     if (this.events.length === EVENTS_MAX) refuse("OVERFLOW", { events: EVENTS_MAX });
     this.work.charge(this.work.prices.event);
     const value = { kind: event.name, ...fields };
-    if (this.nextVersion !== undefined) {
-      const format = versionOf(event.schema(), value);
-      this.assertActive(event.name, "handler", event.number, format);
-    }
     if (this.validatesOutput) encode(this.registry.eventSchema, value);
     this.events.push(value);
   }
@@ -334,12 +293,10 @@ export class RunContext implements Context {
     if (isPast && this.lateBy === undefined) refuse("DEADLINE_PASSED", { due, now: this.now });
     const value = { kind: timer.name, ...fields };
     const definition = this.registry.timer(timer.name);
-    const { number, postpone } = definition;
-    if (this.nextVersion !== undefined)
-      this.assertActive(timer.name, "handler", number, versionOf(this.registry.timerSchema, value));
     this.addTimer(due, {
       timer: value,
-      pausedBefore: postpone && pausedUpTo(this.overlay.get(pauses, pauseScopeOf(definition)), this.now),
+      pausedBefore:
+        definition.postpone && pausedUpTo(this.overlay.get(pauses, pauseScopeOf(definition)), this.now),
       lateBy: isPast ? this.lateBy : undefined,
       parked: undefined,
     });
@@ -364,7 +321,6 @@ export class RunContext implements Context {
   }
 
   cancelTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void {
-    if (this.isLater("handler", this.registry.timer(timer.name).number)) return;
     this.work.charge(this.work.prices.write);
     const key = this.timerKey({ kind: timer.name, ...fields }, due);
     if (this.overlay.get(this.registry.timerSpace, key) === undefined) return;
@@ -467,39 +423,24 @@ export class RunContext implements Context {
   }
 
   operationOf(number: number): Operation | undefined {
-    return this.registry.operations.find((it) => it.number === number && it.since <= this.version);
+    return this.registry.operations.find((it) => it.number === number);
   }
 
   optionalDomain(name: string): Domain | undefined {
-    return this.registry.optionalDomains.find((it) => it.name === name && domainVersion(it) <= this.version);
+    return this.registry.optionalDomains.find((it) => it.name === name);
   }
 
   get hookHandlers(): readonly HookHandler[] {
-    return this.registry.hooks.filter((it) => it.since <= this.version).map((it) => it.handler);
+    return this.registry.hooks;
   }
 
   runAction(action: Named): void {
-    (this.registry.actions.find((it) => it.name === action.kind) ?? refuse("KIND_NOT_ACTIVE")).run(
-      this,
-      action,
-    );
+    const handler = this.registry.actions.find((it) => it.name === action.kind);
+    (handler ?? refuse("NOT_FOUND", { record: "kind of proposal" })).run(this, action);
   }
 
   parameterNameOf(number: number): ParameterName | undefined {
-    if (this.isLater("record", number)) return undefined;
     return this.catalog.parameterNames.find((it) => this.catalog.parameter(it).number === number);
-  }
-
-  /** L-1021: a keyspace or timer of a later version has no entries yet, and an older binary pays nothing for it. */
-  private isLater(range: "handler" | "record", number: number): boolean {
-    return this.nextVersion !== undefined && number >= this.nextVersion[range] && !isCustomNumber(number);
-  }
-
-  /** L-42: older binaries would compute another state root, so stopping is safer than continuing. */
-  private assertActive(name: string, range: "handler" | "record", number: number, formatVersion = 1): void {
-    const since = Math.max(versionOfNumber(range, number, this.registry.laterVersions), formatVersion);
-    if (since > this.version)
-      throw new FatalError(`${name} needs ledger version ${since}, but ${this.version} is active`);
   }
 
   /**

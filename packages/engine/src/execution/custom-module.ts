@@ -1,5 +1,5 @@
 /** N-471: the definition of a custom module, and the rules that only the build enforces for built-in ones. */
-import { assert, tuple, valuesAt } from "@touchmark/core";
+import { assert, tuple } from "@touchmark/core";
 import {
   CUSTOM_EVENT_BYTES_MAX,
   CUSTOM_NUMBERS,
@@ -84,9 +84,7 @@ function checkBehaviour(module: CustomModule, builtInEvents: ReadonlySet<EventDe
     assert(isOwn, `${name} must have the form NOUN.verb, with a noun from the manifest's commands`);
     checkNumber(name, number);
   }
-  for (const operation of Object.values(module.operations)) {
-    // The module API has no `versioned`, because a channel replaces a module as a whole.
-    const { name, by, rights } = valuesAt(operation, 1);
+  for (const { name, by, rights } of Object.values(module.operations)) {
     // The module may be written in JavaScript.
     assert(rights !== undefined, `operation ${name} must declare its rights`);
     assert(rights.session !== "bank", `operation ${name} must not have the session class "bank"`);

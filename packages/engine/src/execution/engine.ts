@@ -36,7 +36,7 @@ import { type HandlerFault, isFatal } from "./fault.ts";
 import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
 import { BlockRing } from "./limits/block-ring.ts";
 import { type ConsensusSettings, consensusSettingsOf } from "./limits/consensus-settings.ts";
-import { updateDefaults } from "./limits/parameter-versions.ts";
+import { settleParameters } from "./limits/settle-parameters.ts";
 import type { Chain, SaltSource } from "./module.ts";
 import { encodeReceipts, type Receipt, type StoredSchemas, storedSchemas } from "./receipt.ts";
 import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
@@ -359,12 +359,7 @@ class Execution {
     this.context.salts = { ...this.context.chain, secret: this.salts.secret };
     const rules = versionsIn(this.overlay, block);
     if (rules.from === height) {
-      updateDefaults(
-        this.options.ledger.catalog,
-        this.overlay,
-        versionsOf(this.overlay).active,
-        rules.active,
-      );
+      settleParameters(this.options.ledger.catalog, this.overlay);
       this.overlay.put(versions, SINGLETON_KEY, rules);
       // L-52: the upgrade may fix the bug that parked them.
       retryParkedTimers(this.overlay);
@@ -374,7 +369,7 @@ class Execution {
       blockWaivers(this.overlay, blockTimeOf(block), this.context.parameter("versionDelay"));
     // K-2: the operators checked the new keys against the parent's state, so no timer may run first.
     if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
-    this.runner.beginBlock(height, epoch, block.blockHash, rules.active);
+    this.runner.beginBlock(height, epoch, block.blockHash);
     this.context.validatesOutput = validatesOutput;
     this.timers.beginBlock(block.timersUntil);
     this.context.blockClock = blockTimeOf(block);

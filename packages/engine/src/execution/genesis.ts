@@ -32,7 +32,6 @@ import {
   trailing,
   tuple,
   type ValueOf,
-  versionOf,
 } from "@touchmark/core";
 import { type LedgerSecret, ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import type { Catalog } from "../records/catalog.ts";
@@ -67,11 +66,12 @@ import {
   isAscending,
   registrationOf,
 } from "./channel-genesis.ts";
-import { updateDefaults } from "./limits/parameter-versions.ts";
+import { LEDGER_VERSION } from "./ledger-version.ts";
+import { settleParameters } from "./limits/settle-parameters.ts";
 import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
-import { INITIAL_VERSIONS, LEDGER_VERSION, versions } from "./versions.ts";
+import { INITIAL_VERSIONS, versions } from "./versions.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;
@@ -108,7 +108,7 @@ const genesisBody = tuple({
   /** The participant that holds the community fund. */
   fund: publicKey,
   arbiters: list(publicKey, 0, ARBITERS_MAX),
-  /** Overrides by parameter number. Other parameters keep their defaults. */
+  /** Overrides by parameter number. Other parameters start at their defaults. */
   parameters: list(tuple({ number: integer(1, 65_535), value: parameterValueSchema }), 0, PARAMETERS_MAX),
   /** L-30: the digest of the ledger secret. A public chain has none. */
   secretDigest: optional(digestSchema),
@@ -260,7 +260,6 @@ function trustPeriodOf({ parameters: overrides }: GenesisBody): Duration {
 
 function validateGenesis(ports: GenesisPorts, genesis: Genesis): GenesisCode | undefined {
   const { body } = genesis;
-  if (versionOf(genesisBody, body) > body.ledgerVersion) return "GENESIS_MALFORMED";
   const participantKeys = body.participants.flatMap((it) =>
     it.recoveryKey === undefined ? [it.key] : [it.key, it.recoveryKey],
   );
@@ -389,8 +388,8 @@ function writeState(
   for (const { code, issuer, attestor, decimals } of body.currencies) {
     createCurrency(overlay, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
   }
-  updateDefaults(catalog, overlay, 1, body.ledgerVersion);
   for (const { number, value } of body.parameters) overlay.put(parameters, number, value);
+  settleParameters(catalog, overlay);
   overlay.put(enabledDomains, SINGLETON_KEY, body.domains);
   const modules = body.channel?.modules ?? [];
   if (body.ledgerVersion > 1 || modules.length > 0)

@@ -22,7 +22,6 @@ import {
   type Schema,
   type SignatureVerifier,
   type TupleOf,
-  type Versioned,
 } from "@touchmark/core";
 import type { LedgerSecret } from "../merkle/ledger-secret.ts";
 import type { Catalog, CatalogPart, ParameterName, ParameterValue, RefusalCode } from "../records/catalog.ts";
@@ -102,8 +101,6 @@ export interface Context {
   readonly epoch: Epoch;
   /** The hash of the block that is being executed. Its leader can influence it. */
   readonly blockHash: Digest;
-  /** L-18: the ledger version of this block. A changed rule applies only from the version that changes it. */
-  readonly version: number;
   /** The transaction's consensus timestamp. In a timer, its due time (L-10) or the time of its retry (L-52). */
   readonly now: Nanos;
   /** The latest time in this block. A timer that is due after it runs in a later block. */
@@ -188,13 +185,11 @@ export interface Context {
    * "dryRun" mode the step is always rolled back, and its events do not have to be declared.
    */
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined;
-  /** Undefined for an operation of a later ledger version, because older binaries do not know it. */
   operationOf(number: number): Operation | undefined;
-  /** Undefined for a parameter of a later ledger version, for the same reason. */
   parameterNameOf(number: number): ParameterName | undefined;
-  /** Undefined for a required domain, and for one whose operations all belong to a later ledger version. */
+  /** Undefined for a required domain. */
   optionalDomain(name: string): Domain | undefined;
-  /** The handlers of the modules that exist at this ledger version. Use them through `Hook.call`. */
+  /** The handlers of all modules. Use them through `Hook.call`. */
   readonly hookHandlers: readonly HookHandler[];
   /** G-5: executes a kind of proposal that a module declares. */
   runAction(action: Named): void;
@@ -244,12 +239,12 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   /** Who may send the operation, in prose, for docs/reference/operations.md. */
   readonly who: string;
   /** The keys that may sign the operation. Defaults to DEFAULT_VIA. */
-  readonly by?: Versioned<readonly Via[]>;
-  readonly rights: Versioned<Rights>;
+  readonly by?: readonly Via[];
+  readonly rights: Rights;
   /** I-21, I-32: it promises goods or gives away a right to them. That is a transfer, and never runs under a cost cap. */
-  readonly isDisposal?: Versioned<boolean>;
+  readonly isDisposal?: boolean;
   /** I-23: it costs nothing, and many requests or sign-ins must not push payments out of the staff log. */
-  readonly isUnlogged?: Versioned<boolean>;
+  readonly isUnlogged?: boolean;
   /** L-100: a business's import allowance can pay for it. */
   readonly isImport?: boolean;
   /** L-102: the work that it queues can use the reserve, although the operation is not essential. */
@@ -259,16 +254,14 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   /** T-19: it ends a grant. A node can falsely deny that the grant exists, so clients send it all the same. */
   readonly isRevocation?: boolean;
   /** L-18: suspended participants can run the operation, and governance cannot disable it. */
-  readonly alwaysAllowed?: Versioned<boolean>;
-  /** L-18: the first ledger version that supports the operation. Defaults to 1. */
-  readonly since: number;
+  readonly alwaysAllowed?: boolean;
   /**
    * L-24: `run` verifies a secure chip's signature and writes nothing before that, so the engine can find the
    * signature with a dry run and have it verified in parallel. L-9: the operation costs at least 10.
    */
-  readonly verifiesChip?: Versioned<boolean>;
+  readonly verifiesChip?: boolean;
   /** L-8: the ids that the operation touches. A scope that restricts `objects` must list all of them. */
-  objects?(fields: TupleOf<F>, version: number): readonly Uint8Array[];
+  objects?(fields: TupleOf<F>): readonly Uint8Array[];
   run(ctx: Context, fields: TupleOf<F>): void;
 }
 
@@ -293,17 +286,11 @@ export type TimerName<F extends Fields = Fields> = Pick<TimerDefinition<F>, "nam
 type WithDefaults<T extends Handler<Fields, EventDefinition>> = Omit<T, "codes" | "events"> &
   Partial<Pick<T, "codes" | "events">>;
 
-type OperationDefinition<F extends Fields, E extends EventDefinition> = WithDefaults<
-  Omit<Operation<F, E>, "since">
-> & {
-  readonly since?: number;
-};
-
 /** Defines an operation and infers the types of its fields. `codes` and `events` default to none. */
 export function operation<const F extends Fields, E extends EventDefinition = never>(
-  definition: OperationDefinition<F, E>,
+  definition: WithDefaults<Operation<F, E>>,
 ): Operation<F, E> {
-  return { codes: [], events: [], since: 1, ...definition };
+  return { codes: [], events: [], ...definition };
 }
 
 export function timer<const F extends Fields, E extends EventDefinition = never>(

@@ -24,6 +24,7 @@ import { type Reader, viewOf } from "../store/store.ts";
 import { resolveActor } from "./actor.ts";
 import { RunContext } from "./context.ts";
 import { ledgerHead } from "./ledger-header.ts";
+import { LEDGER_VERSION } from "./ledger-version.ts";
 import { budgetUsage } from "./limits/budgets.ts";
 import { type Chain, chainDigest } from "./module.ts";
 import { type RefusalRecord, toRefusalRecord } from "./receipt.ts";
@@ -31,7 +32,7 @@ import { Refusal } from "./refusal.ts";
 import type { Ledger, Named } from "./registry.ts";
 import { runAll } from "./runner.ts";
 import type { Envelope } from "./transaction.ts";
-import { hasReadyQuorum, LEDGER_VERSION, versionsOf } from "./versions.ts";
+import { hasReadyQuorum, versionsOf } from "./versions.ts";
 
 export interface PreviewRequest extends Pick<Envelope, "sender" | "for" | "ops"> {
   readonly ledger: Ledger;
@@ -79,8 +80,8 @@ function predict(reader: EntryReader, request: PreviewRequest): Preview {
   const header = state.get(ledgerHead, SINGLETON_KEY)?.header;
   if (header === undefined) return { kind: "unknown", reason: "the chain has no block yet" };
   const { active, scheduled } = versionsOf(state);
-  if (active > LEDGER_VERSION)
-    return { kind: "unknown", reason: "the chain has a ledger version that this client does not support" };
+  if (active !== LEDGER_VERSION)
+    return { kind: "unknown", reason: "the chain runs another ledger version than this client" };
   const time = now > header.time ? now : header.time;
   if (scheduled !== undefined && scheduled.time <= time + validFor && hasReadyQuorum(state, scheduled))
     return { kind: "unknown", reason: "an upgrade may start before the transaction executes" };
@@ -112,7 +113,6 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
   const context = new PreviewContext(overlay, request, (id) => newIds.push(bytesToHex(id)));
   context.height = Height.of(height);
   context.blockHash = chainDigest(chain, "preview-block", u64ToBytes(time));
-  context.version = versionsOf(overlay).active;
   const actor = resolveActor(overlay, time, sender, request.for);
   if (isRejection(actor)) return refused(new Refusal(actor.code, {}), undefined);
   context.begin(chainDigest(chain, "preview-transaction", u64ToBytes(time)), time, actor);

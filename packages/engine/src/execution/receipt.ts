@@ -46,8 +46,6 @@ export function codeSchemaOf(catalog: Catalog): Schema<RefusalCode> {
   const codeNumber = where(integer(1, CODE_MAX), (it) => codeNames(catalog).has(it) || isCustomNumber(it));
   return {
     maxBytes: codeNumber.maxBytes,
-    maxVersion: 1,
-    previous: undefined,
     shape: {
       kind: "choice",
       get names() {

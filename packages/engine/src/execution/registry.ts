@@ -14,7 +14,6 @@ import {
   optional,
   type Schema,
   tuple,
-  valueAt,
   variant,
 } from "@touchmark/core";
 import type { Catalog } from "../records/catalog.ts";
@@ -33,7 +32,6 @@ import type {
   TimerDefinition,
   Via,
 } from "./module.ts";
-import { LATER_VERSIONS, type VersionStart } from "./version-numbers.ts";
 
 /** A decoded operation, timer or event: its name in `kind`, plus its fields. */
 export type Named = { readonly kind: string } & Readonly<Record<string, unknown>>;
@@ -55,8 +53,6 @@ export interface TimerEntry {
 }
 
 export interface Registry {
-  /** L-40: the ledger versions after version 1 that the modules implement. */
-  readonly laterVersions: readonly VersionStart[];
   /** In ascending number order. */
   readonly operations: readonly Operation[];
   readonly timers: readonly TimerDefinition[];
@@ -64,14 +60,12 @@ export interface Registry {
   operation(kind: string): Operation;
   timer(kind: string): TimerDefinition;
   readonly operationSchema: Schema<Named>;
-  /** L-41: the names of the operations that have a field that a later version added or extended. */
-  readonly extendedOperations: ReadonlySet<string>;
   readonly timerSchema: Schema<Named>;
   readonly eventSchema: Schema<Named>;
   /** L-10: timers are state entries, so the state root commits to them. */
   readonly timerSpace: Keyspace<TimerKey, TimerEntry>;
   readonly actions: readonly ActionHandler[];
-  readonly hooks: readonly { readonly since: number; readonly handler: HookHandler }[];
+  readonly hooks: readonly HookHandler[];
   readonly optionalDomains: readonly Domain[];
   /** L-60: by operation name, the optional domain that must be enabled. Other operations have no entry. */
   readonly neededDomains: ReadonlyMap<string, string>;
@@ -125,10 +119,6 @@ function finder<T extends Entry>(entries: readonly T[], label: string): (kind: s
   };
 }
 
-function isExtended({ fields }: Entry): boolean {
-  return Object.values(fields).some((it) => it.maxVersion > 1);
-}
-
 /** `by` decides which keys may sign, so rights that contradict it would mislead. */
 function assertRights(name: string, by: readonly Via[] | undefined, rights: Rights): void {
   const { staff, withApproval = [], session } = rights;
@@ -149,24 +139,12 @@ function operationsOf(module: Module): readonly Operation[] {
   });
 }
 
-/** A module that only handles hooks exists in every version. */
-function moduleVersion({ operations }: Module): number {
-  const versions = Object.values(operations).map((it) => it.since);
-  return versions.length === 0 ? 1 : Math.min(...versions);
-}
-
-/** L-1021: a domain exists from the version of its first operation. */
-export function domainVersion(domain: Domain): number {
-  return Math.min(...domainOperations(domain).map((it) => it.since));
-}
-
 function domainOperations({ modules }: Domain): readonly Operation[] {
   return modules.flatMap((it) => Object.values(it.operations));
 }
 
 export function createRegistry(
   modules: readonly Module[],
-  laterVersions = LATER_VERSIONS,
   optionalDomains: readonly Domain[] = [],
 ): Registry {
   const actions = modules.flatMap((it) => it.actions ?? []);
@@ -181,9 +159,7 @@ export function createRegistry(
     .map((it) => (it.name === "proposal.executes" ? { ...it, events: [...it.events, ...actionEvents] } : it))
     .sort(byNumber);
   const events = [...new Set([...operations, ...timers].flatMap((it) => it.events))].sort(byNumber);
-  for (const { version } of [{ version: 1 }, ...laterVersions])
-    for (const { name, by, rights } of operations)
-      assertRights(name, valueAt(by, version), valueAt(rights, version));
+  for (const { name, by, rights } of operations) assertRights(name, by, rights);
   assertDistinct(operations, "operation");
   assertDistinct(timers, "timer");
   assertDistinct(events, "event");
@@ -195,21 +171,17 @@ export function createRegistry(
     parked: optional(countSchema),
   });
   return {
-    laterVersions,
     operations,
     timers,
     events,
     operation: finder(operations, "operation"),
     timer: finder(timers, "timer"),
     operationSchema: schemaOf(operations),
-    extendedOperations: new Set(operations.filter(isExtended).map((it) => it.name)),
     timerSchema,
     eventSchema: schemaOf(events),
     timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerEntry, "operator"),
     actions,
-    hooks: modules.flatMap((it) =>
-      (it.hooks ?? []).map((handler) => ({ since: moduleVersion(it), handler })),
-    ),
+    hooks: modules.flatMap((it) => it.hooks ?? []),
     optionalDomains,
     neededDomains: new Map(
       optionalDomains.flatMap((it) => domainOperations(it).map(({ name }) => [name, it.name])),

@@ -10,7 +10,6 @@ import {
   type Nanos,
   type SignedItem,
   subtractNanos,
-  valueAt,
 } from "@touchmark/core";
 import { hasOptionalDomain } from "../records/enabled-domains.ts";
 import { keys, type Participant, participants } from "../records/identity.ts";
@@ -39,7 +38,7 @@ import type { Ledger, Named } from "./registry.ts";
 import { finishStaffTransaction, STAFF_CHECK } from "./staff.ts";
 import type { TimerRunner } from "./timers/timer-runner.ts";
 import type { Transaction } from "./transaction.ts";
-import { isWithdrawn, requiredVersion } from "./versions.ts";
+import { isWithdrawn } from "./versions.ts";
 
 interface RunnerDependencies {
   readonly overlay: Overlay;
@@ -118,7 +117,7 @@ export class Runner {
     this.collector = new SignatureCollector(deps);
   }
 
-  beginBlock(height: Height, epoch: Epoch, blockHash: Digest, version: number): void {
+  beginBlock(height: Height, epoch: Epoch, blockHash: Digest): void {
     const { context } = this.deps;
     this.work = new BlockWork();
     this.dryRunWork = new BlockWork();
@@ -127,8 +126,6 @@ export class Runner {
       it.epoch = epoch;
       it.blockHash = blockHash;
       it.faults = [];
-      // L-18: the version is fixed for the whole block.
-      it.version = version;
     }
   }
 
@@ -183,9 +180,7 @@ export class Runner {
   ): readonly SignedItem[] {
     const { context, overlay, ledger } = this.deps;
     const { ops, sender, chainId } = transaction;
-    const verifiesChip = ops.some(
-      (op) => valueAt(ledger.registry.operation(op.kind).verifiesChip, context.version) === true,
-    );
+    const verifiesChip = ops.some((op) => ledger.registry.operation(op.kind).verifiesChip === true);
     if (!verifiesChip || chainId !== context.chain.chainId) return NO_SIGNATURES;
     // A sender that is over its quota must not be able to cause signature verifications.
     const charged = payerOf(overlay, sender);
@@ -202,7 +197,7 @@ export class Runner {
     return ops.flatMap((op, opIndex) => {
       const operation = ledger.registry.operation(op.kind);
       const isPermitted = () => checkOperation(this.deps, operation, op, actor) === undefined;
-      return valueAt(operation.verifiesChip, context.version) === true
+      return operation.verifiesChip === true
         ? this.collector.collect(operation, op, opIndex, isPermitted)
         : NO_SIGNATURES;
     });
@@ -231,7 +226,7 @@ export class Runner {
     const group = groupOf(participant);
     const usage = this.usageOf(charged, participant, group, sender);
     // L-9: an essential operation must complete at any size, however small the quota is.
-    const isEssential = isSingleEssential(ledger.registry, ops, context.version);
+    const isEssential = isSingleEssential(ledger.registry, ops);
     const minCost = this.minCostOf(transaction);
     if (usage.used + (isEssential ? 1 : minCost) > usage.max) return new Refusal("QUOTA", usage);
     const company = companyOf(charged, participant);
@@ -275,9 +270,7 @@ export class Runner {
     let cost = 0;
     for (const { kind } of ops)
       cost +=
-        valueAt(ledger.registry.operation(kind).verifiesChip, context.version) === true
-          ? context.work.prices.chipOperationUnits
-          : 1;
+        ledger.registry.operation(kind).verifiesChip === true ? context.work.prices.chipOperationUnits : 1;
     return Math.max(cost, context.work.costOfBytes(bytes));
   }
 
@@ -354,8 +347,7 @@ function runOperation(
     if (denial !== undefined) return;
     operation.run(context, op);
     // I-32: the ledger cannot assess a price, and the other party can enforce the promise.
-    if (valueAt(operation.isDisposal, context.version))
-      context.reportGoods({ kind: "effect", effect: "transfer" });
+    if (operation.isDisposal) context.reportGoods({ kind: "effect", effect: "transfer" });
     context.endOperation();
     if (context.queuedBytes > 0) denial = admitQueuedWork(context, operation, context.queuedBytes);
   });
@@ -363,20 +355,19 @@ function runOperation(
 }
 
 function checkOperation(
-  { overlay, ledger, context }: OperationDependencies,
+  { overlay, ledger }: OperationDependencies,
   operation: Operation,
   op: Named,
   actor: Actor,
 ): Refusal | undefined {
-  if (requiredVersion(ledger.registry, op) > context.version) return new Refusal("KIND_NOT_ACTIVE", {});
   // L-60: a domain that was never enabled holds no money, so even its always-allowed operations are refused.
   const domain = ledger.registry.neededDomains.get(op.kind);
   if (domain !== undefined && !hasOptionalDomain(overlay, domain))
     return new Refusal("DOMAIN_DISABLED", { domain });
   // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.
-  if (valueAt(operation.alwaysAllowed, context.version) !== true && isWithdrawn(overlay, operation.number))
+  if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number))
     return new Refusal("KIND_WITHDRAWN", {});
-  const code = checkPermission(overlay, actor, operation, op, context.version);
+  const code = checkPermission(overlay, actor, operation, op);
   return code === undefined ? undefined : new Refusal(code, {});
 }
 

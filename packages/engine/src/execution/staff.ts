@@ -14,7 +14,6 @@ import {
   Nanos,
   Quantity,
   type Schema,
-  valueAt,
 } from "@touchmark/core";
 import { delegations, type GoodsEffectName, SPENDING_STEPS, type Staff } from "../records/identity.ts";
 import {
@@ -78,15 +77,12 @@ export function finishStaffTransaction(
   const effect = findUngranted(ctx, goods)?.effect;
   const cause = effect && { effect };
   const needsApproval =
-    effect !== undefined ||
-    operations.some((it) => staffAccess(roles, valueAt(it.rights, ctx.version)) === "withApproval");
+    effect !== undefined || operations.some((it) => staffAccess(roles, it.rights) === "withApproval");
   for (const cap of effects.filter((it) => it.kind === "cap")) {
     const all = effects.map((it) => (it.kind === "onlyUnderCap" ? it.effect : it));
-    check(
-      !needsApproval && isMeasured(all) && !operations.some((it) => valueAt(it.isDisposal, ctx.version)),
-      "COST_UNKNOWN",
-      { ...cause },
-    );
+    check(!needsApproval && isMeasured(all) && !operations.some((it) => it.isDisposal), "COST_UNKNOWN", {
+      ...cause,
+    });
     const total = totalOutflow(all);
     check(isWithin(total, cap.cost), "COST_ABOVE_CAP", { ...total });
   }
@@ -106,10 +102,10 @@ export function finishStaffTransaction(
   for (const [opIndex, op] of ops.entries()) {
     const { number: operation, objects } = registry.operation(op.kind);
     const created = effects.flatMap((it) => (it.kind === "created" && it.opIndex === opIndex ? [it.id] : []));
-    for (const record of [...(objects?.(op, ctx.version) ?? []), ...created])
+    for (const record of [...(objects?.(op) ?? []), ...created])
       addAction(ctx, record, { ...who, operation });
   }
-  const last = operations.findLast((it) => valueAt(it.isUnlogged, ctx.version) !== true);
+  const last = operations.findLast((it) => it.isUnlogged !== true);
   if (last === undefined) return;
   const entry = { ...who, operation: last.number, cost, txid: ctx.cause };
   ctx.put(staffLog, ctx.acting, [...(ctx.get(staffLog, ctx.acting) ?? []), entry].slice(-STAFF_LOG_MAX));

@@ -17,7 +17,6 @@ import {
   tuple,
   type ValueOf,
   variant,
-  versionOf,
 } from "@touchmark/core";
 import { CUSTOM_MODULES_MAX, customModuleEntry, withModule } from "../records/custom.ts";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
@@ -25,7 +24,6 @@ import { openProposals, proposals, UPGRADE_PROPOSAL_KEYS } from "../records/gove
 import { publicKey } from "../records/identity.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../store/keyspace.ts";
 import { includesId } from "./checks.ts";
-import type { Named, Registry } from "./registry.ts";
 import {
   faultsToleratedBy,
   type KeyChange,
@@ -36,22 +34,8 @@ import {
   type StateWriter,
   validators,
 } from "./validators.ts";
-import { LATER_VERSIONS, latestVersion } from "./version-numbers.ts";
 
 export const VERSION_MAX = 65_535;
-
-/** The newest ledger version that this binary supports. It must not execute newer blocks (N-41). */
-export const LEDGER_VERSION = latestVersion(LATER_VERSIONS);
-
-/** L-41: the first ledger version that supports the operation with these field values. */
-export function requiredVersion(
-  registry: Pick<Registry, "operation" | "operationSchema" | "extendedOperations">,
-  op: Named,
-): number {
-  const { since } = registry.operation(op.kind);
-  if (!registry.extendedOperations.has(op.kind)) return since;
-  return Math.max(since, versionOf(registry.operationSchema, op));
-}
 
 const WITHDRAWN_MAX = 1_024;
 

@@ -1,16 +1,12 @@
 /**
- * L-1023: the declarations of a ledger version as text. Every property counts unless it is listed as ignored, so a
+ * L-1023: the declarations of the ledger as text. Every property counts unless it is listed as ignored, so a
  * new kind of property cannot be forgotten. Custom modules have digests of their own.
  */
-import { bytesToHex, type Hasher, type Schema, schemaAt, tuple, utf8ToBytes, valueAt } from "@touchmark/core";
-import { parameterNamesAt } from "../execution/limits/parameter-versions.ts";
+import { bytesToHex, type Hasher, type Schema, tuple, utf8ToBytes } from "@touchmark/core";
 import { WorkMeter } from "../execution/limits/work-meter.ts";
 import { DEFAULT_VIA } from "../execution/module.ts";
 import type { Ledger } from "../execution/registry.ts";
-import { versionOfNumber } from "../execution/version-numbers.ts";
 import { isCustomNumber } from "../records/custom.ts";
-import { parameterAt } from "../records/parameters.ts";
-import { optionalDomainsAt } from "./optional-domains.ts";
 
 const IGNORED: ReadonlySet<string> = new Set([
   // Only people, clients and the API use these.
@@ -27,8 +23,8 @@ const IGNORED: ReadonlySet<string> = new Set([
     "isRevocation",
   ],
   ...["noun", "namedBy", "path", "columns", "linkIndex", "idKind"],
-  // These span all versions. Recorded chains and stories cover their effects.
-  ...["codes", "events", "run", "objects", "schema", "at"],
+  // Recorded chains and stories cover their effects.
+  ...["codes", "events", "run", "objects", "schema"],
 ]);
 
 const FORMAT_DIGEST_BYTES = 6;
@@ -37,7 +33,6 @@ function textOf(value: unknown): string {
   if (typeof value === "function") return "function";
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(textOf).join(",")}]`;
-  // An option that a later version switches on was absent before.
   const entries = Object.entries(value).filter(([, it]) => it !== undefined && it !== false);
   return `{${entries
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -49,32 +44,23 @@ export function declarationLine(label: string, value: unknown): string {
   return `${label}: ${textOf(value)}`;
 }
 
-export function ledgerDeclarations(ledger: Ledger, hasher: Hasher, version: number): readonly string[] {
+export function ledgerDeclarations(ledger: Ledger, hasher: Hasher): readonly string[] {
   const { catalog, registry } = ledger;
   const line = (label: string, declaration: object) => {
     const entries = Object.entries(declaration).filter(([name]) => !IGNORED.has(name));
-    return declarationLine(
-      label,
-      Object.fromEntries(entries.map(([name, it]) => [name, valueAt(it, version)])),
-    );
+    return declarationLine(label, Object.fromEntries(entries));
   };
   const format = (schema: Schema<unknown>) => {
-    const json = JSON.stringify(schemaAt(schema, version).shape);
+    const json = JSON.stringify(schema.shape);
     return bytesToHex(hasher.sha256(utf8ToBytes(json)).subarray(0, FORMAT_DIGEST_BYTES));
   };
-  const known = <T extends { readonly number: number; readonly since?: number }>(
-    range: "handler" | "record",
-    all: readonly T[],
-  ) =>
-    all.filter(
-      ({ number, since }) => !isCustomNumber(number) && (since ?? versionOfNumber(range, number)) <= version,
-    );
+  const builtIn = <T extends { readonly number: number }>(all: readonly T[]) =>
+    all.filter((it) => !isCustomNumber(it.number));
   const meter = new WorkMeter();
-  meter.setVersion(version);
-  const domains = optionalDomainsAt(registry, version);
+  const domains = registry.optionalDomains;
   return [
     ...Object.entries(meter.prices).map(([name, it]) => declarationLine(`price ${name}`, it)),
-    ...known("handler", registry.operations).map((it) =>
+    ...builtIn(registry.operations).map((it) =>
       line(`operation ${it.name}`, {
         by: DEFAULT_VIA,
         ...it,
@@ -82,14 +68,14 @@ export function ledgerDeclarations(ledger: Ledger, hasher: Hasher, version: numb
         domain: registry.neededDomains.get(it.name),
       }),
     ),
-    ...known("handler", registry.timers).map((it) =>
+    ...builtIn(registry.timers).map((it) =>
       line(`timer ${it.name}`, { ...it, fields: format(tuple(it.fields)) }),
     ),
-    ...known("handler", registry.events).map((it) =>
+    ...builtIn(registry.events).map((it) =>
       line(`event ${it.name}`, { ...it, fields: format(tuple(it.fields)) }),
     ),
-    ...known("handler", catalog.refusals).map((it) => line(`code ${it.code}`, it)),
-    ...known("record", ledger.keyspaces)
+    ...builtIn(catalog.refusals).map((it) => line(`code ${it.code}`, it)),
+    ...builtIn(ledger.keyspaces)
       .filter((it) => it.number !== registry.timerSpace.number)
       .map((it) =>
         line(`keyspace ${it.name}`, {
@@ -99,9 +85,7 @@ export function ledgerDeclarations(ledger: Ledger, hasher: Hasher, version: numb
           isPricedBySize: meter.isPricedBySize(it.value),
         }),
       ),
-    ...parameterNamesAt(catalog, version).map((it) =>
-      line(`parameter ${it}`, parameterAt(catalog.parameter(it), version)),
-    ),
+    ...catalog.parameterNames.map((it) => line(`parameter ${it}`, catalog.parameter(it))),
     ...domains.map(({ name, dependsOn }) =>
       line(`domain ${name}`, { needs: dependsOn.filter((other) => domains.some((it) => it.name === other)) }),
     ),

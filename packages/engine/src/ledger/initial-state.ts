@@ -8,25 +8,20 @@ import {
   type InitialState,
   verifyGenesis,
 } from "../execution/genesis.ts";
-import { parameterNamesAt } from "../execution/limits/parameter-versions.ts";
 import type { Ledger } from "../execution/registry.ts";
 import { type Catalog, findParameterConflict, type ParameterValue } from "../records/catalog.ts";
-import { CHAIN_PARAMETERS, isParameterValue, parameterAt } from "../records/parameters.ts";
-import { findDomainDefect, optionalDomainsAt } from "./optional-domains.ts";
+import { CHAIN_PARAMETERS, isParameterValue } from "../records/parameters.ts";
+import { findDomainDefect } from "./optional-domains.ts";
 
 function hasValidParameters(catalog: Catalog, body: GenesisBody): boolean {
   const overrides = new Map(body.parameters.map((it) => [it.number, it.value.value]));
   const isFast = overrides.get(CHAIN_PARAMETERS.fastPeriods.number) === 1;
-  const names = parameterNamesAt(catalog, body.ledgerVersion);
   const areValid = body.parameters.every(({ number, value }) => {
-    const name = names.find((it) => catalog.parameter(it).number === number);
-    return (
-      name !== undefined &&
-      isParameterValue(parameterAt(catalog.parameter(name), body.ledgerVersion), value, isFast)
-    );
+    const name = catalog.parameterNames.find((it) => catalog.parameter(it).number === number);
+    return name !== undefined && isParameterValue(catalog.parameter(name), value, isFast);
   });
   const conflict = findParameterConflict(catalog, (name) => {
-    const { number, defaultValue } = parameterAt(catalog.parameter(name), body.ledgerVersion);
+    const { number, defaultValue } = catalog.parameter(name);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: a good value has its parameter's unit
     return (overrides.get(number) ?? defaultValue) as ParameterValue<typeof name>;
   });
@@ -44,10 +39,7 @@ export function initialStateOf(
   const verified = verifyGenesis(ports, genesis);
   if (isRejection(verified)) return verified;
   if (!hasValidParameters(catalog, genesis.body)) return reject("GENESIS_PARAMETER");
-  const detail = findDomainDefect(
-    genesis.body.domains,
-    optionalDomainsAt(registry, genesis.body.ledgerVersion),
-  );
+  const detail = findDomainDefect(genesis.body.domains, registry.optionalDomains);
   if (detail !== undefined) return reject("GENESIS_DOMAIN", { detail });
   return { ...verified, writes: genesisWrites(catalog, ports, genesis.body, verified.digest) };
 }

@@ -14,7 +14,6 @@ import { pauses } from "../execution/timers/outages.ts";
 import { parkedTimers, parking } from "../execution/timers/parked-timers.ts";
 import { timerPages, timerQueues } from "../execution/timers/timer-queue.ts";
 import { recoveryCount, validatorSet, validators } from "../execution/validators.ts";
-import { LATER_VERSIONS } from "../execution/version-numbers.ts";
 import { versions, withdrawn } from "../execution/versions.ts";
 import { type Catalog, createCatalog } from "../records/catalog.ts";
 import { enabledDomains } from "../records/enabled-domains.ts";
@@ -34,7 +33,7 @@ export type OpOf<Domains extends readonly Domain[]> = OpsOfModule<Domains[number
 export function createLedger(domains: readonly Domain[], catalog = createCatalog(domains)): Ledger {
   const modules = domains.flatMap((it) => it.modules);
   const optional = domains.filter((it) => it.isOptional);
-  const registry = createRegistry(modules, LATER_VERSIONS, optional);
+  const registry = createRegistry(modules, optional);
   return { domains, catalog, registry, keyspaces: keyspacesOf(catalog, registry) };
 }
 

@@ -1,10 +1,5 @@
 /** L-60: the domains that a network may leave out. */
 import type { Domain } from "../execution/module.ts";
-import { domainVersion, type Registry } from "../execution/registry.ts";
-
-export function optionalDomainsAt({ optionalDomains }: Registry, version: number): readonly Domain[] {
-  return optionalDomains.filter((it) => domainVersion(it) <= version);
-}
 
 /** Why a genesis cannot list these domains, if it cannot. */
 export function findDomainDefect(names: readonly string[], optional: readonly Domain[]): string | undefined {

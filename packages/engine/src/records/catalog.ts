@@ -145,7 +145,10 @@ export function perCatalog<T>(compute: (catalog: Catalog) => T): (catalog: Catal
   };
 }
 
-/** L-17: the name of the first violated constraint, if any. */
-export function findParameterConflict({ parts }: Catalog, get: ParameterLookup): string | undefined {
-  return [ENGINE_PART, ...parts].flatMap((it) => it.constraints ?? []).find((it) => !it.holds(get))?.name;
+/** L-17: the first violated constraint, if any. */
+export function findParameterConflict(
+  { parts }: Catalog,
+  get: ParameterLookup,
+): ParameterConstraint | undefined {
+  return [ENGINE_PART, ...parts].flatMap((it) => it.constraints ?? []).find((it) => !it.holds(get));
 }

@@ -69,7 +69,6 @@ export const engineManifest = {
     SUSPENDED: [9, "Participant is suspended", "Ask a registrar to reinstate the participant."],
     CLOSED: [10, "Account is closed", "Use an open account."],
     SESSION_OVER: [11, "Session has expired or was revoked", "Grant a new session."],
-    KIND_NOT_ACTIVE: [12, "Operation is not active yet", "Wait for the ledger version that adds it."],
     KIND_WITHDRAWN: [13, "Operation was disabled by a vote", "Wait until a proposal enables it again."],
     DAILY_BUDGET: [
       18,

@@ -28,8 +28,6 @@ export function choice<const Name extends string>(names: readonly Name[]): Schem
   const positions = new Map<unknown, number>(names.map((name, i) => [name, i + 1]));
   return {
     maxBytes: position.maxBytes,
-    maxVersion: 1,
-    previous: undefined,
     shape: { kind: "choice", names },
     read: (reader) => must(names[position.read(reader) - 1], "the name of a choice"),
     // An unknown name maps to 0, which the integer bounds reject.

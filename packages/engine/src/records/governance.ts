@@ -408,7 +408,7 @@ export const governanceManifest = {
       "This action cannot change the parameter",
       "See docs/reference/operations.md.",
     ],
-    VERSION_ORDER: [1008, "Version is not later than the active one", "Use a higher version."],
+    VERSION_ORDER: [1008, "Version is not the next one", "Use the active version plus one."],
     NOTICE_TOO_SHORT: [
       1009,
       "Upgrade would start too soon",

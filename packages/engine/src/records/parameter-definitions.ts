@@ -1,33 +1,17 @@
-import {
-  DAY,
-  Duration,
-  HOUR,
-  integer,
-  MINUTE,
-  SECOND,
-  type ValueOf,
-  type Versioned,
-  valueAt,
-  valuesAt,
-  variant,
-} from "@touchmark/core";
+import { DAY, Duration, HOUR, integer, MINUTE, SECOND, type ValueOf, variant } from "@touchmark/core";
 import { countSchema } from "./fields.ts";
-
-interface ParameterValues<Value> {
-  readonly defaultValue: Value;
-  readonly min: Value;
-  readonly max: Value;
-}
 
 /**
  * L-17: the governance parameters. Each has a permanent number, a default, hard bounds, and the kind of
  * proposal that changes it. Any other constant can only be changed by a new ledger version.
  */
-interface ParameterOf<Unit, Value> extends ParameterValues<Value> {
+interface ParameterOf<Unit, Value> {
   readonly number: number;
   readonly unit: Unit;
-  /** L-1022: the inherited values are those of version 1. A parameter without an entry always has that default. */
-  at(version: number): ParameterValues<Value>;
+  /** L-1022: the value on a new chain, and on a chain that gains the parameter in an upgrade. */
+  readonly defaultValue: Value;
+  readonly min: Value;
+  readonly max: Value;
   readonly by: ChangedBy;
   readonly isWaitingPeriod?: true;
 }
@@ -41,26 +25,21 @@ type ChangedBy = "params.set" | "fundBps" | "genesis";
 
 export function count(
   number: number,
-  defaultValue: Versioned<number>,
-  [min, max]: readonly [Versioned<number>, Versioned<number>],
+  defaultValue: number,
+  [min, max]: readonly [number, number],
   by: ChangedBy = "params.set",
 ): NumberParameter {
-  const at = (version: number) => valuesAt({ defaultValue, min, max }, version);
-  return { number, unit: "number", ...at(1), at, by };
+  return { number, unit: "number", defaultValue, min, max, by };
 }
 
 export function duration(
   number: number,
-  defaultValue: Versioned<bigint>,
-  [min, max]: readonly [Versioned<bigint>, Versioned<bigint>],
+  defaultValue: bigint,
+  [min, max]: readonly [bigint, bigint],
   by: ChangedBy = "params.set",
 ): DurationParameter {
-  const at = (version: number) => ({
-    defaultValue: Duration.of(valueAt(defaultValue, version)),
-    min: Duration.of(valueAt(min, version)),
-    max: Duration.of(valueAt(max, version)),
-  });
-  return { number, unit: "duration", ...at(1), at, by };
+  const bounds = { min: Duration.of(min), max: Duration.of(max) };
+  return { number, unit: "duration", defaultValue: Duration.of(defaultValue), ...bounds, by };
 }
 
 /**
@@ -69,8 +48,8 @@ export function duration(
  */
 export function waitingPeriod(
   number: number,
-  defaultValue: Versioned<bigint>,
-  bounds: readonly [Versioned<bigint>, Versioned<bigint>],
+  defaultValue: bigint,
+  bounds: readonly [bigint, bigint],
 ): DurationParameter {
   return { ...duration(number, defaultValue, bounds), isWaitingPeriod: true };
 }

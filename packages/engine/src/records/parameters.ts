@@ -25,12 +25,7 @@ export const CHAIN_PARAMETERS = {
   ...governanceParameters,
 } as const;
 
-/** L-1022: the parameter with the default and the bounds of a ledger version. */
-export function parameterAt(parameter: Parameter, version: number): Parameter {
-  return Object.assign({ ...parameter }, parameter.at(version));
-}
-
-/** Keyed by parameter number. A parameter without an entry has its default value. */
+/** Keyed by parameter number. Only a parameter that the chain's version lacks has no entry (L-1022). */
 export const parameters = keyspace(
   "parameters",
   ENGINE_KEYSPACES.parameters,

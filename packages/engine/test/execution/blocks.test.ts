@@ -27,7 +27,6 @@ import { codeOf, TestChain } from "../support/chain.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";
 import { toyRegistry } from "../support/toy.ts";
-import { plantUpgrade } from "../support/upgrades.ts";
 
 function referenceRoot(chainId: string, receipts: readonly Uint8Array[]): string {
   const domain = (type: string) =>
@@ -102,14 +101,6 @@ test("L-17 a stored parameter overrides its default", () => {
   expect(hold(addNanos(next, Duration.of(3_600n * SECOND)))).toBe("ok");
   const later = addNanos(ledger.now, Duration.of(SECOND));
   expect(hold(addNanos(later, Duration.of(3_600n * SECOND + 1n)))).toBe("DEADLINE_OUT_OF_BOUNDS");
-});
-
-test("L-18 an operation is refused until its version starts", () => {
-  const ledger = new TestChain({ registry: toyRegistry });
-  const send = () => codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.future" }] }));
-  expect(send()).toBe("KIND_NOT_ACTIVE");
-  plantUpgrade(ledger, 2);
-  expect(send()).toBe("ok");
 });
 
 test("L-18 a withdrawn operation is refused unless it is always allowed", () => {

@@ -7,7 +7,6 @@ import {
   genesisEntryDigest,
   genesisSchema,
   LEDGER_VERSION,
-  optionalDomainsAt,
   type Role,
   toLedgerSecret,
 } from "@touchmark/engine";
@@ -91,7 +90,7 @@ export function genesisBodyOf(changes: Partial<GenesisBody> = {}, { registry } =
     arbiters: [keyOf("Arb"), keyOf("Backup")],
     secretDigest: undefined,
     ledgerVersion: LEDGER_VERSION,
-    domains: optionalDomainsAt(registry, changes.ledgerVersion ?? LEDGER_VERSION).map((it) => it.name),
+    domains: registry.optionalDomains.map((it) => it.name),
     ...changes,
     parameters: testParameters(changes.parameters),
   };

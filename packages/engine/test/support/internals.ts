@@ -15,7 +15,6 @@ export {
   maxChangesPerEpoch,
   nextValidatorSet,
 } from "../../src/execution/validators.ts";
-export { versionOfNumber } from "../../src/execution/version-numbers.ts";
 export { isWithdrawn } from "../../src/execution/versions.ts";
 export { governanceModule } from "../../src/modules/governance/module.ts";
 export { memberVote, openProposal, proposalExecutes } from "../../src/modules/governance/proposals.ts";

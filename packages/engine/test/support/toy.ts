@@ -101,21 +101,6 @@ const undeclared = operation({
   },
 });
 
-const future = operation({
-  name: "toy.future",
-  number: 5,
-  fields: {},
-  who: "anyone",
-  rights: TEST_RIGHTS,
-  description: "requires version 2",
-  codes: [],
-  events: [],
-  since: 2,
-  run(ctx) {
-    ctx.put(rings, 0, 1);
-  },
-});
-
 const exit = operation({
   name: "toy.exit",
   number: 6,
@@ -140,7 +125,6 @@ export const toyRegistry = createRegistry([
       "toy.fail": fail,
       "toy.read": read,
       "toy.undeclared": undeclared,
-      "toy.future": future,
       "toy.exit": exit,
     },
     timers: [ring],

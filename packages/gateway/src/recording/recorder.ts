@@ -25,8 +25,6 @@ const TEMPORARY_CODES: ReadonlySet<string> = new Set([
   "RESUMING",
   "UNKNOWN_SENDER",
   "SUSPENDED",
-  "KIND_NOT_ACTIVE",
-  "VERSION_NOT_ACTIVE",
   "TOO_FEW_CUSTODIANS",
 ]);
 

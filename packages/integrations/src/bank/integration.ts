@@ -66,7 +66,7 @@ export const bankTransfers: Integration = {
     if (config.keys().length === 0) return () => undefined;
     const settings = requireBankSettings(config);
     return async (server) => {
-      await requireSessionFor(server, ...sessionOperations("bank", await server.client.activeVersion()));
+      await requireSessionFor(server, ...sessionOperations("bank"));
       const bank = await openBank(server, settings);
       const worker = new BankWorker(bank);
       server.events.addReader({ doneSeq: () => bank.store.eventSeq });

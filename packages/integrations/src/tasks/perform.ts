@@ -47,9 +47,8 @@ function notServed(): HttpError {
 }
 
 /** The server may also be an administrator, but callers must not get that role's rights. */
-async function needsCompanyKey(client: TaskClient, ops: readonly Op[]): Promise<boolean> {
-  const version = await client.activeVersion();
-  return !ops.every((it) => roleCovers(["integration"], it.kind, version));
+function needsCompanyKey(ops: readonly Op[]): boolean {
+  return !ops.every((it) => roleCovers(["integration"], it.kind));
 }
 
 async function companyKey(client: TaskClient): Promise<Uint8Array> {
@@ -87,15 +86,14 @@ function restricted(client: TaskClient): TaskClientOptions {
     ...{ localKey: undefined, clientOn: undefined, chips: undefined, alias: undefined },
     checkFileType,
     async externalSender(ops, isLast) {
-      if (!(await needsCompanyKey(client, ops))) return undefined;
+      if (!needsCompanyKey(ops)) return undefined;
       // A dry run stops before `review`.
       if (isLast === false) throw cannotFinish();
       return await companyKey(client);
     },
     async review(step) {
       if (step.isAuthorization) throw notServed();
-      if (await needsCompanyKey(client, step.ops))
-        throw step.isLast ? new SignatureRequired(step) : cannotFinish();
+      if (needsCompanyKey(step.ops)) throw step.isLast ? new SignatureRequired(step) : cannotFinish();
       return await client.options.review?.(step);
     },
   };
@@ -137,9 +135,7 @@ async function describeStop(client: TaskClient, { ops, preview: result, refusal 
     result.kind === "unknown"
       ? `The result cannot be predicted, because ${result.reason}.`
       : "The ledger would accept the transaction.";
-  const message = (await needsCompanyKey(client, ops))
-    ? `The company's key must sign. ${prediction}`
-    : prediction;
+  const message = needsCompanyKey(ops) ? `The company's key must sign. ${prediction}` : prediction;
   return { message, isChecked: result.kind === "ok" };
 }
 

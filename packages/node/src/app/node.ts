@@ -241,7 +241,6 @@ export class TouchmarkNode {
         ...chain,
         ledger: executor.ledger,
         threads: config["threads.verifiers"],
-        activeVersion: () => executor.activeVersion(),
         onFailure: lifecycle.fail,
       }),
     );

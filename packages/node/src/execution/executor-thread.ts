@@ -19,7 +19,6 @@ import {
   type Budget,
   type BuildListener,
   budgetLevel,
-  LEDGER_VERSION,
   ledgerHead,
   refundedBytes,
   SINGLETON_KEY,
@@ -99,7 +98,6 @@ export class ExecutorThread implements ExecutorPort {
   private stopReason: NodeError | undefined;
   private closing: Promise<void> | undefined;
   private hasExited = false;
-  private knownVersion = 1;
   private readonly finals: Uint8Array[] = [];
   private queuedFinality: FinalityCertificate | undefined;
   private finalsTimer: NodeJS.Timeout | undefined;
@@ -284,12 +282,6 @@ export class ExecutorThread implements ExecutorPort {
   budgetLevel(budget: Budget): bigint {
     const { view } = this.reader;
     return budgetLevel(view, budget, view.get(ledgerHead, SINGLETON_KEY)?.header.time ?? 0n);
-  }
-
-  /** N-370: the ledger version of the latest executed block. */
-  activeVersion(): number {
-    if (this.knownVersion < LEDGER_VERSION) this.knownVersion = this.reader.versions.active;
-    return this.knownVersion;
   }
 
   /** Stops the thread after it has completed all earlier requests. */

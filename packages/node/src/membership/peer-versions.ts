@@ -24,7 +24,7 @@ const response = tuple({ supported: integer(1, VERSION_MAX), release: text(1, 64
 export interface PeerVersion {
   readonly supported: number;
   readonly release: string;
-  /** L-1023: this binary declares the peer's newest version differently. */
+  /** L-1023: the peer has this binary's ledger version, but declares it differently. */
   readonly hasOtherRules: boolean;
 }
 
@@ -43,7 +43,7 @@ type Requester = (peer: PeerKey, name: string, body: Uint8Array, timeoutMs: numb
 export class PeerVersions {
   private readonly ledger: Ledger;
   private readonly request: Requester;
-  private readonly digests = new Map<number, Digest>();
+  private ownDigest: Digest | undefined;
   /** A peer is asked once per connection, because an upgrade restarts it. */
   private readonly answers = new Map<string, { version?: PeerVersion }>();
 
@@ -53,7 +53,7 @@ export class PeerVersions {
   }
 
   serve(): Uint8Array {
-    return encodeVersionResponse(OWN_VERSION, this.digestOf(LEDGER_VERSION));
+    return encodeVersionResponse(OWN_VERSION, this.digest);
   }
 
   /** Asks the peer if necessary. Undefined until it has responded. */
@@ -75,14 +75,13 @@ export class PeerVersions {
   }
 
   private toPeerVersion({ supported, release, digest }: ValueOf<typeof response>): PeerVersion {
-    const hasOtherRules = supported <= LEDGER_VERSION && !equalBytes(digest, this.digestOf(supported));
+    const hasOtherRules = supported === LEDGER_VERSION && !equalBytes(digest, this.digest);
     return { supported, release, hasOtherRules };
   }
 
-  private digestOf(version: number): Digest {
-    const digest = this.digests.get(version) ?? versionDigest(this.ledger, version);
-    this.digests.set(version, digest);
-    return digest;
+  private get digest(): Digest {
+    this.ownDigest ??= versionDigest(this.ledger);
+    return this.ownDigest;
   }
 
   forget(peer: PeerKey): void {

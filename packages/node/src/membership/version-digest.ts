@@ -1,33 +1,36 @@
-/** L-1023: this binary's declarations of a ledger version, and their digest. */
+/** L-1023: this binary's declarations, and their digest. */
 import { DEFAULT_SETTINGS, defaultParams, epochParams, RULES, rulesAt } from "@touchmark/consensus";
 import { type Digest, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { declarationLine, type Ledger, ledgerDeclarations } from "@touchmark/engine";
+import { declarationLine, LEDGER_VERSION, type Ledger, ledgerDeclarations } from "@touchmark/engine";
 
 /** Some defaults of consensus depend on the number of validators. */
 const SAMPLED_VALIDATOR_COUNTS = [1, 4, 7, 16, 31];
 
-/** One line for each declaration of the ledger and of consensus, in ascending order. */
-export function versionDeclarations(ledger: Ledger, version: number): readonly string[] {
+function consensusDeclarations(version: number): readonly string[] {
   const defaults = SAMPLED_VALIDATOR_COUNTS.flatMap((length) => {
     const config = { params: defaultParams(length), genesis: { validators: { length } } };
     return Object.entries(epochParams(config, RULES, { ...DEFAULT_SETTINGS, version }, length));
   });
   return [
-    ...ledgerDeclarations(ledger, nativeHasher, version),
     ...[...Map.groupBy(defaults, ([name]) => name)].map(([name, all]) =>
       declarationLine(
-        `consensus default ${name}`,
+        `consensus ${version} default ${name}`,
         all.map(([, it]) => it),
       ),
     ),
     ...Object.entries(rulesAt(RULES, version))
       .filter(([name]) => name !== "upgrades")
-      .map(([name, it]) => declarationLine(`consensus rules ${name}`, it)),
-  ].sort((a, b) => (a < b ? -1 : 1));
+      .map(([name, it]) => declarationLine(`consensus ${version} rules ${name}`, it)),
+  ];
 }
 
-/** The version must be supported. */
-export function versionDigest(ledger: Ledger, version: number): Digest {
-  return nativeHasher.sha256(utf8ToBytes(versionDeclarations(ledger, version).join("\n")));
+/** One line for each declaration, in ascending order. Consensus keeps the rules of earlier versions (E-12). */
+export function versionDeclarations(ledger: Ledger): readonly string[] {
+  const consensus = Array.from({ length: LEDGER_VERSION }, (_, at) => consensusDeclarations(at + 1));
+  return [...ledgerDeclarations(ledger, nativeHasher), ...consensus.flat()].sort((a, b) => (a < b ? -1 : 1));
+}
+
+export function versionDigest(ledger: Ledger): Digest {
+  return nativeHasher.sha256(utf8ToBytes(versionDeclarations(ledger).join("\n")));
 }

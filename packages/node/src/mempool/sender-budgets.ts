@@ -27,7 +27,6 @@ import {
 
 /** The latest executed state. */
 export interface BudgetLedger {
-  activeVersion(): number;
   /** Undefined if the state does not accept the sender. */
   allowanceOf(sender: Uint8Array): Allowance | undefined;
   /** The budget's level at the time of the latest block. */
@@ -139,7 +138,7 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
     const budgets = selectBudgets(allowance, {
       levelMax,
       levelOf: (it) => levelAt(this.bucketOf(it, now), now),
-      reserveShare: () => reserveShareOfBody(registry, this.envelope, body, ledger.activeVersion()),
+      reserveShare: () => reserveShareOfBody(registry, this.envelope, body),
     });
     const bytes = body.length + allowance.overhead;
     return (

@@ -1,7 +1,7 @@
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
 import type { Committee, VerificationResult } from "@touchmark/consensus";
 import { assert, packList } from "@touchmark/core";
-import { LEDGER_VERSION, toMetadata } from "@touchmark/engine";
+import { toMetadata } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import { type NodeLedger, startLedgerWorker } from "../runtime/ledger.ts";
 import { stopWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
@@ -15,8 +15,6 @@ export interface VerifierOptions {
   /** K-6: the manifests that are accepted without a quorum. */
   readonly forks?: readonly Uint8Array[];
   readonly threads: number;
-  /** N-370: transactions that need a later ledger version are rejected. By default, none are. */
-  readonly activeVersion?: () => number;
   /** Called when a thread fails. Its pending verifications never complete. */
   readonly onFailure: (error: NodeError) => void;
 }
@@ -40,22 +38,13 @@ const ORIGIN = { code: "VERIFIER_FAILED", at: "verifier" } as const;
 export class VerifierPool {
   private readonly threads: readonly VerifierThread[];
   private readonly onFailure: VerifierOptions["onFailure"];
-  private readonly activeVersion: () => number;
   private readonly verifyTransaction: VerifyTransaction;
   private isClosed = false;
 
-  constructor({
-    ledger,
-    chainId,
-    forks = [],
-    threads,
-    onFailure,
-    activeVersion = () => LEDGER_VERSION,
-  }: VerifierOptions) {
+  constructor({ ledger, chainId, forks = [], threads, onFailure }: VerifierOptions) {
     assert(threads >= 1, "the verifier pool needs at least one thread");
     this.verifyTransaction = transactionVerifierOf(ledger, chainId);
     this.onFailure = onFailure;
-    this.activeVersion = activeVersion;
     this.threads = Array.from({ length: threads }, () => this.startThread(ledger, chainId, forks));
   }
 
@@ -74,7 +63,7 @@ export class VerifierPool {
     if (bodies.length > INLINE_MAX || bodies.some((it) => it.length > INLINE_BYTES_MAX)) return undefined;
     if (this.threads.some((it) => it.load > 0)) return undefined;
     return bodies.map((body): VerificationResult => {
-      const result = this.verifyTransaction(body, this.activeVersion());
+      const result = this.verifyTransaction(body);
       return typeof result === "string"
         ? { metadata: undefined, code: result }
         : { metadata: toMetadata(result), code: undefined };
@@ -144,7 +133,7 @@ export class VerifierPool {
     return new Promise((resolve) =>
       this.run(
         bodies.length,
-        (rpc) => rpc.call("verifyTransactions", [packed, this.activeVersion()], [packed.buffer]),
+        (rpc) => rpc.call("verifyTransactions", [packed], [packed.buffer]),
         (verified) => resolve(unpackVerified(verified, bodies)),
       ),
     );

@@ -31,9 +31,9 @@ export interface VerifierApi {
 const { chainId, forks, executorPort }: VerifierThreadData = workerData;
 const verifyTransaction = transactionVerifierOf(await importLedger(workerData), chainId);
 
-function verifyTransactions(packed: Uint8Array, activeVersion: number): VerifiedBatch {
+function verifyTransactions(packed: Uint8Array): VerifiedBatch {
   const bodies = must(unpackList(packed), "packed transactions");
-  return packVerified(bodies, (body) => verifyTransaction(body, activeVersion));
+  return packVerified(bodies, verifyTransaction);
 }
 
 /** M-2: returns the rejection code of a consensus message, or undefined if all its signatures are valid. */

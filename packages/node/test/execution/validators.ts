@@ -22,7 +22,7 @@ import {
   type Txid,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { decodeTransaction, envelopeSchema, optionalDomainsAt, toMetadata } from "@touchmark/engine";
+import { decodeTransaction, envelopeSchema, toMetadata } from "@touchmark/engine";
 import { expect, onTestFinished } from "vitest";
 import { ConsensusLoop } from "../../src/consensus/loop.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
@@ -235,7 +235,7 @@ export async function startAll({
   archives = true,
   ...params
 }: Partial<Params> & { readonly ledger?: NodeLedger; readonly archives?: boolean } = {}) {
-  const domains = optionalDomainsAt(ledger.registry, 1).map((it) => it.name);
+  const domains = ledger.registry.optionalDomains.map((it) => it.name);
   const genesis = genesisOf({ domains, time: Nanos.of(processClock.now() - SECOND) });
   const nodes: TestValidator[] = [];
   const cluster = {

@@ -22,7 +22,6 @@ import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/nati
 import {
   decodeTransaction,
   envelopeSchema,
-  LEDGER_VERSION,
   signedItemOf,
   signTransaction,
   toMetadata,
@@ -121,7 +120,6 @@ class Rig {
       ledger: {
         allowanceOf: () => ALLOWANCE,
         budgetLevel: () => 0n,
-        activeVersion: () => LEDGER_VERSION,
         refundedBytes: () => 0,
       },
       isReplicaRunning: () => this.isReplicaRunning,

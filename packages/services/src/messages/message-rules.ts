@@ -40,7 +40,6 @@ import {
   type Role,
   rfqs,
   type StateView,
-  versionsOf,
 } from "@touchmark/state";
 
 export const REFUSALS = [
@@ -90,12 +89,7 @@ function isSignedBy(
 function handlesOrders({ state, now }: RuleContext, from: Id<"acct">, to: Id<"acct">): boolean {
   const scope = currentDelegation(state, from, to);
   const isSuspended = state.get(participants, to)?.status === "SUSPENDED";
-  return (
-    scope?.accepted === true &&
-    now <= scope.until &&
-    coversOrderMessages(scope, versionsOf(state).active) &&
-    !isSuspended
-  );
+  return scope?.accepted === true && now <= scope.until && coversOrderMessages(scope) && !isSuspended;
 }
 
 function signingKeyOf(context: RuleContext, header: MessageHeader, arrival: Arrival): MessageKey | undefined {

@@ -1,5 +1,3 @@
-/** Answers questions about rights from the declarations of the ledger's operations and manifests. */
-import { valueAt } from "@touchmark/core";
 import {
   AUDIT_READS,
   type AuditArea,
@@ -14,16 +12,13 @@ import { catalog, derived } from "../records/all.ts";
 import { registry } from "./ledger.ts";
 
 /** Whether any of the roles may send the operation, alone or with an approval. */
-export function roleCovers(roles: readonly StaffRole[], operation: string, version: number): boolean {
-  const { since, rights } = registry.operation(operation);
-  return since <= version && staffAccess(roles, valueAt(rights, version)) !== "denied";
+export function roleCovers(roles: readonly StaffRole[], operation: string): boolean {
+  return staffAccess(roles, registry.operation(operation).rights) !== "denied";
 }
 
 /** The names of the operations in a session class. */
-export function sessionOperations(session: Rights["session"], version: number): readonly string[] {
-  return registry.operations
-    .filter((it) => it.since <= version && valueAt(it.rights, version).session === session)
-    .map((it) => it.name);
+export function sessionOperations(session: Rights["session"]): readonly string[] {
+  return registry.operations.filter((it) => it.rights.session === session).map((it) => it.name);
 }
 
 function combined(parts: readonly (Partial<RoleRights> | undefined)[]): RoleRights {

@@ -1,5 +1,5 @@
-import { addNanos, Duration, SECOND, toId, valueAt } from "@touchmark/core";
-import { keys, LEDGER_VERSION, machines, type Scope, sessions } from "@touchmark/engine";
+import { addNanos, Duration, SECOND, toId } from "@touchmark/core";
+import { keys, machines, type Scope, sessions } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { isDelegable } from "../../../engine/test/support/delegable.ts";
 import { registry } from "../../src/ledger/ledger.ts";
@@ -58,11 +58,7 @@ test("L-7 an active machine's key can sign only the machine operations", () => {
   expect(codeOf(ledger.sendAny({ by: "machine", ops: [op], for: ledger.id("Cy") }))).toBe("NOT_DELEGATED");
   ledger.plant(machines, id, { ...machine, status: "SUSPENDED" });
   expect(codeOf(ledger.sendAny({ by: "machine", ops: [op] }))).toBe("UNKNOWN_SENDER");
-  expect(
-    registry.operations
-      .filter((it) => valueAt(it.by, LEDGER_VERSION)?.includes("machine"))
-      .map((it) => it.name),
-  ).toEqual([
+  expect(registry.operations.filter((it) => it.by?.includes("machine")).map((it) => it.name)).toEqual([
     "job.start",
     "job.step",
     "job.produce",
@@ -77,9 +73,7 @@ test("L-7 an active machine's key can sign only the machine operations", () => {
 
 test("L-8 key, permission, governance and currency operations cannot be delegated", () => {
   const delegated = registry.operations
-    .filter(
-      ({ by }) => valueAt(by, LEDGER_VERSION)?.some((it) => it === "session" || it === "delegation") ?? true,
-    )
+    .filter(({ by }) => by?.some((it) => it === "session" || it === "delegation") ?? true)
     .map((it) => it.name);
   // I-22: only a company's server registers a machine for its owner, and it needs an approval.
   expect(delegated.filter((it) => !isDelegable(it))).toEqual(["machine.register", "session.revoke"]);

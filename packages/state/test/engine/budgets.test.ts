@@ -1,5 +1,4 @@
-import { MILLISECOND, must, valueAt } from "@touchmark/core";
-import { LEDGER_VERSION } from "@touchmark/engine";
+import { MILLISECOND, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { registry } from "../../src/ledger/ledger.ts";
 import { createdId, later, sessionGrant } from "../modules/identity/world.ts";
@@ -28,9 +27,7 @@ function flood(ledger: Ledger, by: string, name = "lot.merge"): number {
 
 describe("essential transactions", () => {
   test("L-57 an always-allowed operation is essential, unless programs send it routinely", () => {
-    const routine = registry.operations.filter(
-      (it) => it.alwaysAllowed && valueAt(it.rights, LEDGER_VERSION).essential !== true,
-    );
+    const routine = registry.operations.filter((it) => it.alwaysAllowed && it.rights.essential !== true);
     const inDomains = REVIEWED_DOMAINS.flatMap((it) => it.routineOperations ?? []);
     expect(new Set(routine.map((it) => it.name))).toEqual(
       new Set(["file.reportMissing", "meter.submit", ...inDomains]),

@@ -1,10 +1,7 @@
-import { DAY, MINUTE, must, Nanos, toId, valueAt } from "@touchmark/core";
+import { DAY, MINUTE, must, Nanos, toId } from "@touchmark/core";
 import {
   budgetUsage,
-  createRegistry,
   DEFAULT_VIA,
-  LEDGER_VERSION,
-  type Module,
   type Named,
   type Operation,
   parameters,
@@ -14,7 +11,7 @@ import {
   withdrawn,
 } from "@touchmark/engine";
 import { isDelegable } from "../../../engine/test/support/delegable.ts";
-import { MODULES, registry } from "../../src/ledger/ledger.ts";
+import { registry } from "../../src/ledger/ledger.ts";
 import { OPTIONAL_DOMAINS } from "../../src/ledger/optional-domains.ts";
 import { later, machineRegistration, sendOk, sessionGrant } from "../modules/identity/world.ts";
 import { Ledger, type Sent } from "../support/ledger.ts";
@@ -90,22 +87,13 @@ function sampleOf({ name }: Operation): Named {
 }
 
 function allowsVia(operation: Operation, via: Via): boolean {
-  return (valueAt(operation.by, LEDGER_VERSION) ?? DEFAULT_VIA).includes(via);
+  return (operation.by ?? DEFAULT_VIA).includes(via);
 }
 
 /** L-8: whether a session can run the operation. */
 function allowsSessions(operation: Operation): boolean {
   return allowsVia(operation, "session") && isDelegable(operation.name);
 }
-
-/** The standard modules, with every operation requiring a version that is not active. */
-const laterModules: readonly Module[] = MODULES.map(({ operations, ...rest }) => ({
-  ...rest,
-  operations: Object.fromEntries(
-    Object.entries(operations).map(([name, it]) => [name, { ...it, since: LEDGER_VERSION + 1 }]),
-  ),
-}));
-const laterRegistry = createRegistry(laterModules);
 
 /** L-3: a refusal that precedes an operation regardless of its fields, and the operations it applies to. */
 interface Precheck {
@@ -116,17 +104,10 @@ interface Precheck {
   readonly sender: (ledger: Ledger, operation: Operation) => string;
 }
 
-const everything = (): boolean => true;
 const isOrdinary = ({ alwaysAllowed }: Operation): boolean => alwaysAllowed !== true;
 const allowsUnregistered = (operation: Operation): boolean => allowsVia(operation, "unregistered");
 
 const PRECHECKS: readonly Precheck[] = [
-  {
-    code: "KIND_NOT_ACTIVE",
-    appliesTo: everything,
-    ledger: (coverage) => new Ledger({ coverage, registry: laterRegistry }),
-    sender: () => "Mia",
-  },
   {
     code: "DOMAIN_DISABLED",
     appliesTo: ({ name }) =>

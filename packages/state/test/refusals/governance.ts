@@ -19,7 +19,6 @@ import {
   nextSecretOp,
   open,
   openedBy,
-  plantUpgrade,
   proofOf,
   READY_AFTER,
   ready,
@@ -185,10 +184,7 @@ const INVALID_ACTIONS: Partial<Record<BuiltInCode, (ledger: Ledger) => Action>> 
   PARAMETER_OUT_OF_BOUNDS: () => ({ kind: "fundBps", bps: 2_001 }),
   PARAMETERS_CONFLICT: () => set(90, DAY),
   PARAMETER_NOT_SETTABLE: () => ({ kind: "params.set", parameter: 63, value: { kind: "number", value: 5 } }),
-  VERSION_ORDER: (it) => {
-    plantUpgrade(it, 100);
-    return activation(it, 8n * DAY);
-  },
+  VERSION_ORDER: (it) => activation(it, 8n * DAY, { version: 100 }),
   NOTICE_TOO_SHORT: (it) => activation(it, DAY),
   WAIVER_BLOCKED: (it) => {
     enact(it, { kind: "validator.remove", participant: it.id("Cert2") });

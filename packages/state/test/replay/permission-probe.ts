@@ -11,7 +11,7 @@ import type { Ledger, Sent } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 import { ROOT_PREFIX_BYTES } from "./recording.ts";
 
-/** Both lists are fixed, because a new entry would change the recordings of earlier versions. */
+/** Both lists are fixed, because a new entry would change the recordings. */
 const SENDERS = [
   "Reg",
   "Std",
@@ -48,13 +48,13 @@ function otherActors(ledger: Ledger, overlay: Overlay, sent: Sent): readonly Act
   ];
 }
 
-function resultsOf(ledger: Ledger, version: number, sent: Sent): readonly unknown[] {
+function resultsOf(ledger: Ledger, sent: Sent): readonly unknown[] {
   const { registry, chain, store, engine, epoch } = ledger;
   const overlay = new Overlay(store);
   const rules = { ...manufacturingLedger, registry };
   const context = new RunContext(overlay, rules, chain);
   // The staff have no appointments, which a handler may take for a bug.
-  Object.assign(context, { version, epoch, height: Height.of(engine.height + 1), containsFaults: true });
+  Object.assign(context, { epoch, height: Height.of(engine.height + 1), containsFaults: true });
   const results = otherActors(ledger, overlay, sent).map((actor) => {
     const mark = overlay.mark();
     context.begin(digestOf("probe"), sent.time, actor);
@@ -67,18 +67,16 @@ function resultsOf(ledger: Ledger, version: number, sent: Sent): readonly unknow
   });
   return [
     results,
-    sent.ops.map((it) =>
-      (registry.operation(it.kind).objects?.(it, version) ?? []).map((id) => bytesToHex(id)),
-    ),
+    sent.ops.map((it) => (registry.operation(it.kind).objects?.(it) ?? []).map((id) => bytesToHex(id))),
   ];
 }
 
 /** Probes every later block of the ledger. The returned function ends the probe, and gives its digest. */
-export function probePermissions(ledger: Ledger, version: number): () => string {
+export function probePermissions(ledger: Ledger): () => string {
   const hash = createHash("sha256");
   const apply = ledger.block.bind(ledger);
   ledger.block = (sent, ...rest) => {
-    for (const it of sent) hash.update(JSON.stringify(resultsOf(ledger, version, it)));
+    for (const it of sent) hash.update(JSON.stringify(resultsOf(ledger, it)));
     return apply(sent, ...rest);
   };
   return () => {

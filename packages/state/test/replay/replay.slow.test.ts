@@ -1,17 +1,11 @@
 import { globSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
-import { LEDGER_VERSION } from "@touchmark/engine";
+import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { recordWalk } from "./record-walk.ts";
 import { firstDivergence, readRecording, writeRecording } from "./recording.ts";
 
-const FIXTURES = globSync("fixtures/**/*.br", { cwd: import.meta.dirname });
-
-test("L-18 every ledger version has recorded chains", () => {
-  const versions = Array.from({ length: LEDGER_VERSION }, (_, at) => `version-${at + 1}`);
-  expect(new Set(FIXTURES.map((it) => basename(dirname(it))))).toEqual(new Set(versions));
-});
+const FIXTURES = globSync("fixtures/*.br", { cwd: import.meta.dirname });
 
 test.each(FIXTURES)("L-18 the recorded chain %s replays to the recorded state roots", (file) => {
   expect(firstDivergence(readRecording(join(import.meta.dirname, file)))).toBeUndefined();

@@ -1,9 +1,8 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex } from "@touchmark/core";
 import { load } from "../stories/files.ts";
 import { playStory } from "../stories/run.ts";
-import { Ledger } from "../support/ledger.ts";
 import { probePermissions } from "./permission-probe.ts";
 import { ROOT_PREFIX_BYTES } from "./recording.ts";
 
@@ -14,22 +13,18 @@ interface StoryResult {
 }
 
 /** Maps each story to its result. Unlike random walks, the stories run every operation and timer. */
-export function storyResultsFile(version: number): string {
-  return join(import.meta.dirname, `fixtures/version-${version}/stories.json`);
+export const STORY_RESULTS_FILE = join(import.meta.dirname, "fixtures/stories.json");
+
+export function recordedStories(): Readonly<Record<string, StoryResult>> {
+  return JSON.parse(readFileSync(STORY_RESULTS_FILE, "utf8"));
 }
 
-export function recordedStories(version: number): Readonly<Record<string, StoryResult>> {
-  const file = storyResultsFile(version);
-  return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
-}
-
-/** L-1024: runs a story, which must pass, on a chain of this version. */
-export function replayStory(file: string, ledgerVersion: number): StoryResult {
+/** L-1024: runs a story, which must pass. */
+export function replayStory(file: string): StoryResult {
   let endProbe = () => "";
   const { ledger } = playStory(load(file), load, {
-    create: (options) => new Ledger({ ...options, genesis: { ...options.genesis, ledgerVersion } }),
     beforeLast(it) {
-      endProbe = probePermissions(it, ledgerVersion);
+      endProbe = probePermissions(it);
     },
   });
   return { root: bytesToHex(ledger.commitment.root.subarray(0, ROOT_PREFIX_BYTES)), permissions: endProbe() };

@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { assert, must } from "@touchmark/core";
+import { LEDGER_VERSION } from "@touchmark/engine";
 import { parseStory, type Story } from "./parse.ts";
 
 const PATHS = globSync("**/*.story", { cwd: import.meta.dirname });
@@ -11,7 +12,9 @@ assert(PATH_BY_NAME.size === PATHS.length, "no two stories have the same file na
 export const STORIES: readonly string[] = [...PATH_BY_NAME.keys()].sort();
 
 export function readStoryText(file: string): string {
-  return readFileSync(join(import.meta.dirname, must(PATH_BY_NAME.get(file), `the story ${file}`)), "utf8");
+  const path = join(import.meta.dirname, must(PATH_BY_NAME.get(file), `the story ${file}`));
+  // A new chain starts at the release's ledger version, and can schedule only the next one.
+  return readFileSync(path, "utf8").replaceAll("NEXT_VERSION", `${LEDGER_VERSION + 1}`);
 }
 
 const parsed = new Map<string, Story>();

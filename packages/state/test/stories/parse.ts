@@ -54,19 +54,9 @@ export interface Story {
   readonly steps: readonly Step[];
 }
 
-const HEADERS = [
-  "rules",
-  "after",
-  "participants",
-  "balances",
-  "parameters",
-  "times",
-  "validators",
-  "chain",
-  "until",
-];
+const HEADERS = ["rules", "after", "participants", "balances", "parameters", "times", "validators", "chain"];
 /** The headers allowed together with `after`. The others are inherited. */
-const HEADERS_AFTER = ["rules", "after", "times", "until"];
+const HEADERS_AFTER = ["rules", "after", "times"];
 const COLUMNS = ["when", "who", "action", "result"];
 const OPERATION = /^(?:(\d+) x )?([a-z]\w*(?:\.[A-Za-z]\w*)?)$/;
 

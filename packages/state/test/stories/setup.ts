@@ -1,6 +1,6 @@
 /** Builds a story's initial state from its headers: participants, balances, parameters and named times. */
 import { Amount, addNanos, DAY, Duration, must, NANOSECOND } from "@touchmark/core";
-import { type GenesisBody, LEDGER_VERSION, ROLES, type StoredParameter } from "@touchmark/engine";
+import { type GenesisBody, ROLES, type StoredParameter } from "@touchmark/engine";
 import { isParameterName, parameterOf } from "../../src/records/all.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
@@ -42,15 +42,6 @@ function itemsOf({ file, headers }: Story, header: string): readonly Item[] {
         return { name, value, fail };
       }),
     );
-}
-
-/** L-1024: the newest ledger version under which the story holds. */
-export function lastVersionOf(story: Story): number {
-  const [until] = itemsOf(story, "until");
-  if (until === undefined) return LEDGER_VERSION;
-  return until.name === "version" && /^[1-9]\d*$/.test(until.value)
-    ? Math.min(Number(until.value), LEDGER_VERSION)
-    : until.fail('expected a ledger version, as in "until: version 1"');
 }
 
 function participantsOf(declared: readonly Item[]): GenesisBody["participants"] {
@@ -145,7 +136,7 @@ export function setUpStory(
   const story = must(stories[0], "a story");
   const declared = itemsOf(story, "participants");
   if (declared.length === 0) throw new StoryError(story.file, 1, "missing participants header");
-  const genesis = { ...genesisFor(story, declared), ledgerVersion: Math.min(...stories.map(lastVersionOf)) };
+  const genesis = genesisFor(story, declared);
   const ledger = create(coverage === undefined ? { genesis } : { genesis, coverage });
   const names = new Names(ledger);
   for (const { name, value, fail } of declared)

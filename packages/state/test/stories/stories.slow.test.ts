@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { LEDGER_VERSION } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { recordedStories, replayStory } from "../replay/story-roots.ts";
@@ -8,7 +7,6 @@ import { load, STORIES } from "./files.ts";
 import { headAndFields } from "./literals.ts";
 import type { Outcome, Row, Step, Story } from "./parse.ts";
 import { runStory } from "./run.ts";
-import { lastVersionOf } from "./setup.ts";
 
 const SPEC_DIRECTORY = join(import.meta.dirname, "../../../../docs/spec");
 const SPEC = readdirSync(SPEC_DIRECTORY, { recursive: true, encoding: "utf8" })
@@ -81,28 +79,21 @@ test("a story fails at the right row when any one expectation is changed", () =>
   }
 });
 
-const VERSIONS = Array.from({ length: LEDGER_VERSION }, (_, at) => ({
-  version: at + 1,
-  recorded: recordedStories(at + 1),
-}));
+const RECORDED = recordedStories();
 const ADVICE =
-  'A rule or a permission of this version changed. See "Changing a running chain" in docs/guide/writing-a-module.md';
+  'A rule or a permission changed. See "Changing a running chain" in docs/guide/writing-a-module.md';
 
 test("L-18 every story with a recorded state root still exists", () => {
-  const names = VERSIONS.flatMap((it) => Object.keys(it.recorded));
+  const names = Object.keys(RECORDED);
   expect(names).not.toEqual([]);
   expect(names.filter((it) => !STORIES.includes(it))).toEqual([]);
 });
 
 describe.each(STORIES)("%s", (file) => {
-  const versions = VERSIONS.filter((it) => file in it.recorded || it.version === lastVersionOf(load(file)));
-  test.each(versions)(
-    "A-9 L-22 L-1024 passes under version $version, with its recorded results",
-    ({ version, recorded }) => {
-      // The replay throws if the story fails. A new story has no recorded result yet.
-      expect(replayStory(file, version), ADVICE).toMatchObject(recorded[file] ?? {});
-    },
-  );
+  test("A-9 L-22 L-1024 passes, with its recorded results", () => {
+    // The replay throws if the story fails. A new story has no recorded result yet.
+    expect(replayStory(file), ADVICE).toMatchObject(RECORDED[file] ?? {});
+  });
 
   test("cites only rules that exist in docs/spec", () => {
     for (const rule of load(file).rules) expect(SPEC).toContain(`**${rule} `);

@@ -1,5 +1,3 @@
-/** Which tasks to offer to a user. This only shortens lists: the ledger decides what is allowed. */
-import { valueAt } from "@touchmark/core";
 import { ROLES, type Role, registry, roleCovers, type StaffRole } from "@touchmark/state";
 import type { AnyTask } from "../runtime/task.ts";
 
@@ -25,18 +23,13 @@ export function isTaskFor({ audience }: Pick<AnyTask, "audience">, traits: reado
 export function isTaskForStaff(
   { operations, offeredWith = operations[0] }: AnyTask,
   roles: readonly (StaffRole | "auditor")[] | undefined,
-  version: number,
 ): boolean {
-  if (roles === undefined)
-    return offeredWith === undefined || registry.operation(offeredWith).since <= version;
+  if (roles === undefined) return true;
   const staffRoles = roles.filter((it) => it !== "auditor");
-  return offeredWith !== undefined && roleCovers(staffRoles, offeredWith, version);
+  return offeredWith !== undefined && roleCovers(staffRoles, offeredWith);
 }
 
 /** I-5: whether a suspended company can do any of the task's work. */
-export function isTaskForSuspended({ operations }: AnyTask, version: number): boolean {
-  return (
-    operations.length === 0 ||
-    operations.some((it) => valueAt(registry.operation(it).alwaysAllowed, version) === true)
-  );
+export function isTaskForSuspended({ operations }: AnyTask): boolean {
+  return operations.length === 0 || operations.some((it) => registry.operation(it).alwaysAllowed === true);
 }

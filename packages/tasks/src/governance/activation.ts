@@ -50,7 +50,7 @@ export async function upgradeTiming(
   return { time: client.after(start ?? notice ?? Duration.of(2n * shortest)), waivesDelay };
 }
 
-/** Catches a mistyped version before anyone votes on it. */
+/** Catches a premature proposal before anyone votes on it. */
 export async function requireSupport(client: TaskClient, version: number): Promise<void> {
   const { validators } = await client.api.call(getLedgerVersions);
   const lacking = validators.filter((it) => (it.supported ?? 0) < version);
@@ -58,7 +58,7 @@ export async function requireSupport(client: TaskClient, version: number): Promi
   if (count >= needed) return;
   throw new InputError(
     `${count} of ${validators.length} validators are known to support ledger version ${version}, and ${needed} must`,
-    `Check the number, or wait until these validators have upgraded: ${validatorNames(lacking)}. You can also allow an unsupported version, which then waits for them.`,
+    `Wait until these validators have upgraded: ${validatorNames(lacking)}. You can also allow an unsupported version, which then waits for them.`,
   );
 }
 

@@ -7,9 +7,7 @@ import {
   catalog,
   namesOnlyIn,
   type ParameterName,
-  parameterAt,
   parameterMin,
-  parameterNamesAt,
   parameterOf,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
@@ -25,7 +23,7 @@ export interface ParameterRow {
 
 export async function enabledParameters(client: TaskClient): Promise<readonly ParameterName[]> {
   const omitted = namesOnlyIn(await readDisabledDomains(client.light), "parameter");
-  return parameterNamesAt(catalog, await client.activeVersion()).filter((it) => !omitted.includes(it));
+  return catalog.parameterNames.filter((it) => !omitted.includes(it));
 }
 
 export async function listParameters(client: TaskClient): Promise<readonly ParameterRow[]> {
@@ -39,7 +37,7 @@ export async function readParameter(client: TaskClient, name: ParameterName): Pr
 }
 
 async function parameterRow(client: TaskClient, name: ParameterName, isFast: boolean): Promise<ParameterRow> {
-  const parameter = parameterAt(parameterOf(name), await client.activeVersion());
+  const parameter = parameterOf(name);
   return {
     name,
     value: formatParameter(await client.parameter(name)),
@@ -55,7 +53,7 @@ export async function parameterAction(
   text: { readonly name: string; readonly value: string },
 ): Promise<Action> {
   const isFast = (await client.parameter("fastPeriods")) === 1;
-  const parsed = parseParameter(text.name, text.value, isFast, await client.activeVersion());
+  const parsed = parseParameter(text.name, text.value, isFast);
   const advice = "The list of parameters shows each name and its bounds.";
   if (typeof parsed === "string") throw new InputError(parsed, advice);
   const { number, by } = parameterOf(parsed.name);

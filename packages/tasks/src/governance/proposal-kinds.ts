@@ -55,7 +55,7 @@ const operationField = field
   .parsed<number>("Operation", "The operation's name, such as lot.merge", {
     control: {
       kind: "options",
-      load: async (client) => plainOptions(disableableOperations(await client.activeVersion()).toSorted()),
+      load: async () => plainOptions(disableableOperations().toSorted()),
     },
     parse: operationNamed,
   })
@@ -429,10 +429,10 @@ export const proposeDomain = proposalTask({
 export const proposeVersion = proposalTask({
   verb: "activate-version",
   title: "Activate a ledger version",
-  summary: "Schedule a ledger version, or change its time. Nodes that do not support it stop when it starts",
+  summary: "Schedule the next ledger version, or change its time. Nodes that lack it stop when it starts",
   example: "2 --in 21d --allow-unsupported",
   input: {
-    version: field.integer("Ledger version", undefined, 2, VERSION_MAX).positional(),
+    version: field.integer("Ledger version", "The active version plus one", 2, VERSION_MAX).positional(),
     ...TIMING_FIELDS,
     allowUnsupported: field.flag(
       "Allow an unsupported version",
@@ -440,11 +440,16 @@ export const proposeVersion = proposalTask({
     ),
   },
   action: async ({ version, allowUnsupported, ...input }, client) => {
+    const { active, scheduled } = await client.ledgerVersions();
+    if (version !== active + 1)
+      throw new InputError(
+        `the chain runs ledger version ${active}, so it cannot activate version ${version}`,
+        `Propose version ${active + 1}. A chain is upgraded one version at a time.`,
+        "VERSION_ORDER",
+      );
     const timing = await upgradeTiming(client, { kind: "ledger", version }, input);
-    const upgrade = (await client.ledgerVersions()).scheduled?.upgrade;
     // Missing support is the usual reason for a postponement.
-    const isScheduled = upgrade?.kind === "ledger" && upgrade.version === version;
-    if (!allowUnsupported && !isScheduled) await requireSupport(client, version);
+    if (!allowUnsupported && scheduled?.upgrade.kind !== "ledger") await requireSupport(client, version);
     return { kind: "version.activate", version, ...timing };
   },
 });

@@ -2,11 +2,10 @@
 
 import { InputError, op } from "@touchmark/client";
 import { looksLikeHandle, operationPurpose, printable } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText, valueAt } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type ApprovalRequest,
   approvalRequests,
-  LEDGER_VERSION,
   type Op,
   orders,
   registry,
@@ -60,7 +59,7 @@ export function reasonFor(request: ApprovalRequest, roles?: readonly StaffRole[]
   if (effects.length > 0)
     return printable(`No order or approved bill covers: ${effects.map(effectText).join(", ")}`);
   const mayLackRole = operationsOf(request)?.some(({ kind }) => {
-    const rights = valueAt(registry.operation(kind).rights, LEDGER_VERSION);
+    const rights = registry.operation(kind).rights;
     return roles ? staffAccess(roles, rights) !== "alone" : rights.withApproval !== undefined;
   });
   if (cost === undefined || (mayLackRole && roles)) return "Their roles do not cover this";

@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { parseMoney } from "@touchmark/client/text";
-import { closestMatch, Duration, durationToText, fromBech32m, isRejection, valueAt } from "@touchmark/core";
+import { closestMatch, Duration, durationToText, fromBech32m, isRejection } from "@touchmark/core";
 import { DEFAULT_VIA, PARAMETERS, registry, type Scope } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { operationName } from "../records/record-names.ts";
@@ -74,24 +74,15 @@ export function operationNamed(name: string): number {
 }
 
 /** L-18: the operations that a proposal can disable. */
-export function disableableOperations(version: number): readonly string[] {
-  return registry.operations
-    .filter((it) => it.since <= version && valueAt(it.alwaysAllowed, version) !== true)
-    .map((it) => it.name);
+export function disableableOperations(): readonly string[] {
+  return registry.operations.filter((it) => it.alwaysAllowed !== true).map((it) => it.name);
 }
 
-function delegableOperations(
-  name: string,
-  via: "session" | "delegation",
-  version: number,
-): readonly number[] {
+function delegableOperations(name: string, via: "session" | "delegation"): readonly number[] {
   const ofNoun = registry.operations.filter((it) => it.name.startsWith(`${name}.`));
   const named =
     ofNoun.length > 0 ? ofNoun : registry.operations.filter((it) => it.number === operationNamed(name));
-  // A scope that listed an operation of a later version would gain it at the upgrade.
-  const allowed = named.filter(
-    ({ since, by = DEFAULT_VIA }) => since <= version && valueAt(by, version).includes(via),
-  );
+  const allowed = named.filter(({ by = DEFAULT_VIA }) => by.includes(via));
   if (allowed.length === 0)
     throw new InputError(
       `a ${via} cannot cover ${name}`,
@@ -107,7 +98,6 @@ export async function buildScope(
   via: "session" | "delegation",
 ): Promise<Scope> {
   const { operations, objects, limits = [], validFor } = input;
-  const version = await client.activeVersion();
   const max = await client.parameter("sessionMax");
   if (client.timeUntil(validFor) > max)
     throw new InputError(
@@ -118,9 +108,7 @@ export async function buildScope(
   const longest = Duration.of(max - PARAMETERS.skew.max);
   return {
     ops: [
-      ...new Set(
-        operations.flatMap((it) => it.split(",")).flatMap((it) => delegableOperations(it, via, version)),
-      ),
+      ...new Set(operations.flatMap((it) => it.split(",")).flatMap((it) => delegableOperations(it, via))),
     ],
     objects,
     limits: limits.map(({ currency, amount }) => ({ currency, left: amount })),

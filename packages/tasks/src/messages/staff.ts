@@ -18,8 +18,7 @@ import { postMessage, readHeaders, timeAfter } from "./mailbox.ts";
 async function defaultRecipients(client: TaskClient): Promise<readonly Id<"acct">[]> {
   const { delegates, staffGeneration } = await client.require(participants, await client.me());
   const staff = staffGeneration === undefined ? [] : (await listStaff(client)).items;
-  const version = await client.activeVersion();
-  return [...delegates, ...staff.filter((it) => coversOrderMessages(it, version)).map((it) => it.member)];
+  return [...delegates, ...staff.filter((it) => coversOrderMessages(it)).map((it) => it.member)];
 }
 
 /**
@@ -37,12 +36,7 @@ export async function shareOrderKeys(
   const shared: Id<"acct">[] = [];
   for (const to of recipients) {
     const scope = await withProvenState(client, (state) => currentDelegation(state, from, to));
-    if (
-      scope === undefined ||
-      client.now() > scope.until ||
-      !coversOrderMessages(scope, await client.activeVersion())
-    )
-      continue;
+    if (scope === undefined || client.now() > scope.until || !coversOrderMessages(scope)) continue;
     // MS-14: a server gets only the address keys.
     const server = coversAddresses(scope) ? await getIfReadable(client, managedAccounts, to) : undefined;
     const deviceKeys = (server?.devices ?? [])

@@ -52,9 +52,7 @@ export async function verifyPayInDetails(
   const isSigned =
     session !== undefined &&
     equalBytes(session.grantor, issuer) &&
-    sessionOperations("bank", await client.activeVersion()).every((it) =>
-      session.ops.includes(registry.operation(it).number),
-    ) &&
+    sessionOperations("bank").every((it) => session.ops.includes(registry.operation(it).number)) &&
     portableVerifier.verify({ algorithm: "ed25519", publicKey: session.key, message, signature });
   if (isMine && isCurrent && isSigned) return;
   throw new InputError(

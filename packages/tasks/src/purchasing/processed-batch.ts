@@ -54,7 +54,7 @@ const KEEP_BATCH = "Receive the goods without a new part or batch";
 async function requireProductionRights(client: TaskClient): Promise<void> {
   const [company, signer] = [await client.me(), await client.holderOf(await client.publicKey())];
   const member = signer && !equalBytes(signer, company) && (await staffMember(client, company, signer));
-  if (member && !roleCovers(member.staff.roles, "job.declare", (await client.ledgerVersions()).active))
+  if (member && !roleCovers(member.staff.roles, "job.declare"))
     throw new InputError(
       "only production staff can record a new batch",
       `${KEEP_BATCH}, or ask production staff to receive them.`,

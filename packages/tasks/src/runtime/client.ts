@@ -61,7 +61,6 @@ import {
   isCurrencyCode,
   type Keyspace,
   keys,
-  LEDGER_VERSION,
   machines,
   type Op,
   PARAMETERS,
@@ -327,7 +326,6 @@ export class TaskClient {
   readonly hasher: StreamHasher;
   readonly store: RunStore;
   readonly submitter: Submitter;
-  private knownVersion = 1;
   private readonly formats = new Map<string, CurrencyFormat>();
   private readonly questions = new Confirmations<Summary, readonly Op[]>({
     show: (summary) => this.show(summary),
@@ -459,12 +457,6 @@ export class TaskClient {
   /** L-18: the proven ledger version, custom modules and scheduled upgrade. */
   async ledgerVersions(): Promise<Versions> {
     return (await this.get(versions, SINGLETON_KEY)) ?? INITIAL_VERSIONS;
-  }
-
-  /** L-1020: the version whose permissions apply. Versions only rise, so the newest one is not read again. */
-  async activeVersion(): Promise<number> {
-    if (this.knownVersion < LEDGER_VERSION) this.knownVersion = (await this.ledgerVersions()).active;
-    return this.knownVersion;
   }
 
   /** Looks up a currency code in any case. Without a code, returns the network's only currency. */

@@ -22,9 +22,6 @@ import { devnetSigner, loadDevnetParticipants } from "./devnet-participants.ts";
 import { deleteCheckout, watchCheckout } from "./saved-checkout.ts";
 import { storedKey, storedKeys, watchStoredKeys } from "./stored-keys.ts";
 
-/** L-1020: the ledger version whose permissions decide what the app offers. */
-export const activeVersion = signal(1);
-
 export interface Me {
   readonly id: Id<"acct">;
   /** The id as text, for URLs and for the inputs of `useLoad`. */
@@ -203,7 +200,7 @@ export function useWorkplace(): Workplace | undefined {
 export function useHasMessages(): boolean {
   return (
     connection.value?.key.kind !== "device" &&
-    (workplace.value?.roles.some((it) => staffHandlesOrders(it, activeVersion.value)) ?? true)
+    (workplace.value?.roles.some((it) => staffHandlesOrders(it)) ?? true)
   );
 }
 

@@ -91,7 +91,7 @@ export async function signIn(
       const signer = webCryptoSigner(session);
       await createSession(client, {
         ...limits,
-        operations: sessionOperations("daily", await client.activeVersion()),
+        operations: sessionOperations("daily"),
         operationsText: DAILY_WORK,
         signer,
         mayRead: true,

@@ -1,6 +1,5 @@
-import { LEDGER_VERSION } from "@touchmark/state";
 import { readDisabledDomains } from "@touchmark/tasks/internal";
-import { activeVersion, currentClient } from "../account/account.ts";
+import { currentClient } from "../account/account.ts";
 import { disabledDomains } from "../declarations/registry.ts";
 import { ledgerRevision, refreshPages } from "../network/updates.ts";
 
@@ -8,7 +7,7 @@ import { ledgerRevision, refreshPages } from "../network/updates.ts";
 const FIRST_READ_WAIT_MS = 5_000;
 
 /**
- * Reads the chain's domains and ledger version, and again after new blocks while they can change. The app offers
+ * Reads the chain's domains, and again after new blocks while they can change. The app offers
  * every domain until a read succeeds, which in a channel needs a sign-in.
  */
 export async function watchDomains(): Promise<void> {
@@ -21,10 +20,7 @@ export async function watchDomains(): Promise<void> {
       disabledDomains.value = disabled;
       refreshPages();
     }
-    activeVersion.value = await currentClient()
-      .activeVersion()
-      .catch(() => activeVersion.peek());
-    needsRead = disabled?.length !== 0 || activeVersion.peek() < LEDGER_VERSION;
+    needsRead = disabled?.length !== 0;
   };
   const first = read();
   ledgerRevision.subscribe(() => void read());

@@ -15,7 +15,7 @@ import {
   recallAffected,
 } from "@touchmark/tasks/internal/recalls";
 import { ShieldAlert, TriangleAlert } from "lucide-preact";
-import { activeVersion, useWorkplace } from "../account/account.ts";
+import { useWorkplace } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { OverallProgress } from "../recalls/recall-progress.tsx";
 import { parseId } from "../records/ids.ts";
@@ -40,7 +40,7 @@ interface StepProps {
 
 function useCanSend(operation: string): boolean {
   const roles = useWorkplace()?.roles.filter((it) => it !== "auditor");
-  return roles === undefined || roleCovers(roles, operation, activeVersion.value);
+  return roles === undefined || roleCovers(roles, operation);
 }
 
 function countsText(nodes: readonly ChainNode[]): string {

@@ -1,11 +1,9 @@
 import type { AnyTask } from "@touchmark/tasks";
 import { isTaskForStaff, isTaskForSuspended } from "@touchmark/tasks/internal/forms";
-import { activeVersion, useMe, useWorkplace } from "../account/account.ts";
+import { useMe, useWorkplace } from "../account/account.ts";
 
 /** Whether the company's status and, for staff, the person's roles allow a task. */
 export function useIsPermitted(): (task: AnyTask) => boolean {
   const [me, roles] = [useMe(), useWorkplace()?.roles];
-  const version = activeVersion.value;
-  return (task) =>
-    isTaskForStaff(task, roles, version) && (!me?.isSuspended || isTaskForSuspended(task, version));
+  return (task) => isTaskForStaff(task, roles) && (!me?.isSuspended || isTaskForSuspended(task));
 }

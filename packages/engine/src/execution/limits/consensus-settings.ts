@@ -3,7 +3,10 @@ import { CHAIN_PARAMETERS, parameters } from "../../records/parameters.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { versionsOf } from "../versions.ts";
 
-/** L-1040: what consensus uses from its next epoch. A parameter at its default value is undefined. */
+/**
+ * L-1040: what consensus uses from its next epoch. A parameter at its default value is undefined. Validators sign
+ * these settings, so the four defaults are the same in every release.
+ */
 export interface ConsensusSettings {
   readonly version: number;
   readonly viewTimeout: Duration | undefined;

@@ -1,5 +1,5 @@
 /** L-102: the budgets for work that runs after its transaction. All keys of a company share them. */
-import { DAY, type Id, type Nanos, SECOND, valueAt } from "@touchmark/core";
+import { DAY, type Id, type Nanos, SECOND } from "@touchmark/core";
 import type { StateView } from "../../store/keyspace.ts";
 import type { Context, Operation } from "../module.ts";
 import { Refusal } from "../refusal.ts";
@@ -34,11 +34,11 @@ export function admitQueuedWork(
   { rights, usesQueueReserve }: Operation,
   bytes: number,
 ): Refusal | undefined {
-  const { acting, now, version } = ctx;
+  const { acting, now } = ctx;
   const levelOf = (isReserve: boolean) =>
     budgetLevel(ctx, companyBudgetOf(ctx, acting, "queue", isReserve), now);
   let wait = levelOf(false) - LEVEL_MAX;
-  if (valueAt(rights, version).essential !== false || usesQueueReserve) {
+  if (rights.essential !== false || usesQueueReserve) {
     const reserveWait = levelOf(true) - QUEUE_RESERVE_LEVEL_MAX;
     if (reserveWait < wait) wait = reserveWait;
   }

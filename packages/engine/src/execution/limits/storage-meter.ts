@@ -49,7 +49,7 @@ const writer = new Writer();
 interface MeterDependencies {
   readonly overlay: Overlay;
   readonly ledger: Ledger;
-  readonly context: { readonly version: number; readonly work: WorkMeter };
+  readonly context: { readonly work: WorkMeter };
 }
 
 export class StorageMeter {
@@ -83,7 +83,7 @@ export class StorageMeter {
     this.check = {
       levelMax: LEVEL_MAX,
       levelOf: (it) => budgetLevel(overlay, it, now),
-      reserveShare: () => reserveShareOf(registry, transaction, context.version),
+      reserveShare: () => reserveShareOf(registry, transaction),
     };
     this.budgets = selectBudgets(this.allowance, this.check);
     this.bytes = transaction.bytes + this.allowance.overhead;

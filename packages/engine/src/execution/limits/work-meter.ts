@@ -1,12 +1,11 @@
 /** L-9: counts the work of a transaction or timer in the ports that handlers use, so no module can omit it. */
-import { type Hasher, type Schema, schemaAt, valuesAt } from "@touchmark/core";
+import type { Hasher, Schema } from "@touchmark/core";
 import type { Chain } from "../module.ts";
 import { Refusal } from "../refusal.ts";
 
 /**
  * The work of each step, in points. A point takes about a microsecond, including the later encoding and hashing of
  * records and events. These numbers decide receipts. Check them with `pnpm bench costs` (ADR 125).
- * L-1020: to change one on a running chain, write it as `versioned(OLD, { 2: NEW })`.
  */
 const PRICES = {
   read: 2,
@@ -39,19 +38,12 @@ const PRICES = {
 };
 
 export class WorkMeter {
-  prices = valuesAt(PRICES, 1);
-  private version = 1;
+  readonly prices = PRICES;
   private points = 0;
   private allowance = Number.POSITIVE_INFINITY;
 
-  setVersion(version: number): void {
-    this.version = version;
-    this.prices = valuesAt(PRICES, version);
-  }
-
-  /** L-1021: a field of a later version does not count. */
   isPricedBySize(schema: Schema<unknown>): boolean {
-    return schemaAt(schema, this.version).maxBytes > this.prices.smallRecordBytes;
+    return schema.maxBytes > this.prices.smallRecordBytes;
   }
 
   /** The quota units for decoding a transaction, which is done even if it never runs. */

@@ -19,7 +19,6 @@ import {
   must,
   Nanos,
   text,
-  valueAt,
 } from "@touchmark/core";
 import { requireDomain, requireWithin, withoutId } from "../../execution/checks.ts";
 import { raisedLimits } from "../../execution/limits/budgets.ts";
@@ -57,7 +56,7 @@ import {
   RAISED_LIMIT_FIELDS,
   type StoredParameter,
 } from "../../records/parameter-definitions.ts";
-import { hasFastPeriods, isParameterValue, parameterAt, parameters } from "../../records/parameters.ts";
+import { hasFastPeriods, isParameterValue, parameters } from "../../records/parameters.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
 import {
   closeObject,
@@ -121,16 +120,11 @@ const fundSpent = event(
 const limitsSet = event("limits.set", 1039, { participant: acct, ...RAISED_LIMIT_FIELDS }, "members");
 
 function putParameter(ctx: Context, name: ParameterName, value: StoredParameter): void {
-  check(
-    isParameterValue(parameterAt(ctx.catalog.parameter(name), ctx.version), value, hasFastPeriods(ctx)),
-    "PARAMETER_OUT_OF_BOUNDS",
-  );
-  const { number, defaultValue } = ctx.catalog.parameter(name);
-  // L-17: a parameter at its first default has no state entry.
-  if (value.value === defaultValue) ctx.remove(parameters, number);
-  else ctx.put(parameters, number, value);
+  check(isParameterValue(ctx.catalog.parameter(name), value, hasFastPeriods(ctx)), "PARAMETER_OUT_OF_BOUNDS");
+  const { number } = ctx.catalog.parameter(name);
+  ctx.put(parameters, number, value);
   const conflict = findParameterConflict(ctx.catalog, (it) => ctx.parameter(it));
-  if (conflict !== undefined) refuse("PARAMETERS_CONFLICT", { constraint: conflict });
+  if (conflict !== undefined) refuse("PARAMETERS_CONFLICT", { constraint: conflict.name });
   ctx.emit(parameterSet, { parameter: number, value });
 }
 
@@ -143,7 +137,7 @@ function setParameter(ctx: Context, number: number, value: StoredParameter): voi
 
 function withdrawKind(ctx: Context, number: number): void {
   const target = ctx.operationOf(number) ?? refuse("NOT_FOUND");
-  check(valueAt(target.alwaysAllowed, ctx.version) !== true, "NOT_WITHDRAWABLE");
+  check(target.alwaysAllowed !== true, "NOT_WITHDRAWABLE");
   check(!isWithdrawn(ctx, number), "WRONG_STATUS", { reason: "the operation is already disabled" });
   const numbers = [...(ctx.get(withdrawn, SINGLETON_KEY) ?? []), number].sort((a, b) => a - b);
   ctx.put(withdrawn, SINGLETON_KEY, numbers);

@@ -57,7 +57,7 @@ function requireScheduled(ctx: Context) {
 function requireNew(ctx: Context, upgrade: Upgrade): void {
   const { active, modules } = versionsOf(ctx);
   if (upgrade.kind === "ledger") {
-    check(upgrade.version > active, "VERSION_ORDER");
+    check(upgrade.version === active + 1, "VERSION_ORDER");
     return;
   }
   check(ctx.get(channelLink, SINGLETON_KEY) !== undefined, "CHANNEL_ONLY");

@@ -2,7 +2,6 @@ import { Amount, addNanos, DAY, Duration, HOUR, must } from "@touchmark/core";
 import {
   type Action,
   arbiterRoster,
-  createRegistry,
   currencies,
   type ParameterName,
   parameters,
@@ -17,9 +16,7 @@ import { describe, expect, test } from "vitest";
 import { codeOf, eventsOf, TestChain } from "../../support/chain.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
-import { TEST_MODULES, testLedger } from "../../support/test-domain.ts";
-import { toyRegistry } from "../../support/toy.ts";
-import { plantUpgrade } from "../../support/upgrades.ts";
+import { testLedger } from "../../support/test-domain.ts";
 import { enact, open, pass, proposalOf, READY_AFTER, ready, rotate, statusOf } from "./support.ts";
 
 function set(name: ParameterName, value: StoredParameter): Action {
@@ -55,16 +52,16 @@ describe("params.set", () => {
     const ledger = new TestChain();
     const id = pass(ledger, set("redemptionTerm", duration(10n * DAY)));
     ledger.wait(7n * DAY - 1n);
-    expect([statusOf(ledger, id), ledger.view.get(parameters, 61)]).toEqual(["PASSED", undefined]);
+    expect([statusOf(ledger, id), ledger.view.get(parameters, 61)]).toEqual(["PASSED", duration(5n * DAY)]);
     expect(ledger.wait(1n).receipts.flatMap(eventsOf)).toEqual(["parameter.set", "proposal.executed"]);
     expect(ledger.view.get(parameters, 61)).toEqual(duration(10n * DAY));
   });
 
-  test("G-5 resetting a parameter to its default removes its state entry", () => {
+  test("L-1022 a parameter that is reset to its default keeps its state entry", () => {
     const ledger = new TestChain();
     enact(ledger, set("redemptionTerm", duration(10n * DAY)));
     expect(enact(ledger, set("redemptionTerm", duration(5n * DAY)))).toBe("EXECUTED");
-    expect(ledger.view.get(parameters, 61)).toBeUndefined();
+    expect(ledger.view.get(parameters, 61)).toEqual(duration(5n * DAY));
   });
 
   test("G-5 a value that is out of bounds or has the wrong unit is refused", () => {
@@ -237,19 +234,6 @@ describe("withdrawn operations", () => {
     expect(codeOf(ledger.send("Cy", pay))).toBe("ok");
     enact(ledger, { kind: "kind.restore", operation: 501 });
     expect(ledger.view.get(withdrawn, SINGLETON_KEY)).toBeUndefined();
-  });
-
-  test("L-18 an operation from a future version cannot be withdrawn, even if the binary knows it", () => {
-    const toy = {
-      name: "toy",
-      operations: Object.fromEntries(toyRegistry.operations.map((it) => [it.name, it])),
-      timers: toyRegistry.timers,
-    };
-    const ledger = new TestChain({ registry: createRegistry([...TEST_MODULES, toy]) });
-    const future = ledger.registry.operation("toy.future").number;
-    expect(openingCode(ledger, { kind: "kind.withdraw", operation: future })).toBe("NOT_FOUND");
-    plantUpgrade(ledger, 2);
-    expect(enact(ledger, { kind: "kind.withdraw", operation: future })).toBe("EXECUTED");
   });
 
   test("L-18 always-allowed operations, including voting, cannot be withdrawn", () => {

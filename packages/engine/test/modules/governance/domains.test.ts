@@ -32,7 +32,7 @@ const TOYS = [
   toyDomain("loans", 9_002, ["tools"]),
   toyDomain("later", 9_003, [], 2),
 ];
-const registry = createRegistry([...TEST_MODULES, ...TOYS.flatMap((it) => it.modules)], [], TOYS);
+const registry = createRegistry([...TEST_MODULES, ...TOYS.flatMap((it) => it.modules)], TOYS);
 
 const newLedger = () => new TestChain({ registry, genesis: { domains: [] } });
 const enable = (domain: string) => ({ kind: "domain.enable", domain }) as const;

@@ -25,6 +25,7 @@ import {
   readValidatorSet,
   type SignedBatch,
   validators,
+  versionsOf,
   voteDigest,
 } from "@touchmark/engine";
 import { endorsementDigest } from "../../support/certificates.ts";
@@ -187,11 +188,19 @@ export function nextSecretOp(ledger: TestChain, index: number) {
   return { kind: "validator.setNextSecret", digest } as const;
 }
 
-export function activation(ledger: TestChain, notice: bigint, { version = 100, waivesDelay = false } = {}) {
+export function activation(
+  ledger: TestChain,
+  notice: bigint,
+  { version = versionsOf(ledger.view).active + 1, waivesDelay = false } = {},
+) {
   return { kind: "version.activate", version, time: Nanos.of(ledger.now + notice), waivesDelay } as const;
 }
 
-export function declareReady(ledger: TestChain, by: string, { version = 100, isReady = true } = {}): Receipt {
+export function declareReady(
+  ledger: TestChain,
+  by: string,
+  { version = versionsOf(ledger.view).active + 1, isReady = true } = {},
+): Receipt {
   const upgrade = { kind: "ledger", version } as const;
   return ledger.send(`validator of ${by}`, { kind: "validator.setUpgradeReady", upgrade, isReady });
 }

@@ -1,5 +1,5 @@
 import { DAY, Duration, HOUR, MINUTE } from "@touchmark/core";
-import { previewOperations, versionsIn, versionsOf } from "@touchmark/engine";
+import { LEDGER_VERSION, previewOperations, versionsIn, versionsOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { codeOf, TestChain } from "../../support/chain.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
@@ -18,6 +18,7 @@ import {
   vote,
 } from "./support.ts";
 
+const NEXT = LEDGER_VERSION + 1;
 const QUORUM = ["Reg", "Reg2", "Cert"];
 const WAIVED = { waivesDelay: true };
 const CANCEL = { kind: "upgrade.cancel" } as const;
@@ -42,13 +43,13 @@ function suspend(ledger: TestChain, name: string): void {
 
 test("L-18 a version starts in the first block at or after its time, which consensus is asked for", () => {
   const { ledger, time } = scheduled();
-  expect(versionAfter(ledger, time - ledger.now - 1n)).toBe(1);
+  expect(versionAfter(ledger, time - ledger.now - 1n)).toBe(LEDGER_VERSION);
   expect(ledger.engine.consensusState().nextTimerDue).toBe(time);
   const recovery = { height: ledger.engine.height, timersUntil: time, transactions: [], keyChanges: [] };
-  expect(versionsIn(ledger.view, recovery).active).toBe(1);
+  expect(versionsIn(ledger.view, recovery).active).toBe(LEDGER_VERSION);
   ledger.wait(1n);
   expect(versionsOf(ledger.view)).toMatchObject({
-    active: 100,
+    active: NEXT,
     from: ledger.engine.height,
     scheduled: undefined,
   });
@@ -60,10 +61,10 @@ test("L-1002 an upgrade waits for a ready quorum, without suspended validators a
   declareReady(ledger, "Reg", { isReady: false });
   expect(codeOf(declareReady(ledger, "Reg2"))).toBe("DUPLICATE");
   expect(codeOf(declareReady(ledger, "Reg", { version: 101 }))).toBe("WRONG_STATUS");
-  expect(versionAfter(ledger, 9n * DAY)).toBe(1);
+  expect(versionAfter(ledger, 9n * DAY)).toBe(LEDGER_VERSION);
   expect(ledger.engine.consensusState().nextTimerDue).not.toBe(time);
   declareReady(ledger, "Reg");
-  expect(versionAfter(ledger, 1n)).toBe(100);
+  expect(versionAfter(ledger, 1n)).toBe(NEXT);
 });
 
 test("L-1002 previews work during an overdue upgrade, until enough validators are ready for it", () => {
@@ -91,35 +92,36 @@ test("L-1002 an upgrade waits for a joining node that the next epoch's quorum ne
   rotate(ledger, "Reg", "validator of Reg's new host");
   ledger.wait(READY_AFTER);
   expect(codeOf(ready(ledger, "Reg", "validator of Reg's new host"))).toBe("ok");
-  expect(versionAfter(ledger, 9n * DAY)).toBe(1);
+  expect(versionAfter(ledger, 9n * DAY)).toBe(LEDGER_VERSION);
   declareReady(ledger, "Reg's new host");
-  expect(versionAfter(ledger, 1n)).toBe(100);
+  expect(versionAfter(ledger, 1n)).toBe(NEXT);
 });
 
 test("L-1003 a cancellation that has passed holds, even if the next block comes after the upgrade's time", () => {
   const { ledger } = scheduled();
   pass(ledger, CANCEL);
-  expect(versionAfter(ledger, 9n * DAY)).toBe(1);
+  expect(versionAfter(ledger, 9n * DAY)).toBe(LEDGER_VERSION);
   expect(versionsOf(ledger.view).scheduled).toBeUndefined();
 });
 
-test("L-1000 postponing and cancelling need no notice, but an earlier time or another version does", () => {
+test("L-1000 postponing and cancelling need no notice, but an earlier time does", () => {
   const { ledger } = scheduled();
   ledger.wait(8n * DAY - HOUR);
-  for (const action of [activation(ledger, MINUTE), activation(ledger, DAY, { version: 101 })])
-    expect(codeOf(open(ledger, "Reg", action))).toBe("NOTICE_TOO_SHORT");
+  expect(codeOf(open(ledger, "Reg", activation(ledger, MINUTE)))).toBe("NOTICE_TOO_SHORT");
   expect(enact(ledger, activation(ledger, DAY))).toBe("EXECUTED");
   expect(versionsOf(ledger.view).scheduled?.ready).toHaveLength(4);
-  expect(versionAfter(ledger, DAY - HOUR)).toBe(1);
+  expect(versionAfter(ledger, DAY - HOUR)).toBe(LEDGER_VERSION);
   expect(enact(ledger, CANCEL)).toBe("EXECUTED");
-  expect(versionAfter(ledger, DAY)).toBe(1);
+  expect(versionAfter(ledger, DAY)).toBe(LEDGER_VERSION);
   expect(codeOf(open(ledger, "Reg", CANCEL))).toBe("NOT_FOUND");
 });
 
-test("L-1000 a lower version can replace a mistyped one, and inherits no readiness", () => {
+test("L-1000 only the next version can be scheduled", () => {
   const { ledger } = scheduled();
-  expect(enact(ledger, activation(ledger, 8n * DAY, { version: 10 }))).toBe("EXECUTED");
-  expect(versionsOf(ledger.view).scheduled).toMatchObject({ upgrade: { version: 10 }, ready: [] });
+  const codeFor = (version: number) => codeOf(open(ledger, "Reg", activation(ledger, 9n * DAY, { version })));
+  expect(codeFor(NEXT + 1)).toBe("VERSION_ORDER");
+  ledger.wait(8n * DAY);
+  expect([NEXT, NEXT + 2, NEXT + 1].map(codeFor)).toEqual(["VERSION_ORDER", "VERSION_ORDER", "ok"]);
 });
 
 test("L-1000 the notice counts from the deciding vote, and is at most a year", () => {

@@ -31,7 +31,7 @@ import {
  * and jobs. Their numbers are far from those of real operations.
  */
 const count = integer(0, Number.MAX_SAFE_INTEGER);
-const common = { who: "maker", rights: TEST_RIGHTS, description: "Test stub.", since: 1 } as const;
+const common = { who: "maker", rights: TEST_RIGHTS, description: "Test stub." } as const;
 
 /** Pays royalties for a number of units, using the version's current table. */
 const pay = operation({

@@ -33,7 +33,9 @@ describe("params.set", () => {
     ledger.wait(8n * DAY);
     expect([statusOf(ledger, shorter), statusOf(ledger, longer)]).toEqual(["EXECUTED", "FAILED"]);
     // The value is written before the conflict is detected, so the write and its event must be rolled back.
-    expect(ledger.view.get(parameters, PARAMETERS.windowMax.number)).toBeUndefined();
+    expect(ledger.view.get(parameters, PARAMETERS.windowMax.number)?.value).toBe(
+      PARAMETERS.windowMax.defaultValue,
+    );
     const last = ledger.blocks.at(-1)?.receipts.flatMap(eventsOf);
     expect(last).toEqual(["parameter.set", "proposal.executed", "proposal.failed"]);
     expect(openingCode(ledger, set("windowMax", duration(41n * DAY)))).toBe("PARAMETERS_CONFLICT");

@@ -1,5 +1,5 @@
-import { DAY, valueAt } from "@touchmark/core";
-import { DEFAULT_VIA, LEDGER_VERSION, reserveShareOf, staffAccess } from "@touchmark/engine";
+import { DAY } from "@touchmark/core";
+import { DEFAULT_VIA, reserveShareOf, staffAccess } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { Company } from "../../../../engine/test/modules/identity/staff-world.ts";
 import { registry } from "../../../src/ledger/ledger.ts";
@@ -40,9 +40,9 @@ const DENIED = {
 
 test("I-20 each operation that can be delegated is either in the integration role or listed as denied", () => {
   const uncovered = registry.operations
-    .filter(({ by = DEFAULT_VIA }) => valueAt(by, LEDGER_VERSION).includes("delegation"))
+    .filter(({ by = DEFAULT_VIA }) => by.includes("delegation"))
     .map((it) => it.name)
-    .filter((it) => !roleCovers(["integration"], it, LEDGER_VERSION));
+    .filter((it) => !roleCovers(["integration"], it));
   const denied = [DENIED, ...REVIEWED_DOMAINS.map((it) => it.deniedToIntegrations)]
     .flatMap((it) => Object.entries(it))
     .flatMap(([noun, verbs]) => verbs.split(" ").map((it) => `${noun}.${it}`));
@@ -64,9 +64,7 @@ test("I-21 an integration needs an approval to release money or claims that no l
     ...REVIEWED_DOMAINS.flatMap((it) => it.unmeasuredOperations ?? []),
   ];
   for (const name of unmeasured)
-    expect(staffAccess(["integration"], valueAt(registry.operation(name).rights, LEDGER_VERSION)), name).toBe(
-      "withApproval",
-    );
+    expect(staffAccess(["integration"], registry.operation(name).rights), name).toBe("withApproval");
 });
 
 test("I-20 attack: a stolen server key cannot give away or replace the file of a published design", () => {
@@ -109,10 +107,10 @@ test("I-22 attack: a delegate without a role cannot register a machine", () => {
 });
 
 test("I-20 no staff member alone can restore the key of a suspended machine", () => {
-  expect(valueAt(registry.operation("machine.resume").rights, LEDGER_VERSION).staff).toEqual([]);
+  expect(registry.operation("machine.resume").rights.staff).toEqual([]);
 });
 
 test("L-57 a recall with a cost cap is still essential", () => {
   const ops = [{ kind: "recall.open" }, { kind: "pay.cap" }];
-  expect(reserveShareOf(registry, { ops, bytes: 500 }, LEDGER_VERSION)).toBe("all");
+  expect(reserveShareOf(registry, { ops, bytes: 500 })).toBe("all");
 });

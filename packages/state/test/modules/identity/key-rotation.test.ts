@@ -1,5 +1,5 @@
-import { DAY, HOUR, MINUTE, must, valueAt } from "@touchmark/core";
-import { LEDGER_VERSION, machines, readAll, sessions } from "@touchmark/engine";
+import { DAY, HOUR, MINUTE, must } from "@touchmark/core";
+import { machines, readAll, sessions } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { registry } from "../../../src/index.ts";
 import type { Ledger } from "../../support/ledger.ts";
@@ -53,7 +53,7 @@ test("I-6 a thief's machine cannot pay after a rotation, and the new key can ret
 
 test("L-8 the only operation of a machine key that can debit is file.request, which refuses a machine's fee", () => {
   const debiting = registry.operations.filter(
-    (it) => valueAt(it.by, LEDGER_VERSION)?.includes("machine") && it.codes?.includes("INSUFFICIENT_FUNDS"),
+    (it) => it.by?.includes("machine") && it.codes?.includes("INSUFFICIENT_FUNDS"),
   );
   expect(debiting.map((it) => it.name)).toEqual(["file.request"]);
 });
