@@ -127,7 +127,7 @@ async function readFile(stream: AsyncIterable<Uint8Array>): Promise<Uint8Array> 
   return Buffer.concat(chunks);
 }
 
-async function describeStop(client: TaskClient, { ops, preview: result, refusal }: DryRunStop) {
+function describeStop({ ops, preview: result, refusal }: DryRunStop) {
   if (refusal?.code === "APPROVAL_NEEDED")
     return { message: "An approver must agree. Without dryRun, the server requests that.", isChecked: false };
   if (refusal !== undefined) throw refusal;
@@ -147,7 +147,7 @@ async function describeUnsigned(client: TaskClient, { ops }: StepToSign) {
     account: idToText("acct", await client.me()),
     operations: ops.map((it) => toJson(registry.operationSchema, it)),
   };
-  return { ...(await describeStop(client, await DryRunStop.after(client, ops, result))), unsigned };
+  return { ...describeStop(await DryRunStop.after(client, ops, result)), unsigned };
 }
 
 function savesFile({ input }: AnyTask): boolean {
@@ -202,7 +202,7 @@ export async function perform(base: TaskClient, { uploads, parsersOf }: TaskFile
       );
     // A dry run is not in the audit log, so it must not return the operations, which can hold keys of files.
     if (error instanceof DryRunStop)
-      return { ...(await describeStop(client, error)), ...(terms && { terms }), summary, warnings };
+      return { ...describeStop(error), ...(terms && { terms }), summary, warnings };
     if (error instanceof SignatureRequired)
       return { ...(await describeUnsigned(client, error.step)), summary, warnings };
     throw error;
