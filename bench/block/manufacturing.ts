@@ -5,7 +5,7 @@ import { median } from "@touchmark/core/report";
 import type { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
-import { LEDGER_VERSION, registry } from "@touchmark/state";
+import { registry } from "@touchmark/state";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { collectGarbage } from "../garbage.ts";
 import { cpuMs } from "../laps.ts";
@@ -68,8 +68,7 @@ class Stopwatch {
 /** Verifies, executes and stores a block. Returns the kinds of its operations. */
 function validate(executor: BlockExecutor, { block, bodies, outcome }: ProducedBlock, watch: Stopwatch) {
   const { chainId } = executor.start.chain;
-  const verifyTransaction = transactionVerifierOf(nodeLedger, chainId);
-  const verify = (body: Uint8Array) => verifyTransaction(body, LEDGER_VERSION);
+  const verify = transactionVerifierOf(nodeLedger, chainId);
   const transactions = watch.time("verify", () => bodies.map(verify));
   const replayed = watch.time("executor", () => executor.execute(block, bodies)).outcome;
   watch.time("flush", () => executor.store.flush());

@@ -262,7 +262,7 @@ export class InProcessChain {
 
   private submit(bodies: readonly Uint8Array[]): readonly SubmitResult[] {
     return bodies.map((bytes) => {
-      const transaction = transactionVerifierOf(nodeLedger, this.chainId)(bytes, this.reader.versions.active);
+      const transaction = transactionVerifierOf(nodeLedger, this.chainId)(bytes);
       if (typeof transaction === "string") return { status: "rejected", code: transaction };
       const { txid } = transaction;
       // O-2: consensus orders a txid at most once.

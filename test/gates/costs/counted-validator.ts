@@ -21,15 +21,7 @@ import type { DiskFile, OpenMode } from "@touchmark/node/storage/disk";
 import { Wal } from "@touchmark/node/storage/wal/wal";
 import { transactionVerifierOf } from "@touchmark/node/verify/verify-transaction";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
-import {
-  budgetLevel,
-  LEDGER_VERSION,
-  MemoryStore,
-  refundedBytes,
-  toMetadata,
-  viewOf,
-  type Write,
-} from "@touchmark/state";
+import { budgetLevel, MemoryStore, refundedBytes, toMetadata, viewOf, type Write } from "@touchmark/state";
 import { SimulatedDisk } from "../../../packages/node/test/storage/simulated-disk.ts";
 import { count } from "../../../packages/state/test/costs/work-counts.ts";
 
@@ -163,7 +155,7 @@ export class CountedValidator {
     const { start, store } = this.executor;
     const { chainId, hasher } = start.chain;
     const verify = (body: Uint8Array): VerificationResult => {
-      const result = transactionVerifierOf(nodeLedger, chainId)(body, LEDGER_VERSION);
+      const result = transactionVerifierOf(nodeLedger, chainId)(body);
       return typeof result === "string"
         ? unexpected(result)
         : { metadata: toMetadata(result), code: undefined };

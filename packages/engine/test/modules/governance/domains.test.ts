@@ -12,11 +12,10 @@ import { TEST_MODULES } from "../../support/test-domain.ts";
 import { Company } from "../identity/staff-world.ts";
 import { enact, open } from "./support.ts";
 
-function toyDomain(name: string, number: number, dependsOn: readonly string[], since = 1): Domain {
+function toyDomain(name: string, number: number, dependsOn: readonly string[]): Domain {
   const use = operation({
     name: `${name}.use`,
     number,
-    since,
     fields: {},
     who: "Anyone",
     rights: { staff: ["finance"], session: "scoped", essential: false },
@@ -27,11 +26,7 @@ function toyDomain(name: string, number: number, dependsOn: readonly string[], s
   return { name, isOptional: true, dependsOn, modules, manifests: [], parameters: {} };
 }
 
-const TOYS = [
-  toyDomain("tools", 9_001, ["identity"]),
-  toyDomain("loans", 9_002, ["tools"]),
-  toyDomain("later", 9_003, [], 2),
-];
+const TOYS = [toyDomain("tools", 9_001, ["identity"]), toyDomain("loans", 9_002, ["tools"])];
 const registry = createRegistry([...TEST_MODULES, ...TOYS.flatMap((it) => it.modules)], TOYS);
 
 const newLedger = () => new TestChain({ registry, genesis: { domains: [] } });
@@ -60,9 +55,9 @@ test("L-60 I-22 an approval runs an operation only after its domain is enabled",
   expect(["Ben", "Cy"].map(approve)).toEqual(["ok", "ok"]);
 });
 
-test("L-60 a required domain, an unknown one and one of a later version cannot be proposed", () => {
+test("L-60 a required domain and an unknown one cannot be proposed", () => {
   const ledger = newLedger();
-  for (const name of ["identity", "lottery", "later"])
+  for (const name of ["identity", "lottery"])
     expect(codeOf(open(ledger, "Reg", enable(name)))).toBe("NOT_FOUND");
 });
 
