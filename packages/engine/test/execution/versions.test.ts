@@ -23,13 +23,13 @@ test("L-1022 a new default applies to a new chain, but not to an upgraded one", 
   const [ledger, before] = [new TestChain(), quotaOps.defaultValue];
   redeclare(quotaOps, { defaultValue: 500 });
   expect(valuesAfterUpgrade(ledger, quotaOps)).toEqual([before]);
-  const founded = new TestChain();
+  const founded = new TestChain({ genesis: { name: "later" } });
   expect(founded.view.get(parameters, quotaOps.number)?.value).toBe(500);
 });
 
 test("L-1022 an upgrade moves a value to its nearest new bound, unless the genesis fixes it", () => {
   const ledger = new TestChain();
-  const gap = outageGap.defaultValue;
+  const gap = ledger.view.get(parameters, outageGap.number)?.value;
   redeclare(quotaOps, { defaultValue: 500, max: 700 });
   redeclare(customerOps, { defaultValue: 90_000, min: 80_000 });
   redeclare(outageGap, { max: Duration.of(MINUTE) });

@@ -24,10 +24,7 @@ test("L-17 defaults are within bounds and not stored, and values out of bounds o
       expect(isParameterValue(parameterOf(name), { kind: "duration", value: above })).toBe(false);
     }
   }
-  // The test genesis overrides only these.
-  expect([...readAll(new Ledger().store, parameters)].map(([it]) => it)).toEqual([
-    PARAMETERS.outageGap.number,
-    parameterOf("arbiterFeeMin").number,
-  ]);
+  // L-1022: the genesis stores all of them.
+  expect([...readAll(new Ledger().store, parameters)]).toHaveLength(PARAMETER_NAMES.length);
   expect(PARAMETERS.window.max + PARAMETERS.skew.max).toBeLessThanOrEqual(TIMESTAMP_TTL);
 });

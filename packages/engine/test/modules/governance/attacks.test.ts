@@ -1,6 +1,6 @@
 /** Cert2 is a Byzantine validator, and so is Reg where the attack needs a registrar. */
 import { DAY, HOUR, MINUTE } from "@touchmark/core";
-import { type Action, proposals, versionsOf } from "@touchmark/engine";
+import { type Action, LEDGER_VERSION, proposals, versionsOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { plantAccount } from "../../support/accounts.ts";
 import { codeOf, TestChain } from "../../support/chain.ts";
@@ -249,19 +249,19 @@ function overdueUpgrade(declaring: readonly string[]) {
 
 test("L-1002 one false declaration does not start an upgrade that only two honest nodes can run", () => {
   const { ledger, versionLater } = overdueUpgrade(["Reg", "Reg2", "Cert2"]);
-  expect(versionLater()).toBe(1);
+  expect(versionLater()).toBe(LEDGER_VERSION);
   expect(enact(ledger, activation(ledger, HOUR))).toBe("EXECUTED");
-  expect(versionLater()).toBe(1);
+  expect(versionLater()).toBe(LEDGER_VERSION);
   declareReady(ledger, "Cert");
-  expect(versionLater()).toBe(100);
+  expect(versionLater()).toBe(LEDGER_VERSION + 1);
 });
 
 test("L-1002 a second vote starts an overdue upgrade without a silent validator, but not without a quorum", () => {
   const { ledger, action, versionLater } = overdueUpgrade(["Reg", "Reg2"]);
   expect(enact(ledger, action, HONEST)).toBe("EXECUTED");
-  expect(versionLater()).toBe(1);
+  expect(versionLater()).toBe(LEDGER_VERSION);
   declareReady(ledger, "Cert");
-  expect(versionLater()).toBe(100);
+  expect(versionLater()).toBe(LEDGER_VERSION + 1);
 });
 
 test("L-1002 a copy that was opened before the upgrade's time cannot displace the second vote", () => {
@@ -275,5 +275,5 @@ test("L-1002 a copy that was opened before the upgrade's time cannot displace th
   const oldestFirst = ledger.store.all(proposals).toSorted(([, a], [, b]) => Number(a.openedAt - b.openedAt));
   for (const by of HONEST) for (const [id] of oldestFirst) vote(ledger, by, id);
   for (const wait of [MINUTE, MINUTE]) ledger.wait(wait);
-  expect(versionsOf(ledger.view).active).toBe(100);
+  expect(versionsOf(ledger.view).active).toBe(LEDGER_VERSION + 1);
 });

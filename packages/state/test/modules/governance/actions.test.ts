@@ -50,13 +50,17 @@ describe("params.set", () => {
     }
     expect(findParameterConflict(catalog, lookup({}))).toBeUndefined();
     // L-4: the parameter bounds already rule this out. The relation is a second line of defence.
-    expect(findParameterConflict(catalog, lookup({ window: 5n * MINUTE }))).toBe(
+    expect(findParameterConflict(catalog, lookup({ window: 5n * MINUTE }))?.name).toBe(
       "window + skew ≤ timestamp TTL",
     );
-    expect(findParameterConflict(catalog, lookup({ windowMin: 31n * DAY }))).toBe("windowMin ≤ windowMax");
-    expect(findParameterConflict(catalog, lookup({ deadlineMax: 30n * DAY - 1n }))).toBe(
+    expect(findParameterConflict(catalog, lookup({ windowMin: 31n * DAY }))?.name).toBe(
+      "windowMin ≤ windowMax",
+    );
+    expect(findParameterConflict(catalog, lookup({ deadlineMax: 30n * DAY - 1n }))?.name).toBe(
       "windowMax ≤ deadlineMax",
     );
-    expect(findParameterConflict(catalog, lookup({ revealMin: 731n * DAY }))).toBe("revealMin ≤ deadlineMax");
+    expect(findParameterConflict(catalog, lookup({ revealMin: 731n * DAY }))?.name).toBe(
+      "revealMin ≤ deadlineMax",
+    );
   });
 });
