@@ -218,7 +218,7 @@ test("N-41 L-18 the executor stops at a height whose version it does not support
   const driver = await Driver.start({ path, genesis });
   await driver.run([opened, waited, last]);
   driver.thread.execute(next.block, next.bodies);
-  const detail = `height 4 requires version ${action.version}, but this binary supports up to version ${LEDGER_VERSION}`;
+  const detail = `height 4 requires version ${action.version}, but this program runs version ${LEDGER_VERSION}`;
   expect(await driver.failed()).toMatchObject({ code: "UPGRADE_REQUIRED", detail });
   await driver.thread.close();
   const again = await Driver.start({ path, genesis });
