@@ -41,6 +41,10 @@ const VERSION_FILE = "engine/src/execution/ledger-version.ts";
 const EXECUTOR = "node/src/execution/block-executor.ts";
 const TRANSFERS = "engine/src/modules/payments/transfers.ts";
 const CERTIFICATES = "state/src/modules/certification/certificates.ts";
+const UNITS = "state/src/records/units.ts";
+const ORDERS = "state/src/records/orders.ts";
+const KITS = "state/src/modules/designs/kits/module.ts";
+const RETIRED = "state/src/records/retired.ts";
 const REMARKS = `remarks: core.trailing(core.text(1, ${REMARKS_BYTES})),`;
 const RECORD_VERSION = "writeHomeVersion(home, LEDGER_VERSION + 1);";
 const APPLY_BLOCK = "const applied = this.engine.applyBlock(inputOf(block, bodies));";
@@ -83,7 +87,7 @@ const PATCH: Changes = {
     ["node/src/storage/migrations.ts", "Migration[] = []", `Migration[] = [${MIGRATION}]`],
   ],
   "points for SIGKILL": [
-    ["node/src/execution/supported-version.ts", "const detail = `${need}", `${killAt("before flush")} $&`],
+    ["node/src/execution/supported-version.ts", "export function upgradeRequired(at: string, need: string): NodeError {", `$& ${killAt("before flush")}`],
     [
       "operator/src/program/launcher.ts",
       RECORD_VERSION,
@@ -114,6 +118,44 @@ const NEXT: Changes = {
     [CERTIFICATES, "...partChangesField,", `$& ${REMARKS}`],
     [CERTIFICATES, "run(ctx, { subject, standard,", "$& remarks,"],
     [CERTIFICATES, "revokedBy: undefined,", "$& remarks,"],
+  ],
+  // Every label and passport reads this record. The status moves to the front, so neither format can be read as the other.
+  "format of a label's record": [
+    [UNITS, "const publicUnit = tuple({", "const publicUnitFields = {"],
+    [
+      UNITS,
+      "});\nexport type PublicUnit =",
+      `};
+      const { status: unitStatus, ...otherUnitFields } = publicUnitFields;
+      const publicUnit = core.migrated(tuple(publicUnitFields), tuple({ status: unitStatus, ...otherUnitFields }), (old) => old);
+      export type PublicUnit =`,
+    ],
+  ],
+  "format of an order": [
+    [ORDERS, "const order = tuple({", "const orderFields = {"],
+    [
+      ORDERS,
+      "});\nexport type Order =",
+      `};
+      const { status: orderStatus, ...otherOrderFields } = orderFields;
+      const order = core.migrated(tuple(orderFields), tuple({ status: orderStatus, ...otherOrderFields }), (old) => old);
+      export type Order =`,
+    ],
+  ],
+  "retired operation": [
+    [KITS, '"kit.reprice": reprice, ', ""],
+    [KITS, "timers: [],", "$& retiredEvents: [kitRepriced],"],
+    [
+      RETIRED,
+      "operations: [",
+      '$&{ name: "kit.reprice", number: 431, fields: { kit: core.idSchema("kit"), fee: core.Amount.schema } }',
+    ],
+  ],
+  "retired parameter": [
+    ["state/src/modules/production/parameters.ts", "lotWithdrawal: duration(50, 24n * HOUR, [HOUR, 7n * DAY]),", ""],
+    ["state/src/modules/production/materials/module.ts", 'ctx.parameter("lotWithdrawal")', "24n * core.HOUR"],
+    ["tasks/src/production/lots.ts", '(await client.parameter("lotWithdrawal"))', "24n * core.HOUR"],
+    [RETIRED, "parameters: {", "$& lotWithdrawal: 50"],
   ],
   "staff permission": [
     [TRANSFERS, '"finance", "integration"], session: "daily", essential: "basic"', '"buyer", $&'],
