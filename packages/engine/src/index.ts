@@ -12,7 +12,7 @@ export { type Hook, hook } from "./execution/hooks.ts";
 export * from "./execution/ledger-header.ts";
 export { blocks } from "./execution/limits/block-ring.ts";
 export * from "./execution/limits/budgets.ts";
-export { type ConsensusSettings, genesisSettingsOf } from "./execution/limits/consensus-settings.ts";
+export type { ConsensusSettings } from "./execution/limits/consensus-settings.ts";
 export { reserveShareOf, reserveShareOfBody } from "./execution/limits/essential-operations.ts";
 export * from "./execution/limits/goods-effects.ts";
 export { importAllowanceOf, refundedBytes } from "./execution/limits/import-allowance.ts";

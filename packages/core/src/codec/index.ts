@@ -10,6 +10,7 @@ import type { Schema } from "./schema.ts";
 import { Writer } from "./writer.ts";
 
 export type { CodecCode } from "./failure.ts";
+export { migrated } from "./migrated.ts";
 export {
   binary,
   boolean,

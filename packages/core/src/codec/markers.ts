@@ -2,6 +2,8 @@
 export const SHORT_LIST = 0x90;
 export const SHORT_TEXT = 0xa0;
 export const NIL = 0xc0;
+/** W-32: MessagePack never uses this byte. */
+export const FORMAT = 0xc1;
 export const FALSE = 0xc2;
 export const TRUE = 0xc3;
 export const BIN8 = 0xc4;

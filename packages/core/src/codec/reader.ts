@@ -143,6 +143,14 @@ export class Reader {
     return true;
   }
 
+  /** W-32: consumes the prefix of this format, if the next value has it. */
+  formatPrefix(format: number): boolean {
+    if (this.bytes[this.offset] !== mark.FORMAT || this.bytes[this.offset + 1] !== format) return false;
+    this.marker();
+    this.u8();
+    return true;
+  }
+
   /** W-3: reads a list header in its shortest form. */
   listLength(): number {
     const marker = this.marker();

@@ -6,7 +6,12 @@ import { copyUntrustedBytes, hasExtraProperties } from "./untrusted.ts";
 import type { Writer } from "./writer.ts";
 
 /** A schema described as data. Used for JSON conversion, the OpenAPI document and command-line parsing. */
-export type Shape =
+export type Shape = ShapeKind & {
+  /** W-32: the format that this one has replaced. */
+  readonly earlier?: Shape;
+};
+
+type ShapeKind =
   | { readonly kind: "integer"; readonly min: number; readonly max: number }
   | { readonly kind: "u64" }
   /** W-30: encoded as a u64, but written as `30d` in JSON and on the command line. */

@@ -1,6 +1,8 @@
+import { LEDGER_VERSION } from "./versions.ts";
+
 /**
- * L-20: the format number of genesis files, and so of homes, and of backups and snapshots. Before release 1.0, raise
- * it with each change after which an existing chain cannot continue. From 1.0 on, add a ledger version instead.
+ * L-20: the format number of genesis files, and so of homes, and of backups and snapshots. It rejects the files of
+ * versions before release 0.10, and never changes after that release. Raise `LEDGER_VERSION` instead.
  */
 export const CHAIN_FORMAT = 16;
 
@@ -14,5 +16,9 @@ export function formatMismatch(format: number): string | undefined {
 /** Call this before decoding, because another format can have other fields. Undefined if `json` is no genesis. */
 export function genesisFormatMismatch(json: unknown): string | undefined {
   if (typeof json !== "object" || json === null || !("body" in json && "format" in json)) return undefined;
-  return typeof json.format === "number" ? formatMismatch(json.format) : undefined;
+  const mismatch = typeof json.format === "number" ? formatMismatch(json.format) : undefined;
+  const { ledgerVersion }: { readonly ledgerVersion?: unknown } = Object(json.body);
+  if (mismatch !== undefined || typeof ledgerVersion !== "number" || ledgerVersion <= LEDGER_VERSION)
+    return mismatch;
+  return `it needs a release with ledger version ${ledgerVersion} or later, but this release has version ${LEDGER_VERSION}`;
 }

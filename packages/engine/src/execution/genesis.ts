@@ -67,11 +67,12 @@ import {
   isAscending,
   registrationOf,
 } from "./channel-genesis.ts";
+import type { ConsensusSettings } from "./limits/consensus-settings.ts";
 import { updateDefaults } from "./limits/parameter-versions.ts";
 import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
-import { INITIAL_VERSIONS, LEDGER_VERSION, versions } from "./versions.ts";
+import { INITIAL_VERSIONS, LEDGER_VERSION, VERSION_MAX, versions } from "./versions.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;
@@ -113,7 +114,7 @@ const genesisBody = tuple({
   /** L-30: the digest of the ledger secret. A public chain has none. */
   secretDigest: optional(digestSchema),
   /** L-18: the ledger version at height 0. */
-  ledgerVersion: integer(1, LEDGER_VERSION),
+  ledgerVersion: integer(1, VERSION_MAX),
   /** L-60: the optional domains that the chain starts with. */
   domains: domainListSchema,
   /** H-1: present if the chain is a channel. */
@@ -131,6 +132,7 @@ export type Genesis = ValueOf<typeof genesisSchema>;
 
 export type GenesisCode =
   | "GENESIS_MALFORMED"
+  | "GENESIS_VERSION"
   | "GENESIS_DUPLICATE"
   | "GENESIS_KEY"
   | "GENESIS_PROOF"
@@ -212,7 +214,11 @@ export interface VerifiedGenesis extends Pick<GenesisBody, "name" | "secretDiges
 
 /** The state at height 0. */
 export interface InitialState extends VerifiedGenesis {
+  /** L-1020: only a release of the genesis's own ledger version can build this state, so `writes` is empty. */
+  readonly isEarlierVersion: boolean;
   readonly writes: readonly Write[];
+  /** Those of epoch 0. */
+  readonly settings: ConsensusSettings;
 }
 
 export type GenesisPorts = Omit<Chain, "chainId" | "secret" | "certificates">;
@@ -233,11 +239,14 @@ export function genesisWrites(
 /**
  * Validates a genesis except for its domains and parameters, which `initialStateOf` checks. A light client can skip
  * those: it trusts the author of the file to choose the validators, and no node starts with an invalid value.
+ * L-1020: it must accept every genesis that an earlier release accepted, so add new checks to `initialStateOf`.
  */
 export function verifyGenesis(ports: GenesisPorts, genesis: Genesis): Result<VerifiedGenesis, GenesisCode> {
+  const { body } = genesis;
+  if (body.ledgerVersion > LEDGER_VERSION)
+    return reject("GENESIS_VERSION", { needed: body.ledgerVersion, supported: LEDGER_VERSION });
   const code = validateGenesis(ports, genesis);
   if (code !== undefined) return reject(code);
-  const { body } = genesis;
   const digest = genesisDigest(ports, body);
   return {
     chainId: chainIdOf(body.name, digest),

@@ -8,8 +8,10 @@ import {
   type InitialState,
   verifyGenesis,
 } from "../execution/genesis.ts";
+import { genesisSettingsOf } from "../execution/limits/consensus-settings.ts";
 import { parameterNamesAt } from "../execution/limits/parameter-versions.ts";
 import type { Ledger } from "../execution/registry.ts";
+import { LEDGER_VERSION } from "../execution/versions.ts";
 import { type Catalog, findParameterConflict, type ParameterValue } from "../records/catalog.ts";
 import { CHAIN_PARAMETERS, isParameterValue, parameterAt } from "../records/parameters.ts";
 import { findDomainDefect, optionalDomainsAt } from "./optional-domains.ts";
@@ -43,11 +45,15 @@ export function initialStateOf(
   if (isRejection(genesis)) return reject("GENESIS_MALFORMED", { code: genesis.code });
   const verified = verifyGenesis(ports, genesis);
   if (isRejection(verified)) return verified;
+  const isEarlierVersion = genesis.body.ledgerVersion < LEDGER_VERSION;
+  const start = { ...verified, isEarlierVersion, settings: genesisSettingsOf(genesis.body) };
+  // Its parameters and domains were checked by the release that founded the chain, and may no longer exist.
+  if (isEarlierVersion) return { ...start, writes: [] };
   if (!hasValidParameters(catalog, genesis.body)) return reject("GENESIS_PARAMETER");
   const detail = findDomainDefect(
     genesis.body.domains,
     optionalDomainsAt(registry, genesis.body.ledgerVersion),
   );
   if (detail !== undefined) return reject("GENESIS_DOMAIN", { detail });
-  return { ...verified, writes: genesisWrites(catalog, ports, genesis.body, verified.digest) };
+  return { ...start, writes: genesisWrites(catalog, ports, genesis.body, verified.digest) };
 }

@@ -3,13 +3,11 @@ import { assert, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import {
   type Chain,
-  genesisSettingsOf,
   initialStateOf,
   isSecretOf,
   MemoryStore,
   readAll,
   StateStore,
-  viewOf,
   type Write,
   ZERO_SECRET,
 } from "@touchmark/engine";
@@ -27,6 +25,8 @@ export interface ChainGenesis {
   readonly genesis: Genesis;
   /** The state entries at height 0. */
   readonly writes: readonly Write[];
+  /** L-1020: if set, `writes` is empty and `genesis.stateRoot` has no meaning. Do not create a state from them. */
+  readonly isEarlierVersion: boolean;
 }
 
 export function toValidatorKeys(keys: readonly Uint8Array[]): readonly ValidatorKey[] {
@@ -46,18 +46,18 @@ export function readChainGenesis(
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
   const start = initialStateOf(ledger, ports, bytes);
   if (isRejection(start)) throw new NodeError("GENESIS_REFUSED", { at: "genesis", detail: `${start}` });
-  const { chainId, digest, time, validators, writes } = start;
+  const { chainId, digest, time, validators, settings, writes, isEarlierVersion } = start;
   assert(isSecretOf(nativeHasher, start, secret), "the ledger secret must match the genesis");
   const chain = { ...ports, chainId, secret, laterSecrets, certificates: certificateVerifier(ports) };
   const store = new MemoryStore();
   const { root } = StateStore.create(ledger.catalog, chain, store, writes).head;
   const [first] = readAll(store, ledger.registry.timerSpace);
-  const settings = genesisSettingsOf(viewOf(store));
   const genesis = { digest, time, settings, stateRoot: root, validators: toValidatorKeys(validators) };
   return {
     ledger,
     chain,
     genesis: first === undefined ? genesis : { ...genesis, nextTimerDue: first[0].due },
     writes,
+    isEarlierVersion,
   };
 }

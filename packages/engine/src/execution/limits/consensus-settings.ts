@@ -1,7 +1,6 @@
 import { Duration } from "@touchmark/core";
-import { CHAIN_PARAMETERS, parameters } from "../../records/parameters.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { versionsOf } from "../versions.ts";
+import type { StoredParameter } from "../../records/parameter-definitions.ts";
+import { CHAIN_PARAMETERS } from "../../records/parameters.ts";
 
 /** L-1040: what consensus uses from its next epoch. A parameter at its default value is undefined. */
 export interface ConsensusSettings {
@@ -33,9 +32,12 @@ export function consensusSettingsOf(
 }
 
 /** The settings of epoch 0. */
-export function genesisSettingsOf(state: StateView): ConsensusSettings {
+export function genesisSettingsOf(body: {
+  readonly ledgerVersion: number;
+  readonly parameters: readonly { readonly number: number; readonly value: StoredParameter }[];
+}): ConsensusSettings {
   return consensusSettingsOf(
-    versionsOf(state).active,
-    (name) => state.get(parameters, CHAIN_PARAMETERS[name].number)?.value,
+    body.ledgerVersion,
+    (name) => body.parameters.find((it) => it.number === CHAIN_PARAMETERS[name].number)?.value.value,
   );
 }

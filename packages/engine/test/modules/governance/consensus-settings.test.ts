@@ -1,6 +1,8 @@
-import { CHAIN_PARAMETERS, genesisSettingsOf, viewOf } from "@touchmark/engine";
+import { CHAIN_PARAMETERS } from "@touchmark/engine";
 import { expect, test } from "vitest";
+import { genesisSettingsOf } from "../../../src/execution/limits/consensus-settings.ts";
 import { codeOf, TestChain } from "../../support/chain.ts";
+import { genesisBodyOf } from "../../support/genesis.ts";
 import { enact, open } from "./support.ts";
 
 const { number, min, max, defaultValue } = CHAIN_PARAMETERS.blockTransactionsMax;
@@ -22,7 +24,8 @@ test("L-1040 blocks report a voted limit until a vote restores the default", () 
 test.each([min, defaultValue])(
   "L-1040 a genesis with a limit of %i has the settings of its first block",
   (value) => {
-    const ledger = new TestChain({ genesis: { parameters: [{ number, value: limit(value).value }] } });
-    expect(genesisSettingsOf(viewOf(ledger.store))).toEqual(ledger.wait(1n).nextSettings);
+    const genesis = { parameters: [{ number, value: limit(value).value }] };
+    const ledger = new TestChain({ genesis });
+    expect(genesisSettingsOf(genesisBodyOf(genesis))).toEqual(ledger.wait(1n).nextSettings);
   },
 );
