@@ -93,6 +93,7 @@ export * from "./records/parameter-definitions.ts";
 export * from "./records/parameters.ts";
 export * from "./records/payments.ts";
 export { paymentsParameters } from "./records/payments-parameters.ts";
+export type { RetiredFormats } from "./records/retired.ts";
 export * from "./records/staff.ts";
 export { Snapshot } from "./snapshot/export.ts";
 export * from "./snapshot/format.ts";

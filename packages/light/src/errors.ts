@@ -33,6 +33,10 @@ const MESSAGES = {
   ],
   FEED_GAP: ["the event feed skipped events", "Use another node."],
   UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],
+  CLIENT_OUTDATED: [
+    "this client is too old for the chain",
+    "Install the current release of Touchmark. In a browser, reload the page.",
+  ],
   STALE: ["the node's state is out of date", "Use another node, and check this computer's clock."],
   TRUST_EXPIRED: [
     "the trust in the validators has expired",

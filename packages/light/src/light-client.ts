@@ -67,6 +67,13 @@ const MAX_AGE_MS = 180_000;
 
 export const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
 
+/** L-1021: the validators have signed these bytes, so if they do not decode, a later ledger version wrote them. */
+export function decodeEntry<K, V>(space: Keyspace<K, V>, proven: Uint8Array): V {
+  const value = decode(space.value, proven);
+  if (!isRejection(value)) return value;
+  throw new ClientError("CLIENT_OUTDATED", space.name, `the record has an unknown format (${value})`);
+}
+
 /** L-20: derives the initial trust point from parsed genesis.json. */
 export function trustGenesis(json: unknown, crypto: LightCrypto = PORTABLE_CRYPTO): TrustPoint {
   requireGenesisFormat(json);
@@ -258,11 +265,7 @@ export class LightClient {
 
   /** Decodes a value from `readEntry`. */
   decode<K, V>(space: Keyspace<K, V>, bytes: Uint8Array): V {
-    const value = decode(space.value, bytes);
-    if (!isRejection(value)) return value;
-    throw this.unproven(
-      `cannot decode a ${space.name} entry (${value}); this client may be older than the chain`,
-    );
+    return decodeEntry(space, bytes);
   }
 
   private stale(detail: string): ClientError {

@@ -2,7 +2,7 @@
 import { GenesisDraft } from "@touchmark/client";
 import { formatParameter, timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, portableHasher } from "@touchmark/core";
-import { genesisDigest, isPrivateChain, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
+import { catalog, genesisDigest, isPrivateChain } from "@touchmark/state";
 import { type NetworkFile, parseNetworkFile } from "@touchmark/tasks/internal/governance";
 import { foundingGaps, printGaps } from "../node/trade-gaps.ts";
 import { command } from "../session/command.ts";
@@ -47,8 +47,7 @@ export function printNetwork(
       `${it.code} with ${it.decimals} decimals, issued by ${nameOf(it.issuer)}, attested by ${nameOf(it.attestor)}`,
   );
   const parameters = body.parameters.map(
-    ({ number, value }) =>
-      `${PARAMETER_NAMES.find((it) => parameterOf(it).number === number)} = ${formatParameter(value.value)}`,
+    ({ number, value }) => `${catalog.parameterLabel(number)} = ${formatParameter(value.value)}`,
   );
   const members = membersOf(network);
   const gaps = isRunning

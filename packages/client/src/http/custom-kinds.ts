@@ -2,7 +2,8 @@
  * N-475: a client that lacks a channel's custom module leaves its operations and events out of unproven
  * responses. In a response that the node has not marked, an unknown kind is still an error.
  */
-import { registry } from "@touchmark/state";
+import type { Schema } from "@touchmark/core";
+import { type Named, registry } from "@touchmark/state";
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -10,15 +11,14 @@ function objectOf(json: unknown): JsonObject {
   return Object(json);
 }
 
-function isUnknown(known: readonly { readonly name: string }[], json: unknown): boolean {
-  const { kind } = objectOf(json);
-  return !known.some((it) => it.name === kind);
+function isUnknown({ shape }: Schema<Named>, json: unknown): boolean {
+  return shape.kind === "variant" && !Object.hasOwn(shape.kinds, String(objectOf(json)["kind"]));
 }
 
 /** The feed message without its event, if this client must skip that event. */
 export function withoutUnknownEvent(json: unknown): JsonObject | undefined {
   const { event, ...rest } = objectOf(json);
-  return rest["hasCustomKinds"] === true && isUnknown(registry.events, event) ? rest : undefined;
+  return rest["hasCustomKinds"] === true && isUnknown(registry.eventSchema, event) ? rest : undefined;
 }
 
 /** Drops the unknown events of a transaction response, and the signed transaction if an operation is unknown. */
@@ -26,10 +26,10 @@ export function withoutUnknownKinds(json: unknown): unknown {
   const { events, transaction, ...rest } = objectOf(json);
   if (rest["hasCustomKinds"] !== true || !Array.isArray(events)) return json;
   const { ops } = objectOf(transaction);
-  const hasUnknownOps = Array.isArray(ops) && ops.some((it) => isUnknown(registry.operations, it));
+  const hasUnknownOps = Array.isArray(ops) && ops.some((it) => isUnknown(registry.operationSchema, it));
   return {
     ...rest,
-    events: events.filter((it) => !isUnknown(registry.events, it)),
+    events: events.filter((it) => !isUnknown(registry.eventSchema, it)),
     transaction: hasUnknownOps ? undefined : transaction,
   };
 }

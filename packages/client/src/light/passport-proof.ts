@@ -15,7 +15,6 @@ import { setChange } from "@touchmark/consensus";
 import {
   binary,
   bytesToHex,
-  decode,
   durationBetween,
   equalBytes,
   fromJson,
@@ -31,6 +30,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import {
+  decodeEntry,
   fetchSetChanges,
   HEAD_KEY,
   type LightCrypto,
@@ -200,10 +200,13 @@ export class PassportProof implements PassportSource {
 
   read<K, V>(space: Keyspace<K, V>, key: K): Promise<Proven<V>> {
     const entry = this.entries.get(bytesToHex(storeKey(space, key)));
-    const value = entry?.value && decode(space.value, entry.value);
-    if (entry === undefined || isRejection(value))
-      return Promise.reject(unproven(`it lacks an entry of ${space.name}`));
-    return Promise.resolve({ value, height: entry.height, time: this.head.time });
+    if (entry === undefined) return Promise.reject(unproven(`it lacks an entry of ${space.name}`));
+    const { value, height } = entry;
+    return Promise.resolve().then(() => ({
+      value: value && decodeEntry(space, value),
+      height,
+      time: this.head.time,
+    }));
   }
 
   async thread(id: Id<"unit">): Promise<ProvenThread> {

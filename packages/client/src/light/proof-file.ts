@@ -17,6 +17,7 @@ import {
   tuple,
 } from "@touchmark/core";
 import {
+  decodeEntry,
   FILE_CHANGES_MAX,
   fetchSetChanges,
   followSetChanges,
@@ -30,7 +31,7 @@ import {
 } from "@touchmark/light";
 import { type LedgerHeader, ledgerHead } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import { describeEntry, type EntryDescription } from "../text/state-entries.ts";
+import { describeEntry, type EntryDescription, keyspaceOfEntry } from "../text/state-entries.ts";
 import { timeToText } from "../text/time-text.ts";
 
 const proofFile = tuple({
@@ -74,6 +75,9 @@ export function verifyProofFile(
   const { chainId, changes, head, entry } = file;
   if (chainId !== trusted.chainId) throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
   const { time } = verifyOffline(trusted, { changes, head, entries: [entry] }, crypto);
+  const space = keyspaceOfEntry(entry.key);
+  // `describeEntry` would show a record of a later format as bytes.
+  if (space !== undefined && entry.value !== undefined) decodeEntry(space, entry.value);
   return { ...describeEntry(entry.key, entry.value), chainId, height: entry.height, asOf: timeToText(time) };
 }
 

@@ -16,6 +16,7 @@ import {
   currencies,
   decodeStoreKey,
   KEYSPACE_NUMBER_BYTES,
+  type Keyspace,
   manufacturingLedger,
   numberOfKey,
   projectedKey,
@@ -60,6 +61,10 @@ export function projectionKeyOf(key: Uint8Array): Uint8Array | undefined {
   return projection && projectedKey(projection, key);
 }
 
+export function keyspaceOfEntry(key: Uint8Array): Keyspace<unknown, unknown> | undefined {
+  return manufacturingLedger.keyspaces.find((it) => it.number === numberOfKey(key));
+}
+
 /** Decodes a state entry. Falls back to hex if this client does not know its keyspace. */
 export function describeEntry(key: Uint8Array, value: Uint8Array | undefined): EntryDescription {
   const number = ((key[0] ?? 0) << 8) + (key[1] ?? 0);
@@ -78,5 +83,5 @@ export function describeEntry(key: Uint8Array, value: Uint8Array | undefined): E
 
 /** The shape of the record under a store key. Undefined if this client does not know its keyspace. */
 export function shapeOfEntry(key: Uint8Array): Shape | undefined {
-  return manufacturingLedger.keyspaces.find((it) => it.number === numberOfKey(key))?.value.shape;
+  return keyspaceOfEntry(key)?.value.shape;
 }

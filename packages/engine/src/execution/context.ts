@@ -467,7 +467,7 @@ export class RunContext implements Context {
   }
 
   operationOf(number: number): Operation | undefined {
-    return this.registry.operations.find((it) => it.number === number && it.since <= this.version);
+    return this.registry.operationOf(number);
   }
 
   optionalDomain(name: string): Domain | undefined {

@@ -258,6 +258,8 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   readonly carriesFileKey?: boolean;
   /** T-19: it ends a grant. A node can falsely deny that the grant exists, so clients send it all the same. */
   readonly isRevocation?: boolean;
+  /** L-1022: it only decodes. The ledger sets this for the catalog's `retiredOperations`. */
+  readonly isRetired?: true;
   /** L-18: suspended participants can run the operation, and governance cannot disable it. */
   readonly alwaysAllowed?: Versioned<boolean>;
   /** L-18: the first ledger version that supports the operation. Defaults to 1. */
@@ -335,6 +337,10 @@ export interface Module {
   readonly timers: readonly TimerDefinition[];
   readonly actions?: readonly ActionHandler[];
   readonly hooks?: readonly HookHandler[];
+  /** L-1022: nothing sets these any more, but those that are already set still run. */
+  readonly retiredTimers?: readonly TimerDefinition[];
+  /** L-1022: nothing emits these any more, but old receipts have them. */
+  readonly retiredEvents?: readonly EventDefinition[];
 }
 
 /** A set of modules with their manifests and parameters. Every module belongs to exactly one domain. */

@@ -57,11 +57,12 @@ export interface TimerEntry {
 export interface Registry {
   /** L-40: the ledger versions after version 1 that the modules implement. */
   readonly laterVersions: readonly VersionStart[];
-  /** In ascending number order. */
+  /** In ascending number order. L-1022: retired operations and timers are only in the schemas and lookups. */
   readonly operations: readonly Operation[];
   readonly timers: readonly TimerDefinition[];
   readonly events: readonly EventDefinition[];
   operation(kind: string): Operation;
+  operationOf(number: number): Operation | undefined;
   timer(kind: string): TimerDefinition;
   readonly operationSchema: Schema<Named>;
   /** L-41: the names of the operations that have a field that a later version added or extended. */
@@ -164,10 +165,25 @@ function domainOperations({ modules }: Domain): readonly Operation[] {
   return modules.flatMap((it) => Object.values(it.operations));
 }
 
+function retiredOperation(format: Entry): Operation {
+  return {
+    ...format,
+    isRetired: true,
+    who: "Nobody",
+    description: "A retired operation.",
+    rights: { staff: [], session: "scoped", essential: false },
+    codes: [],
+    events: [],
+    since: 1,
+    run: () => assert(false, "a retired operation must not run"),
+  };
+}
+
 export function createRegistry(
   modules: readonly Module[],
   laterVersions = LATER_VERSIONS,
   optionalDomains: readonly Domain[] = [],
+  retired: Catalog["retiredOperations"] = [],
 ): Registry {
   const actions = modules.flatMap((it) => it.actions ?? []);
   // G-1: an action is validated when its proposal opens, and emits its events when the proposal executes.
@@ -180,14 +196,19 @@ export function createRegistry(
     .flatMap((it) => it.timers)
     .map((it) => (it.name === "proposal.executes" ? { ...it, events: [...it.events, ...actionEvents] } : it))
     .sort(byNumber);
-  const events = [...new Set([...operations, ...timers].flatMap((it) => it.events))].sort(byNumber);
+  const allOperations = [...operations, ...retired.map(retiredOperation)];
+  const allTimers = [...timers, ...modules.flatMap((it) => it.retiredTimers ?? [])];
+  const emitted = [...operations, ...allTimers].flatMap((it) => it.events);
+  const events = [...new Set([...emitted, ...modules.flatMap((it) => it.retiredEvents ?? [])])].sort(
+    byNumber,
+  );
   for (const { version } of [{ version: 1 }, ...laterVersions])
     for (const { name, by, rights } of operations)
       assertRights(name, valueAt(by, version), valueAt(rights, version));
-  assertDistinct(operations, "operation");
-  assertDistinct(timers, "timer");
+  assertDistinct(allOperations, "operation");
+  assertDistinct(allTimers, "timer");
   assertDistinct(events, "event");
-  const timerSchema = schemaOf(timers);
+  const timerSchema = schemaOf(allTimers);
   const timerEntry = tuple({
     timer: timerSchema,
     pausedBefore: optional(Duration.schema),
@@ -199,9 +220,10 @@ export function createRegistry(
     operations,
     timers,
     events,
-    operation: finder(operations, "operation"),
-    timer: finder(timers, "timer"),
-    operationSchema: schemaOf(operations),
+    operation: finder(allOperations, "operation"),
+    operationOf: (number) => allOperations.find((it) => it.number === number),
+    timer: finder(allTimers, "timer"),
+    operationSchema: schemaOf(allOperations),
     extendedOperations: new Set(operations.filter(isExtended).map((it) => it.name)),
     timerSchema,
     eventSchema: schemaOf(events),

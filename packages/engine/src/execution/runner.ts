@@ -369,6 +369,7 @@ function checkOperation(
   actor: Actor,
 ): Refusal | undefined {
   if (requiredVersion(ledger.registry, op) > context.version) return new Refusal("KIND_NOT_ACTIVE", {});
+  if (operation.isRetired === true) return new Refusal("KIND_RETIRED", {});
   // L-60: a domain that was never enabled holds no money, so even its always-allowed operations are refused.
   const domain = ledger.registry.neededDomains.get(op.kind);
   if (domain !== undefined && !hasOptionalDomain(overlay, domain))

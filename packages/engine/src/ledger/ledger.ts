@@ -34,7 +34,7 @@ export type OpOf<Domains extends readonly Domain[]> = OpsOfModule<Domains[number
 export function createLedger(domains: readonly Domain[], catalog = createCatalog(domains)): Ledger {
   const modules = domains.flatMap((it) => it.modules);
   const optional = domains.filter((it) => it.isOptional);
-  const registry = createRegistry(modules, LATER_VERSIONS, optional);
+  const registry = createRegistry(modules, LATER_VERSIONS, optional, catalog.retiredOperations);
   return { domains, catalog, registry, keyspaces: keyspacesOf(catalog, registry) };
 }
 

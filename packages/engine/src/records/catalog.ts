@@ -11,6 +11,7 @@ import { assertUnique, type Entity, isLinked, type Manifest } from "./manifest.t
 import { type DurationParameter, engineParameters, type Parameter } from "./parameter-definitions.ts";
 import { type CHAIN_PARAMETERS, TIMESTAMP_TTL } from "./parameters.ts";
 import type { paymentsManifest } from "./payments.ts";
+import { RETIRED_IN_ENGINE, type RetiredFormats } from "./retired.ts";
 import type { staffManifest } from "./staff.ts";
 
 /**
@@ -54,8 +55,7 @@ export interface CatalogPart {
   readonly manifests: readonly Manifest[];
   readonly parameters: Readonly<Record<string, Parameter>>;
   readonly constraints?: readonly ParameterConstraint[];
-  /** L-1: numbers of removed keyspaces. They are never assigned again, so old entries cannot be misread. */
-  readonly retiredKeyspaces?: readonly number[];
+  readonly retired?: RetiredFormats;
 }
 
 export interface RefusalDefinition {
@@ -76,25 +76,36 @@ export interface Catalog {
   /** In ascending order, which is also the order of the keyspaces in a store. */
   readonly keyspaceNumbers: readonly number[];
   readonly entities: readonly Entity[];
+  readonly retiredOperations: RetiredFormats["operations"];
   readonly parameterNames: readonly ParameterName[];
   parameter(name: ParameterName): Parameter;
+  /** For text about an old genesis or proposal. It also knows the retired parameters. */
+  parameterLabel(number: number): string;
 }
 
 const ENGINE_PART: CatalogPart = {
   manifests: [engineManifest],
   parameters: engineParameters,
+  retired: RETIRED_IN_ENGINE,
   constraints: [
     { name: "window + skew ≤ timestamp TTL", holds: (get) => get("window") + get("skew") <= TIMESTAMP_TTL },
   ],
 };
 
-export function isRefusalCode({ manifests }: Pick<Catalog, "manifests">, name: string): name is RefusalCode {
+export function isRefusalCode(
+  { manifests }: { readonly manifests: readonly Pick<Manifest, "refusals">[] },
+  name: string,
+): name is RefusalCode {
   return manifests.some((it) => Object.hasOwn(it.refusals, name));
 }
 
-function parametersOf(parts: readonly CatalogPart[]): Pick<Catalog, "parameterNames" | "parameter"> {
+function parametersOf(
+  parts: readonly CatalogPart[],
+): Pick<Catalog, "parameterNames" | "parameter" | "parameterLabel"> {
   const entries = parts.flatMap((it) => Object.entries(it.parameters));
-  const [names, numbers] = [entries.map(([name]) => name), entries.map(([, it]) => it.number)];
+  const retired = parts.flatMap((it) => Object.entries(it.retired?.parameters ?? {}));
+  const all = [...entries.map(([name, it]) => [name, it.number] as const), ...retired];
+  const [names, numbers] = [all.map(([name]) => name), all.map(([, number]) => number)];
   assertUnique("parameter name", names);
   assertUnique("parameter number", numbers, names);
   for (const [name, { defaultValue, min, max }] of entries)
@@ -103,6 +114,7 @@ function parametersOf(parts: readonly CatalogPart[]): Pick<Catalog, "parameterNa
   return {
     parameterNames: names.filter((it): it is ParameterName => byName.has(it)),
     parameter: (name) => must(byName.get(name), "a parameter of this ledger"),
+    parameterLabel: (number) => names[numbers.indexOf(number)] ?? `${number}`,
   };
 }
 
@@ -110,20 +122,22 @@ function parametersOf(parts: readonly CatalogPart[]): Pick<Catalog, "parameterNa
 export function createCatalog(parts: readonly CatalogPart[]): Catalog {
   const all = [ENGINE_PART, ...parts];
   const manifests = all.flatMap((it) => it.manifests);
-  const refusals = manifests
+  const retired = all.flatMap((it) => it.retired ?? []);
+  const tables = [...manifests, ...retired];
+  const refusals = tables
     .flatMap((it) => Object.entries(it.refusals))
     .flatMap(([code, [number, message, advice]]) =>
-      isRefusalCode({ manifests }, code) ? [{ code, number, message, advice }] : [],
+      isRefusalCode({ manifests: tables }, code) ? [{ code, number, message, advice }] : [],
     )
     .sort((a, b) => a.number - b.number);
-  const keyspaces = manifests.flatMap((it) => it.keyspaces);
+  const keyspaces = tables.flatMap((it) => it.keyspaces);
   const keyspaceNumbers = keyspaces.map((it) => it.number).sort((a, b) => a - b);
   const entities = keyspaces.filter((it): it is Entity => "noun" in it);
   const uniqueValues: Readonly<Record<string, readonly (string | number)[]>> = {
     "refusal code": refusals.map((it) => it.code),
     "refusal number": refusals.map((it) => it.number),
     "keyspace name": keyspaces.map((it) => it.name),
-    "keyspace number": [...keyspaceNumbers, ...all.flatMap((it) => it.retiredKeyspaces ?? [])],
+    "keyspace number": keyspaceNumbers,
     "entity noun": entities.map((it) => it.noun),
     "entity path": entities.map((it) => it.path),
     "id kind": entities.flatMap((it) => it.idKind ?? []),
@@ -132,7 +146,17 @@ export function createCatalog(parts: readonly CatalogPart[]): Catalog {
   };
   for (const [label, values] of Object.entries(uniqueValues)) assertUnique(label, values);
   addActions(manifests.flatMap((it) => it.actions ?? []));
-  return { parts, manifests, refusals, keyspaces, keyspaceNumbers, entities, ...parametersOf(all) };
+  const retiredOperations = retired.flatMap((it) => it.operations);
+  return {
+    parts,
+    manifests,
+    refusals,
+    keyspaces,
+    keyspaceNumbers,
+    entities,
+    retiredOperations,
+    ...parametersOf(all),
+  };
 }
 
 /** Caches a value for the catalog that was last used. It is computed again if the custom modules change. */

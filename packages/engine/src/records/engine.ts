@@ -71,6 +71,11 @@ export const engineManifest = {
     SESSION_OVER: [11, "Session has expired or was revoked", "Grant a new session."],
     KIND_NOT_ACTIVE: [12, "Operation is not active yet", "Wait for the ledger version that adds it."],
     KIND_WITHDRAWN: [13, "Operation was disabled by a vote", "Wait until a proposal enables it again."],
+    KIND_RETIRED: [
+      14,
+      "Operation was retired by an upgrade",
+      "Install the current release. Its changelog names the replacement.",
+    ],
     DAILY_BUDGET: [
       18,
       "Sender's daily storage budget is used up",

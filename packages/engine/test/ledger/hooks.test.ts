@@ -28,7 +28,7 @@ import { keyOf } from "../support/parties.ts";
 const RUN = { kind: "toy.run" };
 const texts = keyspace("texts", 9_000, integer(0, 9), text(0, 1_000), "public");
 
-interface Extensions extends Partial<Pick<Domain, "constraints" | "retiredKeyspaces">> {
+interface Extensions extends Partial<Pick<Domain, "constraints">> {
   readonly manifest?: Partial<Manifest>;
   /** The handlers of each further module. */
   readonly hooks?: readonly NonNullable<Module["hooks"]>[];
@@ -185,12 +185,6 @@ test("L-1 an operation cannot write to a keyspace that no manifest lists", () =>
   const unlisted = keyspace("unlisted", 9_001, integer(0, 9), integer(0, 9), "public");
   const chain = chainRunning((ctx) => ctx.put(unlisted, 0, 1));
   expect(() => chain.sendAny({ by: "Ada", ops: [RUN] })).toThrow("keyspace unlisted is in no manifest");
-});
-
-test("L-1 a ledger cannot use a keyspace number that a domain has retired", () => {
-  expect(() => chainRunning(() => undefined, { retiredKeyspaces: [texts.number] })).toThrow(
-    "keyspace number 9000 is declared twice",
-  );
 });
 
 test("G-5 a domain's action is checked when its proposal opens, and executes at its own threshold", async () => {

@@ -9,10 +9,15 @@ import type { MODULES } from "./ledger.ts";
 
 type HandlersOf<M> = M extends Module ? M["operations"][keyof M["operations"]] | M["timers"][number] : never;
 type ActionsOf<M> = M extends Required<Pick<Module, "actions">> ? M["actions"][number] : never;
+type RetiredOf<M, List extends keyof Module> = M extends Record<List, readonly (infer Item)[]> ? Item : never;
 type BuiltIn = (typeof MODULES)[number];
-type Emitted = (HandlersOf<BuiltIn> | ActionsOf<BuiltIn>)["events"][number];
+type Emitted = (
+  | HandlersOf<BuiltIn>
+  | ActionsOf<BuiltIn>
+  | RetiredOf<BuiltIn, "retiredTimers">
+)["events"][number];
 /** Passports know every event of a digital thread, even in a build without the domain that emits it. */
-type Definition = Emitted | (typeof THREAD_EVENTS)[number];
+type Definition = Emitted | RetiredOf<BuiltIn, "retiredEvents"> | (typeof THREAD_EVENTS)[number];
 type FieldsByName = { [D in Definition as D["name"]]: D["fields"] };
 
 /** `F` is a union with one copy of the fields for each handler that emits the event. `Pick` merges them. */

@@ -11,6 +11,7 @@ import {
   perCatalog,
 } from "@touchmark/engine";
 import { ALL_CONSTRAINTS, ALL_MANIFESTS, ALL_PARAMETERS } from "../manifests.ts";
+import { RETIRED } from "./retired.ts";
 
 export * from "./bills.ts";
 export * from "./certificates.ts";
@@ -33,15 +34,12 @@ export * from "./seals.ts";
 export * from "./units.ts";
 export * from "./warranties.ts";
 
-/** L-1: numbers of removed keyspaces. */
-export const RETIRED_NUMBERS: readonly number[] = [27, 28, 104, 143];
-
 export const catalog: Catalog = createCatalog([
   {
     manifests: ALL_MANIFESTS,
     parameters: ALL_PARAMETERS,
     constraints: ALL_CONSTRAINTS,
-    retiredKeyspaces: RETIRED_NUMBERS,
+    retired: RETIRED,
   },
 ]);
 

@@ -17,6 +17,7 @@ import {
   type GenesisCode,
   genesisSchema,
   initialStateOf,
+  LEDGER_VERSION,
   signTransaction,
   TRANSACTION_BYTES_MAX,
   type TransactionCode,
@@ -110,6 +111,7 @@ const GENESES: Readonly<Record<GenesisCode, () => Uint8Array>> = {
     genesisBytesOf({ validators: body.validators.map((it) => ({ ...it, participant: keyOf("Reg") })) }),
   GENESIS_PARAMETER: () =>
     genesisBytesOf({ parameters: [{ number: 4, value: { kind: "number", value: 1 } }] }),
+  GENESIS_VERSION: () => genesisBytesOf({ ledgerVersion: LEDGER_VERSION + 1 }),
   GENESIS_DOMAIN: () => genesisBytesOf({ domains: ["lottery"] }),
   GENESIS_CHANNEL: () => genesisBytesOf({ ...channelGenesisOf(), secretDigest: undefined }),
 };

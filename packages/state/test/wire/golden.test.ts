@@ -28,6 +28,8 @@ function hexOf<T>(schema: Schema<T>, value: T): string {
 }
 
 function expectTable(samples: readonly Named[], schema: Schema<Named>, table: string): void {
+  const kinds = schema.shape.kind === "variant" ? Object.keys(schema.shape.kinds) : [];
+  expect(samples.map((it) => it.kind).sort()).toEqual(kinds.sort());
   expectGolden(GOLDEN, table, Object.fromEntries(samples.map((it) => [it.kind, hexOf(schema, it)])));
   for (const sample of samples) expect(decode(schema, encode(schema, sample))).toEqual(sample);
 }
@@ -35,19 +37,16 @@ function expectTable(samples: readonly Named[], schema: Schema<Named>, table: st
 describe("golden bytes", () => {
   test("L-2 every operation matches its golden encoding", () => {
     const samples = SAMPLES.flatMap((it) => it.operations);
-    expect(samples.map((it) => it.kind).sort()).toEqual(registry.operations.map((it) => it.name).sort());
     expectTable(samples, registry.operationSchema, "operations");
   });
 
   test("L-10 every timer matches its golden encoding", () => {
     const samples = SAMPLES.flatMap((it) => it.timers);
-    expect(samples.map((it) => it.kind).sort()).toEqual(registry.timers.map((it) => it.name).sort());
     expectTable(samples, registry.timerSchema, "timers");
   });
 
   test("L-15 every event matches its golden encoding", () => {
     const samples = SAMPLES.flatMap((it) => it.events);
-    expect(samples.map((it) => it.kind).sort()).toEqual(registry.events.map((it) => it.name).sort());
     expectTable(samples, registry.eventSchema, "events");
   });
 

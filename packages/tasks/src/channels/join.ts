@@ -8,6 +8,7 @@ import { formatParameter, shortId } from "@touchmark/client/text";
 import { concatBytes, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Channel,
+  catalog,
   chainSpace,
   channelAnchors,
   channelJoinDigest,
@@ -16,8 +17,6 @@ import {
   type GenesisParticipant,
   keys,
   type Op,
-  PARAMETER_NAMES,
-  parameterOf,
   SINGLETON_KEY,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -284,10 +283,9 @@ async function summaryOf(
 }
 
 function parameterNotes({ body }: ChannelGenesis): readonly string[] {
-  const texts = body.parameters.map(({ number, value }) => {
-    const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === number);
-    return `${name}=${formatParameter(value.value)}`;
-  });
+  const texts = body.parameters.map(
+    (it) => `${catalog.parameterLabel(it.number)}=${formatParameter(it.value.value)}`,
+  );
   return texts.length === 0 ? [] : [`Parameters: ${texts.join(", ")}`];
 }
 

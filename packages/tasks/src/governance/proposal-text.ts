@@ -6,6 +6,7 @@ import { bytesToHex, idToText } from "@touchmark/core";
 import {
   type Action,
   type ConsensusSettings,
+  catalog,
   PARAMETER_NAMES,
   type ParameterName,
   type Proposal,
@@ -54,7 +55,7 @@ export async function subjectOf(client: TaskClient, action: Action): Promise<str
   if ("operation" in action) return operationName(action.operation);
   switch (action.kind) {
     case "params.set":
-      return parameterChangeOf(action)?.name ?? `${action.parameter}`;
+      return catalog.parameterLabel(action.parameter);
     case "operator.add":
       return action.operator.name;
     case "member.add":

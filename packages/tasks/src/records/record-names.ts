@@ -116,5 +116,5 @@ function fieldOf(value: unknown, name: string): unknown {
 }
 
 export function operationName(number: number): string {
-  return registry.operations.find((it) => it.number === number)?.name ?? `operation ${number}`;
+  return registry.operationOf(number)?.name ?? `operation ${number}`;
 }

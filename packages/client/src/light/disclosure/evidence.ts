@@ -2,7 +2,7 @@
 
 import type { StateExcerpt } from "@touchmark/api";
 import { assert, type Id, type Json, utf8Length } from "@touchmark/core";
-import { fetchSetChanges, type LightCrypto, PORTABLE_CRYPTO } from "@touchmark/light";
+import { decodeEntry, fetchSetChanges, type LightCrypto, PORTABLE_CRYPTO } from "@touchmark/light";
 import {
   accreditations,
   assemblyFlags,
@@ -37,7 +37,7 @@ import { InputError } from "../../errors.ts";
 import type { ProvenReader } from "../authenticity.ts";
 import { NodePassportSource } from "../passport-source.ts";
 import { type DisclosedContents, readContents } from "./contents.ts";
-import { decodeEntry, type ExcerptNode, proveReads } from "./excerpts.ts";
+import { type ExcerptNode, proveReads } from "./excerpts.ts";
 import {
   DISCLOSED_EVENTS_MAX,
   DISCLOSED_TITLE_BYTES_MAX,

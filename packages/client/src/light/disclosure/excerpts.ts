@@ -1,8 +1,8 @@
 /** N-481: state excerpts. An excerpt proves several entries under one state root, so they are true together. */
 
 import { EXCERPT_ENTRIES_MAX, type StateExcerpt } from "@touchmark/api";
-import { bytesToKey, type Digest, decode, equalBytes, type Hasher, isRejection } from "@touchmark/core";
-import type { Proven } from "@touchmark/light";
+import { bytesToKey, type Digest, equalBytes, type Hasher, isRejection } from "@touchmark/core";
+import { decodeEntry, type Proven } from "@touchmark/light";
 import {
   type Keyspace,
   type LedgerHeader,
@@ -30,12 +30,6 @@ export function unproven(detail: string): ClientError {
 
 export function isUnproven(error: unknown): error is ClientError {
   return error instanceof ClientError && error.code === "UNPROVEN";
-}
-
-export function decodeEntry<K, V>(space: Keyspace<K, V>, bytes: Uint8Array): V {
-  const value = decode(space.value, bytes);
-  if (!isRejection(value)) return value;
-  throw unproven(`cannot decode a ${space.name} entry (${value}); this client may be older than the chain`);
 }
 
 /** The entries of an excerpt, verified against a state root that the caller trusts. */

@@ -13,6 +13,7 @@ import {
   type Nanos,
 } from "@touchmark/core";
 import {
+  decodeEntry,
   followSetChanges,
   type LightCrypto,
   offlineError,
@@ -42,7 +43,7 @@ import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
 import { provenName } from "../participant-names.ts";
 import type { PassportSource } from "../passport-source.ts";
 import { type DisclosedContents, readContents } from "./contents.ts";
-import { decodeEntry, ExcerptReader, isUnproven, unproven } from "./excerpts.ts";
+import { ExcerptReader, isUnproven, unproven } from "./excerpts.ts";
 import { certificateFindings, type Finding, lotFindings, unitFindings } from "./findings.ts";
 import {
   type DisclosureExtra,

@@ -1,0 +1,9 @@
+/** L-1022: the formats that the manufacturing domains no longer use. See docs/guide/changing-a-rule.md. */
+import type { RetiredFormats } from "@touchmark/engine";
+
+export const RETIRED: RetiredFormats = {
+  operations: [],
+  parameters: {},
+  keyspaces: [],
+  refusals: {},
+};
