@@ -1,10 +1,10 @@
-import { LEDGER_VERSION } from "./versions.ts";
+import { LEDGER_VERSION } from "./ledger-version.ts";
 
 /**
  * L-20: the format number of genesis files, and so of homes, and of backups and snapshots. It rejects the files of
  * versions before release 0.10, and never changes after that release. Raise `LEDGER_VERSION` instead.
  */
-export const CHAIN_FORMAT = 16;
+export const CHAIN_FORMAT = 17;
 
 /** Describes the mismatch for an error message. Undefined if this version reads the format. */
 export function formatMismatch(format: number): string | undefined {

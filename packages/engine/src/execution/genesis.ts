@@ -32,7 +32,6 @@ import {
   trailing,
   tuple,
   type ValueOf,
-  versionOf,
 } from "@touchmark/core";
 import { type LedgerSecret, ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import type { Catalog } from "../records/catalog.ts";
@@ -67,12 +66,13 @@ import {
   isAscending,
   registrationOf,
 } from "./channel-genesis.ts";
+import { LEDGER_VERSION } from "./ledger-version.ts";
 import type { ConsensusSettings } from "./limits/consensus-settings.ts";
-import { updateDefaults } from "./limits/parameter-versions.ts";
+import { settleParameters } from "./limits/settle-parameters.ts";
 import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
-import { INITIAL_VERSIONS, LEDGER_VERSION, VERSION_MAX, versions } from "./versions.ts";
+import { INITIAL_VERSIONS, VERSION_MAX, versions } from "./versions.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;
@@ -109,7 +109,7 @@ const genesisBody = tuple({
   /** The participant that holds the community fund. */
   fund: publicKey,
   arbiters: list(publicKey, 0, ARBITERS_MAX),
-  /** Overrides by parameter number. Other parameters keep their defaults. */
+  /** Overrides by parameter number. Other parameters start at their defaults. */
   parameters: list(tuple({ number: integer(1, 65_535), value: parameterValueSchema }), 0, PARAMETERS_MAX),
   /** L-30: the digest of the ledger secret. A public chain has none. */
   secretDigest: optional(digestSchema),
@@ -269,7 +269,6 @@ function trustPeriodOf({ parameters: overrides }: GenesisBody): Duration {
 
 function validateGenesis(ports: GenesisPorts, genesis: Genesis): GenesisCode | undefined {
   const { body } = genesis;
-  if (versionOf(genesisBody, body) > body.ledgerVersion) return "GENESIS_MALFORMED";
   const participantKeys = body.participants.flatMap((it) =>
     it.recoveryKey === undefined ? [it.key] : [it.key, it.recoveryKey],
   );
@@ -398,8 +397,8 @@ function writeState(
   for (const { code, issuer, attestor, decimals } of body.currencies) {
     createCurrency(overlay, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
   }
-  updateDefaults(catalog, overlay, 1, body.ledgerVersion);
   for (const { number, value } of body.parameters) overlay.put(parameters, number, value);
+  settleParameters(catalog, overlay);
   overlay.put(enabledDomains, SINGLETON_KEY, body.domains);
   const modules = body.channel?.modules ?? [];
   if (body.ledgerVersion > 1 || modules.length > 0)

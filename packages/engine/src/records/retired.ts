@@ -1,4 +1,4 @@
-/** L-1022: the formats that the engine's own domains no longer use. See docs/guide/changing-a-rule.md. */
+/** L-1025: the formats that the engine's own domains no longer use. See docs/guide/changing-a-rule.md. */
 import type { Fields } from "@touchmark/core";
 import type { Manifest } from "./manifest.ts";
 

@@ -224,7 +224,7 @@ test("W-31 an old transaction keeps its bytes, txid and signature after its oper
   expect(verifier.verify(signedItemOf(hasher, decoded, bytes))).toBe(true);
 });
 
-test("L-1022 old receipts keep their digests, with extended or retired events, timers and codes", () => {
+test("L-1025 old receipts keep their digests, with extended or retired events, timers and codes", () => {
   const chain = new TestChain({ ledger: first });
   const receipts = [
     send(chain, "box.pack", { mode: WRITE }),
@@ -242,7 +242,7 @@ test("L-1022 old receipts keep their digests, with extended or retired events, t
   expect(receiptDigests(chain.chain, second, receipts)).toEqual(receiptDigests(chain.chain, first, receipts));
 });
 
-test("L-1022 a retired operation is refused with a receipt and is not offered, and a retired timer still runs", () => {
+test("L-1025 a retired operation is refused with a receipt and is not offered, and a retired timer still runs", () => {
   const chain = upgraded((it) => send(it, "box.shake", { isRefused: 0 }));
   expect(send(chain, "box.shake", { isRefused: 0 }).refusal).toMatchObject({
     code: "KIND_RETIRED",
@@ -253,12 +253,12 @@ test("L-1022 a retired operation is refused with a receipt and is not offered, a
   expect(chain.wait(HOUR).receipts.flatMap(eventsOf)).toEqual(["box.dropped"]);
 });
 
-test("L-1022 a retired keyspace stays in the snapshots, and keeps its readers", () => {
+test("L-1025 a retired keyspace stays in the snapshots, and keeps its readers", () => {
   expect(second.catalog.keyspaceNumbers).toEqual(first.catalog.keyspaceNumbers);
   expect(second.keyspaces).toContain(counts);
 });
 
-test("L-1022 a proposal for a retired parameter is refused, and one that had passed fails", () => {
+test("L-1025 a proposal for a retired parameter is refused, and one that had passed fails", () => {
   const action = { kind: "params.set", parameter: 9_000, value: { kind: "number", value: 2 } } as const;
   const old = new TestChain({ ledger: first });
   const passed = pass(old, action);
@@ -274,6 +274,6 @@ test.each<[string, Partial<RetiredFormats>]>([
   ["parameter number 1", { parameters: { other: CHAIN_PARAMETERS.window.number } }],
   ["keyspace number 9000", { keyspaces: [{ name: "other", number: 9_000 }] }],
   ["refusal number 1", { refusals: { OTHER: [1, "", ""] } }],
-])("L-1022 the retired %s cannot be in use", (label, formats) => {
+])("L-1025 the retired %s cannot be in use", (label, formats) => {
   expect(() => secondLedger({ ...retired, ...formats })).toThrow(`${label} is declared twice`);
 });

@@ -2,7 +2,10 @@ import { Duration } from "@touchmark/core";
 import type { StoredParameter } from "../../records/parameter-definitions.ts";
 import { CHAIN_PARAMETERS } from "../../records/parameters.ts";
 
-/** L-1040: what consensus uses from its next epoch. A parameter at its default value is undefined. */
+/**
+ * L-1040: what consensus uses from its next epoch. A parameter at its default value is undefined. Validators sign
+ * these settings, so the four defaults are the same in every release.
+ */
 export interface ConsensusSettings {
   readonly version: number;
   readonly viewTimeout: Duration | undefined;
