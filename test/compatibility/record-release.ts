@@ -1,13 +1,11 @@
 /** Records the interfaces of this minor release, for later releases to test. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { LEDGER_VERSION } from "@touchmark/state";
 import { interfaceNames } from "./interfaces.ts";
 import {
   CURRENT_RELEASE,
   INTERFACES_FILE,
   isReleased,
-  LEDGER_VERSION_FILE,
   RELEASES_DIRECTORY,
   recordedReleases,
 } from "./releases.ts";
@@ -19,5 +17,4 @@ export async function recordRelease(): Promise<void> {
     rmSync(join(RELEASES_DIRECTORY, name), { recursive: true });
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, INTERFACES_FILE), `${names.join("\n")}\n`);
-  writeFileSync(join(directory, LEDGER_VERSION_FILE), `${LEDGER_VERSION}\n`);
 }

@@ -2,45 +2,47 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { LEDGER_VERSION } from "@touchmark/state";
 import { recordChains } from "../../packages/state/test/replay/record.ts";
-import { recordDeclarations } from "./declarations/recording.ts";
 import { recordRelease } from "./record-release.ts";
-import { CURRENT_RELEASE, RELEASES_DIRECTORY, releasedFixtures } from "./releases.ts";
+import { CURRENT_RELEASE, isReleased, recordedReleases } from "./releases.ts";
+import { RELEASED_VERSION, recordSchemas } from "./schemas/recording.ts";
 
 const HELP = `Usage: pnpm record [PART...]
 
-Records the test fixtures again, except those of release 1.0 or later. The default is every part:
+Records the test fixtures again, except those that a release has fixed. The default is every part:
   vectors   the golden.json files, Vitest snapshots and the cost record
-  chains    the random walks, the stories' results and the declarations
+  schemas   the formats of this ledger version
+  chains    the random walks and the stories' results of this ledger version
   release   the interface names`;
 
 /** Filters for the test files that call `expectGolden` or have a Vitest snapshot. */
-const VECTOR_TESTS = ["golden.test.ts", "wire/wal-codec.test.ts", "gates/cost-record.slow.test.ts"];
+const VECTOR_TESTS = ["golden.test.ts", "wire/wal-codec.test.ts"];
 
-const released = releasedFixtures(RELEASES_DIRECTORY, CURRENT_RELEASE, LEDGER_VERSION);
+const hasRelease = RELEASED_VERSION !== undefined;
 
-function recordVectors(): void {
+function runTests(args: readonly string[]): void {
   const script = join(import.meta.dirname, "../../scripts/test.ts");
-  // A released snapshot must not change, so Vitest may then only add snapshots.
-  const update = released.vectors ? "--update=new" : "--update";
-  // Two test files can write to the same golden.json.
-  const args = [script, ...VECTOR_TESTS, "--no-file-parallelism", update];
-  const env = { ...process.env, TOUCHMARK_RECORD_GOLDEN: released.vectors ? "add" : "replace" };
-  if (spawnSync(process.execPath, args, { env, stdio: "inherit" }).status !== 0) process.exit(1);
+  const env = { ...process.env, TOUCHMARK_RECORD_GOLDEN: hasRelease ? "add" : "replace" };
+  if (spawnSync(process.execPath, [script, ...args], { env, stdio: "inherit" }).status !== 0) process.exit(1);
 }
 
-/** `release` is last, because its recording marks the other parts as released. */
+function recordVectors(): void {
+  // Two test files can write to the same golden.json. A released snapshot must not change.
+  runTests([...VECTOR_TESTS, "--no-file-parallelism", hasRelease ? "--update=new" : "--update"]);
+  runTests(["gates/cost-record.slow.test.ts", "--update"]);
+}
+
+function unlessReleased(record: () => void): () => void {
+  if (RELEASED_VERSION !== LEDGER_VERSION) return record;
+  return () =>
+    console.log(`  Skipped: ledger version ${LEDGER_VERSION} is released. Raise LEDGER_VERSION first.`);
+}
+
 const PARTS: Readonly<Record<string, () => void | Promise<void>>> = {
   vectors: recordVectors,
-  chains() {
-    if (released.chains) {
-      console.log(`  Skipped: ledger version ${LEDGER_VERSION} is released. A changed rule needs a new one.`);
-      return;
-    }
-    recordChains();
-    recordDeclarations();
-  },
+  schemas: unlessReleased(recordSchemas),
+  chains: unlessReleased(recordChains),
   release: () =>
-    released.release
+    isReleased(CURRENT_RELEASE) && recordedReleases().includes(CURRENT_RELEASE)
       ? console.log(`  Skipped: ${CURRENT_RELEASE} is released. Raise the version in the manifests first.`)
       : recordRelease(),
 };

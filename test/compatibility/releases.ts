@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { RELEASE } from "@touchmark/node";
 
@@ -10,27 +10,12 @@ export const CURRENT_RELEASE = RELEASE.includes(".0-rc.") ? CANDIDATE : MINOR_RE
 export const RELEASES_DIRECTORY = join(import.meta.dirname, "releases");
 /** The lines of `interfaceNames`. */
 export const INTERFACES_FILE = "interfaces.txt";
-/** The latest ledger version that the release supports. */
-export const LEDGER_VERSION_FILE = "ledger-version.txt";
 
 export function recordedReleases(): readonly string[] {
   return readdirSync(RELEASES_DIRECTORY);
 }
 
-/** False for the recording of a candidate or of a version before 1.0, whose formats can still change. */
+/** False for the recording of a candidate or of a version before 1.0, whose interfaces can still change. */
 export function isReleased(recording: string): boolean {
   return /^[1-9]\d*\.\d+$/.test(recording);
-}
-
-/** Which fixtures a recorded release depends on. `pnpm record` must not replace them. */
-export function releasedFixtures(directory: string, release: string, ledgerVersion: number) {
-  const released = readdirSync(directory).filter(isReleased);
-  const versions = released.map((it) =>
-    Number(readFileSync(join(directory, it, LEDGER_VERSION_FILE), "utf8")),
-  );
-  return {
-    vectors: released.length > 0,
-    chains: versions.some((it) => it >= ledgerVersion),
-    release: released.includes(release),
-  };
 }

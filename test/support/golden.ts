@@ -16,7 +16,7 @@ export function expectGolden(
     tables[table] = mode === "replace" ? actual : { ...actual, ...tables[table] };
     writeFileSync(file, `${JSON.stringify(tables, undefined, 2)}\n`);
   }
-  expect(actual, "`pnpm record` adds vectors, and replaces them only before release 1.0").toEqual(
+  expect(actual, "`pnpm record` adds vectors, and replaces them only before the first release").toEqual(
     tables[table],
   );
 }

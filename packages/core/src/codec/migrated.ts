@@ -1,7 +1,7 @@
 /** W-32: replaces the format of a stored value, and keeps reading the earlier ones. */
 import { assert } from "../util/errors.ts";
 import * as mark from "./markers.ts";
-import { type Schema, type Shape } from "./schema.ts";
+import type { Schema, Shape } from "./schema.ts";
 
 const FORMAT_MAX = 255;
 const PREFIX_BYTES = 2;

@@ -197,7 +197,11 @@ export interface TrailingField<T> extends Schema<T | undefined> {
 
 /** An optional field that must follow all other kinds of field. Callers can leave it out. */
 export function trailing<T>(schema: Schema<T>): TrailingField<T> {
-  return { ...optional(schema), shape: { kind: "optional", of: schema.shape, isTrailing: true }, isTrailing: true };
+  return {
+    ...optional(schema),
+    shape: { kind: "optional", of: schema.shape, isTrailing: true },
+    isTrailing: true,
+  };
 }
 
 /** Narrows a schema with a type guard. The encoding is unchanged. */

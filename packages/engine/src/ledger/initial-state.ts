@@ -8,9 +8,9 @@ import {
   type InitialState,
   verifyGenesis,
 } from "../execution/genesis.ts";
+import { LEDGER_VERSION } from "../execution/ledger-version.ts";
 import { genesisSettingsOf } from "../execution/limits/consensus-settings.ts";
 import type { Ledger } from "../execution/registry.ts";
-import { LEDGER_VERSION } from "../execution/ledger-version.ts";
 import { type Catalog, findParameterConflict, type ParameterValue } from "../records/catalog.ts";
 import { CHAIN_PARAMETERS, isParameterValue } from "../records/parameters.ts";
 import { findDomainDefect } from "./optional-domains.ts";

@@ -1,12 +1,19 @@
+import { once } from "node:events";
+import { Worker } from "node:worker_threads";
 import { Duration, encode, equalBytes, isRejection, must, Nanos, portableHasher } from "@touchmark/core";
 import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import {
+  CHAIN_FORMAT,
+  CHAIN_PARAMETERS,
   type GenesisBody,
+  genesisFormatMismatch,
   genesisSchema,
   initialStateOf,
+  LEDGER_VERSION,
   MemoryStore,
   participants,
   readAll,
+  verifyGenesis,
 } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
@@ -164,4 +171,32 @@ test("L-20 genesis participants start verified, with their listed roles", () => 
     { role: "issuer", by: undefined, until: undefined },
   ]);
   expect(state.validators).toEqual([...state.validators].sort(Buffer.compare));
+});
+
+test("L-1020 the next version reads a genesis with unknown parameters and domains, but builds no state", async () => {
+  const numbered = (number: number, value: number) => ({ number, value: { kind: "number", value } as const });
+  const { blockTransactionsMax, quotaOps } = CHAIN_PARAMETERS;
+  const parameters = [
+    numbered(9_000, 1),
+    numbered(quotaOps.number, 1),
+    numbered(blockTransactionsMax.number, 200),
+  ];
+  const workerData = genesisBytesOf({ parameters });
+  expect(codeFor(workerData)).toBe("GENESIS_PARAMETER");
+  const worker = new Worker(new URL("./earlier-genesis.ts", import.meta.url), { workerData });
+  const [state] = await once(worker, "message");
+  expect(state).toMatchObject({
+    ...verifyGenesis(ports, genesisOf(genesisBodyOf({ parameters }))),
+    isEarlierVersion: true,
+    writes: [],
+    settings: { version: LEDGER_VERSION, blockTransactionsMax: 200 },
+  });
+});
+
+test("L-1020 the error for a genesis of a later version names that version, even if it has unknown fields", () => {
+  const json = (ledgerVersion: number) => ({ format: CHAIN_FORMAT, body: { ledgerVersion, added: true } });
+  expect(genesisFormatMismatch(json(LEDGER_VERSION))).toBeUndefined();
+  expect(genesisFormatMismatch(json(LEDGER_VERSION + 1))).toContain(
+    `ledger version ${LEDGER_VERSION + 1} or later`,
+  );
 });

@@ -80,8 +80,7 @@ test("a story fails at the right row when any one expectation is changed", () =>
 });
 
 const RECORDED = recordedStories();
-const ADVICE =
-  'A rule or a permission changed. See "Changing a running chain" in docs/guide/writing-a-module.md';
+const ADVICE = "A rule or a permission changed. See docs/guide/changing-a-rule.md";
 
 test("L-18 every story with a recorded state root still exists", () => {
   const names = Object.keys(RECORDED);

@@ -106,7 +106,7 @@ describe("golden bytes", () => {
       cost: 1,
       time: SAMPLE_TIME,
     };
-    const body = { ...genesisBodyOf(), parameters: [] };
+    const body = { ...genesisBodyOf(), parameters: [], domains: [], ledgerVersion: 1 };
     const digest = genesisDigest(chain, body);
     const digests = receiptDigests({ ...chain, secret: ZERO_SECRET }, manufacturingLedger, [
       succeeded,
