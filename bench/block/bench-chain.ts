@@ -191,7 +191,13 @@ export class BenchChain {
     const directory = makeDirectory();
     const genesis = { digest: ZERO_DIGEST, time: Nanos.of(GENESIS), stateRoot: ZERO_DIGEST, validators: [] };
     const options = { path: join(directory, "chain"), sync: true };
-    const store = await ChainStore.open(options, { ledger: nodeLedger, chain: CHAIN, genesis, writes: [], isEarlierVersion: false });
+    const store = await ChainStore.open(options, {
+      ledger: nodeLedger,
+      chain: CHAIN,
+      genesis,
+      writes: [],
+      isEarlierVersion: false,
+    });
     const resources = {
       directory,
       store,

@@ -1,5 +1,4 @@
 /** L-1026: finds the changes after which a release could not read what an earlier one wrote. */
-import { isDeepStrictEqual } from "node:util";
 import type { FieldShapes, Shape } from "@touchmark/core";
 import { type Formats, RETIRED } from "./current.ts";
 
@@ -30,6 +29,11 @@ const ADVICE: Readonly<Record<string, readonly [ifMissing: string, ifChanged: st
   format: ["Restore it.", EXTEND],
 };
 
+/** Unlike a deep comparison, this notices the order of fields. */
+export function isSame(a: Shape | string | undefined, b: Shape | string | undefined): boolean {
+  return JSON.stringify(a) === JSON.stringify(b);
+}
+
 function fieldChanges(path: string, before: FieldShapes, after: FieldShapes): readonly string[] {
   const [old, fields] = [Object.entries(before), Object.entries(after)];
   const moved = old.find(([name], at) => fields[at]?.[0] !== name);
@@ -43,7 +47,7 @@ function fieldChanges(path: string, before: FieldShapes, after: FieldShapes): re
 
 function shapeChanges(path: string, before: Shape, after: Shape): readonly string[] {
   const changed = [`${path} changed`];
-  if (before.kind !== after.kind || !isDeepStrictEqual(before.earlier, after.earlier)) return changed;
+  if (before.kind !== after.kind || !isSame(before.earlier, after.earlier)) return changed;
   if ("min" in before && "min" in after && (after.min > before.min || after.max < before.max))
     return [`${path} has tighter bounds`];
   if (before.kind === "list" && after.kind === "list") return shapeChanges(`${path}[]`, before.of, after.of);
@@ -61,7 +65,7 @@ function shapeChanges(path: string, before: Shape, after: Shape): readonly strin
         ? fieldChanges(`${path}.${name}`, fields, kind)
         : [`${path}.${name} was removed or renumbered`];
     });
-  return "min" in before || isDeepStrictEqual(before, after) ? [] : changed;
+  return "min" in before || isSame(before, after) ? [] : changed;
 }
 
 /** The formats of a record, oldest first. */
@@ -84,7 +88,7 @@ export function forbiddenChanges(released: Formats, current: Formats): readonly 
     const [kind = "", name = ""] = label.split(" ");
     const [ifMissing, ifChanged] = ADVICE[kind] ?? [];
     if (after === undefined) return [`${label} is missing. ${ifMissing}`];
-    if (isDeepStrictEqual(before, after) || after === RETIRED) return [];
+    if (isSame(before, after) || after === RETIRED) return [];
     if (typeof before === "string" || typeof after === "string") return [`${label} changed. ${ifChanged}`];
     if (["operation", "key", "record"].includes(kind) && CROSS_CHAIN.includes(name))
       return [`${label} changed. Chains of different versions exchange it, so restore it.`];

@@ -11,7 +11,7 @@ import {
 } from "@touchmark/core";
 import { choice, LEDGER_VERSION, manufacturingLedger } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { CROSS_CHAIN, forbiddenChanges } from "./compare.ts";
+import { CROSS_CHAIN, forbiddenChanges, isSame } from "./compare.ts";
 import { formatsOf, RETIRED } from "./current.ts";
 import { RELEASED_VERSION, recordedFormats } from "./recording.ts";
 
@@ -28,9 +28,7 @@ test("L-1026 the formats of this ledger version are recorded", () => {
   const advice = `The formats changed. ${fix} \`pnpm record\`. ${GUIDE}`;
   expect(() => recordedFormats(LEDGER_VERSION), advice).not.toThrow();
   const recorded = recordedFormats(LEDGER_VERSION);
-  const changed = Object.keys({ ...recorded, ...current }).filter(
-    (it) => JSON.stringify(recorded[it]) !== JSON.stringify(current[it]),
-  );
+  const changed = Object.keys({ ...recorded, ...current }).filter((it) => !isSame(recorded[it], current[it]));
   expect(changed, advice).toEqual([]);
 });
 
