@@ -40,7 +40,7 @@ function sourceOf(value: Uint8Array, changes = CHANGES, { at = 12, ageMs = 0 } =
 
 const POINT = { chainId: CHAIN.chainId, epoch: Epoch.of(0), validators: keysOf(FIRST) };
 
-test("N-87 the light client follows set changes, proves absence and rejects an undecodable value", async () => {
+test("N-87 the light client follows set changes, proves absence and is too old for an undecodable value", async () => {
   const light = new LightClient(sourceOf(utf8ToBytes("no currency")), POINT, CRYPTO);
   expect(await light.read(currencies, "USD")).toEqual({
     value: undefined,
@@ -48,7 +48,7 @@ test("N-87 the light client follows set changes, proves absence and rejects an u
     time: BigInt(NOW_MS) * 1_000_000n,
   });
   expect(light.trusted.validators).toEqual(keysOf(SECOND));
-  await expect(light.read(currencies, "EUR")).rejects.toMatchObject({ code: "UNPROVEN" });
+  await expect(light.read(currencies, "EUR")).rejects.toMatchObject({ code: "CLIENT_OUTDATED" });
 });
 
 test("N-87 a node that hides or forges a set change fails with UNPROVEN", async () => {

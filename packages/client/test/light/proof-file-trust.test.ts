@@ -21,6 +21,14 @@ test("N-157 after a client has seen the new validators, retired keys cannot forg
   );
 });
 
+test("L-1021 a valid proof of a record in an unknown format means that the client is too old", async () => {
+  const user = new User();
+  const file = await fetchProof(user.node(HONEST), CHAIN.chainId, KEY);
+  expect(() => verifyProofFile(user.trusted, file, user.crypto)).toThrow(
+    expect.objectContaining({ code: "CLIENT_OUTDATED" }),
+  );
+});
+
 test("N-157 after the trust period, no proof file verifies and nothing is stored", async () => {
   const user = Object.assign(new User(), { day: 29 });
   await user.read(HONEST);
@@ -35,7 +43,11 @@ test("N-157 after the trust period, no proof file verifies and nothing is stored
 
 test("N-157 a proof file does not exempt a new client from asking its witnesses", async () => {
   const [user, forged] = [new User(HONEST, HONEST), { ...FORGED, height: 5 }];
-  verifyProofFile(user.trusted, await fetchProof(user.node(forged), CHAIN.chainId, KEY), user.crypto);
+  verifyProofFile(
+    user.trusted,
+    await fetchProof(user.node(forged), CHAIN.chainId, storeKey(currencies, "USD")),
+    user.crypto,
+  );
   expect(await user.read(forged)).toBe("STALE");
 });
 
