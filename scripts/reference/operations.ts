@@ -66,8 +66,12 @@ function outcomeOf({ description, codes, events }: Operation | TimerDefinition):
 /** Of the modules that emit an event, the one whose operations have the nearest numbers at or below its own. */
 function ownerOf(event: EventDefinition): Module | undefined {
   const start = (module: Module) => Math.min(...Object.values(module.operations).map((it) => it.number));
-  const emitters = MODULES.filter(({ operations, timers, actions = [] }: Module) =>
-    [...Object.values(operations), ...timers, ...actions].some((it) => it.events.includes(event)),
+  const emitters = MODULES.filter(
+    ({ operations, timers, actions = [], retiredTimers = [], retiredEvents = [] }: Module) =>
+      retiredEvents.includes(event) ||
+      [...Object.values(operations), ...timers, ...retiredTimers, ...actions].some((it) =>
+        it.events.includes(event),
+      ),
   ).sort((a, b) => start(a) - start(b));
   return emitters.findLast((it) => start(it) <= event.number) ?? emitters[0];
 }

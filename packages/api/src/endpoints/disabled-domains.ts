@@ -23,7 +23,10 @@ function namesByKind(disabled: readonly string[]): readonly Names[] {
     declared((it) => it.inboxActions),
     declared((it) => it.movementReasons),
     declared((it) => it.holdPurposes),
-    { all: registry.operations.map((it) => it.name), omitted: namesOnlyIn(disabled, "operation") },
+    {
+      all: [...registry.operations, ...catalog.retiredOperations].map((it) => it.name),
+      omitted: namesOnlyIn(disabled, "operation"),
+    },
     { all: registry.events.map((it) => it.name), omitted: namesOnlyIn(disabled, "event") },
     { all: catalog.keyspaces.map((it) => it.name), omitted: keyspaces },
     { all: catalog.entities.map((it) => it.idKind), omitted: entities.map((it) => it.idKind) },

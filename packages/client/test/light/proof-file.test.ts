@@ -1,9 +1,9 @@
 import type { Json } from "@touchmark/core";
-import { Epoch, Height, utf8ToBytes } from "@touchmark/core";
+import { Epoch, encode, Height, toId, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import type { LightSource } from "@touchmark/light";
 import { newLedgerSecret } from "@touchmark/light";
-import { catalog, currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
+import { catalog, currencies, MemoryStore, newCurrency, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import {
   CHAIN,
@@ -36,7 +36,9 @@ const CHANGES = [
 ];
 
 function source(by = FOURTH, signerIndexes?: readonly number[]): LightSource {
-  const entries = [{ key: KEY, value: utf8ToBytes("money") }, headEntry(120, Date.UTC(2027, 0, 31))];
+  const issuer = toId("acct", new Uint8Array(20));
+  const euro = encode(currencies.value, newCurrency(issuer, issuer, 2));
+  const entries = [{ key: KEY, value: euro }, headEntry(120, Date.UTC(2027, 0, 31))];
   const { commitment, head, store } = StateStore.create(
     catalog,
     { ...CRYPTO, secret: newLedgerSecret() },

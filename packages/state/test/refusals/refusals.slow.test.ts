@@ -72,9 +72,10 @@ test("L-6 a declared code without a case and a refusing timer are both reported"
 
 test("L-6 every refusal code is used", () => {
   // G-1: NOT_ENOUGH_VOTES appears only in the `proposal.failed` event, never in a receipt.
-  // The tests of L-102, L-54 and L-50 cover the others, which need a full queue, an outage or a bug.
+  // The tests of L-102, L-54, L-50 and L-1025 cover the others: a full queue, an outage, a bug and an upgrade.
   expect(unseenCodes(totalCoverage(CASES)).toSorted((a, b) => a.localeCompare(b))).toEqual([
     "HANDLER_FAULT",
+    "KIND_RETIRED",
     "NOT_ENOUGH_VOTES",
     "QUEUE_FULL",
     "RESUMING",

@@ -1,5 +1,5 @@
 import { must } from "@touchmark/core";
-import type { Module, Named, Receipt } from "@touchmark/engine";
+import { isRefusalCode, type Module, type Named, type Receipt } from "@touchmark/engine";
 import { catalog } from "../../src/records/all.ts";
 
 /** How often an operation or timer succeeded, and how often it was refused with each code. */
@@ -135,8 +135,10 @@ export function gapsOf(coverage: Coverage, modules: readonly Module[]): readonly
   return [...never, ...faults];
 }
 
-/** In number order. */
-const CODES: readonly string[] = catalog.refusals.map((it) => it.code);
+/** In number order, without the retired codes. */
+const CODES: readonly string[] = catalog.refusals
+  .map((it) => it.code)
+  .filter((it) => isRefusalCode(catalog, it));
 
 /** Codes that never occurred. */
 export function unseenCodes(coverage: Coverage): readonly string[] {
