@@ -87,7 +87,11 @@ const PATCH: Changes = {
     ["node/src/storage/migrations.ts", "Migration[] = []", `Migration[] = [${MIGRATION}]`],
   ],
   "points for SIGKILL": [
-    ["node/src/execution/supported-version.ts", "export function upgradeRequired(at: string, need: string): NodeError {", `$& ${killAt("before flush")}`],
+    [
+      "node/src/execution/supported-version.ts",
+      "export function upgradeRequired(at: string, need: string): NodeError {",
+      `$& ${killAt("before flush")}`,
+    ],
     [
       "operator/src/program/launcher.ts",
       RECORD_VERSION,
@@ -152,7 +156,11 @@ const NEXT: Changes = {
     ],
   ],
   "retired parameter": [
-    ["state/src/modules/production/parameters.ts", "lotWithdrawal: duration(50, 24n * HOUR, [HOUR, 7n * DAY]),", ""],
+    [
+      "state/src/modules/production/parameters.ts",
+      "lotWithdrawal: duration(50, 24n * HOUR, [HOUR, 7n * DAY]),",
+      "",
+    ],
     ["state/src/modules/production/materials/module.ts", 'ctx.parameter("lotWithdrawal")', "24n * core.HOUR"],
     ["tasks/src/production/lots.ts", '(await client.parameter("lotWithdrawal"))', "24n * core.HOUR"],
     [RETIRED, "parameters: {", "$& lotWithdrawal: 50"],
