@@ -1,9 +1,10 @@
 /** How a client schedules a ledger version. `test/e2e/faults/upgrade.test.ts` has the activation itself. */
 
 import { getLedgerVersions } from "@touchmark/api";
-import { DAY } from "@touchmark/core";
+import { Api, type Fetch } from "@touchmark/client";
+import { DAY, SECOND } from "@touchmark/core";
 import { LEDGER_VERSION } from "@touchmark/state";
-import { type Summary, TaskClient } from "@touchmark/tasks";
+import { type Summary, TaskClient, transferMoney } from "@touchmark/tasks";
 import { proposeVersion, voteOnProposal } from "@touchmark/tasks/internal/governance";
 import { expect, test } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
@@ -60,4 +61,29 @@ test("N-373 N-375 a proposal names the validators that lack the version, and the
     supported: LEDGER_VERSION,
     validators: expect.arrayContaining([expect.objectContaining({ name: "Ada", isReady: false })]),
   });
+});
+
+test("N-377 a payment that starts at a pause of 50 s executes once, although the client's timeout is shorter", async () => {
+  const { node, as } = await start();
+  const { proposal } = await proposeVersion(as("Ada"), {
+    version: LEDGER_VERSION + 1,
+    allowUnsupported: true,
+  });
+  for (const name of ["Ben", "Cy"]) await voteOnProposal(as(name), { proposal, approves: true });
+  // No validator declares itself ready, so the upgrade stays due.
+  await node.advance(Number((15n * DAY) / SECOND));
+  let refusals: number | undefined;
+  const fetch: Fetch = async (url, options) => {
+    if (options.method === "POST" && url.includes("/transactions") && refusals === undefined) {
+      refusals = 3;
+      await node.advance(50);
+    }
+    if (refusals === undefined || refusals-- <= 0) return await globalThis.fetch(url, options);
+    throw new Error("connection refused");
+  };
+  const apis = [new Api({ url: node.api.url, fetch })];
+  const client = new TaskClient({ apis, trusted: TRUSTED, key: signerOf("Ada"), timeoutMs: 1 });
+  const before = node.balance;
+  await transferMoney(client, node.transfer(5));
+  expect(node.balance - before).toBe(5);
 });

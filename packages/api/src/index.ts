@@ -17,8 +17,10 @@ export {
   type Endpoint,
   JSON_TYPE,
   type JsonResponse,
+  LEDGER_VERSION_HEADER,
   type RouteVisibility,
   STREAM_TYPE,
+  UPGRADE_HEADER,
   urlOf,
 } from "./declaration/endpoint.ts";
 export { type JsonSchema, jsonSchemaOf } from "./declaration/json-schema.ts";

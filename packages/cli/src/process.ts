@@ -1,5 +1,6 @@
 import { homedir } from "node:os";
 import { isatty } from "node:tty";
+import { execute } from "@touchmark/core/internal/launcher";
 import { run } from "./run.ts";
 import { confirm, prompt, promptHidden, watchOutput } from "./terminal/io.ts";
 import { openScreen } from "./terminal/screen.ts";
@@ -35,6 +36,7 @@ export async function runCliMain(nodeBinary: string): Promise<void> {
       hasUserCode = true;
       process.once("uncaughtException", report).on("uncaughtException", () => interrupted.abort());
     },
+    execute,
     nodeBinary,
     interrupted: interrupted.signal,
   }).finally(() => {

@@ -5,6 +5,7 @@ import { checkDomains } from "./domain-check.ts";
 import { domainsOfChain, domainsOfNetwork, type KnownDomains } from "./known-domains.ts";
 import { rootCommand, withGlobalFlags, withOverview } from "./root-command.ts";
 import { runsInChannel, withChannelAdvice } from "./session/channel-hints.ts";
+import { choosePrevious } from "./session/launcher.ts";
 import { loadSessionModules } from "./session/modules.ts";
 import { type GlobalOptions, Session, type SessionOf } from "./session/session.ts";
 import { withFix } from "./session/suggestions.ts";
@@ -126,7 +127,14 @@ function withoutHelpIfUnknown(program: Command, argv: readonly string[]): readon
 }
 
 /** Returns the exit code. */
-export async function runCommand(argv: readonly string[], io: Io): Promise<number> {
+export async function runCommand(args: readonly string[], host: Io): Promise<number> {
+  const { words = [], options = {} } = parseGlobalFlags(args) ?? {};
+  const channel = channelOf(words.join(" "), options, host);
+  const io = await choosePrevious(host, args, { words, options: { ...options, channel } });
+  return await runHere(io.args, io);
+}
+
+async function runHere(argv: readonly string[], io: Io): Promise<number> {
   let exit: number = EXIT.ok;
   // Capture commander's errors, to print them in the same format as all others.
   let commanderOutput = "";

@@ -38,6 +38,7 @@ export { type FeedOptions, parseCursor, readEvents } from "./http/events.ts";
 export { type CallOptions, type Fetch, LightApi } from "./http/light-api.ts";
 export { allItems, eachPage, type PageReader, withinRateLimit } from "./http/pages.ts";
 export { SseError, SseParser } from "./http/sse.ts";
+export type { UpgradePauseOptions } from "./http/upgrade-pause.ts";
 export * from "./seals/seals.ts";
 export * from "./seals/software-chip.ts";
 export * from "./seals/taps/protocol.ts";

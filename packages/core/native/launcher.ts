@@ -3,7 +3,7 @@
  * The newer program always starts first. It replaces itself with the older one while the chain needs that, and the
  * older one does the reverse at the activation. The process id stays the same, so a supervisor sees no restart.
  */
-import { existsSync } from "node:fs";
+import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -14,6 +14,8 @@ const OWN_RELEASE = "TOUCHMARK_RELEASE";
 /** The directory of the release that started this one. It runs the next ledger version. */
 const NEXT_RELEASE = "TOUCHMARK_NEXT_RELEASE";
 export const LAUNCHER_VARIABLES = [OWN_RELEASE, NEXT_RELEASE];
+
+const PASSPHRASE_FLAG = "--passphrase-file";
 
 export const PREVIOUS_DIRECTORY = "previous";
 
@@ -44,4 +46,18 @@ export function nextProgram(name: ProgramName, env: Environment): OtherProgram |
 export function execute({ path, env }: OtherProgram, args: readonly string[]): never {
   process.execve?.(path, [path, ...args], env);
   throw new Error(`Cannot run ${path}: this platform cannot replace a process.`);
+}
+
+/** False for a pipe, and for a file that only root can read after the process has given up root (N-597). */
+export function canReadAgain(file: string): boolean {
+  try {
+    accessSync(file, constants.R_OK);
+    return statSync(file).isFile() && !/^\/(dev|proc\/self)\/fd\//.test(file);
+  } catch {
+    return false;
+  }
+}
+
+export function withoutPassphraseFile(args: readonly string[]): readonly string[] {
+  return args.filter((it, at) => it.split("=")[0] !== PASSPHRASE_FLAG && args[at - 1] !== PASSPHRASE_FLAG);
 }

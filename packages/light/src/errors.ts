@@ -33,6 +33,10 @@ const MESSAGES = {
   ],
   FEED_GAP: ["the event feed skipped events", "Use another node."],
   UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],
+  CHAIN_OUTDATED: [
+    "the chain has not activated this client's ledger version yet",
+    "Use the previous release of Touchmark until the activation. The release archive does that by itself.",
+  ],
   STALE: ["the node's state is out of date", "Use another node, and check this computer's clock."],
   TRUST_EXPIRED: [
     "the trust in the validators has expired",

@@ -8,6 +8,10 @@ import type { ApiCode } from "./problems.ts";
 export const JSON_TYPE = "application/json";
 /** N-140: the optional request header that names the chain that the client expects. */
 export const CHAIN_HEADER = "touchmark-chain";
+/** N-378: the response header with the ledger version that the node runs. */
+export const LEDGER_VERSION_HEADER = "touchmark-ledger-version";
+/** N-377: the response header with the seconds until the next ledger version is due, if one is scheduled. */
+export const UPGRADE_HEADER = "touchmark-upgrade-in";
 
 export const BYTES_TYPE = "application/octet-stream";
 export const STREAM_TYPE = "text/event-stream";

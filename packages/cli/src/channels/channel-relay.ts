@@ -13,6 +13,7 @@ import {
 import { command } from "../session/command.ts";
 import { ignoreHangUp } from "../session/hang-up.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
+import { runService } from "../session/launcher.ts";
 import { savedChannelId } from "../session/saved-genesis.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { parseDuration, parseInteger } from "../terminal/flags.ts";
@@ -148,10 +149,13 @@ async function relay(main: Invocation, channel: Invocation, name: string, flags:
     `relaying channel ${name} between ${clients.main.api.url} and ${clients.channel.api.url}`,
   );
   try {
-    await relayUntilStopped(main, relayer, Number(interval / MILLISECOND), (round) => {
-      log.round(round);
-      metrics.observe(round);
-    });
+    // A relayer always runs the newest program, so an upgrade only causes a warning.
+    await runService(main.session, Object.values(clients), () =>
+      relayUntilStopped(main, relayer, Number(interval / MILLISECOND), (round) => {
+        log.round(round);
+        metrics.observe(round);
+      }),
+    );
   } finally {
     stopMetrics?.();
   }

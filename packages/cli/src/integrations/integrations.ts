@@ -7,6 +7,7 @@ import { DAY, Duration, durationToText, HOUR, MILLISECOND } from "@touchmark/cor
 import type { AuditQuery, SpendingLimit } from "@touchmark/integrations";
 import type { TaskClient } from "@touchmark/tasks";
 import { command, commands } from "../session/command.ts";
+import { runService } from "../session/launcher.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect, type Flag, parseDuration } from "../terminal/flags.ts";
 import { addBankCommands } from "./bank.ts";
@@ -46,8 +47,10 @@ const serveCommand = command("integrations serve", {
   log.info(
     `The integration server is running at ${publicUrl}, and for your own systems at ${privateUrl}. Press Ctrl-C to stop it.`,
   );
-  if (!session.io.interrupted.aborted) await once(session.io.interrupted, "abort");
-  await server.stop();
+  await runService(session, [server.client], async (signal) => {
+    if (!signal.aborted) await once(signal, "abort");
+    await server.stop();
+  });
 });
 
 function parseQuota(text: string): number {

@@ -9,6 +9,7 @@ import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark
 import { command, KEY_FLAG } from "../session/command.ts";
 import { ignoreHangUp } from "../session/hang-up.ts";
 import type { Invocation } from "../session/invocation.ts";
+import { runService } from "../session/launcher.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
 import { parseDuration } from "../terminal/flags.ts";
@@ -85,6 +86,19 @@ function print({ out }: Invocation, { kind, subject, message }: AgentEvent): voi
   out.log({ kind, subject, message }, `${kind.padEnd(KIND_WIDTH)}  ${about}${message.replaceAll("\n", " ")}`);
 }
 
+async function runUntilIdle(agent: Agent): Promise<void> {
+  await agent.runUntilIdle();
+  if (agent.hasAlerts)
+    throw new CliError(
+      "AGENT_ALERT",
+      EXIT.network,
+      "an order needs your decision",
+      "See the lines marked as alerts.",
+    );
+  if (agent.hasFailures)
+    throw new CliError("AGENT_FAILED", EXIT.network, "a step failed", "See the lines marked as errors.");
+}
+
 export const addAgentCommands = command("production agent [policy]", {
   summary: "Run a maker unattended, within the prices and limits of a policy file",
   details: DETAILS,
@@ -108,27 +122,13 @@ export const addAgentCommands = command("production agent [policy]", {
   const machineKeys = policy && (await unlockMachines(cli, policy));
   if (flags.check && policy === undefined) throw usageError("there is no policy to check", "Name its file.");
   if (flags.check) return cli.done({ message: "The policy is valid.", next: [`production agent ${path}`] });
-  const agent = await Agent.open(
-    { ...client.options, key: await client.signer() },
-    {
-      policy,
-      machineKeys,
-      store: Journal.unattendedStore(session.journalHome),
-      onEvent: (it) => print(cli, it),
-    },
-  );
-  if (!flags.untilIdle) {
+  const key = await client.signer();
+  const store = Journal.unattendedStore(session.journalHome);
+  const options = { policy, machineKeys, store, onEvent: (it: AgentEvent) => print(cli, it) };
+  await runService(session, [client], async (signal) => {
+    const agent = await Agent.open({ ...client.options, key, signal }, options);
+    if (flags.untilIdle) return await runUntilIdle(agent);
     cli.out.note("The agent is running. Press Ctrl-C to stop it.");
-    return await agent.run(Number(interval / MILLISECOND));
-  }
-  await agent.runUntilIdle();
-  if (agent.hasAlerts)
-    throw new CliError(
-      "AGENT_ALERT",
-      EXIT.network,
-      "an order needs your decision",
-      "See the lines marked as alerts.",
-    );
-  if (agent.hasFailures)
-    throw new CliError("AGENT_FAILED", EXIT.network, "a step failed", "See the lines marked as errors.");
+    await agent.run(Number(interval / MILLISECOND));
+  });
 });

@@ -11,6 +11,7 @@ import type { Command } from "commander";
 import { command, commands } from "../session/command.ts";
 import { ignoreHangUp } from "../session/hang-up.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
+import { runService } from "../session/launcher.ts";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
@@ -77,23 +78,26 @@ async function run(cli: Invocation, flags: GatewayFlags): Promise<void> {
     });
   }
   const { apis, trusted, crypto, timeoutMs } = client.options;
-  const result = await runGateway({
-    config,
-    client: { apis, trusted, crypto, timeoutMs, key },
-    meterKeys,
-    logOf: (source) => logOf(session, source),
-    untilDone: flags.untilDone === true,
-    signal: session.io.interrupted,
+  await runService(session, [client], async (signal) => {
+    const result = await runGateway({
+      config,
+      client: { apis, trusted, crypto, timeoutMs, key },
+      meterKeys,
+      logOf: (source) => logOf(session, source),
+      untilDone: flags.untilDone === true,
+      signal,
+    });
+    if (flags.untilDone) reportDone(cli, signal, result, readBufferStatus(config.buffer));
   });
-  if (flags.untilDone) reportDone(cli, result, readBufferStatus(config.buffer));
 }
 
 function reportDone(
   cli: Invocation,
+  signal: AbortSignal,
   { recorded, malformed, unusable }: GatewayResult,
   { refused }: BufferStatus,
 ): void {
-  if (cli.session.io.interrupted.aborted)
+  if (signal.aborted)
     throw new CliError(
       "INTERRUPTED",
       EXIT.pending,

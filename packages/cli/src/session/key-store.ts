@@ -25,7 +25,7 @@ import { checkName } from "../terminal/flags.ts";
 import type { Io } from "../terminal/io.ts";
 
 const EXTENSION = ".json";
-const PASSPHRASE_VARIABLE = "TOUCHMARK_PASSPHRASE";
+export const PASSPHRASE_VARIABLE = "TOUCHMARK_PASSPHRASE";
 
 export interface KeyStoreOptions {
   readonly home: string;
@@ -209,6 +209,12 @@ export class KeyStore {
       );
     }
     return first;
+  }
+
+  /** The configured passphrase, or else each different one that the user has typed. */
+  knownPassphrases(): readonly string[] {
+    const configured = this.configuredPassphrase();
+    return configured === undefined ? [...new Set(this.passphrases.values())] : [configured];
   }
 
   /** The file is read only once, because it can be a pipe, or be readable only by root. */

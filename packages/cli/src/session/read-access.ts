@@ -1,9 +1,16 @@
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CHAIN_HEADER, type TokenResponse } from "@touchmark/api";
-import { Api, ApiError, type Credentials, type Fetch, type TokenNeed } from "@touchmark/client";
-import { nativeSignerOf, nodeFetch, writeDurably } from "@touchmark/client/native";
+import {
+  Api,
+  ApiError,
+  type Credentials,
+  type Fetch,
+  type TokenNeed,
+  type UpgradePauseOptions,
+} from "@touchmark/client";
+import { nativeSignerOf, nodeFetch, unprivilegedOwnerOf, writeDurably } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import type { Io } from "../terminal/io.ts";
@@ -63,9 +70,33 @@ export class ReadAccess {
     return urls.map((url, index) => {
       const credentials: Credentials =
         apiKey !== undefined && index === 0 ? { apiKey } : { tokens: (need) => this.token(api, need) };
-      const api: Api = new Api({ url, timeoutMs, credentials, fetch });
+      const api: Api = new Api({
+        url,
+        timeoutMs,
+        credentials,
+        fetch,
+        upgradePause: this.upgradePauseOf(url),
+      });
       return api;
     });
+  }
+
+  /** N-377: a command that starts while the node restarts knows the reason from an earlier command. */
+  private upgradePauseOf(url: string): UpgradePauseOptions {
+    const { home, io } = this.options;
+    const path = join(home, "upgrades", createHash("sha256").update(url).digest("hex"));
+    const onChange = (dueAt: number | undefined) => {
+      // N-597: root must create no file in another user's home.
+      if (process.geteuid?.() === 0 && unprivilegedOwnerOf(home) !== undefined) return;
+      try {
+        if (dueAt === undefined) rmSync(path, { force: true });
+        else writeDurably(path, `${dueAt}`);
+      } catch {
+        // With a read-only home, only a command that is already running waits.
+      }
+    };
+    const dueAt = existsSync(path) ? Number(readFileSync(path, "utf8")) : undefined;
+    return { dueAt, onChange, signal: io.interrupted };
   }
 
   /** Signs in, even if a token is cached. */

@@ -95,6 +95,7 @@ const CLIENT_EXITS: Readonly<Record<string, ExitCode>> = {
   SIGNERS_RETIRED: EXIT.unproven,
   TRUST_STORE_DAMAGED: EXIT.usage,
   TRUST_CONFLICT: EXIT.unproven,
+  CHAIN_OUTDATED: EXIT.usage,
   FORMAT_UNSUPPORTED: EXIT.usage,
   GENESIS_INVALID: EXIT.usage,
   FILE_NOT_REGULAR: EXIT.usage,

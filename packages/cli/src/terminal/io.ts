@@ -1,6 +1,7 @@
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import type { NodeHost } from "@touchmark/client/native";
+import type { OtherProgram } from "@touchmark/core/internal/launcher";
 import type { Screen, ScreenListener } from "./screen.ts";
 
 /**
@@ -33,6 +34,10 @@ export interface Io extends NodeHost {
   superviseUserCode?(report: (error: unknown) => void): void;
   /** Whether the process was started as root. A command may then change the user of the whole process. */
   readonly isRoot?: boolean;
+  /** N-379: replaces this process with a program of another release. */
+  execute?(program: OtherProgram, args: readonly string[]): never;
+  /** The running command's arguments, without the binary's name. */
+  readonly args?: readonly string[];
   /** Takes over the terminal. Absent unless standard input and output are one. */
   readonly openScreen?: ((listener: ScreenListener) => Screen) | undefined;
 }

@@ -162,12 +162,20 @@ export class Api extends LightApi {
   }
 
   /** N-165: obtains a token that is valid only on this node. With `credentials`, this happens automatically. */
-  async signIn(signer: AsyncSigner): Promise<TokenResponse> {
+  signIn(signer: AsyncSigner): Promise<TokenResponse> {
+    // N-377: a restart ends the node's challenges, so both requests are repeated.
+    return this.upgradePause.retry(() => this.answerChallenge(signer));
+  }
+
+  private async answerChallenge(signer: AsyncSigner): Promise<TokenResponse> {
     const issued = await this.call(getChallenge);
     const host = new URL(this.url).hostname.replace(/^\[(.*)\]$/, "$1");
     const signature = await signer.sign(signInDigest(portableHasher, issued, host));
     const body = { challenge: issued.challenge, key: signer.publicKey, signature };
-    return await this.call(createToken, { body });
+    return await this.json(createToken.response.schema, {
+      ...requestOf(createToken, { body }),
+      failsFast: true,
+    });
   }
 
   /** Submits a signed transaction. This is idempotent: the same bytes are the same transaction. */
@@ -233,7 +241,7 @@ export class Api extends LightApi {
     const items = page.items.map((it) => {
       const id = fromJson(entity.key, it.id);
       const record = decode(entity.value, it.record ?? new Uint8Array());
-      if (isRejection(id) || isRejection(record)) throw this.malformed(`got an invalid ${entity.noun}`);
+      if (isRejection(id) || isRejection(record)) throw this.unreadable(`got an invalid ${entity.noun}`);
       return { ...it, id, record };
     });
     return { items, next: page.next };
@@ -331,7 +339,10 @@ export class Api extends LightApi {
   private createSender(wait: Wait, combines: boolean): Pick<Combiner, "submit"> {
     const timeoutMs = wait === "final" ? this.waitTimeoutMs : this.timeoutMs;
     const sendOne: Combiner["submit"] = (body, signal) =>
-      this.call(submitTransaction, { body, wait, timeoutMs, signal });
+      this.json(submitTransaction.response.schema, {
+        ...requestOf(submitTransaction, { body, wait, timeoutMs, signal }),
+        failsFast: true,
+      });
     if (!combines) return { submit: sendOne };
     return new Combiner({
       url: this.url,
@@ -352,11 +363,12 @@ export class Api extends LightApi {
         if (length > COMBINED_RESPONSE_BYTES_MAX) throw new SseError("the event stream is too long");
         yield parser.push(chunk).map(({ data = "" }) => {
           const result = fromJson(combinedResult, JSON.parse(data));
-          if (isRejection(result)) throw new SseError(`${result}`);
+          if (isRejection(result)) throw this.unreadable(`${result}`);
           return result;
         });
       }
     } catch (cause) {
+      if (cause instanceof ClientError) throw cause;
       if (cause instanceof SyntaxError) throw this.malformed("a result is not valid JSON", cause);
       throw cause instanceof SseError ? this.malformed(cause.message, cause) : networkError(cause);
     }

@@ -159,6 +159,8 @@ export async function* readEvents({
       if (signal.aborted) return;
       if (error instanceof ApiError && !error.isRetryable && !(feed.hasMoved && error.code === AHEAD))
         throw error;
+      // N-378: one node must not be able to end the feed.
+      if (error instanceof SseError && apis.every((it) => it.isAhead)) throw api.unreadable(error.message);
       if (error instanceof GapError && ++gaps >= GAPS_MAX) throw error.toClientError(api);
       retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
       onDisconnect(error);

@@ -13,12 +13,14 @@ import {
   getThread,
   JSON_TYPE,
   type JsonResponse,
+  LEDGER_VERSION_HEADER,
   listSetChanges,
   type Parameters,
   type PieceProof,
   type ProofResponse,
   type SetChangesResponse,
   type ThreadResponse,
+  UPGRADE_HEADER,
   urlOf,
 } from "@touchmark/api";
 import {
@@ -30,9 +32,10 @@ import {
   isRejection,
   type Schema,
 } from "@touchmark/core";
-import { type PieceToken, tokenToText } from "@touchmark/state";
+import { LEDGER_VERSION, type PieceToken, tokenToText } from "@touchmark/state";
 import { ApiError, ClientError, parseProblemDetails } from "../errors.ts";
 import { discard, type FetchResponse } from "./authorizer.ts";
+import { UpgradePause, type UpgradePauseOptions } from "./upgrade-pause.ts";
 
 interface FetchOptions {
   readonly method: string;
@@ -52,6 +55,7 @@ export interface LightApiOptions {
   readonly url: string;
   readonly fetch?: Fetch;
   readonly timeoutMs?: number;
+  readonly upgradePause?: UpgradePauseOptions;
 }
 
 export interface CallOptions {
@@ -76,6 +80,8 @@ export interface Request extends RequestOptions {
   readonly body?: Uint8Array<ArrayBuffer> | string | undefined;
   readonly headers?: Readonly<Record<string, string>>;
   readonly sendsToken?: Endpoint["sendsToken"];
+  /** N-377: do not wait for a node that restarts, because the caller can try other nodes. */
+  readonly failsFast?: boolean;
 }
 
 /** The input is optional if the endpoint requires no parameter. */
@@ -100,6 +106,9 @@ const RESPONSE_BYTES_MAX = 32 * 1024 * 1024;
 const ERROR_BYTES_MAX = 16 * 1024;
 const NO_SIGNAL = new AbortController().signal;
 
+/** How a node responds to a parameter, a keyspace or a route that it does not know. */
+const LACKING_STATUSES: readonly number[] = [400, 403, 404];
+
 const PROBLEM_TYPE = "application/problem+json";
 
 /** Combining signals is slow in Node, so a timeout alone is not combined. */
@@ -120,12 +129,21 @@ function parseOrigin(url: string): string {
 export class LightApi {
   readonly url: string;
   readonly timeoutMs: number;
+  readonly upgradePause: UpgradePause;
   private readonly fetch: Fetch;
+  /** As the node reports it. It only chooses between error messages. */
+  private ledgerVersion = LEDGER_VERSION;
 
   constructor(options: LightApiOptions) {
     this.url = parseOrigin(options.url);
     this.fetch = options.fetch ?? standardFetch;
     this.timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
+    this.upgradePause = new UpgradePause(options.upgradePause);
+  }
+
+  /** N-378: whether the node says that it runs a later ledger version than this client. */
+  get isAhead(): boolean {
+    return this.ledgerVersion > LEDGER_VERSION;
   }
 
   /** Calls an endpoint of `@touchmark/api` and validates the response against its schema. It verifies no proof. */
@@ -168,7 +186,10 @@ export class LightApi {
   ): Promise<ReadableStream<Uint8Array>> {
     const path = urlOf(getFileContent, { id });
     const headers = offset === 0 ? {} : { range: `bytes=${offset}-` };
-    const { response } = await this.send({ path, headers, signal }, BYTES_TYPE);
+    const { response } = await this.upgradePause.retry(
+      () => this.send({ path, headers, signal }, BYTES_TYPE),
+      signal,
+    );
     if (response.body !== null && response.status === (offset === 0 ? 200 : 206)) return response.body;
     await discard(response);
     throw this.malformed(`${path}: status ${response.status} for the bytes from ${offset}`);
@@ -177,13 +198,25 @@ export class LightApi {
   /** Sends a request and validates the JSON response. Use `call` for the endpoints of a node. */
   async json<T>(schema: Schema<T>, request: Request, prepare = (json: unknown) => json): Promise<T> {
     const result = fromJson(schema, prepare(await this.unvalidated(request)));
-    if (isRejection(result)) throw this.malformed(`${request.path}: ${result}`);
+    if (isRejection(result)) throw this.unreadable(`${request.path}: ${result}`);
     return result;
   }
 
   /** Like `json`, for a caller that only displays the response or validates it itself. */
-  async unvalidated(request: Request): Promise<unknown> {
-    return await this.readJson(await this.send(request, JSON_TYPE), RESPONSE_BYTES_MAX);
+  unvalidated(request: Request): Promise<unknown> {
+    const read = async () => await this.readJson(await this.send(request, JSON_TYPE), RESPONSE_BYTES_MAX);
+    return request.failsFast === true ? read() : this.upgradePause.retry(read, request.signal);
+  }
+
+  /** N-378: the error for a response that does not match this client's schemas. */
+  unreadable(detail: string): ClientError {
+    if (this.ledgerVersion === LEDGER_VERSION) return this.malformed(detail);
+    const versions = `the node runs ledger version ${this.ledgerVersion}, and this client version ${LEDGER_VERSION}`;
+    return new ClientError(
+      this.isAhead ? "CLIENT_OUTDATED" : "CHAIN_OUTDATED",
+      this.url,
+      `${versions} (${detail})`,
+    );
   }
 
   protected async send(request: Request, accepts: string): Promise<OpenResponse> {
@@ -230,16 +263,27 @@ export class LightApi {
       ...(body === undefined ? {} : { body }),
     };
     try {
-      return { response: await this.fetch(this.url + path, init), networkError };
+      const response = await this.fetch(this.url + path, init);
+      this.readVersionHeaders(response);
+      return { response, networkError };
     } catch (cause) {
       throw networkError(cause);
     }
   }
 
+  private readVersionHeaders({ headers, status }: FetchResponse): void {
+    const version = parseCount(headers.get(LEDGER_VERSION_HEADER));
+    // A proxy's response has no such header.
+    if (version === undefined) return;
+    this.ledgerVersion = version;
+    // A node that fails may still be starting after the upgrade.
+    if (status < 500) this.upgradePause.announce(parseSeconds(headers.get(UPGRADE_HEADER)));
+  }
+
   private async readError(open: OpenResponse, type: string | undefined): Promise<Error> {
     const { response } = open;
     const { status } = response;
-    const retryAfterMs = parseRetryAfter(response.headers.get("retry-after"));
+    const retryAfterMs = parseSeconds(response.headers.get("retry-after"));
     if (type !== PROBLEM_TYPE) {
       await discard(response);
       // An error in another format probably comes from a proxy. Treat 5xx and 429 as retryable.
@@ -251,7 +295,11 @@ export class LightApi {
       );
     }
     const details = parseProblemDetails(await this.readJson(open, ERROR_BYTES_MAX), status);
-    return details === undefined ? this.malformed(`status ${status}`) : new ApiError(details, retryAfterMs);
+    if (details === undefined) return this.malformed(`status ${status}`);
+    if (this.ledgerVersion >= LEDGER_VERSION || !LACKING_STATUSES.includes(status))
+      return new ApiError(details, retryAfterMs);
+    const note = `The chain is still at ledger version ${this.ledgerVersion}, which may lack what this client asked for.`;
+    return new ApiError({ ...details, detail: `${details.detail ?? ""} ${note}`.trim() }, retryAfterMs);
   }
 
   private async readJson({ response, networkError }: OpenResponse, bytesMax: number): Promise<unknown> {
@@ -305,9 +353,12 @@ function describeType(type: string | undefined): string {
   return type === undefined ? "(none)" : type.slice(0, 64);
 }
 
-const SECONDS = /^\d{1,6}$/;
+function parseCount(header: string | null): number | undefined {
+  return header !== null && /^\d{1,9}$/.test(header) ? Number(header) : undefined;
+}
 
-/** Supports only the seconds form of Retry-After. The date form depends on clocks being in sync. */
-function parseRetryAfter(header: string | null): number | undefined {
-  return header !== null && SECONDS.test(header) ? Number(header) * 1_000 : undefined;
+/** Returns milliseconds. The date form of Retry-After is not supported, because it depends on clocks being in sync. */
+function parseSeconds(header: string | null): number | undefined {
+  const seconds = parseCount(header);
+  return seconds && seconds * 1_000;
 }

@@ -242,6 +242,8 @@ export function isUnavailableError({ code }: NodeFailure): boolean {
 
 function reasonOfFailure(subject: string, failure: NodeFailure): AuthenticityReason {
   const reason = reasonOf("NOT_PROVEN", subject, failure.message);
+  if (failure instanceof ClientError && failure.code === "CLIENT_OUTDATED")
+    return { ...reason, message: `This client is too old to read the records. ${failure.advice}` };
   if (!isUnavailableError(failure)) return reason;
   return { ...reason, message: `A record is unavailable. (${failure.message})`, isUnavailable: true };
 }

@@ -53,7 +53,7 @@ import { type ProvenThread, verifyThread } from "./digital-thread.ts";
 import { LightClient } from "./light-client.ts";
 import { readPassport } from "./passport.ts";
 import { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
-import { headerOf, unproven, verifyOffline } from "./proof-file.ts";
+import { headerOf, laterEventError, unproven, verifyOffline } from "./proof-file.ts";
 
 const FORMAT = "touchmark.passport/1";
 /** A larger picture is left out of the file. */
@@ -150,8 +150,9 @@ function parseContents(json: unknown): ProofContents {
   const fields = new Map(typeof json === "object" && json !== null ? Object.entries(json) : []);
   const parse = <T>(schema: Schema<T>, value: unknown): T => {
     const parsed = fromJson(schema, value);
-    if (isRejection(parsed)) throw unproven(`it is not a passport proof (${parsed})`);
-    return parsed;
+    if (!isRejection(parsed)) return parsed;
+    const later = schema.shape === threadEntry.shape ? laterEventError(parsed) : undefined;
+    throw later ?? unproven(`it is not a passport proof (${parsed})`);
   };
   const listOf = <T>(name: string, schema: Schema<T>): readonly T[] => {
     const items: unknown = fields.get(name);

@@ -16,6 +16,7 @@ import { ApiError, ClientError, isTrustError } from "../errors.ts";
 import type { Api, Wait } from "../http/api.ts";
 import { backoffMs, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import { withTimeout } from "../http/light-api.ts";
+import { UPGRADE_PAUSE_MS_MAX } from "../http/upgrade-pause.ts";
 import { LightClient } from "../light/light-client.ts";
 import { proveOutcome } from "../light/outcomes.ts";
 import { budgetWaitText, readSenderStorage } from "./sender-storage.ts";
@@ -40,7 +41,7 @@ export interface Outcome {
 export interface SubmitOptions {
   readonly wait?: Wait;
   readonly signal?: AbortSignal;
-  /** After this long, throw OUTCOME_PENDING with the txid. */
+  /** After this long, throw OUTCOME_PENDING with the txid. An upgrade that is due adds a minute. */
   readonly timeoutMs?: number;
 }
 
@@ -142,7 +143,7 @@ export class Submitter {
       const title = `The transaction is for chain ${transaction.chainId}, expected ${chainId}`;
       return rejected(transaction, { code: "WRONG_CHAIN", title });
     }
-    const submission = { transaction, wait, signal: withTimeout(signal, timeoutMs) };
+    const submission = { transaction, wait, signal: withTimeout(signal, timeoutMs + this.pauseMs) };
     // Signals are slow in Node, and a single node needs no further one.
     const copies = nodes.length > 1 ? new Copies(submission) : undefined;
     try {
@@ -150,6 +151,11 @@ export class Submitter {
     } finally {
       copies?.cancel();
     }
+  }
+
+  /** N-377: the extra time that a transaction signed now may need, because the nodes are about to restart. */
+  get pauseMs(): number {
+    return this.nodes.some((it) => it.api.upgradePause.isNear) ? UPGRADE_PAUSE_MS_MAX : 0;
   }
 
   /** The trusted set may be absent or out of date, so every listed node counts as a possible validator. */
@@ -184,7 +190,7 @@ export class Submitter {
       if (error !== undefined && error.code !== "ABORTED") cause = error;
       // A node that responded with "still pending" has not failed, so reset the backoff.
       failures = error === undefined ? 0 : failures + 1;
-      denials = isDenial(attempt) ? denials + 1 : 0;
+      denials = isDenial(attempt, node) ? denials + 1 : 0;
       if (isOverBudget(attempt)) overBudget.add(node);
       else overBudget.delete(node);
       // A minority of the nodes cannot end the retries, and every node is tried first.
@@ -203,21 +209,21 @@ export class Submitter {
   }
 }
 
-/**
- * Retrying these until the transaction expires would only hide the reason. A version's activation may be days
- * away (N-374), and a channel's node keeps rejecting the same credentials (N-492).
- */
+/** Retrying these until the transaction expires would only hide the reason (N-378, N-492). */
 const LASTING_ERRORS: ReadonlySet<string> = new Set([
-  ...VERSION_REJECTIONS,
+  "CLIENT_OUTDATED",
   "SIGN_IN_REQUIRED",
   "SIGN_IN_DENIED",
   "API_KEY_INVALID",
   "CHAIN_MISMATCH",
 ]);
 
-function isDenial(attempt: Attempt): boolean {
-  if (isTrustError(attempt)) return true;
-  return attempt instanceof ApiError && (!attempt.mayExecute || LASTING_ERRORS.has(attempt.code));
+function isDenial(attempt: Attempt, { api }: Node): boolean {
+  if (!(attempt instanceof Error)) return false;
+  if (isTrustError(attempt) || LASTING_ERRORS.has(attempt.code)) return true;
+  // N-374: the activation of the version that has this operation may be days away.
+  if (VERSION_REJECTIONS.includes(attempt.code) && !api.upgradePause.isNear) return true;
+  return attempt instanceof ApiError && !attempt.mayExecute;
 }
 
 function isOverBudget(attempt: Attempt): boolean {

@@ -23,6 +23,7 @@ export interface ServerPlan {
 }
 
 interface RunningServer {
+  readonly client: TaskClient;
   stop(): Promise<void>;
   reloadCertificate(): void;
 }
@@ -156,7 +157,7 @@ export async function startServer(
     if (eventRetentionMs !== undefined)
       background.start("event retention", (signal) => pruneEvents(context.events, eventRetentionMs, signal));
     await http.listen();
-    return { stop, reloadCertificate: () => http.reloadCertificate() };
+    return { client, stop, reloadCertificate: () => http.reloadCertificate() };
   } catch (error) {
     await stop();
     throw error;

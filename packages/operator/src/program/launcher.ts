@@ -1,5 +1,5 @@
 /** N-376: chooses between this program and those of the previous and the next ledger version. */
-import { accessSync, constants, existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { nextProgram, type OtherProgram, previousProgram } from "@touchmark/core/internal/launcher";
 import { homePaths, readGenesis } from "@touchmark/node/config/home";
 import { readHomeVersion, writeHomeVersion } from "@touchmark/node/config/home-version";
@@ -8,8 +8,6 @@ import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { LEDGER_VERSION } from "@touchmark/state";
 
 type Environment = OtherProgram["env"];
-
-const PASSPHRASE_FLAG = "--passphrase-file";
 
 /** The previous program, if this release has one and the home still needs it. */
 export function previousProgramFor(home: string, env: Environment): OtherProgram | undefined {
@@ -44,18 +42,4 @@ export function programAfter(error: unknown, home: string, env: Environment): Ot
   if (code !== "PREVIOUS_PROGRAM_REQUIRED") return undefined;
   writeHomeVersion(home, LEDGER_VERSION - 1);
   return previousProgram("touchmark-node", env);
-}
-
-/** False for a pipe, and for a file that only root can read after the process has given up root (N-597). */
-export function canReadAgain(file: string): boolean {
-  try {
-    accessSync(file, constants.R_OK);
-    return statSync(file).isFile() && !/^\/(dev|proc\/self)\/fd\//.test(file);
-  } catch {
-    return false;
-  }
-}
-
-export function withoutPassphraseFile(args: readonly string[]): readonly string[] {
-  return args.filter((it, at) => it.split("=")[0] !== PASSPHRASE_FLAG && args[at - 1] !== PASSPHRASE_FLAG);
 }

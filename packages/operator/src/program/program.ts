@@ -12,7 +12,12 @@ import {
   unprivilegedOwnerOf,
 } from "@touchmark/client/native";
 import { bytesToHex, Height } from "@touchmark/core";
-import { execute, type OtherProgram } from "@touchmark/core/internal/launcher";
+import {
+  canReadAgain,
+  execute,
+  type OtherProgram,
+  withoutPassphraseFile,
+} from "@touchmark/core/internal/launcher";
 import { assertNativeCrypto } from "@touchmark/core/native";
 import type { NodeOptions } from "@touchmark/node/app/node";
 import { parsePeerFlag } from "@touchmark/node/config/config";
@@ -56,13 +61,7 @@ import { connectToPeers } from "../repair/connect.ts";
 import { repairChain } from "../repair/repair.ts";
 import { addBackupCommands, addTransferCommands } from "./backup-commands.ts";
 import { addDoctorCommands } from "./doctor-commands.ts";
-import {
-  canReadAgain,
-  previousProgramFor,
-  programAfter,
-  requireOwnTurn,
-  withoutPassphraseFile,
-} from "./launcher.ts";
+import { previousProgramFor, programAfter, requireOwnTurn } from "./launcher.ts";
 import { addSecretCommands } from "./secret-commands.ts";
 import { addSignerCommands } from "./signer-commands.ts";
 import { Supervisor } from "./supervisor.ts";

@@ -1,7 +1,8 @@
 /** What the API adds to the code with which the mempool has rejected a transaction. */
-import { signedEnvelope } from "@touchmark/api";
+import { signedEnvelope, VERSION_REJECTIONS } from "@touchmark/api";
 import { decode, isRejection, type Nanos } from "@touchmark/core";
 import {
+  LEDGER_VERSION,
   openProposals,
   type StateView,
   TRANSACTION_BYTES_MAX,
@@ -26,5 +27,7 @@ export function rejectionDetail(code: string, bytes: Uint8Array, chainId: string
   const decoded = decode(signedEnvelope, bytes);
   if (!isRejection(decoded)) return `This node's chain is ${chainId}.`;
   const { offset, path = "" } = decoded.data;
-  return `Decoding stopped at byte ${offset} of ${bytes.length}, in transaction${path}.`;
+  const position = `Decoding stopped at byte ${offset} of ${bytes.length}, in transaction${path}.`;
+  if (!VERSION_REJECTIONS.includes(code)) return position;
+  return `${position} The chain runs ledger version ${LEDGER_VERSION}. The operations, fields and values of a later version work only after its activation.`;
 }

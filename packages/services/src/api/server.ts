@@ -47,6 +47,7 @@ import type { ListenAddress, NodeLink, ReloadableSettings } from "./node-link.ts
 import { parameterTexts, type Route } from "./router.ts";
 import { loadRoutes } from "./routes/table.ts";
 import { Service } from "./service.ts";
+import { VersionHeaders } from "./version-headers.ts";
 
 export interface ApiSettings extends HttpSettings, SchedulerSettings {
   /** For each client address. 0 disables the limit. */
@@ -127,6 +128,7 @@ export class ApiServer {
   private readonly rateLimiter: TransactionRateLimiter;
   private readonly web: WebApp | undefined;
   private readonly replayHeight: Height;
+  private readonly versionHeaders: VersionHeaders;
   private readonly responses;
   private readonly duration;
 
@@ -139,6 +141,7 @@ export class ApiServer {
     const { web } = options;
     this.web = web && new WebApp(() => web.config, web.directory);
     this.finality = new FinalityTracker(chain, finalHeight);
+    this.versionHeaders = new VersionHeaders(chain);
     const feed = new EventFeed({ chain, finality: this.finality, scheduler, limits, onFailure });
     const salts = { ...options.ledger, hasher };
     const ledger = fileLedgerOf(chain, this.finality, link);
@@ -350,6 +353,7 @@ export class ApiServer {
     const { headers, payer } = request;
     const { authorization } = headers;
     const { source, host } = request.origin;
+    this.versionHeaders.addTo(reply, this.finality.finalHeight);
     const body = decodeBody(request.body, headers, route.body);
     const isSubmission = payer.group === "submit" || payer.group === "batch";
     if (isSubmission) this.rateLimiter.admit(source, Array.isArray(body) ? body.length : 1);

@@ -73,6 +73,7 @@ export async function verifyCredential(jwt: string, options: VerifyOptions): Pro
     publicKey,
   ).catch((error: unknown) => {
     if (isTrustError(error) || !(error instanceof ClientError || error instanceof InputError)) throw error;
+    if (error.code === "CLIENT_OUTDATED") throw error;
     throw invalid(
       `the credential's ledger proof is invalid: ${error.message}`,
       "Check that you use the genesis of the unit's network. If you do, do not rely on this credential.",

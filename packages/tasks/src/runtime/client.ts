@@ -6,6 +6,7 @@ import {
   ApiError,
   buildTransaction,
   ClientError,
+  DEFAULT_VALIDITY,
   failureDetails,
   InputError,
   isSafeToSignAgain,
@@ -675,7 +676,8 @@ export class TaskClient {
       const finished = await finish();
       if (signal.aborted) throw new ClientError("ABORTED", "signing");
       const cap = this.options.capsCost ? [op("pay.cap", { cost: step.cost })] : [];
-      const transaction = await buildTransaction({ chainId, ...sender }, [...finished, ...cap]);
+      const validFor = Duration.of(DEFAULT_VALIDITY + BigInt(submitter.pauseMs) * MILLISECOND);
+      const transaction = await buildTransaction({ chainId, validFor, ...sender }, [...finished, ...cap]);
       this.options.onSigned?.(finished);
       return transaction;
     };

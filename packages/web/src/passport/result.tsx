@@ -54,6 +54,9 @@ const FAILURES: Readonly<Record<string, string>> = {
   UNPROVEN,
   FILE_CORRUPT: UNPROVEN,
   RESPONSE_MALFORMED: UNPROVEN,
+  CLIENT_OUTDATED:
+    "This page is too old to read the records. Reload it, or ask its publisher for a new page.",
+  CHAIN_OUTDATED: "This page is newer than the network. It works once the network has been upgraded.",
   PIECE_NOT_FOUND: "The node knows no piece with this label.",
   STALE: "The node's records are out of date, or the clock of this device is wrong.",
   TRUST_EXPIRED:

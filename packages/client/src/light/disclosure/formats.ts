@@ -16,6 +16,7 @@ import {
 } from "@touchmark/core";
 import { FILE_CHANGES_MAX } from "@touchmark/light";
 import { channelId, choice, disclosureSubject } from "@touchmark/state";
+import { laterEventError } from "../proof-file.ts";
 import { unproven } from "./excerpts.ts";
 import { DISCLOSURE_PROOF_FORMAT, isDisclosureProof } from "./recognition.ts";
 
@@ -64,8 +65,9 @@ function fieldOf(json: unknown, name: string): unknown {
 /** Each field is parsed separately, because the codec limits the size that one schema can describe (W-1). */
 function parseField<T>(json: unknown, name: string, schema: Schema<T>): T {
   const value = fromJson(schema, fieldOf(json, name));
-  if (isRejection(value)) throw unproven(`the field ${name} is invalid (${value})`);
-  return value;
+  if (!isRejection(value)) return value;
+  const later = name === "thread" ? laterEventError(value) : undefined;
+  throw later ?? unproven(`the field ${name} is invalid (${value})`);
 }
 
 export function evidenceToJson({ excerpt, thread, ...chosen }: Evidence): Json {

@@ -2,7 +2,14 @@
 
 import { isIP, type Socket } from "node:net";
 import cors from "@fastify/cors";
-import { Problem, problemText, SubmitRejection, submitTransaction } from "@touchmark/api";
+import {
+  LEDGER_VERSION_HEADER,
+  Problem,
+  problemText,
+  SubmitRejection,
+  submitTransaction,
+  UPGRADE_HEADER,
+} from "@touchmark/api";
 import { Listener, type TlsFiles } from "@touchmark/client/native";
 import type { SchedulerSettings } from "@touchmark/client/native/scheduler";
 import { isLoopback, normalizeAddress, sourceOf } from "@touchmark/node/p2p/addresses";
@@ -123,7 +130,15 @@ export class HttpServer {
         origin: [...origins],
         methods: [...METHODS],
         allowedHeaders: ["authorization", "content-type", "last-event-id", "range"],
-        exposedHeaders: ["content-range", "link", "retry-after", INCOMPLETE_HEADER, "www-authenticate"],
+        exposedHeaders: [
+          "content-range",
+          "link",
+          "retry-after",
+          INCOMPLETE_HEADER,
+          "www-authenticate",
+          LEDGER_VERSION_HEADER,
+          UPGRADE_HEADER,
+        ],
         maxAge: PREFLIGHT_MAX_AGE_SECONDS,
         strictPreflight: false,
       });

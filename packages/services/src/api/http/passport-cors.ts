@@ -3,13 +3,22 @@
  * that the user opens could then read a node on a private network. Such a request therefore gets only public
  * data, even from a node in public mode.
  */
-import { getFileContent, getPiece, getProof, getThread, listSetChanges } from "@touchmark/api";
+import {
+  getFileContent,
+  getPiece,
+  getProof,
+  getThread,
+  LEDGER_VERSION_HEADER,
+  listSetChanges,
+  UPGRADE_HEADER,
+} from "@touchmark/api";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Route } from "../router.ts";
 
 const PASSPORT_PATHS: ReadonlySet<string> = new Set(
   [getProof, listSetChanges, getThread, getPiece, getFileContent].map((it) => it.path),
 );
+const EXPOSED_HEADERS = ["retry-after", LEDGER_VERSION_HEADER, UPGRADE_HEADER].join(", ");
 const ALLOW_ORIGIN = "access-control-allow-origin";
 
 /** Sets the CORS headers and returns true if an origin that is not in `api.cors-origins` calls such a route. */
@@ -17,6 +26,6 @@ export function allowUnlistedOrigin(route: Route, request: FastifyRequest, reply
   // A browser sends no Origin header with a GET request to the page's own origin.
   if (request.headers.origin === undefined || reply.hasHeader(ALLOW_ORIGIN)) return false;
   if (route.method !== "GET" || !PASSPORT_PATHS.has(route.path)) return false;
-  reply.headers({ [ALLOW_ORIGIN]: "*", "access-control-expose-headers": "retry-after" });
+  reply.headers({ [ALLOW_ORIGIN]: "*", "access-control-expose-headers": EXPOSED_HEADERS });
   return true;
 }
