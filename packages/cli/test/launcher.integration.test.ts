@@ -49,8 +49,8 @@ test("N-379 only a proven earlier version starts the previous program, and only 
     return execute.mock.calls.length > 0;
   };
   expect(await switches("chain tx send -")).toBe(true);
-  const env = expect.objectContaining({ TOUCHMARK_NEXT_RELEASE: root });
-  expect(execute).toHaveBeenCalledWith({ path: previous, env }, ["chain", "tx", "send", "-"]);
+  const inherited = expect.objectContaining({ TOUCHMARK_NEXT_RELEASE: root });
+  expect(execute).toHaveBeenCalledWith({ path: previous, env: inherited }, ["chain", "tx", "send", "-"]);
 
   expect(await switches("inbox", {}, {}, LEDGER_VERSION)).toBe(false);
   expect(await switches("inbox", {}, { TOUCHMARK_UPGRADED: "1" })).toBe(false);

@@ -95,8 +95,8 @@ export class ReadAccess {
         // With a read-only home, only a command that is already running waits.
       }
     };
-    const dueAt = existsSync(path) ? Number(readFileSync(path, "utf8")) : undefined;
-    return { dueAt, onChange, signal: io.interrupted };
+    const saved = existsSync(path) ? Number(readFileSync(path, "utf8")) : undefined;
+    return { dueAt: saved, onChange, signal: io.interrupted };
   }
 
   /** Signs in, even if a token is cached. */

@@ -70,6 +70,7 @@ import {
 } from "@touchmark/core";
 import type { AsyncSigner } from "@touchmark/light";
 import type { Entity, ListedEntity } from "@touchmark/state";
+import { ClientError } from "../errors.ts";
 import { Authorizer, discard, type TokenSource, UNAUTHORIZED } from "./authorizer.ts";
 import { Combiner } from "./combiner.ts";
 import { withoutUnknownKinds } from "./custom-kinds.ts";

@@ -133,6 +133,10 @@ function parse(data: string): unknown {
   }
 }
 
+function isPermanent(error: unknown, { hasMoved }: FeedTracker): boolean {
+  return error instanceof ApiError && !error.isRetryable && !(hasMoved && error.code === AHEAD);
+}
+
 export async function* readEvents({
   apis,
   from,
@@ -157,8 +161,7 @@ export async function* readEvents({
       onDisconnect(undefined);
     } catch (error) {
       if (signal.aborted) return;
-      if (error instanceof ApiError && !error.isRetryable && !(feed.hasMoved && error.code === AHEAD))
-        throw error;
+      if (isPermanent(error, feed)) throw error;
       // N-378: one node must not be able to end the feed.
       if (error instanceof SseError && apis.every((it) => it.isAhead)) throw api.unreadable(error.message);
       if (error instanceof GapError && ++gaps >= GAPS_MAX) throw error.toClientError(api);
