@@ -55,7 +55,7 @@ const FAILURES: Readonly<Record<string, string>> = {
   FILE_CORRUPT: UNPROVEN,
   RESPONSE_MALFORMED: UNPROVEN,
   CLIENT_OUTDATED:
-    "This page is too old to read the records. Reload it, or ask its publisher for a new page.",
+    "This page is too old to read these records. Reload it, or ask its publisher for a new page.",
   CHAIN_OUTDATED: "This page is newer than the network. It works once the network has been upgraded.",
   PIECE_NOT_FOUND: "The node knows no piece with this label.",
   STALE: "The node's records are out of date, or the clock of this device is wrong.",
