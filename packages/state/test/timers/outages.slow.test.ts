@@ -11,7 +11,7 @@ import {
   SECOND,
   toId,
 } from "@touchmark/core";
-import { holds, pauses, readAll, versionsOf } from "@touchmark/engine";
+import { holds, LEDGER_VERSION, pauses, readAll, versionsOf } from "@touchmark/engine";
 import { activation, declareReady, enact, open, outage, withOutages } from "@touchmark/engine/testing";
 import { expect, test } from "vitest";
 import type { Op } from "../../src/ledger/ledger.ts";
@@ -190,7 +190,7 @@ test("L-58 a voted pause does not delay the activation of a fix, and lasts at mo
   for (const by of ["Reg", "Reg2", "Cert", "Cert2"]) declareReady(ledger, by);
   pause(ledger, 30n * DAY);
   ledger.wait(8n * DAY);
-  expect(versionsOf(ledger.view).active).toBe(100);
+  expect(versionsOf(ledger.view).active).toBe(LEDGER_VERSION + 1);
   const tooLong = { kind: "timer.pause", duration: Duration.of(31n * DAY) } as const;
   expect(codeOf(open(ledger, "Reg", tooLong))).toBe("DEADLINE_OUT_OF_BOUNDS");
 });

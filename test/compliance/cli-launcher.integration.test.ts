@@ -4,11 +4,11 @@ import { newKey } from "@touchmark/client/keys";
 import type { OtherProgram } from "@touchmark/core/internal/launcher";
 import { INITIAL_VERSIONS, LEDGER_VERSION } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
-import { GENESIS_JSON, ProvableNode } from "../../../test/support/provable-node.ts";
-import { temporaryDirectory } from "../../node/test/execution/threads.ts";
-import { choosePrevious, runService } from "../src/session/launcher.ts";
-import { type GlobalOptions, Session } from "../src/session/session.ts";
-import type { Io } from "../src/terminal/io.ts";
+import { choosePrevious, runService } from "../../packages/cli/src/session/launcher.ts";
+import { type GlobalOptions, Session } from "../../packages/cli/src/session/session.ts";
+import type { Io } from "../../packages/cli/src/terminal/io.ts";
+import { temporaryDirectory } from "../../packages/node/test/execution/threads.ts";
+import { GENESIS_JSON, ProvableNode } from "../support/provable-node.ts";
 
 const NEXT = LEDGER_VERSION + 1;
 
