@@ -132,9 +132,9 @@ test("a raised quota takes effect, and an invalid proposal is refused", async ()
     action: "Set fundBps to 200",
   });
   expect(
-    await ok("governance proposal create activate-version 99 --in 300d --allow-unsupported --as operator-0"),
+    await ok("governance proposal create activate-version 2 --in 300d --allow-unsupported --as operator-0"),
   ).toMatchObject({
-    action: expect.stringMatching(/^Activate ledger version 99 at \d{4}-/),
+    action: expect.stringMatching(/^Activate ledger version 2 at \d{4}-/),
   });
   expect(await ok("participant limits --as dave")).toMatchObject({
     stateQuotaBytes: 2 * 2 ** 30,

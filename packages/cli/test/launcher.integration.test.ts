@@ -1,20 +1,21 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { newKey } from "@touchmark/client/keys";
 import type { OtherProgram } from "@touchmark/core/internal/launcher";
 import { INITIAL_VERSIONS, LEDGER_VERSION } from "@touchmark/state";
-import { expect, test, vi } from "vitest";
-import { choosePrevious, runService } from "../../packages/cli/src/session/launcher.ts";
-import { type GlobalOptions, Session } from "../../packages/cli/src/session/session.ts";
-import type { Io } from "../../packages/cli/src/terminal/io.ts";
-import { temporaryDirectory } from "../../packages/node/test/execution/threads.ts";
-import { GENESIS_JSON, ProvableNode } from "../support/provable-node.ts";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { GENESIS_JSON, ProvableNode } from "../../../test/support/provable-node.ts";
+import { choosePrevious, runService } from "../src/session/launcher.ts";
+import { type GlobalOptions, Session } from "../src/session/session.ts";
+import type { Io } from "../src/terminal/io.ts";
 
 const NEXT = LEDGER_VERSION + 1;
 
 /** An archive with both programs. `execute` only records its call. */
 function install() {
-  const root = temporaryDirectory();
+  const root = mkdtempSync(join(tmpdir(), "touchmark-launcher-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
   const [newest, previous] = [join(root, "bin/touchmark"), join(root, "previous/bin/touchmark")];
   for (const path of [newest, previous]) {
     mkdirSync(join(path, ".."), { recursive: true });
