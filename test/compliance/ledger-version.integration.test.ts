@@ -41,7 +41,6 @@ test("N-373 N-375 a proposal names the validators that lack the version, and the
     "2 of 4 validators are known to support",
   );
   await expect(proposeVersion(as("Ada"), { version: LEDGER_VERSION + 2 })).rejects.toMatchObject({
-    code: "VERSION_ORDER",
     advice: expect.stringContaining("one version at a time"),
   });
   const input = { version: 2, allowUnsupported: true };

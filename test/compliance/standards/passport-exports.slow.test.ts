@@ -232,6 +232,12 @@ describe("verification", () => {
   });
 });
 
+test("N-378 a passport proof with an event of a later ledger version asks for a newer client", async () => {
+  const proof = copyOf(await proofOf(units.sound));
+  proof.thread[0].event.kind = "later";
+  expect(() => new PassportProof(trusted, proof, crypto)).toThrow("this client is too old");
+});
+
 describe("a nameplate", () => {
   async function nameplateOf(unit: Id<"unit">, street = "Werkstrasse 1"): Promise<Untyped> {
     const passport = await readProvenPassport(new PassportProof(trusted, await proofOf(unit), crypto), unit);

@@ -445,7 +445,6 @@ export const proposeVersion = proposalTask({
       throw new InputError(
         `the chain runs ledger version ${active}, so it cannot activate version ${version}`,
         `Propose version ${active + 1}. A chain is upgraded one version at a time.`,
-        "VERSION_ORDER",
       );
     const timing = await upgradeTiming(client, { kind: "ledger", version }, input);
     // Missing support is the usual reason for a postponement.
