@@ -11,7 +11,6 @@ import {
   receiptSummaryOf,
   snapshotChunk,
 } from "@touchmark/state";
-import { RETIRED_IN_ENGINE } from "../../../packages/engine/src/records/retired.ts";
 
 /** A string must never change. */
 export type Formats = Readonly<Record<string, Shape | string>>;
@@ -47,9 +46,6 @@ export function formatsOf(ledger: Ledger): Formats {
     ...{ snapshotChunk, setChange, proofResponse, stateExcerpt, threadEntry, pieceProof },
   };
   const parameters = catalog.parameterNames.map((name) => ({ name, ...catalog.parameter(name) }));
-  const retired = [RETIRED_IN_ENGINE, ...catalog.parts.flatMap((it) => it.retired ?? [])].flatMap((it) =>
-    Object.entries(it.parameters),
-  );
   const entries = [
     ...Object.entries(lists).flatMap(([label, { shape }]) => kindsOf(label, shape)),
     ...Object.entries(others).map(([name, { shape }]) => [`format ${name}`, shape]),
@@ -59,7 +55,7 @@ export function formatsOf(ledger: Ledger): Formats {
     ]),
     ...catalog.refusals.map(({ code, number }) => [`code ${code} ${number}`, ""]),
     ...parameters.map(({ name, number, unit }) => [`parameter ${name} ${number}`, unit]),
-    ...retired.map(([name, number]) => [`parameter ${name} ${number}`, RETIRED]),
+    ...catalog.retiredParameters.map(([name, number]) => [`parameter ${name} ${number}`, RETIRED]),
     ...GENESIS_DEFAULTS.map((name) => [`default ${name}`, `${catalog.parameter(name).defaultValue}`]),
     ...versionDeclarations(ledger)
       .filter((it) => it.startsWith("consensus "))

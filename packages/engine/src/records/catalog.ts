@@ -77,6 +77,7 @@ export interface Catalog {
   readonly keyspaceNumbers: readonly number[];
   readonly entities: readonly Entity[];
   readonly retiredOperations: RetiredFormats["operations"];
+  readonly retiredParameters: readonly (readonly [name: string, number: number])[];
   readonly parameterNames: readonly ParameterName[];
   parameter(name: ParameterName): Parameter;
   /** For text about an old genesis or proposal. It also knows the retired parameters. */
@@ -101,7 +102,7 @@ export function isRefusalCode(
 
 function parametersOf(
   parts: readonly CatalogPart[],
-): Pick<Catalog, "parameterNames" | "parameter" | "parameterLabel"> {
+): Pick<Catalog, "retiredParameters" | "parameterNames" | "parameter" | "parameterLabel"> {
   const entries = parts.flatMap((it) => Object.entries(it.parameters));
   const retired = parts.flatMap((it) => Object.entries(it.retired?.parameters ?? {}));
   const all = [...entries.map(([name, it]) => [name, it.number] as const), ...retired];
@@ -112,6 +113,7 @@ function parametersOf(
     assert(defaultValue >= min && defaultValue <= max, `the default of ${name} must be within its bounds`);
   const byName = new Map(entries);
   return {
+    retiredParameters: retired,
     parameterNames: names.filter((it): it is ParameterName => byName.has(it)),
     parameter: (name) => must(byName.get(name), "a parameter of this ledger"),
     parameterLabel: (number) => names[numbers.indexOf(number)] ?? `${number}`,

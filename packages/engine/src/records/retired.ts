@@ -2,7 +2,7 @@
 import type { Fields } from "@touchmark/core";
 import type { Manifest } from "./manifest.ts";
 
-/** Old blocks, receipts and states still contain these, so their names and numbers are never assigned again. */
+/** L-1026: old blocks, receipts and states still contain these, so their names and numbers are never assigned again. */
 export interface RetiredFormats extends Pick<Manifest, "keyspaces" | "refusals"> {
   readonly operations: readonly { readonly name: string; readonly number: number; readonly fields: Fields }[];
   /** The number of each name. */
