@@ -86,6 +86,7 @@ export function readRecording(path: string): Recording {
 export function replayOf({ genesis, blockTimersMax, blocks }: Recording) {
   const initial = initialStateOf(manufacturingLedger, PORTS, genesis);
   if (isRejection(initial)) throw new Error(`the recorded genesis is invalid: ${initial}`);
+  if (initial.isEarlierVersion) throw new Error("the chain has an earlier ledger version. Run `pnpm record`");
   const { chainId, writes } = initial;
   return {
     ledger: new MerkleLedger({ chain: chainOf(chainId), store: new MemoryStore(), writes, blockTimersMax }),
