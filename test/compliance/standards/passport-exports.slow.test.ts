@@ -234,7 +234,7 @@ describe("verification", () => {
 
 test("N-378 a passport proof with an event of a later ledger version asks for a newer client", async () => {
   const proof = copyOf(await proofOf(units.sound));
-  proof.thread[0].kind = "later";
+  proof.thread[0].disclosed.event.kind = "later";
   expect(() => new PassportProof(trusted, proof, crypto)).toThrow("this client is too old");
 });
 
