@@ -56,6 +56,7 @@ const FAILURES: Readonly<Record<string, string>> = {
   RESPONSE_MALFORMED: UNPROVEN,
   CLIENT_OUTDATED:
     "This page is too old to read these records. Reload it, or ask its publisher for a new page.",
+  CHAIN_OUTDATED: "This page is newer than the network. It works once the network has been upgraded.",
   PIECE_NOT_FOUND: "The node knows no piece with this label.",
   STALE: "The node's records are out of date, or the clock of this device is wrong.",
   TRUST_EXPIRED:
