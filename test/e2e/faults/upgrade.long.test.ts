@@ -39,7 +39,7 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
       "--passphrase-file",
       passphrase,
     );
-    await upgrade.install(archive, [0, 1, 2]);
+    await upgrade.install(archive, network.validators);
     await upgrade.stop(3);
     upgrade.startUntilKilled(archive, 3, SWITCH_STEPS[0]);
 

@@ -37,7 +37,7 @@ test("L-18 N-373 N-376 N-377 N-1041 N-1044 four validators upgrade under load, o
     await expect.poll(() => wireVersions(2)).toEqual([1, 1, 1]);
     await expect.poll(supported).toEqual([LEDGER_VERSION, LEDGER_VERSION, NEXT_VERSION, NEXT_VERSION]);
     await expectRulesOf(LEDGER_VERSION, business, 0);
-    await upgrade.install(archive, [2]);
+    await upgrade.install(archive, [2, 3]);
     await upgrade.stop(3);
     upgrade.startUntilKilled(archive, 3, SWITCH_STEPS[0]);
     await upgrade.expectCaughtUp(3);

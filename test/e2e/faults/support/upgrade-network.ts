@@ -101,7 +101,9 @@ export class UpgradeNetwork {
   }
 
   startUntilKilled({ main }: Archive, node: number, step: Step): void {
-    this.network.startWith(node, { main, env: { ...WATCHED_DISK_ENV, [KILL_VARIABLE]: step } });
+    // The watched disk does not support the writes of a migration.
+    const env = { ...(step !== "migration" && WATCHED_DISK_ENV), [KILL_VARIABLE]: step };
+    this.network.startWith(node, { main, env });
   }
 
   /** The node must be running with `startUntilKilled` for the first step. Returns once it has passed all steps. */
