@@ -16,6 +16,7 @@ RUN apt-get update \
 COPY runtime /opt/touchmark/runtime
 COPY lib /opt/touchmark/lib
 COPY bin /opt/touchmark/bin
+COPY previous /opt/touchmark/previous
 COPY docs /opt/touchmark/docs
 COPY LICENSE THIRD-PARTY-LICENCES.md sbom.cdx.json /opt/touchmark/
 

@@ -4,8 +4,8 @@ import { join } from "node:path";
 
 const HELP = `Usage: pnpm check
 
-Runs all static checks: types, formatting and lint, unused code and dependencies, and the
-project rules (pnpm tidy). Exits with 1 if any check fails.
+Runs all static checks: types, formatting and lint, unused code and dependencies, the
+project rules (pnpm tidy), and accidental changes of ledger rules. Exits with 1 if any check fails.
 Run pnpm format to apply automatic fixes.
 `;
 
@@ -27,6 +27,7 @@ const GATES: readonly Gate[] = [
   { name: "lint", command: join(BIN, "biome"), args: ["ci", "--error-on-warnings", ...BIOME_COLORS] },
   { name: "unused", command: join(BIN, "knip"), args: ["--treat-config-hints-as-errors"] },
   { name: "tidy", command: process.execPath, args: [join(ROOT, "scripts/tidy.ts")] },
+  { name: "rules", command: process.execPath, args: [join(ROOT, "scripts/check-rules.ts")] },
 ];
 
 /** The compiler is a Go program. These settings trade memory for fewer garbage collections. */

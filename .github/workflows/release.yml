@@ -15,6 +15,12 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          fetch-depth: 0
+      - name: Check that the main branch records this commit as the release
+        run: |
+          git show origin/main:releases.json |
+            jq --exit-status --arg release "${GITHUB_REF_NAME#v}" --arg commit "$(git rev-parse HEAD)" \
+              'any(.release == $release and .commit == $commit)'
       - name: Check that the tag is the version of every package
         run: |
           for manifest in package.json packages/*/package.json; do
@@ -46,6 +52,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The archive contains the previous release, which is built from its commit.
+          fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
           node-version: 24

@@ -5,6 +5,14 @@ import { ROOT } from "./checkout.ts";
 
 export const RELEASES_FILE = "releases.json";
 
+/** A reviewed change of the code that decides results, without a new ledger version. */
+export interface Exception {
+  readonly kind: string;
+  readonly reason: string;
+  /** The digest of each file or dependency after the change, or null if it was removed. */
+  readonly files: Readonly<Record<string, string | null>>;
+}
+
 export interface Release {
   readonly release: string;
   readonly ledgerVersion: number;
@@ -12,8 +20,29 @@ export interface Release {
   readonly diskFormat: number;
   /** Covers the code that decides results. */
   readonly digest: string;
+  /** The changes after this release, oldest first. */
+  readonly exceptions: readonly Exception[];
 }
 
 export function readReleases(root = ROOT): readonly Release[] {
   return JSON.parse(readFileSync(join(root, RELEASES_FILE), "utf8"));
+}
+
+/** N-376: the release that an archive of these versions contains. Throws if the two could not share a home. */
+export function previousRelease(
+  releases: readonly Release[],
+  { ledgerVersion, diskFormat }: Pick<Release, "ledgerVersion" | "diskFormat">,
+): Release | undefined {
+  if (ledgerVersion === 1) return undefined;
+  const previous = releases.findLast((it) => it.ledgerVersion === ledgerVersion - 1);
+  if (previous === undefined)
+    throw new Error(
+      `${RELEASES_FILE} has no release of ledger version ${ledgerVersion - 1}. Release it first.`,
+    );
+  if (previous.diskFormat === diskFormat) return previous;
+  // An earlier release of this version has the previous one, and operators must upgrade through it.
+  if (releases.some((it) => it.ledgerVersion === ledgerVersion)) return undefined;
+  throw new Error(
+    `Ledger version ${ledgerVersion} has disk format ${diskFormat}, but ${previous.release} has ${previous.diskFormat}. Every validator would migrate its disk at the activation. Release the disk migration separately, before or after the new ledger version.`,
+  );
 }

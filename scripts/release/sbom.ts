@@ -41,9 +41,22 @@ function platform({ name, version, licence, versions }: Runtime) {
   return { type: "platform", "bom-ref": purl, name, version, purl, cpe, licenses, components };
 }
 
-export function sbomOf(product: Manifest, runtime: Runtime, packages: readonly ThirdPartyPackage[]): string {
+/** Listed at the top level, because some scanners ignore nested components. */
+function componentsOfRelease(sbom: string): readonly { readonly "bom-ref": string }[] {
+  const { metadata, components } = JSON.parse(sbom);
+  return [{ ...metadata.component, "bom-ref": "previous-release" }, ...components];
+}
+
+export function sbomOf(
+  product: Manifest,
+  runtime: Runtime,
+  packages: readonly ThirdPartyPackage[],
+  previousSbom: string | undefined,
+): string {
   const { name, version, description, license } = product;
-  const components = [platform(runtime), ...packages.map(library)];
+  const previous = previousSbom === undefined ? [] : componentsOfRelease(previousSbom);
+  const all = [platform(runtime), ...packages.map(library), ...previous];
+  const components = [...new Map(all.map((it) => [it["bom-ref"], it])).values()];
   const licenses = license === undefined ? [] : licensesOf(license);
   const sbom = {
     bomFormat: "CycloneDX",

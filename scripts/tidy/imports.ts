@@ -252,6 +252,9 @@ function checkRelativeImport(
   if (from.name === "test" && /^(?:scripts|bench)\//.test(target)) return undefined;
   // The benchmarks bundle other commits.
   if (from.name === "bench" && target === "scripts/bundle-cache.ts") return undefined;
+  // A release records its disk format.
+  if (path === "scripts/release.ts" && target === "packages/node/src/storage/disk-format.ts")
+    return undefined;
   // Tests of several packages and the benchmarks share the helpers that start real nodes.
   if ((from.isTest || from.name === "bench") && target.startsWith("test/support/"))
     return checkSharedHelper(tree, from, target);

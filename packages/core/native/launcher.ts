@@ -40,6 +40,12 @@ export function nextProgram(name: ProgramName, env: Environment): OtherProgram |
   return next ? programIn(next, name, others) : undefined;
 }
 
+/** The program that a supervisor must start. Undefined in an npm installation and in a checkout. */
+export function newestProgram(name: ProgramName, env: Environment): string | undefined {
+  const release = env[NEXT_RELEASE] ?? env[OWN_RELEASE];
+  return release ? join(release, "bin", name) : undefined;
+}
+
 /** Replaces this process. Only the standard streams stay open, and buffered output is lost. */
 export function execute({ path, env }: OtherProgram, args: readonly string[]): never {
   process.execve?.(path, [path, ...args], env);

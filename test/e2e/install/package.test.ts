@@ -238,6 +238,35 @@ describe("the archive", () => {
     expect((await touchmark(create)).stderr).toContain("has no shape");
   });
 
+  test("N-376 a process switches to previous/ and back, although its link has gone", async () => {
+    const cwd = scratchDirectory();
+    const program = `import { execute, nextProgram, previousProgram } from "${ROOT}/packages/core/native/launcher.ts";
+      import { rmSync, writeSync } from "node:fs";
+      const [step] = process.argv.slice(2);
+      writeSync(1, process.pid + " " + process.env.TOUCHMARK_RELEASE + "\\n");
+      rmSync("current", { force: true });
+      if (step === "start") execute(previousProgram("touchmark-node", process.env), ["activate"]);
+      if (step === "activate") execute(nextProgram("touchmark-node", process.env), []);`;
+    const [next, previous] = [join(cwd, "next"), join(cwd, "next/previous")];
+    for (const root of [next, previous]) {
+      cpSync(join(archive, "bin"), join(root, "bin"), { recursive: true });
+      symlinkSync(join(archive, "runtime"), join(root, "runtime"));
+      mkdirSync(join(root, "lib/operator/src"), { recursive: true });
+      writeFileSync(join(root, "lib/operator/src/main.js"), program);
+    }
+    symlinkSync(next, join(cwd, "current"));
+    const running = run("current/bin/touchmark-node", ["start"], { cwd });
+    const lines = [next, previous, next].map((it) => `${running.child.pid} ${it}\n`);
+    expect((await running).stdout).toBe(lines.join(""));
+  });
+
+  test("N-376 the unit and the image start the script that can switch, and the image has previous/", async () => {
+    const install = ["node", "service", "install", "--dry-run", "--signer", "--home", scratchDirectory()];
+    const { stdout, stderr } = await run(join(archive, "bin/touchmark"), install);
+    expect(stdout + stderr).toContain(`ExecStart="${archive}/bin/touchmark-node"`);
+    await run("bwrap", [...readImage(archive).sandbox(scratchDirectory()), "ls", "/opt/touchmark/previous"]);
+  });
+
   test("the archive and the npm packages run a TypeScript workload in a directory without packages", async () => {
     const cwd = scratchDirectory();
     cpSync(join(archive, "examples/load/holds.ts"), join(cwd, "holds.ts"));

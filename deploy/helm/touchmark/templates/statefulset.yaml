@@ -86,6 +86,7 @@ spec:
             timeoutSeconds: 5
             # One day, because a start that rebuilds the Merkle tree of a large state can take hours.
             failureThreshold: 17280
+          # Two minutes cover the switch to a new ledger version. After a longer one, the restart completes it.
           livenessProbe:
             httpGet: { path: /metrics, port: metrics }
             periodSeconds: 20

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { sendAdminRequest } from "@touchmark/client/native";
+import { newestProgram } from "@touchmark/core/internal/launcher";
 import { command } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
@@ -30,10 +31,14 @@ interface InstallFlags {
   readonly dryRun?: boolean;
 }
 
-function programOf(nodeBinary: string): readonly string[] {
+/** Only the script in an archive's `bin/` can switch between ledger versions. */
+function programOf({ nodeBinary, env }: Session["io"]): readonly string[] {
   const isCurrent =
     existsSync(CURRENT_RELEASE) && realpathSync(nodeBinary).startsWith(`${realpathSync(CURRENT_RELEASE)}/`);
-  return isCurrent ? [join(CURRENT_RELEASE, "bin", "touchmark-node")] : [process.execPath, nodeBinary];
+  const script = isCurrent
+    ? join(CURRENT_RELEASE, "bin", "touchmark-node")
+    : newestProgram("touchmark-node", env);
+  return script === undefined ? [process.execPath, nodeBinary] : [script];
 }
 
 function requireSystemd({ root }: Session, service: Service, program: readonly string[]): void {
@@ -66,7 +71,7 @@ async function install(session: Session, extra: readonly string[], flags: Instal
   if (session.channel !== undefined)
     throw usageError("this command installs only the main chain's node", "Omit --channel.");
   const service = flags.signer === true ? SIGNER : NODE;
-  const program = programOf(io.nodeBinary);
+  const program = programOf(io);
   if (!isDryRun) requireSystemd(session, service, program);
   const source = sourceOf(THIS_HOST, service, session.root);
   if (source !== undefined && (await sendAdminRequest(source, { kind: "addresses" })) !== undefined)
