@@ -74,6 +74,25 @@ async function stage(home: string, to: string): Promise<{ readonly height: Heigh
   return { height: Height.of(Number(height)), ...(typeof keys === "string" && { keys }) };
 }
 
+function stagingPathIn({ data }: HomePaths): string {
+  return resolve(data, `backup-${process.pid}-${randomBytes(4).toString("hex")}`);
+}
+
+/** Runs `use` on a temporary home that has only a copy of the data. Its history files must not be changed. */
+export async function withDataCopy(home: string, use: (copy: string) => Promise<void>): Promise<void> {
+  const paths = homePaths(home);
+  const staging = stagingPathIn(paths);
+  try {
+    removeAbandonedCopies(paths);
+    await stage(home, staging);
+    await use(staging);
+  } catch (error) {
+    throw toHomeError(error, home);
+  } finally {
+    rmSync(staging, { recursive: true, force: true });
+  }
+}
+
 /** TLS files outside the home belong to the host, which usually renews them itself. */
 function configEntries({ home, config }: HomePaths): readonly Entry[] {
   const { settings } = readOverrides(config);
@@ -117,7 +136,7 @@ export async function createBackup(options: BackupOptions): Promise<BackupResult
   if (!isExport && "passphrase" in options.encryption)
     await readEncryptionKeys(paths.encryptionKeys, options.passphrase);
   const backup = destinationOf(options, chainId, time);
-  const staging = resolve(paths.data, `backup-${process.pid}-${randomBytes(4).toString("hex")}`);
+  const staging = stagingPathIn(paths);
   try {
     removeAbandonedCopies(paths);
     const { height, keys } = await stage(home, staging);

@@ -52,6 +52,7 @@ import { formatVerifySummary, verifyChain } from "../admin/verify.ts";
 import { formatIndexSummary, verifyIndex } from "../admin/verify-index.ts";
 import { recoverQuorum } from "../recovery/quorum.ts";
 import { RecoveryKey } from "../recovery/recovery-key.ts";
+import { rehearse } from "../rehearsal/rehearse.ts";
 import { connectToPeers } from "../repair/connect.ts";
 import { repairChain } from "../repair/repair.ts";
 import { addBackupCommands, addTransferCommands } from "./backup-commands.ts";
@@ -97,7 +98,7 @@ const SAFE_AS_ROOT = ["hsm", "diff", "new-key", "doctor"];
 /** These commands do not read the chain in the home directory, so they do not need its custom modules. */
 const WITHOUT_OWN_CHAIN = [...SAFE_AS_ROOT, "init", "signer", "restore", "set", "secret", "reload"];
 /** N-376: These commands read the chain, but do not hand it to the previous program. `start` decides later. */
-const IN_NEWEST_PROGRAM = ["start", "migrate", "rehearse", "import"];
+const IN_NEWEST_PROGRAM = ["start", "migrate", "import"];
 
 type GlobalFlags = { readonly home?: string; readonly json?: true; readonly passphraseFile?: string };
 
@@ -144,7 +145,7 @@ class Invocation {
         }
         if (!WITHOUT_OWN_CHAIN.some((it) => names.includes(it))) {
           loadHomeModules(this.home);
-          if (!IN_NEWEST_PROGRAM.includes(command.name()))
+          if (!IN_NEWEST_PROGRAM.includes(command.name()) && command.getOptionValue("upgrade") !== true)
             this.switchTo(previousProgramFor(this.home, io.env));
         } else if (names.includes("set") || names.includes("signer")) requireHomeFormat(this.home);
       });
@@ -407,6 +408,7 @@ interface VerifyFlags {
   readonly snapshot?: string;
   readonly signatures?: true;
   readonly rebuildIndex?: true;
+  readonly upgrade?: true;
 }
 
 function addChainCommands(run: Invocation): void {
@@ -417,7 +419,18 @@ function addChainCommands(run: Invocation): void {
     .option(...BASE_SNAPSHOT)
     .option("--signatures", "also verify the signature of every transaction")
     .option("--rebuild-index", "rebuild the search index if it differs from the ledger")
-    .action(async ({ snapshot, signatures, rebuildIndex }: VerifyFlags) => {
+    .addOption(
+      new Option(
+        "--upgrade",
+        "instead, rehearse this release on a copy of a running or stopped node's chain",
+      ).conflicts(["snapshot", "signatures", "rebuildIndex"]),
+    )
+    .action(async ({ snapshot, signatures, rebuildIndex, upgrade }: VerifyFlags) => {
+      if (upgrade) {
+        const report = await rehearse(run.home, io.env);
+        if (report.hasFailed) run.exitCode = EXIT.mismatch;
+        return run.print(report, report.toText());
+      }
       const options = { home: run.home, snapshot, checkSignatures: signatures === true };
       const summary = await verifyChain(options);
       if (!run.flags.json) io.out(`${formatVerifySummary(summary)}\n`);
