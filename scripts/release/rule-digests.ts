@@ -34,6 +34,11 @@ function isOptional(before = "", mark = "", after = ""): boolean {
   return mark === "|" && /^[=:(<,[?]$/.test(before);
 }
 
+/** Whether parentheses hold the whole result of a function. The linter forbids the comma operator inside them. */
+function enclosesResult(before = "", first = "", after = ""): boolean {
+  return (before === " return " || (before === "=>" && first !== "{")) && /^[;,)\]}]$/.test(after);
+}
+
 function textOf({ kind, value }: Token): string {
   if (kind === "text") return JSON.stringify(value);
   // Without the spaces, `a++ + b` would equal `a + ++b`.
@@ -48,8 +53,7 @@ function canonicalCode(file: TreeFile): string {
   for (const [at, it] of code.entries()) {
     if (it === "(") opened.push(at);
     const start = it === ")" ? opened.pop() : undefined;
-    // A formatter also puts a long result in parentheses.
-    if (start !== undefined && code[start - 1] === " return " && code[at + 1] === ";")
+    if (start !== undefined && enclosesResult(code[start - 1], code[start + 1], code[at + 1]))
       [code[start], code[at]] = ["", ""];
   }
   return code.join("");

@@ -40,7 +40,7 @@ beforeEach(() => {
 });
 
 test("a file's digest is fixed, so an upgrade of the parser cannot change it unnoticed", () => {
-  expect(ruleDigests(root)[RULE]).toBe("PINNED");
+  expect(ruleDigests(root)[RULE]).toBe("46b14d05987a19a5a87a061de14bc929");
 });
 
 test("comments, line breaks, and files that decide no result may change", () => {

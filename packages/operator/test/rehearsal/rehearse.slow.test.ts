@@ -15,7 +15,7 @@ import { run } from "../program/run.ts";
 const genesis = genesisOf();
 const home = emptyHome(genesis, temporaryDirectory(onFileFinished()));
 const paths = homePaths(home);
-const QUOTA = catalog.parameter("quota");
+const QUOTA = catalog.parameter("quotaOps");
 
 /** The chain has two holds that expire, a proposal and a transfer. */
 beforeAll(async () => {
