@@ -7,9 +7,12 @@ import { privateDevnet } from "../../support/devnet.ts";
 test("verify finds changed earnings in a node's search index, and rebuilds the index on request", async () => {
   const devnet = await privateDevnet("manufacturing");
   await devnet.run("design search hinge --as cy");
-  await devnet.stop();
   const home = join(devnet.home, "node-0");
   const verify = (...flags: readonly string[]) => run("verify", "--home", home, ...flags);
+  // N-1046: only a rehearsal works while the node runs.
+  const rehearsal = await verify("--upgrade");
+  expect(rehearsal).toMatchObject({ code: 0, out: expect.stringMatching(/search index.*Ran [1-9]/s) });
+  await devnet.stop();
   const withIndex = <T>(use: (database: DatabaseSync) => T): T => {
     const database = new DatabaseSync(join(home, "data/index.sqlite"));
     try {

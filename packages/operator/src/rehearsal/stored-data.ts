@@ -9,7 +9,6 @@ import {
   Height,
   idToText,
   isRejection,
-  must,
   type Nanos,
   SECOND,
 } from "@touchmark/core";
@@ -34,15 +33,15 @@ import {
   type ParameterName,
   type ParameterValue,
   parameters,
+  participants,
   previewOperations,
   proposals,
   type Reader,
   readAll,
-  readValidatorSet,
   requestedOperations,
   type StateView,
-  validators,
   viewOf,
+  votersOf,
 } from "@touchmark/state";
 import type { RehearsalReport } from "./report.ts";
 
@@ -50,7 +49,7 @@ import type { RehearsalReport } from "./report.ts";
 const RECENT_BLOCKS_MAX = 100_000;
 const RECENT_TRANSACTIONS_MAX = 100_000;
 /** These refusals of a proposal concern its sender, and not its action. */
-const SENDER_CODES = ["DUPLICATE", "NOT_A_VALIDATOR", "TOO_MANY_OPEN"];
+const SENDER_CODES = ["DUPLICATE", "TOO_MANY_OPEN"];
 
 /** Reads each record through its migrations, and encodes it as its next write would. Returns their number. */
 export function checkRecords(store: Reader, report: RehearsalReport): number {
@@ -138,9 +137,8 @@ export function checkProposals(store: Reader, chain: Chain, now: Nanos, report: 
   for (const [id, { status, action, proposer }] of readAll(store, proposals)) {
     if (status !== "OPEN" || isUpgradeAction(action)) continue;
     // The proposer itself would be refused for a duplicate.
-    const sender = readValidatorSet(state).current.find(
-      (key) => !equalBytes(must(state.get(validators, key), "a validator").participant, proposer),
-    );
+    const voter = votersOf(state).find((it) => !equalBytes(it.participant, proposer));
+    const sender = voter && state.get(participants, voter.participant)?.key;
     if (sender === undefined) continue;
     const ops = [{ kind: "proposal.open", action, closesAt: addNanos(now, Duration.of(SECOND)) }];
     const request = { ledger: nodeLedger, chain, sender, for: undefined, ops, now, validFor };

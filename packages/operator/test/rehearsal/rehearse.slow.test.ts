@@ -6,7 +6,7 @@ import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { catalog, holds, LEDGER_VERSION, registry } from "@touchmark/state";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { onFileFinished, temporaryDirectory } from "../../../node/test/execution/threads.ts";
-import { ChainBuilder, genesisOf, validatorName } from "../../../services/test/test-chain.ts";
+import { ChainBuilder, genesisOf } from "../../../services/test/test-chain.ts";
 import { readStoppedChain } from "../../src/admin/databases.ts";
 import { rehearse } from "../../src/rehearsal/rehearse.ts";
 import { emptyHome } from "../admin/signed-home.ts";
@@ -39,7 +39,7 @@ beforeAll(async () => {
       ],
       now,
     ),
-    builder.transaction(validatorName(0), [{ kind: "proposal.open", action, closesAt: inDays(3n) }], now),
+    builder.transaction("Ada", [{ kind: "proposal.open", action, closesAt: inDays(3n) }], now),
     builder.transfer("Ada", "Ben", 1, now),
   ]);
   const executor = await BlockExecutor.open(nodeLedger, { path: paths.chain, genesis, sync: false });
@@ -98,10 +98,10 @@ test("N-1046 a stored parameter outside the new bounds is a failure", async () =
 
 test("N-1046 a retired operation and a proposal that can no longer execute are warnings", async () => {
   plant(registry.operation("pay.transfer"), { isRetired: true });
-  plant(QUOTA, { max: QUOTA.defaultValue });
-  const text = await rehearseNextVersion();
+  plant(QUOTA, { by: "genesis" });
+  const text = (await rehearse(home, {})).toText();
   expect(text).toContain("warning: clients still send the retired operation pay.transfer (height 1)");
-  expect(text).toContain("warning: an open proposal of params.set would fail with PARAMETER_OUT_OF_BOUNDS");
+  expect(text).toContain("warning: an open proposal of params.set would fail with PARAMETER_NOT_SETTABLE");
   expect(text).toContain("The rehearsal passed.");
 });
 
