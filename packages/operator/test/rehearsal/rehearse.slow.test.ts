@@ -27,7 +27,7 @@ beforeAll(async () => {
   const action = {
     kind: "params.set",
     parameter: QUOTA.number,
-    value: { kind: "number", value: QUOTA.defaultValue + 1 },
+    value: { kind: "number", value: Number(QUOTA.max) },
   } as const;
   const { block, bodies } = builder.block([
     ...builder.funding(now),
