@@ -261,7 +261,8 @@ describe("the archive", () => {
   });
 
   test("N-376 the unit and the image start the script that can switch, and the image has previous/", async () => {
-    const install = ["node", "service", "install", "--dry-run", "--signer", "--home", scratchDirectory()];
+    const stoppedNode = join((await stoppedDevnet()).home, "node-0");
+    const install = ["node", "service", "install", "--dry-run", "--home", stoppedNode];
     const { stdout, stderr } = await run(join(archive, "bin/touchmark"), install);
     expect(stdout + stderr).toContain(`ExecStart="${archive}/bin/touchmark-node"`);
     await run("bwrap", [...readImage(archive).sandbox(scratchDirectory()), "ls", "/opt/touchmark/previous"]);
