@@ -360,6 +360,7 @@ function checkOperation(
   op: Named,
   actor: Actor,
 ): Refusal | undefined {
+  if (operation.isRetired === true) return new Refusal("KIND_RETIRED", {});
   // L-60: a domain that was never enabled holds no money, so even its always-allowed operations are refused.
   const domain = ledger.registry.neededDomains.get(op.kind);
   if (domain !== undefined && !hasOptionalDomain(overlay, domain))
