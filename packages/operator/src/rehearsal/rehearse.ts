@@ -10,7 +10,15 @@ import { LevelStore, openState } from "@touchmark/node/storage/level-store";
 import { IndexWriter } from "@touchmark/services/indexer/index-writer";
 import { openDatabase } from "@touchmark/services/indexer/indexer";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
-import { LEDGER_VERSION, ledgerHead, SINGLETON_KEY, versionsOf, viewOf } from "@touchmark/state";
+import {
+  LEDGER_VERSION,
+  ledgerHead,
+  parameters,
+  readAll,
+  SINGLETON_KEY,
+  versionsOf,
+  viewOf,
+} from "@touchmark/state";
 import { readHomeGenesis, readStoppedChain } from "../admin/databases.ts";
 import { withDataCopy } from "../backup/create.ts";
 import { EmptyBlocks } from "./empty-blocks.ts";
@@ -75,8 +83,9 @@ async function runLedger(
   await report.attempt("reading the approval requests", () => checkApprovalRequests(store, time, report));
   const blocks = new EmptyBlocks(chain, openState(nodeLedger, chain, store), time, report);
   await report.attempt("the execution of blocks", () => {
+    const before = new Map(readAll(store, parameters));
     blocks.activate(version);
-    checkParameters(view, report);
+    checkParameters(view, before, report);
     checkProposals(store, chain, time, report);
     blocks.runTimers(records);
   });

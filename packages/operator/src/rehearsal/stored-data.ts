@@ -4,6 +4,7 @@ import {
   bytesToHex,
   Duration,
   decode,
+  durationToText,
   encode,
   equalBytes,
   Height,
@@ -40,6 +41,7 @@ import {
   readAll,
   requestedOperations,
   type StateView,
+  type StoredParameter,
   viewOf,
   votersOf,
 } from "@touchmark/state";
@@ -112,8 +114,16 @@ export function checkApprovalRequests(store: Reader, now: Nanos, report: Rehears
   }
 }
 
-/** Call after the activation, which can change parameters. */
-export function checkParameters(state: StateView, report: RehearsalReport): void {
+function textOf(stored: StoredParameter | undefined): string {
+  return stored?.kind === "duration" ? durationToText(stored.value) : `${stored?.value}`;
+}
+
+/** `before` has the stored values from before the activation, by number. */
+export function checkParameters(
+  state: StateView,
+  before: ReadonlyMap<number, StoredParameter>,
+  report: RehearsalReport,
+): void {
   const { catalog } = nodeLedger;
   function current<Name extends ParameterName>(name: Name): ParameterValue<Name>;
   function current(name: ParameterName): number | bigint {
@@ -123,8 +133,11 @@ export function checkParameters(state: StateView, report: RehearsalReport): void
   for (const name of catalog.parameterNames) {
     const parameter = catalog.parameter(name);
     const stored = state.get(parameters, parameter.number);
+    const old = before.get(parameter.number);
+    if (old !== undefined && old.value !== stored?.value)
+      report.add("warning", `the activation changes ${name}`, `from ${textOf(old)} to ${textOf(stored)}`);
     if (stored !== undefined && !isParameterValue(parameter, stored, hasFastPeriods(state)))
-      report.add("failure", `the parameter ${name} is outside its bounds`, `it is ${stored.value}`);
+      report.add("failure", `the parameter ${name} is outside its bounds`, `it is ${textOf(stored)}`);
   }
   const conflict = findParameterConflict(catalog, current);
   if (conflict !== undefined) report.add("failure", "the parameters violate a constraint", conflict);

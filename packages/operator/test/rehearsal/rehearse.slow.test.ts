@@ -91,9 +91,14 @@ test.each([
   expect(await rehearseNextVersion()).toMatch(/^failure: a record in holds .*\(2 times.*rehearsal failed/ms);
 });
 
-test("N-1046 a stored parameter outside the new bounds is a failure", async () => {
-  plant(catalog.parameter("outageGap"), { max: DAY });
-  expect(await rehearseNextVersion()).toContain("failure: the parameter outageGap is outside its bounds");
+test("N-1046 a parameter outside the new bounds is a failure, unless the activation changes it", async () => {
+  plant(QUOTA, { max: 500 });
+  expect((await rehearse(home, {})).toText()).toContain(
+    "failure: the parameter quotaOps is outside its bounds",
+  );
+  expect(await rehearseNextVersion()).toContain(
+    "warning: the activation changes quotaOps (from 20000 to 500)",
+  );
 });
 
 test("N-1046 a retired operation and a proposal that can no longer execute are warnings", async () => {
