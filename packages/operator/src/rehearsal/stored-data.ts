@@ -140,7 +140,7 @@ export function checkParameters(
       report.add("failure", `the parameter ${name} is outside its bounds`, `it is ${textOf(stored)}`);
   }
   const conflict = findParameterConflict(catalog, current);
-  if (conflict !== undefined) report.add("failure", "the parameters violate a constraint", conflict);
+  if (conflict !== undefined) report.add("failure", "the parameters violate a constraint", conflict.name);
 }
 
 /** Tries each open proposal as if a validator opened it again. The timers execute those that have passed. */
