@@ -33,6 +33,10 @@ const MESSAGES = {
   ],
   FEED_GAP: ["the event feed skipped events", "Use another node."],
   UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],
+  CHAIN_OUTDATED: [
+    "the chain has not activated this client's ledger version yet",
+    "Use the previous release of Touchmark until the activation. The release archive does that by itself.",
+  ],
   CLIENT_OUTDATED: [
     "this client is too old for the chain",
     "Install the current release of Touchmark. In a browser, reload the page.",
