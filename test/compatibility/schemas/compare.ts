@@ -1,15 +1,7 @@
 /** L-1026: finds the changes after which a release could not read what an earlier one wrote. */
 import type { FieldShapes, Shape } from "@touchmark/core";
 import { type Formats, RETIRED } from "./current.ts";
-
-/** A chain proves these records to another chain, and these operations carry the proofs. Their versions can differ. */
-export const CROSS_CHAIN = [
-  ...["ledgerHead", "balances", "accountCurrencies", "channels", "channelLink", "channelInflows"],
-  ...["sentTransfers", "receivedTransfers"],
-  ...["anchor", "receive", "acknowledge", "refund", "reportFork", "confirmClosure", "claim", "disclose"].map(
-    (it) => `channel.${it}`,
-  ),
-];
+import { CROSS_CHAIN } from "./domains.ts";
 
 const EXTEND =
   "Only append trailing fields, kinds or choices, or widen a bound. Check tighter limits in `run`.";

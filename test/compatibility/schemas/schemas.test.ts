@@ -11,8 +11,9 @@ import {
 } from "@touchmark/core";
 import { choice, LEDGER_VERSION, manufacturingLedger } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { CROSS_CHAIN, forbiddenChanges, isSame } from "./compare.ts";
+import { forbiddenChanges, isSame } from "./compare.ts";
 import { formatsOf, RETIRED } from "./current.ts";
+import { CROSS_CHAIN } from "./domains.ts";
 import { RELEASED_VERSION, recordedFormats } from "./recording.ts";
 
 const GUIDE = "See docs/guide/changing-a-rule.md";
@@ -74,7 +75,7 @@ test.each<Case>([
   ["a removed format", "record x 1", SECOND, PAIR],
   ["an edited earlier format", "record x 1", SECOND, migrated(tuple({ a: n }), n, (it) => it.a)],
   ["a migration outside a record", "operation x 1", tuple({ n }), tuple({ n: migrated(n, n, (it) => it) })],
-  ["a trailing field in a relayed operation", "operation channel.anchor 1", PAIR, EXTENDED],
+  ["a trailing field in a relayed operation", `operation ${CROSS_CHAIN.at(-1)} 1`, PAIR, EXTENDED],
   ["a second format of a proven record", "record balances 1", PAIR, SECOND],
 ])("L-1026 %s is refused", (...it) => {
   expect(changesOf(it)).toEqual([expect.stringContaining(it[1])]);
