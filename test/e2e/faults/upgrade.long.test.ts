@@ -75,7 +75,7 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
   });
 });
 
-test("N-378 after two upgrades, validators that missed one or both, and a node with the first genesis, all catch up", async () => {
+test("N-368 after two upgrades, validators that missed one or both, and a node with the first genesis, all catch up", async () => {
   const upgrade = await UpgradeNetwork.create({ validators: 7 });
   const { network } = upgrade;
   const [next, later] = [

@@ -11,7 +11,7 @@ const EXIT_SETUP = 3;
 
 afterEach(() => TestNetwork.stopAll());
 
-test("L-18 N-373 N-376 N-377 N-1041 N-1044 four validators upgrade under load, one loses power at each step, and no payment is lost", async () => {
+test("L-18 N-373 N-376 N-367 N-1041 N-1044 four validators upgrade under load, one loses power at each step, and no payment is lost", async () => {
   const [upgrade, archive] = await Promise.all([UpgradeNetwork.create(), buildTestArchive("next")]);
   const { network } = upgrade;
   const wireVersions = async (node: number) =>

@@ -157,7 +157,7 @@ async function openStorage(
   );
   if (executor.hasRebuiltTree)
     log.warn("rebuilt a missing or damaged state tree. Unless you restored this node, check its disk");
-  // N-377: a state sync changes the version without an activation.
+  // N-367: a state sync changes the version without an activation.
   if (executor.reader.versions.active === LEDGER_VERSION && readHomeVersion(paths.home) !== LEDGER_VERSION)
     writeHomeVersion(paths.home, LEDGER_VERSION);
   const metrics = new NodeMetrics();
@@ -435,7 +435,7 @@ export class TouchmarkNode {
     this.lifecycle.restart();
   }
 
-  /** N-378: otherwise the replica stalls, because no block is executed. It then asks for a snapshot. */
+  /** N-368: otherwise the replica stalls, because no block is executed. It then asks for a snapshot. */
   private handleEarlierBlock(height: Height, version: number): void {
     const at = this.home.paths.home;
     if (version === LEDGER_VERSION - 1 && previousProgram("touchmark-node", process.env) !== undefined)

@@ -1,5 +1,5 @@
 /**
- * N-377: the ledger version whose program must run next on a home. The launcher reads this file, because it cannot
+ * N-367: the ledger version whose program must run next on a home. The launcher reads this file, because it cannot
  * open the database of a running node.
  */
 import { existsSync, readFileSync } from "node:fs";

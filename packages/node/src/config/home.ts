@@ -107,7 +107,7 @@ export interface HomePaths {
   readonly diskUsage: string;
   /** The time and height of the latest successful backup. */
   readonly lastBackup: string;
-  /** N-377: The ledger version whose program must run next. */
+  /** N-367: The ledger version whose program must run next. */
   readonly ledgerVersion: string;
 }
 

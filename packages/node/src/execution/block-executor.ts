@@ -108,7 +108,7 @@ export class BlockExecutor {
     try {
       const executor = new BlockExecutor(start, store, options);
       for (const { block, bodies } of store.unflushed.splice(0)) {
-        // Consensus delivers the block again, and the node then decides how to continue (N-378).
+        // Consensus delivers the block again, and the node then decides how to continue (N-368).
         if (executor.versionOf(block) < LEDGER_VERSION) break;
         executor.execute(block, bodies);
       }

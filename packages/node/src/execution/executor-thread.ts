@@ -79,7 +79,7 @@ export class ExecutorThread implements ExecutorPort {
    * that state from peers (state sync).
    */
   onStateMissing: (height: Height, needs: ImportNeeds | undefined) => void = ignore;
-  /** N-378: called if the next block has an earlier ledger version. Nothing is executed afterwards. */
+  /** N-368: called if the next block has an earlier ledger version. Nothing is executed afterwards. */
   onEarlierBlock: (height: Height, version: number) => void = ignore;
   /** L-50: the block has been executed, and the node continues. */
   onFault: (report: FaultReport) => void = ignore;

@@ -76,7 +76,7 @@ export interface ExecutorEvents {
   executed(outcome: Uint8Array, changedKeys: Uint8Array, writeMs: number): void;
   speculated(report: SpeculatedReport): void;
   stateMissing(height: Height, needs: ImportNeeds | undefined): void;
-  /** N-378: this block has an earlier ledger version. It and all later blocks are ignored. */
+  /** N-368: this block has an earlier ledger version. It and all later blocks are ignored. */
   earlierBlock(height: Height, version: number): void;
   faulted(report: FaultReport): void;
   rotationPrepared(percent: number): void;
@@ -130,7 +130,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   private stateImport: StateImport | undefined;
   /** N-47: set during state sync. New blocks are ignored, since consensus resends them after the restart. */
   private isStateMissing = false;
-  /** N-378: set after a block of an earlier ledger version. Only a snapshot can then advance the state. */
+  /** N-368: set after a block of an earlier ledger version. Only a snapshot can then advance the state. */
   private skipsBlocks = false;
 
   constructor(executor: BlockExecutor) {

@@ -17,7 +17,7 @@ interface SnapshotPolicyOptions {
 
 /** N-47: decides which snapshots a node may adopt. A node is "new" from its first start until it has caught up. */
 export class SnapshotPolicy {
-  /** N-378: false once the node has met a block of an earlier ledger version. */
+  /** N-368: false once the node has met a block of an earlier ledger version. */
   canExecuteBlocks = true;
   private readonly options: SnapshotPolicyOptions;
   /** This empty file exists while the node is new. */
