@@ -1,6 +1,5 @@
 /** N-372: a program executes the blocks of one ledger version, and reads the states of that and earlier versions. */
 import { assert } from "@touchmark/core";
-import { nextProgram } from "@touchmark/core/internal/launcher";
 import {
   type BlockTiming,
   LEDGER_VERSION,
@@ -12,11 +11,7 @@ import {
 } from "@touchmark/engine";
 import { NodeError } from "../runtime/errors.ts";
 import type { NodeLedger } from "../runtime/ledger.ts";
-
-/** N-376: the newest ledger version that this process can switch to. */
-export function supportedVersion(): number {
-  return LEDGER_VERSION + (nextProgram("touchmark-node", process.env) === undefined ? 0 : 1);
-}
+import { supportedVersion } from "../runtime/release.ts";
 
 export function upgradeRequired(at: string, need: string): NodeError {
   const detail = `${need}, but this program runs version ${LEDGER_VERSION}`;

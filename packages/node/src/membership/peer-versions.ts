@@ -14,8 +14,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { LEDGER_VERSION, type Ledger, VERSION_MAX } from "@touchmark/engine";
-import { supportedVersion } from "../execution/supported-version.ts";
-import { RELEASE } from "../runtime/release.ts";
+import { RELEASE, supportedVersion } from "../runtime/release.ts";
 import { versionDigest } from "./version-digest.ts";
 
 export const VERSION_REQUEST = "version";

@@ -1,7 +1,14 @@
+import { nextProgram } from "@touchmark/core/internal/launcher";
+import { LEDGER_VERSION } from "@touchmark/engine";
 import manifest from "../../package.json" with { type: "json" };
 
 /** The version of this binary. Ledger versions are numbered separately. */
 export const RELEASE: string = manifest.version;
+
+/** N-376: the newest ledger version that this process can switch to. */
+export function supportedVersion(): number {
+  return LEDGER_VERSION + (nextProgram("touchmark-node", process.env) === undefined ? 0 : 1);
+}
 
 /** A release is newer than its candidates, such as 1.2.0-rc.1. Text that is not a version is never newer. */
 export function isNewerRelease(release: string, than: string): boolean {

@@ -4,7 +4,7 @@ import type { ReplicaEvent } from "@touchmark/consensus";
 import { equalBytes, type Height, SECOND } from "@touchmark/core";
 import { type StateView, type Upgrade, versionsOf, votersOf } from "@touchmark/engine";
 import type { Gauge } from "prom-client";
-import { supportedVersion } from "../execution/supported-version.ts";
+import { supportedVersion } from "../runtime/release.ts";
 import { busySeconds } from "../runtime/thread-activity.ts";
 import { workTotals } from "../runtime/work-counters.ts";
 import { Metrics } from "./metrics.ts";

@@ -1,8 +1,8 @@
 import type { NamedValidator, Overview, OverviewValidator, StatusResponse } from "@touchmark/api";
 import { equalBytes, must, toDigest } from "@touchmark/core";
 import type { NodeStatus } from "@touchmark/node/app/node";
-import { supportedVersion } from "@touchmark/node/execution/supported-version";
 import { describeStall } from "@touchmark/node/membership/liveness";
+import { supportedVersion } from "@touchmark/node/runtime/release";
 import {
   currencies,
   findTradeGaps,

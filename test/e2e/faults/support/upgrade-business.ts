@@ -121,7 +121,7 @@ export async function expectRulesOf(version: number, business: Business, node: n
   const extended = { ...certificate, remarks };
   const signed = new NextBuilder({ chainId, signer: LAB, validFor }).build(extended);
   const submitting = api.submit(signed, { wait: "received" });
-  if (!isNext) return await expect(submitting).rejects.toMatchObject({ status: 400 });
+  if (!isNext) return await expect(submitting).rejects.toMatchObject({ status: 422 });
   await submitting;
   const path = `/v1/certificates/${idToText("cert", createdId("cert", signed))}`;
   await expect.poll(async () => JSON.stringify(await api.unvalidated({ path }))).toContain(remarks);

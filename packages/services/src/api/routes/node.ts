@@ -12,7 +12,7 @@ import {
 } from "@touchmark/api";
 import { inTurn } from "@touchmark/client/native/scheduler";
 import { bytesToHex, Duration, Epoch, equalBytes, MILLISECOND, must, Nanos } from "@touchmark/core";
-import { supportedVersion } from "@touchmark/node/execution/supported-version";
+import { supportedVersion } from "@touchmark/node/runtime/release";
 import { readyNeeded, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { namedValidatorOf, overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";
