@@ -109,6 +109,8 @@ export interface HomePaths {
   readonly lastBackup: string;
   /** N-377: The ledger version whose program must run next. */
   readonly ledgerVersion: string;
+  /** N-1060: The directory of the activation snapshot. */
+  readonly snapshots: string;
 }
 
 export function homePaths(home: string): HomePaths {
@@ -139,6 +141,7 @@ export function homePaths(home: string): HomePaths {
     profile: at("data", "loop.cpuprofile"),
     lastBackup: at("data", "last_backup.json"),
     ledgerVersion: at("data", "ledger-version"),
+    snapshots: at("data", "snapshots"),
   };
 }
 

@@ -135,6 +135,8 @@ export class ConsensusLoop {
   readonly peerHeights = new PeerHeights();
   /** N-536: newest first. */
   viewChanges: readonly ObservedViewChange[] = [];
+  /** The height of the latest checkpoint that is durable together with its state, or zero. */
+  checkpointHeight = 0;
   private readonly ownKey: PeerKey;
   /** The cuts for which the replica has signed PREPARE, by undelivered height. */
   private readonly prepared = new Map<Height, Digest>();
@@ -181,7 +183,9 @@ export class ConsensusLoop {
   start(recovered: LoopStart): void {
     this.running = true;
     this.executedHeight = recovered.stateHeight;
-    const missing = this.options.mempool.restore(startingPoint(recovered).records);
+    const { checkpoint, records: later } = startingPoint(recovered);
+    this.checkpointHeight = checkpoint?.finality.height ?? 0;
+    const missing = this.options.mempool.restore(later);
     // S-2: a "body" record tells the replica that the body is stored, so omit those whose body was deleted.
     const isUsable = (it: WalRecord) => it.kind !== "body" || !missing.has(bytesToKey(it.transaction.txid));
     const records = recovered.records.filter(isUsable).map((it): WalRecord => {
@@ -510,6 +514,7 @@ export class ConsensusLoop {
       if (!this.running) return;
       wal.truncateBefore(truncation.position);
       executor.allowPruning(truncation.height);
+      this.checkpointHeight = truncation.height;
     });
   }
 

@@ -4,7 +4,7 @@
  * them loads one chunk and decodes nothing else.
  */
 
-import type { Height, ValueOf } from "@touchmark/core";
+import { encode, type Height, type Schema, type ValueOf } from "@touchmark/core";
 import {
   type Ledger,
   type LedgerHead,
@@ -12,6 +12,7 @@ import {
   type Named,
   type Receipt,
   type ReceiptHeader,
+  receiptSchema,
   type StoredSchemas,
   storedSchemas,
 } from "@touchmark/engine";
@@ -100,11 +101,13 @@ export function deliveredBlockIn(
 export class BlockHistory {
   readonly segments: SegmentReader;
   private readonly path: string;
+  private readonly receiptSchema: Schema<Receipt>;
   private readonly receiptType: RecordType<StoredReceipt>;
   private readonly eventType: RecordType<ValueOf<StoredSchemas["event"]>>;
 
   constructor(ledger: Ledger, source: RecordSource, disk: Disk = localDisk) {
     const { receipt, event } = storedSchemas(ledger);
+    this.receiptSchema = receiptSchema(ledger);
     this.receiptType = { name: "receipt", value: receipt };
     this.eventType = { name: "event", value: event };
     this.segments = new SegmentReader("blocks", source, disk);
@@ -162,6 +165,18 @@ export class BlockHistory {
       while (events.length < stored.eventCount) events.push(this.next(source).event);
       yield { ...stored.receipt, events };
     }
+  }
+
+  /** N-407: the outcome, the ledger head and each receipt with its events, read lazily from index `from`. */
+  *encodedResults(height: Height, from: number): Iterable<Uint8Array> {
+    const leading = [OUTCOME, HEAD];
+    for (const record of leading.slice(from)) {
+      const item = this.item(height, record, 0);
+      if (item === undefined) return;
+      yield item;
+    }
+    for (const it of this.receipts(height, Math.max(0, from - leading.length)))
+      yield encode(this.receiptSchema, it);
   }
 
   /** A block's events with indexes from `from` up to but excluding `end`, read lazily. */

@@ -179,6 +179,10 @@ export class ChainReader {
     return this.blocks.receipts(height, from);
   }
 
+  encodedResults(height: Height, from: number): Iterable<Uint8Array> {
+    return this.blocks.encodedResults(height, from);
+  }
+
   /** The receipts of a block's transactions in order. No event is read. */
   transactionReceipts(height: Height): readonly ReceiptHeader[] {
     return [...this.blocks.receiptHeaders(height)].filter((it) => it.kind === "transaction");

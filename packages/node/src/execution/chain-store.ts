@@ -78,6 +78,14 @@ export interface ExecutedBlock {
   readonly outcome: OutcomeRecord;
 }
 
+/** A block with its results, but without its changes to the state. */
+interface KeptBlock extends Omit<ExecutedBlock, "applied"> {
+  readonly applied: Pick<
+    AppliedBlock,
+    "head" | "receipts" | "receiptDigests" | "encodedReceipts" | "encodedEvents"
+  >;
+}
+
 type Logs = Readonly<Record<LogName, SegmentWriter>>;
 
 /**
@@ -192,8 +200,26 @@ export class ChainStore implements ArchiveStore {
     return this.require(outcome, `the outcome of height ${height}`);
   }
 
-  append({ block, encodedBlock, bodies, applied, outcome }: ExecutedBlock): void {
-    const { height } = block;
+  append(executed: ExecutedBlock): void {
+    const { applied, outcome } = executed;
+    const writes = this.appendToLog(executed).concat(
+      this.keepsHistory ? historyWrites(this.store, outcome.height, applied.writes) : this.endOfHistory,
+      this.setChange(outcome),
+    );
+    this.state.write(applied, writes);
+    this.latestOutcome = outcome;
+    this.endOfHistory = [];
+  }
+
+  /** N-407: stores a block that an imported state already includes. Call in ascending order, before `append`. */
+  keep(kept: KeptBlock): void {
+    this.first = Height.of(Math.min(this.first, kept.block.height));
+    this.logs.blocks.firstHeight = this.first;
+    this.store.write([...this.appendToLog(kept), recordWrite(tables.first, SINGLETON_KEY, this.first)]);
+  }
+
+  /** Returns the block's index entries. */
+  private appendToLog({ block, encodedBlock, bodies, applied, outcome }: KeptBlock): readonly Write[] {
     const records = blockLogRecords({
       outcome: encode(outcomeRecord, outcome),
       head: encode(ledgerHead.value, applied.head),
@@ -203,14 +229,8 @@ export class ChainStore implements ArchiveStore {
       receipts: applied.encodedReceipts,
       events: applied.encodedEvents,
     });
-    const writes = indexWrites(this.start.ledger, block, applied.receipts).concat(
-      this.keepsHistory ? historyWrites(this.store, height, applied.writes) : this.endOfHistory,
-      this.setChange(outcome),
-      this.logs.blocks.append(height, records),
-    );
-    this.state.write(applied, writes);
-    this.latestOutcome = outcome;
-    this.endOfHistory = [];
+    const writes = indexWrites(this.start.ledger, block, applied.receipts);
+    return writes.concat(this.logs.blocks.append(block.height, records));
   }
 
   /** For the first block of a new validator set, records the change under the epoch that just ended. */

@@ -8,15 +8,16 @@ import { PAGE_BYTES } from "./read-budget.ts";
 import { blockRecord } from "./tables.ts";
 
 export const HISTORY_REQUEST = "history";
-/** More than any block has transactions or batches. */
-export const HISTORY_ITEMS_MAX = 100_001;
+/** More than any block has receipts or batches. */
+export const HISTORY_ITEMS_MAX = 120_000;
 
 /**
- * Each part of a height is a list of byte strings. `lanes` is the cut and then the batches. The response is a
- * packed list of the items from index `from` on, and is empty after the last one.
+ * Each part of a height is a list of byte strings. `lanes` is the cut and then the batches. `results` is the outcome,
+ * the ledger head, and then the receipts with their events. The response is a packed list of the items from index
+ * `from` on, and is empty after the last one.
  */
 export const historyRequest = tuple({
-  part: choice(["block", "bodies", "lanes", "certificate"] as const),
+  part: choice(["block", "bodies", "lanes", "certificate", "results"] as const),
   height: Height.schema,
   from: integer(0, HISTORY_ITEMS_MAX),
 });
@@ -56,6 +57,8 @@ async function itemsOf(
       return chain.bodies(height, from);
     case "lanes":
       return laneItems(chain, height, from);
+    case "results":
+      return chain.encodedResults(height, from);
     case "certificate": {
       const found = from === 0 ? await chain.finality(height) : undefined;
       return found?.height === height ? [encode(finalityCertificate, found)] : [];

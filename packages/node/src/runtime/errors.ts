@@ -52,6 +52,10 @@ const SETUP_ERRORS = {
   WAL_CHAIN_MISMATCH: "The WAL belongs to a different chain. Check the home directory and its genesis file.",
   REPLAY_BASE_MISSING:
     "No state is available to replay blocks from. Pass a snapshot within the stored block range with --snapshot.",
+  ACTIVATION_SNAPSHOT_MISSING:
+    "This node has no snapshot of its ledger version to execute blocks from. Start the node, which exports one. Or pass the file in another node's data/snapshots with --snapshot. If this node stopped before that file's height, or no node has one, run `repair` with the previous release: previous/bin/touchmark-node in the release archive.",
+  EARLIER_STATE:
+    "The data has an earlier ledger version. Nothing was changed. Run the command with a release of that version, or install the release archive, which also contains the previous version.",
   INDEX_UNCHECKED:
     "Cannot check the search index. Fix the cause, or set TOUCHMARK_INDEX_ENABLED=false to verify only the ledger.",
   ROLLBACK_TOO_FAR:
@@ -105,7 +109,7 @@ const DISK_ERRORS = {
   IMPORT_DAMAGED:
     "A file of the state that was being imported is damaged, so the import was deleted. No data is lost. Check the disk, and start again.",
   REPAIR_INCOMPLETE:
-    "A block is damaged or pruned, and no connected peer has it. Nothing was changed. Add a peer that keeps all blocks with --peer, pass a later --snapshot, or restore from a backup.",
+    "A block is damaged or pruned, and no connected peer has it. Nothing was changed. Add a peer that keeps all blocks with --peer, or restore from a backup. To give up the blocks up to that height, pass a --snapshot of at least that height, and the next height with --keep-from.",
   STORE_IMPORT_INCOMPLETE:
     "The database holds an incomplete snapshot import. Resume the import, or start again in an empty directory.",
   STORE_EMPTY: "The database has no state. Start the node once, or import a snapshot.",

@@ -44,7 +44,8 @@ import {
   isFileAdminRequest,
 } from "@touchmark/services/files/file-admin";
 import { firstFileOf } from "@touchmark/services/ledger/chain-modules";
-import { choice } from "@touchmark/state";
+import { choice, LEDGER_VERSION } from "@touchmark/state";
+import { keepActivationSnapshot } from "./activation-snapshot.ts";
 import { API_KEY_REQUESTS, type ApiKeyRequest, type ApiKeyStore } from "./api-keys.ts";
 import { tempPathOf } from "./backup.ts";
 import { createDump } from "./debug.ts";
@@ -55,6 +56,8 @@ import type { Reloader } from "./reloader.ts";
 
 const REQUEST_BYTES_MAX = 8_192;
 const SPACE_CHECK_MS = 50;
+/** N-1060: all validators export at once. After each chunk, they rest for this many times its duration. */
+const EXPORT_REST_FACTOR = 3;
 
 type AdminHandler = (request: AdminRequest, progress: ProgressListener) => Promise<unknown>;
 
@@ -191,14 +194,15 @@ export async function startAdminServer(
     method: keyof MaintenanceMethods,
     to: string,
     progress: ProgressListener,
-  ): Promise<object> {
+    serveState: MaintenanceHost["serveState"] = (request) => executor.serveSnapshot(request),
+  ) {
     const origin = { code: "STORE_IO", at: to } as const;
     const worker = startWorker(
       firstFileOf(new URL("./maintenance-worker.ts", import.meta.url)),
       "maintenance",
       origin,
     );
-    const handlers: MaintenanceHost = { serveState: (request) => executor.serveSnapshot(request), progress };
+    const handlers: MaintenanceHost = { serveState, progress };
     const rpc = new WorkerRpc<MaintenanceMethods, MaintenanceHost>(worker, { handlers, origin });
     onWorkerFailure(worker, origin, (error) => rpc.abort(error));
     workers.set(worker, to);
@@ -271,11 +275,30 @@ export async function startAdminServer(
     });
   }
 
+  const serveSlowly: MaintenanceHost["serveState"] = async (request) => {
+    const startedAt = performance.now();
+    const response = await executor.serveSnapshot(request);
+    return await setTimeout(EXPORT_REST_FACTOR * (performance.now() - startedAt), response);
+  };
+  const closing = new AbortController();
+  if (home.genesis.ledgerVersion < LEDGER_VERSION)
+    void keepActivationSnapshot(
+      {
+        paths,
+        log,
+        versions: () => executor.reader.versions,
+        checkpointHeight: () => node.protocol.loop.checkpointHeight,
+        exportTo: (to) => runInWorker("snapshot", to, () => undefined, serveSlowly),
+      },
+      closing.signal,
+    );
+
   const listener = await listenOnAdminSocket(paths.adminSocket, handle).catch(
     (error: unknown) => void log.warn("admin socket unavailable", { error: `${error}` }),
   );
   return {
     async close() {
+      closing.abort();
       await listener?.close();
       for (const [worker, to] of workers) await discard(worker, to);
     },

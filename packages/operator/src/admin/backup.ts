@@ -1,12 +1,13 @@
 /** The consistent copy of a node's data from which a backup is written. */
 
 import { existsSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { createDirectory } from "@touchmark/client/native";
 import { startingPoint } from "@touchmark/consensus";
 import type { Height } from "@touchmark/core";
 import { type HomePaths, homePaths } from "@touchmark/node/config/home";
 import { LOG_NAMES } from "@touchmark/node/execution/tables";
+import { linkOrCopy } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { checkAllFiles } from "@touchmark/node/storage/level-files/check-files";
 import { LevelStore, openState } from "@touchmark/node/storage/level-store";
@@ -15,6 +16,7 @@ import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { DirectoryStore, storeDirectoryOf } from "@touchmark/services/files/directory-store";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import { copyMessages } from "@touchmark/services/messages/message-store";
+import { activationSnapshots } from "./activation-snapshot.ts";
 import { copyChain, linkClosedSegments, verifySegments } from "./copy-history.ts";
 import { createCheckpointWal, readHomeGenesis } from "./databases.ts";
 
@@ -67,6 +69,10 @@ export async function stageBackup(home: string, to: string): Promise<StagedBacku
     // The tree is not copied, but the check of the copy builds a temporary one.
     requireSpace(paths.data, directorySize(paths.chain) - linkedBytes + messageBytes);
     checkAllFiles(paths.chain);
+    for (const { path } of activationSnapshots(paths)) {
+      createDirectory(copy.snapshots);
+      linkOrCopy(path, join(copy.snapshots, basename(path)));
+    }
     linkClosedSegments(paths.chain, copy.chain);
     // The WAL is read first, so that the chain copy has the state of the checkpoint at which the WAL starts.
     const records = await readWalRecords(paths.wal, chain);

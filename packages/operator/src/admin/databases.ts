@@ -9,9 +9,9 @@ import { BlockHistory } from "@touchmark/node/execution/block-history";
 import { type ChainGenesis, readChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { installImport } from "@touchmark/node/execution/state-import";
+import { loadRules } from "@touchmark/node/execution/supported-version";
 import type { RecordSource } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
-import { loadModulesOf } from "@touchmark/node/runtime/ledger";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import { requireFormat } from "@touchmark/node/storage/disk-format";
 import { toStoreError } from "@touchmark/node/storage/level-protocol";
@@ -26,6 +26,7 @@ import {
   diffStores,
   type Reader,
   SINGLETON_KEY,
+  versionsOf,
   viewOf,
   type Write,
 } from "@touchmark/state";
@@ -124,18 +125,38 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
   installImport(paths.chain);
   if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
   const source = await LevelStore.open({ path: paths.chain });
-  const origin = viewOf(source).get(chainSpace, SINGLETON_KEY);
-  if (origin !== undefined && equalBytes(origin.genesis, start.genesis.digest)) {
-    loadModulesOf(nodeLedger, viewOf(source));
-    const blocks = new BlockHistory(nodeLedger, source);
-    const close = (): Promise<void> => {
-      blocks.close();
-      return source.close();
-    };
-    return { paths, start, source, blocks, close };
+  try {
+    const origin = viewOf(source).get(chainSpace, SINGLETON_KEY);
+    if (origin === undefined || !equalBytes(origin.genesis, start.genesis.digest))
+      throw new NodeError(origin === undefined ? "STORE_EMPTY" : "GENESIS_MISMATCH", { at: paths.chain });
+    // A comparison of states would skip the keyspaces of a later version.
+    loadRules(nodeLedger, source, paths.chain);
+  } catch (error) {
+    await source.close();
+    throw error;
   }
-  await source.close();
-  throw new NodeError(origin === undefined ? "STORE_EMPTY" : "GENESIS_MISMATCH", { at: paths.chain });
+  const blocks = new BlockHistory(nodeLedger, source);
+  const close = (): Promise<void> => {
+    blocks.close();
+    return source.close();
+  };
+  return { paths, start, source, blocks, close };
+}
+
+/** The ledger version of the state in a closed chain database. */
+export async function readStateVersion(path: string): Promise<number> {
+  const store = await LevelStore.open({ path });
+  try {
+    return versionsOf(viewOf(store)).active;
+  } finally {
+    await store.close();
+  }
+}
+
+/** Y-1: The height of the oldest checkpoint, from which a node can restart. Zero stands for the genesis. */
+export async function oldestRestartHeight({ wal }: HomePaths, chain: Chain): Promise<number> {
+  const records = await readWalRecords(wal, chain);
+  return records.find((it) => it.kind === "checkpoint")?.checkpoint.finality.height ?? 0;
 }
 
 /** N-402: checks the format and the files first, because LevelDB deletes a damaged log as it opens. */

@@ -1,6 +1,7 @@
 /** The worker thread in which a running node copies its data for a backup or exports a snapshot. */
 import { workerData } from "node:worker_threads";
 import { setProgressListener } from "@touchmark/node/runtime/progress";
+import { lowerThreadPriority } from "@touchmark/node/runtime/thread-priority";
 import { decodeTrusted, WorkerRpc, workerPort } from "@touchmark/node/runtime/worker-rpc";
 import {
   type SnapshotRequest,
@@ -21,6 +22,7 @@ export interface MaintenanceHost {
   progress(line: string): void;
 }
 
+lowerThreadPriority();
 const rpc = new WorkerRpc<MaintenanceHost, MaintenanceMethods>(workerPort(), {
   origin: workerData,
   handlers: { backup: stageBackup, snapshot: (home, to) => exportSnapshot(home, to, serveState) },

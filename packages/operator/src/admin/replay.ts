@@ -2,6 +2,7 @@
 
 import { rmSync } from "node:fs";
 import { assert, type Height, must } from "@touchmark/core";
+import type { HomePaths } from "@touchmark/node/config/home";
 import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
 import { loadRules } from "@touchmark/node/execution/supported-version";
@@ -13,10 +14,13 @@ import {
   type AppliedBlock,
   type Chain,
   Engine,
+  LEDGER_VERSION,
   manufacturingLedger,
   type StateStore,
+  versionsOf,
   viewOf,
 } from "@touchmark/state";
+import { findActivationSnapshot } from "./activation-snapshot.ts";
 import type { StoppedChain } from "./databases.ts";
 import { importChunks, SnapshotFile, type StateChunks } from "./snapshot.ts";
 
@@ -63,6 +67,7 @@ export class Replay {
         return new Replay(start, store, createState(nodeLedger, start.chain, store, start.writes));
       const paging = store.temporaryPaging();
       await importChunks(start.chain, store, chunks, { at: directory, paging });
+      requireUsableBase(store);
       return new Replay(start, store, requireState(nodeLedger, start.chain, store, { paging }));
     } catch (error) {
       await destroyStore(store);
@@ -108,29 +113,42 @@ export function storedBlock({ source, blocks }: Pick<StoppedChain, "source" | "b
   return { block, bodies: [...blocks.bodies(height)] };
 }
 
-export interface ReplayOptions {
-  readonly start: ChainGenesis;
-  readonly source: RecordSource;
-  /** Path of a snapshot file to start from. */
-  readonly snapshot: string | undefined;
-  /** The height to replay up to. The state that the replay starts from must not be above it. */
-  readonly to: Height;
+/** N-1062: the command then continues in the previous program, if there is one. */
+export function requireOwnVersion(state: RecordSource): void {
+  const { active } = versionsOf(viewOf(state));
+  const detail = `it has version ${active}, and this program runs version ${LEDGER_VERSION}`;
+  if (active < LEDGER_VERSION) throw new NodeError("EARLIER_STATE", { at: state.path, detail });
 }
 
-/**
- * N-110: Starts a replay from the snapshot file if one is given, and otherwise from genesis. The blocks that
- * follow the starting state must still be in the database.
- */
-export async function startReplay(options: ReplayOptions): Promise<Replay> {
-  const { start, source, snapshot } = options;
+export function requireUsableBase(state: Pick<RecordSource, "get">): void {
+  const { active } = versionsOf(viewOf(state));
+  const detail = `it has ledger version ${active}, and this program executes only version ${LEDGER_VERSION}`;
+  if (active < LEDGER_VERSION) throw new NodeError("REPLAY_BASE_MISSING", { at: "the snapshot", detail });
+}
+
+/** N-1060: the snapshot file to execute from if the operator names none. Undefined stands for the genesis. */
+export function defaultBase(paths: HomePaths, start: ChainGenesis): string | undefined {
+  if (!start.isEarlierVersion) return undefined;
+  const found = findActivationSnapshot(paths);
+  if (found === undefined) throw new NodeError("ACTIVATION_SNAPSHOT_MISSING", { at: paths.snapshots });
+  return found.path;
+}
+
+/** N-110: Starts a replay up to the height `to`. The blocks after the starting state must still be stored. */
+export async function startReplay(
+  { paths, start, source }: StoppedChain,
+  givenSnapshot: string | undefined,
+  to: Height,
+): Promise<Replay> {
   const directory = `${source.path}.replay`;
   const first = firstStoredHeight(source);
+  const snapshot = givenSnapshot ?? defaultBase(paths, start);
   if (snapshot !== undefined) {
     const file = SnapshotFile.open(start, snapshot);
     try {
       const { height } = file.head;
-      if (height >= first - 1 && height <= options.to) return await Replay.start(start, directory, file);
-      const detail = `the snapshot is at height ${height}, but the stored blocks are ${first} to ${options.to}`;
+      if (height >= first - 1 && height <= to) return await Replay.start(start, directory, file);
+      const detail = `the snapshot is at height ${height}, but the stored blocks are ${first} to ${to}`;
       throw new NodeError("REPLAY_BASE_MISSING", { at: snapshot, detail });
     } finally {
       file.close();

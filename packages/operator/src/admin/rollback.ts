@@ -1,6 +1,7 @@
 /** `touchmark-node rollback`. */
 import { rmSync } from "node:fs";
 import { equalBytes, Height } from "@touchmark/core";
+import { writeHomeVersion } from "@touchmark/node/config/home-version";
 import { rollbackWrites } from "@touchmark/node/execution/block-records";
 import { discardImport, replaceChain } from "@touchmark/node/execution/state-import";
 import {
@@ -16,11 +17,12 @@ import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress, withProgress } from "@touchmark/node/runtime/progress";
 import { checkAllFiles } from "@touchmark/node/storage/level-files/check-files";
 import { LevelStore } from "@touchmark/node/storage/level-store";
-import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
-import { headOf, SINGLETON_KEY, type Write } from "@touchmark/state";
+import { headOf, LEDGER_VERSION, SINGLETON_KEY, viewOf, type Write } from "@touchmark/state";
+import { findActivationSnapshot } from "./activation-snapshot.ts";
+import { BlockChecker, type HeightRange, rangeOf } from "./block-checks.ts";
 import { copyChain, linkClosedSegments } from "./copy-history.ts";
-import { diffStates, openStoppedChain, type StoppedChain } from "./databases.ts";
-import { type Replay, startReplay, storedBlock } from "./replay.ts";
+import { diffStates, oldestRestartHeight, openStoppedChain, type StoppedChain } from "./databases.ts";
+import { type Replay, requireOwnVersion, startReplay, storedBlock } from "./replay.ts";
 import { checkSnapshotPath } from "./snapshot.ts";
 
 const BATCH_WRITES_MAX = 256;
@@ -35,7 +37,9 @@ export interface RollbackOptions {
 export interface RollbackResult {
   readonly from: Height;
   readonly to: Height;
-  readonly executed: number;
+  /** The heights that were checked without execution. */
+  readonly checked: HeightRange | undefined;
+  readonly executed: HeightRange | undefined;
 }
 
 /**
@@ -49,6 +53,8 @@ export async function rollback(options: RollbackOptions): Promise<RollbackResult
   try {
     rmSync(directory, { recursive: true, force: true });
     const result = await createEarlierCopy(chain, directory, options).finally(() => chain.close());
+    // N-1063: the record may already name the next version.
+    writeHomeVersion(options.home, LEDGER_VERSION);
     discardImport(chain.paths.chain);
     replaceChain(chain.paths.chain, directory);
     return result;
@@ -63,25 +69,27 @@ async function createEarlierCopy(
   directory: string,
   { home, to, snapshot }: RollbackOptions,
 ): Promise<RollbackResult> {
-  const { start, source } = chain;
+  const { source } = chain;
+  requireOwnVersion(source);
   const from = headOf(source)?.height ?? Height.of(0);
   if (to > from)
     throw new NodeError("ROLLBACK_TOO_FAR", { at: home, detail: `the chain is at height ${from}` });
-  await checkTarget(chain, to);
+  await checkTarget(chain, to, snapshot);
   // The copy would give a damaged table valid checksums.
   checkAllFiles(source.path);
-  const replay = await startReplay({ start, source, snapshot, to });
+  const replay = await startReplay(chain, snapshot, to);
   try {
+    const base = replay.height;
+    checkEarlierBlocks(chain, replay);
     linkClosedSegments(source.path, directory);
     await copyChain(source.path, directory);
-    const executed = to - replay.height;
-    for (let done = 1; done <= executed; done++) {
+    while (replay.height < to) {
       replayNextBlock(chain, replay);
-      reportProgress("Executing blocks", done, executed);
+      reportProgress("Executing blocks", replay.height - base, to - base);
     }
     await writeInBatches(directory, changesOf(chain, replay, from));
     syncTree(directory);
-    return { from, to, executed };
+    return { from, to, checked: rangeOf(firstStoredHeight(source), base), executed: rangeOf(base + 1, to) };
   } finally {
     await replay.close();
   }
@@ -98,16 +106,28 @@ async function writeInBatches(path: string, writes: Iterable<Write>): Promise<vo
   }
 }
 
-/** Y-1: The node restarts from a WAL checkpoint, so the target must not be below the oldest one. */
-async function checkTarget({ paths, start, source }: StoppedChain, to: Height): Promise<void> {
-  const records = await readWalRecords(paths.wal, start.chain);
-  const heights = records.flatMap((it) => (it.kind === "checkpoint" ? [it.checkpoint.finality.height] : []));
-  const oldest = Math.min(...heights);
-  const first = firstStoredHeight(source);
+async function checkTarget({ paths, start, source }: StoppedChain, to: Height, snapshot: string | undefined) {
   const tooFar = (detail: string) => new NodeError("ROLLBACK_TOO_FAR", { at: source.path, detail });
-  if (heights.length > 0 && to < oldest)
-    throw tooFar(`the lowest target is ${oldest}, the height of the oldest WAL checkpoint`);
+  const oldest = await oldestRestartHeight(paths, start.chain);
+  const base = (snapshot === undefined ? findActivationSnapshot(paths)?.height : undefined) ?? 0;
+  if (to < base && oldest <= base)
+    throw tooFar(
+      `the lowest target is ${base}, the height of the activation snapshot. A rollback to that height replaces the whole state with one that the validators have certified`,
+    );
+  if (to < oldest) throw tooFar(`the lowest target is ${oldest}, the height of the oldest WAL checkpoint`);
+  const first = firstStoredHeight(source);
   if (to < first - 1) throw tooFar(`the stored blocks start at height ${first}`);
+}
+
+/** N-1061: a rollback keeps these blocks as they are. */
+function checkEarlierBlocks(chain: StoppedChain, { store, height: base }: Replay): void {
+  const checker = new BlockChecker(chain, viewOf(store));
+  for (let height = firstStoredHeight(chain.source); height <= base; height = Height.of(height + 1)) {
+    const detail = checker.checkUnexecuted(storedBlock(chain, height), height === base);
+    if (detail !== undefined)
+      throw new NodeError("STORE_CORRUPT", { at: chain.source.path, detail: `height ${height}: ${detail}` });
+    reportProgress("Checking blocks", height, base);
+  }
 }
 
 function replayNextBlock(chain: StoppedChain, replay: Replay): void {

@@ -14,7 +14,7 @@ import {
   renameSync,
   rmSync,
   statSync,
-  writeSync,
+  writeFileSync,
 } from "node:fs";
 import { dirname } from "node:path";
 import {
@@ -45,10 +45,11 @@ import {
 } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { homePaths } from "@touchmark/node/config/home";
+import { writeHomeVersion } from "@touchmark/node/config/home-version";
 import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { setChangeWrites } from "@touchmark/node/execution/chain-store";
-import { installImport, StateImport } from "@touchmark/node/execution/state-import";
+import { installImport, replaceChain, StateImport } from "@touchmark/node/execution/state-import";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import type {
@@ -76,7 +77,7 @@ import {
   type Write,
 } from "@touchmark/state";
 import { prepareDestination } from "./backup.ts";
-import { createCheckpointWal, latestCheckpoint, readHomeGenesis } from "./databases.ts";
+import { createCheckpointWal, latestCheckpoint, readHomeGenesis, readStateVersion } from "./databases.ts";
 
 export interface ExportedSnapshot {
   readonly snapshot: string;
@@ -153,34 +154,32 @@ export async function importSnapshot(home: string, path: string): Promise<Import
   const start = readHomeGenesis(paths);
   const file = SnapshotFile.open(start, path);
   try {
-    await importState(start, paths.chain, file, () =>
-      createCheckpointWal(paths.wal, start.chain, file.checkpoint),
-    );
+    // N-1063: the state gets its place only after the home names its version.
+    const directory = `${paths.chain}.snapshot`;
+    await importState(start, directory, file);
+    writeHomeVersion(home, await readStateVersion(directory));
+    await createCheckpointWal(paths.wal, start.chain, file.checkpoint);
+    replaceChain(paths.chain, directory);
     return { home, height: file.head.height };
   } finally {
     file.close();
   }
 }
 
-/** Creates the chain database at `path` from a snapshot file. `beforeFinish` runs once the state is verified. */
-export async function importState(
-  start: ChainGenesis,
-  path: string,
-  file: SnapshotFile,
-  beforeFinish: () => Promise<void>,
-): Promise<void> {
+/** Creates the chain database at `path` from a snapshot file. */
+export async function importState(start: ChainGenesis, path: string, file: SnapshotFile): Promise<void> {
+  // A crash may have left a complete import.
+  installImport(path);
   const state = await StateImport.begin(path, start, file.finality);
   try {
     while (!state.isComplete) {
       const error = state.accept(await nextChunk(file, state.needs, file.path));
       if (error !== undefined) throw invalidSnapshot(file.path, error);
     }
-    await beforeFinish();
     await state.finish(setChangeWrites(file.changes));
   } finally {
     await state.close();
   }
-  // If the process dies before this step, the next start completes it.
   installImport(path);
 }
 
@@ -300,8 +299,8 @@ export async function writeSnapshotFile(
   const tempPath = `${to}.new`;
   const file = createDestination(tempPath, to);
   const writeEntry = (bytes: Uint8Array): void => {
-    writeSync(file, u32ToBytes(bytes.length));
-    writeSync(file, bytes);
+    // Unlike `writeSync`, this fails if a full disk takes only a part.
+    for (const it of [u32ToBytes(bytes.length), bytes]) writeFileSync(file, it);
   };
   try {
     for (const bytes of [FORMAT, encode(fileHeader, header), ...chunks.map((it) => it.bytes)])

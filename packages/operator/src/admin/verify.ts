@@ -1,36 +1,22 @@
 /** `touchmark-node verify`: checks a stopped node's data by replaying its blocks. */
 
 import { availableParallelism } from "node:os";
-import {
-  blockHash,
-  Committee,
-  type FinalityCertificate,
-  MessageVerifier,
-  type ValidatorKey,
-} from "@touchmark/consensus";
-import { bytesToHex, encode, equalBytes, Height, isRejection, must } from "@touchmark/core";
-import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { equalKeyLists } from "@touchmark/node/consensus/committees";
+import { bytesToHex, Height } from "@touchmark/core";
 import { outcomeOf } from "@touchmark/node/execution/block-executor";
+import type { DeliveredBlock } from "@touchmark/node/execution/block-history";
 import { consensusFieldsOf } from "@touchmark/node/execution/block-records";
-import { type ChainGenesis, toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
-import {
-  type BlockRecord,
-  type OutcomeRecord,
-  outcomeRecord,
-  readRecord,
-  tableKey,
-  tables,
-} from "@touchmark/node/execution/tables";
+import { firstStoredHeight, readRecord, tableKey, tables } from "@touchmark/node/execution/tables";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import { checkAllFiles } from "@touchmark/node/storage/level-files/check-files";
 import { openState } from "@touchmark/node/storage/level-store";
 import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { VerifierPool } from "@touchmark/node/verify/verifier-pool";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
-import { type AppliedBlock, SINGLETON_KEY } from "@touchmark/state";
+import { type AppliedBlock, SINGLETON_KEY, type StateHead, viewOf } from "@touchmark/state";
+import { findActivationSnapshot } from "./activation-snapshot.ts";
+import { BlockChecker, compareDigests, compareOutcomes, type HeightRange, rangeOf } from "./block-checks.ts";
 import { openStoppedChain, type StoppedChain } from "./databases.ts";
-import { type Replay, startReplay, storedBlock } from "./replay.ts";
+import { type Replay, requireOwnVersion, startReplay, storedBlock } from "./replay.ts";
 import { checkSnapshotPath } from "./snapshot.ts";
 import { verifyPages } from "./verify-pages.ts";
 import { checkLinks, type Difference, verifyStorage } from "./verify-storage.ts";
@@ -44,9 +30,12 @@ export interface VerifyOptions {
 }
 
 export interface VerifySummary {
-  /** The height of the state that the replay started from. */
-  readonly from: Height;
+  /** The height of the state that the replay started from. Undefined if there was none (N-1062). */
+  readonly from: Height | undefined;
   readonly to: Height;
+  /** The heights that were checked without execution. */
+  readonly checked: HeightRange | undefined;
+  readonly executed: HeightRange | undefined;
   readonly transactions: number;
   /** The number of certificates verified. */
   readonly certificates: number;
@@ -66,7 +55,7 @@ const UNCERTIFIED_MAX = 16;
  * N-110: Replays every stored block and compares the bodies, block hash, receipts, roots and certificate with
  * the stored ones. Validator sets are derived from the replay itself. The validators' certificates are
  * trusted only for the transaction order and, unless `checkSignatures` is set, for the validity of sender
- * signatures.
+ * signatures. The blocks before the start of the replay are checked without execution (N-1061).
  */
 export async function verifyChain({
   home,
@@ -77,180 +66,145 @@ export async function verifyChain({
   const chain = await openStoppedChain(home);
   try {
     const { start, source } = chain;
+    requireOwnVersion(source);
     checkAllFiles(source.path);
     // The node cannot start with a damaged WAL, so the data is not intact without this check.
     await readWalRecords(chain.paths.wal, start.chain);
     // L-23: Opening the state checks that the stored entries match the root of the last block.
     const { head } = openState(nodeLedger, start.chain, source);
     await verifyPages(chain, head);
-    const replay = await startReplay({ start, source, snapshot, to: head.height });
+    const canReplay = snapshot !== undefined || !lacksBase(chain, head.height);
+    const replay = canReplay ? await startReplay(chain, snapshot, head.height) : undefined;
     const senders = checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
     try {
-      const summary = await new ChainVerifier(chain, replay, senders).run(head.height);
-      const detail = compareDigests("the root of the latest state", head.root, replay.state.head.root);
+      const summary = await new ChainVerifier(chain, head, replay, senders).run();
+      const detail =
+        replay && compareDigests("the root of the latest state", head.root, replay.state.head.root);
       const inState = detail === undefined ? undefined : { height: head.height, detail };
       return { ...summary, difference: summary.difference ?? inState ?? verifyStorage(chain, head.height) };
     } finally {
       await senders?.close();
-      await replay.close();
+      await replay?.close();
     }
   } finally {
     await chain.close();
   }
 }
 
+/** N-1062: until the activation snapshot exists, the certificates from the genesis on can confirm the state. */
+function lacksBase({ start, source, paths }: StoppedChain, height: Height): boolean {
+  const hasSnapshot = (findActivationSnapshot(paths)?.height ?? Height.max) <= height;
+  return start.isEarlierVersion && !hasSnapshot && firstStoredHeight(source) === 1;
+}
+
 class ChainVerifier {
-  private readonly start: ChainGenesis;
-  private readonly source: StoppedChain["source"];
-  private readonly blocks: StoppedChain["blocks"];
-  private readonly replay: Replay;
+  private readonly chain: StoppedChain;
+  private readonly to: Height;
+  private readonly replay: Replay | undefined;
+  /** The state after the last block that is not executed. */
+  private readonly base: StateHead;
+  private readonly checker: BlockChecker;
   private readonly senders: SignatureChecker | undefined;
-  private transactions = 0;
-  private certificates = 0;
-  private certifiedTo: Height;
-  /** The set that must sign the next certificate. Only a certificate changes it, because blocks can be forged. */
-  private signers: readonly ValidatorKey[] | undefined;
 
   constructor(
-    { start, source, blocks }: StoppedChain,
-    replay: Replay,
+    chain: StoppedChain,
+    head: StateHead,
+    replay: Replay | undefined,
     senders: SignatureChecker | undefined,
   ) {
-    this.start = start;
-    this.source = source;
-    this.blocks = blocks;
+    this.chain = chain;
+    this.to = head.height;
     this.replay = replay;
+    this.base = replay?.state.head ?? head;
+    this.checker = new BlockChecker(chain, viewOf(replay?.store ?? chain.source));
     this.senders = senders;
-    this.certifiedTo = replay.height;
   }
 
-  async run(to: Height): Promise<VerifySummary> {
-    const from = this.replay.height;
+  async run(): Promise<VerifySummary> {
+    const { chain, to, base, replay, checker, senders } = this;
+    const first = firstStoredHeight(chain.source);
     const startedAt = performance.now();
-    let detail = this.checkState(from);
-    let height = from;
-    while (detail === undefined && this.senders?.first === undefined && height < to) {
+    let height = Height.of(first - 1);
+    let detail = height === base.height ? this.checkBase() : undefined;
+    let transactions = 0;
+    while (detail === undefined && senders?.first === undefined && height < to) {
       height = Height.of(height + 1);
-      const { block, bodies } = storedBlock({ source: this.source, blocks: this.blocks }, height);
-      detail = this.check(block, bodies);
-      if (detail === undefined) await this.senders?.add(height, bodies);
-      reportProgress("Executing blocks", height - from, to - from);
+      const stored = storedBlock(chain, height);
+      const isExecuted = replay !== undefined && height > base.height;
+      detail = isExecuted
+        ? this.execute(replay, stored)
+        : checker.checkUnexecuted(stored, height === base.height);
+      if (height === base.height) detail ??= this.checkBase();
+      if (detail === undefined) await senders?.add(height, stored.bodies);
+      transactions += stored.bodies.length;
+      reportProgress(isExecuted ? "Executing blocks" : "Checking blocks", height - first + 1, to - first + 1);
     }
-    await this.senders?.drain();
-    const seconds = Math.round(performance.now() - startedAt) / 1_000;
-    // A bad signature is always the earliest difference: only blocks that otherwise match are checked.
-    const difference =
-      this.senders?.first ?? (detail === undefined ? this.uncertified(to) : { height, detail });
-    const { transactions, certificates, certifiedTo } = this;
-    const signatures = this.senders?.verifiedCount ?? 0;
-    return { from, to, transactions, certificates, certifiedTo, signatures, seconds, difference };
+    await senders?.drain();
+    return {
+      from: replay && base.height,
+      to,
+      checked: rangeOf(first, base.height),
+      executed: rangeOf(base.height + 1, to),
+      transactions,
+      certificates: checker.certificates,
+      certifiedTo: checker.certifiedTo,
+      signatures: senders?.verifiedCount ?? 0,
+      seconds: Math.round(performance.now() - startedAt) / 1_000,
+      // A bad signature is always the earliest difference: only blocks that otherwise match are checked.
+      difference: senders?.first ?? (detail === undefined ? this.uncertified() : { height, detail }),
+    };
   }
 
   /** Reports a chain that ends in too many blocks without a certificate. Anyone could forge such blocks. */
-  private uncertified(to: Height): Difference | undefined {
-    if (to - this.certifiedTo <= UNCERTIFIED_MAX) return undefined;
-    const detail = "no certificate covers this or any later height";
-    return { height: Height.of(this.certifiedTo + 1), detail };
+  private uncertified(): Difference | undefined {
+    const { certifiedTo } = this.checker;
+    if (this.to - certifiedTo <= UNCERTIFIED_MAX) return undefined;
+    return { height: Height.of(certifiedTo + 1), detail: "no certificate covers this or any later height" };
   }
 
-  /** The base state of the replay must match the stored root at that height. */
-  private checkState(height: Height): string | undefined {
-    const outcome = this.blocks.outcome(height) ?? readRecord(this.source, tables.adopted, height);
+  /** The base state must match the stored outcome at its height. */
+  private checkBase(): string | undefined {
+    const { chain, base, replay } = this;
+    if (replay !== undefined) this.checker.continueFrom(base.height);
+    const outcome =
+      chain.blocks.outcome(base.height) ?? readRecord(chain.source, tables.adopted, base.height);
     if (outcome === undefined) return undefined;
-    const { state, engine } = this.replay;
     return (
-      compareDigests("the state root", outcome.stateRoot, state.head.root) ??
-      compareOutcomes(outcome, { ...outcome, ...consensusFieldsOf(engine.consensusState()) })
+      compareDigests("the state root", outcome.stateRoot, base.root) ??
+      compareOutcomes(outcome, {
+        ...outcome,
+        ...(replay && consensusFieldsOf(replay.engine.consensusState())),
+      })
     );
   }
 
-  private check(block: BlockRecord, bodies: readonly Uint8Array[]): string | undefined {
-    const { height } = block;
-    const outcome = this.blocks.outcome(height);
+  private execute(replay: Replay, { block, bodies }: DeliveredBlock): string | undefined {
+    const { chain, checker } = this;
+    const outcome = chain.blocks.outcome(block.height);
     if (outcome === undefined) return "the execution outcome is missing";
-    const mismatch = this.checkOrder(block, bodies);
+    const mismatch = checker.checkOrder(block, bodies);
     if (mismatch !== undefined) return mismatch;
-    const applied = this.replay.apply(block, bodies);
-    this.signers ??= toValidatorKeys(applied.validators);
-    this.transactions += bodies.length;
+    const applied = replay.apply(block, bodies);
     return (
       compareDigests("the state root", outcome.stateRoot, applied.stateRoot) ??
       compareDigests("the receipts root", outcome.receiptsRoot, applied.receiptsRoot) ??
-      compareItems("receipt", [...this.blocks.encodedReceipts(height)], applied.encodedReceipts) ??
-      compareItems("event", [...this.blocks.encodedEvents(height)], applied.encodedEvents) ??
+      checker.checkReceipts(block.height, applied) ??
       compareOutcomes(outcome, outcomeOf(block, applied)) ??
       this.checkPastValues(applied) ??
-      this.checkFinality(block, applied) ??
-      checkLinks(this.source, applied.receipts)
+      checker.checkFinality(block, outcome) ??
+      checkLinks(chain.source, applied.receipts)
     );
   }
 
   /** N-406: A missing past value (N-115) would make a later value look older than it is. */
   private checkPastValues({ height, writes }: AppliedBlock): string | undefined {
-    if (height <= (readRecord(this.source, tables.earliestState, SINGLETON_KEY) ?? height)) return undefined;
+    const { source } = this.chain;
+    if (height <= (readRecord(source, tables.earliestState, SINGLETON_KEY) ?? height)) return undefined;
     const lost = writes.find(
-      ({ key }) => this.source.get(tableKey(tables.history, { key, height })) === undefined,
+      ({ key }) => source.get(tableKey(tables.history, { key, height })) === undefined,
     );
     return lost && `the past value of entry ${bytesToHex(lost.key)} is missing`;
   }
-
-  /** The txid commits to each transaction's bytes, and the block hash commits to their order. */
-  private checkOrder(block: BlockRecord, bodies: readonly Uint8Array[]): string | undefined {
-    const { height, epoch, digest, parentBlockHash, transactions } = block;
-    const badIndex = transactions.findIndex(({ txid }, i) => {
-      return !equalBytes(nativeHasher.sha256(must(bodies[i], "a transaction body")), txid);
-    });
-    if (badIndex >= 0) return `the body of transaction ${badIndex} does not match its txid`;
-    const previousHash =
-      height === 1 ? this.start.genesis.digest : this.blocks.block(Height.of(height - 1))?.blockHash;
-    return (
-      (previousHash && compareDigests("the parent hash", parentBlockHash, previousHash)) ??
-      compareDigests(
-        "the block hash",
-        block.blockHash,
-        blockHash(this.start.chain, epoch, digest, parentBlockHash, transactions),
-      )
-    );
-  }
-
-  private checkFinality(
-    { height, digest, blockHash: hash }: BlockRecord,
-    applied: AppliedBlock,
-  ): string | undefined {
-    const finality = readRecord(this.source, tables.finalities, height);
-    if (finality === undefined) return undefined;
-    this.certificates++;
-    const mismatch =
-      compareDigests("the certified cut", digest, finality.digest) ??
-      compareDigests("the certified block", hash, finality.blockHash) ??
-      compareDigests("the certified state", applied.stateRoot, finality.stateRoot) ??
-      this.checkSigners(finality, applied);
-    if (mismatch === undefined) this.certifiedTo = height;
-    return mismatch;
-  }
-
-  private checkSigners(finality: FinalityCertificate, applied: AppliedBlock): string | undefined {
-    const { validators, nextValidators } = consensusFieldsOf(applied);
-    if (!equalKeyLists(validators, this.signers ?? []))
-      return "the previous validator set did not certify the change to this one";
-    if (finality.nextValidatorsHash !== undefined) this.signers = nextValidators ?? validators;
-    const committeeOf = () => new Committee(finality.epoch, validators);
-    const verifier = new MessageVerifier(this.start.chain, committeeOf, nativeVerifier);
-    const result = verifier.verify({ kind: "finality", finality });
-    return isRejection(result) ? `the certificate is not signed by the validator set: ${result}` : undefined;
-  }
-}
-
-/** Consensus takes its validator sets from the stored outcomes. */
-function compareOutcomes(stored: OutcomeRecord, expected: OutcomeRecord): string | undefined {
-  const isSame = equalBytes(encode(outcomeRecord, stored), encode(outcomeRecord, expected));
-  return isSame ? undefined : "the stored execution outcome differs";
-}
-
-function compareDigests(label: string, stored: Uint8Array, expected: Uint8Array): string | undefined {
-  return equalBytes(stored, expected)
-    ? undefined
-    : `${label} is stored as ${bytesToHex(stored)}, expected ${bytesToHex(expected)}`;
 }
 
 /** Signatures are awaited in groups of this size. The replay waits if two groups are unverified. */
@@ -331,16 +285,16 @@ class SignatureChecker {
 }
 
 export function formatVerifySummary(summary: VerifySummary): string {
-  const { from, to, transactions, certificates, certifiedTo, signatures, seconds, difference } = summary;
+  const { to, checked, executed, transactions, certificates, certifiedTo, signatures, seconds, difference } =
+    summary;
   if (difference !== undefined) return `verify: height ${difference.height} differs: ${difference.detail}`;
   const senders = signatures === 0 ? [] : [`${signatures} sender signatures`];
   const counts = [`${transactions} transactions`, `${certificates} certificates`, ...senders, `${seconds} s`];
   const rest = to > certifiedTo ? `; heights from ${certifiedTo + 1} have no certificate yet` : "";
-  return `verify: heights ${from + 1} to ${certifiedTo} match their certificates: ${counts.join(", ")}${rest}`;
-}
-
-function compareItems(name: string, stored: readonly Uint8Array[], expected: readonly Uint8Array[]) {
-  const at = expected.findIndex((it, i) => !equalBytes(it, stored[i] ?? new Uint8Array()));
-  if (at >= 0) return `${name} ${at} differs`;
-  return stored.length > expected.length ? `${name} ${expected.length} differs` : undefined;
+  const first = (checked ?? executed)?.from ?? to + 1;
+  const result = `verify: heights ${first} to ${certifiedTo} match their certificates: ${counts.join(", ")}${rest}`;
+  if (checked === undefined) return result;
+  const others = executed ? `, and heights ${executed.from} to ${to} were executed` : "";
+  const reason = summary.from === undefined ? ", because the node has no activation snapshot yet" : others;
+  return `${result}\nverify: heights ${first} to ${checked.to} were checked without execution${reason}`;
 }

@@ -27,7 +27,7 @@ export const TLS_FILES = {
   "api.tls-key": "config/tls.key",
 } as const;
 export const MODULE_FILE = /^config\/modules\/[0-9a-f]{64}\.js$/;
-const DATA_FILE = /^data\/(?:(?:chain|wal|files\/store)\/.+|messages\.sqlite)$/;
+const DATA_FILE = /^data\/(?:(?:chain|wal|snapshots|files\/store)\/.+|messages\.sqlite)$/;
 
 export interface Manifest {
   readonly chainId: string;

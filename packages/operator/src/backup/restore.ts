@@ -13,9 +13,11 @@ import {
   readGenesis,
   toHomeError,
 } from "@touchmark/node/config/home";
+import { writeHomeVersion } from "@touchmark/node/config/home-version";
 import { syncDirectoryOf, syncTree } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+import { readStateVersion } from "../admin/databases.ts";
 import { migrateData } from "../admin/migrate.ts";
 import { type Decryption, invalidBackup } from "./archive.ts";
 import { type Manifest, TLS_FILES, unpackBackup } from "./contents.ts";
@@ -89,6 +91,7 @@ async function build(options: RestoreOptions, from: HomePaths, to: HomePaths): P
   }
   renameSync(from.data, to.data);
   await migrateData(to.chain);
+  writeHomeVersion(to.home, await readStateVersion(to.chain));
   const missingFiles = [settings["api.tls-cert"], settings["api.tls-key"]].flatMap((it) =>
     it === undefined || existsSync(resolve(to.home, it)) ? [] : [resolve(home, it)],
   );

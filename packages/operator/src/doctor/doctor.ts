@@ -8,7 +8,7 @@ import { splitList } from "@touchmark/node/config/config";
 import { homePaths } from "@touchmark/node/config/home";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { critical, type Finding, fix, skipped, unknown } from "./finding.ts";
-import { checkBackup, checkConfig, checkPermissions } from "./home-checks.ts";
+import { checkBackup, checkConfig, checkPermissions, checkProgram } from "./home-checks.ts";
 import { checkClock, checkDisk, checkFsync } from "./host-checks.ts";
 import {
   checkFiles,
@@ -37,6 +37,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
   clock: checkClock,
   lag: checkLag,
   versions: checkVersions,
+  program: checkProgram,
   secret: checkSecret,
   disk: checkDisk,
   fsync: checkFsync,

@@ -4,7 +4,9 @@ import { existsSync, readdirSync, type Stats, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { KeyFileError, readPublicKey } from "@touchmark/client/native";
 import { shellQuote } from "@touchmark/client/text";
+import { previousProgram } from "@touchmark/core/internal/launcher";
 import { readGenesis, requireMembersMode } from "@touchmark/node/config/home";
+import { readHomeVersion } from "@touchmark/node/config/home-version";
 import { readSecretFile, requireSecretForMembers } from "@touchmark/node/config/secret-file";
 import type { Settings } from "@touchmark/node/config/settings";
 import { checkTransport } from "@touchmark/node/config/tls";
@@ -12,6 +14,8 @@ import { isLoopback } from "@touchmark/node/p2p/addresses";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { CONNECTION_KEY_FILE, signerEndpointOf } from "@touchmark/node/signer/signer-endpoint";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+import { LEDGER_VERSION } from "@touchmark/state";
+import { findActivationSnapshot } from "../admin/activation-snapshot.ts";
 import { readLastBackup } from "../admin/last-backup.ts";
 import { countOf, critical, type Finding, fix, ok, orOk, roughly, skipped, warning } from "./finding.ts";
 import type { Check, Subject } from "./subject.ts";
@@ -100,6 +104,26 @@ export const checkConfig: Check = async (subject) => {
     [...problems.flat(), ...unsafe],
     "The settings, genesis, ledger secret and key files are valid.",
   );
+};
+
+/** N-1063. */
+export const checkProgram: Check = ({ paths, shell, env, node }) => {
+  const first = readGenesis(nodeLedger, paths.genesis).ledgerVersion;
+  const version = readHomeVersion(paths.home) ?? first;
+  const previous = version < LEDGER_VERSION ? previousProgram("touchmark-node", env) : undefined;
+  const home = `The home is at ledger version ${version}`;
+  if (version !== LEDGER_VERSION - (previous === undefined ? 0 : 1)) {
+    const message = `${home}, whose blocks this installation of version ${LEDGER_VERSION} cannot execute.`;
+    const advice = `Install a release of version ${version}. A new node can instead wait for a peer's snapshot. See docs/guide/upgrading.md.`;
+    const severity = node === undefined ? critical : warning;
+    return [severity("OTHER_RELEASE_REQUIRED", message, fix(advice))];
+  }
+  const message = `${home}, which ${previous?.path ?? "this release"} runs.`;
+  if (version === first || findActivationSnapshot(paths, version) !== undefined) return [ok(message)];
+  const problem = `${message} It has no activation snapshot yet, which \`repair\` and \`rollback\` need.`;
+  const advice =
+    "Keep the node running, with disk space for a copy of the state. Its log says why an export fails.";
+  return [warning("ACTIVATION_SNAPSHOT_MISSING", problem, fix(advice, ...shell.log))];
 };
 
 const [READ, WRITE, GROUP_SHIFT] = [0o4, 0o2, 3];

@@ -32,6 +32,7 @@ export type Disk = Pick<DiskStatus, "path" | "isEssential" | "freeBytes" | "free
 export interface Subject {
   readonly paths: HomePaths;
   readonly shell: Shell;
+  readonly env: Sources["env"];
   /** The user that runs the node. */
   readonly owner: User;
   /** What the node would read at its next start. */
@@ -177,6 +178,7 @@ export async function examine(home: string, { flags, env }: Sources): Promise<Su
   return {
     paths,
     shell,
+    env,
     owner,
     config,
     settings: settings instanceof NodeError ? undefined : settings,

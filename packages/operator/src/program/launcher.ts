@@ -46,6 +46,12 @@ export function programAfter(error: unknown, home: string, env: Environment): Ot
   return previousProgram("touchmark-node", env);
 }
 
+/** N-1062: the previous program, if a command has found data of an earlier version although the record is current. */
+export function programForData(error: unknown, env: Environment): OtherProgram | undefined {
+  const isEarlier = error instanceof NodeError && error.code === "EARLIER_STATE";
+  return isEarlier ? previousProgram("touchmark-node", env) : undefined;
+}
+
 /** False for a pipe, and for a file that only root can read after the process has given up root (N-597). */
 export function canReadAgain(file: string): boolean {
   try {

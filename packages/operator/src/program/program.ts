@@ -60,6 +60,7 @@ import {
   canReadAgain,
   previousProgramFor,
   programAfter,
+  programForData,
   requireOwnTurn,
   withoutPassphraseFile,
 } from "./launcher.ts";
@@ -463,34 +464,36 @@ function addChainCommands(run: Invocation): void {
     });
 }
 
+interface RepairFlags {
+  readonly snapshot?: string;
+  readonly keepFrom?: Height;
+  readonly peer?: readonly string[];
+}
+
 function addRepairCommand(run: Invocation): void {
   const { program, io } = run;
   program
     .command("repair")
     .description("rebuild the damaged chain database of a stopped node, and fetch lost blocks from peers")
-    .option(
-      "--snapshot <file>",
-      "start from this snapshot instead of the genesis, and drop the blocks before it",
-    )
+    .option(...BASE_SNAPSHOT)
+    .option("--keep-from <height>", "drop the blocks below this height that the snapshot covers", parseHeight)
     .option("--peer <key@address>", "also ask this peer (repeatable)", (it, all: string[] = []) => [
       ...all,
       it,
     ])
-    .action(
-      async ({ snapshot, peer = [] }: { readonly snapshot?: string; readonly peer?: readonly string[] }) => {
-        const extraPeers = peer.map(parsePeerFlag);
-        const connect = async () => {
-          const home = await openHome(nodeLedger, run.home, {
-            flags: {},
-            env: io.env,
-            passphrase: () => run.requirePassphrase(),
-          });
-          const peers = [...home.config.peers, ...extraPeers];
-          return await connectToPeers(home, peers, (message) => io.err(`repair: ${message}\n`));
-        };
-        run.print(await repairChain({ home: run.home, snapshot, connect }));
-      },
-    );
+    .action(async ({ snapshot, keepFrom, peer = [] }: RepairFlags) => {
+      const extraPeers = peer.map(parsePeerFlag);
+      const connect = async () => {
+        const home = await openHome(nodeLedger, run.home, {
+          flags: {},
+          env: io.env,
+          passphrase: () => run.requirePassphrase(),
+        });
+        const peers = [...home.config.peers, ...extraPeers];
+        return await connectToPeers(home, peers, (message) => io.err(`repair: ${message}\n`));
+      };
+      run.print(await repairChain({ home: run.home, snapshot, keepFrom, connect }));
+    });
 }
 
 interface Destination {
@@ -565,6 +568,7 @@ export async function runNode(
     await run.program.parseAsync(args, { from: "user" });
     return run.exitCode;
   } catch (error) {
+    run.switchTo(programForData(error, io.env));
     // Commander has already printed its message or the help text.
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     if (error instanceof KeyFileError) {

@@ -6,11 +6,13 @@ import { type Checkpoint, Committee, MessageVerifier } from "@touchmark/consensu
 import { type Height, isRejection } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { type HomePaths, homePaths, readGenesis } from "@touchmark/node/config/home";
+import { writeHomeVersion } from "@touchmark/node/config/home-version";
 import { readRecord, tables } from "@touchmark/node/execution/tables";
 import { syncDirectoryOf, syncTree } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { requireUnlocked } from "@touchmark/node/storage/open-level";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+import { LEDGER_VERSION } from "@touchmark/state";
 import {
   createCheckpointWal,
   latestCheckpoint,
@@ -19,7 +21,7 @@ import {
 } from "../admin/databases.ts";
 import { migrateData } from "../admin/migrate.ts";
 import { rollback } from "../admin/rollback.ts";
-import { formatVerifySummary, type VerifySummary, verifyChain } from "../admin/verify.ts";
+import { formatVerifySummary, verifyChain } from "../admin/verify.ts";
 import { type Decryption, invalidBackup } from "../backup/archive.ts";
 import { unpackBackup } from "../backup/contents.ts";
 import { refused, StoppedNode } from "./stopped-node.ts";
@@ -45,7 +47,7 @@ function isCertified({ start, source, blocks }: StoppedChain, checkpoint: Checkp
 }
 
 /** A node trusts its WAL, so the WAL may keep only a checkpoint that the validators have signed. */
-async function keepOnlyCheckpoint(home: string, { from, certifiedTo }: VerifySummary): Promise<void> {
+async function keepOnlyCheckpoint(home: string, from: Height, certifiedTo: Height): Promise<void> {
   const chain = await openStoppedChain(home);
   const { paths, start } = chain;
   try {
@@ -69,8 +71,14 @@ async function verifyCopy(copy: HomePaths, { backup, snapshot }: ImportOptions):
   const summary = await verifyChain({ home, snapshot, checkSignatures: false });
   if (summary.difference !== undefined)
     throw refused(`${formatVerifySummary(summary)}. Get another backup.`, backup);
-  await keepOnlyCheckpoint(home, summary);
-  const { certifiedTo } = summary;
+  const { from, certifiedTo } = summary;
+  // Consensus trusts the outcomes after the checkpoint, and only execution confirms all of their fields.
+  if (from === undefined)
+    throw refused(
+      "the backup has no activation snapshot. Pass one with --snapshot, or get the export of another node. If no node has one, run `repair` with the previous release on the exporting node, and export again.",
+      backup,
+    );
+  await keepOnlyCheckpoint(home, from, certifiedTo);
   if (certifiedTo < summary.to) await rollback({ home, to: certifiedTo, snapshot });
   return certifiedTo;
 }
@@ -98,7 +106,7 @@ export async function importBackup(options: ImportOptions): Promise<Height> {
       ...options,
       directory: copy.home,
       // No certificate covers the keys and addresses in tree pages, so this node builds its own.
-      isWanted: (name) => /^data\/(?:chain(?!\/tree\/)|wal|files)\//.test(name),
+      isWanted: (name) => /^data\/(?:chain(?!\/tree\/)|wal|snapshots|files)\//.test(name),
       check(manifest) {
         if (manifest.chainId !== chainId)
           throw invalidBackup(backup, `it belongs to the chain ${manifest.chainId}, not ${chainId}`);
@@ -106,6 +114,7 @@ export async function importBackup(options: ImportOptions): Promise<Height> {
     });
     await migrateData(copy.chain);
     const height = await verifyCopy(copy, options);
+    writeHomeVersion(copy.home, LEDGER_VERSION);
     syncTree(copy.data);
     if (existsSync(paths.data) && readdirSync(paths.data).length > 0)
       renameSync(paths.data, `${paths.data}.replaced-${Date.now()}`);

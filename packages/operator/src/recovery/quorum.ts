@@ -42,13 +42,14 @@ import {
   readForks,
   readGenesis,
 } from "@touchmark/node/config/home";
+import { writeHomeVersion } from "@touchmark/node/config/home-version";
 import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import { toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
 import { syncDirectoryOf, writePrivateFile } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { usesRemoteSigner } from "@touchmark/node/signer/signer-endpoint";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
-import { SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
+import { LEDGER_VERSION, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { type Operator, operatorsOf, recoveryOf, stopTime } from "./operators.ts";
 import { addRecoveredPeers } from "./peers.ts";
 import type { RecoveryKey } from "./recovery-key.ts";
@@ -112,10 +113,23 @@ export async function recoverQuorum(options: QuorumOptions): Promise<RecoveryRep
     try {
       const run = new RecoveryRun(options, paths, node);
       if ((await run.advance()) !== "repeat") return run.finish();
+    } catch (error) {
+      throw withOtherVersion(error, paths);
     } finally {
       await node.close();
     }
   }
+}
+
+/** N-1063: a recovery can meet the blocks of two versions. The home's record selects the program of the next run. */
+function withOtherVersion(error: unknown, { home }: HomePaths): unknown {
+  if (!(error instanceof NodeError) || !["UPGRADE_REQUIRED", "EARLIER_VERSION"].includes(error.code))
+    return error;
+  const version = LEDGER_VERSION + (error.code === "UPGRADE_REQUIRED" ? 1 : -1);
+  writeHomeVersion(home, version);
+  return refused(
+    `${error.detail}. Run this command again, from a release archive that has version ${version}.`,
+  );
 }
 
 class RecoveryRun {

@@ -19,16 +19,16 @@ import { salvageFiles } from "@touchmark/node/storage/level-files/salvage";
 import type { EntryVersion } from "@touchmark/node/storage/level-files/table";
 import { LevelStore } from "@touchmark/node/storage/level-store";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
-import { headOf, numberOfKey, SINGLETON_KEY, type Write } from "@touchmark/state";
+import { headOf, numberOfKey, SINGLETON_KEY, versions as versionsSpace, type Write } from "@touchmark/state";
 import type { Lanes } from "./checks.ts";
 import { scanLog } from "./segment-scan.ts";
 
 /** State metadata, and the tables that executing the blocks again does not recompute. */
 const SALVAGED_TABLES = new Set([
   0,
-  ...[tables.finalities, tables.blockIndex, tables.laneIndex, tables.firstLanes, tables.earliestState].map(
-    (it) => it.number,
-  ),
+  versionsSpace.number,
+  ...[tables.finalities, tables.blockIndex, tables.laneIndex].map((it) => it.number),
+  ...[tables.first, tables.firstLanes, tables.earliestState].map((it) => it.number),
 ]);
 /** A salvaged value starts with its sequence number. One with nothing after that is a deletion. */
 const SEQUENCE_BYTES = 8;
@@ -94,6 +94,11 @@ export class SalvagedChain implements RecordSource {
     return headOf({ get: (key) => this.get(key), entries: () => [] })?.height ?? Height.of(0);
   }
 
+  /** The highest height that the node has executed, or has begun to store. */
+  get lastHeight(): Height {
+    return Height.of(Math.max(this.stateHeight, this.scanned.blocks.highest));
+  }
+
   get keepsHistory(): boolean {
     return readRecord(this, tables.earliestState, SINGLETON_KEY) !== undefined;
   }
@@ -114,6 +119,16 @@ export class SalvagedChain implements RecordSource {
 
   certificate(height: Height): FinalityCertificate | undefined {
     return unlessDamaged(() => readRecord(this, tables.finalities, height));
+  }
+
+  /** The intact entries of the link index, file by file. A link is never changed or deleted. */
+  *links(): Iterable<readonly Write[]> {
+    for (const versions of salvageFiles(this.path))
+      yield versions.flatMap(({ key, value: stored }) => {
+        const isLink = key.length > NUMBER_BYTES && numberOfKey(key) === tables.links.number;
+        const value = isLink && stored && unlessDamaged(() => checkedValue(key, stored, this.path));
+        return value ? { key, value } : [];
+      });
   }
 
   async close(): Promise<void> {

@@ -16,8 +16,10 @@ import {
 import { localDisk } from "@touchmark/node/storage/disk";
 import type { LevelStore } from "@touchmark/node/storage/level-store";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
+import { ledgerHead } from "@touchmark/state";
 
-interface StoredBlock extends Pick<EncodedBlock, "bodies" | "receipts" | "events"> {
+interface StoredBlock
+  extends Pick<EncodedBlock, "bodies" | "receipts" | "events" | "head" | "receiptDigests"> {
   readonly block: BlockRecord;
   readonly outcome: OutcomeRecord;
 }
@@ -27,6 +29,8 @@ export function storedBlockAt(store: LevelStore, height: Height): StoredBlock {
   const stored = {
     block: must(blocks.block(height), "a block"),
     outcome: must(blocks.outcome(height), "an outcome"),
+    head: encode(ledgerHead.value, must(blocks.ledgerHead(height), "a ledger head")),
+    receiptDigests: blocks.receiptDigests(height),
     bodies: [...blocks.bodies(height)],
     receipts: [...blocks.encodedReceipts(height)],
     events: [...blocks.encodedEvents(height)],
@@ -49,7 +53,7 @@ export function alterBlock(
   const stored = storedBlockAt(store, height);
   const { block, outcome, ...items } = { ...stored, ...change(stored) };
   const encoded = { block: encode(blockRecord, block), outcome: encode(outcomeRecord, outcome) };
-  const records = blockLogRecords({ ...encoded, ...items, head: undefined, receiptDigests: undefined });
+  const records = blockLogRecords({ ...encoded, ...items });
   return replace(store, "blocks", height, records);
 }
 

@@ -78,7 +78,7 @@ test("N-115 after a rollback the database equals its earlier contents, and re-ex
   const deletions = write.mock.calls.map(([batch]) => batch.filter((it) => it.value === undefined).length);
   expect(Math.max(...deletions)).toBe(256);
   expect(lines).toContain("Executing blocks: 6 of 12 (50%)");
-  expect([code, JSON.parse(out)]).toEqual([0, { from: 30, to: 12, executed: 12 }]);
+  expect([code, JSON.parse(out)]).toEqual([0, { from: 30, to: 12, executed: { from: 1, to: 12 } }]);
   const [rolledBack, earlier, latest] = [
     await entriesIn(chain),
     await entriesIn(early),

@@ -174,7 +174,7 @@ export async function certifiedHome(
   return home;
 }
 
-export function copyHome({ home }: CertifiedChain, to: string): string {
+export function copyHome({ home }: Pick<CertifiedChain, "home">, to: string): string {
   cpSync(home, to, { recursive: true });
   return to;
 }

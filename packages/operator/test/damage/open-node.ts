@@ -127,7 +127,10 @@ export type PeerBehaviour = (request: Uint8Array, correct: Uint8Array | undefine
 export const honest: PeerBehaviour = (_, correct) => correct;
 
 /** Peers that serve a copy of the chain, because opening a database rewrites its files. */
-export function peersOf(source: CertifiedChain, behaviours: readonly PeerBehaviour[]) {
+export function peersOf(
+  source: Pick<CertifiedChain, "home" | "builder">,
+  behaviours: readonly PeerBehaviour[],
+) {
   return async (): Promise<PeerConnections> => {
     const chain = await ChainReader.open(nodeLedger, homePaths(copyHome(source, temporaryDirectory())).chain);
     const keys = source.builder.start.genesis.validators.slice(0, behaviours.length);

@@ -79,8 +79,8 @@ export class Consortium {
     return it;
   }
 
-  copy(): Consortium {
-    const copy = new Consortium(temporaryDirectory(), this.now);
+  copy(directory = temporaryDirectory()): Consortium {
+    const copy = new Consortium(directory, this.now);
     cpSync(this.directory, copy.directory, { recursive: true });
     return copy;
   }
