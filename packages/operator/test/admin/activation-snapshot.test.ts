@@ -21,16 +21,16 @@ async function keep(files: readonly string[], checkpoints: readonly number[], sp
   for (const name of files) writeFileSync(join(paths.snapshots, name), "");
   const stopping = new AbortController();
   const [waits, attempts]: [number[], number[]] = [[], []];
-  sleep.mockImplementation(async (ms) => {
+  sleep.mockImplementation((ms) => {
     if (waits.push(ms) === checkpoints.length) stopping.abort();
+    return Promise.resolve();
   });
   const checkpointHeight = () => checkpoints[waits.length] ?? 0;
-  const exportTo = async (path: string) => {
+  const exportTo = (path: string) => {
     const height = Height.of(checkpointHeight());
     attempts.push(height);
     writeFileSync(path, "", { flag: "wx" });
-    if (height < spaceFrom) throw new Error("no space");
-    return { height };
+    return height < spaceFrom ? Promise.reject(new Error("no space")) : Promise.resolve({ height });
   };
   const versions = () => ({ active: LEDGER_VERSION, from: ACTIVATION });
   const log = { info: () => undefined, warn: () => undefined };
