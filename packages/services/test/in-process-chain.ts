@@ -113,7 +113,6 @@ export class InProcessChain {
       params: defaultParams(validators.length),
       ledger: {
         allowanceOf: (sender) => allowanceOfSender(reader.view, sender),
-        activeVersion: () => LEDGER_VERSION,
         refundedBytes: (budget) => refundedBytes(reader.view, budget),
         budgetLevel: (budget) => budgetLevel(reader.view, budget, this.time),
       },
@@ -263,7 +262,7 @@ export class InProcessChain {
 
   private submit(bodies: readonly Uint8Array[]): readonly SubmitResult[] {
     return bodies.map((bytes) => {
-      const transaction = transactionVerifierOf(nodeLedger, this.chainId)(bytes, this.reader.versions.active);
+      const transaction = transactionVerifierOf(nodeLedger, this.chainId)(bytes);
       if (typeof transaction === "string") return { status: "rejected", code: transaction };
       const { txid } = transaction;
       // O-2: consensus orders a txid at most once.
