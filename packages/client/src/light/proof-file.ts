@@ -12,11 +12,13 @@ import {
   isRejection,
   type Json,
   list,
+  type Rejection,
   text,
   toJson,
   tuple,
 } from "@touchmark/core";
 import {
+  decodeEntry,
   FILE_CHANGES_MAX,
   fetchSetChanges,
   followSetChanges,
@@ -30,7 +32,7 @@ import {
 } from "@touchmark/light";
 import { type LedgerHeader, ledgerHead } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import { describeEntry, type EntryDescription } from "../text/state-entries.ts";
+import { describeEntry, type EntryDescription, keyspaceOfEntry } from "../text/state-entries.ts";
 import { timeToText } from "../text/time-text.ts";
 
 const proofFile = tuple({
@@ -55,6 +57,12 @@ export function unproven(detail: string): ClientError {
   return new ClientError("UNPROVEN", SUBJECT, detail);
 }
 
+/** N-378: undefined unless the event may be of a later ledger version. The file then shows no sign of forgery. */
+export function laterEventError({ code }: Rejection): ClientError | undefined {
+  const isUnknown = ["CODEC_UNKNOWN_KIND", "JSON_UNKNOWN_FIELD", "CODEC_RANGE"].includes(code);
+  return isUnknown ? new ClientError("CLIENT_OUTDATED", SUBJECT, "it has an unknown event") : undefined;
+}
+
 /** Builds a proof file from a node's responses, without verifying it. */
 export async function fetchProof(source: LightSource, chainId: string, key: Uint8Array): Promise<Json> {
   const head = await source.proof(HEAD_KEY);
@@ -74,6 +82,9 @@ export function verifyProofFile(
   const { chainId, changes, head, entry } = file;
   if (chainId !== trusted.chainId) throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
   const { time } = verifyOffline(trusted, { changes, head, entries: [entry] }, crypto);
+  const space = keyspaceOfEntry(entry.key);
+  // `describeEntry` would show a record of a later format as bytes.
+  if (space !== undefined && entry.value !== undefined) decodeEntry(space, entry.value);
   return { ...describeEntry(entry.key, entry.value), chainId, height: entry.height, asOf: timeToText(time) };
 }
 

@@ -6,7 +6,12 @@ import { copyUntrustedBytes, hasExtraProperties } from "./untrusted.ts";
 import type { Writer } from "./writer.ts";
 
 /** A schema described as data. Used for JSON conversion, the OpenAPI document and command-line parsing. */
-export type Shape =
+export type Shape = ShapeKind & {
+  /** W-32: the format that this one has replaced. */
+  readonly earlier?: Shape;
+};
+
+type ShapeKind =
   | { readonly kind: "integer"; readonly min: number; readonly max: number }
   | { readonly kind: "u64" }
   /** W-30: encoded as a u64, but written as `30d` in JSON and on the command line. */
@@ -18,7 +23,7 @@ export type Shape =
   | { readonly kind: "id"; readonly of: string; readonly bytes: number }
   | { readonly kind: "choice"; readonly names: readonly string[] }
   | { readonly kind: "list"; readonly of: Shape; readonly min: number; readonly max: number }
-  | { readonly kind: "optional"; readonly of: Shape }
+  | { readonly kind: "optional"; readonly of: Shape; readonly isTrailing?: true }
   | { readonly kind: "tuple"; readonly fields: FieldShapes }
   | {
       readonly kind: "variant";
@@ -192,7 +197,11 @@ export interface TrailingField<T> extends Schema<T | undefined> {
 
 /** An optional field that must follow all other kinds of field. Callers can leave it out. */
 export function trailing<T>(schema: Schema<T>): TrailingField<T> {
-  return { ...optional(schema), isTrailing: true };
+  return {
+    ...optional(schema),
+    shape: { kind: "optional", of: schema.shape, isTrailing: true },
+    isTrailing: true,
+  };
 }
 
 /** Narrows a schema with a type guard. The encoding is unchanged. */
