@@ -4,7 +4,6 @@
  */
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { Height } from "@touchmark/core";
 import type { HomePaths } from "@touchmark/node/config/home";
 import { syncDirectoryOf } from "@touchmark/node/runtime/durable-file";
@@ -42,6 +41,7 @@ export interface ExportingNode {
   checkpointHeight(): number;
   /** Exports that checkpoint, or a later one. */
   exportTo(path: string): Promise<{ readonly height: Height }>;
+  wait(ms: number): Promise<void>;
 }
 
 /** Resolves once the home has the snapshot of this program's version, or the signal is aborted. Never rejects. */
@@ -63,7 +63,7 @@ export async function keepActivationSnapshot(node: ExportingNode, signal: AbortS
         error: `${error}`,
       });
     }
-    await setTimeout(waitMs, undefined, { signal }).catch(() => undefined);
+    await node.wait(waitMs);
   }
 }
 

@@ -289,6 +289,7 @@ export async function startAdminServer(
         versions: () => executor.reader.versions,
         checkpointHeight: () => node.protocol.loop.checkpointHeight,
         exportTo: (to) => runInWorker("snapshot", to, () => undefined, serveSlowly),
+        wait: (ms) => setTimeout(ms, undefined, { signal: closing.signal }).catch(() => undefined),
       },
       closing.signal,
     );

@@ -3,12 +3,9 @@ import { join } from "node:path";
 import { Height } from "@touchmark/core";
 import { homePaths } from "@touchmark/node/config/home";
 import { LEDGER_VERSION } from "@touchmark/state";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { keepActivationSnapshot } from "../../src/admin/activation-snapshot.ts";
-
-const sleep = vi.hoisted(() => vi.fn<(ms: number) => Promise<void>>());
-vi.mock("node:timers/promises", () => ({ setTimeout: sleep }));
 
 const ACTIVATION = Height.of(10);
 const EARLIER = `version-${LEDGER_VERSION - 1}-height-3.snapshot`;
@@ -21,10 +18,10 @@ async function keep(files: readonly string[], checkpoints: readonly number[], sp
   for (const name of files) writeFileSync(join(paths.snapshots, name), "");
   const stopping = new AbortController();
   const [waits, attempts]: [number[], number[]] = [[], []];
-  sleep.mockImplementation((ms) => {
+  const wait = (ms: number) => {
     if (waits.push(ms) === checkpoints.length) stopping.abort();
     return Promise.resolve();
-  });
+  };
   const checkpointHeight = () => checkpoints[waits.length] ?? 0;
   const exportTo = (path: string) => {
     const height = Height.of(checkpointHeight());
@@ -34,7 +31,7 @@ async function keep(files: readonly string[], checkpoints: readonly number[], sp
   };
   const versions = () => ({ active: LEDGER_VERSION, from: ACTIVATION });
   const log = { info: () => undefined, warn: () => undefined };
-  await keepActivationSnapshot({ paths, log, versions, checkpointHeight, exportTo }, stopping.signal);
+  await keepActivationSnapshot({ paths, log, versions, checkpointHeight, exportTo, wait }, stopping.signal);
   return { attempts, waits, files: readdirSync(paths.snapshots) };
 }
 
