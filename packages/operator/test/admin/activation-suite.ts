@@ -1,6 +1,7 @@
 /** The maintenance commands on a chain that has activated ledger version 2. One process plays both programs. */
 import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { defaultParams } from "@touchmark/consensus";
 import {
   addNanos,
   Duration,
@@ -124,6 +125,8 @@ async function schedule(it: Consortium): Promise<void> {
 }
 
 beforeAll(async () => {
+  // The order audit knows only the default.
+  PARAMS.epochHeights = defaultParams(ALL.length).epochHeights;
   const it = await Consortium.create(must(directories[0], "a directory"));
   await schedule(it);
   await exportActivationSnapshot(it);
@@ -143,11 +146,11 @@ beforeAll(async () => {
   upgraded = it;
 });
 
-/** The nodes stop before they certify anything more, so their WALs have no later checkpoint. */
+/** The nodes stop after that block, so their WALs have no later checkpoint. */
 function executeActivation(it: Consortium): Promise<unknown> {
   return it.run(ALL, (network) => {
-    network.drops = () => true;
-    network.submit([]);
+    network.drops = (message) => message.kind === "preprepare" && message.cut.height > activation;
+    network.submit([it.payment()]);
   });
 }
 
@@ -318,7 +321,7 @@ test("N-1062 without a snapshot, verify executes nothing, and the previous progr
   expect((await run("verify", "--home", home)).out).toContain(
     "because the node has no activation snapshot yet",
   );
-  expect((await run("doctor", "--home", home)).out).toContain("ACTIVATION_SNAPSHOT_MISSING");
+  expect((await run("doctor", "--home", home)).out).toContain("It has no activation snapshot yet");
   await expect(it.rebuild(3, await it.backup(0))).rejects.toThrow("has no activation snapshot");
   for (const command of [["repair"], ["rollback", "--to", `${activation}`]])
     expect(await codeOf(...command, "--home", home)).toBe("ACTIVATION_SNAPSHOT_MISSING");
@@ -371,7 +374,7 @@ test("K-5 after an activation, a node is rebuilt from an export, and a quorum re
   expect(await it.rebuild(3, await it.backup(0))).toBe(last);
   expect(readHomeVersion(it.home(3))).toBe(2);
   for (const node of ALL) rmSync(homePaths(it.home(node)).wal, { recursive: true });
-  const flags = { params: { ...PARAMS, retainedHeights: 1 }, fromGenesis: true };
+  const flags = { params: { ...PARAMS, retainedHeights: 1, idleInterval: HOUR }, fromGenesis: true };
   await it.each(ALL, { ...flags, retire: () => undefined });
   it.wait(PARAMS.ttl);
   await it.finish(ALL, flags);

@@ -3,7 +3,8 @@ import { registerHooks } from "node:module";
 
 const QUERY = "?variable-version";
 const VERSION_FILE = "/execution/ledger-version.ts";
-const VERSION_SOURCE = "export let LEDGER_VERSION = 1; export const setVersion = (it) => { LEDGER_VERSION = it; };";
+const VERSION_SOURCE =
+  "export let LEDGER_VERSION = 1; export const setVersion = (it) => { LEDGER_VERSION = it; };";
 
 /** Imports a file with its own copy of the packages, because other test files share this process. */
 export async function importWithVariableVersion(file: string): Promise<void> {
