@@ -33,13 +33,17 @@ import {
   viewOf,
 } from "@touchmark/state";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import * as versionModule from "../../../engine/src/execution/ledger-version.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { flipBit } from "../../../node/test/storage/bit-flips.ts";
 import { validatorName } from "../../../services/test/test-chain.ts";
 import { findActivationSnapshot, keepActivationSnapshot } from "../../src/admin/activation-snapshot.ts";
 import { HeaderChain, storedResults } from "../../src/admin/block-checks.ts";
-import { latestCheckpoint, openStoppedChain, type StoppedChain } from "../../src/admin/databases.ts";
+import {
+  createCheckpointWal,
+  latestCheckpoint,
+  openStoppedChain,
+  type StoppedChain,
+} from "../../src/admin/databases.ts";
 import { exportSnapshot } from "../../src/admin/snapshot.ts";
 import { repairChain } from "../../src/repair/repair.ts";
 import { honest, type PeerBehaviour, peersOf } from "../damage/open-node.ts";
@@ -49,8 +53,8 @@ import { PARAMS } from "../recovery/home-network.ts";
 import { alterBlock, storedBlockAt } from "./altered-history.ts";
 import { alter, emptyHome } from "./signed-home.ts";
 
-/** `importWithVariableVersion` adds this function to the module. */
-const setVersion: (version: number) => void = Reflect.get(versionModule, "setVersion");
+/** Defined by variable-version.ts. */
+const setVersion: (version: number) => void = Reflect.get(globalThis, "setLedgerVersion");
 
 /** The records of a height in the block log. */
 const [OUTCOME, BLOCK, RECEIPTS] = [0, 2, 5];
@@ -327,7 +331,11 @@ test("N-1062 without a snapshot, verify executes nothing, and the previous progr
     expect(await codeOf(...command, "--home", home)).toBe("ACTIVATION_SNAPSHOT_MISSING");
   setVersion(1);
   expect(await codeOf("rollback", "--home", home, "--to", `${activation - 1}`)).toBe("UPGRADE_REQUIRED");
-  await expect(repair(homeOf(upgraded), [honest])).rejects.toThrow("the WAL starts at height");
+  const truncated = homePaths(homeOf(upgraded));
+  const checkpoint = await latestCheckpoint(truncated.wal, chain, Height.max);
+  rmSync(truncated.wal, { recursive: true });
+  await createCheckpointWal(truncated.wal, chain, checkpoint);
+  await expect(repair(truncated.home, [])).rejects.toThrow("the WAL starts at height");
   expect(await repair(home, [])).toMatchObject({ height: activation - 1, notRestored: [expect.any(String)] });
   expect(readHomeVersion(home)).toBe(1);
   setVersion(2);

@@ -1,3 +1,3 @@
-import { importWithVariableVersion } from "./variable-version.ts";
+import { importActivationSuite } from "./variable-version.ts";
 
-await importWithVariableVersion("./activation-suite.ts");
+await importActivationSuite();
