@@ -43,3 +43,9 @@ export function programAfter(error: unknown, home: string, env: Environment): Ot
   writeHomeVersion(home, LEDGER_VERSION - 1);
   return previousProgram("touchmark-node", env);
 }
+
+/** N-1062: the previous program, if a command has found data of an earlier version although the record is current. */
+export function programForData(error: unknown, env: Environment): OtherProgram | undefined {
+  const isEarlier = error instanceof NodeError && error.code === "EARLIER_STATE";
+  return isEarlier ? previousProgram("touchmark-node", env) : undefined;
+}

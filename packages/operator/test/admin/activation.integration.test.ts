@@ -1,0 +1,3 @@
+import { importActivationSuite } from "./variable-version.ts";
+
+await importActivationSuite();
