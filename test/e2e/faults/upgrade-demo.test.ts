@@ -34,19 +34,20 @@ test("N-376 the demo's chain upgrades with an open order, a dispute and a recall
     `design create ${scratchFile("gear.step", "gear")} --title Cog --price 1 --currency EUR --as ben`,
   );
   const place = async () => {
-    const { order, txid } = await devnet.json("order create Cog --maker mia --price 10 --as cy");
+    const { order } = await devnet.json("order create Cog --maker mia --price 10 --as cy");
     await devnet.run(`order accept ${order} --as mia`);
-    return { order, txid };
+    return order;
   };
   const [open, disputed] = [await place(), await place()];
   for (const step of ["production job start", "production job finish", "order ship"])
-    await devnet.run(`${step} ${disputed.order} --as mia`);
-  await devnet.run(`dispute create ${disputed.order} --reason Scratched --as cy`);
+    await devnet.run(`${step} ${disputed} --as mia`);
+  await devnet.run(`dispute create ${disputed} --reason Scratched --as cy`);
   const units = (await devnet.run("unit list --as cy --json")).match(/unit1\w+/g) ?? [];
   const [genuine, recalled] = new Set(units);
   await devnet.run(`service recall create --unit ${recalled} --reason Cracked --as mia`);
   const proof = scratchFile("unit.proof", await touchmark(`chain proof get ${genuine} --as cy`));
-  const receipt = await touchmark(`chain tx get ${open.txid} --as cy --json`);
+  const { txid } = await devnet.json("chain op pay transfer --to ada --currency EUR --amount 1 --as cy");
+  const receipt = await touchmark(`chain tx get ${txid} --as cy --json`);
   const before = await balance();
 
   await devnet.run(`governance proposal create activate-version ${NEXT_VERSION} --in 8s --as operator-0`);
@@ -57,19 +58,19 @@ test("N-376 the demo's chain upgrades with an open order, a dispute and a recall
     await touchmark(`pay transfer ada 0.01 --as cy --once payment-${payments}`);
   }
   expect(await balance()).toBe(before + payments);
-  expect(JSON.parse(await touchmark("chain status --json")).ledgerVersion).toBe(NEXT_VERSION);
+  expect(await touchmark("chain status --as cy --json")).toContain(`"ledgerVersion":${NEXT_VERSION}`);
 
   expect(await touchmark(`unit verify ${genuine} --as cy`)).toMatch(/^RECORDS VERIFIED/);
   await expect(touchmark(`unit verify ${recalled} --as cy`)).rejects.toMatchObject({
     stdout: expect.stringContaining("Cracked"),
   });
   await touchmark(`chain proof verify ${proof}`);
-  expect(await touchmark(`chain tx get ${open.txid} --as cy --json`)).toBe(receipt);
-  await touchmark(`dispute rule ${disputed.order} --winner buyer --reason Scratched --as arbiter`);
+  expect(await touchmark(`chain tx get ${txid} --as cy --json`)).toBe(receipt);
+  await touchmark(`dispute rule ${disputed} --winner buyer --reason Scratched --as arbiter`);
   for (const step of ["production job start", "production job finish", "order ship"])
-    await touchmark(`${step} ${open.order} --as mia`);
-  expect(await touchmark(`order receive ${open.order} --as cy`)).toContain("SETTLED");
+    await touchmark(`${step} ${open} --as mia`);
+  expect(await touchmark(`order receive ${open} --as cy`)).toContain("SETTLED");
   // A client of the earlier version names the fix, and reports no forgery.
-  expect(await devnet.failure(`order show ${open.order} --as cy`)).toMatch(/too old|upgrade/i);
+  expect(await devnet.failure(`order show ${open} --as cy`)).toMatch(/too old|upgrade/i);
   expect(log).not.toContain('"level":"error"');
 });

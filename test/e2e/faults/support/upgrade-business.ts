@@ -18,6 +18,7 @@ import {
   Quantity,
   type Signer,
   toDigest,
+  toId,
 } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { expect } from "vitest";
@@ -111,10 +112,11 @@ export async function expectRulesOf(version: number, business: Business, node: n
       asStaff(CLERK),
       asStaff(BUYER),
       network.payment(1, 2, REFUSED_AMOUNT),
+      network.sign(LAB, op("kit.reprice", { kit: toId("kit", new Uint8Array(20)), fee: Amount.of(1) })),
     ].map(run),
   );
   expect(outcomes.map((it) => it.result)).toEqual(
-    isNext ? ["ok", "ok", "ok", "NOT_PERMITTED"] : ["ok", "ok", "OUT_OF_SCOPE", "ok"],
+    isNext ? ["ok", "ok", "ok", "NOT_PERMITTED", "KIND_RETIRED"] : ["ok", "ok", "OUT_OF_SCOPE", "ok", "NOT_FOUND"],
   );
   expect(outcomes.every(({ time = 0n }) => time % 1_000n === TIME_SUFFIX)).toBe(isNext);
 

@@ -41,7 +41,8 @@ export class UpgradeNetwork {
   }
 
   static async create(options: NetworkOptions = {}): Promise<UpgradeNetwork> {
-    const parameters = { ...RAISED_BUDGET, versionDelay: "1s" };
+    // The next version retires `lotWithdrawal`, and must still read this genesis.
+    const parameters = { ...RAISED_BUDGET, versionDelay: "1s", lotWithdrawal: "2h" };
     const network = await prepareNetwork({ parameters, others: PARTICIPANTS, ...options });
     const upgrade = new UpgradeNetwork(network);
     const keys = join(upgrade.user.directory, "keys");
