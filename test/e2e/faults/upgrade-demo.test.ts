@@ -50,7 +50,7 @@ test("N-376 the demo's chain upgrades with an open order, a dispute and a recall
   const receipt = await touchmark(`chain tx get ${txid} --as cy --json`);
   const before = await balance();
 
-  await devnet.run(`governance proposal create activate-version ${NEXT_VERSION} --in 8s --as operator-0`);
+  await devnet.run(`governance proposal create activate-version ${NEXT_VERSION} --in 8s --waive-delay --as operator-0`);
   // Each payment starts a new command, so some run before the switch, one during it, and one after it.
   let payments = 0;
   for (let isLast = false; !isLast; payments++) {
@@ -58,7 +58,7 @@ test("N-376 the demo's chain upgrades with an open order, a dispute and a recall
     await touchmark(`pay transfer ada 0.01 --as cy --once payment-${payments}`);
   }
   expect(await balance()).toBe(before + payments);
-  expect(await touchmark("chain status --as cy --json")).toContain(`"ledgerVersion":${NEXT_VERSION}`);
+  expect(JSON.parse(await touchmark("chain status --json")).versions.active).toBe(NEXT_VERSION);
 
   expect(await touchmark(`unit verify ${genuine} --as cy`)).toMatch(/^RECORDS VERIFIED/);
   await expect(touchmark(`unit verify ${recalled} --as cy`)).rejects.toMatchObject({

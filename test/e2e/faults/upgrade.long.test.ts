@@ -49,7 +49,7 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
     await expect.poll(scheduled).toBeUndefined();
     await expectRulesOf(LEDGER_VERSION, business, 3);
 
-    await upgrade.vote(`activate-version ${NEXT_VERSION} --in 20s`);
+    await upgrade.vote(`activate-version ${NEXT_VERSION} --in 8s --waive-delay`);
     await upgrade.untilActive(NEXT_VERSION);
     await upgrade.killAtEachStep(archive, 3, false);
     expect(await network.exitCodeOf(outdated)).toBe(EXIT_HALTED);
@@ -84,7 +84,7 @@ test("N-368 after two upgrades, validators that missed one or both, and a node w
   ];
   const [missesOne, missesBoth, others] = [5, 6, [0, 1, 2, 3, 4]];
   const activateWithoutAbsent = async (version: number, archive: typeof next) => {
-    await upgrade.vote(`activate-version ${version} --in 30s`, archive);
+    await upgrade.vote(`activate-version ${version} --in 8s --waive-delay`, archive);
     const { scheduled } = await upgrade.versions();
     await network.until(
       "the scheduled time",
@@ -127,7 +127,7 @@ test("N-371 a release that crashes on every validator at the activation is repla
 
   await upgrade.run({ clients: 2 }, async (business) => {
     await upgrade.install(faulty, network.validators);
-    await upgrade.vote(`activate-version ${NEXT_VERSION} --in 20s`);
+    await upgrade.vote(`activate-version ${NEXT_VERSION} --in 8s --waive-delay`);
     for (const node of network.validators) {
       expect(await network.exitCodeOf(node)).toBe(EXIT_INTERNAL);
       expect(network.outputOf(node)).toContain("a bug in the new release");

@@ -42,15 +42,18 @@ test("L-18 N-373 N-376 N-367 N-1041 N-1044 four validators upgrade under load, o
     upgrade.startUntilKilled(archive, 3, SWITCH_STEPS[0]);
     await upgrade.expectCaughtUp(3);
 
-    await upgrade.vote(`activate-version ${NEXT_VERSION} --in 20s`);
+    await upgrade.vote(`activate-version ${NEXT_VERSION} --in 8s --waive-delay`);
     await upgrade.untilActive(NEXT_VERSION);
     await upgrade.killAtEachStep(archive, 3, true);
     await expectRulesOf(NEXT_VERSION, business, 0);
   });
 
+  await network.untilLogged(1, "exported the activation snapshot");
   const height = await network.heightOf(1);
   await Promise.all(network.validators.map((it) => upgrade.stop(it)));
   const replay = JSON.parse(await upgrade.command(archive, 1, "verify", "--signatures", "--json"));
+  expect(replay.checked.from).toBe(1);
+  expect(replay.executed.from).toBe(replay.checked.to + 1);
   expect(replay.certifiedTo).toBeGreaterThanOrEqual(height);
   await upgrade.command(archive, 1, "audit", "order");
 

@@ -118,7 +118,7 @@ export class UpgradeNetwork {
     await this.start(archive, node);
   }
 
-  /** The first operator proposes with the command line, and a quorum agrees. */
+  /** The first operator proposes with the command line, and a quorum agrees. A waiver needs every vote. */
   async vote(proposal: string, program?: Archive): Promise<void> {
     const { network, user } = this;
     const env = { TOUCHMARK_HOME: user.directory, TOUCHMARK_NODE: network.urlOf(0) };
@@ -133,7 +133,8 @@ export class UpgradeNetwork {
     };
     const { proposal: id } = JSON.parse(await run(0, `create ${proposal}`));
     const quorum = Math.floor((2 * network.validators.length) / 3) + 1;
-    for (const voter of network.validators.slice(1, quorum)) await run(voter, `vote ${id} yes`);
+    const voters = network.validators.slice(1, proposal.includes("--waive-delay") ? undefined : quorum);
+    for (const voter of voters) await run(voter, `vote ${id} yes`);
   }
 
   /** Also waits for the version's rules of consensus. */
