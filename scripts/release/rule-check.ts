@@ -13,7 +13,7 @@ function describeChange({ release, ledgerVersion }: Release, files: Exception["f
 
   ${Object.keys(files).join("\n  ")}
 
-If the change can alter a result, raise LEDGER_VERSION to ${ledgerVersion + 1}.
+If the change can alter a result, raise LEDGER_VERSION to ${ledgerVersion + 1}, as docs/guide/changing-a-rule.md describes.
 If it cannot (same-results), or only replaces a stop of the node (replaces-stop), add this to the exceptions of
 ${release} in ${RELEASES_FILE}, and have it reviewed. See docs/contributing/releasing.md.
 

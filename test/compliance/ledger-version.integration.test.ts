@@ -36,14 +36,14 @@ test("N-374 a submission that every node rejects as unknown ends at once, with t
 
 test("N-373 N-375 a proposal names the validators that lack the version, and the vote schedules it", async () => {
   const { node, as, summaries } = await start();
-  // The test node reports no version, 1, 2 and 3 for its four validators.
-  await expect(proposeVersion(as("Ada"), { version: 2 })).rejects.toThrow(
+  // The test node reports no version, the current one and the next two for its four validators.
+  await expect(proposeVersion(as("Ada"), { version: LEDGER_VERSION + 1 })).rejects.toThrow(
     "2 of 4 validators are known to support",
   );
   await expect(proposeVersion(as("Ada"), { version: LEDGER_VERSION + 2 })).rejects.toMatchObject({
     advice: expect.stringContaining("one version at a time"),
   });
-  const input = { version: 2, allowUnsupported: true };
+  const input = { version: LEDGER_VERSION + 1, allowUnsupported: true };
   await expect(proposeVersion(as("Ada"), { ...input, notice: DAY })).rejects.toMatchObject({
     code: "NOTICE_TOO_SHORT",
   });
@@ -56,8 +56,8 @@ test("N-373 N-375 a proposal names the validators that lack the version, and the
   for (const name of ["Ben", "Cy"]) await voteOnProposal(as(name), { proposal, approves: true });
   await node.advance(1);
   expect(await node.api.call(getLedgerVersions)).toMatchObject({
-    active: 1,
-    scheduled: { upgrade: { version: 2 }, ready: [] },
+    active: LEDGER_VERSION,
+    scheduled: { upgrade: { version: LEDGER_VERSION + 1 }, ready: [] },
     supported: LEDGER_VERSION,
     validators: expect.arrayContaining([expect.objectContaining({ name: "Ada", isReady: false })]),
   });

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readSenderStorage } from "@touchmark/client";
+import { LEDGER_VERSION } from "@touchmark/state";
 import { afterAll, expect, test } from "vitest";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
 import { inProcessDevnet, scratchDirectory } from "../../support/devnet.ts";
@@ -132,9 +133,11 @@ test("a raised quota takes effect, and an invalid proposal is refused", async ()
     action: "Set fundBps to 200",
   });
   expect(
-    await ok("governance proposal create activate-version 2 --in 300d --allow-unsupported --as operator-0"),
+    await ok(
+      `governance proposal create activate-version ${LEDGER_VERSION + 1} --in 300d --allow-unsupported --as operator-0`,
+    ),
   ).toMatchObject({
-    action: expect.stringMatching(/^Activate ledger version 2 at \d{4}-/),
+    action: expect.stringMatching(`^Activate ledger version ${LEDGER_VERSION + 1} at \\d{4}-`),
   });
   expect(await ok("participant limits --as dave")).toMatchObject({
     stateQuotaBytes: 2 * 2 ** 30,

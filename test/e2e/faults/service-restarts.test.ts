@@ -22,7 +22,7 @@ test("N-660 all API threads are killed and run out of memory under load, and ret
     Promise.all(validators.map((it) => network.metric(it, /events_total.*"viewChange"/)));
   await expectNoLoss(network, {
     clients: 4,
-    errors: FAULTS.map((it) => it.cause),
+    errors: () => FAULTS.map((it) => it.cause),
     start(node) {
       network.startWith(
         node,

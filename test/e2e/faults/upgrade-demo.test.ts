@@ -1,33 +1,10 @@
-import { execFile, spawn } from "node:child_process";
-import { once } from "node:events";
-import { join } from "node:path";
-import { promisify } from "node:util";
-import { nodeHome } from "@touchmark/devnet";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { scratchDirectory, scratchFile, stoppedDevnet } from "../../support/devnet.ts";
-import { wordsOf } from "../../support/words.ts";
-import { buildArchive, CLI_SOURCE, NEXT_VERSION, NODE_SOURCE } from "./support/next-release.ts";
-
-const WAIT = { timeout: 240_000, interval: 250 };
+import { expect, test } from "vitest";
+import { scratchFile } from "../../support/devnet.ts";
+import { NEXT_VERSION } from "./support/next-release.ts";
+import { devnetOnArchive } from "./support/upgrade-devnet.ts";
 
 test("N-376 the demo's chain upgrades with an open order, a dispute and a recall, and its old proofs still verify", async () => {
-  const [devnet, { directory }] = await Promise.all([
-    stoppedDevnet("manufacturing"),
-    buildArchive("next", [NODE_SOURCE, CLI_SOURCE], scratchDirectory()),
-  ]);
-  const home = nodeHome(devnet.actors.devnet, 0);
-  const node = spawn(join(directory, "bin/touchmark-node"), ["start", "--unsafe-storage", "--home", home]);
-  let log = "";
-  for (const stream of [node.stdout, node.stderr]) stream.on("data", (chunk: Buffer) => (log += chunk));
-  const closed = once(node, "close");
-  onTestFinished(async () => void (node.kill() && (await closed)));
-  await vi.waitFor(async () => (await devnet.actors.as("alice")).light.readHead(), WAIT);
-  /** Runs the archive's command line, which chooses its own program. */
-  const touchmark = async (line: string) => {
-    const env = { TOUCHMARK_HOME: devnet.home, TOUCHMARK_NODE: devnet.url };
-    return (await promisify(execFile)(join(directory, "bin/touchmark"), [...wordsOf(line), "--yes"], { env }))
-      .stdout;
-  };
+  const { devnet, node, touchmark } = await devnetOnArchive("manufacturing");
   const balance = async () => JSON.parse(await touchmark("pay balance --as ada --json")).free;
 
   await devnet.run(
@@ -54,7 +31,7 @@ test("N-376 the demo's chain upgrades with an open order, a dispute and a recall
   // Each payment starts a new command, so some run before the switch, one during it, and one after it.
   let payments = 0;
   for (let isLast = false; !isLast; payments++) {
-    isLast = log.includes("switching to the program") || node.exitCode !== null;
+    isLast = node.hasSwitched();
     await touchmark(`pay transfer ada 0.01 --as cy --once payment-${payments}`);
   }
   expect(await balance()).toBe(before + payments);
@@ -72,5 +49,5 @@ test("N-376 the demo's chain upgrades with an open order, a dispute and a recall
   expect(await touchmark(`order receive ${open} --as cy`)).toContain("SETTLED");
   // A client of the earlier version names the fix, and reports no forgery.
   expect(await devnet.failure(`order show ${open} --as cy`)).toMatch(/too old|upgrade/i);
-  expect(log).not.toContain('"level":"error"');
+  expect(node.log()).not.toContain('"level":"error"');
 });

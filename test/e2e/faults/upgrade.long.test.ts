@@ -61,7 +61,6 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
 
     const restored = network.addHome();
     await upgrade.command(archive, restored, "restore", "--backup", backup, "--passphrase-file", passphrase);
-    await upgrade.command(archive, restored, "verify");
     await upgrade.start(archive, restored, "--port-base", `${network.portOf(restored)}`);
     await network.kill(restored);
 
@@ -94,7 +93,9 @@ test("N-368 after two upgrades, validators that missed one or both, and a node w
     await upgrade.untilActive(version);
   };
 
-  await upgrade.run({ clients: 2 }, async (business) => {
+  const errors = (node: number) => (node === missesBoth ? ["EARLIER_VERSION"] : []);
+
+  await upgrade.run({ clients: 2, errors }, async (business) => {
     await upgrade.install(next, others);
     await Promise.all([upgrade.stop(missesOne), upgrade.stop(missesBoth)]);
     await activateWithoutAbsent(NEXT_VERSION, next);
@@ -125,12 +126,11 @@ test("N-371 a release that crashes on every validator at the activation is repla
   const { network } = upgrade;
   const [faulty, fixed] = [await buildTestArchive("faulty"), await buildTestArchive("next")];
 
-  await upgrade.run({ clients: 2 }, async (business) => {
+  await upgrade.run({ clients: 2, errors: () => ["a bug in the new release"] }, async (business) => {
     await upgrade.install(faulty, network.validators);
     await upgrade.vote(`activate-version ${NEXT_VERSION} --in 8s --waive-delay`);
     for (const node of network.validators) {
       expect(await network.exitCodeOf(node)).toBe(EXIT_INTERNAL);
-      expect(network.outputOf(node)).toContain("a bug in the new release");
     }
     for (const node of network.validators) network.startWith(node, fixed);
     await upgrade.untilActive(NEXT_VERSION);

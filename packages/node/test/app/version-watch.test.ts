@@ -31,7 +31,7 @@ test("N-41 a scheduled unsupported version is logged once an hour", () => {
   expect(warnings).toEqual(
     Array.from({ length: 2 }, () => ({
       upgrade: "ledger version 99 at 1970-01-01T00:00:00Z",
-      reason: `this binary supports up to version ${LEDGER_VERSION}`,
+      reason: `this installation supports up to version ${LEDGER_VERSION}`,
     })),
   );
   watch.close();

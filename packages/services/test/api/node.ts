@@ -22,7 +22,13 @@ import type { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import type { Prover } from "@touchmark/node/execution/prover";
 import type { HashedTransaction } from "@touchmark/node/mempool/ports";
-import { decodeTransaction, envelopeSchema, type LedgerSecret, registry } from "@touchmark/state";
+import {
+  decodeTransaction,
+  envelopeSchema,
+  LEDGER_VERSION,
+  type LedgerSecret,
+  registry,
+} from "@touchmark/state";
 import { onTestFinished } from "vitest";
 import { type OnFinished, temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import type { AccessMode } from "../../src/access/caller.ts";
@@ -138,7 +144,10 @@ export class TestLoop implements NodeLink {
           },
         ],
       },
-      versions: validators.map((key, at) => ({ key, supported: at === 0 ? undefined : at })),
+      versions: validators.map((key, at) => ({
+        key,
+        supported: at === 0 ? undefined : LEDGER_VERSION + at - 1,
+      })),
       network: { time: Nanos.of(5n), consensus: undefined, mempool: 2, members, viewChanges: [viewChange] },
     };
   }

@@ -7,6 +7,7 @@ import {
   type CustomModuleEntry,
   currencies,
   customModuleEntry,
+  LEDGER_VERSION,
   type LimitName,
   OPTIONAL_DOMAIN_NAMES,
   PARAMETER_NAMES,
@@ -430,7 +431,7 @@ export const proposeVersion = proposalTask({
   verb: "activate-version",
   title: "Activate a ledger version",
   summary: "Schedule the next ledger version, or change its time. Nodes that lack it stop when it starts",
-  example: "2 --in 21d --allow-unsupported",
+  example: `${LEDGER_VERSION + 1} --in 21d --allow-unsupported`,
   input: {
     version: field.integer("Ledger version", "The active version plus one", 2, VERSION_MAX).positional(),
     ...TIMING_FIELDS,

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, must, portableHasher } from "@touchmark/core";
-import { registry } from "@touchmark/state";
+import { LEDGER_VERSION, registry } from "@touchmark/state";
 import type { AnyTask } from "@touchmark/tasks";
 import * as governance from "@touchmark/tasks/governance";
 import { messageOf } from "@touchmark/tasks/internal/files";
@@ -118,12 +118,20 @@ const STORIES: Parameters<typeof taskStories>[1] = {
       "USD with 2 decimals, issued by bank and attested by attestor",
     );
     await enact(story, governance.proposeDeadlinePause, "Pause every period for a response for 10d");
-    await enact(story, governance.proposeVersion, "Activate ledger version 2");
-    expect(await story.run("chain status")).toMatch(/ledger version 2 at .*Not ready: operator-0/s);
+    const next = LEDGER_VERSION + 1;
+    await enact(story, governance.proposeVersion, `Activate ledger version ${next}`);
+    expect(await story.run("chain status")).toMatch(
+      new RegExp(`ledger version ${next} at .*Not ready: operator-0`, "s"),
+    );
     const create = (args: string) => story.attempt(`governance proposal create ${args} --as operator-0`);
-    for (const args of ["20", "2 --in 9000000000000d", "2 --at 9999-01-01", "2 --at 2030-02-30"])
+    for (const args of [
+      "20",
+      `${next} --in 9000000000000d`,
+      `${next} --at 9999-01-01`,
+      `${next} --at 2030-02-30`,
+    ])
       expect((await create(`activate-version ${args}`)).err).toMatch(/^USAGE/);
-    const activate = "governance proposal create activate-version 2 --waive-delay --wait --as operator-0";
+    const activate = `governance proposal create activate-version ${next} --waive-delay --wait --as operator-0`;
     const { action } = await story.json(`${activate} --in 1s`);
     await story.advance("1m");
     // L-1002: a confirmation repeats the time of the overdue upgrade.

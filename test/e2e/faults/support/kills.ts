@@ -114,15 +114,15 @@ export async function killAtRandom(size: {
   });
 }
 
-export interface LoadSize {
+interface LoadSize {
   readonly clients: number;
   /** Each client's pause between two payments. */
   readonly pauseMs?: number;
 }
 
-interface Scenario extends LoadSize {
-  /** A part of each error that every node must log. */
-  readonly errors?: readonly string[];
+export interface Scenario extends LoadSize {
+  /** A part of each error that a node must log. */
+  readonly errors?: ((node: number) => readonly string[]) | undefined;
   start(node: number): Promise<void>;
   injectFaults(load: Load): Promise<void>;
 }
@@ -159,5 +159,5 @@ export async function expectNoLoss(network: TestNetwork, scenario: Scenario): Pr
   expectOneSignaturePerSlot(network);
   // S-5, P-7: no node logged an equivocation or a state mismatch.
   for (const i of network.validators)
-    expect(network.errorsOf(i)).toEqual(scenario.errors?.map((it) => expect.stringContaining(it)) ?? []);
+    expect(network.errorsOf(i)).toEqual(scenario.errors?.(i).map((it) => expect.stringContaining(it)) ?? []);
 }

@@ -12,7 +12,7 @@ import { losePower } from "../../../../packages/node/test/storage/torn-leveldb.t
 import { importBundle } from "../../../../scripts/bundle-cache.ts";
 import { type NetworkOptions, RAISED_BUDGET, type TestNetwork } from "../../../support/network.ts";
 import { prepareNetwork } from "./fault-network.ts";
-import { expectNoLoss, type LoadSize, WATCHED_DISK_ENV } from "./kills.ts";
+import { expectNoLoss, type Scenario, WATCHED_DISK_ENV } from "./kills.ts";
 import {
   type Archive,
   buildArchive,
@@ -53,7 +53,7 @@ export class UpgradeNetwork {
   }
 
   /** Starts the current release, and runs the steps under load. Then checks every acknowledged payment. */
-  async run(size: LoadSize, steps: (business: Business) => Promise<void>): Promise<void> {
+  async run(size: Omit<Scenario, "start" | "injectFaults">, steps: (business: Business) => Promise<void>): Promise<void> {
     const { network } = this;
     const sdk = await bundleOf("next", "packages/client/src/submission/transaction.ts", network.directory);
     const { TransactionBuilder: NextBuilder } = await importBundle(sdk);
