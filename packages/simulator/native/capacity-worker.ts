@@ -1,4 +1,4 @@
-/** Simulates one curve of `sim compare capacity`, and posts its points to the parent thread. */
+/** Simulates one curve of `sim compare capacity`, and posts each point to the parent thread. */
 import { parentPort, workerData } from "node:worker_threads";
 import { capacityCurve, type LoadSetup } from "../src/index.ts";
 import { loadProtocol } from "./protocol.ts";
@@ -7,4 +7,5 @@ import { loadProtocol } from "./protocol.ts";
 export type CurveTask = Omit<LoadSetup, "protocol"> & { readonly protocol: string };
 
 const task: CurveTask = workerData;
-parentPort?.postMessage(capacityCurve({ ...task, protocol: await loadProtocol(task.protocol) }));
+for (const point of capacityCurve({ ...task, protocol: await loadProtocol(task.protocol) }))
+  parentPort?.postMessage(point);

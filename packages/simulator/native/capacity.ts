@@ -1,5 +1,5 @@
 /** `sim compare capacity`: latency against throughput, on hosts with limited CPU time and bandwidth. */
-import { once } from "node:events";
+import { on } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setFlagsFromString } from "node:v8";
@@ -38,7 +38,7 @@ const HELP = `Usage: sim compare capacity [flags]
 
 Simulates ${SIZES.join(", ")} validators on separate hosts, in one data centre and in five regions. It raises the rate of
 transfers until the cluster falls behind, names what saturates first, and writes capacity.csv and capacity.svg.
-It first compares the model with measurements of real nodes. The whole run takes about ten minutes of CPU time.
+It first compares the model with measurements of real nodes. The whole run takes about 15 minutes of CPU time.
 
   --validators N,N cluster sizes, ${SIZE_MIN} to ${SIZE_MAX} (default ${SIZES})
   --cores N        cores of each host (default ${CORES})
@@ -150,7 +150,16 @@ function checkModel(calibration: Calibration): string {
 
 async function simulate(workerData: CurveTask): Promise<readonly CurvePoint[]> {
   const url = new URL("./capacity-worker.ts", import.meta.url);
-  const [points] = await once(new Worker(url, { workerData, resourceLimits }), "message");
+  const worker = new Worker(url, { workerData, resourceLimits });
+  const points: CurvePoint[] = [];
+  try {
+    for await (const [point] of on(worker, "message", { close: ["exit"] })) points.push(point);
+  } catch (error) {
+    if (Object(error).code !== "ERR_WORKER_OUT_OF_MEMORY") throw error;
+    console.error(
+      `The curve of ${workerData.validators} validators ends early, because the simulator ran out of memory.`,
+    );
+  }
   return points;
 }
 

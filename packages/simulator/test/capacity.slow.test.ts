@@ -59,7 +59,7 @@ const LIMITS: readonly (readonly [limit: string, Hardware])[] = [
 test.each(LIMITS)(
   "a curve ends at the first rate above the calculated capacity if the limit is the %s",
   (limit, hardware) => {
-    const points = capacityCurve({
+    const [...points] = capacityCurve({
       protocol: TOUCHMARK,
       seed: 1,
       validators: 4,

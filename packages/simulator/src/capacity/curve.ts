@@ -85,7 +85,7 @@ function measure(load: Load, setup: LoadSetup, offered: number, length: SimTime)
 }
 
 /** Clients send batches at even intervals, whether or not earlier ones are final. */
-export function capacityCurve(setup: LoadSetup): readonly CurvePoint[] {
+export function* capacityCurve(setup: LoadSetup): Iterable<CurvePoint> {
   const load = new Load(setup);
   let rate = FIRST_RATE;
   const send = (): void => {
@@ -93,14 +93,13 @@ export function capacityCurve(setup: LoadSetup): readonly CurvePoint[] {
     load.cluster.world.scheduler.after(Math.round((BATCH * SECONDS) / rate), send);
   };
   send();
-  const points: CurvePoint[] = [];
   for (;;) {
     load.run(SETTLE);
     const first = measure(load, setup, rate, MEASURE);
     // Blocks grow for a while after the rate rises, which can make the first result too low.
     const point = first.limit === undefined ? first : measure(load, setup, rate, MEASURE_SATURATED);
-    points.push(point);
-    if (point.limit !== undefined || rate >= RATE_MAX) return points;
+    yield point;
+    if (point.limit !== undefined || rate >= RATE_MAX) return;
     rate = Math.round(rate * (rate < LIGHT_RATE_MAX ? 2 : RATE_STEP));
   }
 }
