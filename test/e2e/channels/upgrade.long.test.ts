@@ -12,7 +12,11 @@ test("N-376 money moves between a channel and its main chain before, between and
   const { devnet: members } = await channel.start().finally(() => channel.stop());
   const channelNodes = members.keys.map((_, index) => startNode(nodeHome(members, index)));
   const balances = () =>
-    Promise.all(["", IN_CHANNEL].map(async (it) => Number(/"free":(\d+)/.exec(await touchmark(`pay balance --as mia --json ${it}`))?.[1] ?? 0)));
+    Promise.all(
+      ["", IN_CHANNEL].map(async (it) =>
+        Number(/"free":(\d+)/.exec(await touchmark(`pay balance --as mia --json ${it}`))?.[1] ?? 0),
+      ),
+    );
   const moveMoney = async () => {
     const [main = 0, inside = 0] = await vi.waitFor(balances, WAIT);
     for (const command of [`deposit ${CHANNEL_NAME} 5 EUR`, `withdraw ${CHANNEL_NAME} 2 EUR`]) {

@@ -27,7 +27,9 @@ test("N-376 the demo's chain upgrades with an open order, a dispute and a recall
   const receipt = await touchmark(`chain tx get ${txid} --as cy --json`);
   const before = await balance();
 
-  await devnet.run(`governance proposal create activate-version ${NEXT_VERSION} --in 8s --waive-delay --as operator-0`);
+  await devnet.run(
+    `governance proposal create activate-version ${NEXT_VERSION} --in 8s --waive-delay --as operator-0`,
+  );
   // Each payment starts a new command, so some run before the switch, one during it, and one after it.
   let payments = 0;
   for (let isLast = false; !isLast; payments++) {

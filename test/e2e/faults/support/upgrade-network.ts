@@ -53,7 +53,10 @@ export class UpgradeNetwork {
   }
 
   /** Starts the current release, and runs the steps under load. Then checks every acknowledged payment. */
-  async run(size: Omit<Scenario, "start" | "injectFaults">, steps: (business: Business) => Promise<void>): Promise<void> {
+  async run(
+    size: Omit<Scenario, "start" | "injectFaults">,
+    steps: (business: Business) => Promise<void>,
+  ): Promise<void> {
     const { network } = this;
     const sdk = await bundleOf("next", "packages/client/src/submission/transaction.ts", network.directory);
     const { TransactionBuilder: NextBuilder } = await importBundle(sdk);
