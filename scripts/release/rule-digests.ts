@@ -7,9 +7,9 @@ import type { TreeFile } from "../tidy/tree.ts";
 
 const RULE_FILES = [
   "packages/{core,engine,state}/{src,native}/**/*.ts",
-  // The certificate verifier, and the checks of consensus that it calls.
+  // The certificate verifier, the order of transactions, and whatever validators sign.
   "packages/light/src/certificate-verifier.ts",
-  "packages/consensus/src/{protocol/{committee,messages,signing,verify},recovery/manifest}.ts",
+  "packages/consensus/src/{{order,protocol}/*,recovery/manifest,sync/checkpoints}.ts",
 ];
 /** No block executes these. */
 const OTHER_FILES = [

@@ -9,7 +9,7 @@ import { expectRulesOf } from "./support/upgrade-business.ts";
 import { buildTestArchive, UpgradeNetwork } from "./support/upgrade-network.ts";
 
 const CLIENTS = 8;
-const [EXIT_INTERNAL, EXIT_HALTED] = [1, 6];
+const [EXIT_INTERNAL, EXIT_SETUP, EXIT_HALTED] = [1, 3, 6];
 
 afterEach(() => TestNetwork.stopAll());
 
@@ -93,9 +93,7 @@ test("N-368 after two upgrades, validators that missed one or both, and a node w
     await upgrade.untilActive(version);
   };
 
-  const errors = (node: number) => (node === missesBoth ? ["EARLIER_VERSION"] : []);
-
-  await upgrade.run({ clients: 2, errors }, async (business) => {
+  await upgrade.run({ clients: 2 }, async (business) => {
     await upgrade.install(next, others);
     await Promise.all([upgrade.stop(missesOne), upgrade.stop(missesBoth)]);
     await activateWithoutAbsent(NEXT_VERSION, next);
@@ -113,8 +111,8 @@ test("N-368 after two upgrades, validators that missed one or both, and a node w
 
     // By default a node keeps its blocks, so it needs each release in turn.
     network.startWith(missesBoth, later);
-    expect(await network.exitCodeOf(missesBoth)).toBe(EXIT_HALTED);
-    expect(network.outputOf(missesBoth)).toContain("EARLIER_VERSION");
+    expect(await network.exitCodeOf(missesBoth)).toBe(EXIT_SETUP);
+    expect(network.outputOf(missesBoth)).toContain("OTHER_RELEASE_REQUIRED");
     network.startWith(missesBoth, next);
     expect(await network.exitCodeOf(missesBoth)).toBe(EXIT_HALTED);
     await upgrade.start(later, missesBoth);

@@ -29,7 +29,8 @@ test("L-18 N-373 N-376 N-367 N-1041 N-1044 four validators upgrade under load, o
     expect(await network.exitCodeOf(1)).toBeNull();
     expect(await network.runUntilExit(1)).toBe(EXIT_SETUP);
     expect(network.outputOf(1)).toMatch(/STORE_TOO_NEW.*partly migrated/);
-    await upgrade.start(archive, 1);
+    // Only the newer program knows this setting.
+    await upgrade.start(archive, 1, "--storage-later", "true");
     expect(network.outputOf(1)).toMatch(/resuming the migration.*completed the migration/s);
 
     // Neither release has a quorum now, so every block needs both to agree.

@@ -241,7 +241,7 @@ const validatorHealth = tuple({
   ping: optional(tuple({ clockOffset, roundTrip: Duration.schema, blocksBehind: optional(countSchema) })),
   /** N-1002: why it does not vote. Only a validator can know this. */
   absence: optional(text(1, 32)),
-  /** L-1023: its build declares the version `supported` differently than this node does. */
+  /** L-1023: it runs this node's ledger version, but its build declares that version differently. */
   hasOtherRules: trailing(boolean),
 });
 export type ValidatorHealth = ValueOf<typeof validatorHealth>;

@@ -25,7 +25,7 @@ export interface ChainGenesis {
   readonly genesis: Genesis;
   /** The state entries at height 0. */
   readonly writes: readonly Write[];
-  /** L-1020: if set, `writes` is empty and `genesis.stateRoot` has no meaning. Do not create a state from them. */
+  /** L-1020: if set, `writes` is empty and `genesis.stateRoot` has no meaning. Only a snapshot can give the node a state. */
   readonly isEarlierVersion: boolean;
 }
 

@@ -19,7 +19,14 @@ import { versionDigest } from "./version-digest.ts";
 
 export const VERSION_REQUEST = "version";
 const TIMEOUT_MS = 2_000;
-const response = tuple({ supported: integer(1, VERSION_MAX), release: text(1, 64), digest: digestSchema });
+const ledgerVersion = integer(1, VERSION_MAX);
+/** `digest` is that of the version `running`. */
+const response = tuple({
+  supported: ledgerVersion,
+  release: text(1, 64),
+  running: ledgerVersion,
+  digest: digestSchema,
+});
 
 export interface PeerVersion {
   readonly supported: number;
@@ -34,8 +41,12 @@ export const OWN_VERSION: PeerVersion = {
   hasOtherRules: false,
 };
 
-export function encodeVersionResponse(version: PeerVersion, digest: Digest): Uint8Array {
-  return encode(response, { ...version, digest });
+export function encodeVersionResponse(
+  version: PeerVersion,
+  digest: Digest,
+  running = LEDGER_VERSION,
+): Uint8Array {
+  return encode(response, { ...version, running, digest });
 }
 
 type Requester = (peer: PeerKey, name: string, body: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
@@ -74,8 +85,8 @@ export class PeerVersions {
     else if (this.answers.get(bytesToKey(peer)) === answer) this.forget(peer);
   }
 
-  private toPeerVersion({ supported, release, digest }: ValueOf<typeof response>): PeerVersion {
-    const hasOtherRules = supported === LEDGER_VERSION && !equalBytes(digest, this.digest);
+  private toPeerVersion({ supported, release, running, digest }: ValueOf<typeof response>): PeerVersion {
+    const hasOtherRules = running === LEDGER_VERSION && !equalBytes(digest, this.digest);
     return { supported, release, hasOtherRules };
   }
 

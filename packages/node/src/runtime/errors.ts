@@ -18,7 +18,9 @@ const SETUP_ERRORS = {
   FORMAT_UNSUPPORTED:
     "Unsupported format. Use the version of Touchmark that created it, or start a new chain in a new directory.",
   OTHER_RELEASE_REQUIRED:
-    "This home needs another release. Install the release archive, which also contains the previous ledger version. Or run a release of the home's version until it stops at the activation. See docs/guide/upgrading.md.",
+    "This home needs another release. Run a release archive that contains the home's ledger version, until the node has passed the activation. See docs/guide/upgrading.md.",
+  GENESIS_STATE_MISSING:
+    "A program of a later ledger version has created this database, without the genesis state. It has no blocks. Delete it and the search index, and start the node again.",
   STORE_TOO_NEW:
     "A later release has written this data. Run that release or a newer one. Migrations cannot be undone; see docs/guide/upgrading.md.",
   MIGRATION_REQUIRED:

@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { tlsProblem } from "@touchmark/light/native";
@@ -73,6 +73,13 @@ describe("configuration", () => {
     expect(errorOf("[api]\nprot = 1")).toContain("unknown setting api.prot (did you mean api.port?)");
     expect(errorOf("", { env: { TOUCHMARK_API_PROT: "1" } })).toContain("did you mean TOUCHMARK_API_PORT?");
     expect(errorOf(`[[peer]]\nkey = "${KEY}"\nadresses = []`)).toContain("did you mean addresses?");
+  });
+
+  test("N-376 a program that the next release has started ignores unknown names", () => {
+    mkdirSync(join(directory, "bin"));
+    writeFileSync(join(directory, "bin/touchmark-node"), "");
+    const env = { TOUCHMARK_NEXT_RELEASE: directory, TOUCHMARK_API_LATER: "1" };
+    expect(read("[api]\nlater = 1\nport = 1000", { env })["api.port"]).toBe(1_000);
   });
 
   test.each([

@@ -12,7 +12,7 @@ const LATER = { supported: 7, release: "7.0.0", hasOtherRules: false };
 test("N-373 a peer is asked once per connection", async () => {
   const request = vi
     .fn<() => Promise<Uint8Array>>()
-    .mockResolvedValue(encodeVersionResponse(LATER, ZERO_DIGEST));
+    .mockResolvedValue(encodeVersionResponse(LATER, ZERO_DIGEST, LATER.supported));
   const versions = new PeerVersions(ledger, request);
   expect([versions.versionOf(PEER), versions.versionOf(PEER)]).toEqual([undefined, undefined]);
   await setImmediate();
@@ -25,9 +25,9 @@ test("N-373 a peer is asked once per connection", async () => {
   expect(request).toHaveBeenCalledTimes(2);
 });
 
-test("L-1023 a peer with another digest for the same version has other rules", async () => {
+test("L-1023 a peer with another digest for the same version has other rules, even if it can switch to the next", async () => {
   const versions = new PeerVersions(ledger, () =>
-    Promise.resolve(encodeVersionResponse(OWN_VERSION, ZERO_DIGEST)),
+    Promise.resolve(encodeVersionResponse({ ...OWN_VERSION, supported: LEDGER_VERSION + 1 }, ZERO_DIGEST)),
   );
   await expect.poll(() => versions.versionOf(PEER)?.hasOtherRules).toBe(true);
 });
@@ -37,7 +37,7 @@ test("N-373 after a timeout or a malformed response the version is unknown, and 
     .fn<() => Promise<Uint8Array>>()
     .mockRejectedValueOnce(new Error("timed out"))
     .mockResolvedValueOnce(Uint8Array.of(0))
-    .mockResolvedValueOnce(encodeVersionResponse(LATER, ZERO_DIGEST));
+    .mockResolvedValueOnce(encodeVersionResponse(LATER, ZERO_DIGEST, LATER.supported));
   const versions = new PeerVersions(ledger, request);
   for (const expected of [undefined, undefined, undefined, LATER]) {
     expect(versions.versionOf(PEER)).toEqual(expected);

@@ -265,9 +265,7 @@ export const checkVersions = withNode(({ overview }, { shell }) => {
       warning(
         "PEER_RULES_DIFFER",
         `These validators run a build that has other rules for the same ledger version: ${differing.join(", ")}.`,
-        fix(
-          "Agree on one release with their operators, before that version starts. Otherwise the nodes' states can diverge.",
-        ),
+        fix("Agree on one release with their operators. Otherwise the nodes' states can diverge."),
       ),
     );
   if (status.version !== RELEASE)

@@ -18,14 +18,13 @@ export function previousProgramFor(home: string, env: Environment): OtherProgram
   return version < LEDGER_VERSION ? previous : undefined;
 }
 
-/**
- * Throws if this program was installed alone, and before the activation. Otherwise the node would wait for a snapshot
- * of a version that the chain may not have yet.
- */
-export function requireOwnTurn(home: string, env: Environment): void {
-  const version = readHomeVersion(home);
-  if (version !== LEDGER_VERSION - 1 || nextProgram("touchmark-node", env) !== undefined) return;
-  const detail = `the home is at ledger version ${version}, and this installation runs only version ${LEDGER_VERSION}`;
+/** N-367: call before a disk migration, after which the release that the home needs would refuse it. */
+export function requireOwnTurn(home: string, env: Environment, keepsBlocks: boolean): void {
+  const version = readHomeVersion(home) ?? LEDGER_VERSION;
+  // The chain may not have this version yet, and the node would then wait for a snapshot for ever.
+  const mayBeEarly = version === LEDGER_VERSION - 1 && nextProgram("touchmark-node", env) === undefined;
+  if (version >= LEDGER_VERSION || !(keepsBlocks || mayBeEarly)) return;
+  const detail = `the home is at ledger version ${version}, and this installation starts at version ${LEDGER_VERSION}`;
   throw new NodeError("OTHER_RELEASE_REQUIRED", { at: home, detail });
 }
 

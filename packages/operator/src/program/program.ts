@@ -15,6 +15,7 @@ import { bytesToHex, Height } from "@touchmark/core";
 import {
   canReadAgain,
   execute,
+  nextProgram,
   type OtherProgram,
   withoutPassphraseFile,
 } from "@touchmark/core/internal/launcher";
@@ -32,6 +33,7 @@ import {
   toHomeError,
 } from "@touchmark/node/config/home";
 import { descriptionOf, flagOf, SETTING_NAMES, type SettingName } from "@touchmark/node/config/settings";
+import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import { categoryOf, causeOf, NodeError } from "@touchmark/node/runtime/errors";
 import { limitHeapGrowth } from "@touchmark/node/runtime/heaps";
 import { onParentExit } from "@touchmark/node/runtime/parent-exit";
@@ -265,13 +267,14 @@ async function start(run: Invocation, command: Command, options: NodeOptions): P
   const overrides = { flags: settingsOf(command), env: io.env };
   const previous = previousProgramFor(run.home, io.env);
   // L-1002: the previous program declares that this one is ready, so this one must first accept the home.
-  if (previous !== undefined) readHome(nodeLedger, run.home, overrides);
+  if (previous !== undefined)
+    await loadFork(readHome(nodeLedger, run.home, overrides).config["consensus.protocol"]);
   run.switchTo(previous);
-  requireOwnTurn(run.home, io.env);
   // Unlocking the keys takes a while, and the files may change after they have been read.
   const created = Promise.withResolvers<Supervisor>();
   io.onHangUp?.(() => void created.promise.then((it) => it.reload()));
   const home = await openHome(nodeLedger, run.home, { ...overrides, passphrase });
+  requireOwnTurn(run.home, io.env, home.config["storage.archive"]);
   const { "log.level": level, "log.format": format } = home.config;
   const log = new Log({ level, format, write: io.log ?? io.out, now: Date.now });
   const supervisor = new Supervisor(home, overrides, log, options);
@@ -308,7 +311,11 @@ function addNodeCommands(run: Invocation, options: NodeOptions): void {
     .option("--peer <key@address>", "add a peer (repeatable)", (it, all: string[] = []) => [...all, it])
     .option(...PLAIN_KEYS);
   withSettings(initCommand).action((flags: InitFlags, command: Command) => init(run, flags, command));
+  // N-376: the next release has accepted the flags, and may know more of them.
+  const hasNextRelease = nextProgram("touchmark-node", run.io.env) !== undefined;
   withSettings(program.command("start"))
+    .allowUnknownOption(hasNextRelease)
+    .allowExcessArguments(hasNextRelease)
     .description("run the node in the foreground; flags override TOUCHMARK_* variables and config.toml")
     .option("--unsafe-storage", "run a test node on macOS, where a power failure can damage its database")
     .action((_: object, command: Command) => start(run, command, options));

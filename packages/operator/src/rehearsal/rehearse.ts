@@ -1,7 +1,9 @@
 /** N-1046: `touchmark-node verify --upgrade` runs this release on a temporary copy of a home's chain. */
+
 import { Height } from "@touchmark/core";
 import type { ConfigSources } from "@touchmark/node/config/config";
 import { type HomePaths, homePaths, readHome } from "@touchmark/node/config/home";
+import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { loadRules } from "@touchmark/node/execution/supported-version";
 import { NodeError } from "@touchmark/node/runtime/errors";
@@ -38,6 +40,7 @@ export async function rehearse(
   version = LEDGER_VERSION,
 ): Promise<RehearsalReport> {
   const { paths, config } = readHome(nodeLedger, home, { flags: {}, env });
+  await loadFork(config["consensus.protocol"]);
   const start = readHomeGenesis(paths);
   const report = new RehearsalReport();
   report.steps.push("Loaded the configuration and the genesis.");

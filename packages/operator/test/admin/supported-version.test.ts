@@ -48,6 +48,12 @@ function laterVersion(stage: "active" | "due"): Entry {
   return { key: storeKey(versions, SINGLETON_KEY), value };
 }
 
+test("N-368 a database that a later program created without the genesis state is refused", async () => {
+  const options = { path: join(temporaryDirectory(), "chain"), sync: false };
+  await (await ChainStore.open(options, { ...start, writes: [], isEarlierVersion: true })).close();
+  await expect(ChainStore.open(options, start)).rejects.toMatchObject({ code: "GENESIS_STATE_MISSING" });
+});
+
 /** A certified snapshot of the genesis state with one more entry. It fits in one chunk. */
 async function importWith(extra: Entry) {
   const entries = [...start.writes, extra].map(({ key, value }) => ({ key, value: must(value, "a value") }));

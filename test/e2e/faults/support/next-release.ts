@@ -165,6 +165,13 @@ const NEXT: Changes = {
     ["tasks/src/production/lots.ts", '(await client.parameter("lotWithdrawal"))', "24n * core.HOUR"],
     [RETIRED, "parameters: {", "$& lotWithdrawal: 50"],
   ],
+  setting: [
+    [
+      "node/src/config/settings.ts",
+      '"storage.archive": {',
+      '"storage.later": { kind: "switch", defaultValue: false, description: "New" }, $&',
+    ],
+  ],
   "staff permission": [
     [TRANSFERS, '"finance", "integration"], session: "daily", essential: "basic"', '"buyer", $&'],
   ],

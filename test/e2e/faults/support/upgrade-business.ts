@@ -116,7 +116,9 @@ export async function expectRulesOf(version: number, business: Business, node: n
     ].map(run),
   );
   expect(outcomes.map((it) => it.result)).toEqual(
-    isNext ? ["ok", "ok", "ok", "NOT_PERMITTED", "KIND_RETIRED"] : ["ok", "ok", "OUT_OF_SCOPE", "ok", "NOT_FOUND"],
+    isNext
+      ? ["ok", "ok", "ok", "NOT_PERMITTED", "KIND_RETIRED"]
+      : ["ok", "ok", "OUT_OF_SCOPE", "ok", "NOT_FOUND"],
   );
   expect(outcomes.every(({ time = 0n }) => time % 1_000n === TIME_SUFFIX)).toBe(isNext);
 
