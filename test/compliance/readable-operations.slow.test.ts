@@ -23,7 +23,7 @@ import { UNUSED_TRUST } from "../support/fuzz/target.ts";
 import { bareIds, bareQuantities } from "../support/readable.ts";
 
 const FIXTURES = join(import.meta.dirname, "../../packages/state/test/replay/fixtures");
-const CHAINS = globSync("*/*.br", { cwd: FIXTURES }).sort();
+const CHAINS = globSync("*.br", { cwd: FIXTURES }).sort();
 const SAMPLES_PER_KIND = 6;
 /** The walks reach most operations. This fails if they stop doing so. */
 const COVERED_SHARE_MIN = 0.6;
