@@ -1,12 +1,26 @@
 /** The client's authenticity result, on records that the real ledger rules produced. */
 import { ApiError, ClientError } from "@touchmark/client";
-import { type AuthenticitySubject, type ProvenReader, verifyAuthenticity } from "@touchmark/client/light";
+import {
+  type AuthenticitySubject,
+  type ProvenReader,
+  readPassport,
+  verifyAuthenticity,
+} from "@touchmark/client/light";
 import { Amount, DAY, type Id, must, toId } from "@touchmark/core";
-import { type Keyspace, publicUnits, UNIT_SEALS_MAX, units } from "@touchmark/state";
+import {
+  INITIAL_VERSIONS,
+  type Keyspace,
+  LEDGER_VERSION,
+  publicUnits,
+  UNIT_SEALS_MAX,
+  units,
+  versions,
+} from "@touchmark/state";
 import { expect, test } from "vitest";
 import { idIn, quantity, REASON } from "../../packages/state/test/modules/certification/world.ts";
 import { shipLot } from "../../packages/state/test/support/shipments.ts";
 import { finishSpreading, PassportFixture } from "../support/passport-fixture.ts";
+import { passportSources } from "./passport-sources.ts";
 
 const fixture = new PassportFixture();
 
@@ -132,9 +146,9 @@ test("N-161 a check that cannot read every record is unverified", async () => {
     const { result, reasons, checked } = await verifyAuthenticity(...args);
     return [result, reasons[0]?.code, checked];
   };
-  // The unit, its slots, its seal, two counts of marks and the backlog.
-  expect((await verifyAuthenticity(fixture, { unit }, { maxEntries: 6 })).result).toBe("genuine");
-  expect(await firstReason(fixture, { unit }, { maxEntries: 5 })).toEqual([
+  // The unit, its slots, its seal, two counts of marks, the backlog and the ledger version.
+  expect((await verifyAuthenticity(fixture, { unit }, { maxEntries: 7 })).result).toBe("genuine");
+  expect(await firstReason(fixture, { unit }, { maxEntries: 6 })).toEqual([
     "unverified",
     "TOO_MANY_RECORDS",
     [],
@@ -145,6 +159,34 @@ test("N-161 a check that cannot read every record is unverified", async () => {
       ? fixture.read(space, key)
       : Promise.reject(new ClientError("UNPROVEN", "node"));
   expect(await firstReason({ read }, { unit })).toEqual(["unverified", "NOT_PROVEN", []]);
+});
+
+/** A source whose proof of the ledger version is replaced. */
+function withVersion(active: number, blocksEarlier = 0) {
+  const read: ProvenReader["read"] = async (space, key) => {
+    const proven = await fixture.read(space, key);
+    const replaced = { value: { ...INITIAL_VERSIONS, active }, height: proven.height - blocksEarlier };
+    return space.name === versions.name ? Object.assign(proven, replaced) : proven;
+  };
+  return { ...passportSources(fixture).source, read };
+}
+
+test("N-378 a unit is unverified on a later ledger version, and an older proof cannot hide that version", async () => {
+  const { unit } = fixture.sealed();
+  expect((await verifyAuthenticity(withVersion(LEDGER_VERSION), { unit })).result).toBe("genuine");
+  expect(await verifyAuthenticity(withVersion(LEDGER_VERSION + 1), { unit })).toMatchObject({
+    result: "unverified",
+    reasons: [{ message: expect.stringContaining("too old") }],
+  });
+  for (const [source, code] of [
+    [withVersion(LEDGER_VERSION + 1), "CLIENT_OUTDATED"],
+    [withVersion(LEDGER_VERSION, 1), "STALE"],
+  ] as const)
+    expect(await readPassport(source, { unit })).toMatchObject({
+      authenticity: { result: "unverified" },
+      product: undefined,
+      failure: { code },
+    });
 });
 
 test("N-162 an item is present only if its record is genuine and its chip answered the caller's challenge", async () => {

@@ -36,6 +36,7 @@ import {
   recallCounts,
   SINGLETON_KEY,
   storeKey,
+  versions,
 } from "@touchmark/state";
 import { disclosureSummary } from "@touchmark/tasks/internal/channels";
 import { describe, expect, test } from "vitest";
@@ -146,6 +147,7 @@ describe("what a disclosure reveals", () => {
 
   test("N-481 a unit's disclosure has entries of these keyspaces only", async () => {
     const { evidence } = await shared.prepare({ subject: unitSubject(assembly) });
+    expect(evidence.excerpt.entries.map((it) => numberOfKey(it.key))).toContain(versions.number);
     const numbers = evidence.excerpt.entries
       .filter((it) => it.value !== undefined)
       .map((it) => numberOfKey(it.key));

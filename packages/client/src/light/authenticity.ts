@@ -26,9 +26,11 @@ import {
   subjectsOfUnit,
   tokenToText,
   units,
+  versions,
 } from "@touchmark/state";
 import { ApiError, ClientError, ignoreDenial } from "../errors.ts";
 import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
+import { requireKnownVersion } from "./known-version.ts";
 import type { LightClient } from "./light-client.ts";
 import { type BatchItem, type BatchSubject, batchSubjectIn } from "./pieces.ts";
 import { isUnrepaired, openRecallsOn, type UnitRecall } from "./recalls.ts";
@@ -275,6 +277,7 @@ class AuthenticityCheck {
   private readonly counts = { entries: 0, sealsWithoutCounter: 0 };
   private unit: Id<"unit"> | undefined;
   private oldest: { readonly height: number; readonly time: Nanos } | undefined;
+  private newestHeight = 0;
   private unitRecord: PublicUnit | undefined;
   private sealRecord: PublicSeal | undefined;
   private furtherSeal: FurtherSeal | undefined;
@@ -307,7 +310,7 @@ class AuthenticityCheck {
       this.unitRecord = record;
       await this.checkAssemblies(record, idToText("unit", this.unit));
       await this.checkRecalls(this.unit, record, subjectsOfUnit(this.unit, record));
-      this.isComplete = true;
+      await this.complete();
     } catch (error) {
       const isNodeFailure = error instanceof ClientError || error instanceof ApiError;
       if (isNodeFailure) this.reasons.push(reasonOfFailure(this.subjectId, error));
@@ -408,6 +411,12 @@ class AuthenticityCheck {
       { kind: "lot", id: lot },
       { kind: "version", id: unit.version },
     ]);
+    await this.complete();
+  }
+
+  /** N-378: a version from before the other entries could hide an upgrade. */
+  private async complete(): Promise<void> {
+    requireKnownVersion((await this.prove(versions, SINGLETON_KEY, this.newestHeight)).value);
     this.isComplete = true;
   }
 
@@ -526,6 +535,7 @@ class AuthenticityCheck {
     const minHeight = since ?? (challenge?.kind === "executed" ? challenge.height : undefined);
     const proven = await this.retries.run(() => light.read(space, key, { minHeight }));
     this.oldest ??= proven;
+    this.newestHeight = Math.max(this.newestHeight, proven.height);
     return proven;
   }
 

@@ -15,6 +15,7 @@ import {
   versionCertificates,
 } from "@touchmark/state";
 import { METADATA_BYTES_MAX, parseMetadata } from "../files/catalogue/metadata.ts";
+import { proveKnownVersion } from "./known-version.ts";
 import { readCertificate, readParty } from "./passport-product.ts";
 import type { PassportSource } from "./passport-source.ts";
 import { type OpenRecall, openRecallsOn } from "./recalls.ts";
@@ -107,10 +108,12 @@ export async function readDelivery(source: PassportSource, link: string) {
   if (note === undefined) {
     const proofs: ProvenDeliveredGoods[] = [];
     for (const it of goods) proofs.push(await readGoods(source, it));
+    await proveKnownVersion(source);
     return { status: "replaced", items: proofs, hasBacklog } as const;
   }
   const items: ProvenDeliveryItem[] = [];
   for (const item of note.items) items.push({ ...item, ...(await readGoods(source, item)) });
+  await proveKnownVersion(source);
   return {
     status: "found",
     note,

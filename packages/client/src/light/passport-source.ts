@@ -10,6 +10,7 @@ import {
   type PieceToken,
   storeKey,
   unitDetails,
+  versions,
 } from "@touchmark/state";
 import { ApiError } from "../errors.ts";
 import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
@@ -21,7 +22,7 @@ import type { PieceSource } from "./pieces.ts";
 
 export interface PassportSource extends PieceSource {
   readonly viewer?: Viewer | undefined;
-  /** Returns the same entry every time, so that all parts of a passport agree. */
+  /** Returns the same entry every time, so that all parts of a passport agree. Only `versions` can be newer. */
   read<K, V>(space: Keyspace<K, V>, key: K): Promise<Proven<V>>;
   thread(unit: Id<"unit">): Promise<ProvenThread>;
   /** A file that matches its digest. Undefined if it is unavailable or larger than `bytesMax`. */
@@ -55,7 +56,9 @@ export class NodePassportSource implements PassportSource {
 
   async read<K, V>(space: Keyspace<K, V>, key: K): Promise<Proven<V>> {
     const bytes = storeKey(space, key);
-    const proven = await (this.entries.get(bytesToHex(bytes)) ?? this.prove(bytes));
+    // N-378: the ledger version must be no older than the entries that were read before it.
+    const cached = space.number === versions.number ? undefined : this.entries.get(bytesToHex(bytes));
+    const proven = await (cached ?? this.prove(bytes));
     return { ...proven, value: proven.value && this.light.decode(space, proven.value) };
   }
 

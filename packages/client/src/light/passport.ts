@@ -22,6 +22,7 @@ import {
   verifyBatchItem,
   withUnprovenRecord,
 } from "./authenticity.ts";
+import { proveKnownVersion } from "./known-version.ts";
 import { type Product, type ProductRequest, readProduct } from "./passport-product.ts";
 import type { PassportSource } from "./passport-source.ts";
 import { proveBatchItem } from "./pieces.ts";
@@ -80,14 +81,15 @@ export async function readPassport(
     const viewer = asParty ? source.viewer : undefined;
     authenticity = await verifyAuthenticity({ read, viewer }, history?.subject ?? withoutPresence(subject));
     if (authenticity.unitRecord === undefined && authenticity.reasons.some((it) => it.code === "NOT_FOUND"))
-      return { authenticity, product: undefined, failure: undefined };
-    request = history?.item;
+      failure = undefined;
+    else request = history?.item;
   }
   let product: Product | undefined;
   if (failure === undefined && request !== undefined) {
     onResult?.(authenticity);
     product = await readProduct(source, { ...request, asParty }, authenticity.recalls).catch(record);
   }
+  if (failure === undefined) await proveKnownVersion(source).catch(record);
   if (failure === undefined) return { authenticity, product, failure };
   const id = subjectToText(subject);
   return { authenticity: withUnprovenRecord(authenticity, id, failure), product: undefined, failure };

@@ -37,6 +37,7 @@ import {
 import { shortId } from "../../text/short-id.ts";
 import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
 import { threadEvents, verifyThread } from "../digital-thread.ts";
+import { proveKnownVersion } from "../known-version.ts";
 import type { LightClient } from "../light-client.ts";
 import { type CertificateClaim, materialCertificates } from "../material-certificates.ts";
 import { type OpenRecall, openRecallsOn } from "../recalls.ts";
@@ -112,19 +113,21 @@ const REVEALED_EVENTS: ReadonlySet<string> = new Set<ThreadEventName>([
 ]);
 
 /** Throws UNPROVEN if the source lacks an entry or an event. */
-export function readContents(
+export async function readContents(
   source: ContentsSource,
   subject: DisclosureSubject,
   include: readonly DisclosureExtra[],
 ): Promise<DisclosedContents> {
+  // An excerpt has one state, so the order of the reads does not matter.
+  await proveKnownVersion(source);
   const reader = new ContentsReader(source, include);
   switch (subject.kind) {
     case "unit":
-      return reader.unit(subject.id);
+      return await reader.unit(subject.id);
     case "lot":
-      return reader.lot(subject.id);
+      return await reader.lot(subject.id);
     case "certificate":
-      return reader.certificate(subject.id);
+      return await reader.certificate(subject.id);
     default:
       return assertNever(subject);
   }

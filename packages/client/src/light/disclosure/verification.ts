@@ -40,6 +40,7 @@ import {
 } from "@touchmark/state";
 import { ApiError, ClientError, InputError } from "../../errors.ts";
 import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
+import { proveKnownVersion } from "../known-version.ts";
 import { provenName } from "../participant-names.ts";
 import type { PassportSource } from "../passport-source.ts";
 import { type DisclosedContents, readContents } from "./contents.ts";
@@ -165,6 +166,7 @@ export async function verifyEvidence(
   );
   const { stateRoot } = finality;
   const read = await readEvidence(main, channel, { subject, stateRoot, signers }, evidence);
+  await proveKnownVersion(main);
   return {
     ...read,
     id: disclosureIdOf(main.chain, id, subject),
@@ -291,6 +293,7 @@ export async function readDisclosure(main: PassportSource, id: Id<"dscl">): Prom
     (await readEvidence(main, channel, disclosure, evidence).catch((error: unknown) =>
       isUnproven(error) ? undefined : Promise.reject(error),
     ));
+  await proveKnownVersion(main);
   return {
     ...{ id, subject, vouchers, height, publication: { by, at }, isSuperseded: false },
     channel: summaryOf(channel.id, channel.record),
