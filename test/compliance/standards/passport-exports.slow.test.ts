@@ -8,6 +8,7 @@ import {
   readProvenPassport,
   verifyCredential,
 } from "@touchmark/standards";
+import { SINGLETON_KEY, storeKey, versions } from "@touchmark/state";
 import { base64url, decodeJwt, decodeProtectedHeader, errors, jwtVerify } from "jose";
 import { beforeAll, describe, expect, test } from "vitest";
 import { keyOf, signerOf } from "../../../packages/state/test/support/parties.ts";
@@ -232,10 +233,25 @@ describe("verification", () => {
   });
 });
 
-test("N-378 a passport proof with an event of a later ledger version asks for a newer client", async () => {
+test("N-378 a passport proof with an unknown event and no later ledger version is invalid", async () => {
   const proof = copyOf(await proofOf(units.sound));
   proof.thread[0].disclosed.event.kind = "later";
-  expect(() => new PassportProof(trusted, proof, crypto)).toThrow("this client is too old");
+  expect(() => new PassportProof(trusted, proof, crypto)).toThrow("not a passport proof");
+});
+
+test("N-378 a passport proof must prove its ledger version, at no lower height than its other entries", async () => {
+  const key = bytesToHex(storeKey(versions, SINGLETON_KEY));
+  const isVersion = (it: { readonly key: string }) => it.key === key;
+  const before = copyOf(await proofOf(units.sound));
+  world.ledger.wait(MILLISECOND);
+  const proof = copyOf(await proofOf(units.sound));
+  const others = proof.entries.filter((it: { readonly key: string }) => !isVersion(it));
+  const header = { ...proof.header, first: before.header.first };
+  const open = (version: readonly unknown[]) => () =>
+    new PassportProof(trusted, { ...proof, header, entries: [...others, ...version] }, crypto);
+  expect(open(proof.entries.filter(isVersion))).not.toThrow();
+  expect(open(before.entries.filter(isVersion))).toThrow("does not prove the ledger version");
+  expect(open([])).toThrow("does not prove the ledger version");
 });
 
 describe("a nameplate", () => {

@@ -45,15 +45,18 @@ import {
   type Keyspace,
   type LedgerHeader,
   type PieceToken,
+  SINGLETON_KEY,
   storeKey,
   unitDetails,
+  versions,
 } from "@touchmark/state";
 import { type PassportSubject, parsePassportSubject, subjectToText } from "./authenticity.ts";
 import { type ProvenThread, verifyThread } from "./digital-thread.ts";
+import { requireKnownVersion } from "./known-version.ts";
 import { LightClient } from "./light-client.ts";
 import { readPassport } from "./passport.ts";
 import { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
-import { headerOf, laterEventError, unproven, verifyOffline } from "./proof-file.ts";
+import { headerOf, unproven, verifyOffline } from "./proof-file.ts";
 
 const FORMAT = "touchmark.passport/1";
 /** A larger picture is left out of the file. */
@@ -77,7 +80,8 @@ const header = tuple({
 interface ProofContents extends ValueOf<typeof header> {
   readonly changes: readonly ValueOf<typeof setChange>[];
   readonly entries: readonly ProofResponse[];
-  readonly thread: readonly ThreadEntry[];
+  /** Not parsed yet, because an unknown event is a forgery unless the file proves a later ledger version. */
+  readonly thread: readonly unknown[];
   readonly files: readonly Uint8Array[];
 }
 const fileBytes = binary(0, FILE_BYTES_MAX);
@@ -146,25 +150,34 @@ class RecordingSource extends NodePassportSource {
   }
 }
 
+function parse<T>(schema: Schema<T>, json: unknown): T {
+  const parsed = fromJson(schema, json);
+  if (isRejection(parsed)) throw unproven(`it is not a passport proof (${parsed})`);
+  return parsed;
+}
+
+/** N-378: the version must be no older than any entry, or it could hide an upgrade. */
+function checkVersion(entries: readonly ProofResponse[]): void {
+  const key = storeKey(versions, SINGLETON_KEY);
+  const proof = entries.find((it) => equalBytes(it.key, key));
+  if (proof === undefined || entries.some((it) => it.height > proof.height))
+    throw unproven("it does not prove the ledger version of its entries");
+  requireKnownVersion(proof.value && decodeEntry(versions, proof.value));
+}
+
 function parseContents(json: unknown): ProofContents {
   const fields = new Map(typeof json === "object" && json !== null ? Object.entries(json) : []);
-  const parse = <T>(schema: Schema<T>, value: unknown): T => {
-    const parsed = fromJson(schema, value);
-    if (!isRejection(parsed)) return parsed;
-    const later = schema.shape === threadEntry.shape ? laterEventError(parsed) : undefined;
-    throw later ?? unproven(`it is not a passport proof (${parsed})`);
-  };
-  const listOf = <T>(name: string, schema: Schema<T>): readonly T[] => {
+  const listOf = (name: string): readonly unknown[] => {
     const items: unknown = fields.get(name);
     if (!Array.isArray(items) || items.length > ITEMS_MAX) throw unproven(`it has no valid list of ${name}`);
-    return items.map((it) => parse(schema, it));
+    return items;
   };
   return {
     ...parse(header, fields.get("header")),
-    changes: listOf("changes", setChange),
-    entries: listOf("entries", proofResponse),
-    thread: listOf("thread", threadEntry),
-    files: listOf("files", fileBytes),
+    changes: listOf("changes").map((it) => parse(setChange, it)),
+    entries: listOf("entries").map((it) => parse(proofResponse, it)),
+    thread: listOf("thread"),
+    files: listOf("files").map((it) => parse(fileBytes, it)),
   };
 }
 
@@ -191,10 +204,11 @@ export class PassportProof implements PassportSource {
     this.head = verifyOffline(trusted, { changes, head: first, entries: [...entries, last] }, crypto);
     if (durationBetween(this.head.time, headerOf(last).time) > SPAN_MAX)
       throw unproven("its entries are from different times");
+    checkVersion(entries);
     this.chain = { chainId, hasher: crypto.hasher };
     this.subject = parsed;
     this.entries = new Map(entries.map((it) => [bytesToHex(it.key), it]));
-    this.items = thread;
+    this.items = thread.map((it) => parse(threadEntry, it));
     this.pieceProof = piece;
     this.files = new Map(files.map((it) => [bytesToHex(crypto.hasher.sha256(it)), it]));
   }

@@ -12,7 +12,6 @@ import {
   isRejection,
   type Json,
   list,
-  type Rejection,
   text,
   toJson,
   tuple,
@@ -55,12 +54,6 @@ const SUBJECT = "proof file";
 
 export function unproven(detail: string): ClientError {
   return new ClientError("UNPROVEN", SUBJECT, detail);
-}
-
-/** N-378: undefined unless the event may be of a later ledger version. The file then shows no sign of forgery. */
-export function laterEventError({ code }: Rejection): ClientError | undefined {
-  const isUnknown = ["CODEC_UNKNOWN_KIND", "JSON_UNKNOWN_FIELD", "CODEC_RANGE"].includes(code);
-  return isUnknown ? new ClientError("CLIENT_OUTDATED", SUBJECT, "it has an unknown event") : undefined;
 }
 
 /** Builds a proof file from a node's responses, without verifying it. */

@@ -16,7 +16,6 @@ import {
 } from "@touchmark/core";
 import { FILE_CHANGES_MAX } from "@touchmark/light";
 import { channelId, choice, disclosureSubject } from "@touchmark/state";
-import { laterEventError } from "../proof-file.ts";
 import { unproven } from "./excerpts.ts";
 import { DISCLOSURE_PROOF_FORMAT, isDisclosureProof } from "./recognition.ts";
 
@@ -66,8 +65,9 @@ function fieldOf(json: unknown, name: string): unknown {
 function parseField<T>(json: unknown, name: string, schema: Schema<T>): T {
   const value = fromJson(schema, fieldOf(json, name));
   if (!isRejection(value)) return value;
-  const later = name === "thread" ? laterEventError(value) : undefined;
-  throw later ?? unproven(`the field ${name} is invalid (${value})`);
+  // N-378: no signature has been checked yet, so an unknown event does not prove a later ledger version.
+  const hint = name === "thread" ? ". The file may be false, or need a newer release of Touchmark" : "";
+  throw unproven(`the field ${name} is invalid (${value})${hint}`);
 }
 
 export function evidenceToJson({ excerpt, thread, ...chosen }: Evidence): Json {
