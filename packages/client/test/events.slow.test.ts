@@ -169,8 +169,8 @@ test.each([
   ["an endless line", `data: ${"x".repeat(300_000)}`],
   ["invalid JSON", "data: {\n\n"],
   [
-    "an unknown field",
-    'data: {"cursor":"1.1","height":1,"time":"5","event":{"kind":"currency.paused","currency":"EUR"},"more":1}\n\n',
+    "an unknown field in an event",
+    'data: {"cursor":"1.1","height":1,"time":"5","event":{"kind":"currency.paused","currency":"EUR","more":1}}\n\n',
   ],
   [
     "a cursor with the wrong height",

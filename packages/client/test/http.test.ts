@@ -50,17 +50,12 @@ describe.each([
   const VALID = JSON.stringify(statusJson(5n));
   const JSON_HEAD = { "content-type": "application/json" };
 
-  test("N-81 a valid response is accepted", async () => {
-    const api = await serve((response) => response.writeHead(200, JSON_HEAD).end(VALID));
+  test("N-81 a valid response is accepted, even with an unknown field", async () => {
+    const api = await serve((it) => it.writeHead(200, JSON_HEAD).end(`{"more":1,${VALID.slice(1)}`));
     expect(await api.status()).toMatchObject({ chainId: "story-0011223344556677", horizon: 5n });
   });
 
   test.each<[string, string, (response: ServerResponse) => void]>([
-    [
-      "an extra field",
-      "RESPONSE_MALFORMED",
-      (it) => it.writeHead(200, JSON_HEAD).end(`{"more":1,${VALID.slice(1)}`),
-    ],
     ["a missing field", "RESPONSE_MALFORMED", (it) => it.writeHead(200, JSON_HEAD).end("{}")],
     ["invalid JSON", "RESPONSE_MALFORMED", (it) => it.writeHead(200, JSON_HEAD).end("{")],
     [

@@ -57,9 +57,9 @@ test.each([
   [1, "CLIENT_OUTDATED"],
   [0, "RESPONSE_MALFORMED"],
   [-1, "CHAIN_OUTDATED"],
-])("N-378 an unknown field from a node that is %i versions ahead gives %s", async (ahead, code) => {
+])("N-378 an unreadable field from a node that is %i versions ahead gives %s", async (ahead, code) => {
   const { api } = fakeNode({ [LEDGER_VERSION_HEADER]: `${LEDGER_VERSION + ahead}` }, () =>
-    Response.json({ ...statusJson(5n), colour: 1 }),
+    Response.json({ ...statusJson(5n), chainId: 1 }),
   );
   await expect(api.status()).rejects.toMatchObject({ code });
 });

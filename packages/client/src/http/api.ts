@@ -84,6 +84,7 @@ import {
   type Request,
   requestOf,
 } from "./light-api.ts";
+import { fromResponseJson } from "./response-json.ts";
 import { SseError, SseParser } from "./sse.ts";
 
 export interface ApiOptions extends LightApiOptions {
@@ -363,7 +364,7 @@ export class Api extends LightApi {
         length += chunk.length;
         if (length > COMBINED_RESPONSE_BYTES_MAX) throw new SseError("the event stream is too long");
         yield parser.push(chunk).map(({ data = "" }) => {
-          const result = fromJson(combinedResult, JSON.parse(data));
+          const result = fromResponseJson(combinedResult, JSON.parse(data));
           if (isRejection(result)) throw this.unreadable(`${result}`);
           return result;
         });

@@ -4,11 +4,12 @@
  */
 
 import { type FeedEvent, feedEvent, skippedFeedEvent, WITHHELD_EVENTS } from "@touchmark/api";
-import { fromJson, isRejection } from "@touchmark/core";
+import { isRejection } from "@touchmark/core";
 import { ApiError, ClientError } from "../errors.ts";
 import type { Api } from "./api.ts";
 import { backoffMs, type RetryTimer, systemTimer } from "./backoff.ts";
 import { withoutUnknownEvent } from "./custom-kinds.ts";
+import { fromResponseJson } from "./response-json.ts";
 import { SseError, type SseEvent, SseParser } from "./sse.ts";
 
 export interface FeedOptions {
@@ -75,7 +76,8 @@ class FeedTracker {
     }
     const json = parse(data);
     const skipped = withoutUnknownEvent(json);
-    const event = skipped === undefined ? fromJson(feedEvent, json) : fromJson(skippedFeedEvent, skipped);
+    const event =
+      skipped === undefined ? fromResponseJson(feedEvent, json) : fromResponseJson(skippedFeedEvent, skipped);
     if (isRejection(event)) throw new SseError(`invalid event: ${event}`);
     const position = parseCursor(event.cursor);
     if (

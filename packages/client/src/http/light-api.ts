@@ -23,18 +23,11 @@ import {
   UPGRADE_HEADER,
   urlOf,
 } from "@touchmark/api";
-import {
-  concatBytes,
-  type Epoch,
-  equalBytes,
-  fromJson,
-  type Id,
-  isRejection,
-  type Schema,
-} from "@touchmark/core";
+import { concatBytes, type Epoch, equalBytes, type Id, isRejection, type Schema } from "@touchmark/core";
 import { LEDGER_VERSION, type PieceToken, tokenToText } from "@touchmark/state";
 import { ApiError, ClientError, parseProblemDetails } from "../errors.ts";
 import { discard, type FetchResponse } from "./authorizer.ts";
+import { fromResponseJson } from "./response-json.ts";
 import { UpgradePause, type UpgradePauseOptions } from "./upgrade-pause.ts";
 
 interface FetchOptions {
@@ -197,7 +190,7 @@ export class LightApi {
 
   /** Sends a request and validates the JSON response. Use `call` for the endpoints of a node. */
   async json<T>(schema: Schema<T>, request: Request, prepare = (json: unknown) => json): Promise<T> {
-    const result = fromJson(schema, prepare(await this.unvalidated(request)));
+    const result = fromResponseJson(schema, prepare(await this.unvalidated(request)));
     if (isRejection(result)) throw this.unreadable(`${request.path}: ${result}`);
     return result;
   }
