@@ -1,5 +1,6 @@
 /** L-1026: finds the changes after which a release could not read what an earlier one wrote. */
 import type { FieldShapes, Shape } from "@touchmark/core";
+import { type Ledger, versions } from "@touchmark/state";
 import { type Formats, RETIRED } from "./current.ts";
 import { CROSS_CHAIN } from "./domains.ts";
 
@@ -84,7 +85,21 @@ export function forbiddenChanges(released: Formats, current: Formats): readonly 
     if (typeof before === "string" || typeof after === "string") return [`${label} changed. ${ifChanged}`];
     if (["operation", "key", "record"].includes(kind) && CROSS_CHAIN.includes(name))
       return [`${label} changed. Chains of different versions exchange it, so restore it.`];
+    if (kind === "record" && name === versions.name)
+      return [`${label} changed. The previous program reads it to notice an upgrade, so restore it.`];
     const changes = kind === "record" ? recordChanges(before, after) : shapeChanges("value", before, after);
     return changes.map((it) => `${label}: ${it}. ${ifChanged}`);
   });
+}
+
+/** A retired keyspace would let the other chain prove an absence, and so refund a delivered transfer. */
+export function forbiddenRetirements({
+  retiredOperations,
+  keyspaces,
+  manifests,
+}: Ledger["catalog"]): readonly string[] {
+  const inUse = manifests.flatMap((it) => it.keyspaces);
+  return [...retiredOperations, ...keyspaces.filter((it) => !inUse.includes(it))]
+    .filter(({ name }) => name === versions.name || CROSS_CHAIN.includes(name))
+    .map(({ name }) => `${name} is retired. Programs of other versions depend on it, so restore it.`);
 }

@@ -11,7 +11,7 @@ import {
 } from "@touchmark/core";
 import { choice, LEDGER_VERSION, manufacturingLedger } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { forbiddenChanges, isSame } from "./compare.ts";
+import { forbiddenChanges, forbiddenRetirements, isSame } from "./compare.ts";
 import { formatsOf, RETIRED } from "./current.ts";
 import { CROSS_CHAIN } from "./domains.ts";
 import { RELEASED_VERSION, recordedFormats } from "./recording.ts";
@@ -36,6 +36,19 @@ test("L-1026 the formats of this ledger version are recorded", () => {
 test("every format that chains exchange exists", () => {
   const names = Object.keys(current).map((it) => it.split(" ")[1]);
   expect(CROSS_CHAIN.filter((it) => !names.includes(it))).toEqual([]);
+});
+
+test("L-1026 nothing that programs of other versions depend on is retired", () => {
+  const { catalog } = manufacturingLedger;
+  expect(forbiddenRetirements(catalog), GUIDE).toEqual([]);
+  const retiredOperations = [...CROSS_CHAIN.slice(-1), "pay.transfer"].map((name) => ({
+    name,
+    number: 1,
+    fields: {},
+  }));
+  expect(forbiddenRetirements({ ...catalog, retiredOperations })).toHaveLength(1);
+  const withoutKeyspaces = forbiddenRetirements({ ...catalog, manifests: [] }).map((it) => it.split(" ")[0]);
+  expect(withoutKeyspaces).toEqual(expect.arrayContaining(["balances", "versions"]));
 });
 
 const n = integer(1, 9);
@@ -77,6 +90,7 @@ test.each<Case>([
   ["a migration outside a record", "operation x 1", tuple({ n }), tuple({ n: migrated(n, n, (it) => it) })],
   ["a trailing field in a relayed operation", `operation ${CROSS_CHAIN.at(-1)} 1`, PAIR, EXTENDED],
   ["a second format of a proven record", "record balances 1", PAIR, SECOND],
+  ["a trailing field in the record of versions", "record versions 6", PAIR, EXTENDED],
 ])("L-1026 %s is refused", (...it) => {
   expect(changesOf(it)).toEqual([expect.stringContaining(it[1])]);
 });
