@@ -98,3 +98,34 @@ test.each([
   });
   expect(execute).not.toHaveBeenCalled();
 });
+
+/** The node is unreachable at first, and then proves the earlier version. The third poll finds the next one. */
+function earlierChain() {
+  const chain = upgradedChain();
+  // An upgrade that is due keeps the polls frequent.
+  const scheduled = { upgrade: { kind: "ledger" }, time: 0n };
+  chain.ledgerVersions.mockResolvedValueOnce({ ...INITIAL_VERSIONS, active: LEDGER_VERSION - 1, scheduled });
+  return chain;
+}
+
+test("N-379 a service that finds an earlier version after its start continues in the previous program", async () => {
+  const { root, previous, io, execute } = install();
+  const args = ["production", "agent"];
+  await runService(new Session({ ...io, args }, {}), [earlierChain()], async (signal) => {
+    await new Promise((resolve) => signal.addEventListener("abort", resolve));
+  });
+  const env = { ...io.env, TOUCHMARK_NEXT_RELEASE: root };
+  expect(execute.mock.calls).toEqual([[{ path: previous, env }, args]]);
+});
+
+test.each([
+  ["a service that has switched forward", { TOUCHMARK_UPGRADED: "1" }, 1],
+  ["a relayer", {}, 2],
+])("N-379 %s never switches back", async (_, env, length) => {
+  const { io, execute, lines } = install();
+  const session = new Session({ ...io, env: { ...io.env, ...env }, args: [] }, {});
+  await runService(session, Array.from({ length }, earlierChain), async () => {
+    await expect.poll(() => lines.join(), { timeout: 30_000 }).toContain(`runs ledger version ${NEXT}`);
+  });
+  expect(execute).not.toHaveBeenCalled();
+});

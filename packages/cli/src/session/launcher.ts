@@ -31,7 +31,7 @@ const PROBE_TIMEOUT = "5s";
 /** A command that starts this close to an activation waits for it, so that the rules do not change while it runs. */
 const ACTIVATION_MARGIN_MS = 5_000;
 const POLL_MS_MIN = 500;
-const POLL_MS_WITH_NEXT_PROGRAM = 5_000;
+const POLL_MS_WITH_OTHER_PROGRAM = 5_000;
 const POLL_MS_MAX = 60_000;
 
 /** The arguments and the environment with which a command can start again. */
@@ -110,15 +110,19 @@ interface ChainClient {
   ledgerVersions(): Promise<Versions>;
 }
 
-/** Resolves to the later version once one of the chains runs it, or to undefined once `signal` has aborted. */
-async function laterVersionOf(chains: readonly ChainClient[], pollMsMax: number, signal: AbortSignal) {
+/** Resolves to the first proven version that needs another program, or to undefined once `signal` has aborted. */
+async function otherVersionOf(
+  chains: readonly ChainClient[],
+  { pollMsMax, versionMin }: { readonly pollMsMax: number; readonly versionMin: number },
+  signal: AbortSignal,
+) {
   for (let waitMs = POLL_MS_MIN; ; ) {
     await systemTimer.sleep(waitMs, signal);
     if (signal.aborted) return undefined;
     const results = await Promise.allSettled(chains.map((it) => it.ledgerVersions()));
     const proven = results.flatMap((it) => (it.status === "fulfilled" ? [it.value] : []));
-    const later = proven.find((it) => it.active > LEDGER_VERSION);
-    if (later !== undefined) return later.active;
+    const other = proven.find((it) => it.active > LEDGER_VERSION || it.active < versionMin);
+    if (other !== undefined) return other.active;
     // A node that fails may be restarting for the upgrade, so the interval grows slowly.
     if (proven.length > 0) waitMs = Math.max(POLL_MS_MIN, Math.min(pollMsMax, ...proven.map(msUntilUpgrade)));
     else waitMs = Math.min(pollMsMax, 2 * waitMs);
@@ -127,7 +131,8 @@ async function laterVersionOf(chains: readonly ChainClient[], pollMsMax: number,
 
 /**
  * Runs a command that lasts until it is interrupted. `serve` must end cleanly when its signal aborts. That also
- * happens when a chain activates the next version, whose program then runs the same command.
+ * happens when a chain activates the next version, whose program then runs the same command. If the node was
+ * unreachable at the start, the chain can also turn out to need the previous program.
  */
 export async function runService(
   session: Session,
@@ -136,16 +141,23 @@ export async function runService(
 ): Promise<void> {
   const { io, out } = session;
   const next = nextProgram("touchmark", io.env);
+  // A program that another one has started never goes back, so switches cannot loop. Nor does a relayer.
+  const mayGoBack = next === undefined && io.env[UPGRADED_VARIABLE] === undefined && chains.length === 1;
+  const previous = mayGoBack ? previousProgram("touchmark", io.env) : undefined;
   const ended = new AbortController();
+  let program: OtherProgram | undefined;
   let restart: Restart | undefined;
-  const pollMsMax = next === undefined ? POLL_MS_MAX : POLL_MS_WITH_NEXT_PROGRAM;
-  void laterVersionOf(chains, pollMsMax, ended.signal).then((version) => {
+  const pollMsMax = (next ?? previous) === undefined ? POLL_MS_MAX : POLL_MS_WITH_OTHER_PROGRAM;
+  const versionMin = mayGoBack ? LEDGER_VERSION : 0;
+  void otherVersionOf(chains, { pollMsMax, versionMin }, ended.signal).then((version) => {
     if (version === undefined || ended.signal.aborted) return;
-    restart = next && io.args && restartOf(session, io.args);
+    const isLater = version > LEDGER_VERSION;
+    program = isLater ? next && { ...next, env: { ...next.env, [UPGRADED_VARIABLE]: "1" } } : previous;
+    restart = program && io.args && restartOf(session, io.args);
     if (restart?.args.some((it) => DESCRIPTOR.test(it) || STANDARD_INPUT.test(it))) restart = undefined;
     const manually =
-      next === undefined ? "Install its release, and restart this command." : "Restart this command.";
-    const message = `The chain now runs ledger version ${version}, and this program version ${LEDGER_VERSION}. ${restart === undefined ? manually : "Switching to the next release."}`;
+      program === undefined ? "Install its release, and restart this command." : "Restart this command.";
+    const message = `The chain now runs ledger version ${version}, and this program version ${LEDGER_VERSION}. ${restart === undefined ? manually : `Switching to the ${isLater ? "next" : "previous"} release.`}`;
     const level = restart === undefined ? "warn" : "info";
     out.log({ level, message }, `${level}  ${message}`);
     if (restart !== undefined) ended.abort();
@@ -158,7 +170,7 @@ export async function runService(
   } finally {
     ended.abort();
   }
-  if (next === undefined || restart === undefined) return;
+  if (program === undefined || restart === undefined) return;
   await io.flush();
-  switchTo(io, next, { ...restart, env: { ...restart.env, [UPGRADED_VARIABLE]: "1" } });
+  switchTo(io, program, restart);
 }
