@@ -44,6 +44,7 @@ export {
   validators,
 } from "./execution/validators.ts";
 export * from "./execution/versions.ts";
+export * from "./execution/versions-record.ts";
 export * from "./ledger/chain-domains.ts";
 export { declarationLine, ledgerDeclarations } from "./ledger/declarations.ts";
 export { initialStateOf } from "./ledger/initial-state.ts";

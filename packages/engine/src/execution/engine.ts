@@ -58,7 +58,8 @@ import {
   suspendedOf,
   suspendsAt,
 } from "./validators.ts";
-import { blockTimeOf, blockWaivers, isSuspendedKey, versions, versionsIn, versionsOf } from "./versions.ts";
+import { blockTimeOf, blockWaivers, isSuspendedKey, versionsIn, versionsOf } from "./versions.ts";
+import { versions } from "./versions-record.ts";
 
 /** A block as delivered by consensus, with its transaction bodies. */
 export interface BlockInput {

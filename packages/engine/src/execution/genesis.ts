@@ -72,7 +72,7 @@ import { settleParameters } from "./limits/settle-parameters.ts";
 import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
-import { INITIAL_VERSIONS, VERSION_MAX, versions } from "./versions.ts";
+import { INITIAL_VERSIONS, VERSION_MAX, versions } from "./versions-record.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;

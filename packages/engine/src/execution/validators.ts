@@ -28,7 +28,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";
+import { ENGINE_KEYSPACES, MEMBERS_MAX, VALIDATORS_MAX } from "../records/engine.ts";
 import { choice } from "../records/fields.ts";
 import { acct, keys, publicKey } from "../records/identity.ts";
 import { joiningPeriod } from "../records/parameters.ts";
@@ -42,9 +42,6 @@ import {
 import { endorsedKey } from "./certificates.ts";
 import { includesId, isSameId, withoutId } from "./checks.ts";
 import { check, refuse } from "./refusal.ts";
-
-/** The maximum number of validators and joiners together. */
-export const MEMBERS_MAX = 64;
 
 /** E-1: as many as consensus allows. An operator has at most one joiner, so f operators hold at most f slots. */
 export const JOINER_SLOTS = 10;

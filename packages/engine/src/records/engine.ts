@@ -3,6 +3,9 @@ import type { Manifest } from "./manifest.ts";
 /** The largest validator set that consensus supports. */
 export const VALIDATORS_MAX = 31;
 
+/** The maximum number of validators and joiners together. */
+export const MEMBERS_MAX = 64;
+
 /** The numbers of the engine's own keyspaces. Each is defined next to the code that uses it. */
 export const ENGINE_KEYSPACES = {
   chain: 1,

@@ -7,14 +7,8 @@ import { includesId, withoutId } from "../../execution/checks.ts";
 import { type Context, event, operation } from "../../execution/module.ts";
 import { check, refuse } from "../../execution/refusal.ts";
 import { readValidatorSet, validators } from "../../execution/validators.ts";
-import {
-  isSameUpgrade,
-  type Upgrade,
-  upgradeSchema,
-  type Versions,
-  versions,
-  versionsOf,
-} from "../../execution/versions.ts";
+import { isSameUpgrade, versionsOf } from "../../execution/versions.ts";
+import { type Upgrade, upgradeSchema, type Versions, versions } from "../../execution/versions-record.ts";
 import { channelLink } from "../../records/channel-link.ts";
 import { CUSTOM_MODULES_MAX, withModule } from "../../records/custom.ts";
 import type { UpgradeAction } from "../../records/governance.ts";
