@@ -2,6 +2,7 @@
  * N-379: runs a command in the program of its chain's ledger version. Only proven state causes a switch, and a
  * process switches at most once in each direction.
  */
+import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { systemTimer } from "@touchmark/client";
 import { MILLISECOND } from "@touchmark/core";
@@ -117,7 +118,8 @@ async function otherVersionOf(
   signal: AbortSignal,
 ) {
   for (let waitMs = POLL_MS_MIN; ; ) {
-    await systemTimer.sleep(waitMs, signal);
+    // Not `systemTimer`, which is for waits on which a command depends.
+    await setTimeout(waitMs, undefined, { signal }).catch(() => undefined);
     if (signal.aborted) return undefined;
     const results = await Promise.allSettled(chains.map((it) => it.ledgerVersions()));
     const proven = results.flatMap((it) => (it.status === "fulfilled" ? [it.value] : []));
