@@ -403,7 +403,8 @@ function openChainState(store: BufferedStore, start: ChainGenesis, options: Open
     });
   const state = openOrCreateState(store, start, options);
   const { height, root } = state.head;
-  if (!start.isEarlierVersion && viewOf(store).get(chainSpace, SINGLETON_KEY) === undefined)
+  const [entry] = start.writes;
+  if (height === 0 && entry !== undefined && store.get(entry.key) === undefined)
     throw new NodeError("GENESIS_STATE_MISSING", { at: path });
   const finality = readRecord(store, tables.finalities, height);
   if (finality !== undefined && !equalBytes(finality.stateRoot, root))
