@@ -1,10 +1,12 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
-import { NEXT_VERSION } from "./support/next-release.ts";
-import { devnetOnArchive } from "./support/upgrade-devnet.ts";
+import { BUG_MESSAGE, NEXT_VERSION, NODE_SOURCE } from "./support/next-release.ts";
+import { archiveOf, devnetOnArchive, WAIT } from "./support/upgrade-devnet.ts";
 
-test("N-376 the demo's chain upgrades with an open order, a dispute and a recall, and its old proofs still verify", async () => {
-  const { devnet, node, touchmark } = await devnetOnArchive("manufacturing");
+const EXIT_INTERNAL = 1;
+
+test("N-376 the demo's chain upgrades twice with an open order, a dispute and a recall, and its old proofs still verify", async () => {
+  const { devnet, home, node, touchmark } = await devnetOnArchive("manufacturing");
   const balance = async () => JSON.parse(await touchmark("pay balance --as ada --json")).free;
 
   await devnet.run(
@@ -52,4 +54,22 @@ test("N-376 the demo's chain upgrades with an open order, a dispute and a recall
   // A client of the earlier version names the fix, and reports no forgery.
   expect(await devnet.failure(`order show ${open} --as cy`)).toMatch(/too old|upgrade/i);
   expect(node.log()).not.toContain('"level":"error"');
+
+  // N-371: the first release of the version after that crashes at its activation, and a corrected one replaces it.
+  const [faulty, fixed] = await Promise.all([archiveOf("laterFaulty", [NODE_SOURCE]), archiveOf("later")]);
+  const [later, paid] = [fixed.commandLine(devnet), await balance()];
+  await node.stop();
+  const crashing = faulty.startNode(home);
+  await vi.waitFor(balance, WAIT);
+  await later(
+    `governance proposal create activate-version ${NEXT_VERSION + 1} --in 8s --waive-delay --as operator-0`,
+  );
+  expect(await crashing.closed).toEqual([EXIT_INTERNAL, null]);
+  expect(crashing.log()).toContain(BUG_MESSAGE);
+  fixed.startNode(home);
+  const active = async () => JSON.parse(await later("chain status --json")).versions.active;
+  await expect.poll(active, WAIT).toBe(NEXT_VERSION + 1);
+  expect(JSON.parse(await later("pay balance --as ada --json")).free).toBe(paid);
+  await later(`chain proof verify ${proof}`);
+  expect(await later(`unit verify ${genuine} --as cy`)).toMatch(/^RECORDS VERIFIED/);
 });

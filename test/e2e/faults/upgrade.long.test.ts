@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { LEDGER_VERSION } from "@touchmark/state";
 import { afterEach, expect, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
-import { CLI_SOURCE, NEXT_VERSION, SWITCH_STEPS } from "./support/next-release.ts";
+import { BUG_MESSAGE, CLI_SOURCE, NEXT_VERSION, SWITCH_STEPS } from "./support/next-release.ts";
 import { nodeCommand } from "./support/node-command.ts";
 import { expectRulesOf } from "./support/upgrade-business.ts";
 import { buildTestArchive, UpgradeNetwork } from "./support/upgrade-network.ts";
@@ -13,12 +13,6 @@ const [EXIT_INTERNAL, EXIT_SETUP, EXIT_HALTED] = [1, 3, 6];
 
 afterEach(() => TestNetwork.stopAll());
 
-async function addFollower({ network }: UpgradeNetwork, voters: readonly number[]): Promise<number> {
-  const node = await network.addNode(network.validators);
-  await network.admitFollower(network.signerOf(node).publicKey, voters);
-  return node;
-}
-
 test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and new nodes all cross an upgrade", async () => {
   const upgrade = await UpgradeNetwork.create({ access: "members", flags: [] });
   const [{ network }, archive] = [upgrade, await buildTestArchive("next")];
@@ -27,7 +21,7 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
   writeFileSync(passphrase, "insecure test passphrase");
 
   await upgrade.run({ clients: CLIENTS }, async (business) => {
-    const outdated = await addFollower(upgrade, [1, 2]);
+    const outdated = await upgrade.addFollower([1, 2]);
     await network.startNodes([outdated]);
     await network.expectAtHead([outdated]);
     await nodeCommand(
@@ -65,7 +59,7 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
     await network.kill(restored);
 
     for (const keepsHistory of [true, false]) {
-      const node = await addFollower(upgrade, [1, 2]);
+      const node = await upgrade.addFollower([1, 2]);
       const flags = ["--storage-history", `${keepsHistory}`, "--storage-archive", `${keepsHistory}`];
       await upgrade.start(archive, node, ...flags);
       expect(network.outputOf(node).includes("state sync complete")).toBe(!keepsHistory);
@@ -104,7 +98,7 @@ test("N-368 after two upgrades, validators that missed one or both, and a node w
     await activateWithoutAbsent(NEXT_VERSION + 1, later);
     await expectRulesOf(NEXT_VERSION + 1, business, missesOne);
 
-    const joiner = await addFollower(upgrade, [1, 2, 3, 4]);
+    const joiner = await upgrade.addFollower([1, 2, 3, 4]);
     await upgrade.start(later, joiner);
     expect(network.outputOf(joiner)).toContain("state sync complete");
     await network.kill(joiner);
@@ -124,7 +118,7 @@ test("N-371 a release that crashes on every validator at the activation is repla
   const { network } = upgrade;
   const [faulty, fixed] = [await buildTestArchive("faulty"), await buildTestArchive("next")];
 
-  await upgrade.run({ clients: 2, errors: () => ["a bug in the new release"] }, async (business) => {
+  await upgrade.run({ clients: 2, errors: () => [BUG_MESSAGE] }, async (business) => {
     await upgrade.install(faulty, network.validators);
     await upgrade.vote(`activate-version ${NEXT_VERSION} --in 8s --waive-delay`);
     for (const node of network.validators) {

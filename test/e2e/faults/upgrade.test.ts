@@ -47,6 +47,12 @@ test("L-18 N-373 N-376 N-367 N-1041 N-1044 four validators upgrade under load, o
     await upgrade.untilActive(NEXT_VERSION);
     await upgrade.killAtEachStep(archive, 3, true);
     await expectRulesOf(NEXT_VERSION, business, 0);
+
+    // N-368: without the previous program, a new node can only fetch a snapshot.
+    const joiner = await upgrade.addFollower([1, 2]);
+    await upgrade.start({ ...archive, main: archive.alone }, joiner);
+    expect(network.outputOf(joiner)).toContain("state sync complete");
+    await network.kill(joiner);
   });
 
   await network.untilLogged(1, "exported the activation snapshot");

@@ -157,7 +157,7 @@ const API_PROBLEMS = {
   ],
   NODE_UNRESPONSIVE: [
     503,
-    "The consensus thread did not respond in time",
+    "The node is stopping, or one of its threads did not respond in time",
     "Try another node. If this persists, check the node's log.",
   ],
   DATA_DAMAGED: [

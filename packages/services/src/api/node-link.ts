@@ -134,7 +134,12 @@ export function connectToNode(
       return view;
     },
     metrics: sharedScrapes(() => call("metrics", [])),
-    prove,
+    prove: (keys) =>
+      prove(keys).catch((error: unknown) => {
+        // The executor stops before the API does, for example at an activation. The node logs the reason.
+        const hasStopped = error instanceof NodeError && error.code === "EXECUTOR_FAILED";
+        throw hasStopped ? new Problem("NODE_UNRESPONSIVE", "the executor has stopped", RETRY_AFTER) : error;
+      }),
     indexFailed: (cause) => rpc.notify("indexFailed", [cause]),
     requestPeer(to, name, body) {
       currentCharge()?.(PEER_REQUEST_COST.ms + body.length / PEER_REQUEST_COST.bytesPerMs);

@@ -20,6 +20,7 @@ export const REFUSED_AMOUNT = 7_777;
 export const REMARKS_BYTES = 2_048;
 /** The last three digits of every transaction's time under the consensus rules of the next version. */
 export const TIME_SUFFIX = 7n;
+export const BUG_MESSAGE = "a bug in the new release";
 
 /** If this variable names a step, the node gets SIGKILL there. */
 export const KILL_VARIABLE = "KILL_AT_STEP";
@@ -184,22 +185,21 @@ const NEXT: Changes = {
   ],
 };
 
+const LATER: Changes = {
+  ...NEXT,
+  "later version": raiseVersion(NEXT_VERSION + 1),
+  "later price": [["engine/src/execution/limits/work-meter.ts", "event: 9,", "event: 10,"]],
+};
+
+/** Stops every node in the first block that the release executes. */
+const BUG: Changes = { bug: [[EXECUTOR, APPLY_BLOCK, `throw new Error("${BUG_MESSAGE}"); $&`]] };
+
 const RELEASES = {
   patch: { changes: PATCH },
   next: { changes: NEXT, previous: "patch" },
-  /** Like `next`, with a bug that stops every node in the first block. */
-  faulty: {
-    changes: { ...NEXT, bug: [[EXECUTOR, APPLY_BLOCK, 'throw new Error("a bug in the new release"); $&']] },
-    previous: "patch",
-  },
-  later: {
-    changes: {
-      ...NEXT,
-      "later version": raiseVersion(NEXT_VERSION + 1),
-      "later price": [["engine/src/execution/limits/work-meter.ts", "event: 9,", "event: 10,"]],
-    },
-    previous: "next",
-  },
+  faulty: { changes: { ...NEXT, ...BUG }, previous: "patch" },
+  later: { changes: LATER, previous: "next" },
+  laterFaulty: { changes: { ...LATER, ...BUG }, previous: "next" },
 } as const satisfies Record<string, { changes: Changes; previous?: string }>;
 export type ReleaseName = keyof typeof RELEASES;
 

@@ -7,32 +7,38 @@ import { nodeHome } from "@touchmark/devnet";
 import { onTestFinished, vi } from "vitest";
 import { scratchDirectory, stoppedDevnet } from "../../../support/devnet.ts";
 import { wordsOf } from "../../../support/words.ts";
-import { buildArchive, CLI_SOURCE, NODE_SOURCE } from "./next-release.ts";
+import { buildArchive, CLI_SOURCE, NODE_SOURCE, type ReleaseName } from "./next-release.ts";
 
 export const WAIT = { timeout: 240_000, interval: 250 };
 
-/** Starts a copy of a prepared chain. It stops at the end of the test. */
-export async function devnetOnArchive(chain: string) {
-  const [devnet, { directory }] = await Promise.all([
-    stoppedDevnet(chain),
-    buildArchive("next", [NODE_SOURCE, CLI_SOURCE], scratchDirectory()),
-  ]);
+/** The programs of a release, for the homes of a devnet. Its nodes stop at the end of the test. */
+export async function archiveOf(release: ReleaseName, sources = [NODE_SOURCE, CLI_SOURCE]) {
+  const { directory } = await buildArchive(release, sources, scratchDirectory());
   const startNode = (home: string) => {
     const child = spawn(join(directory, "bin/touchmark-node"), ["start", "--unsafe-storage", "--home", home]);
     const chunks: Buffer[] = [];
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (it: Buffer) => chunks.push(it));
     const closed = once(child, "close");
-    onTestFinished(async () => void (child.kill() && (await closed)));
+    const stop = async () => void (child.kill() && (await closed));
+    onTestFinished(stop);
     const log = () => chunks.join("");
-    return { log, hasSwitched: () => log().includes("switching to the program") || child.exitCode !== null };
+    const hasSwitched = () => log().includes("switching to the program") || child.exitCode !== null;
+    return { log, hasSwitched, closed, stop };
   };
-  /** Runs the archive's command line, which chooses its own program. Rejects on a non-zero exit code. */
-  const touchmark = async (line: string) => {
+  /** The command line chooses its own program. It rejects on a non-zero exit code. */
+  const commandLine = (devnet: { readonly home: string; readonly url: string }) => async (line: string) => {
     const env = { TOUCHMARK_HOME: devnet.home, TOUCHMARK_NODE: devnet.url };
     const args = [...wordsOf(line), "--yes"];
     return (await promisify(execFile)(join(directory, "bin/touchmark"), args, { env })).stdout;
   };
-  const node = startNode(nodeHome(devnet.actors.devnet, 0));
+  return { startNode, commandLine };
+}
+
+/** Starts a copy of a prepared chain with the next release. */
+export async function devnetOnArchive(chain: string) {
+  const [devnet, { startNode, commandLine }] = await Promise.all([stoppedDevnet(chain), archiveOf("next")]);
+  const home = nodeHome(devnet.actors.devnet, 0);
+  const node = startNode(home);
   await vi.waitFor(async () => (await devnet.actors.as("alice")).light.readHead(), WAIT);
-  return { devnet, node, startNode, touchmark };
+  return { devnet, home, node, startNode, touchmark: commandLine(devnet) };
 }

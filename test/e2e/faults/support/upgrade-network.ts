@@ -74,6 +74,14 @@ export class UpgradeNetwork {
     return (await promisify(execFile)(join(directory, "bin/touchmark-node"), line)).stdout;
   }
 
+  /** Creates and admits a node, and does not start it. */
+  async addFollower(voters: readonly number[]): Promise<number> {
+    const { network } = this;
+    const node = await network.addNode(network.validators);
+    await network.admitFollower(network.signerOf(node).publicKey, voters);
+    return node;
+  }
+
   /** Starts an archive's node, and waits until it has finalized a payment. */
   async start(archive: Archive, node: number, ...flags: readonly string[]): Promise<void> {
     this.network.startWith(node, archive, ...flags);

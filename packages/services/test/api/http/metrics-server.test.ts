@@ -1,6 +1,7 @@
 import { MessageChannel } from "node:worker_threads";
 import { Height } from "@touchmark/core";
 import { toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
+import { connectToProver } from "@touchmark/node/execution/prover";
 import type { Liveness } from "@touchmark/node/membership/liveness";
 import { expect, onTestFinished, test } from "vitest";
 import { connectToNode } from "../../../src/api/node-link.ts";
@@ -83,6 +84,15 @@ test("N-74 health checks and status time out when the consensus thread is stalle
   expect(await problem(call(metricsUrl, "/ready"))).toBe("503 NODE_UNRESPONSIVE");
   expect(await problem(call(url, "/v1/status"))).toBe("503 NODE_UNRESPONSIVE");
   expect(await call(url, "/v1/blocks")).toMatchObject({ status: 200 });
+});
+
+test("N-452 a proof that arrives after the executor has stopped gets a response that clients repeat", async () => {
+  const [link, proofs] = [new MessageChannel(), new MessageChannel()];
+  onTestFinished(() => link.port1.close());
+  const handlers = {} as Parameters<typeof connectToNode>[3];
+  const { prove } = connectToNode(link.port1, connectToProver(proofs.port1), 50, handlers);
+  proofs.port2.close();
+  await expect(prove([Uint8Array.of(1)])).rejects.toMatchObject({ code: "NODE_UNRESPONSIVE" });
 });
 
 test("N-74 the metrics port rejects other paths and methods", async () => {
