@@ -1,12 +1,13 @@
 import { expect, test, vi } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
+import { claimPorts } from "../../support/ports.ts";
 import { BUG_MESSAGE, NEXT_VERSION, NODE_SOURCE } from "./support/next-release.ts";
 import { archiveOf, devnetOnArchive, WAIT } from "./support/upgrade-devnet.ts";
 
 const EXIT_INTERNAL = 1;
 
 test("N-376 the demo's chain upgrades twice with an open order, a dispute and a recall, and its old proofs still verify", async () => {
-  const { devnet, home, node, touchmark } = await devnetOnArchive("manufacturing");
+  const { devnet, home, node, startService, touchmark } = await devnetOnArchive("manufacturing");
   const balance = async () => JSON.parse(await touchmark("pay balance --as ada --json")).free;
 
   await devnet.run(
@@ -27,6 +28,30 @@ test("N-376 the demo's chain upgrades twice with an open order, a dispute and a 
   const proof = scratchFile("unit.proof", await touchmark(`chain proof get ${genuine} --as cy`));
   const { txid } = await devnet.json("chain op pay transfer --to ada --currency EUR --amount 1 --as cy");
   const receipt = await touchmark(`chain tx get ${txid} --as cy --json`);
+
+  const port = await claimPorts();
+  const config = scratchFile("integrations.yaml", `port: ${port + 1}\n`);
+  await devnet.run(`integrations init --limit 10 --config ${config} --as mia`);
+  const { key } = await devnet.json(`integrations key create erp --scope tasks:write --config ${config}`);
+  const server = startService(devnet, `integrations serve --config ${config}`);
+  const payThroughServer = async () => {
+    const response = await fetch(`http://127.0.0.1:${port + 2}/v1/tasks/pay/transfer`, {
+      method: "POST",
+      headers: {
+        authorization: `Bearer ${key}`,
+        "content-type": "application/json",
+        "idempotency-key": "one",
+      },
+      body: JSON.stringify({ to: "ada", amount: "0.01" }),
+    });
+    const text = await response.text();
+    expect(response.status, text).toBe(200);
+    return text;
+  };
+  const untilServerStarted = (times: number) =>
+    vi.waitFor(() => expect(server.log().match(/Press Ctrl-C/g), server.log()).toHaveLength(times), WAIT);
+  await untilServerStarted(1);
+  const served = await payThroughServer();
   const before = await balance();
 
   await devnet.run(
@@ -38,6 +63,10 @@ test("N-376 the demo's chain upgrades twice with an open order, a dispute and a 
     isLast = node.hasSwitched();
     await touchmark(`pay transfer ada 0.01 --as cy --once payment-${payments}`);
   }
+  // N-379: the server switches too, and still recognises a request that it has executed.
+  await untilServerStarted(2);
+  expect(await payThroughServer()).toBe(served);
+  await server.stop();
   expect(await balance()).toBe(before + payments);
   expect(JSON.parse(await touchmark("chain status --json")).versions.active).toBe(NEXT_VERSION);
 

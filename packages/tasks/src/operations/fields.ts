@@ -252,8 +252,10 @@ export class FieldWriter {
     const root = rootOf(scope);
     const kind = `${root.values["kind"]}`;
     if (UNTAXED_OPERATIONS.test(kind)) return "";
-    const amended = kind.startsWith("order.") && "proposal" in root.values;
+    const amended = "proposal" in root.values;
     const order = amended ? await nearestRecord(this.subjects, root, "ordr") : undefined;
+    // Only the order shows whether it adds tax to its prices.
+    if (amended && order === undefined) return "";
     return NET_OPERATIONS.test(kind) || Object(order?.["terms"]).charges ? " excl. VAT" : ` ${WITH_VAT}`;
   }
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { nodeHome } from "@touchmark/devnet";
 import { onTestFinished, vi } from "vitest";
-import { scratchDirectory, stoppedDevnet } from "../../../support/devnet.ts";
+import { scratchDirectory, stoppedDevnet, type TestDevnet } from "../../../support/devnet.ts";
 import { wordsOf } from "../../../support/words.ts";
 import { buildArchive, CLI_SOURCE, NODE_SOURCE, type ReleaseName } from "./next-release.ts";
 
@@ -14,31 +14,34 @@ export const WAIT = { timeout: 240_000, interval: 250 };
 /** The programs of a release, for the homes of a devnet. Its nodes stop at the end of the test. */
 export async function archiveOf(release: ReleaseName, sources = [NODE_SOURCE, CLI_SOURCE]) {
   const { directory } = await buildArchive(release, sources, scratchDirectory());
-  const startNode = (home: string) => {
-    const child = spawn(join(directory, "bin/touchmark-node"), ["start", "--unsafe-storage", "--home", home]);
+  const start = (program: string, args: readonly string[], env: NodeJS.ProcessEnv = process.env) => {
+    const child = spawn(join(directory, "bin", program), args, { env });
     const chunks: Buffer[] = [];
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (it: Buffer) => chunks.push(it));
     const closed = once(child, "close");
     const stop = async () => void (child.kill() && (await closed));
     onTestFinished(stop);
     const log = () => chunks.join("");
-    const hasSwitched = () => log().includes("switching to the program") || child.exitCode !== null;
+    const hasSwitched = () => /switching to the/i.test(log()) || child.exitCode !== null;
     return { log, hasSwitched, closed, stop };
   };
-  /** The command line chooses its own program. It rejects on a non-zero exit code. */
-  const commandLine = (devnet: { readonly home: string; readonly url: string }) => async (line: string) => {
-    const env = { TOUCHMARK_HOME: devnet.home, TOUCHMARK_NODE: devnet.url };
-    const args = [...wordsOf(line), "--yes"];
-    return (await promisify(execFile)(join(directory, "bin/touchmark"), args, { env })).stdout;
+  const envOf = ({ home, url }: TestDevnet) => ({ TOUCHMARK_HOME: home, TOUCHMARK_NODE: url });
+  return {
+    startNode: (home: string) => start("touchmark-node", ["start", "--unsafe-storage", "--home", home]),
+    startService: (devnet: TestDevnet, line: string) => start("touchmark", wordsOf(line), envOf(devnet)),
+    /** The command line chooses its own program. It rejects on a non-zero exit code. */
+    commandLine: (devnet: TestDevnet) => async (line: string) => {
+      const [program, args] = [join(directory, "bin/touchmark"), [...wordsOf(line), "--yes"]];
+      return (await promisify(execFile)(program, args, { env: envOf(devnet) })).stdout;
+    },
   };
-  return { startNode, commandLine };
 }
 
 /** Starts a copy of a prepared chain with the next release. */
 export async function devnetOnArchive(chain: string) {
-  const [devnet, { startNode, commandLine }] = await Promise.all([stoppedDevnet(chain), archiveOf("next")]);
+  const [devnet, archive] = await Promise.all([stoppedDevnet(chain), archiveOf("next")]);
   const home = nodeHome(devnet.actors.devnet, 0);
-  const node = startNode(home);
+  const node = archive.startNode(home);
   await vi.waitFor(async () => (await devnet.actors.as("alice")).light.readHead(), WAIT);
-  return { devnet, home, node, startNode, touchmark: commandLine(devnet) };
+  return { ...archive, devnet, home, node, touchmark: archive.commandLine(devnet) };
 }
