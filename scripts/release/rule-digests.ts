@@ -7,8 +7,9 @@ import type { TreeFile } from "../tidy/tree.ts";
 
 const RULE_FILES = [
   "packages/{core,engine,state}/{src,native}/**/*.ts",
-  // The certificate verifier, the order of transactions, and whatever validators sign.
+  // The verifiers of certificates and signatures, the order of transactions, and whatever validators sign.
   "packages/light/src/certificate-verifier.ts",
+  "packages/node/src/verify/shared-checks.ts",
   "packages/consensus/src/{{order,protocol}/*,recovery/manifest,sync/checkpoints}.ts",
 ];
 /** No block executes these. */

@@ -13,7 +13,9 @@ export type ProgramName = "touchmark" | "touchmark-node";
 const OWN_RELEASE = "TOUCHMARK_RELEASE";
 /** The directory of the release that started this one. It runs the next ledger version. */
 const NEXT_RELEASE = "TOUCHMARK_NEXT_RELEASE";
-export const LAUNCHER_VARIABLES = [OWN_RELEASE, NEXT_RELEASE];
+/** The digests of the custom modules that the next release has loaded, in hex and separated by commas. */
+export const ACCEPTED_MODULES = "TOUCHMARK_NEXT_MODULES";
+export const LAUNCHER_VARIABLES = [OWN_RELEASE, NEXT_RELEASE, ACCEPTED_MODULES];
 
 const PASSPHRASE_FLAG = "--passphrase-file";
 
@@ -54,11 +56,16 @@ export function execute({ path, env }: OtherProgram, args: readonly string[]): n
   throw new Error(`Cannot run ${path}: this platform cannot replace a process.`);
 }
 
+/** A switch closes such a file. */
+export function namesDescriptor(argument: string): boolean {
+  return /(?:^|=)\/(?:dev|proc\/self)\/fd\//.test(argument);
+}
+
 /** False for a pipe, and for a file that only root can read after the process has given up root (N-597). */
 export function canReadAgain(file: string): boolean {
   try {
     accessSync(file, constants.R_OK);
-    return statSync(file).isFile() && !/^\/(dev|proc\/self)\/fd\//.test(file);
+    return statSync(file).isFile() && !namesDescriptor(file);
   } catch {
     return false;
   }

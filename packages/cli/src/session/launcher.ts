@@ -8,6 +8,7 @@ import { systemTimer } from "@touchmark/client";
 import { MILLISECOND } from "@touchmark/core";
 import {
   canReadAgain,
+  namesDescriptor,
   nextProgram,
   type OtherProgram,
   previousProgram,
@@ -24,8 +25,6 @@ const UPGRADED_VARIABLE = "TOUCHMARK_UPGRADED";
 /** These use no chain, have a launcher of their own, or serve two chains that may run different versions. */
 const NEWEST_COMMANDS =
   /^(?:config|devnet|key|node|channel relay|chain proof verify|chain tx decode|unit chip|unit verify-credential)(?: |$)/;
-/** A switch closes these files. */
-const DESCRIPTOR = /(?:^|=)\/(?:dev|proc\/self)\/fd\//;
 const STANDARD_INPUT = /(?:^|=)(?:-|\/dev\/stdin)$/;
 
 const PROBE_TIMEOUT = "5s";
@@ -98,7 +97,7 @@ export async function choosePrevious(
     const session = new Session(silent, { ...options, ...signInFlagOf(args), timeout: PROBE_TIMEOUT });
     session.leaveRoot();
     restart = restartOf(session, args) ?? restart;
-    const canSwitch = !restart.args.some((it) => DESCRIPTOR.test(it));
+    const canSwitch = !restart.args.some(namesDescriptor);
     if (canSwitch && (await isBefore(ownVersion, session))) switchTo(io, previous, restart);
   } catch (error) {
     // The command itself reports such a problem.
@@ -156,7 +155,7 @@ export async function runService(
     const isLater = version > LEDGER_VERSION;
     program = isLater ? next && { ...next, env: { ...next.env, [UPGRADED_VARIABLE]: "1" } } : previous;
     restart = program && io.args && restartOf(session, io.args);
-    if (restart?.args.some((it) => DESCRIPTOR.test(it) || STANDARD_INPUT.test(it))) restart = undefined;
+    if (restart?.args.some((it) => namesDescriptor(it) || STANDARD_INPUT.test(it))) restart = undefined;
     const manually =
       program === undefined ? "Install its release, and restart this command." : "Restart this command.";
     const message = `The chain now runs ledger version ${version}, and this program version ${LEDGER_VERSION}. ${restart === undefined ? manually : `Switching to the ${isLater ? "next" : "previous"} release.`}`;

@@ -51,17 +51,20 @@ function invalid(source: string, detail: string): NodeError {
   return new NodeError("CONFIG_INVALID", { at: source, detail });
 }
 
+/** N-376: the release that has started this process has accepted the names of settings, and may know more of them. */
+function hasNextRelease(): boolean {
+  return nextProgram("touchmark-node", process.env) !== undefined;
+}
+
 /** Precedence is flag, environment variable, file, default. Unknown names are errors. */
 export function readConfig({ path, flags, env }: ConfigSources, text = readConfigText(path)): Config {
-  // N-376: the next release has accepted the names, and may know more of them.
-  const hasNextRelease = nextProgram("touchmark-node", env) !== undefined;
-  const file = parseFile(path, text, hasNextRelease);
+  const file = parseFile(path, text);
   const values: Partial<Record<SettingName, Value>> = {};
   for (const name of SETTING_NAMES) {
     const raw = rawValueOf(name, file, { path, flags, env });
     values[name] = raw === undefined ? defaultOf(name, Number(values["port-base"])) : parseValue(name, raw);
   }
-  if (!hasNextRelease) checkVariables(env);
+  if (!hasNextRelease()) checkVariables(env);
   // biome-ignore lint/nursery/noUnsafeTypeAssertion: the loop above validated a value for every setting
   const settings = values as Settings;
   checkPorts(settings, path);
@@ -179,10 +182,10 @@ export function readConfigText(path: string): string {
   }
 }
 
-function parseFile(path: string, text: string, ignoresUnknown = false): ConfigFile {
+function parseFile(path: string, text: string): ConfigFile {
   if (text.length > FILE_BYTES_MAX) throw invalid(path, "the file is larger than 1 MiB");
   const root = parseToml(path, text);
-  return { values: settingsOf(path, root, ignoresUnknown), peers: peersOf(path, root["peer"]) };
+  return { values: settingsOf(path, root), peers: peersOf(path, root["peer"]) };
 }
 
 function parseToml(path: string, text: string): Readonly<Record<string, unknown>> {
@@ -201,13 +204,12 @@ function isTable(value: unknown): value is Readonly<Record<string, unknown>> {
 function settingsOf(
   path: string,
   root: Readonly<Record<string, unknown>>,
-  ignoresUnknown: boolean,
 ): ReadonlyMap<SettingName, unknown> {
   const values = new Map<SettingName, unknown>();
   const set = (name: string, value: unknown): void => {
     const known = SETTING_NAMES.find((it) => it === name);
     if (known !== undefined) values.set(known, value);
-    else if (!ignoresUnknown) throw invalid(path, `unknown setting ${name}${hint(name, SETTING_NAMES)}`);
+    else if (!hasNextRelease()) throw invalid(path, `unknown setting ${name}${hint(name, SETTING_NAMES)}`);
   };
   for (const [name, value] of Object.entries(root)) {
     if (name === "peer") continue;

@@ -109,6 +109,8 @@ export interface HomePaths {
   readonly lastBackup: string;
   /** N-367: The ledger version whose program must run next. */
   readonly ledgerVersion: string;
+  /** N-376: The custom modules that the node last ran. */
+  readonly activeModules: string;
   /** N-1060: The directory of the activation snapshot. */
   readonly snapshots: string;
 }
@@ -141,6 +143,7 @@ export function homePaths(home: string): HomePaths {
     profile: at("data", "loop.cpuprofile"),
     lastBackup: at("data", "last_backup.json"),
     ledgerVersion: at("data", "ledger-version"),
+    activeModules: at("data", "modules.json"),
     snapshots: at("data", "snapshots"),
   };
 }

@@ -32,7 +32,7 @@ import { indexWrites, pruneWrites } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
 import { archiveWrites, type LaneHeader, LaneHistory } from "./lane-history.ts";
 import { SegmentWriter } from "./segment-writer.ts";
-import { loadRules } from "./supported-version.ts";
+import { loadRules, requireKnownState } from "./supported-version.ts";
 import {
   type BlockRecord,
   blockRecord,
@@ -165,6 +165,7 @@ export class ChainStore implements ArchiveStore {
     const { database, disk } = storage ?? { database: await openDatabase(options), disk: localDisk };
     let pages: PageFiles | undefined;
     try {
+      requireKnownState(database, path);
       pages = await PageFiles.open(database.path, { disk, sync, segmentBytes });
       const unflushed = readUnflushedBlocks(database, disk);
       const blocks = await SegmentWriter.open("blocks", database, { disk, sync, segmentBytes });

@@ -5,6 +5,7 @@ import {
   LEDGER_VERSION,
   type Reader,
   type Upgrade,
+  type Versions,
   versionsIn,
   versionsOf,
   viewOf,
@@ -23,6 +24,15 @@ export function earlierVersion(at: string, height: number, version: number): Nod
   return new NodeError("EARLIER_VERSION", { at, detail });
 }
 
+/** N-372: a later state can have keyspaces and formats that this program would take for damage. */
+export function requireKnownState(store: Pick<Reader, "get">, at: string): void {
+  requireKnownVersion(versionsOf(viewOf(store)), at);
+}
+
+function requireKnownVersion({ active, from }: Versions, at: string): void {
+  if (active > LEDGER_VERSION) throw upgradeRequired(at, `height ${from} requires version ${active}`);
+}
+
 /**
  * L-18, N-1020: prepares this thread for the store's state, or for the block that follows it. Throws if this
  * program cannot read that state or execute that block, or if the home lacks a custom module.
@@ -34,8 +44,9 @@ export function loadRules(
   block?: BlockTiming,
 ): void {
   const view = viewOf(store);
-  const { active, modules, from } = block === undefined ? versionsOf(view) : versionsIn(view, block);
-  if (active > LEDGER_VERSION) throw upgradeRequired(at, `height ${from} requires version ${active}`);
+  const versions = block === undefined ? versionsOf(view) : versionsIn(view, block);
+  const { active, modules } = versions;
+  requireKnownVersion(versions, at);
   if (block !== undefined && active < LEDGER_VERSION) throw earlierVersion(at, block.height, active);
   // N-474: without its modules, this thread would compute another state root.
   assert(
@@ -50,5 +61,7 @@ export function upgradeObstacle({ customModules }: NodeLedger, upgrade: Upgrade)
   if (upgrade.kind === "module")
     return customModules ? customModules.obstacleTo(upgrade.module) : "this binary runs no custom modules";
   const supported = supportedVersion();
-  return upgrade.version <= supported ? undefined : `this installation supports up to version ${supported}`;
+  if (upgrade.version > supported) return `this installation supports up to version ${supported}`;
+  if (customModules?.areAcceptedByNextRelease() !== false) return undefined;
+  return "the next release has not accepted the current custom modules; restart the node, and read its first log lines";
 }

@@ -20,6 +20,8 @@ export interface CustomModules {
   load(listed: readonly CustomModuleEntry[]): void;
   /** N-1021: why this node cannot add the module to those that it runs. Undefined if it can. */
   obstacleTo(entry: CustomModuleEntry): string | undefined;
+  /** N-376: whether the next release has loaded the modules that this thread runs. */
+  areAcceptedByNextRelease(): boolean;
   /** N-474: a file that loads this thread's modules in a new thread, and then runs `entry`. */
   firstFileOf(entry: URL): URL;
 }

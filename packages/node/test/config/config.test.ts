@@ -78,8 +78,12 @@ describe("configuration", () => {
   test("N-376 a program that the next release has started ignores unknown names", () => {
     mkdirSync(join(directory, "bin"));
     writeFileSync(join(directory, "bin/touchmark-node"), "");
-    const env = { TOUCHMARK_NEXT_RELEASE: directory, TOUCHMARK_API_LATER: "1" };
-    expect(read("[api]\nlater = 1\nport = 1000", { env })["api.port"]).toBe(1_000);
+    vi.stubEnv("TOUCHMARK_NEXT_RELEASE", directory);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const text = "[api]\nlater = 1\nport = 1000";
+    expect(read(text, { env: { TOUCHMARK_API_LATER: "1" } })["api.port"]).toBe(1_000);
+    // Commands such as `backup` read the file without the environment.
+    expect(read(text)["api.port"]).toBe(1_000);
   });
 
   test.each([

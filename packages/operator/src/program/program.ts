@@ -13,15 +13,17 @@ import {
 } from "@touchmark/client/native";
 import { bytesToHex, Height } from "@touchmark/core";
 import {
+  ACCEPTED_MODULES,
   canReadAgain,
   execute,
+  namesDescriptor,
   nextProgram,
   type OtherProgram,
   withoutPassphraseFile,
 } from "@touchmark/core/internal/launcher";
 import { assertNativeCrypto } from "@touchmark/core/native";
 import type { NodeOptions } from "@touchmark/node/app/node";
-import { parsePeerFlag } from "@touchmark/node/config/config";
+import { parsePeerFlag, readConfig } from "@touchmark/node/config/config";
 import {
   createHome,
   generateKeyFile,
@@ -49,7 +51,7 @@ import { pino } from "pino";
 import { callRunningNode } from "../admin/admin-server.ts";
 import { issueOperatorKey } from "../admin/api-keys.ts";
 import { diffNodes, dumpStoppedNode, formatDiff } from "../admin/debug.ts";
-import { loadHomeModules, requireHomeFormat } from "../admin/home-modules.ts";
+import { acceptActiveModules, loadHomeModules, requireHomeFormat } from "../admin/home-modules.ts";
 import { migrateData } from "../admin/migrate.ts";
 import { auditHome, formatAuditSummary } from "../admin/order-audit.ts";
 import { recoverHome } from "../admin/recover.ts";
@@ -99,7 +101,7 @@ const SAFE_AS_ROOT = ["hsm", "diff", "new-key", "doctor"];
 /** These commands do not read the chain in the home directory, so they do not need its custom modules. */
 const WITHOUT_OWN_CHAIN = [...SAFE_AS_ROOT, "init", "signer", "restore", "set", "secret", "reload"];
 /** N-376: These commands read the chain, but do not hand it to the previous program. `start` decides later. */
-const IN_NEWEST_PROGRAM = ["start", "migrate", "import"];
+const IN_NEWEST_PROGRAM = ["start", "import"];
 
 type GlobalFlags = { readonly home?: string; readonly json?: true; readonly passphraseFile?: string };
 
@@ -197,6 +199,9 @@ class Invocation {
   /** N-376: replaces this process with the program, if there is one, and runs the same command there. */
   switchTo(program: OtherProgram | undefined): void {
     if (program === undefined) return;
+    const descriptor = withoutPassphraseFile(this.args).find(namesDescriptor);
+    if (descriptor !== undefined)
+      this.usageError(`this command runs in another program, which cannot read ${descriptor}. Use a file.`);
     const file = this.flags.passphraseFile;
     if (file === undefined || canReadAgain(file)) execute(program, this.args);
     const env = { ...program.env, TOUCHMARK_PASSPHRASE: this.passphrase() };
@@ -267,9 +272,11 @@ async function start(run: Invocation, command: Command, options: NodeOptions): P
   const overrides = { flags: settingsOf(command), env: io.env };
   const previous = previousProgramFor(run.home, io.env);
   // L-1002: the previous program declares that this one is ready, so this one must first accept the home.
-  if (previous !== undefined)
+  if (previous !== undefined) {
     await loadFork(readHome(nodeLedger, run.home, overrides).config["consensus.protocol"]);
-  run.switchTo(previous);
+    const accepted = acceptActiveModules(run.home, (message) => io.err(`${message}\n`));
+    run.switchTo({ ...previous, env: { ...previous.env, [ACCEPTED_MODULES]: accepted } });
+  }
   // Unlocking the keys takes a while, and the files may change after they have been read.
   const created = Promise.withResolvers<Supervisor>();
   io.onHangUp?.(() => void created.promise.then((it) => it.reload()));
@@ -469,6 +476,8 @@ function addChainCommands(run: Invocation): void {
     .action(async () => {
       const { config, chain } = homePaths(run.home);
       if (!existsSync(config)) throw new NodeError("HOME_MISSING", { at: run.home });
+      const settings = readConfig({ path: config, flags: {}, env: run.io.env });
+      requireOwnTurn(run.home, run.io.env, settings["storage.archive"]);
       await migrateData(chain);
       run.print({ diskFormat: DISK_FORMAT }, `The data has disk format ${DISK_FORMAT}.`);
     });

@@ -6,6 +6,7 @@ import { nodeViewOf } from "@touchmark/services/api/node-view";
 import { FileDuties } from "@touchmark/services/files/file-duties";
 import { startAdminServer } from "../admin/admin-server.ts";
 import { ApiKeyStore } from "../admin/api-keys.ts";
+import { recordActiveModules } from "../admin/home-modules.ts";
 import type { HostMonitor } from "../admin/host-monitor.ts";
 import type { Reloader } from "../admin/reloader.ts";
 import { publishApiUrl } from "./api-url.ts";
@@ -18,6 +19,7 @@ export async function startServices(
   reloader: Reloader,
 ): Promise<ApiThread> {
   const { home, log, lifecycle, executor, transport, replayHeight } = node;
+  recordActiveModules(home.paths);
   const metrics = () => host.renderMetrics(node);
   const { duties } = node.membership;
   const fileDuties = duties && new FileDuties(duties, home.encryptionKeys.at(-1)?.publicKey);

@@ -10,6 +10,7 @@ import {
   readSavedModules,
 } from "@touchmark/client/native";
 import { assert, bytesToHex, equalBytes, must } from "@touchmark/core";
+import { ACCEPTED_MODULES } from "@touchmark/core/internal/launcher";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import type { CustomModules } from "@touchmark/node/runtime/ledger";
 import { type CustomModuleEntry, type StateView, versionsOf } from "@touchmark/state";
@@ -75,6 +76,14 @@ function problemOf(check: () => string | undefined): string | undefined {
   }
 }
 
+/** N-376: the value of `ACCEPTED_MODULES` for the modules that this thread runs. */
+export function loadedDigests(): string {
+  return loadedModules()
+    .map((it) => bytesToHex(it.digest))
+    .sort()
+    .join();
+}
+
 export const MODULES_WORKER_KEY = "touchmark-modules";
 
 export interface ModulesWorkerData {
@@ -95,5 +104,6 @@ export const CUSTOM_MODULES: CustomModules = {
   haveChanged: haveModulesChanged,
   load: loadChainModules,
   obstacleTo: moduleObstacle,
+  areAcceptedByNextRelease: () => loadedDigests() === (process.env[ACCEPTED_MODULES] ?? ""),
   firstFileOf,
 };
