@@ -189,6 +189,17 @@ test("N-378 a unit is unverified on a later ledger version, and an older proof c
     });
 });
 
+test("N-378 a client that is too old says so, instead of reporting an unknown item or a forgery", async () => {
+  const later = withVersion(LEDGER_VERSION + 1);
+  const unknown = { unit: toId("unit", new Uint8Array(20)) };
+  expect((await verifyAuthenticity(later, unknown)).reasons).toMatchObject([
+    { message: expect.stringContaining("too old") },
+  ]);
+  const thread = () => Promise.reject(new ClientError("UNPROVEN", "node"));
+  const { failure } = await readPassport({ ...later, thread }, { unit: fixture.sealed().unit });
+  expect(failure?.code).toBe("CLIENT_OUTDATED");
+});
+
 test("N-162 an item is present only if its record is genuine and its chip answered the caller's challenge", async () => {
   const sealed = fixture.sealed();
   const { seal } = sealed;

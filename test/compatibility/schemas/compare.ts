@@ -1,6 +1,6 @@
 /** L-1026: finds the changes after which a release could not read what an earlier one wrote. */
 import type { FieldShapes, Shape } from "@touchmark/core";
-import { type Ledger, versions } from "@touchmark/state";
+import { type Ledger, participants, versions } from "@touchmark/state";
 import { type Formats, RETIRED } from "./current.ts";
 import { CROSS_CHAIN } from "./domains.ts";
 
@@ -20,6 +20,8 @@ const ADVICE: Readonly<Record<string, readonly [ifMissing: string, ifChanged: st
   default: ["Restore it.", "Restore it. Every genesis that does not set the parameter depends on it."],
   consensus: ["Restore it.", "Restore it, and add an entry to UPGRADES in consensus/src/protocol/rules.ts."],
   format: ["Restore it.", EXTEND],
+  bound: ["Restore it.", "Restore it. Earlier clients rely on it to prove that a transaction has expired."],
+  export: ["Restore it in @touchmark/state/module. Channels run modules that import it.", ""],
 };
 
 /** Unlike a deep comparison, this notices the order of fields. */
@@ -92,7 +94,7 @@ export function forbiddenChanges(released: Formats, current: Formats): readonly 
   });
 }
 
-/** A retired keyspace would let the other chain prove an absence, and so refund a delivered transfer. */
+/** A retired keyspace would let the other chain prove an absence, and so refund a delivered transfer or deny a balance. */
 export function forbiddenRetirements({
   retiredOperations,
   keyspaces,
@@ -100,6 +102,6 @@ export function forbiddenRetirements({
 }: Ledger["catalog"]): readonly string[] {
   const inUse = manifests.flatMap((it) => it.keyspaces);
   return [...retiredOperations, ...keyspaces.filter((it) => !inUse.includes(it))]
-    .filter(({ name }) => name === versions.name || CROSS_CHAIN.includes(name))
+    .filter(({ name }) => [versions.name, participants.name, ...CROSS_CHAIN].includes(name))
     .map(({ name }) => `${name} is retired. Programs of other versions depend on it, so restore it.`);
 }

@@ -11,6 +11,7 @@ import {
   receiptSummaryOf,
   snapshotChunk,
 } from "@touchmark/state";
+import * as moduleApi from "@touchmark/state/module";
 
 /** A string must never change. */
 export type Formats = Readonly<Record<string, Shape | string>>;
@@ -57,6 +58,8 @@ export function formatsOf(ledger: Ledger): Formats {
     ...parameters.map(({ name, number, unit }) => [`parameter ${name} ${number}`, unit]),
     ...catalog.retiredParameters.map(([name, number]) => [`parameter ${name} ${number}`, RETIRED]),
     ...GENESIS_DEFAULTS.map((name) => [`default ${name}`, `${catalog.parameter(name).defaultValue}`]),
+    ["bound skew", `${catalog.parameter("skew").max}`],
+    ...Object.keys(moduleApi).map((name) => [`export ${name}`, ""]),
     ...versionDeclarations(ledger)
       .filter((it) => it.startsWith("consensus "))
       .map((it) => it.split(": ")),

@@ -48,7 +48,17 @@ test("L-1026 nothing that programs of other versions depend on is retired", () =
   }));
   expect(forbiddenRetirements({ ...catalog, retiredOperations })).toHaveLength(1);
   const withoutKeyspaces = forbiddenRetirements({ ...catalog, manifests: [] }).map((it) => it.split(" ")[0]);
-  expect(withoutKeyspaces).toEqual(expect.arrayContaining(["balances", "versions"]));
+  expect(withoutKeyspaces).toEqual(expect.arrayContaining(["balances", "participants", "versions"]));
+});
+
+test("N-471 no built-in name starts with x, which is reserved for custom modules", () => {
+  const { entities, manifests } = manufacturingLedger.catalog;
+  const names = [
+    ...Object.keys(current).map((it) => it.split(" ")[1]),
+    ...entities.flatMap((it) => [it.noun, it.path, it.idKind]),
+    ...manifests.flatMap((it) => [it.name, ...Object.keys(it.commands)]),
+  ];
+  expect(names.filter((it) => /^x/i.test(it ?? ""))).toEqual([]);
 });
 
 const n = integer(1, 9);

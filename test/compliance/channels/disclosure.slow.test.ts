@@ -29,6 +29,8 @@ import {
 import {
   channelLink,
   disclosedKey,
+  INITIAL_VERSIONS,
+  LEDGER_VERSION,
   manufacturingLedger,
   numberOfKey,
   participants,
@@ -380,6 +382,22 @@ describe("a dishonest member", () => {
     expect(await resultNow()).toBe("recalled");
     shared.files.clear();
     expect(await resultNow()).toBe("unverified");
+  });
+
+  test("N-378 a proof file is unverified if the main chain has a later version, which may record a recall elsewhere", async () => {
+    const saved = await verify(
+      shared,
+      await shared.proofFile({ subject: unitSubject(channel.sealed().unit) }),
+    );
+    const source = shared.mainSource();
+    const readEntry = source.read.bind(source);
+    const later = { value: { ...INITIAL_VERSIONS, active: LEDGER_VERSION + 1 } };
+    source.read = async (space, key) =>
+      Object.assign(await readEntry(space, key), space.name === versions.name ? later : {});
+    expect(reportOf(await withCurrentStatus(source, saved))).toMatchObject({
+      result: "unverified",
+      reasons: [expect.stringContaining("too old")],
+    });
   });
 
   test("N-482 a proof file fails for other signers, another subject, another main chain or a forged main state", async () => {

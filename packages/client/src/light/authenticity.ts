@@ -30,7 +30,7 @@ import {
 } from "@touchmark/state";
 import { ApiError, ClientError, ignoreDenial } from "../errors.ts";
 import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
-import { requireKnownVersion } from "./known-version.ts";
+import { isOutdated, requireKnownVersion } from "./known-version.ts";
 import type { LightClient } from "./light-client.ts";
 import { type BatchItem, type BatchSubject, batchSubjectIn } from "./pieces.ts";
 import { isUnrepaired, openRecallsOn, type UnitRecall } from "./recalls.ts";
@@ -244,7 +244,7 @@ export function isUnavailableError({ code }: NodeFailure): boolean {
 
 function reasonOfFailure(subject: string, failure: NodeFailure): AuthenticityReason {
   const reason = reasonOf("NOT_PROVEN", subject, failure.message);
-  if (failure instanceof ClientError && failure.code === "CLIENT_OUTDATED")
+  if (isOutdated(failure))
     return { ...reason, message: `This client is too old to read the records. ${failure.advice}` };
   if (!isUnavailableError(failure)) return reason;
   return { ...reason, message: `A record is unavailable. (${failure.message})`, isUnavailable: true };
@@ -415,8 +415,12 @@ class AuthenticityCheck {
   }
 
   /** N-378: a version from before the other entries could hide an upgrade. */
-  private async complete(): Promise<void> {
+  private async checkVersion(): Promise<void> {
     requireKnownVersion((await this.prove(versions, SINGLETON_KEY, this.newestHeight)).value);
+  }
+
+  private async complete(): Promise<void> {
+    await this.checkVersion();
     this.isComplete = true;
   }
 
@@ -519,7 +523,11 @@ class AuthenticityCheck {
   }
 
   private async require<K, V>(space: Keyspace<K, V>, key: K, name: string): Promise<V> {
-    return (await this.read(space, key)) ?? this.stop("NOT_FOUND", name);
+    const value = await this.read(space, key);
+    if (value !== undefined) return value;
+    // A later version can keep the record in another keyspace.
+    await this.checkVersion();
+    return this.stop("NOT_FOUND", name);
   }
 
   private async read<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {

@@ -9,6 +9,10 @@ export function requireKnownVersion({ active }: Versions = INITIAL_VERSIONS): vo
   throw new ClientError("CLIENT_OUTDATED", versions.name, detail);
 }
 
+export function isOutdated(error: unknown): error is ClientError {
+  return error instanceof ClientError && error.code === "CLIENT_OUTDATED";
+}
+
 /** Call this after the other reads. A light client then refuses a proof that is older than any of them. */
 export async function proveKnownVersion(source: Pick<LightClient, "read">): Promise<void> {
   requireKnownVersion((await source.read(versions, SINGLETON_KEY)).value);

@@ -22,7 +22,7 @@ import {
   verifyBatchItem,
   withUnprovenRecord,
 } from "./authenticity.ts";
-import { proveKnownVersion } from "./known-version.ts";
+import { isOutdated, proveKnownVersion } from "./known-version.ts";
 import { type Product, type ProductRequest, readProduct } from "./passport-product.ts";
 import type { PassportSource } from "./passport-source.ts";
 import { proveBatchItem } from "./pieces.ts";
@@ -59,7 +59,7 @@ export async function readPassport(
   let failure: NodeFailure | undefined;
   const record = (error: unknown): undefined => {
     if (!(error instanceof ClientError || error instanceof ApiError)) throw error;
-    failure ??= error;
+    if (failure === undefined || isOutdated(error)) failure = error;
   };
   // The check also runs after a failure, because a proven clone is worse than an unproven record.
   const read: ProvenReader["read"] = (space, key, since) =>
@@ -89,7 +89,8 @@ export async function readPassport(
     onResult?.(authenticity);
     product = await readProduct(source, { ...request, asParty }, authenticity.recalls).catch(record);
   }
-  if (failure === undefined) await proveKnownVersion(source).catch(record);
+  // N-378: the records of a later version can look forged to this client.
+  if (failure === undefined || failure.code === "UNPROVEN") await proveKnownVersion(source).catch(record);
   if (failure === undefined) return { authenticity, product, failure };
   const id = subjectToText(subject);
   return { authenticity: withUnprovenRecord(authenticity, id, failure), product: undefined, failure };

@@ -40,7 +40,7 @@ import {
 } from "@touchmark/state";
 import { ApiError, ClientError, InputError } from "../../errors.ts";
 import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
-import { proveKnownVersion } from "../known-version.ts";
+import { isOutdated, proveKnownVersion } from "../known-version.ts";
 import { provenName } from "../participant-names.ts";
 import type { PassportSource } from "../passport-source.ts";
 import { type DisclosedContents, readContents } from "./contents.ts";
@@ -210,9 +210,19 @@ async function laterFindings(main: PassportSource, id: Id<"dscl">): Promise<read
     const { findings } = (await readDisclosure(main, id)).contents;
     return findings.map((it) => ({ ...it, message: `In the later, published state: ${it.message}` }));
   } catch (error) {
-    if (!isNodeFailure(error)) throw error;
+    if (!isNodeFailure(error) || isOutdated(error)) throw error;
     return [{ result: "unverified", message: "The node did not prove the later, published state." }];
   }
+}
+
+const OUTDATED: Finding = {
+  result: "unverified",
+  message: "This client is too old to read the main chain's current state. Install the current release.",
+};
+
+function withFindings(verified: VerifiedDisclosure, first: readonly Finding[]): VerifiedDisclosure {
+  const { contents } = verified;
+  return { ...verified, contents: { ...contents, findings: [...first, ...contents.findings] } };
 }
 
 /** Adds what a proof file cannot know: a later closure or disclosure. A node that proves neither adds nothing. */
@@ -226,12 +236,13 @@ export async function withCurrentStatus(
       main.read(channels, id),
       main.read(disclosures, verified.id),
     ]);
+    await proveKnownVersion(main);
     if (record === undefined) return verified;
     const isSuperseded = (published?.height ?? 0) > verified.height;
     const later = isSuperseded ? await laterFindings(main, verified.id) : [];
-    const contents = { ...verified.contents, findings: [...later, ...verified.contents.findings] };
-    return { ...verified, channel: summaryOf(id, record), contents, isSuperseded };
+    return { ...withFindings(verified, later), channel: summaryOf(id, record), isSuperseded };
   } catch (error) {
+    if (isOutdated(error)) return withFindings(verified, [OUTDATED]);
     if (isNodeFailure(error)) return verified;
     throw error;
   }
