@@ -1,9 +1,10 @@
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { compareBytes, concatBytes, encode, Height, must, Nanos } from "@touchmark/core";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainStore } from "@touchmark/node/execution/chain-store";
 import { StateImport } from "@touchmark/node/execution/state-import";
+import { treeDirectory } from "@touchmark/node/storage/page-files";
 import { nodeLedger } from "@touchmark/services/ledger/node-ledger";
 import {
   catalog,
@@ -98,13 +99,16 @@ test("N-372 a snapshot of a later version does not replace the node's state", as
 test("N-372 a database of a later version does not open, and a replay stops at its first block", async () => {
   const directory = temporaryDirectory();
   const startWith = (stage: "active" | "due") => {
-    const writes = [...start.writes, laterVersion(stage)];
+    const writes = [...start.writes, laterVersion(stage), UNKNOWN_RECORD];
     const stateRoot = StateStore.create(catalog, start.chain, new MemoryStore(), writes).head.root;
     return { ...start, writes, genesis: { ...start.genesis, stateRoot } };
   };
-  await expect(
-    ChainStore.open({ path: join(directory, "a"), sync: false }, startWith("active")),
-  ).rejects.toEqual(UPGRADE_REQUIRED);
+  const path = join(directory, "a");
+  const open = () => ChainStore.open({ path, sync: false }, startWith("active"));
+  await expect(open()).rejects.toEqual(UPGRADE_REQUIRED);
+  // A rebuilt tree would lack the unknown record, and so the state would look damaged.
+  rmSync(treeDirectory(path), { recursive: true });
+  await expect(open()).rejects.toEqual(UPGRADE_REQUIRED);
   const replay = await Replay.start(startWith("due"), join(directory, "b"), undefined);
   onTestFinished(() => replay.close());
   expect(() => replay.apply(first.block, [])).toThrow(UPGRADE_REQUIRED);
