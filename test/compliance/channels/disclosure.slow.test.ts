@@ -7,6 +7,7 @@ import {
   evidenceToJson,
   PassportProof,
   parseDisclosureProof,
+  readDisclosure,
   reportOf,
   type VerifiedDisclosure,
   verifyAuthenticity,
@@ -398,6 +399,7 @@ describe("a dishonest member", () => {
       result: "unverified",
       reasons: [expect.stringContaining("too old")],
     });
+    await expect(readDisclosure(source, saved.id)).rejects.toMatchObject({ code: "CLIENT_OUTDATED" });
   });
 
   test("N-482 a proof file fails for other signers, another subject, another main chain or a forged main state", async () => {

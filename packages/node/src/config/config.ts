@@ -232,7 +232,7 @@ function peersOf(path: string, list: unknown): readonly ConfiguredPeer[] {
 function peerOf(source: string, entry: unknown): ConfiguredPeer {
   if (!isTable(entry)) throw invalid(source, "expected a table with key and addresses");
   const unknown = Object.keys(entry).find((name) => name !== "key" && name !== "addresses");
-  if (unknown !== undefined)
+  if (unknown !== undefined && !hasNextRelease())
     throw invalid(source, `unknown field ${unknown}${hint(unknown, ["key", "addresses"])}`);
   const { key, addresses } = entry;
   const bytes = typeof key === "string" ? hexToBytes(key) : undefined;

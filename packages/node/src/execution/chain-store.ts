@@ -165,7 +165,6 @@ export class ChainStore implements ArchiveStore {
     const { database, disk } = storage ?? { database: await openDatabase(options), disk: localDisk };
     let pages: PageFiles | undefined;
     try {
-      requireKnownState(database, path);
       pages = await PageFiles.open(database.path, { disk, sync, segmentBytes });
       const unflushed = readUnflushedBlocks(database, disk);
       const blocks = await SegmentWriter.open("blocks", database, { disk, sync, segmentBytes });
@@ -385,6 +384,7 @@ export function setChangeWrites(changes: readonly SetChange[], from: Epoch = Epo
 async function openDatabase({ path, sync }: ChainStoreOptions): Promise<LevelStore> {
   const database = await LevelStore.open({ path, sync, cacheEntries: true, scrubs: true });
   try {
+    requireKnownState(database, path);
     await deleteEndedHistory(database);
     return database;
   } catch (error) {

@@ -242,12 +242,12 @@ export const checkVersions = withNode(({ overview }, { shell }) => {
       findings.push(
         critical("UPGRADE_REQUIRED", message, shell.andRestart(`Install a newer release. ${UPGRADE}`)),
       );
-    }
-    if (upgrade.kind === "module" && status.isValidator && !isReady(status.key)) {
-      const advice = fix("Install its package. If it is installed, the node's log says why it cannot run.");
-      findings.push(
-        critical("UPGRADE_REQUIRED", `${activation}. This node is not ready, and will stop then.`, advice),
-      );
+    } else if (status.isValidator && !isReady(status.key)) {
+      const advice =
+        upgrade.kind === "module"
+          ? fix("Install its package. If it is installed, the node's log says why it cannot run.")
+          : shell.andRestart("The next release checks a channel's custom modules only as the node starts.");
+      findings.push(critical("UPGRADE_REQUIRED", `${activation}. This node is not ready.`, advice));
     }
     const late = others.filter((it) => !isReady(it.key)).map(labelOf);
     if (late.length > 0)

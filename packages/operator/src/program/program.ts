@@ -149,7 +149,7 @@ class Invocation {
         if (!WITHOUT_OWN_CHAIN.some((it) => names.includes(it))) {
           loadHomeModules(this.home);
           if (!IN_NEWEST_PROGRAM.includes(command.name()) && command.getOptionValue("upgrade") !== true)
-            this.switchTo(previousProgramFor(this.home, io.env));
+            this.switchToPrevious();
         } else if (names.includes("set") || names.includes("signer")) requireHomeFormat(this.home);
       });
   }
@@ -199,13 +199,18 @@ class Invocation {
   /** N-376: replaces this process with the program, if there is one, and runs the same command there. */
   switchTo(program: OtherProgram | undefined): void {
     if (program === undefined) return;
-    const descriptor = withoutPassphraseFile(this.args).find(namesDescriptor);
-    if (descriptor !== undefined)
-      this.usageError(`this command runs in another program, which cannot read ${descriptor}. Use a file.`);
     const file = this.flags.passphraseFile;
     if (file === undefined || canReadAgain(file)) execute(program, this.args);
     const env = { ...program.env, TOUCHMARK_PASSPHRASE: this.passphrase() };
     execute({ ...program, env }, withoutPassphraseFile(this.args));
+  }
+
+  private switchToPrevious(): void {
+    const previous = previousProgramFor(this.home, this.io.env);
+    const descriptor = previous && withoutPassphraseFile(this.args).find(namesDescriptor);
+    if (descriptor !== undefined)
+      this.usageError(`this command runs in another program, which cannot read ${descriptor}. Use a file.`);
+    this.switchTo(previous);
   }
 
   private leaveRoot(): void {

@@ -292,6 +292,12 @@ test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
     nodeWith([], { ledger: { active: 1, supported: 1, scheduled, secret: undefined } }),
     ["UPGRADE_REQUIRED", "PEER_UPGRADE_REQUIRED"],
   ],
+  [
+    "versions",
+    "this validator has not declared a supported version",
+    nodeWith([], { ledger: { active: 1, supported: 2, scheduled, secret: undefined } }),
+    ["UPGRADE_REQUIRED", "PEER_UPGRADE_REQUIRED"],
+  ],
 ])("the %s check when %s", async ([check, , node, expected]) => {
   const codes = await codesOf(check, node);
   // The host's own chrony may be unsynchronised.

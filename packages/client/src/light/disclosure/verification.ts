@@ -210,7 +210,7 @@ async function laterFindings(main: PassportSource, id: Id<"dscl">): Promise<read
     const { findings } = (await readDisclosure(main, id)).contents;
     return findings.map((it) => ({ ...it, message: `In the later, published state: ${it.message}` }));
   } catch (error) {
-    if (!isNodeFailure(error) || isOutdated(error)) throw error;
+    if (!isNodeFailure(error)) throw error;
     return [{ result: "unverified", message: "The node did not prove the later, published state." }];
   }
 }
@@ -231,20 +231,22 @@ export async function withCurrentStatus(
   verified: VerifiedDisclosure,
 ): Promise<VerifiedDisclosure> {
   const { id } = verified.channel;
+  let current = verified;
   try {
     const [{ value: record }, { value: published }] = await Promise.all([
       main.read(channels, id),
       main.read(disclosures, verified.id),
     ]);
+    if (record !== undefined) {
+      const isSuperseded = (published?.height ?? 0) > verified.height;
+      const later = isSuperseded ? await laterFindings(main, verified.id) : [];
+      current = { ...withFindings(verified, later), channel: summaryOf(id, record), isSuperseded };
+    }
     await proveKnownVersion(main);
-    if (record === undefined) return verified;
-    const isSuperseded = (published?.height ?? 0) > verified.height;
-    const later = isSuperseded ? await laterFindings(main, verified.id) : [];
-    return { ...withFindings(verified, later), channel: summaryOf(id, record), isSuperseded };
+    return current;
   } catch (error) {
-    if (isOutdated(error)) return withFindings(verified, [OUTDATED]);
-    if (isNodeFailure(error)) return verified;
-    throw error;
+    if (!isNodeFailure(error)) throw error;
+    return isOutdated(error) ? withFindings(current, [OUTDATED]) : current;
   }
 }
 
@@ -286,12 +288,14 @@ async function downloadEvidence(main: PassportSource, { file }: Disclosure): Pro
 /** Reads a published disclosure from the main chain. Throws NOT_FOUND if it provably does not exist. */
 export async function readDisclosure(main: PassportSource, id: Id<"dscl">): Promise<VerifiedDisclosure> {
   const { value: disclosure } = await main.read(disclosures, id);
-  if (disclosure === undefined)
+  if (disclosure === undefined) {
+    await proveKnownVersion(main);
     throw new InputError(
       `the disclosure ${idToText("dscl", id)} does not exist`,
       "Check the id. The channel may not have published this record yet.",
       "NOT_FOUND",
     );
+  }
   const { subject, height, at } = disclosure;
   const [channel, evidence, by, vouchers] = await Promise.all([
     readChannel(main, disclosure.channel),
