@@ -87,13 +87,17 @@ function keptGoods(
   marked: ReadonlyMap<string, boolean>,
 ) {
   const view = viewOf(reader);
-  const { originator: company } = must(view.get(qualitySources, recall), "a source");
+  const { originator: company, inspected } = must(view.get(qualitySources, recall), "a source");
+  const batch = inspected && view.get(lots, inspected.lot)?.batch;
   const { openedAt } = must(view.get(recalls, recall), "a notice");
   const allLots = new Map([...readAll(reader, lots)].map(([id, lot]) => [hex(id), { id, ...lot }]));
   const allUnits = new Set([...readAll(reader, units)].map(([id]) => hex(id)));
-  // Goods that contain a recycled product have changed, so none of their edges is cut.
+  // Goods that contain a recycled product, and found pieces, count as products. None of their edges is cut.
   const recycled = [...allLots].filter(([, it]) => it.recycledFrom && marked.has(hex(it.recycledFrom)));
-  const visited = new Set(search(edges, new Map(recycled).keys(), []));
+  const found = [...allLots].filter(
+    ([id, it]) => it.batch && view.get(foundStock, it.id) && marked.has(id) && !isSameId(it.batch, batch),
+  );
+  const visited = new Set(search(edges, new Map([...recycled, ...found]).keys(), []));
   type Children = readonly { readonly to: string }[];
   const keep = (children: Children): Children =>
     children.flatMap(({ to }) => {
