@@ -28,9 +28,9 @@ import { sampleSize } from "../support/sample-size.ts";
 const SEEDS = Array.from({ length: sampleSize({ quick: 1, full: 14 }) }, (_, i) => i + 1);
 const OPS = sampleSize({ quick: 600, full: 1_200 });
 const VALID_FOR = Duration.of(30n * SECOND);
-/** A preview does not check the envelope, quotas or budgets. */
+/** A preview does not check the envelope, quotas, budgets or an issuer's limit of recalls. */
 const UNCHECKED_CODES =
-  /^(?:WRONG_CHAIN|REPLAYED|NOT_YET_VALID|VALID_TOO_LONG|EXPIRED|RESUMING|QUOTA|BLOCK_FULL|DAILY_BUDGET|STATE_QUOTA)$/;
+  /^(?:WRONG_CHAIN|REPLAYED|NOT_YET_VALID|VALID_TOO_LONG|EXPIRED|RESUMING|QUOTA|BLOCK_FULL|DAILY_BUDGET|STATE_QUOTA|RECALL_LIMIT)$/;
 
 interface Case {
   readonly chainId: string;

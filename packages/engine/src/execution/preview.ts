@@ -28,6 +28,7 @@ import { LEDGER_VERSION } from "./ledger-version.ts";
 import { budgetUsage } from "./limits/budgets.ts";
 import { type Chain, chainDigest } from "./module.ts";
 import { type RefusalRecord, toRefusalRecord } from "./receipt.ts";
+import { COST_MAX } from "./recent-transactions.ts";
 import { Refusal } from "./refusal.ts";
 import type { Ledger, Named } from "./registry.ts";
 import { runAll } from "./runner.ts";
@@ -116,7 +117,10 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
   const actor = resolveActor(overlay, time, sender, request.for);
   if (isRejection(actor)) return refused(new Refusal(actor.code, {}), undefined);
   context.begin(chainDigest(chain, "preview-transaction", u64ToBytes(time)), time, actor);
+  // Entries of different heights can form a cycle, such as two units that are installed in each other.
+  context.work.start(COST_MAX);
   const failed = runAll({ overlay, ledger, context }, ops);
+  if (failed?.refusal.code === "QUOTA") return { kind: "unknown", reason: "the rules need too much work" };
   return failed === undefined
     ? { kind: "ok", events: context.events }
     : refused(failed.refusal, failed.opIndex);

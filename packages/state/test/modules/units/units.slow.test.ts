@@ -1,13 +1,13 @@
-import { DAY, type Id, must } from "@touchmark/core";
-import { allows, usageOf } from "@touchmark/engine";
+import { DAY, Duration, type Id, must } from "@touchmark/core";
+import { allows, previewOperations, usageOf } from "@touchmark/engine";
 import { expect, test } from "vitest";
-import { registry } from "../../../src/ledger/ledger.ts";
+import { manufacturingLedger, registry } from "../../../src/ledger/ledger.ts";
 import { unitCertificates } from "../../../src/records/certification.ts";
 import { JOB_UNITS_MAX } from "../../../src/records/fabrication.ts";
 import { hiddenParts, MADE_CHILDREN_MAX, unitDetails, units } from "../../../src/records/units.ts";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { amount, free } from "../../support/money.ts";
-import { digestOf } from "../../support/parties.ts";
+import { digestOf, keyOf } from "../../support/parties.ts";
 import { eventsOfUnit, headOf } from "../../support/threads.ts";
 import { plantRole } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
@@ -96,6 +96,23 @@ test("U-3 a part is transferred with its assembly and released when the assembly
   expect(fixture.unit(part)).toMatchObject({ status: "LIVE", owner: cy, custodian: cy, parent: undefined });
   expect(fixture.unit(assembly)).toMatchObject({ status: "SCRAPPED", children: [], height: 0 });
   fixture.expectInvariants();
+});
+
+test("a preview ends if entries of different heights show two units installed in each other", () => {
+  const fixture = new FabricationFixture();
+  const [part, assembly] = pair(fixture);
+  fixture.mustSend("Mia", installOp(part, assembly));
+  fixture.ledger.plant(units, assembly, {
+    ...must(fixture.ledger.get(units, assembly), "a unit"),
+    parent: part,
+  });
+  const { store, chain, now } = fixture.ledger;
+  const transaction = { sender: keyOf("Mia"), for: undefined, ops: [installOp(assembly, part)] };
+  const request = { ...transaction, ledger: manufacturingLedger, chain, now, validFor: Duration.of(0n) };
+  expect(previewOperations(store, request)).toEqual({
+    kind: "unknown",
+    reason: "the rules need too much work",
+  });
 });
 
 test("U-3 an assembly has at most eight levels of parts and no cycles", () => {
