@@ -54,7 +54,9 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
     await network.kill(outdated);
 
     const restored = network.addHome();
-    await upgrade.command(archive, restored, "restore", "--backup", backup, "--passphrase-file", passphrase);
+    const source = ["--backup", backup, "--passphrase-file", passphrase];
+    await upgrade.command(archive, restored, "restore", ...source, "--insecure-plain-keys");
+    await network.admitFollower((await network.currentSignerOf(restored)).publicKey, [1, 2]);
     await upgrade.start(archive, restored, "--port-base", `${network.portOf(restored)}`);
     await network.kill(restored);
 

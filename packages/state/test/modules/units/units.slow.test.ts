@@ -102,10 +102,7 @@ test("a preview ends if entries of different heights show two units installed in
   const fixture = new FabricationFixture();
   const [part, assembly] = pair(fixture);
   fixture.mustSend("Mia", installOp(part, assembly));
-  fixture.ledger.plant(units, assembly, {
-    ...must(fixture.ledger.get(units, assembly), "a unit"),
-    parent: part,
-  });
+  fixture.ledger.plant(units, assembly, { ...fixture.unit(assembly), parent: part });
   const { store, chain, now } = fixture.ledger;
   const transaction = { sender: keyOf("Mia"), for: undefined, ops: [installOp(assembly, part)] };
   const request = { ...transaction, ledger: manufacturingLedger, chain, now, validFor: Duration.of(0n) };
