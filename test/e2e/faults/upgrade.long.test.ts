@@ -23,7 +23,7 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
   await upgrade.run({ clients: CLIENTS }, async (business) => {
     const outdated = await upgrade.addFollower([1, 2]);
     await network.startNodes([outdated]);
-    await network.expectAtHead([outdated]);
+    await upgrade.expectCaughtUp(outdated);
     await nodeCommand(
       "backup",
       "--home",
