@@ -87,12 +87,11 @@ test("N-376 the demo's chain upgrades twice with an open order, a dispute and a 
   // N-371: the first release of the version after that crashes at its activation, and a corrected one replaces it.
   const [faulty, fixed] = await Promise.all([archiveOf("laterFaulty", [NODE_SOURCE]), archiveOf("later")]);
   const [later, paid] = [fixed.commandLine(devnet), await balance()];
+  await later(
+    `governance proposal create activate-version ${NEXT_VERSION + 1} --in 8s --waive-delay --allow-unsupported --as operator-0`,
+  );
   await node.stop();
   const crashing = faulty.startNode(home);
-  await vi.waitFor(balance, WAIT);
-  await later(
-    `governance proposal create activate-version ${NEXT_VERSION + 1} --in 8s --waive-delay --as operator-0`,
-  );
   expect(await crashing.closed).toEqual([EXIT_INTERNAL, null]);
   expect(crashing.log()).toContain(BUG_MESSAGE);
   fixed.startNode(home);

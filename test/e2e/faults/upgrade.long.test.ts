@@ -121,8 +121,11 @@ test("N-371 a release that crashes on every validator at the activation is repla
   const [faulty, fixed] = [await buildTestArchive("faulty"), await buildTestArchive("next")];
 
   await upgrade.run({ clients: 2, errors: () => [BUG_MESSAGE] }, async (business) => {
-    await upgrade.install(faulty, network.validators);
+    // The version waits for the last validator, so the crash cannot interrupt the vote.
+    await upgrade.install(faulty, [0, 1, 2]);
     await upgrade.vote(`activate-version ${NEXT_VERSION} --in 8s --waive-delay`);
+    await upgrade.stop(3);
+    network.startWith(3, faulty);
     for (const node of network.validators) {
       expect(await network.exitCodeOf(node)).toBe(EXIT_INTERNAL);
     }
