@@ -191,7 +191,7 @@ function billChange(first: Row, rows: readonly Row[], version: Id<"vers">, lines
     );
   if (lines.reduce((sum, it) => sum + (it.isInstalled ? it.max : 0), 0) > BILL_PARTS_MAX)
     first.fail("installed", `a bill has at most ${BILL_PARTS_MAX} installed pieces`);
-  const cost = { stateBytes: 80 + 24 * lines.length, eventBytes: 55, quotaUnits: 1 + lines.length / 5 };
+  const cost = { stateBytes: 80, eventBytes: 55, quotaUnits: 1 + lines.length / 5 };
   return { rows, op: op("part.setBill", { version, lines }), cost };
 }
 
