@@ -47,7 +47,7 @@ simulate: true
 lead-time: 1d
 pricing: { per-unit: ${perUnit}, margin: 20%, materials: { PLA: ${pla}/kg, LX-16A: 15.00/pcs } }
 sourcing: { suppliers: [${MAKERS.filter((it) => it !== maker)}], premium: 80%, bidding: ${BIDDING_SECONDS}s, delivery: 3d }
-limits: { per-order: 100.00, per-day: 200.00, open-orders: 8 }`;
+limits: { per-order: 200.00, per-day: 400.00, open-orders: 8 }`;
   return new AgentProcess(devnet, maker, policy);
 }
 
@@ -88,7 +88,7 @@ describe.skipIf(isAbsent)("the Sawppy rover", () => {
     onTestFinished(() => devnet.stop());
     const { actors } = devnet;
     const [cy, mia] = [await actors.as("cy"), await actors.as("mia")];
-    await giveMoney(actors, [actors.account("otto")], Amount.of(10_000));
+    await giveMoney(actors, [actors.account("otto")], Amount.of(30_000));
     const [version, servos] = await Promise.all([
       publishDrive(await actors.as("ada")),
       ...MAKERS.map((it) => equip(actors, it)),
@@ -106,10 +106,10 @@ describe.skipIf(isAbsent)("the Sawppy rover", () => {
       ...{ version, quantity: DRIVES, currency: "EUR", maxUnitPrice: Amount.of(9_000) },
       ...{ dueIn: Duration.of(14n * DAY), closesIn: Duration.of(BIDDING_SECONDS * SECOND) },
     });
-    const id = await waitFor(
-      async () =>
-        (await cy.require(rfqs, rfq)).until === undefined && must(await awardedOrder(cy, rfq), "an award"),
-    );
+    await waitFor(async () => (await cy.require(rfqs, rfq)).until === undefined);
+    expect((await cy.require(rfqs, rfq)).status).toBe("AWARDED");
+    // The index can be behind the state.
+    const id = await waitFor(() => awardedOrder(cy, rfq));
     const bids = await readBids(cy, await cy.require(rfqs, rfq));
     expect(await Promise.all(bids.map((it) => participantName(cy, it.record.bidder)))).toEqual([
       "mia",
