@@ -9,6 +9,9 @@ const EXIT_INTERNAL = 1;
 test("N-376 the demo's chain upgrades twice with an open order, a dispute and a recall, and its old proofs still verify", async () => {
   const { devnet, home, node, startService, touchmark } = await devnetOnArchive("manufacturing");
   const balance = async () => JSON.parse(await touchmark("pay balance --as ada --json")).free;
+  // The demo's units have seals. The disputed order adds a unit without one, and the list is in order of random ids.
+  const units = (await devnet.run("unit list --as cy --json")).match(/unit1\w+/g) ?? [];
+  const [genuine, recalled] = new Set(units);
 
   await devnet.run(
     `design create ${scratchFile("gear.step", "gear")} --title Cog --price 1 --currency EUR --as ben`,
@@ -22,8 +25,6 @@ test("N-376 the demo's chain upgrades twice with an open order, a dispute and a 
   for (const step of ["production job start", "production job finish", "order ship"])
     await devnet.run(`${step} ${disputed} --as mia`);
   await devnet.run(`dispute create ${disputed} --reason Scratched --as cy`);
-  const units = (await devnet.run("unit list --as cy --json")).match(/unit1\w+/g) ?? [];
-  const [genuine, recalled] = new Set(units);
   await devnet.run(`service recall create --unit ${recalled} --reason Cracked --as mia`);
   const proof = scratchFile("unit.proof", await touchmark(`chain proof get ${genuine} --as cy`));
   const { txid } = await devnet.json("chain op pay transfer --to ada --currency EUR --amount 1 --as cy");
