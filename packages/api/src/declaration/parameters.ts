@@ -163,6 +163,15 @@ export function choiceParameter<const Name extends string>(
   return withDefault({ description, schema, read, write: (name: Name) => name }, defaultValue);
 }
 
+export function optionalChoice<const Name extends string>(
+  description: string,
+  names: readonly Name[],
+): Parameter<Name | undefined> {
+  const read = (text: string) => names.find((name) => name === text);
+  const schema = { type: "string", enum: names };
+  return withDefault({ description, schema, read, write: (name: Name) => name }, undefined);
+}
+
 /** An optional parameter for which the client passes a value of another type. */
 export function writtenAs<Value, Input>(
   parameter: Parameter<Value, unknown>,

@@ -1,6 +1,13 @@
 /** Collects a participant's inbox from the rules of every domain. */
 
-import { INBOX_ITEMS_MAX, type Inbox, isUrgentAction } from "@touchmark/api";
+import {
+  INBOX_GROUPS,
+  INBOX_PAGE_MAX,
+  type Inbox,
+  type InboxCursor,
+  type InboxGroup,
+  isUrgentAction,
+} from "@touchmark/api";
 import { type Id, Nanos } from "@touchmark/core";
 import { bidderOf, type Participant, participants } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
@@ -31,11 +38,17 @@ function isKeptFirst({ action, notice }: Item): boolean {
   return notice !== undefined || isUrgentAction(action);
 }
 
+function groupOf({ action }: Item): InboxGroup {
+  if (isUrgentAction(action)) return "warnings";
+  return action === "participant.object" ? "recovery" : "own";
+}
+
 /** An unknown participant or a closed account has an empty inbox. */
 export async function collectInbox(
   sql: Sql,
   { state, now }: Present,
   participant: Id<"acct">,
+  query: { readonly group?: InboxGroup | undefined; readonly cursor?: string | undefined } = {},
 ): Promise<Inbox> {
   const me = state.get(participants, participant);
   if (me === undefined || me.status === "CLOSED") return { items: [], isComplete: true };
@@ -46,11 +59,22 @@ export async function collectInbox(
   inbox.items.sort((a, b) => Number(isKeptFirst(b)) - Number(isKeptFirst(a)) || byPriority(a, b));
   await collectStage("incoming", inbox, me);
   await collectStage("open", inbox, me);
-  const items = inbox.items.slice(0, INBOX_ITEMS_MAX).sort(byPriority);
+
+  const start = Number(query.cursor) || 0;
+  const end = start + INBOX_PAGE_MAX;
+  const items: Item[] = [];
+  const next: InboxCursor[] = [];
+  for (const group of query.group === undefined ? INBOX_GROUPS : [query.group]) {
+    const all = inbox.items.filter((it) => groupOf(it) === group);
+    items.push(...all.slice(start, end).map((it) => ({ ...it, group })));
+    if (all.length > end) next.push({ group, cursor: `${end}` });
+  }
+
   const rows = await queryEach(sql, NAMES, [...new Set(items.map((it) => it.record))]);
   const names = new Map(rows.map((it) => [textIn(it, "id"), textIn(it, "name") || textIn(it, "title")]));
   return {
     items: items.map((it) => ({ ...it, name: names.get(it.record) || undefined })),
-    isComplete: inbox.isComplete && items.length === inbox.items.length,
+    isComplete: inbox.isComplete && next.length === 0,
+    next,
   };
 }

@@ -73,9 +73,9 @@ export const RECORD_ROUTES: readonly Route[] = [
     const query = { entity, text: q, party: viewer.seesEverything || isInRole ? party : undefined };
     return await findNames(await currentIndex(service), service.chain.view, viewer, query);
   }),
-  route(getInbox, async (service, { query: { participant }, viewer }) => {
+  route(getInbox, async (service, { query: { participant, ...page }, viewer }) => {
     viewer.requireSelf(participant, () => true);
-    const found = await collectInbox(await currentIndex(service), presentOf(service), participant);
+    const found = await collectInbox(await currentIndex(service), presentOf(service), participant, page);
     const inbox = { ...found, items: withDeals(presentOf(service), viewer, participant, found.items) };
     // N-167: approval requests are for staff.
     if (viewer.isSuspended())
@@ -88,15 +88,22 @@ export const RECORD_ROUTES: readonly Route[] = [
       rights.reads.includes(indexedEntities().get(kindOf(record))?.name ?? "");
     return { ...inbox, items: inbox.items.filter(isInRole) };
   }),
-  route(getInboxNotices, async (service, { query: { participant, registrar }, viewer }) => {
+  route(getInboxNotices, async (service, { query: { participant, registrar, ...page }, viewer }) => {
     viewer.requireNotifier(participant, registrar);
-    const { items } = await collectInbox(await currentIndex(service), presentOf(service), participant);
+    const { items, next } = await collectInbox(
+      await currentIndex(service),
+      presentOf(service),
+      participant,
+      page,
+    );
     return {
-      items: items.map(({ action, deadline, notice }) => ({
+      items: items.map(({ action, deadline, notice, group }) => ({
         action,
+        group,
         deadline,
         notice: notice && { outcome: notice.outcome, isEnding: notice.isEnding },
       })),
+      next,
     };
   }),
 ];
