@@ -65,10 +65,7 @@ const REASONS = {
     "quality warning",
     "A seal of the item, a part or a material was opened, cloned or reported by its issuer.",
   ],
-  SUSPECT_MATERIAL: [
-    "quality warning",
-    "A correction shows that the item may contain blocked or unsuitable material.",
-  ],
+  SUSPECT_MATERIAL: ["quality warning", "The item may contain blocked or unsuitable material."],
   ROYALTY_UNPAID: ["unverified", "The designer has not been paid for this unit."],
   NO_SEAL: ["unverified", "The unit has no seal, so nothing links an item to this record."],
   SEAL_NOT_BOUND: ["unverified", "The seal is not bound to a unit."],

@@ -81,7 +81,13 @@ const job = tuple({
   machine: optional(idSchema("mach")),
   /** The quantity still reserved in each lot, and the quantity consumed and not returned, if any. */
   lots: list(
-    tuple({ lot: lotId, reserved: Quantity.schema, consumed: trailing(Quantity.schema) }),
+    tuple({
+      lot: lotId,
+      reserved: Quantity.schema,
+      consumed: trailing(Quantity.schema),
+      /** RC-3: the job already had output when it first consumed this lot. */
+      isLateInput: trailing(boolean),
+    }),
     0,
     JOB_LOTS_MAX,
   ),

@@ -138,7 +138,7 @@ const qualitySource = tuple({
   subjects: list(recallSubject, 1, QUALITY_SUBJECTS_MAX),
   /** QU-5: the standard under which a laboratory or a certifier found the failure. */
   standard: trailing(idSchema("stnd")),
-  /** QU-2: the lot that its holder had tested, and how many links it had before. Q-5: `since` is for a laboratory. */
+  /** QU-2: the lot that its owner inspected, and how many links it had before. Only ledger version 1 used `since`. */
   inspected: trailing(tuple({ lot: lotId, links: countSchema, since: trailing(Nanos.schema) })),
   /** SE-6: the seal that was opened or cloned. */
   seal: trailing(idSchema("seal")),

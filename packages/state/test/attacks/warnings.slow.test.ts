@@ -196,29 +196,20 @@ describe("lots", () => {
     expect(fail(toId("lot", it.standard))).toBe("NOT_FOUND");
   });
 
-  test("Q-5 appointing a laboratory again does not exclude the goods that were just sold", () => {
+  test("Q-5 a reseller's laboratory marks earlier sales and their labels, and leaves them usable", () => {
+    const pieces = new TestBatch(it, { count: 20 }).id;
+    const held = it.split(sell(pieces, 20, "Mia", "Cy").lot, 20, "Cy");
+    const { lot } = sell(held, 10, "Cy", "Max");
+    it.ledger.wait(200n * DAY);
     appoint();
-    const { lot } = sell(bought, 500, "Cy", "Max");
-    it.dismiss("Cy", "Moe");
-    appoint();
-    expect([fail(bought), causesOn(lot)]).toEqual(["ok", ["failure"]]);
-  });
 
-  test.each(["before its appointment", "over 90 days ago"])(
-    "Q-5 a reseller's laboratory cannot mark goods or labels that were sold %s",
-    (when) => {
-      const pieces = new TestBatch(it).id;
-      const held = it.split(sell(pieces, 2, "Mia", "Cy").lot, 2, "Cy");
-      if (when === "over 90 days ago") appoint();
-      const { lot } = sell(held, 1, "Cy", "Max");
-      if (when === "over 90 days ago") it.ledger.wait(90n * DAY);
-      else appoint();
-      expect([fail(held), fail(lot)]).toEqual(["ok", "NOT_APPOINTED"]);
-      expect([causesOn(held), causesOn(lot)]).toEqual([["failure"], []]);
-      const labels = it.view.get(pieceLabels, { batch: pieces, first: 0 });
-      expect(labels?.slice(0, 2).map((label) => causesOn(label.lot))).toEqual([[], ["failure"]]);
-    },
-  );
+    expect([fail(held), fail(lot)]).toEqual(["ok", "NOT_APPOINTED"]);
+
+    expect([causesOn(held), causesOn(lot)]).toEqual([["failure"], ["failure"]]);
+    const label = must(it.view.get(pieceLabels, { batch: pieces, first: 0 })?.[0], "the sold piece's label");
+    expect(causesOn(label.lot)).toEqual(["failure"]);
+    expect(it.trySend("Max", useOp("Max", lot, 1))).toBe("ok");
+  });
 
   test("QU-5 a maker's laboratory cannot stop a buyer that decides to use its goods", () => {
     const { lot } = sell(bought, 100, "Cy", "Max");

@@ -29,7 +29,7 @@ import {
   VERSION_MARKS_MAX,
   waitingIndexes,
 } from "../../src/records/recalls.ts";
-import { unitEvents, units } from "../../src/records/units.ts";
+import { units } from "../../src/records/units.ts";
 import { convertedPieces } from "./pieces.ts";
 
 type Edges = ReadonlyMap<string, readonly { readonly to: string }[]>;
@@ -128,7 +128,7 @@ function withInspection(
 ): Edges {
   const view = viewOf(reader);
   const source = view.get(qualitySources, recall);
-  if (source?.inspected === undefined) return edges;
+  if (source?.inspected === undefined || view.get(recalls, recall)?.as === "laboratory") return edges;
   const from = { kind: "lot", id: source.inspected.lot } as const;
   const failed = hex(must(source.subjects[0], "the failed lot").id);
   const earlier = Array.from({ length: source.inspected.links }, (_, index) =>
@@ -137,17 +137,11 @@ function withInspection(
     // CO-2: a final copy is closed to later notices.
     .filter(({ kind, to }) => kind !== "mayContainNow" || marked.has(hex(to.id)))
     .map((it) => it.to);
-  const { since } = source.inspected;
-  const holder = since === undefined ? source.originator : must(view.get(lots, from.id), "a lot").owner;
-  const reached = earlier.filter(({ kind, id }) => {
-    if (kind === "job") return hex(must(view.get(jobs, id), "a job").maker) === hex(holder);
-    const converted = kind === "unit" ? view.get(unitEvents, { unit: id, seq: 0 })?.time : undefined;
-    const leftAt = kind === "lot" ? view.get(lots, id)?.registeredAt : converted;
-    return since === undefined || must(leftAt, "a time") >= since;
-  });
+  const reached = earlier.filter(
+    ({ kind, id }) => kind !== "job" || isSameId(must(view.get(jobs, id), "a job").maker, source.originator),
+  );
   const later = (edges.get(failed) ?? []).filter(({ to }) => !earlier.some((it) => hex(it.id) === to));
   const [all, children] = [new Map(edges), reached.map((it) => ({ to: hex(it.id) }))];
-  if (since !== undefined) return all.set(failed, [...later, ...children]);
   return all.set(failed, [...later, ...keptGoods(reader, all, recall, marked)(children)]);
 }
 

@@ -1,6 +1,6 @@
 /** an accreditation shows competence, and an appointment shows the consent of the assessed company. */
 
-import { equalBytes, type Id, Nanos } from "@touchmark/core";
+import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import {
   acct,
   type Context,
@@ -8,7 +8,6 @@ import {
   event,
   named,
   operation,
-  refuse,
   requireVerified,
   type StateView,
 } from "@touchmark/engine";
@@ -37,7 +36,7 @@ export const appoint = operation({
     const key = { company: ctx.acting, assessor };
     check(!equalBytes(ctx.acting, assessor), "SAME_PARTY");
     requireVerified(ctx, assessor);
-    // A new start would let the company exclude the goods that it has just sold.
+    // A new start would let the company exclude the designs, machines and units that it has just transferred.
     const appointedAt = reportingAppointment(ctx, ctx.acting, assessor)?.appointedAt ?? ctx.now;
     ctx.put(assessors, key, { appointedAt, dismissedAt: undefined });
     ctx.emit(appointed, key);
@@ -115,23 +114,21 @@ function hasSource(ctx: Context, id: Id<"lot">, passes: (source: Id<"lot">) => b
   return false;
 }
 
-/**
- * Refuses unless the acting participant may fail the lot. A maker's assessor fails all that came from it. For a mere
- * holder's assessor, returns the time from which goods that have left the lot are included. Without that limit, a
- * reseller could have everything marked that it has ever sold.
- */
-export function requireRightToFail(ctx: Context, id: Id<"lot">): Nanos | undefined {
-  const { owner } = ctx.require(lots, id);
-  const appointmentBy = (company: Id<"acct">, hadBy: (source: Id<"lot">, time: Nanos) => boolean) => {
+/** Refuses unless the acting participant is an assessor of the lot's maker or owner. A dismissal excludes later goods. */
+export function requireRightToFail(ctx: Context, id: Id<"lot">): void {
+  const isAssessorOf = (company: Id<"acct">, hadBy: (source: Id<"lot">, time: Nanos) => boolean) => {
     const record = reportingAppointment(ctx, company, ctx.acting);
-    const end = record?.dismissedAt;
-    return end === undefined || hasSource(ctx, id, (it) => hadBy(it, end)) ? record : undefined;
+    if (record === undefined) return false;
+
+    const { dismissedAt } = record;
+    return dismissedAt === undefined || hasSource(ctx, id, (it) => hadBy(it, dismissedAt));
   };
+
+  const { owner } = ctx.require(lots, id);
   const existedBy = (source: Id<"lot">, time: Nanos) => ctx.require(lots, source).registeredAt <= time;
-  if (makersOfLot(ctx, id).some((it) => appointmentBy(it, existedBy) !== undefined)) return undefined;
+  if (makersOfLot(ctx, id).some((it) => isAssessorOf(it, existedBy))) return;
+
   const wasHeldBy = (source: Id<"lot">, time: Nanos) =>
     equalBytes(ctx.require(lots, source).owner, owner) && arrivalOf(ctx, source) <= time;
-  const { appointedAt } = appointmentBy(owner, wasHeldBy) ?? refuse("NOT_APPOINTED");
-  const limits = [appointedAt, arrivalOf(ctx, id), ctx.now - REPORTING_TERM];
-  return Nanos.of(limits.reduce((a, b) => (a > b ? a : b)));
+  check(isAssessorOf(owner, wasHeldBy), "NOT_APPOINTED");
 }

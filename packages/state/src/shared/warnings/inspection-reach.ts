@@ -1,4 +1,4 @@
-/** QU-2, Q-5: a company that has its own lot tested cannot warn everyone to whom it ever passed such goods. */
+/** QU-2: a company that inspects its own lot cannot warn everyone to whom it ever passed such goods. */
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { type Context, isSameId } from "@touchmark/engine";
 import { foundStock, type Lot, lotAcquisitions, lots } from "../../records/materials.ts";
@@ -84,17 +84,28 @@ function isOwnLot(ctx: Context, id: Id<"lot">, { company, openedAt }: Failure): 
   return equalBytes(owner, company) || (ctx.get(lotAcquisitions, id) ?? 0n) >= openedAt;
 }
 
+/** PC-9: updates the labels of the failed pieces of a lot that the failure has reached. */
+function showFailureOnLabels(ctx: Context, { recall, company }: Failure, id: Id<"lot">): void {
+  const lot = ctx.require(lots, id);
+
+  // A buyer may have split the lot already, and the failure changes no label beyond it.
+  if (!equalBytes(lot.owner, company)) return showLotOnLabels(ctx, id, company, recall);
+
+  // Pieces that have left the company's lot may have been sold. A delivered lot is empty, and its delivery lists its pieces.
+  const { positions = [] } = ctx.get(deliveredLots, { company, lot: id }) ?? lot;
+  showLotOnLabels(ctx, id, company, recall, positions);
+}
+
 /** QU-2: the owner's failure reaches what the owner has kept or made. A sale after the failure cannot outrun it. */
 function reachOfOwner(ctx: Context, failure: Failure, to: RecallSubject): Reach {
-  const { recall, company, openedAt } = failure;
+  const { company, openedAt } = failure;
   const isLater = creationOf(ctx, to) >= openedAt;
   if (to.kind === "unit") return isLater || isOwnUnit(ctx, to.id, failure) ? "target" : "nothing";
   if (to.kind !== "lot") return "target";
   if (!isLater && isAtOutsideCustomer(ctx, to.id, company)) return "returns";
   if (!isLater && !isOwnLot(ctx, to.id, failure)) return "nothing";
-  // PC-9: the lot's other pieces may have been sold. A delivered lot is empty, and its delivery lists its pieces.
-  const { positions = [] } = ctx.get(deliveredLots, { company, lot: to.id }) ?? ctx.require(lots, to.id);
-  showLotOnLabels(ctx, to.id, company, recall, positions);
+
+  showFailureOnLabels(ctx, failure, to.id);
   return "target";
 }
 
@@ -102,27 +113,24 @@ function reachOfOwner(ctx: Context, failure: Failure, to: RecallSubject): Reach 
 export function reachOfFailure(ctx: Context, recall: Id<"rcll">, from: RecallSubject, index: number): Reach {
   const { originator: company, subjects, inspected } = ctx.require(qualitySources, recall);
   if (inspected === undefined || from.kind !== "lot") return "target";
-  const [{ to }, { openedAt, status }] = [
-    ctx.require(forwardLinks, { from, index }),
-    ctx.require(recalls, recall),
-  ];
+
+  // Q-5: a laboratory's failure spreads like a recall. Ledger version 1 stored `inspected` for it too.
+  const { as, openedAt, status } = ctx.require(recalls, recall);
+  if (as === "laboratory") return "target";
+
+  const { to } = ctx.require(forwardLinks, { from, index });
   if (status !== "OPEN") {
     const isSkipped =
       to.kind === "lot" && isAtOutsideCustomer(ctx, to.id, company) && !isMarked(ctx, recall, to);
     return isSkipped ? "returns" : "target";
   }
+
   const isInspected = equalBytes(inspected.lot, from.id);
   // The lot to which the goods moved has a task of its own. Marking it again would undo the owner's decision.
   if (isInspected && index >= inspected.links)
     return subjects.some((it) => equalBytes(it.id, from.id)) ? "target" : "nothing";
-  if (inspected.since === undefined) {
-    const failure = { recall, company, openedAt };
-    const isUnchanged = isOwnUnchanged(ctx, failure, from.id, ctx.require(lots, inspected.lot));
-    return isInspected || isUnchanged ? reachOfOwner(ctx, failure, to) : "target";
-  }
-  // Q-5: a laboratory's failure reaches the holder's jobs, and the goods that have left since its appointment.
-  if (!isInspected || creationOf(ctx, to) >= inspected.since) return "target";
-  // PC-9: the labels of these pieces would otherwise show the failed lot.
-  if (to.kind === "lot") showLotOnLabels(ctx, to.id, company, recall);
-  return "nothing";
+
+  const failure = { recall, company, openedAt };
+  const isUnchanged = isOwnUnchanged(ctx, failure, from.id, ctx.require(lots, inspected.lot));
+  return isInspected || isUnchanged ? reachOfOwner(ctx, failure, to) : "target";
 }

@@ -53,14 +53,19 @@ export function link(
   return to.kind === "job" && from.kind !== "lot" ? [] : inheritMarks(ctx, from, record);
 }
 
-/** RC-3: a job only "may contain" a lot of which it has consumed nothing, or returned everything. */
+/**
+ * RC-3: a job only "may contain" a lot of which it has consumed nothing or returned everything, or which it first
+ * consumed after its first output.
+ */
 export function currentLink(ctx: Context, from: RecallSubject, index: number): ForwardLink {
   const stored = ctx.require(forwardLinks, { from, index });
   if (from.kind !== "lot" || stored.to.kind !== "job") return stored;
+
   const job = ctx.require(jobs, stored.to.id);
-  const { consumed = 0 } = job.lots.find((it) => equalBytes(it.lot, from.id)) ?? {};
+  const { consumed = 0, isLateInput } = job.lots.find((it) => equalBytes(it.lot, from.id)) ?? {};
   const isOriginal = !includesId(ctx.get(jobCorrections, stored.to.id)?.linked ?? [], from.id);
-  return isOriginal && consumed > 0 ? stored : { ...stored, kind: "mayContain", author: job.maker };
+  const isContained = isOriginal && consumed > 0 && !isLateInput;
+  return isContained ? stored : { ...stored, kind: "mayContain", author: job.maker };
 }
 
 /**

@@ -27,7 +27,7 @@ export function addNotice(
 }
 
 const CORRECTION_REASONS = {
-  blocked: "A correction shows that these goods may contain blocked material",
+  blocked: "These goods may contain material that its certifier has blocked",
   unsuitable: "A correction shows that these goods may contain material that their order did not allow",
 } as const;
 

@@ -15,7 +15,7 @@ import type { Violation } from "./oracle.ts";
 const WARNINGS_ENOUGH = 4;
 
 function shows(view: View, goods: string, warning: Warning): boolean {
-  // Material that a maker adds to its records afterwards shows its block as the maker's correction.
+  // Material that a maker adds to its records or to a running job shows its block as the maker's warning.
   if (warning.cause === "block" && view.warningsOn(goods).some((it) => it.cause === "correction"))
     return true;
   const alike = view.warningsOn(goods).filter((it) => it.author === warning.author);

@@ -151,7 +151,7 @@ export function recordOutput(
   if (licence !== undefined)
     useQuota(ctx, licence, { made: quantity, scrapped: scrap, test: type === "test" });
   changeJob(ctx, id, {
-    lots: consume(ctx, id, job, consumed),
+    lots: flagLateInputs(job, consume(ctx, id, job, consumed)),
     made: job.made + quantity,
     scrapped: addQuantities(Quantity.of(job.scrapped), Quantity.of(scrap)),
   });
@@ -185,6 +185,19 @@ export function requireActiveJob(ctx: Context, id: Id<"job">): Job {
   check(job.status === "RUNNING", "WRONG_STATUS", { expected: "RUNNING" });
   check(ctx.now <= job.dueBy, "DEADLINE_PASSED");
   return job;
+}
+
+/** RC-3: a job has one link from each lot, and its earlier output contains nothing of a lot that it starts on now. */
+function flagLateInputs(before: Job, lots: Job["lots"]): Job["lots"] {
+  const unused = new Set(
+    before.lots.filter((it) => it.consumed === undefined).map((it) => bytesToKey(it.lot)),
+  );
+  const hasOutput = before.made > 0;
+
+  return lots.map((input) => {
+    const isFirstUse = input.consumed !== undefined && unused.has(bytesToKey(input.lot));
+    return isFirstUse ? { ...input, isLateInput: hasOutput || undefined } : input;
+  });
 }
 
 /** Consumes only this job's reservations. Returns what remains reserved. */
