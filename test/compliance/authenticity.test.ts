@@ -63,7 +63,7 @@ test.each([
   fixture[attack](sealed);
   expect(fixture.trySend("Mia", { kind: "seal.suspend", seal: sealed.seal })).toBe("WRONG_STATUS");
   retire(sealed);
-  const replacement = fixture.sealed(sealed.unit);
+  const replacement = fixture.sealed(sealed.unit, "lid", "Cert");
   expect([await checkUnit(sealed), await checkSeal(replacement)]).toEqual([expected, expected]);
   fixture.mustSend("Mia", { kind: "unit.scrap", unit: sealed.unit, how: "destroyed" });
   expect(await checkUnit(sealed)).toBe(`${expected} END_OF_LIFE`);
@@ -83,10 +83,26 @@ test("U-20 a seal retired before its next proof leaves the unit unverified until
   fixture.sealed(lid.unit, "side");
   retire(fixture.bound(lid.unit));
   expect(await checkUnit(lid)).toBe("unverified SEAL_REMOVED");
-  fixture.sealed(lid.unit);
+  fixture.sealed(lid.unit, "lid", "Cert");
   expect(await checkUnit(lid)).toBe("genuine");
   // A copy of the old chip must not profit from the new seal.
   expect(await checkSeal(lid)).toBe("unverified SEAL_RETIRED");
+});
+
+test("SE-3 a maker and its friend cannot move a paid unit's record to a second item", async () => {
+  const firstItem = fixture.sealed();
+  expect(await checkSeal(firstItem)).toBe("genuine");
+
+  retire(firstItem);
+  const secondItem = fixture.bound(firstItem.unit);
+  expect(() => fixture.prove(secondItem, "activate", "Max")).toThrow("ROLE_MISSING");
+  expect(await checkSeal(secondItem)).toBe("unverified SEAL_NOT_ACTIVATED SEAL_REMOVED");
+
+  // The friend can activate a seal in another slot, but the retired seal is still missing.
+  retire(secondItem);
+  const thirdItem = fixture.bound(firstItem.unit, "base");
+  fixture.prove(thirdItem, "activate", "Max");
+  expect(await checkSeal(thirdItem)).toBe("unverified SEAL_REMOVED");
 });
 
 test("U-20 unsealed slots count towards a unit's limit of slots, and can be sealed again", () => {
@@ -94,7 +110,7 @@ test("U-20 unsealed slots count towards a unit's limit of slots, and can be seal
   const unsealedSlots = Array.from({ length: UNIT_SEALS_MAX }, (_, i) => `slot ${i}`);
   fixture.ledger.plant(units, unit, { ...fixture.unit(unit), unsealedSlots });
   expect(() => fixture.bound(unit, "another")).toThrow("LIST_FULL");
-  fixture.sealed(unit, "slot 0");
+  fixture.sealed(unit, "slot 0", "Cert");
   expect(fixture.unit(unit).unsealedSlots).toEqual(unsealedSlots.slice(1));
 });
 
@@ -229,7 +245,7 @@ test("SE-8 of eight seals on one unit, only one proves that an item is present",
     furtherSeal: { slot: "slot 3", identifyingSlot: "slot 0" },
   });
   retire(must(seals[0], "a seal"));
-  seals.push(fixture.sealed(unit, "slot 0"));
+  seals.push(fixture.sealed(unit, "slot 0", "Cert"));
   expect((await checkAll()).filter((it) => it.isPresent)).toHaveLength(1);
 });
 
@@ -273,7 +289,7 @@ function orderedUnit(price: number) {
   return { world, unit, checkAs, cancel };
 }
 
-test("N-161 a unit with an unpaid royalty is genuine only to the parties of its open order", async () => {
+test("N-161 a unit with an unpaid royalty is genuine only to the buyer and the maker of its open order", async () => {
   const { world, unit, checkAs, cancel } = orderedUnit(100);
   const unpaid = "unverified ROYALTY_UNPAID";
   const checkAll = () => Promise.all(["Cy", "Mia", "Ben", undefined].map(checkAs));
@@ -282,6 +298,15 @@ test("N-161 a unit with an unpaid royalty is genuine only to the parties of its 
   expect(await checkAll()).toEqual(Array(4).fill(unpaid));
   world.mustSend("Mia", { kind: "unit.regularise", unit });
   expect(await checkAll()).toEqual(Array(4).fill("genuine"));
+});
+
+test("N-161 a maker cannot make an unpaid unit genuine to a customer by naming it in an order", async () => {
+  const { checkAs } = orderedUnit(100);
+
+  // The order names Ivo as its inspector and Arb as its arbiter, which needs no consent of theirs.
+  const results = await Promise.all(["Ivo", "Arb"].map(checkAs));
+
+  expect(results).toEqual(["unverified ROYALTY_UNPAID", "unverified ROYALTY_UNPAID"]);
 });
 
 test("N-161 a unit of a free design is genuine to everyone, even after its order is cancelled", async () => {

@@ -71,11 +71,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
   ["KIT_MISMATCH", "rfq.publish", "It has no kit."],
   ["KIT_MISMATCH BOND_TOO_LOW TERMS_INCOMPLETE", "offer.take", "`offer.publish` checked these fixed terms."],
   ["BOND_TOO_LOW TERMS_INCOMPLETE", "rfq.bid rfq.commit", "`rfq.publish` checked these fixed terms."],
-  [
-    "BOND_TOO_LOW LICENCE_MISMATCH",
-    "order.approve",
-    "An amendment changes neither the bond nor the licence.",
-  ],
+  ["BOND_TOO_LOW", "order.approve", "An amendment does not change the bond."],
   ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "order.place", "It has no licence."],
   ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "offer.take", "`offer.publish` reserved the quota."],
   [

@@ -59,18 +59,18 @@ export class PassportFixture extends FabricationFixture {
     return { unit, seal, chip };
   }
 
-  sealed(unit = this.liveUnit(), slot = "lid"): Sealed {
+  sealed(unit = this.liveUnit(), slot = "lid", activator = "Ivo"): Sealed {
     const sealed = this.bound(unit, slot);
-    this.prove(sealed, "activate");
+    this.prove(sealed, "activate", activator);
     return sealed;
   }
 
-  prove({ seal, chip }: Sealed, purpose: "check" | "activate" = "check"): void {
+  prove({ seal, chip }: Sealed, purpose: "check" | "activate" = "check", by = "Ivo"): void {
     const { chain, engine } = this.ledger;
     const request = { seal, height: engine.height, salt: new Uint8Array(16), purpose: { kind: purpose } };
     const block = must(this.view.get(blocks, request.height), "a block").hash;
-    const challenge = challengeDigest(chain, { ...request, block, by: this.ledger.id("Ivo") });
-    this.mustSend("Ivo", { kind: "seal.prove", ...request, response: chip.respond(chain, challenge) });
+    const challenge = challengeDigest(chain, { ...request, block, by: this.ledger.id(by) });
+    this.mustSend(by, { kind: "seal.prove", ...request, response: chip.respond(chain, challenge) });
   }
 
   /** Proves the chip and then a copy of it, which has the same counter. */

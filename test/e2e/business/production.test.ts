@@ -79,6 +79,14 @@ test("an order is made by a machine with its own key, inspected, sealed and rece
   await run("unit seal attach HUB-1 --slot lid --as mia");
   await run("unit seal activate --order Hub --as ivo");
   const label = await devnet.labelOf("HUB-1");
+
+  await run("unit seal retire HUB-1 --slot lid --as mia");
+  expect(await run("unit seal attach HUB-1 --slot lid --as mia")).toContain("certifier must activate");
+  expect(await run("inbox --as mia")).toContain("working seals");
+  expect(await run("inbox --as ivo")).not.toContain("Activate the seals");
+  expect(await errorOf("unit seal activate HUB-1 --as ivo")).toContain("needs an independent certifier");
+  await run(`unit seal activate ${label} --as certifier`);
+
   expect(await errorOf(`unit verify ${label} --as max`)).toMatch(/^NOT PAID/);
   for (const command of ["unit verify", "unit show", "unit thread"])
     expect(await run(`${command} ${label} --as cy`), command).toMatch(/^RECORDS VERIFIED/);

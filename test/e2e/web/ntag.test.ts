@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
-import { openTab, visit } from "./support/browser.ts";
+import { actAs, openTab, visit } from "./support/browser.ts";
 import { button } from "./support/controls.ts";
 import { acceptedOrder, newDesign, produce, webDevnet } from "./support/devnet.ts";
 
@@ -60,13 +60,16 @@ test("the inspector activates a tag with a tap, and the next tap is fresh once, 
   } as const;
   const { order } = await acceptedOrder(await newDesign(), { terms });
   const tap = await attachTag(idToText("unit", await produce(order)));
-  await visit("/unknown", "ivo");
+  const desktop = await visit("/unknown", "ivo");
   const phone = await openTab(await tap());
   expect(await resultOf(phone)).toBe("Not verified");
   await phone.getByRole("link", { name: "Activate the seal" }).click();
   await button(phone, "Activate the seal").click();
   await button(phone, "Sign").click();
-  expect(await resultOf(phone)).toBe("Records verified, item not checked");
+  await phone.getByRole("heading", { name: "Designer not paid" }).waitFor();
+
+  // Until the order has paid the royalty, the unit is genuine only to its buyer and its maker.
+  await actAs(desktop, "cy");
 
   let body = "";
   await phone.route("**/ntag/attestations", async (route) => {

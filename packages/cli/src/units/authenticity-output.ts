@@ -232,7 +232,7 @@ const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], s
   SEAL_NOT_ACTIVATED:
     "The order's inspector or buyer, or an independent participant, must run `touchmark unit seal activate`, or `touchmark unit ntag activate` for an NFC tag.",
   ROYALTY_UNPAID:
-    "If the unit belongs to your open order, repeat the command with --as NAME. Otherwise do not accept it until its maker has paid the royalty.",
+    "If you are the buyer or the maker of the unit's open order, repeat the command with --as NAME. Otherwise do not accept it until its maker has paid the royalty.",
   NO_GENESIS: "Pass the network's genesis file with --trust GENESIS.",
   NOT_PROVEN:
     "Run `touchmark config network trust`, which checks the trusted validators and says how to renew them. Otherwise check the genesis file, or choose another node with --node URL.",

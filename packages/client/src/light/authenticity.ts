@@ -10,7 +10,6 @@ import {
   describeReport,
   isOrderEnded,
   type Keyspace,
-  namedParties,
   orders,
   type PublicSeal,
   type PublicUnit,
@@ -455,14 +454,19 @@ class AuthenticityCheck {
     if (!this.isUnpaidInOrder) this.add("ROYALTY_UNPAID", name);
   }
 
-  /** The proven order must name the viewer. Access to it shows nothing, because the maker's node can serve anyone. */
+  /**
+   * The viewer must be the proven order's buyer or maker. An order can name its other parties without their consent.
+   * Access to it shows nothing, because the maker's node can serve anyone.
+   */
   private async isInOpenOrderOfViewer(unit: Id<"unit">): Promise<boolean> {
     const viewer = await this.light?.viewer?.();
     if (viewer === undefined) return false;
     const id = (await this.read(units, unit))?.order;
     const order = id && (await this.read(orders, id));
     if (order === undefined || isOrderEnded(order)) return false;
-    return namedParties(order).some((it) => equalBytes(it, viewer));
+
+    const { buyer, maker } = order.terms;
+    return equalBytes(viewer, buyer) || equalBytes(viewer, maker);
   }
 
   private checkFlag({ flag }: Pick<PublicUnit, "flag">, name: string, detail?: string): void {

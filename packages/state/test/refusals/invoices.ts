@@ -45,7 +45,7 @@ const ORDERS = casesOf((options: LedgerOptions) => new InvoiceFixture(options), 
   },
   "order.approve": {
     IN_DEFAULT: (it) => {
-      const amendment = it.amendmentOf(it.accepted({ paymentTerms: NET_60 }), { quantity: 4 });
+      const amendment = it.amendmentOf(it.accepted({ paymentTerms: NET_60 }), { unitPrice: amount(6_000) });
       it.mustSend("Mia", { kind: "order.propose", ...amendment });
       markOverdue(it, "Cy");
       it.code("Cy", { kind: "order.approve", ...amendment });

@@ -301,17 +301,17 @@ function amend(
 
 /** The buyer cannot pay for an amendment that it proposes or approves. */
 function unpaidAmendments(kind: "order.propose" | "order.approve") {
-  const send = (quantity: number, prepare?: (it: OrderFixture) => void) => (it: OrderFixture) => {
+  const send = (price: number, prepare?: (it: OrderFixture) => void) => (it: OrderFixture) => {
     const order = it.accepted();
-    const proposal = amendment(it, order, { quantity });
+    const proposal = amendment(it, order, { unitPrice: amount(price) });
     it.mustSend("Mia", { kind: "order.propose", order, proposal });
     prepare?.(it);
     it.code("Cy", { kind, order, proposal });
   };
   return {
-    INSUFFICIENT_FUNDS: send(200),
-    FROZEN: send(4, (it) => freeze(it, "Cy")),
-    CURRENCY_PAUSED: send(4, pause),
+    INSUFFICIENT_FUNDS: send(1_000_000),
+    FROZEN: send(6_000, (it) => freeze(it, "Cy")),
+    CURRENCY_PAUSED: send(6_000, pause),
   };
 }
 
@@ -329,6 +329,10 @@ const AGREEMENTS = casesOf(setUp, {
     NOT_FOUND: (it) => it.code("Cy", { kind: "order.propose", order: NO_ORDER, proposal: SETTLE }),
     NOT_YOURS: (it) => it.code("Max", { kind: "order.propose", order: it.delivered(), proposal: SETTLE }),
     WRONG_STATUS: (it) => it.code("Cy", { kind: "order.propose", order: it.accepted(), proposal: SETTLE }),
+    QUANTITY_EXCEEDED: (it) => {
+      const order = it.accepted();
+      it.code("Cy", { kind: "order.propose", order, proposal: amendment(it, order, { quantity: 4 }) });
+    },
   },
   "order.approve": {
     WARNING_UNACKNOWLEDGED: (it) => agree(it, it.ready({ requiresInspection: false }, ["FAIL"]), SETTLE),
@@ -360,11 +364,6 @@ const AGREEMENTS = casesOf(setUp, {
     },
     DEADLINE_PASSED: (it) => amend(it, { dueAt: Nanos.of(0n), lateMax: Duration.of(0n) }),
     DEADLINE_OUT_OF_BOUNDS: (it) => amend(it, { lateMax: Duration.of(731n * DAY) }),
-    LICENCE_EXHAUSTED: (it) => {
-      const order = it.place();
-      it.mustSend("Mia", accept(order, it.plantLicence(3)));
-      agree(it, order, amendment(it, order, { quantity: 4 }));
-    },
     ...unpaidAmendments("order.approve"),
   },
 });

@@ -30,7 +30,8 @@ test("L-94 attack: approving the buyer's amendment does not show the buyer's bal
   const probe = (left: number) => {
     const it = new OrderFixture();
     const order = it.accepted();
-    const proposal = { kind: "amend", terms: { ...it.terms(order), quantity: 4 } } as const;
+    const inspectionFee = amount(it.terms(order).inspectionFee + 4_999);
+    const proposal = { kind: "amend", terms: { ...it.terms(order), inspectionFee } } as const;
     it.mustSend("Cy", { kind: "order.propose", order, proposal });
     it.mustSend("Cy", pay(it, "Max", (it.free("Cy")[0] ?? 0) - left));
     return it.code("Mia", pay(it, "Cy", 999), { kind: "order.approve", order, proposal }, pay(it, "Cy", 0));

@@ -387,7 +387,7 @@ const SETTLE = "Settle now";
 
 const proposalFields = {
   order: runningOrder,
-  quantity: field.integer("New quantity", "The new number of units", 1, ORDER_UNITS_MAX).optional(),
+  quantity: field.integer("New quantity", "A smaller number of units", 1, ORDER_UNITS_MAX).optional(),
   unitPrice: field
     .money(
       "New price per unit",
@@ -448,9 +448,9 @@ export const proposeOrderChange = task({
   title: "Propose a change",
   summary: "Propose to amend, cancel or settle an order",
   details:
-    "It takes effect when the other side approves it. An order can be amended until its units are made, cancelled until it ships, and settled once its units are made or it is overdue.",
+    "It takes effect when the other side approves it. An order can be amended or cancelled until it ships, and settled once its units are made or it is overdue. Its quantity cannot rise.",
   examples: [
-    '"Wheel hub" --quantity 5 --due 21d --as cy',
+    '"Wheel hub" --quantity 2 --due 21d --as cy',
     '"Wheel hub" --refund 20% --as mia',
     '"Wheel hub" --cancel --as mia',
   ],
@@ -522,6 +522,14 @@ async function proposalSummary(client: TaskClient, verb: string, order: Order, p
   const held: string[] = [];
   if (proposal.kind === "amend") {
     const after = { ...terms, ...proposal.terms };
+    if (after.quantity > terms.quantity) {
+      throw new InputError(
+        `an order's quantity cannot rise, here from ${terms.quantity} to ${after.quantity}`,
+        "The buyer can place another order for the further units.",
+        "QUANTITY_EXCEEDED",
+      );
+    }
+
     await checkPrice(client, after);
     const added = escrowTotal(after) - escrowTotal(terms);
     if (added > 0 && equalBytes(terms.buyer, await client.me()))

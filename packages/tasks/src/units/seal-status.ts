@@ -160,7 +160,10 @@ export const retireSeal = task({
   input: ownSealFields("BOUND", "ACTIVE", "SUSPENDED", "TAMPERED"),
   execute: (client, { seal }, run) =>
     run.submitOnly(async () => {
-      const notes = ["Its unit is not genuine until a new seal is activated. This cannot be undone."];
+      const notes = [
+        "Its unit is not genuine until a new seal is activated. This cannot be undone.",
+        "If this seal was activated, a certifier must activate the new one, unless you made the unit from your own design.",
+      ];
       await client.confirm({ title: `Retire seal ${shortId("seal", seal)}`, lines: [], notes });
       return op("seal.retire", { seal });
     }),

@@ -9,7 +9,7 @@ import {
   TransactionError,
 } from "@touchmark/client";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
-import { orders, publicSeals, sealSlots, units } from "@touchmark/state";
+import { orders, publicSeals, replacementNeedsCertifier, sealSlots, units } from "@touchmark/state";
 import { scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { selectedUnits, unitsFields, wherePrivate } from "../fields/units.ts";
@@ -17,6 +17,7 @@ import { task } from "../reads/task.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
 import { counted } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
@@ -88,8 +89,18 @@ async function blankSeals(client: TaskClient, chips: readonly SealChip[], count:
   );
 }
 
-async function activatorOf(client: TaskClient, unit: Id<"unit">) {
-  const { order, royalty } = await client.require(units, unit);
+async function activatorOf(client: TaskClient, id: Id<"unit">, slot: string) {
+  const unit = await client.require(units, id);
+  const needsCertifier = await withProvenState(
+    client,
+    (state) => replacementNeedsCertifier(state, unit, slot),
+    {
+      isDenialAbsent: true,
+    },
+  );
+  if (needsCertifier) return "certifier";
+
+  const { order, royalty } = unit;
   // A sold unit's order has ended, and its owner may not be allowed to read it.
   const record = order && royalty === "DUE" ? await client.require(orders, order) : undefined;
   const isOpen = record !== undefined && record.status !== "SETTLED" && record.status !== "CANCELLED";
@@ -99,6 +110,7 @@ async function activatorOf(client: TaskClient, unit: Id<"unit">) {
 const ACTIVATORS = {
   inspector: "The order's inspector must activate each seal.",
   buyer: "The buyer activates each seal on receipt.",
+  certifier: "A certifier must activate each seal that replaces an activated one.",
   independent: "A participant that is independent of you must activate each seal.",
 } as const;
 
@@ -153,18 +165,21 @@ export const attachSeals = task({
     let activator: keyof typeof ACTIVATORS | undefined;
     for (const unit of all) {
       const seal = await sealIn(unit);
-      const party = await activatorOf(client, unit);
+      const party = await activatorOf(client, unit, slot);
       if (seal !== undefined) seals.push(seal);
       if (party === "maker") byMaker.push(unit);
       else if (seal && (await client.get(publicSeals, seal))?.status === "BOUND") activator = party;
     }
     await scanSeals(client, run, { units: byMaker, purpose: { kind: "activate" }, chips });
-    return { seals, activator };
+    return { seals, activator, units: all };
   },
-  report({ input, result: { seals, activator } }) {
+  report({ input, result: { seals, activator, units: sealed } }) {
     const order = input.order && idToText("ordr", input.order);
-    const targets = order === undefined ? (input.units ?? []).map((it) => idToText("unit", it)) : [order];
-    const by = activator === "inspector" ? "the inspector" : "an independent participant";
+    // A certifier cannot read the order.
+    const namesUnits = order === undefined || activator === "certifier";
+    const targets = namesUnits ? sealed.map((it) => idToText("unit", it)) : [order];
+    const isNamed = activator === "inspector" || activator === "certifier";
+    const by = isNamed ? `the ${activator}` : "an independent participant";
     const isWaiting = activator !== undefined && activator !== "buyer";
     return {
       message:
@@ -210,7 +225,7 @@ export const activateSeals = task({
         if (!(error instanceof TransactionError) || !ACTIVATOR_CODES.includes(error.code)) throw error;
         throw new InputError(
           "you may not activate this seal",
-          "An open order says who does. Otherwise it is a participant that is independent of the maker, or a certifier if the maker did not attach the seal.",
+          "An open order says who does. Otherwise it is a participant that is independent of the maker, or a certifier if the maker did not attach the seal. A seal that replaces an activated one needs an independent certifier even during an order, unless the maker owns the design.",
           error.code,
         );
       },

@@ -93,13 +93,14 @@ taskStories("trade", {
     await story.example(trade.acceptOrder);
     const huge = await story.attempt('order propose "Wheel hub" --price 90071992547409 --as cy');
     expect(huge.err).toMatch(/^OVERFLOW/);
+    expect(await story.failure('order propose "Wheel hub" --quantity 5 --as cy')).toContain("another order");
     await story.example(trade.proposeOrderChange);
     await story.example(trade.approveOrderChange);
     await make(story);
     expect(await story.failure('order ship "Wheel hub" --carrier DHL --as mia')).toContain("on a rate card");
     await story.example(trade.shipOrder);
     expect(await story.example(trade.receiveOrder)).toMatchObject({ status: "SETTLED" });
-    expect(await changes()).toEqual({ cy: -6_000, mia: 5_410, ada: 500 });
+    expect(await changes()).toEqual({ cy: -2_400, mia: 2_164, ada: 200 });
   },
 
   async "the arbiter that the buyer chose rules on a delivery by a carrier"(story) {

@@ -111,7 +111,7 @@ function Challenge({ id, seal, unitId, unit, chip }: Subject) {
       },
       onDone(result) {
         saveOwnScan(id, result);
-        // The public passport has no viewer, so it cannot recognise a party to the unit's order.
+        // The public passport has no viewer, so it cannot recognise the buyer or the maker.
         const page = result.unitRecord?.isRoyaltyUnpaid ? "/units/passport" : "/p";
         openPage(`${page}/${idToText("seal", id)}`);
       },

@@ -9,6 +9,7 @@ import {
   jobRequirement,
   jobs,
   type Order,
+  replacementNeedsCertifier,
   type Settlement,
   sealsOf,
   shippingObstacles,
@@ -121,8 +122,11 @@ function* productionEntries(
     yield due("order.inspect");
   // A buyer activates seals when it receives the units.
   const activator = { inspector: terms.inspector, maker: terms.maker, buyer: undefined }[terms.activation];
-  if (isMe(ctx, activator) && made.some((it) => it.seals.some((seal) => seal.status === "BOUND")))
-    yield due("order.activateSeals");
+  const boundSeals = made.flatMap((unit) =>
+    unit.seals.filter((it) => it.status === "BOUND").map(({ slot }) => ({ unit, slot })),
+  );
+  const forCertifier = boundSeals.filter(({ unit, slot }) => replacementNeedsCertifier(ctx, unit, slot));
+  if (isMe(ctx, activator) && boundSeals.length > forCertifier.length) yield due("order.activateSeals");
   if (!isMaker) return;
   if (terms.requiresSeal && !isStep("seal") && made.some((it) => it.seals.length === 0))
     yield due("order.attachSeals");
@@ -138,7 +142,7 @@ function* productionEntries(
   const isSealBroken = made.some((it) =>
     it.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
   );
-  if (obstacles.has("certificates") || isSealBroken) yield due("order.unblock");
+  if (obstacles.has("certificates") || isSealBroken || forCertifier.length > 0) yield due("order.unblock");
   else if (obstacles.size === 0 && waiting.length + failed.length + away.length === 0 && !hasWarning)
     yield due(order.purchase ? "shop.ship" : "order.ship");
 }

@@ -124,7 +124,7 @@ describe("payment terms", () => {
   });
 
   test.each([
-    [{ quantity: 4 }, "IN_DEFAULT"],
+    [{ unitPrice: amount(6_000) }, "IN_DEFAULT"],
     [{ unitPrice: amount(5_399), inspectionFee: amount(0) }, "IN_DEFAULT"],
     [{ quantity: 2 }, "ok"],
   ])("FI-3 attack: for a buyer in default, the amendment %o results in %s", (terms, code) => {

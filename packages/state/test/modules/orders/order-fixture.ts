@@ -13,7 +13,7 @@ import { digestOf } from "../../support/parties.ts";
 import { idIn, plantRole } from "../certification/world.ts";
 import { orderStubRegistry } from "./stubs.ts";
 
-const D1 = toId("vers", digestOf("Ada's D1").slice(0, 20));
+export const D1 = toId("vers", digestOf("Ada's D1").slice(0, 20));
 const D2 = toId("vers", digestOf("Ben's D2").slice(0, 20));
 const KIT = toId("kit", digestOf("Otto's kit").slice(0, 20));
 

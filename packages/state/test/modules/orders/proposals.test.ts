@@ -2,9 +2,11 @@ import { DAY, Duration, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Op } from "../../../src/ledger/ledger.ts";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/outcome.ts";
+import { proposalDigest } from "../../../src/modules/trade/orders/proposals.ts";
 import {
   orderDocuments,
   orderProposals,
+  orders,
   PARTY_DOCUMENTS_MAX,
   type Ruling,
 } from "../../../src/records/orders.ts";
@@ -66,11 +68,10 @@ describe("proposals", () => {
       const grant = sessionGrant(ledger, ledger.id(name), key);
       fixture.mustSend(name, { ...grant, ops: [600, 619], limits: [] });
     }
-    const { unitPrice, quantity } = fixture.terms(order);
+    const { unitPrice } = fixture.terms(order);
     const propose = (by: string, change: object) =>
       fixture.code(by, { kind: "order.propose", order, proposal: amendProposal(fixture, order, change) });
     expect(propose("Cy's session", { unitPrice: amount(unitPrice + 1) })).toBe("SPENDING_LIMIT");
-    expect(propose("Cy's session", { quantity: quantity + 1 })).toBe("SPENDING_LIMIT");
     expect(propose("Cy's session", { unitPrice: amount(unitPrice - 1) })).toBe("ok");
     expect(propose("Mia's session", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
     expect(propose("Cy", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
@@ -141,16 +142,16 @@ describe("amendments", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
     expect(
-      agree(fixture, order, amendProposal(fixture, order, { quantity: 4, unitPrice: amount(5_000) })),
+      agree(fixture, order, amendProposal(fixture, order, { quantity: 2, unitPrice: amount(10_000) })),
     ).toBe("ok");
     expect(fixture.held("Cy")).toEqual([20_000 + 1_200 + 600]);
     fixture.expectInvariants();
     expect(
       agree(fixture, order, amendProposal(fixture, order, { quantity: 1, inspectionFee: amount(0) })),
     ).toBe("ok");
-    expect(fixture.held("Cy")).toEqual([5_600]);
+    expect(fixture.held("Cy")).toEqual([10_600]);
     fixture.expectInvariants();
-    expect(agree(fixture, order, amendProposal(fixture, order, { quantity: 200 }))).toBe(
+    expect(agree(fixture, order, amendProposal(fixture, order, { unitPrice: amount(1_000_000) }))).toBe(
       "INSUFFICIENT_FUNDS",
     );
   });
@@ -158,17 +159,17 @@ describe("amendments", () => {
   test("A-8 the money for a buyer's amendment returns when the proposal is replaced or lapses", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    const propose = (by: string, quantity: number) => {
+    const propose = (by: string, price: number) => {
       fixture.mustSend(by, {
         kind: "order.propose",
         order,
-        proposal: amendProposal(fixture, order, { quantity }),
+        proposal: amendProposal(fixture, order, { unitPrice: amount(price) }),
       });
       fixture.expectInvariants();
       return fixture.held("Cy")[0];
     };
-    const held = [propose("Cy", 5), propose("Cy", 4), propose("Mia", 5), propose("Cy", 4)];
-    expect(held).toEqual([26_795, 21_796, 16_797, 21_796]);
+    const held = [propose("Cy", 6_999), propose("Cy", 5_999), propose("Mia", 6_999), propose("Cy", 5_999)];
+    expect(held).toEqual([22_797, 19_797, 16_797, 19_797]);
     fixture.makeAll(order);
     expect(fixture.held("Cy")).toEqual([16_797]);
   });
@@ -201,10 +202,68 @@ describe("amendments", () => {
     fixture.expectInvariants();
   });
 
+  test("A-8 an old order cannot be enlarged to get more units at its old royalty", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.accepted({ quantity: 1 });
+    const proposal = amendProposal(fixture, order, { quantity: 2 });
+
+    const codes = ["Cy", "Mia"].map((by) => fixture.code(by, { kind: "order.propose", order, proposal }));
+
+    expect(codes).toEqual(["QUANTITY_EXCEEDED", "QUANTITY_EXCEEDED"]);
+  });
+
+  test("A-8 a larger quantity that was proposed under ledger version 1 is refused, and its money returns", () => {
+    const fixture = new OrderFixture();
+    const { ledger } = fixture;
+    const order = fixture.accepted({ quantity: 1 });
+    const heldBefore = fixture.held("Cy");
+
+    // Twice the price holds the same money as twice the quantity did.
+    const unitPrice = amount(2 * fixture.terms(order).unitPrice);
+    const dearer = amendProposal(fixture, order, { unitPrice });
+    fixture.mustSend("Cy", { kind: "order.propose", order, proposal: dearer });
+    const proposal = amendProposal(fixture, order, { quantity: 2 });
+    const record = fixture.order(order);
+    const pending = {
+      ...must(record.proposal, "a proposal"),
+      digest: proposalDigest(ledger.chain, order, proposal),
+    };
+    ledger.plant(orders, order, { ...record, proposal: pending });
+    ledger.plant(orderProposals, order, proposal);
+
+    expect(fixture.code("Mia", { kind: "order.approve", order, proposal })).toBe("QUANTITY_EXCEEDED");
+
+    fixture.makeAll(order);
+    expect(fixture.order(order).status).toBe("READY");
+    expect(fixture.held("Cy")).toEqual(heldBefore);
+    fixture.expectInvariants();
+  });
+
+  test("A-8 both sides can postpone an order that is ready, which then ships after its old deadline", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.ready();
+    const { dueAt, lateMax } = fixture.terms(order);
+    const later = Nanos.of(dueAt + lateMax + 30n * DAY);
+
+    expect(agree(fixture, order, amendProposal(fixture, order, { dueAt: later }))).toBe("ok");
+    fixture.ledger.block([], later);
+
+    expect(fixture.order(order).status).toBe("READY");
+    expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("ok");
+    fixture.expectInvariants();
+  });
+
+  test("A-8 an amendment cannot remove a unit from an order that is ready", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.ready();
+
+    expect(agree(fixture, order, amendProposal(fixture, order, { quantity: 2 }))).toBe("QUANTITY_EXCEEDED");
+  });
+
   test("A-8 a suspended party can approve a cancellation but not an amendment", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    const proposal = amendProposal(fixture, order, { quantity: 4 });
+    const proposal = amendProposal(fixture, order, { quantity: 2 });
     fixture.mustSend("Cy", { kind: "order.propose", order, proposal });
     plantParticipant(fixture.ledger, "Mia", () => ({ status: "SUSPENDED" }));
     expect(fixture.code("Mia", { kind: "order.approve", order, proposal })).toBe("NOT_VERIFIED");

@@ -173,7 +173,11 @@ export class RandomOrder implements OrderCase {
       for (const by of SIDES) this.send(by, { kind: "order.approve", proposal: pending });
       return;
     }
-    const amended = { ...terms, quantity: random.between(1, 4), dueAt: this.fixture.after(5n * DAY) };
+    const amended = {
+      ...terms,
+      quantity: Math.min(terms.quantity, random.between(1, 4)),
+      dueAt: this.fixture.after(5n * DAY),
+    };
     const proposal = ["ACCEPTED", "MAKING"].includes(status)
       ? random.pick([{ kind: "cancel" }, { kind: "amend", terms: amended }])
       : { kind: "settle", ruling: this.ruling() };

@@ -1,9 +1,11 @@
-import { DAY, must } from "@touchmark/core";
+import { DAY, must, toId } from "@touchmark/core";
 import { arbiterRoster, readAll } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
+import { designs } from "../../../src/records/designs.ts";
 import { attestations, sealSlots, seals } from "../../../src/records/seals.ts";
 import { digestOf } from "../../support/parties.ts";
 import { plantParticipant, plantSameLegalEntity } from "../certification/world.ts";
+import { D1 } from "../orders/order-fixture.ts";
 import { TestChip } from "./chips.ts";
 import { clearOp, reportCloneOp, reportOp, SealFixture } from "./seal-fixture.ts";
 
@@ -154,6 +156,51 @@ describe("orders with suspect seals", () => {
   });
 });
 
+describe("a replacement for an activated seal, during an order that Ivo inspects", () => {
+  /** The ordered design is derived from Ada's. Returns a function that tries to activate the new seal. */
+  function replaceSeal(fixture: SealFixture) {
+    const { unit, seal } = fixture.sealedOrder();
+    const chip = new TestChip("new");
+    const next = fixture.provision(chip);
+    fixture.mustSend("Mia", { kind: "seal.retire", seal }, fixture.bindOp(chip, next, unit));
+    return (by: string) => fixture.prove(chip, next, { by, purpose: { kind: "activate" } });
+  }
+
+  function plantOwners(fixture: SealFixture, ofDesign: string, ofParent: string): void {
+    fixture.plantDesign(ofDesign);
+    const parent = { owner: fixture.ledger.id(ofParent), head: D1, seq: 1, current: 1, offer: undefined };
+    fixture.ledger.plant(designs, toId("dsgn", D1), parent);
+  }
+
+  test.each([
+    ["the design", "Ben", "Mia"],
+    ["a parent design that earns a royalty", "Mia", "Ada"],
+  ])("SE-3 needs a certifier if another company owns %s", (_, ofDesign, ofParent) => {
+    const fixture = new SealFixture();
+    plantOwners(fixture, ofDesign, ofParent);
+    const activate = replaceSeal(fixture);
+
+    expect(["Ivo", "Cy", "Cert"].map(activate)).toEqual(["ROLE_MISSING", "ROLE_MISSING", "ok"]);
+    fixture.expectInvariants();
+  });
+
+  test("SE-3 needs a certifier that is independent of the maker", () => {
+    const fixture = new SealFixture();
+    const activate = replaceSeal(fixture);
+    plantSameLegalEntity(fixture.ledger, "Cert", "Mia");
+
+    expect(activate("Cert")).toBe("NOT_INDEPENDENT");
+  });
+
+  test("SE-3 needs only the inspector if the maker owns every design that earns a royalty", () => {
+    const fixture = new SealFixture();
+    plantOwners(fixture, "Mia", "Mia");
+    const activate = replaceSeal(fixture);
+
+    expect(["Cert", "Ivo"].map(activate)).toEqual(["NOT_YOURS", "ok"]);
+  });
+});
+
 describe("seal maintenance", () => {
   test("SE-7 the owner can suspend or replace a seal until the unit ships", () => {
     const fixture = new SealFixture();
@@ -165,7 +212,7 @@ describe("seal maintenance", () => {
     const next = fixture.provision(chip);
     expect(fixture.code("Mia", fixture.bindOp(chip, next, unit))).toBe("SLOT_TAKEN");
     fixture.mustSend("Mia", { kind: "seal.retire", seal }, fixture.bindOp(chip, next, unit));
-    expect(fixture.prove(chip, next, { by: "Ivo", purpose: { kind: "activate" } })).toBe("ok");
+    expect(fixture.prove(chip, next, { by: "Cert", purpose: { kind: "activate" } })).toBe("ok");
     fixture.mustSend("Mia", { kind: "order.ship", order });
     for (const kind of ["seal.suspend", "seal.retire"] as const)
       expect(fixture.code("Mia", { kind, seal: next })).toBe("UNIT_IN_DELIVERY");

@@ -123,14 +123,13 @@ test("A-18 accepting licenses only the chosen maker, for the ordered quantity, u
   it.expectInvariants();
 });
 
-test("A-18 the licence grows with an amendment and with a scrapped unit", () => {
+test("A-18 the licence grows with a scrapped unit", () => {
   const it = new PurchaseFixture();
   const order = it.bought({ version: it.part().version });
-  it.amendQuantity(order, 5);
-  expect(licenceOf(it, order)).toMatchObject({ quota: 5, reserved: 5 });
+  expect(licenceOf(it, order)).toMatchObject({ quota: 2, reserved: 2 });
   it.makeAll(order);
   it.mustSend("Mia", { kind: "stub.scrap", order, unit: it.order(order).units[0] });
-  expect(licenceOf(it, order).quota).toBe(6);
+  expect(licenceOf(it, order).quota).toBe(3);
 });
 
 test("A-11 A-18 a buyer that withholds its part's file does not win the bond if the maker disputes", () => {

@@ -76,8 +76,11 @@ function purposeOf(world: World, seal: Seal): { readonly purpose: ProofPurpose; 
   const isOpen = order !== undefined && order.status !== "SETTLED" && order.status !== "CANCELLED";
   if (seal.status === "BOUND") {
     const { activation, inspector, buyer, maker } = order?.terms ?? {};
+    const isReplacement = unit?.unsealedSlots.some((it) => it === seal.slot) === true;
     const activator =
-      activation === undefined || !isOpen ? undefined : { inspector, buyer, maker }[activation];
+      activation === undefined || !isOpen || isReplacement
+        ? undefined
+        : { inspector, buyer, maker }[activation];
     const other = world.chance(0.5) ? world.withRole("certifier") : world.anyParticipant();
     return { purpose: { kind: "activate" }, by: activator ?? other };
   }

@@ -77,7 +77,7 @@ export function unitScrapped(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   const order = requireOrder(ctx, id, "MAKING", "READY");
   const [left, received] = [withoutId(order.units, unit), withoutId(order.received, unit)];
   changeOrder(ctx, id, { units: left, received });
-  raisePartQuota(ctx, order, 1);
+  raisePartQuota(ctx, order);
   updateProductionStatus(ctx, id);
 }
 

@@ -75,7 +75,7 @@ const RULES: Readonly<Record<OrderAction, ActionRule>> = {
   },
   dispute: { statuses: ["SHIPPED", "DELIVERED", "OVERDUE"], roles: [...SIDES, "financier"] },
   giveEvidence: { statuses: ["DISPUTED", "RULED"], roles: [...SIDES, "financier"] },
-  amend: { statuses: ["ACCEPTED", "MAKING"], roles: SIDES },
+  amend: { statuses: ["ACCEPTED", "MAKING", "READY"], roles: SIDES },
   cancel: { statuses: ["ACCEPTED", "MAKING", "READY"], roles: SIDES },
   settle: { statuses: ["READY", "SHIPPED", "DELIVERED", "OVERDUE", "DISPUTED", "RULED"], roles: SIDES },
 };

@@ -24,11 +24,11 @@ export function grantPartLicence(ctx: Context, order: Id<"ordr">, { terms }: Ord
   });
 }
 
-/** Nobody can grant the maker another licence, so this one grows when the order needs further units. */
-export function raisePartQuota(ctx: Context, order: Order, units: number): void {
+/** Nobody can grant the maker another licence, so this one grows when a scrapped unit must be made again. */
+export function raisePartQuota(ctx: Context, order: Order): void {
   if (order.licence === undefined || !isPartOrder(ctx, order)) return;
   const licence = ctx.require(licences, order.licence);
-  ctx.put(licences, order.licence, { ...licence, quota: licence.quota + units });
+  ctx.put(licences, order.licence, { ...licence, quota: licence.quota + 1 });
 }
 
 export function endPartLicence(ctx: Context, order: Order): void {
