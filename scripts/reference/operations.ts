@@ -20,6 +20,7 @@ This page lists every operation, timer, event, refusal code and parameter of the
 - An operation accepts the participant's current key, sessions and delegations, unless **Sender** lists other keys. Keys and governance cannot be delegated (L-8).
 - An *always allowed* operation is open to suspended participants and cannot be withdrawn.
 - **Staff** lists the [roles](../guide/how-to/staff.md) that may send the operation for their company.
+- **Staff cost** is what counts against the limit and grants of the staff member or approver, why nothing does, or why an approver must decide (I-21).
 - **Session** is *daily* if the web app's session covers it, *bank* if an issuer's server does, and *scoped* if it needs its own session.
 - An **Essential** operation still works when the storage budget is used up. *Basic* ones and *renewals* get a part of that reserve (L-57).
 - A *disposal* gives away, destroys or promises goods, so it never runs under a cost cap (I-21).
@@ -54,9 +55,22 @@ function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed, isDisposal }: Operatio
   return notes.length === 0 ? who : `${who} (${notes.join("; ")})`;
 }
 
-function rightsOf({ rights: { staff, withApproval = [], session, essential } }: Operation): Row {
+function staffCostOf({ staffCost }: Operation): string {
+  if (staffCost === undefined) return "–";
+  if ("counted" in staffCost) return `*Counted.* ${staffCost.counted}`;
+  if ("none" in staffCost) return `*None.* ${staffCost.none}`;
+  return `*Needs an approver.* ${staffCost.approver}`;
+}
+
+function rightsOf(operation: Operation): Row {
+  const { staff, withApproval = [], session, essential } = operation.rights;
   const roles = [...staff, ...withApproval.map((it) => `${it} (with approval)`)];
-  return [roles.join(", ") || "–", session, essential === true ? "yes" : essential || "–"];
+  return [
+    roles.join(", ") || "–",
+    staffCostOf(operation),
+    session,
+    essential === true ? "yes" : essential || "–",
+  ];
 }
 
 function outcomeOf({ description, codes, events }: Operation | TimerDefinition): Row {
@@ -89,6 +103,7 @@ function sectionOf({ name, refusals }: Manifest): readonly string[] {
         "Fields",
         "Sender",
         "Staff",
+        "Staff cost",
         "Session",
         "Essential",
         "Description",

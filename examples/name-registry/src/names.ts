@@ -46,7 +46,7 @@ const expires = timer({
 });
 
 /** A company's staff cannot send these operations, and a session key needs a grant that lists them. */
-const rights: Rights = { staff: [], session: "scoped", essential: false };
+const rights = { staff: [], session: "scoped", essential: false } as const satisfies Rights;
 
 const register = operation({
   name: "name.register",

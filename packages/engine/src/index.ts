@@ -101,7 +101,7 @@ export * from "./snapshot/format.ts";
 export { type ImportCode, SnapshotImport } from "./snapshot/import.ts";
 export { type Commitment, TreeCommitment } from "./store/commitment.ts";
 export * from "./store/keyspace.ts";
-export { type Rights, staffAccess } from "./store/rights.ts";
+export { type Rights, type StaffCost, staffAccess } from "./store/rights.ts";
 export * from "./store/staff-roles.ts";
 export * from "./store/store.ts";
 export * from "./store/visibility.ts";

@@ -28,7 +28,7 @@ import type { Catalog, CatalogPart, ParameterName, ParameterValue, RefusalCode }
 import type { ActionFormat } from "../records/manifest.ts";
 import type { ApprovalRequest, Outflow } from "../records/staff.ts";
 import type { Keyspace, Visibility } from "../store/keyspace.ts";
-import type { Rights } from "../store/rights.ts";
+import type { Rights, StaffCost } from "../store/rights.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { CertificateVerifier } from "./certificates.ts";
 import type { HookHandler } from "./hooks.ts";
@@ -241,6 +241,8 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   /** The keys that may sign the operation. Defaults to DEFAULT_VIA. */
   readonly by?: readonly Via[];
   readonly rights: Rights;
+  /** I-21: required if staff can sign the operation, except in a custom module. */
+  readonly staffCost?: StaffCost;
   /** I-21, I-32: it promises goods or gives away a right to them. That is a transfer, and never runs under a cost cap. */
   readonly isDisposal?: boolean;
   /** I-23: it costs nothing, and many requests or sign-ins must not push payments out of the staff log. */
@@ -288,11 +290,32 @@ export type TimerName<F extends Fields = Fields> = Pick<TimerDefinition<F>, "nam
 type WithDefaults<T extends Handler<Fields, EventDefinition>> = Omit<T, "codes" | "events"> &
   Partial<Pick<T, "codes" | "events">>;
 
+/** I-21: there is no default cost, so an operation either has no staff roles or declares one. */
+type CostDeclaration =
+  | { readonly rights: { readonly staff: readonly []; readonly withApproval?: never } }
+  | { readonly staffCost: StaffCost };
+
 /** Defines an operation and infers the types of its fields. `codes` and `events` default to none. */
 export function operation<const F extends Fields, E extends EventDefinition = never>(
+  definition: WithDefaults<Operation<F, E>> & CostDeclaration,
+): Operation<F, E> {
+  return customOperation<F, E>(definition);
+}
+
+/** N-472: the `operation` of custom modules. Its `staffCost` is optional, because released modules have none. */
+export function customOperation<const F extends Fields, E extends EventDefinition = never>(
   definition: WithDefaults<Operation<F, E>>,
 ): Operation<F, E> {
-  return { codes: [], events: [], ...definition };
+  return { codes: [], events: [], ...definition, rights: effectiveRights(definition) };
+}
+
+/** I-21: if the cost needs an approver, no role may send the operation alone. */
+function effectiveRights({ rights, staffCost }: Pick<Operation, "rights" | "staffCost">): Rights {
+  const needsApprover = staffCost !== undefined && "approver" in staffCost;
+  if (!needsApprover) return rights;
+
+  const { staff, withApproval = [] } = rights;
+  return { ...rights, staff: [], withApproval: [...staff, ...withApproval] };
 }
 
 export function timer<const F extends Fields, E extends EventDefinition = never>(

@@ -35,7 +35,7 @@ import { type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
 import { Refusal, refuse } from "./refusal.ts";
 import type { Ledger, Named } from "./registry.ts";
-import { finishStaffTransaction, STAFF_CHECK } from "./staff.ts";
+import { assertDeclaredCost, finishStaffTransaction, STAFF_CHECK } from "./staff.ts";
 import type { TimerRunner } from "./timers/timer-runner.ts";
 import type { Transaction } from "./transaction.ts";
 import { isWithdrawn } from "./versions.ts";
@@ -345,10 +345,14 @@ function runOperation(
   const refusal = context.runHandler(operation, () => {
     denial = checkOperation(deps, operation, op, actor);
     if (denial !== undefined) return;
+
+    const earlierEffects = context.staffEffects.length;
     operation.run(context, op);
     // I-32: the ledger cannot assess a price, and the other party can enforce the promise.
     if (operation.isDisposal) context.reportGoods({ kind: "effect", effect: "transfer" });
     context.endOperation();
+    assertDeclaredCost(operation, context.staffEffects.slice(earlierEffects));
+
     if (context.queuedBytes > 0) denial = admitQueuedWork(context, operation, context.queuedBytes);
   });
   return denial ?? refusal;

@@ -5,6 +5,7 @@
 import {
   Amount,
   addNanos,
+  assert,
   DAY,
   encode,
   equalBytes,
@@ -54,6 +55,15 @@ export type StaffEffect =
   | { readonly kind: "onlyUnderCap"; readonly effect: StaffEffect }
   | { readonly kind: "cap"; readonly cost: Outflow | undefined }
   | { readonly kind: "created"; readonly opIndex: number; readonly id: Uint8Array };
+
+/** I-21: `effects` are those of one operation. It is a fault if they contradict a declaration of no cost. */
+export function assertDeclaredCost({ name, staffCost }: Operation, effects: readonly StaffEffect[]): void {
+  const isDeclaredFree = staffCost !== undefined && "none" in staffCost;
+  if (!isDeclaredFree) return;
+
+  const isFree = effects.every((it) => it.kind === "cap" || it.kind === "created");
+  assert(isFree, `${name} has counted a cost, but declares none. Change its "staffCost"`);
+}
 
 /** The encoding of the operations in an approval request. The approval itself is one more operation. */
 export function requestedOperations(registry: Pick<Registry, "operationSchema">): Schema<readonly Named[]> {

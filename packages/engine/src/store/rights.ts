@@ -15,13 +15,25 @@ type SessionClass =
   /** `by` excludes sessions, as it must for keys and governance. */
   | "never";
 
+/**
+ * I-21: what an operation costs a company when its staff sign it. Each text appears in the operations reference.
+ * An approver signs as staff too, so everything that is counted also binds approvers.
+ */
+export type StaffCost =
+  /** What the operation counts against the signer's limit and grants. */
+  | { readonly counted: string }
+  /** Why the company loses nothing. Counting money or an effect on goods is then a fault (L-50). */
+  | { readonly none: string }
+  /** Why no limit can measure the loss. Every role then needs an approval. */
+  | { readonly approver: string };
+
 export interface Rights {
   /**
    * I-20: the roles that may send the operation within their limit. A company's own systems decide about its goods
    * and documents, so `integration` needs no approval for those. Every API key of its server gets this role's rights.
    */
   readonly staff: readonly StaffRole[];
-  /** The roles that always need an approval, because no limit can measure what the operation gives away. */
+  /** The roles that may send it only with an approval. Its counted cost then binds the approver. */
   readonly withApproval?: readonly StaffRole[];
   readonly session: SessionClass;
   /**

@@ -45,6 +45,7 @@ function chainRunning(
     fields: {},
     who: "Anyone",
     rights: { staff: ["production"], session: "scoped", essential: false },
+    staffCost: { counted: "Whatever the function counts" },
     description: "Runs the test's function.",
     codes: ["SAME_PARTY", "DUPLICATE"],
     run: body,

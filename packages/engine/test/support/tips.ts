@@ -4,12 +4,13 @@ import {
   acct,
   type CustomModule,
   customModule,
+  customOperation,
   DEBIT_CODES,
   entity,
   event,
   keyspace,
   MONEY_EVENTS,
-  operation,
+  type Operation,
   pay,
   payFromEscrow,
   refundEscrow,
@@ -27,7 +28,7 @@ export const DEFAULTS = {
   linkIndex: 30_000,
   code: "TIP_TOO_SMALL",
   eventFields: {} as Fields,
-  access: {} as Partial<Pick<ReturnType<typeof operation>, "by" | "rights">>,
+  access: {} as Partial<Pick<Operation, "by" | "rights" | "staffCost">>,
 };
 
 /** `tip.give` pays 1 directly, and 2 from an escrow of `amount`, whose remainder it refunds. */
@@ -44,7 +45,7 @@ export function tips(changes: Partial<typeof DEFAULTS> = {}): CustomModule {
     refusals: { [code]: [number, "Tip is too small", "Give more."] as const },
   };
   const given = event(`${noun}.given`, number, { tip: records.key, ...eventFields }, "members");
-  const give = operation({
+  const give = customOperation({
     name: operationName || `${noun}.give`,
     number,
     fields: { to: acct, amount: Amount.schema },

@@ -37,6 +37,7 @@ export const request = operation({
     session: "daily",
     essential: false,
   },
+  staffCost: { none: "A request takes effect only when it is approved" },
   isUnlogged: true,
   description:
     "Ask the company's approvers to run the encoded `operations`, which may cost at most `cost`. `effects` tells them which grants they need. The request expires after 7 days.",
@@ -101,6 +102,7 @@ export const approve = operation({
   fields: { approval: approvalId },
   who: "The company, or an approver that is independent of the requester, with its own key",
   rights: { staff: ["approver"], session: "never", essential: false },
+  staffCost: { none: "The approved operations have their own costs" },
   isUnlogged: true,
   description:
     "Approve a pending request. This must be the first operation of its transaction, followed by exactly the requested operations. They run with the requester's role, and their cost and effects on goods count against the approver's limit and grants.",
@@ -137,6 +139,7 @@ export const reject = operation({
     session: "daily",
     essential: false,
   },
+  staffCost: { none: "The request ends without running" },
   isUnlogged: true,
   description: "Reject or withdraw a pending request.",
   events: [rejected],

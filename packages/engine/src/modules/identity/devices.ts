@@ -64,6 +64,7 @@ export const addDevice = operation({
   fields: deviceFields,
   who: MANAGER,
   rights: { staff: ["administrator"], session: "scoped", essential: false },
+  staffCost: { none: "The key shares its account's limit and grants" },
   isUnlogged: true,
   description:
     "Add a new key, with a proof of possession, to a managed account. A fifth device replaces the one that expires first.",
@@ -82,6 +83,7 @@ export const removeDevice = operation({
   fields: { key: publicKey },
   who: MANAGER,
   rights: { staff: ["administrator"], session: "scoped", essential: true },
+  staffCost: { none: "It only ends a key's access" },
   isRevocation: true,
   isUnlogged: true,
   description: "Remove a key from a managed account permanently.",
@@ -104,6 +106,7 @@ export const renewDevices = operation({
   fields: { keys: keyList, until: Nanos.schema },
   who: MANAGER,
   rights: { staff: ["administrator"], session: "scoped", essential: "renewal" },
+  staffCost: { none: "The keys share their accounts' limits and grants" },
   isUnlogged: true,
   description:
     "Set the expiry of up to 512 device keys, even if they have expired. Several keys can be renewed for at most an hour. Keys that no longer belong to the company's staff are skipped.",

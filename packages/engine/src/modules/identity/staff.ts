@@ -133,6 +133,7 @@ export const appoint = operation({
   },
   who: "A verified company with its own key, or an administrator within its bounds",
   rights: { staff: ["administrator"], session: "scoped", essential: false },
+  staffCost: { none: "The administrator's cap and grants bound all its appointees" },
   description:
     "Create a managed account on the company's staff, with the terms of an invitation. Its first device has a new key with a proof of possession, and expires at `keyUntil`. The account cannot be an approver.",
   codes: ["ADMINISTRATOR_LIMIT"],
@@ -158,6 +159,7 @@ export const update = operation({
   fields: { to: acct, ...termsFields, ...personField, ...grantsField },
   who: "The company with its own key, or the administrator that appointed the member",
   rights: { staff: ["administrator"], session: "scoped", essential: false },
+  staffCost: { none: "The administrator's cap and grants bound all its appointees" },
   description:
     "Replace a staff member's terms. What it has spent still counts. Without `person` or `grants`, the earlier value stays. An appointee stays within its administrator's bounds. A member that stops being an administrator loses its appointees.",
   codes: ["ADMINISTRATOR_LIMIT"],
@@ -179,6 +181,7 @@ export const dismiss = operation({
   fields: { to: acct },
   who: "The company with its own key, or the administrator that appointed the member",
   rights: { staff: ["administrator"], session: "scoped", essential: true },
+  staffCost: { none: "It only ends a member's access" },
   isRevocation: true,
   description:
     "Remove a staff member. A managed account ends permanently, and so do an administrator's appointees.",

@@ -71,6 +71,7 @@ export const transfer = operation({
   fields: { to: acct, currency: currencyCode, amount: Amount.schema },
   who: "The account holder",
   rights: { staff: ["finance", "integration"], session: "daily", essential: "basic" },
+  staffCost: { counted: "The amount" },
   description:
     "Transfer money to another participant. You need enough money that is not on hold, your account must not be frozen and the currency must not be paused.",
   codes: [...money.DEBIT_CODES, "SAME_PARTY"],
@@ -110,6 +111,7 @@ export const cap = operation({
   who: "An integration server, acting for its company",
   // Essential, because a server adds it to any transaction.
   rights: { staff: ["integration"], session: "scoped", essential: true },
+  staffCost: { none: "It only restricts its own transaction" },
   isUnlogged: true,
   description:
     "Refuse this transaction if it costs the company more than `cost`, or anything at all without `cost`.",
@@ -123,6 +125,7 @@ export const hold = operation({
   fields: { currency: currencyCode, amount: Amount.schema, releaser: acct, payee: acct, until: Nanos.schema },
   who: "The payer",
   rights: { staff: ["finance", "integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The amount" },
   description:
     "Set money aside for a payee, to be paid out by the participant named in `releaser`. Whatever is left returns to you at `until`, which must be within the `holdMax` parameter from now.",
   codes: [...money.DEBIT_CODES, "SAME_PARTY"],
@@ -160,6 +163,7 @@ export const post = operation({
   fields: { hold: idSchema("hold"), amount: Amount.schema },
   who: "The participant that the hold names as `releaser`",
   rights: { staff: ["finance", "integration"], session: "scoped", essential: true },
+  staffCost: { counted: "The amount, if the company is the payer" },
   description: "Pay all or part of a hold to its payee before the hold expires.",
   codes: ["HOLD_OWNED", "NOT_RELEASER", "AMOUNT_ZERO", "INSUFFICIENT_FUNDS"],
   events: [holdPosted],
@@ -187,6 +191,7 @@ export const voidHold = operation({
   fields: { hold: idSchema("hold") },
   who: "The payee, a releaser other than the payer, or the payer after expiry",
   rights: { staff: [], withApproval: ["finance", "integration"], session: "scoped", essential: true },
+  staffCost: { counted: "The rest of the hold, if the company is its payee and it has not expired" },
   description: "Return the money left in a hold to the payer.",
   codes: ["HOLD_OWNED", "NOT_RELEASER", "HOLD_NOT_DUE"],
   events: [holdReleased],

@@ -19,6 +19,7 @@ function toyDomain(name: string, number: number, dependsOn: readonly string[]): 
     fields: {},
     who: "Anyone",
     rights: { staff: ["finance"], session: "scoped", essential: false },
+    staffCost: { none: "It does nothing" },
     description: "Does nothing.",
     run: () => undefined,
   });

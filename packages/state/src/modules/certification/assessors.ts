@@ -28,7 +28,8 @@ export const appoint = operation({
   number: 233,
   fields: { assessor: acct },
   who: "Any participant",
-  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
+  rights: { staff: ["quality"], session: "scoped", essential: false },
+  staffCost: { approver: "The assessor can then fail the company's goods" },
   description:
     "Let a verified laboratory, auditor or certifier assess your programmes, designs, machines and goods, and correct the meters of your contracts. It still needs its accreditation or role.",
   codes: ["SAME_PARTY"],
@@ -49,7 +50,8 @@ export const dismiss = operation({
   number: 234,
   fields: { assessor: acct },
   who: "The participant that appointed the assessor",
-  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
+  rights: { staff: ["quality"], session: "scoped", essential: true },
+  staffCost: { approver: "It ends the independent assessment of the company's goods" },
   isRevocation: true,
   description:
     "End an appointment. For 90 days, the assessor can still report a failure, except of later goods. A certifier keeps its programmes.",

@@ -120,6 +120,7 @@ export const apply = operation({
   fields: applicationFields,
   who: "A verified producer",
   rights: { staff: ["quality"], session: "scoped", essential: false },
+  staffCost: { none: "An application has no fee, and commits the company to nothing" },
   description:
     "Apply for certification to produce a class of material under a current standard. The `programmeMax` parameter limits both the length of the period and how far ahead it starts. The application lapses if it is not certified in time (the `applicationTerm` parameter).",
   codes: ["STANDARD_NOT_CURRENT", "QUANTITY_ZERO"],
@@ -189,7 +190,8 @@ export const certify = operation({
   number: 222,
   fields: { programme: programmeId, audit: auditId },
   who: "An accredited certifier that the producer has appointed",
-  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
+  rights: { staff: ["quality"], session: "scoped", essential: false },
+  staffCost: { approver: "The company vouches for all the programme's material" },
   description:
     "Certify a programme application under a current standard. Requires a passed audit no older than the standard's `auditMaxAge`, and no later failed audit. Certifier, auditor and producer must be independent of each other.",
   codes: [...AUDIT_CODES, "STANDARD_NOT_CURRENT", "NOT_APPOINTED"],
@@ -221,7 +223,8 @@ export const amend = operation({
   number: 223,
   fields: { programme: programmeId, capacity: Quantity.schema, audit: optional(auditId) },
   who: "The programme's certifier or the standards body",
-  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
+  rights: { staff: ["quality"], session: "scoped", essential: false },
+  staffCost: { approver: "It changes how much material the company vouches for" },
   description:
     "Change the capacity of an active or suspended programme, never below the amount used. An increase requires a passed audit recorded after the certification and any earlier increase.",
   codes: [...AUDIT_CODES, "AUDIT_NOT_NEW", "AUDIT_MISSING", "CAPACITY_BELOW_USED"],
@@ -254,6 +257,7 @@ export const suspend = operation({
   fields: { programme: programmeId, reason: digestSchema },
   who: "The programme's certifier or the standards body",
   rights: { staff: ["quality"], session: "scoped", essential: true },
+  staffCost: { none: "It pauses another company's programme, and can be undone" },
   description:
     "Suspend an active programme, so that no lots can be registered against it. The standards body can also take over a certifier's suspension, which the certifier then cannot lift.",
   events: [programmeSuspended],
@@ -275,7 +279,8 @@ export const reinstate = operation({
   number: 225,
   fields: { programme: programmeId },
   who: "The certifier that suspended the programme, or the standards body",
-  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
+  rights: { staff: ["quality"], session: "scoped", essential: false },
+  staffCost: { approver: "The company vouches for the programme's material again" },
   description: "Reactivate a suspended programme. A certifier must still be accredited.",
   codes: ["NOT_ACCREDITED"],
   events: [programmeReinstated],
@@ -299,7 +304,8 @@ export const revoke = operation({
   number: 226,
   fields: { programme: programmeId, reason: digestSchema },
   who: "The programme's certifier or the standards body",
-  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
+  rights: { staff: ["quality"], session: "scoped", essential: true },
+  staffCost: { approver: "It permanently ends a customer's programme" },
   isRevocation: true,
   description:
     "Revoke an active or suspended programme permanently. A certifier whose accreditation is suspended or revoked cannot do this.",
@@ -332,6 +338,7 @@ export const recordAudit = operation({
   fields: { programme: programmeId, verdict, digest: digestSchema },
   who: "An accredited auditor that the producer or its certifier has appointed",
   rights: { staff: ["quality"], session: "scoped", essential: false },
+  staffCost: { none: "It states a finding about another company's programme" },
   description:
     "Record the result of auditing a programme that is applied for, active or suspended. You must be independent of the producer.",
   codes: ["NOT_ACCREDITED", "NOT_APPOINTED"],

@@ -200,6 +200,7 @@ export const fund = operation({
   fields: { ...contractField, amount: Amount.schema },
   who: "The customer",
   rights: { staff: ["finance", "integration"], session: "daily", essential: "basic" },
+  staffCost: { counted: "The amount" },
   description:
     "Add funds to a running contract. They extend the right of use, and end a suspension once they cover the arrears and the current period. Unused funds return when the contract is closed.",
   codes: DEBIT_CODES,

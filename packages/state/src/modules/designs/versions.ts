@@ -186,6 +186,7 @@ export const register = operation({
   who: "The designer that claimed the content",
   // A staff member could name itself as an author, and take the royalties.
   rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "Publishing a bill, as consumption without a quantity" },
   description: `Register a new design with its first version. ${VERSION_PRECONDITIONS}`,
   codes: VERSION_CODES,
   events: [registered],
@@ -205,6 +206,7 @@ export const revise = operation({
   fields: { design: designId, ...versionFields },
   who: "The design's owner",
   rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "Publishing a bill, as consumption without a quantity" },
   description: `Add a version to a design that is not on offer. A listed design cannot get a private version. ${VERSION_PRECONDITIONS}`,
   codes: VERSION_CODES,
   events: [registered, offerLapsed],
@@ -350,7 +352,8 @@ export const addRepresentation = operation({
   number: 404,
   fields: { version: versionId, digest: digestSchema, salt: digestSchema },
   who: "The design's owner",
-  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { approver: "It changes what licence holders can make the design from" },
   description:
     "Add another file format of a LIVE version's content, up to 8 in total. Requires a `design.claim` for `digest` that is more than one second old.",
   codes: ["CLAIM_TOO_RECENT", "LIST_FULL"],
@@ -403,7 +406,8 @@ export const retire = operation({
   number: 410,
   fields: { version: versionId },
   who: "The design's owner",
-  rights: { staff: [], withApproval: ["production", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["production", "integration"], session: "scoped", essential: false },
+  staffCost: { approver: "The version can never be ordered or made again" },
   description:
     "Retire a part's revision or a design's version, so that it can no longer be ordered, made or derived from. Existing orders are still fulfilled.",
   events: [retired, offerLapsed],
@@ -452,6 +456,7 @@ export const claim = operation({
   fields: { claim: digestSchema },
   who: "A designer",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { none: "It publishes only a salted digest, and has no fee" },
   description:
     "Publish a salted digest of content before registering it, so that nobody can copy the registration and submit it first. The claim cannot be submitted twice. The `claimTerm` parameter sets how long it is valid.",
   events: [claimed],

@@ -73,6 +73,7 @@ export const grant = operation({
     session: "daily",
     essential: true,
   },
+  staffCost: { counted: "A published design's or kit's file needs an approver, even for a server" },
   carriesFileKey: true,
   description:
     "Let a participant read an encrypted file without a licence, fee or restriction. For a file without custodians, `copy` carries its key. Repeating a grant replaces only that copy. The grant ends when the file's owner changes.",
@@ -94,6 +95,7 @@ export const revoke = operation({
   fields: grantFields,
   who: "The file's owner",
   rights: { staff: ["integration"], session: "daily", essential: true },
+  staffCost: { none: "It only ends another participant's access" },
   isRevocation: true,
   description: "End a grant. Requests that the grantee has already made stay valid until they expire.",
   events: [revoked],
@@ -111,7 +113,8 @@ export const restrict = operation({
   number: 1106,
   fields: restrictionFields,
   who: "The owner of the version or kit",
-  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { approver: "It decides who can read the company's design" },
   description:
     "Release a version's model in any format, or a kit's settings, only to licence holders with a machine that is certified to a standard. With `machine`, the key is released only to the encryption key in that certificate. Omit `restriction` to lift it.",
   events: [restricted],
@@ -128,7 +131,8 @@ export const setFee = operation({
   number: 1107,
   fields: feeFields,
   who: "The owner of the version or kit",
-  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { approver: "It sets the price of reading the company's design" },
   description:
     "Set the fee that a licence holder pays once to read a version's model in any format, or a kit's settings. Omit `fee` to charge nothing.",
   codes: ["AMOUNT_ZERO"],

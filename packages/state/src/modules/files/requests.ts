@@ -218,6 +218,7 @@ export const request = operation({
   fields: { file: fileId, reason: accessReason, recipient: encryptionKeySchema, fee: accessFee },
   who: "The file's owner, a grantee, a licence holder or its machine, or the arbiter of a case about the file",
   rights: { staff: ["production", "quality", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "The access fee" },
   description:
     "Ask the custodians to release the key of an encrypted file to the X25519 key `recipient`. They answer for 15 minutes. If the file has no custodians, the request waits for `file.release`. A licence holder's first request must state the access fee in `fee`, which is then held for the `challengeTerm` parameter.",
   codes: ["NOT_ENCRYPTED", ...ENTITLEMENT_CODES, "FEE_NOT_AGREED", ...HOLDING_CODES],
@@ -275,6 +276,7 @@ export const accept = operation({
   fields: { request: fileRequestId },
   who: "The file's owner",
   rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { none: "The requester is already entitled to the file" },
   description:
     "Agree to a request for a file without custodians, within the `challengeTerm` parameter. The requester must still be entitled. The first acceptance restarts that period. Send `file.release` only after this operation is final.",
   codes: ["NOT_ENTITLED"],
@@ -300,6 +302,7 @@ export const release = operation({
   fields: { request: fileRequestId, encrypted: releasedKey },
   who: "The file's owner",
   rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { none: "It answers a request that was entitled to the key" },
   carriesFileKey: true,
   description:
     "Answer a request that you have accepted, within the `challengeTerm` parameter. `encrypted` is the file's key, encrypted to the request's recipient. The challenge period of a first request starts now.",
@@ -329,6 +332,7 @@ export const challenge = operation({
   fields: { request: fileRequestId, digest: digestSchema },
   who: "The participant that made the request",
   rights: { staff: ["production", "integration"], session: "daily", essential: true },
+  staffCost: { none: "A challenge has no fee, and the access fee has already counted" },
   description:
     "Claim, before the challenge period of your first request ends, that the file is unavailable or differs from its digest. An arbiter that is independent of you and the owner is drawn after the `caseAnswerTerm` parameter. It has the `rulingTerm` parameter to rule.",
   events: [challenged, drawStarted],

@@ -144,6 +144,7 @@ export const register = operation({
     session: "daily",
     essential: true,
   },
+  staffCost: { none: "It uses only the company's storage quota" },
   // An import stores its lists of serial numbers and of outside partners as files.
   isImport: true,
   description:
@@ -188,7 +189,8 @@ export const remove = operation({
   number: 1101,
   fields: { file: fileId },
   who: "The file's owner",
-  rights: { staff: [], withApproval: ["integration"], session: "scoped", essential: false },
+  rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { approver: "It permanently removes a file and its key shares" },
   description:
     "Remove a file with its key shares and grants, and free its storage quota. The file must not be attached, except to an unlisted part, or be part of a disputed order, and no request for it may be open to a challenge or awaiting a ruling.",
   codes: ["FILE_IN_USE"],
@@ -277,7 +279,8 @@ export const attach = operation({
   number: 1102,
   fields: { file: fileId, subject: fileSubject, role: attachmentRole },
   who: "The owner of both the file and the product or kit",
-  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { approver: "It offers the file to everyone with a licence" },
   description:
     "Attach a file to a part, design or kit, whose owner then controls it. The digest of the file's plaintext must be the one on record for `role`. The file replaces any other with the same role and digest. The version must not be contested or on offer.",
   codes: ["ATTACHMENT_MISMATCH", "LIST_FULL"],

@@ -80,6 +80,7 @@ export const cancel = operation({
   fields: { advance: advanceId },
   who: "The advance's maker or financier",
   rights: { staff: ["finance", "integration"], session: "daily", essential: true },
+  staffCost: { none: "No money has been lent yet" },
   description: "Withdraw or decline a request for an advance. The maker can then make another request.",
   events: [advanceCancelled],
   alwaysAllowed: true,
@@ -95,6 +96,7 @@ export const fund = operation({
   fields: { advance: advanceId },
   who: "The advance's financier",
   rights: { staff: ["finance", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "The amount lent" },
   description:
     "Pay a requested advance to the maker. The order must not be disputed. You must be independent of the maker, the inspector and the arbiter.",
   codes: HOLDING_CODES,
@@ -123,7 +125,8 @@ export const consent = operation({
   number: 1633,
   fields: { advance: advanceId, proposal: orderProposal },
   who: "The financier of a funded advance",
-  rights: { staff: [], withApproval: ["finance", "integration"], session: "scoped", essential: true },
+  rights: { staff: ["finance", "integration"], session: "scoped", essential: true },
+  staffCost: { approver: "The financier can lose the escrow that secures its advance" },
   description:
     "Consent to the order's pending proposal by repeating it. The consent lapses with the proposal. Whatever the order then fails to repay becomes an invoice against the maker.",
   codes: ["TERMS_CHANGED"],
@@ -148,6 +151,7 @@ export const repay = operation({
   fields: { advance: advanceId },
   who: "The advance's maker",
   rights: { staff: ["finance", "integration"], session: "daily", essential: true },
+  staffCost: { counted: "The repayment" },
   description:
     "Repay a funded advance in full before the order ends. Changes to the order then no longer need the financier's consent.",
   codes: HOLDING_CODES,

@@ -88,6 +88,7 @@ export const offer = operation({
   fields: { receivable: receivableId, to: acct, ...receivableTermsFields, until: Nanos.schema },
   who: "The receivable's holder",
   rights: { staff: [], withApproval: ["finance", "integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The face value or the repayment, less the price" },
   description:
     "Offer `amount` of a receivable to one participant, before the invoice matures. Less than the whole amount is split off into a new receivable at once. Without `repayment` this is a sale, and the price may be zero. With it, this is a pledge for a loan of `price`. An offer with recourse must be signed with your own key.",
   codes: [
@@ -130,6 +131,7 @@ export const rescind = operation({
   fields: { receivable: receivableId },
   who: "The receivable's holder or the recipient of its offer",
   rights: { staff: ["finance", "integration"], session: "daily", essential: true },
+  staffCost: { none: "The receivable stays with its holder" },
   description: "Withdraw or decline the offer of a receivable. A split that the offer made is not undone.",
   events: [receivableRescinded],
   alwaysAllowed: true,
@@ -150,6 +152,7 @@ export const accept = operation({
   fields: { receivable: receivableId, from: acct, ...receivableTermsFields },
   who: "The verified recipient of the offer. For a pledge, a financier",
   rights: { staff: ["finance", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "The price" },
   description:
     "Accept the offer of a receivable by repeating its holder and terms, and pay the price. A sale makes you the holder and ends any recourse against earlier sellers. To accept recourse, you must be independent of the debtor.",
   codes: ["TERMS_CHANGED", ...HOLDING_CODES],
@@ -188,6 +191,7 @@ export const redeem = operation({
   fields: { receivable: receivableId },
   who: "The receivable's holder",
   rights: { staff: ["finance", "integration"], session: "daily", essential: true },
+  staffCost: { counted: "What the financier is still owed" },
   description: "Pay the financier of a pledge what it is still owed, which ends the pledge.",
   codes: HOLDING_CODES,
   events: [receivableRedeemed],
@@ -210,6 +214,7 @@ export const claimRecourse = operation({
   fields: { receivable: receivableId },
   who: "The participant that bought the receivable, or lent against it, with recourse",
   rights: { staff: ["finance", "integration"], session: "scoped", essential: true },
+  staffCost: { none: "It enforces the recourse that was agreed for a debt in default" },
   description:
     "After a default, and within the `recourseTerm` parameter, return the receivable to the participant that sold or pledged it to you. You receive an invoice against that participant for the face value less all payments, or the rest of the repayment, due after the `repaymentTerm` parameter.",
   codes: ["NO_RECOURSE", "RECEIVABLE_PLEDGED"],

@@ -179,6 +179,7 @@ export const pay = operation({
   fields: { invoice: invoiceId, amount: Amount.schema },
   who: "The invoice's debtor",
   rights: { staff: ["finance", "integration"], session: "daily", essential: true },
+  staffCost: { counted: "The amount paid" },
   description:
     "Pay `amount` towards an invoice, or what is due if that is less. Before maturity, a partial payment waits in the invoice's pool. Any other payment reaches the holders at once.",
   codes: DEBIT_CODES,

@@ -26,6 +26,7 @@ export const waive = operation({
   fields: { receivable: receivableId },
   who: "The receivable's holder or, if it is pledged, the financier",
   rights: { staff: [], withApproval: ["finance", "integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The unpaid amount with its interest, or what a pledge still secures" },
   description:
     "Give up your claim on an invoice in default, for example after a settlement off the chain. A holder's waiver reduces the debt. A financier's waiver only ends the pledge.",
   codes: ["RECEIVABLE_PLEDGED"],

@@ -74,6 +74,7 @@ export const registerParts = operation({
   fields: { parts: list(partSchema, 1, PARTS_PER_OPERATION_MAX), currency: currencyCode },
   who: "A maker, supplier or designer",
   rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
+  staffCost: { none: "A new part has no stock, and is not shared" },
   isImport: true,
   description:
     "Register up to 256 parts or revisions of parts. Each number and revision must be new for the sender. A part has no file and earns no royalty. `currency` applies to its warranty and remanufacturing fees.",
@@ -136,6 +137,7 @@ export const shareParts = operation({
     session: "scoped",
     essential: false,
   },
+  staffCost: { counted: "A transfer without a quantity" },
   isDisposal: true,
   description:
     "Let another company find parts by their numbers. With `mayMake`, it can also read their bills, make them and import stock of them. Share again without `mayMake` to withdraw that consent.",
@@ -169,6 +171,7 @@ export const mapParts = operation({
   fields: { mappings: list(tuple(mappingFields), 1, PARTS_PER_OPERATION_MAX) },
   who: "The owner of the parts",
   rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
+  staffCost: { none: "A mapping by limited staff extends no approved bill" },
   isImport: true,
   description:
     "Record where parts are bought: as another company's part with the same unit, or under an outside supplier's number. Lots of that version then count as the part in the sender's bills. Repeating a mapping changes nothing.",
@@ -208,6 +211,7 @@ export const unmapPart = operation({
   fields: mappingFields,
   who: "The part's owner",
   rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
+  staffCost: { none: "It only narrows what a bill accepts" },
   description: "Remove one of a part's sources.",
   events: [unmapped],
   objects: (fields) => [fields.version],
@@ -232,6 +236,7 @@ export const setBill = operation({
   fields: { version: versionId, lines: billLines },
   who: "The part's owner",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "Setting a bill again needs an approver, and is consumption" },
   isImport: true,
   description:
     "Replace a part's bill of materials with up to 256 lines. This is possible until the part's first job, escrow order, offer or RFQ. Staff need an approval, except for a first bill. Setting that bill again approves it, at any time.",
@@ -275,6 +280,7 @@ export const correctPart = operation({
   },
   who: "The part's owner",
   rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
+  staffCost: { none: "It changes a name, or the unit of an unused part" },
   description:
     "Replace a part's name and unit. Passports also keep the name at production. The unit can change only until the part is used, shared or mapped.",
   events: [corrected],

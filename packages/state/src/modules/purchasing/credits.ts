@@ -132,6 +132,7 @@ export const issueCredit = operation({
   },
   who: "The supplier",
   rights: { staff: ["finance", "integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The credit, and any interest that ends with it" },
   description:
     "Credit quantities of a received shipment, or reduce its price by an amount. Each item states its `credit`, unless the receipt charged no visible amount. The buyer keeps the goods. The credit reduces your part of the invoice, and you pay the rest at once.",
   codes: ["CREDIT_EXCEEDED", "CREDIT_MISMATCH", "AMOUNT_ZERO", "QUANTITY_ZERO", ...HOLDING_CODES],

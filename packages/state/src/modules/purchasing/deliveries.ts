@@ -121,6 +121,7 @@ export const sendDelivery = operation({
   },
   who: "The verified owner of the goods",
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The goods, as an outside delivery" },
   usesQueueReserve: true,
   description:
     "Deliver quantities of OPEN lots to one of your outside partners. They leave your stock, and recalls still reach them. Anyone who knows the random `token` can read the delivery note. A delivery to a subcontractor has none.",
@@ -225,6 +226,7 @@ export const takeBackDelivery = operation({
     session: "scoped",
     essential: false,
   },
+  staffCost: { counted: "The goods, as an outside delivery, and their loss of certificates" },
   description:
     "Record that delivered goods have come back. They form new lots in quarantine. If the delivery has a link, that no longer vouches for them, and they lose their certificates.",
   codes: [...PIECE_CODES, ...STOCK_CODES],
@@ -241,6 +243,7 @@ export const replaceDeliveryLink = operation({
   fields: { reference: deliveryReference, token: digestSchema },
   who: "The sender",
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
+  staffCost: { counted: "It needs an approver, except for a server without a cap" },
   description:
     "Give a delivery a new random token. The old link then shows only the goods and their warnings.",
   events: [linkReplaced],

@@ -182,6 +182,7 @@ export const create = operation({
   who: "A verified participant, as the buyer",
   // PO-2: not daily work, because no session's limit bounds what the order commits the buyer to.
   rights: { staff: ["buyer", "integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The highest total, with late interest. Without prices it needs an approver" },
   isImport: true,
   description:
     "Place a purchase order. Payment on the ledger needs your own key or a staff member within its limit, and no invoice in default. An order with an outside supplier is confirmed at once, and can start with received quantities. With `endedAs`, it records a past order.",
@@ -232,6 +233,7 @@ export const confirm = operation({
   who: "The supplier",
   // PO-1: a confirmed order lets staff despatch stock, whatever its prices.
   rights: { staff: ["integration"], withApproval: ["production"], session: "scoped", essential: false },
+  staffCost: { counted: "A transfer without a quantity" },
   isDisposal: true,
   description: "Confirm a purchase order as it was placed. A proposed change stays open.",
   events: [confirmed],
@@ -293,6 +295,7 @@ export const propose = operation({
     session: "scoped",
     essential: false,
   },
+  staffCost: { counted: "The buyer's increase. For the supplier, a transfer without a quantity" },
   description:
     "Propose new lines for the current `revision` of an open purchase order, replacing any earlier proposal. Without `change`, withdraw or reject the proposal. With an outside supplier, the change applies at once.",
   codes: CHANGE_CODES,
@@ -333,6 +336,7 @@ export const agree = operation({
     session: "scoped",
     essential: false,
   },
+  staffCost: { counted: "The buyer's increase. For the supplier, a transfer without a quantity" },
   description:
     "Agree to the change that is proposed in the order's current `revision`. This also confirms the order.",
   codes: CHANGE_CODES,
@@ -361,6 +365,7 @@ export const cancel = operation({
   fields: { purchase: purchaseOrderId },
   who: "The buyer or the supplier",
   rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: true },
+  staffCost: { none: "The supplier has not confirmed the order, so nothing is owed" },
   description: "Withdraw or decline a purchase order that is not confirmed.",
   events: [purchaseEnded],
   alwaysAllowed: true,
@@ -376,6 +381,7 @@ export const close = operation({
   fields: { purchase: purchaseOrderId },
   who: "The buyer or the supplier",
   rights: { staff: ["buyer", "integration"], session: "scoped", essential: true },
+  staffCost: { none: "Goods that were despatched are still paid as agreed" },
   description:
     "Close a confirmed purchase order, so that nothing more is despatched. Shipments in transit can still be received, and are paid as agreed.",
   events: [purchaseEnded],

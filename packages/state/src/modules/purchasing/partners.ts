@@ -35,6 +35,7 @@ export const recordPartners = operation({
   },
   who: "A verified participant",
   rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "Changing a partner needs an approver, except for a server without a cap" },
   description:
     "Add or change the encrypted details of your outside partners, and store copies of the list's key for your staff. The first use fixes the key's `fingerprint`. Only your own key can change it, by naming the old one in `replaces`.",
   codes: ["TERMS_CHANGED", "LIST_FULL"],

@@ -198,6 +198,7 @@ export const adjust = operation({
     session: "scoped",
     essential: false,
   },
+  staffCost: { counted: "The goods, as a transfer, and the price of a reopened line" },
   description:
     "Return received goods, or propose to lower or raise a wrong receipt. This creates a shipment, which can carry quarantined lots, and which the other party accepts with `shipment.receive`. Each item that goes back states its `credit`, unless the receipt charged no visible amount. With `reopens`, the supplier is to deliver the goods again.",
   codes: [...DESPATCH_CODES, "RECEIPT_MISMATCH", "IN_DEFAULT", "CREDIT_MISMATCH", "CREDIT_EXCEEDED"],

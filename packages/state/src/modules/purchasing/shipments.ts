@@ -273,6 +273,7 @@ export const despatch = operation({
   fields: despatchFields,
   who: "The owner of the goods. For a purchase order, its supplier",
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
+  staffCost: { counted: "Goods that no confirmed order covers, and a logger as a warning" },
   usesQueueReserve: true,
   description:
     "Send quantities of OPEN lots, and units that you hold and could sell, to any participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line. Without one, `price` can state an amount for each item.",
@@ -349,6 +350,7 @@ export const handOver = operation({
   fields: { shipment: shipmentId, carrier: acct },
   who: "The latest carrier, or the sender if there is none",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
+  staffCost: { none: "The goods counted at their despatch" },
   description: "Record that you have handed the shipment to a carrier, which can then read it.",
   codes: ["SAME_PARTY", "LIST_FULL"],
   events: [handedOver],
@@ -384,6 +386,7 @@ export const reportBreach = operation({
     session: "daily",
     essential: true,
   },
+  staffCost: { counted: "The warning, if the goods were already received" },
   description:
     "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The goods get a permanent warning, and the receiver decides whether to accept them. This is possible until 3 days after a reversal, or after a receipt whose goods are still unused.",
   codes: ["READING_UNSIGNED", "NOT_A_BREACH"],
@@ -433,6 +436,7 @@ export const takeBack = operation({
   fields: { shipment: shipmentId, reason: trailing(correctionFields.reason) },
   who: "The sender",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: true },
+  staffCost: { none: "The goods return to the company's stock" },
   description:
     "End a shipment that was not received by its deadline, or 14 days later if its logger has reported no breach. The goods can be used again. After a breach, its lots are in quarantine. With `reason`, reverse a wrong despatch at once. After a handover, that needs the receiver's consent or the deadline. If it has a logger, the goods then show for 3 days that readings are pending.",
   events: [takenBack, markAdded],
@@ -474,6 +478,7 @@ export const allowReversal = operation({
   fields: { shipment: shipmentId },
   who: "The receiver",
   rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "daily", essential: false },
+  staffCost: { none: "The company has not received or paid for the goods" },
   description: "Let the sender reverse a despatch that a carrier has. You can still receive it until then.",
   events: [reversalAllowed],
   objects,

@@ -46,6 +46,7 @@ export const registerCode = operation({
   fields: { unit: unitId, key: binary(32) },
   who: "The unit's maker, while it owns and holds the unit",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
+  staffCost: { none: "It adds a way to check a unit, and transfers nothing" },
   description: "Register the Ed25519 public key of a unit's scratch-off code. A unit can only ever have one.",
   events: [codeRegistered],
   objects: (fields) => [fields.unit],
@@ -72,6 +73,7 @@ export const useCode = operation({
   fields: { ...useFields, signature: binary(SIGNATURE_BYTES) },
   who: "Any participant, as a relayer for the holder of the code",
   rights: { staff: ["integration"], session: "daily", essential: false },
+  staffCost: { none: "It records a check, and changes no owner or warning" },
   description:
     "Record the first use of a unit's scratch-off code. The code signs the unit, a random nonce and optionally the country where it is checked.",
   codes: ["CODE_INVALID", "CODE_USED"],
@@ -98,6 +100,7 @@ export const assignMarket = operation({
   fields: { unit: unitId, market: text(1, 32) },
   who: "The unit's maker, while it owns and holds the unit",
   rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { none: "The market only affects the index's reports" },
   description:
     "State the market for which a unit is intended, such as `EU` or `US,CA`, if its order did not. The index reports sales and scans elsewhere.",
   events: [marketAssigned],

@@ -64,6 +64,7 @@ const open = operation({
   },
   who: "The designer, maker or supplier of the source, or an accredited certifier whose certificate that producer has accepted",
   rights: { staff: ["quality", "integration"], session: "scoped", essential: true },
+  staffCost: { counted: "The warning" },
   description:
     "Recall a part or design, up to 1,024 production runs, a lot, a machine's output over a past period, or up to 64 units. The ledger then marks everything that was made from it, and charges each step to your budget for notices. Your name and the reason are public.",
   codes: ["NOT_ACCREDITED", "RECALL_LIMIT"],
@@ -120,7 +121,8 @@ const withdraw = operation({
   number: 1303,
   fields: { recall: recallId },
   who: "The recall's issuer",
-  rights: { staff: [], withApproval: ["quality", "integration"], session: "scoped", essential: true },
+  rights: { staff: ["quality", "integration"], session: "scoped", essential: true },
+  staffCost: { approver: "It permanently removes a public warning" },
   description:
     "Withdraw a recall permanently, and remove its marks. Offered refunds stay open until they expire.",
   events: ISSUER_EVENTS,

@@ -103,6 +103,7 @@ export const requestRefund = operation({
   fields: { recall: recallId, unit: unitId },
   who: "The unit's owner",
   rights: { staff: ["quality", "integration"], session: "scoped", essential: true },
+  staffCost: { none: "The company keeps the unit, and only asks for an offer" },
   description:
     "Ask the recall's issuer to offer a refund for your unit. The issuer learns who you are, and whether the unit has come back from outside. The request expires after 30 days.",
   codes: ["NOT_RECALLED", "ALREADY_REMEDIED", "REFUND_OFFERED"],
@@ -159,6 +160,7 @@ export const offerRemedy = operation({
   fields: { recall: recallId, unit: unitId, remedy: recallRemedy, until: Nanos.schema },
   who: "The recall's issuer",
   rights: { staff: [], withApproval: ["quality", "integration"], session: "scoped", essential: true },
+  staffCost: { counted: "A refund's amount, or a replacement as a transfer without a quantity" },
   description:
     "Offer the owner of a recalled unit a repair, a replacement that you own, or a refund. The offer expires at `until`, and replaces any earlier one of a repair or a replacement. The amount of a refund is held until then, and you cannot take it back.",
   codes: [...REMEDY_CODES, "REFUND_OFFERED", ...DEBIT_CODES],
@@ -227,6 +229,7 @@ export const acceptRemedy = operation({
   fields: { recall: recallId, unit: unitId, remedy: recallRemedy, ...partChangesField },
   who: "The unit's owner",
   rights: { staff: ["integration"], session: "scoped", essential: true },
+  staffCost: { counted: "A transfer without a quantity" },
   isDisposal: true,
   description:
     "Accept the offered remedy, once per unit and recall. For a replacement, repeat the offer's `partChanges`. Only a repair clears the recall from the unit.",

@@ -150,6 +150,7 @@ export const returnCore = operation({
   fields: { deposit: coreDepositId, unit: unitId },
   who: "The buyer that paid the deposit",
   rights: { staff: ["integration"], session: "scoped", essential: true },
+  staffCost: { counted: "The unit, as a transfer" },
   description:
     "Return a LIVE unit of the same design, which you own and hold, before the deposit's deadline. The seller becomes its owner at once and is offered custody. The deposit is refunded after the `coreReviewTerm` parameter unless the seller disputes the core.",
   codes: [...IN_HAND_CODES, "CORE_MISMATCH"],
@@ -182,6 +183,7 @@ export const refund = operation({
   fields: { deposit: coreDepositId },
   who: "The seller",
   rights: { staff: [], withApproval: ["integration"], session: "scoped", essential: true },
+  staffCost: { counted: "The deposit, unless an undisputed core has come back" },
   description: "Refund an open core deposit now, whether or not a core was returned.",
   events: [ended],
   alwaysAllowed: true,

@@ -26,6 +26,7 @@ export const recycle = operation({
   fields: { unit: unitId, yields: materialQuantities, digest: digestSchema },
   who: "A supplier that owns and holds the unit",
   rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The unit, as a write-off" },
   description:
     "Retire a LIVE unit that has no parts and is not flagged, pledged or offered, and register one lot of recycled material per yield. A yield cannot exceed the unit's own share of the material that its batch consumed. The lots name the unit and have no programme or certificates.",
   codes: [...IN_HAND_CODES, "UNIT_HAS_PARTS", "QUANTITY_ZERO", "YIELD_EXCEEDS_SHARE"],

@@ -205,6 +205,7 @@ export const remanufacture = operation({
   },
   who: "A maker that owns and holds the unit, and has a remanufacturing licence for it",
   rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The royalty, and the new label as a downgrade" },
   description:
     "Record that a LIVE unit was restored to its original specification. Every characteristic must be within tolerance, measured with your own calibrated instrument. The licence's royalty is paid, and you owe a new warranty of at least the full term. History and meter totals are unchanged.",
   codes: [
@@ -244,6 +245,7 @@ export const refurbish = operation({
   fields: { unit: unitId, work: refurbishment, digest: digestSchema, warranty: warrantyTerms },
   who: "The unit's owner, or a service organisation that the owner has authorised",
   rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The new label, as a downgrade" },
   description:
     "Record that a LIVE, unflagged unit was reconditioned or repaired, and label it so. No licence is needed, and the inspection result is unchanged. You owe a warranty that is shorter than the full term. Earlier warranties continue.",
   codes: ["SERVICE_NOT_AUTHORISED", "UNIT_FLAGGED", "AMOUNT_ZERO", "WARRANTY_TERM", "ARBITER_FEE_TOO_LOW"],

@@ -47,6 +47,7 @@ export const registerPart = operation({
   fields: { file: fileId, currency: currencyCode },
   who: "A verified participant or an admitted customer that owns the file",
   rights: { staff: ["buyer", "integration"], session: "daily", essential: false },
+  staffCost: { none: "Only the company can order the part, and an order counts" },
   description:
     "Register an encrypted file as an unlisted part, which only you can order. It earns no royalty, claims no authorship and is in no list. The file loses its access fee and restriction. Remove the file to end the part.",
   codes: ["NOT_ENCRYPTED", "CUSTODIANS_FIXED"],

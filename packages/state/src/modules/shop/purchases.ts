@@ -74,6 +74,7 @@ export const buy = operation({
   },
   who: "A verified participant or an admitted customer, as the buyer",
   rights: { staff: ["buyer", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "The escrow and the arbiter's fee" },
   description:
     "Place an order on a rate card, which supplies the other terms. `unitPrice` includes the royalties and a share of the set-up fee. `shipping` and `tax` must be the card's. The total is held in escrow and refunded if the maker does not accept. Refused if the card is no longer at `revision`, or if the royalties exceed `maxDuesPerUnit`.",
   codes: [
@@ -134,6 +135,7 @@ export const leaveAfterCheck = operation({
   fields: { order: orderId },
   who: "The order's maker",
   rights: { staff: ["production", "integration"], session: "daily", essential: true },
+  staffCost: { counted: "The repayment of an advance, which becomes an invoice" },
   description:
     "Cancel a rate-card order without penalty, within the `fileCheckTerm` parameter of accepting it and before opening a job. The buyer is refunded and you get the bond back. An access fee is not refunded, and your public record counts the order.",
   events: CANCELLATION_EVENTS,

@@ -122,7 +122,8 @@ const grant = operation({
     until: Nanos.schema,
   },
   who: "The design's owner, or the kit's author",
-  rights: { staff: [], withApproval: ["integration"], session: "scoped", essential: false },
+  rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { approver: "It gives another company the right to make a design" },
   description:
     "Grant a licence to make `quota` units of a version, optionally for one machine or order. It expires at `until`. A licence for a kit only gives access to the kit's files.",
   codes: ["QUANTITY_ZERO", "LICENCE_MISMATCH"],
@@ -164,6 +165,7 @@ const take = operation({
   fields: { version: versionId, order: optional(idSchema("ordr")), quota: countSchema, until: Nanos.schema },
   who: "A maker",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { none: "Royalties count when a job or an order uses the licence" },
   description:
     "Issue yourself a licence to make units for stock or for an order that you accepted. The version's `policy` must be `licensed`. The licence also lets you request the design file.",
   codes: ["LICENCE_GRANT_REQUIRED", "LICENCE_MISMATCH", "QUANTITY_ZERO"],
@@ -197,7 +199,8 @@ const revoke = operation({
   number: 453,
   fields: { licence: licenceId },
   who: "The design's owner, the kit's author or the grantee",
-  rights: { staff: [], withApproval: ["integration"], session: "scoped", essential: true },
+  rights: { staff: ["integration"], session: "scoped", essential: true },
+  staffCost: { approver: "It ends a right to make a design, and the royalties from it" },
   isRevocation: true,
   description:
     "End an active licence. Units that are already reserved can still be made. A design's new owner stops those too, and can do so after the licence has ended.",

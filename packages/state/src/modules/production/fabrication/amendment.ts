@@ -215,6 +215,7 @@ export const amendJob = operation({
   fields: { ...outputFields, reason: correctionFields.reason, added: lotQuantities, returned: lotQuantities },
   who: "The maker",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The changed inputs, and a downgrade without a quantity" },
   description:
     "Correct the recorded inputs. They are those of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Nothing returns in exchange for a lot with a warning. Certified, licensed or recycled inputs return only against as much of the same kind that was fit for use then, and nothing returns that a machine signed.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "LOTS_MISMATCH", "MATERIAL_MISMATCH", "MASS_OUT_OF_BOUNDS"],

@@ -355,6 +355,7 @@ export const importStock = operation({
   fields: { rows: list(importRow, 1, IMPORT_ROWS_MAX) },
   who: "A maker, or a company that may make the parts",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "The royalties for another owner's design" },
   isImport: true,
   description:
     "Record opening stock, or goods from outside the network, as one batch per row. Another owner's version needs its consent, or the licence and royalties of making it. A row is skipped if its `reference` has already imported the same version and quantity.",

@@ -42,6 +42,7 @@ export const convertPiece = operation({
     // A claim for a refund or under a warranty starts with the conversion.
     essential: true,
   },
+  staffCost: { none: "The piece stays in the company's stock, as a unit" },
   description:
     "Turn a piece of an OPEN lot into a unit. No job may have reserved any of the lot. `siblings` proves the serial number against the batch's root.",
   codes: [...PIECE_CODES, "LOT_RESERVED"],

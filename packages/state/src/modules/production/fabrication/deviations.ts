@@ -156,6 +156,7 @@ export const approveDeviation = operation({
     session: "scoped",
     essential: false,
   },
+  staffCost: { counted: "A transfer without a quantity" },
   isDisposal: true,
   description:
     "Let a company that may make your part deviate from its bill, for up to `quantity` of output and scrap. This replaces any earlier approval, and a quantity of zero withdraws it.",

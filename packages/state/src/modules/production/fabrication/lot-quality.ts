@@ -173,6 +173,7 @@ export const inspectLot = operation({
   },
   who: "The owner",
   rights: { ...QUALITY_STAFF, essential: "basic" },
+  staffCost: { counted: "The warning of a failure" },
   description:
     "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold, your earlier splits of the lot, and your jobs that used any of them. It does not mark the lot that you split it from, or goods that a member has sent back. Fail those lots too; an EXHAUSTED lot can fail once. The goods move to a new lot if others have left this one, if it has had another owner, or if it is a batch's first lot. Jobs then lose their reservations of it. A pass resolves the failures in `reworked`.",
   codes: ["RECALL_LIMIT"],
@@ -198,6 +199,7 @@ export const decide = operation({
   },
   who: "The owner",
   rights: { ...QUALITY_STAFF, essential: false },
+  staffCost: { none: "It records a decision, and scrapping or returning the lot counts later" },
   description:
     "Decide to use a failed lot as it is, or to rework, return or scrap it. The first resolves the failures, except a laboratory's. The others put the lot in quarantine. The marks stay, and show the decision.",
   events: [lotDecided, lotQuarantined],
@@ -223,7 +225,8 @@ export const resolve = operation({
   fields: { lot: lotId, failure: recallId, decision: usableDecision, digest: digestSchema },
   who: "The accredited laboratory or certifier that found the failure, or its standards body",
   // As with a revocation, lifting a laboratory's failure needs a second person.
-  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
+  rights: { staff: ["quality"], session: "scoped", essential: false },
+  staffCost: { approver: "The company vouches for goods that have failed a test" },
   description:
     "Resolve a laboratory's failure for one lot: agree to its use as it is, or confirm that it passed a new inspection after rework. `decision` must be the owner's.",
   codes: ["NOT_ACCREDITED"],

@@ -90,6 +90,7 @@ const open = operation({
   },
   who: "A maker",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "A stock job's royalties and fees, and reservations beyond an approved bill" },
   description:
     "Open a job for an order, for stock or as a test on one of the maker's active fabricators. Material and licence quota are reserved. The lots must be of the design's materials, if it lists any, and `acknowledged` must list their open recalls. A stock job also holds its royalties and kit fees, and is refused if they exceed `maxPerUnit`.",
   codes: [
@@ -200,6 +201,7 @@ const close = operation({
   fields: { job: jobId },
   who: "The job's maker",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "The effects on parts that are installed in its test units" },
   description:
     "Complete a running job that has made at least one unit. Unused reservations are released and test units are scrapped.",
   events: END_EVENTS,
@@ -217,6 +219,7 @@ const abort = operation({
   fields: { job: jobId },
   who: "The job's maker",
   rights: { staff: ["production", "integration"], session: "scoped", essential: true },
+  staffCost: { counted: "The effects on parts that are installed in its test units" },
   description:
     "Abort an open or running job. Units already made remain, except test units, which are scrapped. Unused reservations are released.",
   events: END_EVENTS,
@@ -233,6 +236,7 @@ const acknowledgeRecalls = operation({
   fields: { job: jobId, marks: countSchema },
   who: "The job's maker",
   rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: false },
+  staffCost: { none: "The goods count when the job consumes them" },
   description:
     "Let an open or running job consume its lots despite their recalls. `marks` is the number of marks that the lots have ever had. The job's units are recalled all the same. A block cannot be acknowledged.",
   codes: ["LOT_RECALLED"],

@@ -94,6 +94,7 @@ export const produce = operation({
   },
   who: "The job's maker or its machine",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "Royalties and fees, deviations, and consumption beyond an approved bill" },
   description:
     "Create units in a running job whose required steps are done. A stock job can create a `batch` instead, which uses the capacity of its `programme`, if any. The maker must not have used the serial numbers or the batch number before. The material consumed, counting `scrap`, must be within the bill's bounds, unless a part has the reason for a `deviation`.",
   codes: [...OUTPUT_CODES, ...PRODUCTION_CODES, ...CAPACITY_CODES],
@@ -142,6 +143,7 @@ export const declare = operation({
   },
   who: "A maker, or a company that may make the part",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
+  staffCost: { counted: "Royalties and fees, deviations, and consumption beyond an approved bill" },
   description:
     "Create the units of a rate-card order, or a batch for stock, on your own word. The job is completed at once, and counts material, licence quota and royalties as `job.produce` does. Refused if the version, the licence or the order requires a machine's records.",
   codes: [

@@ -148,6 +148,7 @@ export const reverseBatch = operation({
     session: "scoped",
     essential: false,
   },
+  staffCost: { counted: "The reversed goods, the returned inputs and any deviation" },
   description:
     "Reverse unreserved goods of a batch that no machine signed, if they never had another owner. Their labels become invalid. Each input in `returned` becomes a new lot, with the marks of its source and of `lot`. A `quantity` of zero only returns inputs. Royalties, licence quota and programme capacity do not return.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "MASS_OUT_OF_BOUNDS"],

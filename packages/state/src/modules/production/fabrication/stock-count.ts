@@ -83,6 +83,7 @@ export const restoreLot = operation({
   fields: { lot: lotId, reason: correctionFields.reason, ...portionFields },
   who: "The owner",
   rights,
+  staffCost: { counted: "The restored quantity, as a write-off" },
   description:
     "Reverse your own write-offs of a lot, up to what has not returned yet. The same pieces return as a new lot, with the lot's marks, and their labels are valid again.",
   codes: [...STOCK_CODES, ...PIECE_CODES],
@@ -146,6 +147,7 @@ export const countLot = operation({
   },
   who: "The owner",
   rights,
+  staffCost: { counted: "The difference, as a write-off" },
   description:
     "Record that a lot has `quantity` on the shelf. `recorded` must be what it has left on the ledger. Less is a write-off. For more, `surpluses` must be the count in `stockSurpluses`, if any. More first reverses your write-offs. The rest is a new lot of found stock, with the lot's marks but no certificate, pass, programme or serial numbers. Found stock of a part or design is an import with the batch number `number`.",
   codes: IMPORT_CODES.filter((it) => it !== "QUANTITY_ZERO"),

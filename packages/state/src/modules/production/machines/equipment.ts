@@ -72,7 +72,8 @@ export const register = operation({
   },
   who: "A verified participant, who becomes the owner",
   // A machine's key signs production records, and outlives the appointment of a stolen server.
-  rights: { staff: [], withApproval: ["integration"], session: "never", essential: false },
+  rights: { staff: ["integration"], session: "never", essential: false },
+  staffCost: { approver: "No limit or grant applies to the machine's key" },
   description:
     "Register a machine with a new key and a proof of possession. You can register each model and serial number only once. The optional `parent` must be a machine that you own and have not retired.",
   events: [machineRegistered],
@@ -118,6 +119,7 @@ export const update = operation({
   fields: { machine: mach, ...locationFields },
   who: "The owner",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
+  staffCost: { none: "It changes only the machine's description" },
   description: "Change the site, region and tags of a machine that is not retired.",
   events: [machineUpdated],
   objects: ({ machine }) => [machine],
@@ -154,6 +156,7 @@ export const suspend = operation({
   fields: { machine: mach },
   who: "The owner",
   rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: true },
+  staffCost: { none: "The company keeps the machine, and can resume it" },
   description: "Suspend an active machine. Its key cannot be used until the machine is resumed.",
   events: [machineSuspended],
   objects: ({ machine }) => [machine],
@@ -171,7 +174,8 @@ export const resume = operation({
   fields: { machine: mach },
   who: "The owner",
   // The company may have suspended the machine because its key was stolen.
-  rights: { staff: [], withApproval: ["quality", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["quality", "integration"], session: "scoped", essential: false },
+  staffCost: { approver: "No limit or grant applies to the machine's key" },
   description: "Resume a suspended machine.",
   events: [machineResumed],
   objects: ({ machine }) => [machine],

@@ -120,6 +120,7 @@ export const register = operation({
   fields: registrationFields,
   who: "A supplier",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
+  staffCost: { none: "It adds material to the company's stock" },
   description:
     "Register a lot of material that has already been produced. If you name a programme, it must be yours, active, match the class and unit, and have enough capacity left.",
   codes: [...CAPACITY_CODES, "QUANTITY_ZERO"],
@@ -171,6 +172,7 @@ const lose = operation({
     session: "scoped",
     essential: false,
   },
+  staffCost: { counted: "The quantity, as a write-off" },
   description:
     "Write off some of the unreserved quantity of a lot whose status is OPEN, BLOCKED or QUARANTINED. The programme's capacity is not restored. The labels of the pieces show the write-off only if `positions` names them.",
   codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
@@ -188,6 +190,7 @@ export const withdraw = operation({
   fields: { lot: lotId },
   who: "The participant that registered the lot",
   rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The lot, as a write-off" },
   description:
     "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no recall or failed certificate. A batch cannot be withdrawn. Allowed for a limited time after registration (the `lotWithdrawal` parameter).",
   codes: ["LOT_RESERVED", "LOT_ALREADY_USED"],
@@ -238,6 +241,7 @@ const split = operation({
     session: "daily",
     essential: false,
   },
+  staffCost: { none: "The new lots keep their owner, certificates and warnings" },
   description:
     "Split new lots off an OPEN or QUARANTINED lot. They inherit its status, its programme, its warnings and its certificates. The quantities must be positive and fit within the unreserved quantity. `positions` names the pieces of the first new lot.",
   codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
@@ -260,6 +264,7 @@ const merge = operation({
   fields: { lots: list(lotId, 2, PARENTS_MAX), digest: digestSchema },
   who: "The owner of all the lots",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "The goods that lose value in the mixture, as a downgrade" },
   description:
     "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every warning, and the earliest production and best-before dates.",
   codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
@@ -351,6 +356,7 @@ const block = operation({
   fields: { lot: lotId, reason: digestSchema },
   who: "The certifier of the lot's programme",
   rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
+  staffCost: { counted: "The warning" },
   description:
     "Block a lot, even an EXHAUSTED one. A blocked lot cannot be consumed, transferred, split or merged. The block spreads like a recall: no job can use a lot that it reaches, and no unit that it reaches is reported as genuine.",
   codes: ["RECALL_LIMIT", "NOT_ACCREDITED"],
@@ -378,7 +384,8 @@ const unblock = operation({
   fields: { lot: lotId },
   // The standards body is included so that an absent certifier cannot leave a lot blocked forever.
   who: "The certifier of the lot's programme, or the standards body",
-  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
+  rights: { staff: ["quality"], session: "scoped", essential: false },
+  staffCost: { approver: "The company vouches for the blocked material again" },
   description: "Unblock a blocked lot, and remove this block from everything that was made from it.",
   codes: ["NOT_ACCREDITED"],
   events: [lotUnblocked, recallWithdrawn, markAdded, markCleared],
@@ -401,6 +408,7 @@ const quarantine = operation({
   fields: { lot: lotId, reason: stockReason },
   who: "The owner",
   rights: { staff: ["production", "warehouse", "quality", "integration"], session: "daily", essential: true },
+  staffCost: { none: "The lot stays in stock, and can be released" },
   description:
     "Put an OPEN lot in quarantine. It can be split or written off, but not merged, transferred or consumed, even by a job that has reserved it.",
   events: [lotQuarantined],
@@ -417,6 +425,7 @@ const release = operation({
   fields: { lot: lotId },
   who: "The owner",
   rights: { staff: ["production", "quality", "integration"], session: "daily", essential: false },
+  staffCost: { none: "The lot stays in stock, and keeps its warnings" },
   description: "Release a lot from quarantine. Its recalls, its block and its batch's verdict remain.",
   events: [quarantineEnded],
   objects: (fields) => [fields.lot],

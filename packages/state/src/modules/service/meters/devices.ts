@@ -155,6 +155,7 @@ export const submit = operation({
   fields: signedReadingFields,
   who: "Anyone who has the device's signature, including a machine. After a sale, only the unit's holders, its contract's customer and authorised organisations. While an order's unit is frozen, only its custodian and, if that is the maker, its authorised organisations",
   rights: { staff: ["integration"], session: "daily", essential: false },
+  staffCost: { counted: "A reading from a former owner's meter, as a downgrade" },
   description:
     "Submit a reading that the unit's device signed. The device time must be later than the previous one and not in the future, allowing for clock skew. No value may fall, or rise faster than its maximum rate.",
   codes: [

@@ -189,6 +189,7 @@ const record = operation({
   fields: serviceFields,
   who: "The unit's owner or an organisation that it authorised, certified as the service plan requires",
   rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The company's parts that it installs or exchanges" },
   description:
     "Record work on a unit, and remove and install the listed parts on the owner's behalf. An inspection or overhaul clears a required inspection. Maintenance or an overhaul restarts the service intervals.",
   codes: [...new Set([...SERVICER_CODES, "CONTENT_MISMATCH" as const, ...install.codes, ...remove.codes])],
@@ -218,6 +219,7 @@ const reportDamage = operation({
   fields: { unit: unitId, reason: inspectionReason, evidence: digestSchema, needsInspection: boolean },
   who: "The unit's owner or custodian, or an organisation that the owner authorised",
   rights: { staff: ["quality", "integration"], session: "scoped", essential: false },
+  staffCost: { counted: "The warning" },
   description:
     "Report damage or an incident, such as a hard landing. With `needsInspection`, the unit and any part removed from it cannot be installed or certified until they are inspected.",
   codes: ["SERVICE_NOT_AUTHORISED"],

@@ -217,6 +217,7 @@ const claim = operation({
   fields: { unit: unitId, warranty: countSchema, digest: digestSchema },
   who: "The unit's owner",
   rights: { staff: ["buyer", "integration"], session: "daily", essential: true },
+  staffCost: { none: "A claim has no fee until it is disputed" },
   description:
     "Claim under the unit's warranty with the number `warranty`, before it ends. The unit may be installed in an assembly. You can have one open claim per unit. The warrantor has the `claimAnswerTerm` parameter to answer.",
   codes: ["NO_WARRANTY", "SAME_PARTY"],
@@ -259,6 +260,7 @@ const answer = operation({
     session: "daily",
     essential: true,
   },
+  staffCost: { counted: "A refund, and the arbiter's fee" },
   description:
     "Answer an open claim with a remedy, or reject it with the remedy `none`. A refund is paid at once. The arbiter's fee is held until the claimant accepts the answer, or the `claimReviewTerm` parameter passes.",
   codes: ["REMEDY_MISMATCH", "ALREADY_REPAID", ...DEBIT_CODES],
@@ -287,7 +289,8 @@ const close = operation({
   number: 1452,
   fields: { claim: warrantyClaimId },
   who: "The claimant",
-  rights: { staff: [], withApproval: ["buyer", "integration"], session: "scoped", essential: true },
+  rights: { staff: ["buyer", "integration"], session: "scoped", essential: true },
+  staffCost: { approver: "It gives up a claim that has no stated amount" },
   description: "Accept the warrantor's answer, or withdraw a claim that has no answer yet.",
   events: [claimEnded],
   alwaysAllowed: true,
@@ -306,6 +309,7 @@ const dispute = operation({
   fields: { claim: warrantyClaimId },
   who: "The claimant",
   rights: { staff: ["buyer", "integration"], session: "daily", essential: true },
+  staffCost: { counted: "The arbiter's fee" },
   description:
     "Take an answered claim to the warranty's arbiter, because it was rejected or the remedy was not delivered. The arbiter's fee is held. If the warranty names no arbiter that is still eligible and independent of both sides, one is drawn.",
   codes: HOLDING_CODES,

@@ -88,6 +88,7 @@ const create = operation({
   fields: { order: orderId, stars: starsSchema, text: optional(fileId) },
   who: "The buyer of a settled order",
   rights: { staff: ["buyer", "integration"], session: "daily", essential: false },
+  staffCost: { none: "It publishes a rating, and changes no payment" },
   description:
     "Rate the order's maker with 1 to 5 stars, once. `text` is an unencrypted file that becomes public. You must be independent of the maker.",
   codes: ["ALREADY_REVIEWED", "REVIEW_FILE_INVALID"],
@@ -122,6 +123,7 @@ const reply = operation({
   fields: { order: orderId, text: fileId },
   who: "The maker of a reviewed order",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { none: "It publishes a text, and changes no payment" },
   description:
     "Reply to the order's review, or replace your reply. `text` is an unencrypted file that becomes public.",
   codes: ["REVIEW_FILE_INVALID"],

@@ -38,6 +38,7 @@ export const dispute = operation({
   fields: { order: orderId, digest: digestSchema },
   who: "The order's buyer or maker, or the financier of its advance",
   rights: { staff: ["buyer", "production", "finance", "integration"], session: "daily", essential: true },
+  staffCost: { none: "The arbiter's fee counted when it was prepaid" },
   description:
     "Ask the arbiter to decide an order that has shipped or is overdue, before it settles. The arbiter's fee is prepaid. The `rulingTerm` parameter sets how long the arbiter has to rule.",
   events: [statusChanged, disputed],

@@ -309,6 +309,7 @@ export const choose = operation({
   fields: { bid: bidId },
   who: "The RFQ's buyer",
   rights: { staff: ["buyer", "integration"], session: "scoped", essential: true },
+  staffCost: { counted: "The order's total and any bonus, or the deposit that the buyer loses" },
   description:
     "Award the RFQ to a bid, after bidding and any reveal period have ended and before the RFQ's `chooseBy` deadline. If that bid can no longer become an order, it is dropped and the buyer can choose another. If the buyer or its affiliate stopped the bid's licence, the RFQ is cancelled instead, and the bidders share the buyer's deposit.",
   events: DECISION_EVENTS,

@@ -135,6 +135,7 @@ const publish = operation({
   },
   who: "Any verified participant, as the buyer",
   rights: { staff: ["buyer", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "The highest total, the deposit and any bonus" },
   description:
     "Publish a request for quotes. The ledger holds the buyer's money for the most expensive possible order, plus a deposit equal to the order's bond. The deadlines for bidding, revealing, choosing and delivery must follow in that sequence. An optional `bonus` for the winner is also held. It shrinks with the time that the winning bid took. Refused if the royalties exceed `maxDuesPerUnit`.",
   codes: [
@@ -203,6 +204,7 @@ export const cancel = operation({
   fields: { rfq: rfqId, isFree: trailing(boolean) },
   who: "The RFQ's buyer",
   rights: { staff: ["buyer", "integration"], session: "daily", essential: true },
+  staffCost: { counted: "The deposit, if there are bids" },
   description:
     "Cancel an RFQ before bidding closes. Bidders get their deposits back and share the buyer's deposit. With `isFree`, it is refused if there is a bid.",
   codes: ["TERMS_CHANGED"],
@@ -344,6 +346,7 @@ const placeBid = operation({
   fields: { rfq: rfqId, ...quoteFields, ...resourceFields, ...maxDuesField },
   who: "Any eligible maker that is independent of the buyer and of the other bidders",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "The deposit, and a transfer without a quantity" },
   isDisposal: true,
   description:
     "Place or improve an open bid before bidding closes. With the first bid, a deposit equal to the order's bond is held. A later bid must lower the price by at least the RFQ's minimum step, `tick`. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
@@ -396,6 +399,7 @@ export const commit = operation({
   fields: { rfq: rfqId, commitment: digestSchema, ...resourceFields, ...maxDuesField },
   who: "Any eligible maker that is independent of the buyer and of the other bidders",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  staffCost: { counted: "The deposit, and a transfer without a quantity" },
   isDisposal: true,
   description:
     "Submit a sealed bid as a digest of its price and date before bidding closes. A deposit equal to the bond is held. Each bidder can commit once. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
@@ -419,6 +423,7 @@ export const reveal = operation({
   fields: { bid: bidId, ...quoteFields, salt: saltSchema },
   who: "The bidder",
   rights: { staff: ["production", "integration"], session: "daily", essential: true },
+  staffCost: { counted: "A forfeited deposit or a winner's bond, and a transfer without a quantity" },
   isDisposal: true,
   description:
     "Reveal a sealed bid after bidding closes and before the RFQ's `revealsBy` deadline. The deposit is forfeited if the price or date is outside the RFQ's limits. The reveal period ends early once every bid is revealed.",

@@ -94,6 +94,7 @@ export const assignUnits = operation({
   fields: { gtin: gtinSchema, units: list(tuple({ unit: unitId, serial: gs1Text }), 1, JOB_UNITS_MAX) },
   who: "The maker or owner of the units, if it holds the GTIN's company prefix or the holder has authorised it",
   rights: { staff: ["warehouse", "integration"], session: "scoped", essential: false },
+  staffCost: { none: "It adds an identifier, and changes no owner or warning" },
   description:
     "Give units a GTIN and a serial number each. A unit must have no valid GTIN, and must not be retired or scrapped. No other unit may have the same GTIN and serial number.",
   codes: ASSIGN_CODES,
@@ -121,6 +122,7 @@ export const unassignUnit = operation({
   fields: { unit: unitId },
   who: "The holder of the GTIN's company prefix",
   rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { none: "The identifier can be assigned again" },
   description:
     "Remove your GTIN from a unit. The serial number can then be assigned again. The unit's digital thread keeps both events.",
   codes: ["PREFIX_UNCONFIRMED"],
@@ -140,6 +142,7 @@ export const assignLot = operation({
   fields: { lot: lotId, ...batchFields },
   who: "The supplier or owner of the lot, if it holds the GTIN's company prefix or the holder has authorised it",
   rights: { staff: ["warehouse", "integration"], session: "scoped", essential: false },
+  staffCost: { none: "It adds an identifier, and changes no owner or warning" },
   description:
     "Give a lot a GTIN and a batch number. The lot must have no valid GTIN, and must not be withdrawn. No other lot may have the same GTIN and batch number. Lots that are split or merged from it do not inherit them.",
   codes: ASSIGN_CODES,
@@ -164,6 +167,7 @@ export const unassignLot = operation({
   fields: { lot: lotId },
   who: "The holder of the GTIN's company prefix",
   rights: { staff: ["integration"], session: "scoped", essential: false },
+  staffCost: { none: "The identifier can be assigned again" },
   description: "Remove your GTIN from a lot. The batch number can then be assigned again.",
   codes: ["PREFIX_UNCONFIRMED"],
   events: [lotGtinRemoved],

@@ -1,0 +1,173 @@
+/** Mia's clerk and its approver Ben together try to give away money that is owed to Mia. */
+
+import { DAY, must } from "@touchmark/core";
+import type { Named, StaffRole } from "@touchmark/engine";
+import { describe, expect, test } from "vitest";
+import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
+import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
+import { receivables } from "../../src/records/finance.ts";
+import { idIn, plantRole } from "../modules/certification/world.ts";
+import { OrderFixture } from "../modules/orders/order-fixture.ts";
+import { ON_TERMS, ReturnFixture } from "../modules/purchasing/return-fixture.ts";
+import { CHARGE, LaterLifeFixture } from "../modules/remanufacture/later-life-fixture.ts";
+import type { Ledger } from "../support/ledger.ts";
+import { free } from "../support/money.ts";
+import { digestOf } from "../support/parties.ts";
+
+const REFUSED = "APPROVER_LIMIT";
+const REQUESTED_MAX = 1_000_000;
+
+/** Returns a function that has Ben approve the clerk's request, under a limit in cents. */
+function approverOf(ledger: Ledger, role: StaffRole, name = "Mia") {
+  const company = new Company(ledger, name).hire("Moe", role, 1).hire("Ben", "approver", 1);
+
+  return (limit: number, op: Named) => {
+    company.allow("Ben", "approver", [], limit);
+    return company.code("Ben", company.request("Moe", REQUESTED_MAX, op), op);
+  };
+}
+
+describe("a hold of 1,000 cents", () => {
+  function held(payee: string) {
+    const it = new ReturnFixture();
+    const parties = { releaser: it.ledger.id("Mia"), payee: it.ledger.id(payee) };
+    const terms = { currency: "EUR", amount: 1_000, ...parties, until: it.after(DAY) };
+    const hold = idIn(it.send("Cy", { kind: "pay.hold", ...terms }), "pay.held", "hold", "hold");
+
+    return { it, hold, approve: approverOf(it.ledger, "finance") };
+  }
+
+  test("I-21 its payee gives up what is left only within the approver's limit", () => {
+    const { it, hold, approve } = held("Mia");
+    const before = free(it.ledger, "Mia");
+    const cancel = { kind: "pay.void", hold };
+
+    expect(approve(100, cancel)).toBe(REFUSED);
+    it.mustSend("Mia", { kind: "pay.post", hold, amount: 600 });
+    expect(free(it.ledger, "Mia") - before).toBe(600);
+
+    expect([approve(399, cancel), approve(400, cancel)]).toEqual([REFUSED, "ok"]);
+  });
+
+  test("I-21 a releaser that is not the payee gives up nothing", () => {
+    const { hold, approve } = held("Max");
+
+    expect(approve(1, { kind: "pay.void", hold })).toBe("ok");
+  });
+});
+
+describe("a receivable of 1,000 cents", () => {
+  function invoiced() {
+    const it = new ReturnFixture();
+    const invoice = it.invoiceOf(it.delivery(ON_TERMS).shipment);
+    const receivable = must(invoice.receivables[0], "the receivable");
+
+    const terms = { receivable, amount: 1_000, hasRecourse: false };
+    const offerOp = (price: number, repayment?: number) => {
+      const to = it.ledger.id("Max");
+      return { kind: "receivable.offer", ...terms, price, repayment, to, until: it.after(DAY) };
+    };
+
+    const letDefault = (days: bigint) => {
+      const amount = free(it.ledger, "Cy");
+      it.mustSend("Cy", { kind: "pay.transfer", to: it.ledger.id("Ada"), currency: "EUR", amount });
+      it.ledger.wait((60n + days) * DAY);
+    };
+
+    return { it, invoice: invoice.id, terms, offerOp, letDefault, waive: { kind: "receivable.waive", receivable } };
+  }
+
+  test("I-21 a small limit cannot sell it for nothing, so the company is paid", () => {
+    const { it, offerOp } = invoiced();
+    const before = free(it.ledger, "Mia");
+
+    expect(approverOf(it.ledger, "finance")(100, offerOp(0))).toBe(REFUSED);
+
+    it.ledger.wait(61n * DAY);
+    expect(free(it.ledger, "Mia") - before).toBe(1_000);
+  });
+
+  test.each([
+    ["sale counts its discount", 970, undefined, 30],
+    ["pledge counts the cost of its loan", 500, 520, 20],
+  ])("I-21 a %s", (_, price, repayment, cost) => {
+    const { it, offerOp } = invoiced();
+    const approve = approverOf(it.ledger, "finance");
+    const offer = offerOp(price, repayment);
+
+    expect([approve(cost - 1, offer), approve(cost, offer)]).toEqual([REFUSED, "ok"]);
+  });
+
+  test("I-21 a waiver counts the debt and the interest that has accrued", () => {
+    const { it, invoice, terms, letDefault, waive } = invoiced();
+    letDefault(100n);
+    const approve = approverOf(it.ledger, "finance");
+
+    expect(approve(1_000, waive)).toBe(REFUSED);
+    expect(approve(1_050, waive)).toBe("ok");
+    expect(it.ledger.view.get(receivables, terms.receivable)).toMatchObject({ invoice, status: "WAIVED" });
+  });
+
+  test("I-21 a financier's waiver counts what its pledge secures", () => {
+    const { it, terms, offerOp, letDefault, waive } = invoiced();
+    plantRole(it.ledger, "Max", "financier");
+    it.mustSend("Iss", { kind: "currency.mint", currency: "EUR", to: it.ledger.id("Max"), amount: 500 });
+    it.mustSend("Mia", offerOp(500, 520));
+    const loan = { ...terms, from: it.ledger.id("Mia"), price: 500, repayment: 520 };
+    it.mustSend("Max", { kind: "receivable.accept", ...loan });
+    letDefault(1n);
+
+    const approve = approverOf(it.ledger, "finance", "Max");
+    expect([approve(519, waive), approve(520, waive)]).toEqual([REFUSED, "ok"]);
+  });
+});
+
+describe("an escrow order", () => {
+  const GIFT = { kind: "settle", ruling: { ...PAY_IN_FULL, buyerBps: 10_000 } };
+
+  test.each(["ready", "delivered", "disputed"] as const)(
+    "I-21 a small limit neither offers nor accepts the loss of a %s order's earnings",
+    (status) => {
+      const it = new OrderFixture();
+      const gift = { order: it[status](), proposal: GIFT };
+      const approve = approverOf(it.ledger, "production");
+
+      expect(approve(100, { kind: "order.propose", ...gift })).toBe(REFUSED);
+
+      it.mustSend("Cy", { kind: "order.propose", ...gift });
+      expect(approve(100, { kind: "order.approve", ...gift })).toBe(REFUSED);
+      expect(approve(REQUESTED_MAX, { kind: "order.approve", ...gift })).toBe("ok");
+    },
+  );
+
+  test("I-21 voiding delivered units counts their earnings", () => {
+    const it = new OrderFixture();
+    const order = it.delivered();
+    const proposal = { kind: "settle", ruling: { ...PAY_IN_FULL, voidUnits: it.order(order).units } };
+
+    expect(approverOf(it.ledger, "production")(100, { kind: "order.propose", order, proposal })).toBe(REFUSED);
+  });
+
+  test("I-21 the maker gives up nothing by agreeing to its full price, or to the arbiter's ruling", () => {
+    const it = new OrderFixture();
+    const approve = approverOf(it.ledger, "production");
+
+    const inFull = { order: it.delivered(), proposal: { kind: "settle", ruling: PAY_IN_FULL } };
+    expect(approve(1, { kind: "order.propose", ...inFull })).toBe("ok");
+
+    const order = it.disputed();
+    const ruling = { ...GIFT.ruling, feeOnBuyerBps: 10_000 };
+    it.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
+    expect(approve(1, { kind: "order.approve", order, proposal: { kind: "settle", ruling } })).toBe("ok");
+  });
+});
+
+test("I-21 refunding a core deposit counts it, unless the core has come back", () => {
+  const it = new LaterLifeFixture();
+  const kept = { kind: "core.refund", deposit: it.deposit() };
+  const returned = { kind: "core.refund", deposit: it.returned() };
+  const approve = approverOf(it.ledger, "integration");
+
+  expect(approve(1, returned)).toBe("ok");
+  expect([approve(CHARGE.amount - 1, kept), approve(CHARGE.amount, kept)]).toEqual([REFUSED, "ok"]);
+});
