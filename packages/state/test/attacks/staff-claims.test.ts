@@ -74,7 +74,14 @@ describe("a receivable of 1,000 cents", () => {
       it.ledger.wait((60n + days) * DAY);
     };
 
-    return { it, invoice: invoice.id, terms, offerOp, letDefault, waive: { kind: "receivable.waive", receivable } };
+    return {
+      it,
+      invoice: invoice.id,
+      terms,
+      offerOp,
+      letDefault,
+      waive: { kind: "receivable.waive", receivable },
+    };
   }
 
   test("I-21 a small limit cannot sell it for nothing, so the company is paid", () => {
@@ -98,13 +105,15 @@ describe("a receivable of 1,000 cents", () => {
     expect([approve(cost - 1, offer), approve(cost, offer)]).toEqual([REFUSED, "ok"]);
   });
 
-  test("I-21 a waiver counts the debt and the interest that has accrued", () => {
+  test("I-21 a waiver counts the debt and its highest interest, however long the request waits", () => {
     const { it, invoice, terms, letDefault, waive } = invoiced();
-    letDefault(100n);
-    const approve = approverOf(it.ledger, "finance");
+    letDefault(1n);
+    const mia = new Company(it.ledger, "Mia").hire("Moe", "finance").hire("Ben", "approver", 1_049);
+    const approval = mia.request("Moe", 1_050, waive);
+    expect(mia.code("Ben", approval, waive)).toBe(REFUSED);
 
-    expect(approve(1_000, waive)).toBe(REFUSED);
-    expect(approve(1_050, waive)).toBe("ok");
+    it.ledger.wait(6n * DAY);
+    expect(mia.allow("Ben", "approver", [], 1_050).code("Ben", approval, waive)).toBe("ok");
     expect(it.ledger.view.get(receivables, terms.receivable)).toMatchObject({ invoice, status: "WAIVED" });
   });
 
@@ -145,17 +154,23 @@ describe("an escrow order", () => {
     const order = it.delivered();
     const proposal = { kind: "settle", ruling: { ...PAY_IN_FULL, voidUnits: it.order(order).units } };
 
-    expect(approverOf(it.ledger, "production")(100, { kind: "order.propose", order, proposal })).toBe(REFUSED);
+    expect(approverOf(it.ledger, "production")(100, { kind: "order.propose", order, proposal })).toBe(
+      REFUSED,
+    );
   });
 
-  test("I-21 the maker gives up nothing by agreeing to its full price, or to the arbiter's ruling", () => {
+  test("I-21 the maker gives up nothing by agreeing to its full price", () => {
     const it = new OrderFixture();
+    const inFull = { order: it.delivered(), proposal: { kind: "settle", ruling: PAY_IN_FULL } };
+
+    expect(approverOf(it.ledger, "production")(1, { kind: "order.propose", ...inFull })).toBe("ok");
+  });
+
+  test("I-21 the maker gives up nothing by agreeing to the arbiter's ruling", () => {
+    const it = new OrderFixture();
+    const order = it.disputed();
     const approve = approverOf(it.ledger, "production");
 
-    const inFull = { order: it.delivered(), proposal: { kind: "settle", ruling: PAY_IN_FULL } };
-    expect(approve(1, { kind: "order.propose", ...inFull })).toBe("ok");
-
-    const order = it.disputed();
     const ruling = { ...GIFT.ruling, feeOnBuyerBps: 10_000 };
     it.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
     expect(approve(1, { kind: "order.approve", order, proposal: { kind: "settle", ruling } })).toBe("ok");

@@ -4,7 +4,7 @@ import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { registry } from "../../src/index.ts";
 import { manufacturingLedger } from "../../src/ledger/ledger.ts";
 import * as tm from "../../src/module-api.ts";
-import { OrderFixture } from "../modules/orders/order-fixture.ts";
+import { fundedLedger } from "../support/money.ts";
 
 afterEach(() => setCustomModules(manufacturingLedger, []));
 
@@ -27,7 +27,7 @@ function tipping(give: Operation) {
   const manifest = { name: "tips", keyspaces: [], commands: { tip: "Give tips" }, refusals: {} };
   setCustomModules(manufacturingLedger, [tm.customModule({ manifest, operations: [give] })]);
 
-  const { ledger } = new OrderFixture();
+  const ledger = fundedLedger({ Cy: 100 });
   const cy = new Company(ledger).hire("Ada", "finance", 10).hire("Moe", "buyer", 10);
 
   return (by: string, amount: number) => cy.code(by, { kind: TIP.name, to: ledger.id("Max"), amount });

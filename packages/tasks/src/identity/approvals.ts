@@ -40,7 +40,7 @@ export function pendingApprovals(
   return findRelated(client, approvalRequests, idToText("acct", company), isPending);
 }
 
-/** A change to an order costs nothing now, but decides who gets its escrow, so the approver must see the outcome. */
+/** A change to an order decides who gets its escrow, so the approver must see the outcome. */
 async function outcomeLines(client: TaskClient, it: Op): Promise<Summary["lines"]> {
   if (it.kind !== "order.propose" && it.kind !== "order.approve") return await purchasingLines(client, it);
   return (await describeProposal(client, await client.require(orders, it.order), it.proposal)).lines;
@@ -123,7 +123,7 @@ export async function describeApproval(reader: TaskClient, request: ApprovalRequ
       ...(await requesterLines(client, request)),
       cost === undefined
         ? { label: "The company pays", value: "Nothing now" }
-        : await moneyLine(client, "The company pays at most", cost.amount, cost.currency),
+        : await moneyLine(client, "The company pays or gives up at most", cost.amount, cost.currency),
       ...(others.length > 0 ? joinLines(steps, "Step") : (first?.lines ?? [])),
       ...outcomes.flat(),
     ],

@@ -107,7 +107,9 @@ async function askFor(
   await client.confirm({
     title: "Ask for approval",
     lines:
-      cost === undefined ? [] : [await moneyLine(client, "The company pays", cost.amount, cost.currency)],
+      cost === undefined
+        ? []
+        : [await moneyLine(client, "The company pays or gives up", cost.amount, cost.currency)],
     notes: [`${cause}. It takes effect when an approver agrees.`],
   });
   const ops = [typeof built === "function" ? await built() : built].flat();

@@ -208,6 +208,10 @@ export const voidHold = operation({
       const mayVoid = equalBytes(owner.releaser, ctx.acting) || equalBytes(owner.payee, ctx.acting);
       check(mayVoid, "NOT_RELEASER");
     }
+
+    // I-21: the payee gives up the money, unless the hold can no longer be paid.
+    if (ctx.now <= until) ctx.countOutflow(owner.payee, record.currency, record.left);
+
     ctx.cancelTimer(holdExpires, until, { hold: id });
     refundHold(ctx, id, record);
   },

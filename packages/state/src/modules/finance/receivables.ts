@@ -118,6 +118,10 @@ export const offer = operation({
     check(owed <= amount, "AMOUNT_NOT_COVERED", { max: amount, currency });
     check(price <= owed, "AMOUNT_NOT_COVERED", { max: owed, currency });
     if (hasRecourse) requireCreditworthy(ctx);
+
+    // I-21: the recipient can accept without the holder, so the discount counts now.
+    ctx.countOutflow(from, currency, owed - price);
+
     const id = amount === before.amount ? source : splitOff(ctx, source, amount);
     const terms = { to, price, repayment, hasRecourse, until };
     putReceivable(ctx, id, { ...ctx.require(receivables, id), offer: terms });

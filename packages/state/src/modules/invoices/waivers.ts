@@ -26,7 +26,7 @@ export const waive = operation({
   fields: { receivable: receivableId },
   who: "The receivable's holder or, if it is pledged, the financier",
   rights: { staff: [], withApproval: ["finance", "integration"], session: "scoped", essential: false },
-  staffCost: { counted: "The unpaid amount with its interest, or what a pledge still secures" },
+  staffCost: { counted: "The unpaid amount with its highest interest, or what a pledge still secures" },
   description:
     "Give up your claim on an invoice in default, for example after a settlement off the chain. A holder's waiver reduces the debt. A financier's waiver only ends the pledge.",
   codes: ["RECEIVABLE_PLEDGED"],
@@ -36,7 +36,10 @@ export const waive = operation({
     const before = ctx.require(receivables, id);
     const { invoice, holder, currency } = before;
     const pledge = requireFirstClaimant(ctx, before);
-    requireInDefault(ctx, before);
+    const debt = requireInDefault(ctx, before);
+
+    ctx.countOutflow(ctx.acting, currency, pledge?.owed ?? highestClaim(before, debt));
+
     const amount = pledge?.owed ?? before.unpaid;
     const waiver = { invoice, receivable: id, by: ctx.acting, holder, currency, amount };
     ctx.emit(receivableWaived, { ...waiver, isPledge: pledge !== undefined });
@@ -44,6 +47,15 @@ export const waive = operation({
     else putReceivable(ctx, id, { ...before, pledge: undefined });
   },
 });
+
+/**
+ * I-21: the most that a receivable can still earn. It includes future interest, because the cost must not rise
+ * above that of a request while the request waits for its approval.
+ */
+function highestClaim({ unpaid, interest }: Receivable, debt: Invoice): number {
+  const futureInterest = (BigInt(debt.interestLeft) * BigInt(unpaid)) / BigInt(debt.unpaid);
+  return unpaid + interest + Number(futureInterest);
+}
 
 /** FI-11: removes a receivable and its interest from the debt. */
 function writeOff(ctx: Context, id: Id<"rcv">, invoice: Id<"inv">): void {

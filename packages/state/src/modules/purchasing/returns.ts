@@ -330,7 +330,14 @@ export function acceptAdjustment(
   check((seenCredits ?? charge.credited) === charge.credited, "TERMS_CHANGED", {
     reason: "the delivery has had another credit",
   });
-  for (const { unit } of requireCreditableUnits(ctx, shipment, items)) {
+
+  const returnedUnits = requireCreditableUnits(ctx, shipment, items);
+
+  // RT-8: staff can ship the reopened line alone, so the buyer could collect the parts of one unit after another.
+  const replacesChangedUnit = adjusts.reopens && returnedUnits.some((it) => it.hasChanged);
+  if (replacesChangedUnit) ctx.reportGoods({ kind: "effect", effect: "transfer" });
+
+  for (const { unit } of returnedUnits) {
     // RT-2: the supplier has seen only earlier refunds. Parts cannot change in transit.
     check(!hasRefundSince(ctx, unit, despatchedAt), "TERMS_CHANGED", {
       unit,

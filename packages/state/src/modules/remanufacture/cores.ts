@@ -192,6 +192,10 @@ export const refund = operation({
     const record = ctx.require(coreDeposits, id);
     requireActing(ctx, record.seller);
     leaveStatus(ctx, id, record, "HELD", "RETURNED", "DISPUTED");
+
+    // I-21: the seller gives up its claim to the deposit, unless it has a core that it does not dispute.
+    if (record.status !== "RETURNED") ctx.countOutflow(record.seller, record.currency, record.amount);
+
     endDeposit(ctx, id, "REFUNDED");
   },
 });
