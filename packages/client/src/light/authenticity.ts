@@ -10,7 +10,6 @@ import {
   describeReport,
   isOrderEnded,
   type Keyspace,
-  namedParties,
   orders,
   type PublicSeal,
   type PublicUnit,
@@ -65,10 +64,7 @@ const REASONS = {
     "quality warning",
     "A seal of the item, a part or a material was opened, cloned or reported by its issuer.",
   ],
-  SUSPECT_MATERIAL: [
-    "quality warning",
-    "A correction shows that the item may contain blocked or unsuitable material.",
-  ],
+  SUSPECT_MATERIAL: ["quality warning", "The item may contain blocked or unsuitable material."],
   ROYALTY_UNPAID: ["unverified", "The designer has not been paid for this unit."],
   NO_SEAL: ["unverified", "The unit has no seal, so nothing links an item to this record."],
   SEAL_NOT_BOUND: ["unverified", "The seal is not bound to a unit."],
@@ -458,14 +454,19 @@ class AuthenticityCheck {
     if (!this.isUnpaidInOrder) this.add("ROYALTY_UNPAID", name);
   }
 
-  /** The proven order must name the viewer. Access to it shows nothing, because the maker's node can serve anyone. */
+  /**
+   * The viewer must be the proven order's buyer or maker. An order can name its other parties without their consent.
+   * Access to it shows nothing, because the maker's node can serve anyone.
+   */
   private async isInOpenOrderOfViewer(unit: Id<"unit">): Promise<boolean> {
     const viewer = await this.light?.viewer?.();
     if (viewer === undefined) return false;
     const id = (await this.read(units, unit))?.order;
     const order = id && (await this.read(orders, id));
     if (order === undefined || isOrderEnded(order)) return false;
-    return namedParties(order).some((it) => equalBytes(it, viewer));
+
+    const { buyer, maker } = order.terms;
+    return equalBytes(viewer, buyer) || equalBytes(viewer, maker);
   }
 
   private checkFlag({ flag }: Pick<PublicUnit, "flag">, name: string, detail?: string): void {
