@@ -1,4 +1,4 @@
-import { INBOX_ITEMS_MAX, inboxResponse } from "@touchmark/api";
+import { INBOX_PAGE_MAX, inboxResponse } from "@touchmark/api";
 import { Amount, addNanos, DAY, Duration, isRejection, must, type Nanos, validate } from "@touchmark/core";
 import { outage } from "@touchmark/engine/testing";
 import { balances, orders } from "@touchmark/state";
@@ -179,7 +179,7 @@ test("F-8 with four validators, a file with threshold 2 needs three of them as c
   expect(await rekey("Reg", "Reg2", "Cert")).toEqual(["Ada file.rekey plan"]);
 });
 
-test("an inbox with too many items keeps the earliest deadlines and says that it is incomplete", async () => {
+test("a full page has the earliest deadlines and says that it is incomplete", async () => {
   const scene = new Scene("licence-withheld", "rfq.publish");
   const { ledger } = scene.setup;
   const [releaser, first] = [ledger.id("Mia"), addNanos(ledger.now, DAY)];
@@ -192,9 +192,9 @@ test("an inbox with too many items keeps the earliest deadlines and says that it
   } as const;
   scene.send("Cy", { ...hold, until: first });
   const later = Array.from({ length: 50 }, () => ({ ...hold, until: addNanos(first, DAY) }));
-  for (let sent = 0; sent < INBOX_ITEMS_MAX; sent += later.length) scene.send("Cy", ...later);
+  for (let sent = 0; sent < INBOX_PAGE_MAX; sent += later.length) scene.send("Cy", ...later);
   const { items, isComplete } = must((await scene.inboxes()).get("Mia"), "an inbox");
-  expect([items.length, items[0]?.deadline, isComplete]).toEqual([INBOX_ITEMS_MAX, first, false]);
+  expect([items.length, items[0]?.deadline, isComplete]).toEqual([INBOX_PAGE_MAX, first, false]);
 });
 
 test("L-54 after an outage, the inbox shows the extended deadline", async () => {

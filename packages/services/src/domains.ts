@@ -21,10 +21,7 @@ import { shopDomain } from "./domains/shop/domain.ts";
 import { tradeDomain } from "./domains/trade/domain.ts";
 import { unitsDomain } from "./domains/units/domain.ts";
 
-/**
- * Within a stage, the inbox collects entries in this order, and a full inbox drops the last ones. Proposals therefore
- * precede unverified participants and RFQs, which are cheap to create.
- */
+/** The inbox lists the items of one section that have the same deadline in this order. */
 export const DOMAINS: readonly Domain[] = [
   governanceDomain,
   rewardsDomain,

@@ -19,6 +19,7 @@ import {
   startNode,
   story,
 } from "./indexing-suite.ts";
+import { inboxSuite } from "./inbox-suite.ts";
 import { listSuite } from "./list-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
 import { productionSuite } from "./production-suite.ts";
@@ -79,6 +80,7 @@ describe("PostgreSQL", () => {
   recallSuite(newPostgres);
   largeListSuite(newPostgres);
   dashboardSuite(newPostgres);
+  inboxSuite(newPostgres);
   statementSuite(newPostgres);
 
   test("CO-18 the index has a renamed part's new name", async () => {

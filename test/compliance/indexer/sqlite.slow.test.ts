@@ -5,6 +5,7 @@ import { sampleSize } from "../../support/sample-size.ts";
 import { catalogueSuite } from "./catalogue-suite.ts";
 import { comparisonSuite } from "./comparison-suite.ts";
 import { dashboardSuite } from "./dashboard-suite.ts";
+import { inboxSuite } from "./inbox-suite.ts";
 import { indexingSuite, startNode, story } from "./indexing-suite.ts";
 import { listSuite } from "./list-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
@@ -22,6 +23,7 @@ describe("RC-31 RC-32 recalls", () =>
   recallSuite(newSqlite, sampleSize({ quick: RECALL_UNITS, full: 10_000 })));
 describe("large lists", () => largeListSuite(newSqlite));
 describe("dashboards", () => dashboardSuite(newSqlite));
+describe("the inbox", () => inboxSuite(newSqlite));
 describe("statements", () => statementSuite(newSqlite));
 describe("comparison with the ledger", () => comparisonSuite(newSqlite));
 

@@ -70,7 +70,7 @@ const STATE_TABLES = [
     "machine_tags",
     "qualifications",
     "lot_parents",
-    "lot_resolutions",
+    "inbox_rows",
     "stock",
     "batch_entries",
     "expiries",

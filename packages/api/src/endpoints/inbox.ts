@@ -31,7 +31,7 @@ export const INBOX_PAGE_MAX = 100;
 /** The items in a response that has a page of every group. */
 export const INBOX_ITEMS_MAX = INBOX_GROUPS.length * INBOX_PAGE_MAX;
 
-const CURSOR_LENGTH_MAX = 256;
+const CURSOR_LENGTH_MAX = 512;
 
 const INBOX_PAGE_QUERY = {
   group: optionalChoice(

@@ -75,12 +75,13 @@ export async function entryPage<K, V>(
 /** AES key wrap with padding (RFC 5649), which is deterministic and authenticated. */
 const CURSOR_CIPHER = "id-aes256-wrap-pad";
 const CURSOR_IV = Buffer.from("a65959a6", "hex");
+const INVALID_AFTER = "`after` must be the `next` value of the previous page.";
 
 /**
  * N-174: encrypts the hex cursors of a list that skips hidden records. A cursor can be a hidden id, and a caller
  * that could choose where a page starts would find such ids by bisection. All nodes derive the same key.
  */
-export function cursorCipher(chain: ChainReader, salts: SecretHolder) {
+export function cursorCipher(chain: ChainReader, salts: SecretHolder, invalidText = INVALID_AFTER) {
   const key = () =>
     createHmac("sha256", requireSaltSource(salts, chain.view, chain.height).secret)
       .update("list cursor")
@@ -94,7 +95,7 @@ export function cursorCipher(chain: ChainReader, salts: SecretHolder) {
       } catch {
         // OpenSSL's error for a forged cursor means nothing to the caller.
       }
-      throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
+      throw new Problem("PARAMETER_INVALID", invalidText);
     },
   };
 }

@@ -2,7 +2,7 @@ import type { Route } from "../api/router.ts";
 import type { Activity } from "../indexer/dashboards/activity.ts";
 import type { Condition } from "../indexer/database.ts";
 import type { EventRules } from "../indexer/event-rule.ts";
-import type { InboxStages } from "../indexer/inbox-collector.ts";
+import type { InboxSource } from "../indexer/inbox-source.ts";
 import type { RowRule } from "../indexer/row-rule.ts";
 import type { Payment, Sale } from "../indexer/statements/payment-rule.ts";
 import type { Table } from "../indexer/table.ts";
@@ -15,7 +15,7 @@ export interface Domain {
   readonly rows?: readonly RowRule[];
   /** Queries for the `kind` and `id` of the records whose rows an event changes without naming them. */
   readonly dependants?: EventRules<Condition>;
-  readonly inbox?: InboxStages;
+  readonly inbox?: readonly InboxSource[];
   /** Every event that moves money needs a rule, or statements will not add up to balances. */
   readonly payments?: EventRules<Payment>;
   readonly sales?: EventRules<Sale>;

@@ -1,80 +1,78 @@
-/** Collects a participant's inbox from the rules of every domain. */
+/** Collects pages of a participant's inbox from the sources of every domain. */
 
 import {
   INBOX_GROUPS,
-  INBOX_PAGE_MAX,
   type Inbox,
   type InboxCursor,
   type InboxGroup,
-  isUrgentAction,
+  type InboxItem,
 } from "@touchmark/api";
 import { type Id, Nanos } from "@touchmark/core";
-import { bidderOf, type Participant, participants } from "@touchmark/state";
-import { DOMAINS } from "../domains.ts";
-import { queryEach, type Sql, textIn } from "./database.ts";
-import { Collector, type InboxStages, type Item } from "./inbox-collector.ts";
+import { bidderOf, participants } from "@touchmark/state";
+import { numberIn, queryEach, type Sql, textIn } from "./database.ts";
+import { type PageEntry, type PageQuery, readPage } from "./inbox-page.ts";
+import type { InboxRead } from "./inbox-source.ts";
 import type { Present } from "./records.ts";
 
-const NAMES = `SELECT r.id, r.name, m.title FROM records r LEFT JOIN versions v ON v.id = r.version
-  LEFT JOIN metadata m ON m.digest = v.meta_digest WHERE r.id IN (?)`;
+const RECORDS = `SELECT r.id, r.name, r.first_height, r.first_position, m.title FROM records r
+  LEFT JOIN versions v ON v.id = r.version LEFT JOIN metadata m ON m.digest = v.meta_digest WHERE r.id IN (?)`;
 
-async function collectStage(stage: keyof InboxStages, inbox: Collector, me: Participant): Promise<void> {
-  for (const domain of DOMAINS) {
-    // Two domains can read the same kind of record, and one must not use up the budget of the other.
-    inbox.budgets.clear();
-    await domain.inbox?.[stage]?.(inbox, me);
-  }
+export interface InboxQuery extends Partial<Omit<PageQuery, "group">> {
+  /** Without a group, the result has the first page of each. */
+  readonly group?: InboxGroup | undefined;
 }
 
-function byDeadline({ deadline: a = Nanos.max }: Item, { deadline: b = Nanos.max }: Item): number {
+function compareDeadlines({ deadline: a = Nanos.max }: PageEntry, { deadline: b = Nanos.max }: PageEntry) {
   return Number(a > b) - Number(a < b);
 }
 
-function byPriority(a: Item, b: Item): number {
-  return Number(isUrgentAction(b.action)) - Number(isUrgentAction(a.action)) || byDeadline(a, b);
+/** Names a page's entries, and sorts them by section and deadline. Notices and newer records win a tie. */
+async function itemsOf(sql: Sql, group: InboxGroup, entries: readonly PageEntry[]): Promise<InboxItem[]> {
+  const ids = new Set(entries.flatMap((it) => [it.record, it.origin.record]));
+  const rows = await queryEach(sql, RECORDS, [...ids]);
+  const records = new Map(rows.map((it) => [textIn(it, "id"), it]));
+
+  const numberOf = ({ origin }: PageEntry, column: string) => {
+    const row = records.get(origin.record);
+    return row === undefined ? 0 : numberIn(row, column);
+  };
+  const sorted = entries.toSorted(
+    (a, b) =>
+      a.origin.queue.rank - b.origin.queue.rank ||
+      compareDeadlines(a, b) ||
+      Number(b.notice !== undefined) - Number(a.notice !== undefined) ||
+      a.origin.queue.number - b.origin.queue.number ||
+      numberOf(b, "first_height") - numberOf(a, "first_height") ||
+      numberOf(b, "first_position") - numberOf(a, "first_position"),
+  );
+
+  return sorted.map(({ origin: _, ...entry }) => {
+    const row = records.get(entry.record);
+    const name = row && (textIn(row, "name") || textIn(row, "title"));
+    return { ...entry, name: name || undefined, group };
+  });
 }
 
-function isKeptFirst({ action, notice }: Item): boolean {
-  return notice !== undefined || isUrgentAction(action);
-}
-
-function groupOf({ action }: Item): InboxGroup {
-  if (isUrgentAction(action)) return "warnings";
-  return action === "participant.object" ? "recovery" : "own";
-}
-
-/** An unknown participant or a closed account has an empty inbox. */
+/** An unknown participant or a closed account has an empty inbox. The cursors are not encrypted yet. */
 export async function collectInbox(
   sql: Sql,
   { state, now }: Present,
   participant: Id<"acct">,
-  query: { readonly group?: InboxGroup | undefined; readonly cursor?: string | undefined } = {},
-): Promise<Inbox> {
+  query: InboxQuery = {},
+): Promise<Inbox & { readonly next: readonly InboxCursor[] }> {
   const me = state.get(participants, participant);
-  if (me === undefined || me.status === "CLOSED") return { items: [], isComplete: true };
-  const inbox = new Collector(sql, bidderOf(state, participant, now));
-  await collectStage("own", inbox, me);
-  // Anyone can publish RFQs and proposals, so they must not push the participant's own entries past the limit.
-  // Notices are kept first, because webhooks and emails depend on them.
-  inbox.items.sort((a, b) => Number(isKeptFirst(b)) - Number(isKeptFirst(a)) || byPriority(a, b));
-  await collectStage("incoming", inbox, me);
-  await collectStage("open", inbox, me);
+  if (me === undefined || me.status === "CLOSED") return { items: [], isComplete: true, next: [] };
 
-  const start = Number(query.cursor) || 0;
-  const end = start + INBOX_PAGE_MAX;
-  const items: Item[] = [];
+  const { readsKind = () => true } = query;
+  const read: InboxRead = { sql, ctx: bidderOf(state, participant, now), me, isComplete: true };
+  const items: InboxItem[] = [];
   const next: InboxCursor[] = [];
+
   for (const group of query.group === undefined ? INBOX_GROUPS : [query.group]) {
-    const all = inbox.items.filter((it) => groupOf(it) === group);
-    items.push(...all.slice(start, end).map((it) => ({ ...it, group })));
-    if (all.length > end) next.push({ group, cursor: `${end}` });
+    const { entries, cursor } = await readPage(read, { group, cursor: query.cursor, readsKind });
+    items.push(...(await itemsOf(sql, group, entries)));
+    if (cursor !== undefined) next.push({ group, cursor });
   }
 
-  const rows = await queryEach(sql, NAMES, [...new Set(items.map((it) => it.record))]);
-  const names = new Map(rows.map((it) => [textIn(it, "id"), textIn(it, "name") || textIn(it, "title")]));
-  return {
-    items: items.map((it) => ({ ...it, name: names.get(it.record) || undefined })),
-    isComplete: inbox.isComplete && next.length === 0,
-    next,
-  };
+  return { items, isComplete: read.isComplete && next.length === 0, next };
 }

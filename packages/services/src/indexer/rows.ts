@@ -28,6 +28,10 @@ const ROW_RULES = Map.groupBy(
   DOMAINS.flatMap((it) => it.rows ?? []),
   ([kind]) => kind,
 );
+const INBOX_RULES = Map.groupBy(
+  DOMAINS.flatMap((it) => it.inbox ?? []).flatMap(({ rows }) => (rows === undefined ? [] : [rows])),
+  ([kind]) => kind,
+);
 const DETAIL_TABLES = new Set(TABLES.filter((it) => it.recordColumn !== undefined).map((it) => it.name));
 /** I-4: the first request to end an affiliation has no event, so rows from this field would become stale. */
 const UNINDEXED_FIELD: keyof Participant = "endingAffiliates";
@@ -52,6 +56,11 @@ function holdRows(state: StateView, record: string, held: NonNullable<Specifics[
     const hold = id && state.get(holds, id);
     return id && hold ? [{ record, purpose, hold: idText("hold", id), payer: accountText(hold.payer) }] : [];
   });
+}
+
+function inboxDetails(state: StateView, { kind, id }: Reference, text: string): Details {
+  const rules = INBOX_RULES.get(kind);
+  return rules === undefined ? {} : { inbox_rows: rules.flatMap(([, rowsFor]) => rowsFor(state, id, text)) };
 }
 
 function fieldOf(value: unknown, name: string): unknown {
@@ -90,7 +99,11 @@ export function rowsOf(state: StateView, { kind, id }: Reference, text: string):
     status,
     name,
     version: version && versionText(version),
-    details: { ...details, ...(held && { holds: holdRows(state, text, held) }) },
+    details: {
+      ...details,
+      ...(held && { holds: holdRows(state, text, held) }),
+      ...inboxDetails(state, { kind, id }, text),
+    },
     parties,
     related,
   };

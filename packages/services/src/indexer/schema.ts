@@ -6,7 +6,7 @@ import type { Dialect, Sql } from "./database.ts";
 import type { Table } from "./table.ts";
 
 /** Increase this with any change to a table or its contents, also in a domain. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 27;
+export const SCHEMA_VERSION = 28;
 
 const SHARED_TABLES: readonly Table[] = [
   {
@@ -75,6 +75,14 @@ const SHARED_TABLES: readonly Table[] = [
     columns:
       "record TEXT NOT NULL, purpose TEXT NOT NULL, hold TEXT NOT NULL, payer TEXT NOT NULL, PRIMARY KEY (record, purpose)",
     indexes: { holds_by_payer: "(payer, record, purpose)" },
+    recordColumn: "record",
+    withoutRowid: true,
+  },
+  {
+    name: "inbox_rows",
+    columns: `record TEXT NOT NULL, queue TEXT NOT NULL, participant TEXT NOT NULL, due INTEGER NOT NULL,
+      PRIMARY KEY (record, queue, participant)`,
+    indexes: { inbox_by_participant: "(participant, queue, due, record)" },
     recordColumn: "record",
     withoutRowid: true,
   },

@@ -9,6 +9,9 @@ import type { Reference } from "../../src/indexer/row-rule.ts";
 import { createTables } from "../../src/indexer/schema.ts";
 import { openSqlite } from "../../src/indexer/sqlite.ts";
 
+export { collectInbox, type InboxQuery } from "../../src/indexer/inbox.ts";
+export { INBOX_CANDIDATES_MAX } from "../../src/indexer/inbox-page.ts";
+
 /** Indexes the blocks in memory, and returns the inbox of each named participant. */
 export async function inboxesOf(
   { blocks, view }: { readonly blocks: readonly AppliedBlock[]; readonly view: StateView },

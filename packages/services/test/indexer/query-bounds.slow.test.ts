@@ -1,19 +1,18 @@
 import { join } from "node:path";
 import { allItems } from "@touchmark/client";
 import { Amount, ID_BYTES, type Id, type IdKind, idToText, must, Nanos, toId } from "@touchmark/core";
+import { recalls, type StateView } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { ANONYMOUS } from "../../src/access/caller.ts";
 import { Viewer } from "../../src/access/viewer.ts";
 import { currentIndex } from "../../src/api/index-access.ts";
-import { recallEntries } from "../../src/domains/recalls/inbox.ts";
 import { findDiversions, findProgress } from "../../src/domains/recalls/reports.ts";
 import { categoryOf, insertParties, Strings } from "../../src/indexer/compact-rows.ts";
 import { findTotals } from "../../src/indexer/dashboards/totals.ts";
 import { insert, type Sql } from "../../src/indexer/database.ts";
 import { indexedEntities } from "../../src/indexer/ids.ts";
 import { collectInbox } from "../../src/indexer/inbox.ts";
-import type { InboxContext } from "../../src/indexer/inbox-rule.ts";
 import { type EntryKey, keyOfEntry, mergeLists } from "../../src/indexer/lists/merge.ts";
 import { unitsOfLot } from "../../src/indexer/lot-units.ts";
 import { patternsOf, searchText } from "../../src/indexer/matching.ts";
@@ -148,9 +147,12 @@ test("N-73 a large recall is counted in pages, and a common name or prefix finds
 test("the inbox of a holder of thousands of recalled units has one entry, and reads one row for it", async () => {
   const { sql, writer } = await openIndex({ rowsExaminedMax: 5 });
   await writer.query("UPDATE recall_marks SET party = ?", [idToText("acct", OWNER)]);
-  const ctx: object = { acting: OWNER, require: () => ({ status: "OPEN", cause: "recall", issuer: OWNER }) };
-  expect(await recallEntries(sql, ctx as InboxContext)).toMatchObject({
-    entries: [{ action: "recall.read", record: idToText("rcll", RECALL) }],
+  const recall = { status: "OPEN", cause: "recall" };
+  const state: object = { get: (space: unknown) => (space === recalls ? recall : { status: "VERIFIED" }) };
+  const present = { state: state as StateView, now: Nanos.min };
+
+  expect(await collectInbox(sql, present, OWNER, { group: "warnings" })).toMatchObject({
+    items: [{ action: "recall.read", record: idToText("rcll", RECALL) }],
     isComplete: true,
   });
 });
@@ -214,7 +216,7 @@ test("N-73 a statement that examines too many rows fails, and makes an inbox inc
   await expect(tooLarge).rejects.toMatchObject({ code: "QUERY_TOO_LARGE" });
   const flooded: Sql = {
     ...sql,
-    query: (text, values) => (text.includes("FROM party_rows") ? tooLarge : sql.query(text, values)),
+    query: (text, values) => (text.includes("FROM inbox_rows") ? tooLarge : sql.query(text, values)),
   };
   const builder = new ChainBuilder(genesisOf());
   const present = { state: new FakeChainReader(builder.start.writes).view, now: builder.nextTime };

@@ -3,6 +3,7 @@ import {
   getInbox,
   getInboxNotices,
   hasPeriod,
+  type Inbox,
   type InboxItem,
   Problem,
   recordEndpoints,
@@ -15,13 +16,14 @@ import { businessTime, type LinkedEntity } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { createdIn, eventRange } from "../../indexer/event-range.ts";
 import { indexedEntities } from "../../indexer/ids.ts";
-import { collectInbox } from "../../indexer/inbox.ts";
+import { collectInbox, type InboxQuery } from "../../indexer/inbox.ts";
 import { findNames } from "../../indexer/names.ts";
 import type { Present } from "../../indexer/records.ts";
 import { entityPage, lotUnitsPage } from "../entity-lists.ts";
 import { currentIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { recordAt } from "../state-queries.ts";
+import type { Service } from "../service.ts";
+import { cursorCipher, recordAt } from "../state-queries.ts";
 
 /** An item can name a record that its reader may not read, such as the lot that a laboratory has failed. */
 function withDeals(
@@ -38,6 +40,38 @@ function withDeals(
     return dealOf(named.kind, record, (it) => equalBytes(it, participant), time);
   });
   return items.map((it, at) => ({ ...it, ...deals[at] }));
+}
+
+/** The kinds of record whose items the viewer gets in a participant's inbox. */
+function kindFilter(viewer: Viewer, participant: Id<"acct">): (kind: string) => boolean {
+  // N-167: approval requests are for staff.
+  if (viewer.isSuspended()) return (kind) => kind !== "aprq";
+
+  const rights = viewer.seesEverything ? undefined : viewer.rightsIn(participant);
+  if (rights === undefined) return () => true;
+
+  return (kind) => {
+    // A recall is public, and its item concerns the roles that handle goods.
+    const entity = indexedEntities().get(kind === "rcll" ? "unit" : kind);
+    return entity !== undefined && rights.reads.includes(entity.name);
+  };
+}
+
+/** N-1071: a cursor names a record that its reader may not know, so it is encrypted. */
+async function readInbox(service: Service, participant: Id<"acct">, query: InboxQuery): Promise<Inbox> {
+  if (query.cursor !== undefined && query.group === undefined) {
+    throw new Problem("PARAMETER_INVALID", "`cursor` needs the `group` that it belongs to.");
+  }
+
+  const cipher = cursorCipher(service.chain, service.salts, "`cursor` must come from the `next` list of the previous page.");
+  const decrypt = (hex: string) => Buffer.from(cipher.decrypt(hex), "hex").toString();
+  const encrypt = (text: string) => cipher.encrypt(Buffer.from(text).toString("hex"));
+
+  const cursor = query.cursor && decrypt(query.cursor);
+  const sql = await currentIndex(service);
+  const inbox = await collectInbox(sql, presentOf(service), participant, { ...query, cursor });
+
+  return { ...inbox, next: inbox.next.map((it) => ({ group: it.group, cursor: encrypt(it.cursor) })) };
 }
 
 /** N-48: the list route and the single-record route of one entity kind. */
@@ -75,27 +109,14 @@ export const RECORD_ROUTES: readonly Route[] = [
   }),
   route(getInbox, async (service, { query: { participant, ...page }, viewer }) => {
     viewer.requireSelf(participant, () => true);
-    const found = await collectInbox(await currentIndex(service), presentOf(service), participant, page);
-    const inbox = { ...found, items: withDeals(presentOf(service), viewer, participant, found.items) };
-    // N-167: approval requests are for staff.
-    if (viewer.isSuspended())
-      return { ...inbox, items: inbox.items.filter((it) => !it.record.startsWith("aprq1")) };
-    const rights = viewer.seesEverything ? undefined : viewer.rightsIn(participant);
-    if (rights === undefined) return inbox;
-    // A recall is public, and its item concerns the roles that handle goods.
-    const kindOf = (id: string) => (id.startsWith("rcll1") ? "unit" : id.slice(0, id.indexOf("1")));
-    const isInRole = ({ record }: InboxItem) =>
-      rights.reads.includes(indexedEntities().get(kindOf(record))?.name ?? "");
-    return { ...inbox, items: inbox.items.filter(isInRole) };
+
+    const inbox = await readInbox(service, participant, { ...page, readsKind: kindFilter(viewer, participant) });
+    return { ...inbox, items: withDeals(presentOf(service), viewer, participant, inbox.items) };
   }),
   route(getInboxNotices, async (service, { query: { participant, registrar, ...page }, viewer }) => {
     viewer.requireNotifier(participant, registrar);
-    const { items, next } = await collectInbox(
-      await currentIndex(service),
-      presentOf(service),
-      participant,
-      page,
-    );
+
+    const { items, next } = await readInbox(service, participant, page);
     return {
       items: items.map(({ action, deadline, notice, group }) => ({
         action,

@@ -1,9 +1,7 @@
 /** Inbox rules for programmes. */
-import { equalBytes } from "@touchmark/core";
 import {
   type Audit,
   accreditationOf,
-  accreditations,
   audits,
   failedAudits,
   isAppointed,
@@ -14,7 +12,9 @@ import {
   programmes,
   standards,
 } from "@touchmark/state";
-import type { Collector, InboxStages } from "../../indexer/inbox-collector.ts";
+import { EVERYONE, type InboxRead, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
+import { textIn } from "../../indexer/database.ts";
+import { idText, storedId } from "../../indexer/ids.ts";
 import { entry, type InboxContext, type InboxEntry, isVerifiedAs } from "../../indexer/inbox-rule.ts";
 
 /** `own` are the audits of this programme. */
@@ -43,19 +43,39 @@ function* programmeEntries(
     yield entry("programme.certify", lapsesAt, otherwise);
 }
 
-async function addApplications(inbox: Collector): Promise<void> {
-  const held = await inbox.find("accr", accreditations, { party: inbox.ctx.acting, statuses: ["ACTIVE"] });
-  for (const { id, record } of await inbox.find("prog", programmes, { statuses: ["APPLIED"] })) {
-    if (!held.some((it) => equalBytes(it.record.standard, record.standard))) continue;
-    const found = await inbox.find("audt", audits, { party: record.producer, roles: ["producer"] });
-    if (inbox.budgets.get("audt")?.hasTruncated === true) return;
-    const own = found.map((it) => it.record).filter((it) => equalBytes(it.programme, id));
-    inbox.add("prog", id, programmeEntries(inbox.ctx, record, own));
+/** The newest audits of one programme that the inbox examines. */
+const AUDITS_MAX = 100;
+const NEWEST_AUDITS = `SELECT id FROM audits WHERE programme = ? ORDER BY time DESC, id DESC LIMIT ${AUDITS_MAX}`;
+
+/** Returns the ids of the audits of each programme whose producer has appointed the participant. */
+async function loadAudits({ sql, ctx }: InboxRead, records: readonly string[]) {
+  const byProgramme = new Map<string, readonly string[]>();
+
+  for (const text of records) {
+    const producer = ctx.get(programmes, storedId("prog", text))?.producer;
+    if (producer === undefined || !isAppointed(ctx, producer, ctx.acting)) continue;
+
+    const rows = await sql.query(NEWEST_AUDITS, [text]);
+    byProgramme.set(text, rows.map((it) => textIn(it, "id")));
   }
+
+  return byProgramme;
 }
 
-export const CERTIFICATION_INBOX: InboxStages = {
-  async open(inbox, me) {
-    if (isVerifiedAs(inbox.ctx, me, "auditor", "certifier")) await addApplications(inbox);
-  },
-};
+export const CERTIFICATION_INBOX: readonly InboxSource[] = [
+  recordSource("prog", programmes, {
+    name: "programme",
+    parties: { public: ({ status }) => (status === "APPLIED" ? [EVERYONE] : []) },
+    deadline: (it) => it.lapsesAt,
+    readsFor: ({ ctx, me }) => (isVerifiedAs(ctx, me, "auditor", "certifier") ? [EVERYONE] : []),
+    async loadEntries(read, records) {
+      const byProgramme = await loadAudits(read, records);
+
+      return (ctx, programme, id) => {
+        const texts = byProgramme.get(idText("prog", id)) ?? [];
+        const own = texts.flatMap((it) => ctx.get(audits, storedId("audt", it)) ?? []);
+        return programmeEntries(ctx, programme, own);
+      };
+    },
+  }),
+];

@@ -4,7 +4,6 @@ import {
   acceptsClaims,
   anchorExpiry,
   type Channel,
-  type ChannelLink,
   channelAnchors,
   channelLink,
   channelOutboxes,
@@ -15,19 +14,17 @@ import {
   SINGLETON_KEY,
   sentTransfers,
 } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
-import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { accountSource, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
+import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 
-/** For a channel's record on the main chain. */
-function* channelEntries(ctx: InboxContext, channel: Channel, id: Id<"chan">): Iterable<InboxEntry> {
-  const { members, closure, arbiter } = channel;
+/** For a channel's record on the main chain, from the request for its closure on. */
+function* closureEntries(ctx: InboxContext, channel: Channel, id: Id<"chan">): Iterable<InboxEntry> {
+  const { status, members, closesAt, closure, arbiter } = channel;
   const isMember = isMe(ctx, ...members.map((it) => it.account));
-  if (closure === undefined) {
-    if (isMember) yield* memberEntries(ctx, channel, id);
-    yield* overdueEntries(ctx, id, ctx.acting);
-    return;
-  }
-  if (channel.status !== "CLOSED") return;
+  if (isMember && status === "CLOSING") yield entry("channel.anchor", closesAt, "The channel closes.");
+
+  if (status !== "CLOSED" || closure === undefined) return;
+
   const byDefault = "The pool is paid out by any claimed balances, or else by net deposits.";
   const mayRule = ctx.now > closure.agreeBy;
   if (isMember && !agreesWithAll(ctx, channel, id))
@@ -41,18 +38,29 @@ function* channelEntries(ctx: InboxContext, channel: Channel, id: Id<"chan">): I
 }
 
 /** For the channel's own chain. */
-function* withdrawalEntries(ctx: InboxContext, { id, members }: ChannelLink): Iterable<InboxEntry> {
-  const me = members.find((it) => isMe(ctx, it.participant));
-  if (me !== undefined) yield* overdueEntries(ctx, id, me.account);
+function* withdrawalEntries(ctx: InboxContext): Iterable<InboxEntry> {
+  const link = ctx.get(channelLink, SINGLETON_KEY);
+  const me = link?.members.find((it) => isMe(ctx, it.participant));
+  if (link === undefined || me === undefined) return;
+
+  for (const it of overdueEntries(ctx, link.id, me.account)) yield about("chan", link.id, it);
 }
 
-function* memberEntries(ctx: InboxContext, channel: Channel, id: Id<"chan">): Iterable<InboxEntry> {
-  const { status, closesAt, closeVotes } = channel;
-  if (status === "CLOSING") yield entry("channel.anchor", closesAt, "The channel closes.");
-  else if (status === "OPEN" && ctx.now > anchorExpiry(channel, ctx.require(channelAnchors, id)))
-    yield entry("channel.anchor", undefined, "A member can request the channel's closure.");
-  if (closeVotes.length > 0 && !isMe(ctx, ...closeVotes))
-    yield entry("channel.close", undefined, "The channel stays open.");
+/** For a channel's record on the main chain, until it closes. These entries have no deadline. */
+function* runningEntries(ctx: InboxContext, channel: Channel, id: Id<"chan">): Iterable<InboxEntry> {
+  const { status, members, closure, closeVotes } = channel;
+  if (closure !== undefined) return;
+
+  if (isMe(ctx, ...members.map((it) => it.account))) {
+    if (status === "OPEN" && ctx.now > anchorExpiry(channel, ctx.require(channelAnchors, id))) {
+      yield entry("channel.anchor", undefined, "A member can request the channel's closure.");
+    }
+    if (closeVotes.length > 0 && !isMe(ctx, ...closeVotes)) {
+      yield entry("channel.close", undefined, "The channel stays open.");
+    }
+  }
+
+  yield* overdueEntries(ctx, id, ctx.acting);
 }
 
 function* overdueEntries(ctx: InboxContext, channel: Id<"chan">, account: Id<"acct">): Iterable<InboxEntry> {
@@ -81,12 +89,24 @@ function agreesWithAll(ctx: InboxContext, { members }: Channel, channel: Id<"cha
   });
 }
 
-export const CHANNEL_INBOX: InboxStages = {
-  async own(inbox) {
-    const { ctx } = inbox;
-    const link = ctx.get(channelLink, SINGLETON_KEY);
-    const query = { party: ctx.acting, statuses: ["OPEN", "CLOSING", "CLOSED"] };
-    if (link === undefined) await inbox.apply("chan", channels, query, channelEntries);
-    else inbox.add("chan", link.id, withdrawalEntries(ctx, link));
-  },
-};
+function accountsOf({ members, accounts }: Channel): readonly Id<"acct">[] {
+  return [...members.map((it) => it.account), ...accounts];
+}
+
+export const CHANNEL_INBOX: readonly InboxSource[] = [
+  recordSource("chan", channels, {
+    name: "channelClosure",
+    parties: {
+      ownSigned: (it) => (it.status === "CLOSING" || it.status === "CLOSED" ? accountsOf(it) : []),
+      disputes: ({ status, arbiter }) => (status === "CLOSED" ? [arbiter] : []),
+    },
+    deadline: ({ closure, closesAt }) => closure?.agreeBy ?? closesAt,
+    entries: closureEntries,
+  }),
+  recordSource("chan", channels, {
+    name: "channel",
+    parties: { ownSigned: (it) => (it.status === "OPEN" || it.status === "CLOSING" ? accountsOf(it) : []) },
+    entries: runningEntries,
+  }),
+  accountSource("ownSigned", "chan", ({ ctx }) => withdrawalEntries(ctx)),
+];

@@ -2,7 +2,6 @@
 import { contractDisputeDefault, nextContractStep } from "@touchmark/api/contracts";
 import { dismissalOf } from "@touchmark/state";
 import {
-  CONTRACT_STATUSES,
   type Contract,
   contractReadingOf,
   contracts,
@@ -10,7 +9,7 @@ import {
   periodEnd,
   rightsOfUse,
 } from "@touchmark/state/contracts";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 
 function* disputeEntries(ctx: InboxContext, contract: Contract): Iterable<InboxEntry> {
@@ -29,7 +28,6 @@ function* contractEntries(ctx: InboxContext, contract: Contract): Iterable<Inbox
   // The arbiter's entry comes from the dispute, which can be open in any status.
   if (step !== undefined && step.by !== "arbiter" && isMe(ctx, terms[step.by]))
     yield entry(`contract.${step.action}`, until, step.otherwise);
-  yield* disputeEntries(ctx, contract);
   if (account === undefined || !isContractRunning(contract)) return;
   const { outageSince, terminationBy, settled, periods } = account;
   if (terminationBy !== undefined && isMe(ctx, terms.provider, terms.customer) && !isMe(ctx, terminationBy))
@@ -48,11 +46,31 @@ function* contractEntries(ctx: InboxContext, contract: Contract): Iterable<Inbox
     yield entry("contract.report", until, "The cap stays reserved for every period without readings.");
 }
 
-const OPEN_CONTRACT_STATUSES = CONTRACT_STATUSES.filter((it) => it !== "CLOSED" && it !== "CANCELLED");
+function hasStarted({ status }: Contract): boolean {
+  return status !== "OFFERED" && status !== "CLOSED" && status !== "CANCELLED";
+}
 
-export const CONTRACT_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    await inbox.apply("ctrt", contracts, { party, statuses: OPEN_CONTRACT_STATUSES }, contractEntries);
-  },
-};
+function isDisputed(contract: Contract): boolean {
+  return hasStarted(contract) && contract.dispute?.until !== undefined;
+}
+
+export const CONTRACT_INBOX: readonly InboxSource[] = [
+  recordSource("ctrt", contracts, {
+    name: "contract",
+    parties: {
+      ownSigned: (it) => (hasStarted(it) ? [it.terms.provider, it.terms.customer] : []),
+      addressed: ({ status, terms }) => (status === "OFFERED" ? [terms.customer] : []),
+    },
+    deadline: (it) => it.until,
+    entries: contractEntries,
+  }),
+  recordSource("ctrt", contracts, {
+    name: "contractDispute",
+    parties: {
+      ownSigned: (it) => (isDisputed(it) ? [it.terms.provider, it.terms.customer] : []),
+      disputes: (it) => (isDisputed(it) ? [it.terms.arbiter] : []),
+    },
+    deadline: (it) => it.dispute?.until,
+    entries: disputeEntries,
+  }),
+];

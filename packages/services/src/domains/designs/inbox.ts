@@ -1,7 +1,7 @@
 /** Inbox rules for designs and contests. */
 import type { Id } from "@touchmark/core";
-import { contests, type Design, designOffers, designs, designVersions, subjectOwner } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { arbiterDraws, contests, type Design, designOffers, designs, designVersions, subjectOwner } from "@touchmark/state";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 import { drawEntries } from "../governance/arbiter-draws.ts";
 
@@ -34,12 +34,29 @@ function* contestEntries(ctx: InboxContext, id: Id<"vers">): Iterable<InboxEntry
     );
 }
 
-export const DESIGN_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    await inbox.apply("dsgn", designs, { party, roles: ["offer"] }, designEntries);
-    await inbox.apply("vers", designVersions, { party, statuses: ["CONTESTED"] }, (ctx, _, id) =>
-      contestEntries(ctx, id),
-    );
-  },
-};
+export const DESIGN_INBOX: readonly InboxSource[] = [
+  recordSource("dsgn", designs, {
+    name: "designOffer",
+    parties: { addressed: (_, { state, id }) => [state.get(designOffers, id)?.to] },
+    deadline: (_, { state, id }) => state.get(designOffers, id)?.until,
+    about: ["vers"],
+    entries: designEntries,
+  }),
+  recordSource("vers", designVersions, {
+    name: "contest",
+    parties: {
+      ownSigned({ status, confirmedAuthors }, { state, id }) {
+        if (status !== "CONTESTED") return [];
+
+        const owner = subjectOwner(state, { kind: "version", id });
+        const respondent = state.get(arbiterDraws, { kind: "contest", id })?.respondent;
+        return [owner, respondent, state.get(contests, id)?.contester, ...confirmedAuthors];
+      },
+      // A version can name an author without its consent.
+      ownUnsigned: ({ status, authors }) => (status === "CONTESTED" ? authors.map((it) => it.payee) : []),
+      disputes: (_, { state, id }) => [state.get(contests, id)?.arbiter],
+    },
+    deadline: (_, { state, id }) => state.get(contests, id)?.until,
+    entries: (ctx, _, id) => contestEntries(ctx, id),
+  }),
+];

@@ -1,6 +1,7 @@
 /** Inbox rules for files and requests for them. */
 import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import {
+  arbiterDraws,
   awaitsRelease,
   currentValidators,
   encryptionKeys,
@@ -12,9 +13,10 @@ import {
   files,
   hasFileGrant,
   participants,
+  type StateView,
   safeShareCount,
 } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 import { drawEntries } from "../governance/arbiter-draws.ts";
 
@@ -75,15 +77,36 @@ function* fileEntries(ctx: InboxContext, file: FileRecord, id: Id<"file">): Iter
     );
 }
 
-export const FILE_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    await inbox.apply(
-      "freq",
-      fileRequests,
-      { party, statuses: ["WAITING", "PENDING", "CHALLENGED"] },
-      requestEntries,
-    );
-    await inbox.apply("file", files, { party, roles: ["owner"], statuses: ["LIVE"] }, fileEntries);
-  },
-};
+/** The parties that must answer another participant's request or challenge. */
+function respondentsOf(state: StateView, id: Id<"freq">, { status, challenge, file }: FileRequest) {
+  if (status === "CHALLENGED") {
+    return [challenge?.owner, state.get(arbiterDraws, { kind: "challenge", id })?.respondent];
+  }
+
+  const awaited = status === "WAITING" ? state.get(files, file) : undefined;
+  return [awaited && fileOwner(state, awaited)];
+}
+
+export const FILE_INBOX: readonly InboxSource[] = [
+  recordSource("freq", fileRequests, {
+    name: "fileRequest",
+    parties: {
+      ownSigned: ({ status, fee, requester }) => (status === "PENDING" && fee !== undefined ? [requester] : []),
+      ownUnsigned: (request, { state, id }) => respondentsOf(state, id, request),
+      disputes: ({ status, challenge }) => (status === "CHALLENGED" ? [challenge?.arbiter] : []),
+    },
+    deadline: (it) => it.statusAt,
+    about: ["file"],
+    entries: requestEntries,
+  }),
+  recordSource("file", files, {
+    name: "fileKey",
+    parties: {
+      ownSigned(file, { state, id }) {
+        const isEncrypted = file.status === "LIVE" && state.get(fileCustody, id) !== undefined;
+        return isEncrypted ? [fileOwner(state, file)] : [];
+      },
+    },
+    entries: fileEntries,
+  }),
+];

@@ -1,5 +1,6 @@
 /** Inbox rules for receivables and advances. */
 import { firstClaim } from "@touchmark/api/finance";
+import type { Nanos } from "@touchmark/core";
 import {
   type Advance,
   advances,
@@ -10,16 +11,25 @@ import {
   orders,
   type Receivable,
   receivables,
+  type StateView,
 } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 import { OrderSteps } from "../trade/order-steps.ts";
 
-function* receivableEntries(ctx: InboxContext, receivable: Receivable): Iterable<InboxEntry> {
-  const { status, dueAt, recourseUntil } = ctx.require(invoices, receivable.invoice);
+function* offerEntries(ctx: InboxContext, receivable: Receivable): Iterable<InboxEntry> {
+  const { status, dueAt } = ctx.require(invoices, receivable.invoice);
   const { offer } = receivable;
   if (status === "OPEN" && offer !== undefined && isMe(ctx, offer.to))
     yield entry("receivable.accept", offer.until < dueAt ? offer.until : dueAt, "The offer expires.");
+}
+
+function recourseDeadline(state: StateView, { invoice }: Receivable): Nanos | undefined {
+  return state.get(invoices, invoice)?.recourseUntil;
+}
+
+function* recourseEntries(ctx: InboxContext, receivable: Receivable): Iterable<InboxEntry> {
+  const recourseUntil = recourseDeadline(ctx, receivable);
   const { claimant, seller } = firstClaim(receivable);
   if (recourseUntil !== undefined && seller !== undefined && isMe(ctx, claimant))
     yield entry("receivable.claim", recourseUntil, "Your recourse ends, and only the debtor owes you.");
@@ -45,10 +55,33 @@ function* advanceEntries(ctx: InboxContext, advance: Advance): Iterable<InboxEnt
     );
 }
 
-export const FINANCE_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    await inbox.apply("rcv", receivables, { party, statuses: ["OPEN"] }, receivableEntries);
-    await inbox.apply("advn", advances, { party, statuses: ["REQUESTED", "FUNDED"] }, advanceEntries);
-  },
-};
+export const FINANCE_INBOX: readonly InboxSource[] = [
+  recordSource("rcv", receivables, {
+    name: "receivableOffer",
+    parties: { addressed: ({ status, offer }) => (status === "OPEN" ? [offer?.to] : []) },
+    deadline: (it) => it.offer?.until,
+    entries: offerEntries,
+  }),
+  recordSource("rcv", receivables, {
+    name: "recourse",
+    parties: {
+      ownSigned(receivable, { state }) {
+        const { claimant, seller } = firstClaim(receivable);
+        const hasRecourse = receivable.status === "OPEN" && seller !== undefined;
+        return hasRecourse && recourseDeadline(state, receivable) !== undefined ? [claimant] : [];
+      },
+    },
+    deadline: (receivable, { state }) => recourseDeadline(state, receivable),
+    entries: recourseEntries,
+  }),
+  recordSource("advn", advances, {
+    name: "advance",
+    parties: {
+      ownSigned: ({ status, financier }) => (status === "FUNDED" ? [financier] : []),
+      addressed: ({ status, financier }) => (status === "REQUESTED" ? [financier] : []),
+    },
+    deadline: ({ status, order }, { state }) => (status === "FUNDED" ? state.get(orders, order)?.until : undefined),
+    about: ["ordr"],
+    entries: advanceEntries,
+  }),
+];

@@ -1,5 +1,5 @@
 /** Inbox rules for proposals. */
-import { bytesToKey, type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import {
   actionRuleOf,
   isLimitRequest,
@@ -9,7 +9,7 @@ import {
   proposals,
   votersOf,
 } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { EVERYONE, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 
 function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">): Iterable<InboxEntry> {
@@ -32,15 +32,20 @@ function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">)
     yield entry("proposal.memberVote", executesAt, "Without a veto, the proposal takes effect.");
 }
 
-export const GOVERNANCE_INBOX: InboxStages = {
-  async open(inbox) {
-    const statuses = ["OPEN", "PASSED"];
-    const found = await inbox.find("prop", proposals, { statuses });
-    // One validator's proposals, or many requests for limits, could otherwise hide another validator's.
-    if (found.length > 0)
-      for (const { participant: party } of votersOf(inbox.ctx))
-        found.unshift(...(await inbox.find("prop", proposals, { party, roles: ["proposer"], statuses })));
-    for (const { id, record } of new Map(found.map((it) => [bytesToKey(it.id), it])).values())
-      inbox.add("prop", id, proposalEntries(inbox.ctx, record, id));
-  },
-};
+function isUndecided({ status }: Proposal): boolean {
+  return status === "OPEN" || status === "PASSED";
+}
+
+export const GOVERNANCE_INBOX: readonly InboxSource[] = [
+  recordSource("prop", proposals, {
+    name: "proposal",
+    parties: {
+      // Any business can request limits, so those requests must not displace a validator's proposal.
+      proposals: (it) => (isUndecided(it) && !isLimitRequest(it.action, it.proposer) ? [EVERYONE] : []),
+      public: (it) => (isUndecided(it) ? [EVERYONE] : []),
+    },
+    deadline: ({ status, closesAt, executesAt }) => (status === "PASSED" ? executesAt : closesAt),
+    readsFor: () => [EVERYONE],
+    entries: proposalEntries,
+  }),
+];

@@ -15,7 +15,7 @@ export const identityDomain: Domain = {
     {
       name: "invitations",
       columns: "member TEXT NOT NULL, company TEXT NOT NULL, height INTEGER NOT NULL",
-      indexes: { invitations_by_member: "(member, height)", invitations_by_height: "(height)" },
+      indexes: { invitations_by_member: "(member, company)", invitations_by_height: "(height)" },
       isHistory: true,
       rowsOf: invitationRows,
     },

@@ -1,10 +1,10 @@
 /** Inbox rules for participants and delegations. */
 import { equalBytes, type Id } from "@touchmark/core";
-import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
 import {
   type ApprovalRequest,
   approvalRequests,
   auditorGrants,
+  companyAuditors,
   currentDelegation,
   employers,
   isIndependent,
@@ -12,9 +12,8 @@ import {
   participants,
   staffOf,
 } from "@touchmark/state";
-import { textIn } from "../../indexer/database.ts";
-import { accountText, storedId } from "../../indexer/ids.ts";
-import { type Collector, INBOX_CANDIDATES_MAX, type InboxStages } from "../../indexer/inbox-collector.ts";
+import { accountText } from "../../indexer/ids.ts";
+import { accountSource, EVERYONE, type InboxRead, type InboxSource, recordSource, tableSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isVerifiedAs } from "../../indexer/inbox-rule.ts";
 
 /** For the participant's own record. */
@@ -28,14 +27,16 @@ function* accountEntries({ recovery, pendingRecoveryKey }: Participant): Iterabl
     yield entry("participant.object", pendingRecoveryKey.due, "The new recovery key takes effect.");
 }
 
-function* delegationEntries(ctx: InboxContext, from: Id<"acct">): Iterable<InboxEntry> {
+function* delegationEntries(
+  ctx: InboxContext,
+  from: Id<"acct">,
+  action: "delegation.accept" | "staff.accept",
+): Iterable<InboxEntry> {
   const delegation = currentDelegation(ctx, from, ctx.acting);
-  if (delegation?.accepted === false)
-    yield entry(
-      delegation.staff === undefined ? "delegation.accept" : "staff.accept",
-      delegation.until,
-      "The offer expires.",
-    );
+  if (delegation?.accepted !== false) return;
+
+  const offered = delegation.staff === undefined ? "delegation.accept" : "staff.accept";
+  if (offered === action) yield entry(action, delegation.until, "The offer expires.");
 }
 
 function* auditorEntries(ctx: InboxContext, company: Id<"acct">): Iterable<InboxEntry> {
@@ -57,51 +58,46 @@ function* applicantEntries(ctx: InboxContext, { status }: Participant, id: Id<"a
     yield entry("participant.verify", undefined, "The participant cannot trade.");
 }
 
-/** A company's record lists its delegates, but only events name the staff that it has invited. */
-async function addInvitations(inbox: Collector): Promise<void> {
-  const { sql, ctx } = inbox;
-  const delegators = await inbox.find("acct", participants, { party: ctx.acting, roles: ["delegates"] });
-  const invited = await sql.query(
-    "SELECT company FROM invitations WHERE member = ? ORDER BY height DESC LIMIT ?",
-    [accountText(ctx.acting), INBOX_CANDIDATES_MAX],
-  );
-  inbox.isComplete &&= invited.length < INBOX_CANDIDATES_MAX;
-  const texts = [
-    ...delegators.map((it) => accountText(it.id)),
-    ...invited.map((it) => textIn(it, "company")),
-  ];
-  for (const text of new ReadBudget(REPORT_BYTES).take([...new Set(texts)])) {
-    const id = storedId("acct", text);
-    inbox.add("acct", id, delegationEntries(ctx, id));
-  }
-}
-
-async function addApprovals(inbox: Collector): Promise<void> {
-  const { ctx } = inbox;
-  const approvesFor = (company: Id<"acct">) =>
+/** The participant, and the companies whose requests it approves. */
+function approvesFor({ ctx }: InboxRead): readonly Id<"acct">[] {
+  const isApprover = (company: Id<"acct">) =>
     staffOf(ctx, company, ctx.acting, ctx.now)?.roles.includes("approver") === true;
   const companies = (ctx.get(employers, ctx.acting) ?? []).map((it) => it.company);
-  for (const party of [ctx.acting, ...companies.filter(approvesFor)])
-    await inbox.apply(
-      "aprq",
-      approvalRequests,
-      { party, roles: ["company"], statuses: ["PENDING"] },
-      approvalEntries,
-    );
+
+  return [ctx.acting, ...companies.filter(isApprover)];
 }
 
-export const IDENTITY_INBOX: InboxStages = {
-  async own(inbox, me) {
-    const party = inbox.ctx.acting;
-    inbox.add("acct", party, accountEntries(me));
-    await addInvitations(inbox);
-    await inbox.apply("acct", participants, { party, roles: ["auditor"] }, (ctx, _, id) =>
-      auditorEntries(ctx, id),
-    );
-    await addApprovals(inbox);
-  },
-  async open(inbox, me) {
-    if (isVerifiedAs(inbox.ctx, me, "registrar"))
-      await inbox.apply("acct", participants, { statuses: ["UNVERIFIED"] }, applicantEntries);
-  },
-};
+export const IDENTITY_INBOX: readonly InboxSource[] = [
+  accountSource("recovery", "acct", ({ me }) => accountEntries(me)),
+  recordSource("aprq", approvalRequests, {
+    name: "approval",
+    parties: { ownUnsigned: ({ status, company }) => (status === "PENDING" ? [company] : []) },
+    deadline: (it) => it.until,
+    readsFor: approvesFor,
+    entries: approvalEntries,
+  }),
+  recordSource("acct", participants, {
+    name: "delegation",
+    parties: { addressed: (it) => it.delegates },
+    entries: (ctx, _, company) => delegationEntries(ctx, company, "delegation.accept"),
+  }),
+  // A company's record lists its delegates, but only events name the staff that it has invited.
+  tableSource("acct", {
+    section: "addressed",
+    table: "invitations",
+    column: "company",
+    where: ({ acting }) => ["member = ?", accountText(acting)],
+    entries: (ctx, company) => delegationEntries(ctx, company, "staff.accept"),
+  }),
+  recordSource("acct", participants, {
+    name: "auditor",
+    parties: { addressed: (_, { state, id }) => state.get(companyAuditors, id) ?? [] },
+    entries: (ctx, _, company) => auditorEntries(ctx, company),
+  }),
+  recordSource("acct", participants, {
+    name: "applicant",
+    parties: { public: ({ status }) => (status === "UNVERIFIED" ? [EVERYONE] : []) },
+    readsFor: ({ ctx, me }) => (isVerifiedAs(ctx, me, "registrar") ? [EVERYONE] : []),
+    entries: applicantEntries,
+  }),
+];

@@ -1,4 +1,4 @@
-import { approvalRequests, companyAuditors, participants, reputationOf } from "@touchmark/state";
+import { approvalRequests, participants, reputationOf } from "@touchmark/state";
 import { eventRows } from "../../indexer/event-rule.ts";
 import { accountText } from "../../indexer/ids.ts";
 import { searchText } from "../../indexer/matching.ts";
@@ -18,13 +18,8 @@ export const IDENTITY_ROWS: readonly RowRule[] = [
       ruled_against: ruledAgainst,
       words: searchText(name),
     };
-    const parties = { auditor: state.get(companyAuditors, id) };
-    // Anyone can list the accounts that name a participant, and only the company knows its auditors.
-    const listing = { readers: { auditor: undefined } };
     return {
       name,
-      parties,
-      listing,
       details: { makers: roles.some((it) => it.role === "maker") ? [maker] : [] },
     };
   }),

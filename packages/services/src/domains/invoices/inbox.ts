@@ -1,5 +1,5 @@
 import { type Invoice, invoices } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 
 function* invoiceEntries(ctx: InboxContext, { debtor, status, dueAt }: Invoice): Iterable<InboxEntry> {
@@ -14,14 +14,11 @@ function* invoiceEntries(ctx: InboxContext, { debtor, status, dueAt }: Invoice):
     );
 }
 
-export const INVOICE_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    await inbox.apply(
-      "inv",
-      invoices,
-      { party, roles: ["debtor"], statuses: ["OPEN", "DEFAULTED"] },
-      invoiceEntries,
-    );
-  },
-};
+export const INVOICE_INBOX: readonly InboxSource[] = [
+  recordSource("inv", invoices, {
+    name: "invoice",
+    parties: { ownSigned: ({ status, debtor }) => (status === "OPEN" || status === "DEFAULTED" ? [debtor] : []) },
+    deadline: (it) => it.dueAt,
+    entries: invoiceEntries,
+  }),
+];

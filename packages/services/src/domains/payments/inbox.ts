@@ -1,6 +1,7 @@
 /** Inbox rules for holds. */
+import { equalBytes } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 
 function* holdEntries(ctx: InboxContext, { owner, until }: Hold): Iterable<InboxEntry> {
@@ -10,9 +11,17 @@ function* holdEntries(ctx: InboxContext, { owner, until }: Hold): Iterable<Inbox
     yield entry("hold.honour", until, "The money returns to the holder.");
 }
 
-export const PAYMENT_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    await inbox.apply("hold", holds, { party, roles: ["owner"] }, holdEntries);
-  },
-};
+export const PAYMENT_INBOX: readonly InboxSource[] = [
+  recordSource("hold", holds, {
+    name: "hold",
+    parties: {
+      ownSigned: ({ owner, payer }) => (owner.kind === "parties" && equalBytes(owner.releaser, payer) ? [payer] : []),
+      ownUnsigned({ owner }) {
+        if (owner.kind === "parties") return [owner.releaser];
+        return owner.kind === "redemption" ? [owner.issuer] : [];
+      },
+    },
+    deadline: (it) => it.until,
+    entries: holdEntries,
+  }),
+];

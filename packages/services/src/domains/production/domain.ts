@@ -3,7 +3,6 @@ import { inspectionRows, PRODUCTION_ACTIVITY } from "./activity.ts";
 import { flowRows } from "./flows.ts";
 import { PRODUCTION_INBOX } from "./inbox.ts";
 import { PRODUCTION_PAYMENTS } from "./payments.ts";
-import { RESOLUTION_ROWS } from "./resolutions.ts";
 import { PRODUCTION_ROWS, transferRows } from "./rows.ts";
 import { SERIAL_ROWS, SERIAL_TABLES } from "./serial-rows.ts";
 
@@ -27,13 +26,6 @@ export const productionDomain: Domain = {
       name: "lot_parents",
       columns: "lot TEXT NOT NULL, parent TEXT NOT NULL, PRIMARY KEY (lot, parent)",
       indexes: { lots_by_parent: "(parent, lot)" },
-      recordColumn: "lot",
-    },
-    {
-      name: "lot_resolutions",
-      columns:
-        "lot TEXT NOT NULL, laboratory TEXT NOT NULL, owner TEXT NOT NULL, PRIMARY KEY (lot, laboratory)",
-      indexes: { resolutions_by_laboratory: "(laboratory, lot)" },
       recordColumn: "lot",
     },
     {
@@ -98,7 +90,7 @@ export const productionDomain: Domain = {
       withoutRowid: true,
     },
   ],
-  rows: [...PRODUCTION_ROWS, ...SERIAL_ROWS, RESOLUTION_ROWS],
+  rows: [...PRODUCTION_ROWS, ...SERIAL_ROWS],
   inbox: PRODUCTION_INBOX,
   payments: PRODUCTION_PAYMENTS,
   activity: PRODUCTION_ACTIVITY,

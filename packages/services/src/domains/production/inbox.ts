@@ -11,11 +11,12 @@ import {
   type Machine,
   machines,
   marksOf,
+  recallCounts,
   recalls,
 } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
-import { collectResolutions } from "./resolutions.ts";
+import { RESOLUTION_SOURCE } from "./resolutions.ts";
 
 function* jobEntries(ctx: InboxContext, { maker, status, dueBy }: Job): Iterable<InboxEntry> {
   if (isMe(ctx, maker) && (status === "OPEN" || status === "RUNNING"))
@@ -39,17 +40,26 @@ function* machineEntries(ctx: InboxContext, { offer }: Machine): Iterable<InboxE
   if (isMe(ctx, offer)) yield entry("machine.accept", undefined, "The machine stays with its owner.");
 }
 
-export const PRODUCTION_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    await inbox.apply("job", jobs, { party, roles: ["maker"], statuses: ["OPEN", "RUNNING"] }, jobEntries);
-    await inbox.apply("mach", machines, { party, roles: ["offer"] }, machineEntries);
-    await inbox.apply(
-      "lot",
-      lots,
-      { party, roles: ["markedOwner"], statuses: ["QUARANTINED"] },
-      failureEntries,
-    );
-  },
-  incoming: collectResolutions,
-};
+export const PRODUCTION_INBOX: readonly InboxSource[] = [
+  recordSource("job", jobs, {
+    name: "job",
+    parties: { ownSigned: ({ status, maker }) => (status === "OPEN" || status === "RUNNING" ? [maker] : []) },
+    deadline: (it) => it.dueBy,
+    entries: jobEntries,
+  }),
+  recordSource("mach", machines, {
+    name: "machineOffer",
+    parties: { addressed: (it) => [it.offer] },
+    entries: machineEntries,
+  }),
+  recordSource("lot", lots, {
+    name: "failedLot",
+    parties: {
+      // Many lots are in quarantine as a routine, and have no mark.
+      ownSigned: ({ status, owner }, { state, id }) =>
+        status === "QUARANTINED" && state.get(recallCounts, { kind: "lot", id })?.open ? [owner] : [],
+    },
+    entries: failureEntries,
+  }),
+  RESOLUTION_SOURCE,
+];

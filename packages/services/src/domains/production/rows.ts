@@ -11,7 +11,6 @@ import {
   type Named,
   participants,
   programmes,
-  recallCounts,
   type StateView,
 } from "@touchmark/state";
 import { eventRows } from "../../indexer/event-rule.ts";
@@ -75,8 +74,6 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
       version: lot.version,
       listing: lotListing(state, id, lot),
       parties: {
-        // With this role, an inbox need not read the lots that are in quarantine as a routine.
-        markedOwner: state.get(recallCounts, { kind: "lot", id })?.open ? lot.owner : undefined,
         // With this role, a list of batches need not read the empty lot that each delivery leaves.
         batchOwner: rows.stock.length + rows.batch_entries.length > 0 ? lot.owner : undefined,
       },

@@ -8,7 +8,7 @@ import {
   shipments,
   takeBackTime,
 } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 
 function* purchaseEntries(
@@ -69,16 +69,48 @@ function* shipmentEntries(ctx: InboxContext, shipment: Shipment): Iterable<Inbox
     yield entry("shipment.takeBack", undefined, "The goods cannot be used.");
 }
 
-export const PURCHASING_INBOX: InboxStages = {
-  async incoming(inbox) {
-    const party = inbox.ctx.acting;
-    const statuses = ["IN_TRANSIT", "QUARANTINED"];
-    // Anyone can send unconfirmed orders and shipments, so those come last.
-    await inbox.apply("pord", purchaseOrders, { party, statuses: ["CONFIRMED"] }, purchaseEntries);
-    await inbox.apply("ship", shipments, { party, roles: ["sender"], statuses }, shipmentEntries);
-    await inbox.apply("ship", shipments, { party, roles: ["receiver"], statuses }, shipmentEntries);
-    await inbox.apply("ship", shipments, { party, roles: ["shortSender"] }, shortReceiptEntries);
-    await inbox.apply("ship", shipments, { party, roles: ["reversedReceiver"] }, reversalEntries);
-    await inbox.apply("pord", purchaseOrders, { party, statuses: ["PLACED"] }, purchaseEntries);
-  },
-};
+function isOnItsWay({ status }: Shipment): boolean {
+  return status === "IN_TRANSIT" || status === "QUARANTINED";
+}
+
+/** Whether the shipment belongs to the receiver's own purchase. Anyone can send any other shipment. */
+function isExpected({ order, adjusts }: Shipment): boolean {
+  return order !== undefined || adjusts !== undefined;
+}
+
+export const PURCHASING_INBOX: readonly InboxSource[] = [
+  recordSource("pord", purchaseOrders, {
+    name: "purchase",
+    parties: {
+      ownSigned({ status, buyer, supplier }) {
+        if (supplier === undefined) return [];
+        if (status === "CONFIRMED") return [buyer, supplier];
+        return status === "PLACED" ? [buyer] : [];
+      },
+      addressed: ({ status, supplier }) => (status === "PLACED" ? [supplier] : []),
+    },
+    entries: purchaseEntries,
+  }),
+  recordSource("ship", shipments, {
+    name: "shipment",
+    parties: {
+      ownSigned: (it) => (isOnItsWay(it) ? [it.sender] : []),
+      ownUnsigned: (it) => (isOnItsWay(it) && isExpected(it) ? [it.receiver] : []),
+      addressed: (it) => (isOnItsWay(it) ? [it.receiver] : []),
+    },
+    entries: shipmentEntries,
+  }),
+  recordSource("ship", shipments, {
+    name: "shortReceipt",
+    parties: {
+      ownSigned: ({ items, sender }) =>
+        items.some((it) => it.receipt && it.receipt.accepted < it.quantity) ? [sender] : [],
+    },
+    entries: shortReceiptEntries,
+  }),
+  recordSource("ship", shipments, {
+    name: "reversal",
+    parties: { ownSigned: ({ reversal, receiver }) => (reversal === "DONE" ? [receiver] : []) },
+    entries: reversalEntries,
+  }),
+];

@@ -11,14 +11,9 @@ export const PURCHASING_ROWS: readonly RowRule[] = [
     listing: { partners: [buyer, supplier] },
   })),
   // Taking a shipment back changes its lots without naming them in an event.
-  rowRule("ship", shipments, ({ reference, items, status, sender, receiver, reversal }) => ({
+  rowRule("ship", shipments, ({ reference, items, status, sender, receiver }) => ({
     name: reference,
     listing: { partners: [sender, receiver] },
-    // With these roles, an inbox need not read the shipments that arrived in full.
-    parties: {
-      reversedReceiver: reversal === "DONE" ? receiver : undefined,
-      shortSender: items.some((it) => it.receipt && it.receipt.accepted < it.quantity) ? sender : undefined,
-    },
     related: status === "TAKEN_BACK" ? items.map((it) => it.goods) : [],
   })),
 ];

@@ -27,7 +27,11 @@ export const recallsDomain: Domain = {
       name: "remedy_steps",
       columns: `unit TEXT NOT NULL, recall TEXT NOT NULL, party TEXT NOT NULL, step TEXT NOT NULL,
       deadline INTEGER NOT NULL, PRIMARY KEY (unit, recall, step)`,
-      indexes: { remedy_steps_by_party: "(party, step, recall, unit)" },
+      indexes: {
+        remedy_steps_by_party: "(party, step, recall, unit)",
+        remedy_deadlines_by_recall: "(party, step, recall, deadline)",
+        remedy_deadlines_by_unit: "(party, step, unit, deadline)",
+      },
       recordColumn: "unit",
     },
     {

@@ -1,15 +1,15 @@
 /** RC-32: a withdrawal removes its marks, so only its events show which holders must learn of it. */
-import { DAY, idToText, MILLISECOND } from "@touchmark/core";
+import { DAY, type Id, idToText, MILLISECOND } from "@touchmark/core";
 import { recalls } from "@touchmark/state";
-import { numberIn, type Sql, textIn } from "../../indexer/database.ts";
+import type { Row } from "../../indexer/database.ts";
 import { eventRows } from "../../indexer/event-rule.ts";
-import { accountText, storedId } from "../../indexer/ids.ts";
-import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { accountText } from "../../indexer/ids.ts";
+import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { tableSource } from "../../indexer/inbox-source.ts";
 import { toMilliseconds } from "../../indexer/row-rule.ts";
 import type { Table } from "../../indexer/table.ts";
 
 const NOTICE_DAYS = 30;
-const WITHDRAWALS_MAX = 100;
 
 export const WITHDRAWAL_TABLES: readonly Table[] = [
   {
@@ -17,7 +17,7 @@ export const WITHDRAWAL_TABLES: readonly Table[] = [
     columns:
       "height INTEGER NOT NULL, time INTEGER NOT NULL, party TEXT NOT NULL, recall TEXT NOT NULL, subject TEXT NOT NULL",
     indexes: {
-      cleared_by_time: "(party, time)",
+      cleared_by_party: "(party, recall, time)",
       cleared_by_recall: "(recall, party, subject)",
       cleared_by_height: "(height)",
     },
@@ -57,10 +57,12 @@ export function releasableLots(party: string): string {
     ORDER BY c.subject LIMIT ?`;
 }
 
-const RECENT = `SELECT c.recall, COUNT(CASE WHEN ${IS_RELEASABLE} THEN 1 END) AS releasable
-  FROM cleared_marks c LEFT JOIN stock s ON ${IS_IN_STOCK}
-  WHERE c.party = ? AND c.time > ? AND (s.id IS NOT NULL OR c.subject > 'unit')
-  GROUP BY c.recall ORDER BY releasable DESC, MAX(c.time) DESC LIMIT ?`;
+/** Takes a party and a time. The party still holds goods that the recall has cleared since then. */
+const RECENTLY_CLEARED = `SELECT 1 FROM cleared_marks c LEFT JOIN stock s ON ${IS_IN_STOCK}
+  WHERE c.party = ? AND c.recall = found.id AND c.time > ? AND (s.id IS NOT NULL OR c.subject > 'unit')`;
+
+const FINDINGS = `(${RECENTLY_CLEARED} LIMIT 1) AS is_recent,
+  (${RECENTLY_CLEARED} AND ${IS_RELEASABLE} LIMIT 1) AS is_releasable`;
 
 const RELEASE = entry("recall.release", undefined, "The lots stay in quarantine.");
 const WITHDRAWN = entry(
@@ -69,16 +71,26 @@ const WITHDRAWN = entry(
   `This item disappears within ${NOTICE_DAYS} days.`,
 );
 
-export async function withdrawalEntries(sql: Sql, ctx: InboxContext) {
-  const since = toMilliseconds(ctx.now) - NOTICE_DAYS * Number(DAY / MILLISECOND);
-  const rows = await sql.query(RECENT, [accountText(ctx.acting), since, WITHDRAWALS_MAX + 1]);
-  const entries = rows.slice(0, WITHDRAWALS_MAX).flatMap((row): readonly InboxEntry[] => {
-    const id = storedId("rcll", textIn(row, "recall"));
-    const { status, isSpreading, issuer } = ctx.require(recalls, id);
-    // A repair also clears a mark.
-    if (status === "OPEN" || isSpreading) return [];
-    if (numberIn(row, "releasable") > 0) return [about("rcll", id, RELEASE)];
-    return isMe(ctx, issuer) ? [] : [about("rcll", id, WITHDRAWN)];
-  });
-  return { entries, isComplete: rows.length <= WITHDRAWALS_MAX };
+function* withdrawalEntries(ctx: InboxContext, id: Id<"rcll">, row: Row): Iterable<InboxEntry> {
+  if (!row["is_recent"]) return;
+
+  // A repair also clears a mark.
+  const { status, isSpreading, issuer } = ctx.require(recalls, id);
+  if (status === "OPEN" || isSpreading) return;
+
+  if (row["is_releasable"]) yield RELEASE;
+  else if (!isMe(ctx, issuer)) yield WITHDRAWN;
 }
+
+export const WITHDRAWAL_SOURCE = tableSource("rcll", {
+  section: "ownUnsigned",
+  table: "cleared_marks",
+  column: "recall",
+  where: ({ acting }) => ["party = ?", accountText(acting)],
+  select({ acting, now }) {
+    const party = accountText(acting);
+    const since = toMilliseconds(now) - NOTICE_DAYS * Number(DAY / MILLISECOND);
+    return [FINDINGS, party, since, party, since];
+  },
+  entries: withdrawalEntries,
+});

@@ -1,6 +1,6 @@
 import type { Id } from "@touchmark/core";
 import { type CoreDeposit, coreDeposits } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 import { drawEntries } from "../governance/arbiter-draws.ts";
 
@@ -15,14 +15,18 @@ function* coreEntries(ctx: InboxContext, deposit: CoreDeposit, id: Id<"core">): 
   if (status === "DISPUTED" && isMe(ctx, dispute?.arbiter)) yield entry("core.rule", until, REFUNDED);
 }
 
-export const REMANUFACTURE_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    await inbox.apply(
-      "core",
-      coreDeposits,
-      { party, statuses: ["HELD", "RETURNED", "DISPUTED"] },
-      coreEntries,
-    );
-  },
-};
+export const REMANUFACTURE_INBOX: readonly InboxSource[] = [
+  recordSource("core", coreDeposits, {
+    name: "core",
+    parties: {
+      ownSigned({ status, buyer, seller }) {
+        if (status === "HELD") return [buyer];
+        if (status === "RETURNED") return [seller];
+        return status === "DISPUTED" ? [buyer, seller] : [];
+      },
+      disputes: ({ status, dispute }) => (status === "DISPUTED" ? [dispute?.arbiter] : []),
+    },
+    deadline: (it) => it.until,
+    entries: coreEntries,
+  }),
+];

@@ -1,6 +1,6 @@
 /** The inbox rule for reward claims. */
 import { type RewardClaim, rewardClaims } from "@touchmark/state/rewards";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 
 function* rewardClaimEntries(
@@ -11,10 +11,12 @@ function* rewardClaimEntries(
     yield entry("reward.decide", until, "The claim lapses without payment.");
 }
 
-export const REWARD_INBOX: InboxStages = {
-  async open(inbox) {
+export const REWARD_INBOX: readonly InboxSource[] = [
+  recordSource("rwcl", rewardClaims, {
+    name: "rewardClaim",
     // A funder can name any participant as an attestor without asking it.
-    const undecided = { party: inbox.ctx.acting, roles: ["attestors"], statuses: ["PENDING"] };
-    await inbox.apply("rwcl", rewardClaims, undecided, rewardClaimEntries);
-  },
-};
+    parties: { addressed: ({ status, attestors }) => (status === "PENDING" ? attestors : []) },
+    deadline: (it) => it.until,
+    entries: rewardClaimEntries,
+  }),
+];

@@ -1,11 +1,12 @@
 /** Inbox rules for warranty claims and maintenance. */
 
 import type { Id } from "@touchmark/core";
-import { type WarrantyClaim, warrantyClaims } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
-import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type Unit, units, type WarrantyClaim, warrantyClaims } from "@touchmark/state";
+import { type InboxRead, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
+import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 import { drawEntries } from "../governance/arbiter-draws.ts";
-import { type ExaminedUnit, examineFleet, hasUnknownLife, limitsOfUnit } from "./maintenance.ts";
+import { maintainerOf } from "../units/rows.ts";
+import { type ExaminedUnit, examine, hasUnknownLife, limitsOfUnit } from "./maintenance.ts";
 
 function* warrantyEntries(ctx: InboxContext, claim: WarrantyClaim, id: Id<"wclm">): Iterable<InboxEntry> {
   yield* drawEntries(ctx, { kind: "warranty", id });
@@ -44,17 +45,40 @@ function* maintenanceEntries(unit: ExaminedUnit): Iterable<InboxEntry> {
   if (hasUnknownLife(unit)) yield entry("unit.certifyUsage", undefined, BLOCKED);
 }
 
-export const SERVICE_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    const fleet = await inbox.unlessTooLarge(examineFleet(inbox.sql, inbox.ctx, party));
-    for (const unit of fleet?.found ?? []) inbox.add("unit", unit.id, maintenanceEntries(unit));
-    inbox.isComplete &&= fleet?.isComplete === true;
-    await inbox.apply(
-      "wclm",
-      warrantyClaims,
-      { party, statuses: ["OPEN", "ANSWERED", "DISPUTED"] },
-      warrantyEntries,
-    );
-  },
-};
+/** The entries of a unit and of the parts in it. */
+function* assemblyEntries(read: InboxRead, { owner }: Unit, id: Id<"unit">): Iterable<InboxEntry> {
+  if (!isMe(read.ctx, owner)) return;
+
+  const { found, isComplete } = examine(read.ctx, [id]);
+  read.isComplete &&= isComplete;
+
+  for (const unit of found) {
+    for (const it of maintenanceEntries(unit)) yield about("unit", unit.id, it);
+  }
+}
+
+export const SERVICE_INBOX: readonly InboxSource[] = [
+  recordSource("unit", units, {
+    name: "maintenance",
+    parties: {
+      ownSigned(unit, { state, id }) {
+        const isInUse = unit.status === "MADE" || unit.status === "LIVE";
+        return isInUse ? [maintainerOf(state, id, unit)] : [];
+      },
+    },
+    loadEntries: (read) => Promise.resolve((_, unit, id) => assemblyEntries(read, unit, id)),
+  }),
+  recordSource("wclm", warrantyClaims, {
+    name: "warrantyClaim",
+    parties: {
+      ownSigned({ status, claimant, warrantor }) {
+        if (status === "ANSWERED") return [claimant];
+        return status === "DISPUTED" ? [claimant, warrantor] : [];
+      },
+      ownUnsigned: ({ status, warrantor }) => (status === "OPEN" ? [warrantor] : []),
+      disputes: ({ status, arbiter }) => (status === "DISPUTED" ? [arbiter] : []),
+    },
+    deadline: (it) => it.until,
+    entries: warrantyEntries,
+  }),
+];

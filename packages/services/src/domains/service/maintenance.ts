@@ -46,7 +46,7 @@ interface Examination {
 type PartFilter = (part: InstalledPart) => boolean;
 
 /** The units that are in service, followed by their parts, level by level. */
-function examine(
+export function examine(
   state: StateView,
   roots: readonly Id<"unit">[],
   includes: PartFilter = () => true,
@@ -69,7 +69,7 @@ function examine(
   return { found, isComplete: !budget.hasTruncated };
 }
 
-export async function examineFleet(sql: Sql, state: StateView, owner: Id<"acct">): Promise<Examination> {
+async function examineFleet(sql: Sql, state: StateView, owner: Id<"acct">): Promise<Examination> {
   const query = { party: owner, roles: ["maintainer"], statuses: ["MADE", "LIVE"], limit: UNITS_MAX + 1 };
   // The index can be behind the state, which may already have another owner.
   const owned = (await findRecords(sql, "unit", query)).filter((id) => {

@@ -1,10 +1,14 @@
 import { ticketPrice } from "@touchmark/api/shop";
-import { addNanos, DAY, Duration } from "@touchmark/core";
+import { addNanos, DAY, Duration, type Nanos } from "@touchmark/core";
 import { balances, type FileRecord, files } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 
 const CHECKOUT_REMINDER_TERM = Duration.of(30n * DAY);
+
+function reminderEnd({ registeredAt }: FileRecord): Nanos {
+  return addNanos(registeredAt, CHECKOUT_REMINDER_TERM);
+}
 
 function* ticketEntries(ctx: InboxContext, file: FileRecord): Iterable<InboxEntry> {
   const price = ticketPrice(file.mediaType);
@@ -13,14 +17,19 @@ function* ticketEntries(ctx: InboxContext, file: FileRecord): Iterable<InboxEntr
   if (free >= price.amount)
     yield entry(
       "shop.checkout",
-      addNanos(file.registeredAt, CHECKOUT_REMINDER_TERM),
+      reminderEnd(file),
       "This reminder ends. The money stays in your balance until you order in the web app.",
     );
 }
 
-export const SHOP_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    await inbox.apply("file", files, { party, roles: ["owner"], statuses: ["LIVE"] }, ticketEntries);
-  },
-};
+export const SHOP_INBOX: readonly InboxSource[] = [
+  recordSource("file", files, {
+    name: "checkout",
+    parties: {
+      ownSigned: ({ status, mediaType, registrant }) =>
+        status === "LIVE" && ticketPrice(mediaType) !== undefined ? [registrant] : [],
+    },
+    deadline: reminderEnd,
+    entries: ticketEntries,
+  }),
+];

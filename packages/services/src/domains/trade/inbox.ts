@@ -1,49 +1,79 @@
-import { bytesToKey } from "@touchmark/core";
-import { bids, isOrderEnded, ORDER_STATUSES, orders, rfqs } from "@touchmark/state";
+import { equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { currentArbiter, isOrderEnded, type Order, orders, rfqs } from "@touchmark/state";
 import { accountText } from "../../indexer/ids.ts";
-import type { Collector, InboxStages } from "../../indexer/inbox-collector.ts";
 import { isVerifiedAs } from "../../indexer/inbox-rule.ts";
+import { EVERYONE, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { examineMakers } from "./makers.ts";
-import { orderEntries } from "./order-inbox.ts";
+import { isInProduction, orderEntries } from "./order-inbox.ts";
 import { loadProcesses } from "./order-process.ts";
-import { bidEntries, buyerEntries, makerEntries } from "./rfq-inbox.ts";
+import { bidEntries, buyerEntries, makerEntries, revealDeadline, sealedBidders } from "./rfq-inbox.ts";
 import { matchOf } from "./rfq-matches.ts";
 
-const NOTICE_STATUSES: readonly string[] = ["OVERDUE", "DELIVERED"];
-/** Each group has its own limits, so that many new orders cannot hide a notice. */
-const OPEN_STATUS_GROUPS = [
-  ...NOTICE_STATUSES.map((it) => [it]),
-  ORDER_STATUSES.filter((status) => !isOrderEnded({ status }) && !NOTICE_STATUSES.includes(status)),
-];
+/** Only the buyer and a maker that has committed itself have signed an order. */
+function waitingSides(order: Order): readonly Id<"acct">[] {
+  const { buyer, maker, inspector } = order.terms;
+  if (isOrderEnded(order) || order.status === "PLACED") return [];
 
-async function addOpenRfqs(inbox: Collector): Promise<void> {
-  const { sql, ctx } = inbox;
-  const query = { maker: [["k.id = ?", accountText(ctx.acting)] as const], machine: [], after: 0, limit: 1 };
-  const [me] = (await examineMakers(sql, { state: ctx, now: ctx.now }, query, (it) => it)).items;
-  if (me === undefined) return;
-  await inbox.apply("rfq", rfqs, { statuses: ["OPEN"] }, (_, rfq) =>
-    matchOf(rfq, me).isEligible ? makerEntries(ctx, rfq) : [],
-  );
+  const isInspector = inspector !== undefined && equalBytes(inspector, buyer);
+  const isBuyerIdle = isInProduction(order) && order.proposal === undefined && !isInspector;
+  return isBuyerIdle ? [maker] : [maker, buyer];
 }
 
-export const TRADE_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    const stepsOf = await loadProcesses(inbox);
-    const seen = new Set<string>();
-    for (const statuses of OPEN_STATUS_GROUPS) {
-      inbox.budgets.delete("ordr");
-      await inbox.apply("ordr", orders, { party, statuses }, (ctx, it, id) => {
-        // The index can move an order to another group between two queries.
-        if (seen.has(bytesToKey(id))) return [];
-        seen.add(bytesToKey(id));
-        return orderEntries(ctx, it, id, stepsOf(it));
-      });
-    }
-    await inbox.apply("rfq", rfqs, { party, statuses: ["CHOOSING"] }, buyerEntries);
-    await inbox.apply("bid", bids, { party, statuses: ["SEALED"] }, bidEntries);
-  },
-  async open(inbox, me) {
-    if (isVerifiedAs(inbox.ctx, me, "maker")) await addOpenRfqs(inbox);
-  },
-};
+/** The party that the order names without its consent, and that has the next step. */
+function namedParty(order: Order): Id<"acct"> | undefined {
+  const { status, terms, shippedAt, deliveredAt } = order;
+  if (status === "PLACED") return terms.maker;
+  if (isInProduction(order)) return terms.inspector;
+
+  const isInTransit = !isOrderEnded(order) && shippedAt !== undefined && deliveredAt === undefined;
+  return isInTransit ? terms.carrier : undefined;
+}
+
+/** The late penalty starts at the due date, which precedes the deadline of an order in production. */
+function firstDeadline(order: Order): Nanos | undefined {
+  return isInProduction(order) ? order.terms.dueAt : order.until;
+}
+
+export const TRADE_INBOX: readonly InboxSource[] = [
+  recordSource("ordr", orders, {
+    name: "order",
+    parties: {
+      ownSigned: waitingSides,
+      disputes: (it) => (it.status === "DISPUTED" ? [currentArbiter(it)] : []),
+      addressed: (it) => [namedParty(it)],
+    },
+    deadline: firstDeadline,
+    about: ["unit"],
+    async loadEntries(read, records) {
+      const processOf = await loadProcesses(read, records);
+      return (ctx, order, id) => orderEntries(ctx, order, id, processOf(order));
+    },
+  }),
+  recordSource("rfq", rfqs, {
+    name: "rfqChoice",
+    parties: { ownSigned: ({ status, buyer }) => (status === "CHOOSING" ? [buyer] : []) },
+    deadline: (it) => it.until,
+    entries: buyerEntries,
+  }),
+  recordSource("rfq", rfqs, {
+    name: "sealedBid",
+    parties: { ownSigned: (rfq, { state }) => sealedBidders(state, rfq) },
+    deadline: revealDeadline,
+    entries: bidEntries,
+  }),
+  recordSource("rfq", rfqs, {
+    name: "rfq",
+    parties: {
+      addressed: ({ status, eligibility }) => (status === "OPEN" ? eligibility.invited : []),
+      public: ({ status, eligibility }) => (status === "OPEN" && eligibility.invited.length === 0 ? [EVERYONE] : []),
+    },
+    deadline: (it) => it.until,
+    readsFor: ({ ctx, me }) => (isVerifiedAs(ctx, me, "maker") ? [ctx.acting, EVERYONE] : []),
+    async loadEntries({ sql, ctx }) {
+      const query = { maker: [["k.id = ?", accountText(ctx.acting)] as const], machine: [], after: 0, limit: 1 };
+      const [me] = (await examineMakers(sql, { state: ctx, now: ctx.now }, query, (it) => it)).items;
+
+      return (_, rfq) => (me !== undefined && matchOf(rfq, me).isEligible ? makerEntries(ctx, rfq) : []);
+    },
+  }),
+];

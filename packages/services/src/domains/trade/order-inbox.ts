@@ -22,6 +22,10 @@ import { OrderSteps } from "./order-steps.ts";
 
 const PRODUCTION_STATUSES: readonly Order["status"][] = ["ACCEPTED", "MAKING", "READY"];
 
+export function isInProduction({ status }: Order): boolean {
+  return PRODUCTION_STATUSES.includes(status);
+}
+
 /** The entries of the parties that the order names. Its financier finds the order through the advance. */
 export function* orderEntries(
   ctx: InboxContext,
@@ -44,7 +48,7 @@ export function* orderEntries(
   // The entry ends with the first sub-order or job, because the maker may make the parts itself.
   if (next.can("make") && status === "ACCEPTED" && order.hasBill && ctx.get(subOrders, id) === undefined)
     yield beforeShipping(ctx, next, "order.sourceParts");
-  if (PRODUCTION_STATUSES.includes(status)) yield* productionEntries(ctx, next, steps);
+  if (isInProduction(order)) yield* productionEntries(ctx, next, steps);
   if (next.can("deliver")) yield next.entry("order.deliver");
   if (isMe(ctx, terms.buyer)) yield* buyerEntries(ctx, next);
   if (isMe(ctx, terms.maker) && next.pending !== undefined && costsMaker(order, next.pending))

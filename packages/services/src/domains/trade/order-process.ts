@@ -1,7 +1,7 @@
 /** N-217: the steps of a bill of process that an order's units still need. */
 import { type ProcessStep, processOf } from "@touchmark/client/files";
 import { compareProcess, PROCESS_EVENTS_MAX } from "@touchmark/client/light";
-import { bytesToHex, type Id, idToText, utf8ToBytes } from "@touchmark/core";
+import { bytesToHex, type Id, utf8ToBytes } from "@touchmark/core";
 import {
   decodeStored,
   designVersions,
@@ -11,23 +11,18 @@ import {
   unitEvents,
 } from "@touchmark/state";
 import { queryEach, textIn } from "../../indexer/database.ts";
-import { type Collector, INBOX_CANDIDATES_MAX } from "../../indexer/inbox-collector.ts";
 import type { InboxContext } from "../../indexer/inbox-rule.ts";
-import { findRecords } from "../../indexer/records.ts";
+import type { InboxRead } from "../../indexer/inbox-source.ts";
 
 const PROCESSES = `SELECT m.digest, m.process FROM records r CROSS JOIN versions v CROSS JOIN metadata m
-  WHERE r.id IN (?) AND v.id = r.version AND m.digest = v.process_digest AND m.process IS NOT NULL`;
+  WHERE r.id IN (?) AND r.status IN ('MAKING', 'READY') AND v.id = r.version AND m.digest = v.process_digest AND m.process IS NOT NULL`;
 
-/** Returns the steps of each of the participant's orders in production. Without a valid file, there are none. */
-export async function loadProcesses(inbox: Collector): Promise<(order: Order) => readonly ProcessStep[]> {
-  const { sql, ctx } = inbox;
-  const query = { party: ctx.acting, statuses: ["MAKING", "READY"], limit: INBOX_CANDIDATES_MAX };
-  const ids = (await inbox.unlessTooLarge(findRecords(sql, "ordr", query))) ?? [];
-  const rows = await queryEach(
-    sql,
-    PROCESSES,
-    ids.map((it) => idToText("ordr", it)),
-  );
+/** Returns the steps of each of these orders. Without a valid file, there are none. */
+export async function loadProcesses(
+  { sql, ctx }: InboxRead,
+  orderIds: readonly string[],
+): Promise<(order: Order) => readonly ProcessStep[]> {
+  const rows = await queryEach(sql, PROCESSES, orderIds);
   const files = new Map(rows.map((it) => [textIn(it, "digest"), utf8ToBytes(textIn(it, "process"))]));
   return ({ terms }) => {
     const version = files.size === 0 ? undefined : ctx.get(designVersions, terms.version);

@@ -1,6 +1,7 @@
 /** Inbox rules for RFQs and bids. */
-import { BIDS_MAX, type Bid, bids, type Rfq, rfqs } from "@touchmark/state";
-import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import type { Id, Nanos } from "@touchmark/core";
+import { BIDS_MAX, bids, type Rfq, type StateView } from "@touchmark/state";
+import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 
 export function* buyerEntries(ctx: InboxContext, { buyer, status, until }: Rfq): Iterable<InboxEntry> {
   if (status === "CHOOSING" && isMe(ctx, buyer))
@@ -14,9 +15,21 @@ export function* makerEntries(ctx: InboxContext, rfq: Rfq): Iterable<InboxEntry>
     yield entry("rfq.bid", rfq.until, "Bidding closes.");
 }
 
+export function revealDeadline({ bidding }: Rfq): Nanos | undefined {
+  return bidding.kind === "sealed" ? bidding.revealsBy : undefined;
+}
+
+/** The bidders that have yet to reveal their bids. */
+export function sealedBidders(state: StateView, rfq: Rfq): readonly Id<"acct">[] {
+  if (rfq.bidding.kind !== "sealed") return [];
+
+  const placed = rfq.bids.flatMap((id) => state.get(bids, id) ?? []);
+  return placed.filter((it) => it.status === "SEALED").map((it) => it.bidder);
+}
+
 /** The entry appears while bidding is still open, because the reveal period can be short. */
-export function* bidEntries(ctx: InboxContext, { bidder, status, rfq }: Bid): Iterable<InboxEntry> {
-  const { bidding } = ctx.require(rfqs, rfq);
-  if (status === "SEALED" && bidding.kind === "sealed" && isMe(ctx, bidder))
-    yield about("rfq", rfq, entry("rfq.reveal", bidding.revealsBy, "You lose your deposit."));
+export function* bidEntries(ctx: InboxContext, rfq: Rfq): Iterable<InboxEntry> {
+  if (isMe(ctx, ...sealedBidders(ctx, rfq))) {
+    yield entry("rfq.reveal", revealDeadline(rfq), "You lose your deposit.");
+  }
 }

@@ -22,7 +22,7 @@ import {
   unitEvents,
   units,
 } from "@touchmark/state";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { EVERYONE, type InboxRead, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import {
   entry,
   type InboxContext,
@@ -31,6 +31,10 @@ import {
   isVerifiedAs,
   OFFER_EXPIRES,
 } from "../../indexer/inbox-rule.ts";
+import { findRecords } from "../../indexer/records.ts";
+
+/** The newest accreditations among which the inbox looks for that of a laboratory. */
+const ACCREDITATIONS_MAX = 1_000;
 
 function* unitEntries(ctx: InboxContext, { offer, order: id }: Unit): Iterable<InboxEntry> {
   if (offer === undefined || !isMe(ctx, offer.to)) return;
@@ -80,22 +84,49 @@ function* sealEntries(ctx: InboxContext, { status, unit }: Seal, id: Id<"seal">)
   yield entry("seal.rule", report?.until, otherwise);
 }
 
-export const UNIT_INBOX: InboxStages = {
-  async own(inbox) {
-    const party = inbox.ctx.acting;
-    await inbox.apply("unit", units, { party, roles: ["offer"] }, unitEntries);
-    const held = await inbox.find("accr", accreditations, { party, roles: ["holder"], statuses: ["ACTIVE"] });
-    if (held.some((it) => it.record.office === "lab"))
-      await inbox.apply(
-        "unit",
-        units,
-        { party, roles: ["custodian"], statuses: ["MADE"] },
-        laboratoryEntries,
-      );
-  },
-  async open(inbox, me) {
-    const { ctx } = inbox;
-    if (isVerifiedAs(ctx, me, "arbiter") && isMe(ctx, ...(ctx.get(arbiterRoster, SINGLETON_KEY) ?? [])))
-      await inbox.apply("seal", seals, { statuses: ["SUSPECT"] }, sealEntries);
-  },
-};
+/** Whether the unit is offered back to the company that owns it. */
+function isReturning({ offer, owner, maker }: Unit): boolean {
+  return offer !== undefined && equalBytes(offer.to, owner ?? maker);
+}
+
+/** The participant, if it is accredited as a laboratory. */
+async function asLaboratory({ sql, ctx }: InboxRead): Promise<readonly Id<"acct">[]> {
+  const query = { party: ctx.acting, roles: ["holder"], statuses: ["ACTIVE"], limit: ACCREDITATIONS_MAX };
+  const held = await findRecords(sql, "accr", query);
+
+  return held.some((id) => ctx.get(accreditations, id)?.office === "lab") ? [ctx.acting] : [];
+}
+
+function isListedArbiter({ ctx, me }: InboxRead): boolean {
+  return isVerifiedAs(ctx, me, "arbiter") && isMe(ctx, ...(ctx.get(arbiterRoster, SINGLETON_KEY) ?? []));
+}
+
+export const UNIT_INBOX: readonly InboxSource[] = [
+  recordSource("unit", units, {
+    name: "unitOffer",
+    parties: {
+      ownSigned: (it) => (isReturning(it) ? [it.offer?.to] : []),
+      addressed: (it) => [it.offer?.to],
+    },
+    deadline: (it) => it.offer?.until,
+    entries: unitEntries,
+  }),
+  recordSource("unit", units, {
+    name: "laboratory",
+    parties: {
+      otherSigned({ status, offer, maker, custodian = maker }) {
+        const isAway = status === "MADE" && offer === undefined && !equalBytes(custodian, maker);
+        return isAway ? [custodian] : [];
+      },
+    },
+    readsFor: asLaboratory,
+    entries: laboratoryEntries,
+  }),
+  recordSource("seal", seals, {
+    name: "seal",
+    parties: { disputes: ({ status }) => (status === "SUSPECT" ? [EVERYONE] : []) },
+    deadline: (_, { state, id }) => state.get(sealCases, id)?.until,
+    readsFor: (read) => (isListedArbiter(read) ? [EVERYONE] : []),
+    entries: sealEntries,
+  }),
+];

@@ -1,11 +1,16 @@
-import { bytesToHex } from "@touchmark/core";
-import { sealCases, seals, units, unitUsage } from "@touchmark/state";
+import { bytesToHex, type Id } from "@touchmark/core";
+import { sealCases, seals, units, unitUsage, type StateView, type Unit } from "@touchmark/state";
 import { accountText, idText, versionText } from "../../indexer/ids.ts";
 import { orderParties, type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
+/** The owner, if the unit can have limits that are near, in itself or in its parts. */
+export function maintainerOf(state: StateView, id: Id<"unit">, { owner, children }: Unit) {
+  return children.length > 0 || state.get(unitUsage, id) !== undefined ? owner : undefined;
+}
+
 export const UNIT_ROWS: readonly RowRule[] = [
   rowRule("unit", units, (unit, { state, id, text }) => {
-    const { serial, job, maker, order, owner, children, version, parent, market } = unit;
+    const { serial, job, maker, order, owner, version, parent, market } = unit;
     const row = {
       id: text,
       job: idText("job", job),
@@ -27,8 +32,7 @@ export const UNIT_ROWS: readonly RowRule[] = [
       },
       parties: {
         ...ordering,
-        // Only these units can have limits that are near, in themselves or in their parts.
-        maintainer: children.length > 0 || state.get(unitUsage, id) !== undefined ? owner : undefined,
+        maintainer: maintainerOf(state, id, unit),
       },
       details: { units: [row] },
     };

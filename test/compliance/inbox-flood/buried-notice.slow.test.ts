@@ -2,11 +2,11 @@
 import { DAY, HOUR, type Id, idToText, must, SECOND } from "@touchmark/core";
 import type { Named } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { inboxesOf } from "../../packages/services/test/indexer/inboxes.ts";
-import { idIn, plantRole } from "../../packages/state/test/modules/certification/world.ts";
-import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
-import { amount } from "../../packages/state/test/support/money.ts";
-import { digestOf } from "../../packages/state/test/support/parties.ts";
+import { inboxesOf } from "../../../packages/services/test/indexer/inboxes.ts";
+import { idIn, plantRole } from "../../../packages/state/test/modules/certification/world.ts";
+import { OrderFixture } from "../../../packages/state/test/modules/orders/order-fixture.ts";
+import { amount } from "../../../packages/state/test/support/money.ts";
+import { digestOf } from "../../../packages/state/test/support/parties.ts";
 
 const HOSTILE_ORDERS = 1_050;
 const ORDERS_PER_TRANSACTION = 50;
