@@ -22,6 +22,7 @@ import {
 import { listSuite } from "./list-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
 import { productionSuite } from "./production-suite.ts";
+import { rebuildSuite } from "./rebuild-suite.ts";
 import { recallSuite } from "./recall-suite.ts";
 import { newSqlite } from "./sqlite-database.ts";
 import { statementSuite } from "./statement-suite.ts";
@@ -71,6 +72,7 @@ test.each([
 
 describe("PostgreSQL", () => {
   indexingSuite(newPostgres);
+  rebuildSuite(newPostgres);
   catalogueSuite(newPostgres);
   comparisonSuite(newPostgres);
   productionSuite(newPostgres);

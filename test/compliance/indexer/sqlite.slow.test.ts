@@ -9,11 +9,13 @@ import { indexingSuite, startNode, story } from "./indexing-suite.ts";
 import { listSuite } from "./list-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
 import { productionSuite } from "./production-suite.ts";
+import { rebuildSuite } from "./rebuild-suite.ts";
 import { RECALL_UNITS, recallSuite } from "./recall-suite.ts";
 import { newSqlite } from "./sqlite-database.ts";
 import { statementSuite } from "./statement-suite.ts";
 
 describe("indexing", () => indexingSuite(newSqlite));
+describe("the inbox during a rebuild", () => rebuildSuite(newSqlite));
 describe("the catalogue", () => catalogueSuite(newSqlite));
 describe("production", () => productionSuite(newSqlite));
 describe("record search", () => listSuite(newSqlite));

@@ -2,7 +2,7 @@ import { Problem, RETRY_AFTER } from "@touchmark/api";
 import { inTurn } from "@touchmark/client/native/scheduler";
 import { Nanos } from "@touchmark/core";
 import { type Sql, TOO_MANY_ROWS } from "../indexer/database.ts";
-import type { Index } from "../indexer/indexer.ts";
+import type { Index, NeededRows } from "../indexer/indexer.ts";
 import type { Present } from "../indexer/records.ts";
 import type { Service } from "./service.ts";
 
@@ -15,13 +15,30 @@ interface Source {
   readonly link: { log(level: "warn", message: string, fields: { readonly error: string }): void };
 }
 
+interface ReachedIndex extends Sql {
+  /** False while a rebuild replays the history. The latest changes of records can then be missing too. */
+  readonly isComplete: boolean;
+}
+
 /** Returns the index once it includes the node's final height. Its failures become problems. */
-export async function currentIndex({ index, finality, link }: Source): Promise<Sql> {
+export function currentIndex(source: Source): Promise<Sql> {
+  return indexWith("all", source);
+}
+
+/** Deadlines keep running during a rebuild, so the inbox does not wait for the history. */
+export function inboxIndex(source: Source): Promise<ReachedIndex> {
+  return indexWith("records", source);
+}
+
+async function indexWith(needed: NeededRows, { index, finality, link }: Source): Promise<ReachedIndex> {
   if (index === undefined) throw new Problem("INDEX_DISABLED");
-  const readiness = await index.reach(finality.finalHeight, CATCH_UP_MS);
-  if (readiness !== "ready")
-    throw new Problem(readiness === "behind" ? "INDEX_BEHIND" : "INDEX_UNAVAILABLE", "", RETRY_AFTER);
+
+  const readiness = await index.reach(finality.finalHeight, CATCH_UP_MS, needed);
+  if (readiness === "behind") throw new Problem("INDEX_BEHIND", "", RETRY_AFTER);
+  if (readiness === "failed") throw new Problem("INDEX_UNAVAILABLE", "", RETRY_AFTER);
+
   return {
+    isComplete: readiness === "ready",
     dialect: index.dialect,
     query: (statement, parameters) =>
       inTurn("index", () =>

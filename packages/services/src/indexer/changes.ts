@@ -66,17 +66,36 @@ export class Changes {
   addBlock(height: Height, receipts: Iterable<Receipt>, state: StateView, firstEvent = 0): void {
     let position = firstEvent;
     for (const receipt of receipts) {
-      // L-54: a postponed timer changes its record without an event.
-      if (receipt.kind === "timer" && receipt.events.length === 0)
-        for (const it of idsIn(registry.timerSchema.shape, receipt.timer)) this.mention(it);
+      this.mentionUnnamed(receipt, state);
       const context = { height, firstEvent: position, state };
       for (const { rule, rows } of this.receiptRows) for (const row of rule(receipt, context)) rows.push(row);
       for (const event of receipt.events) {
         this.counts.set(event.kind, (this.counts.get(event.kind) ?? 0) + 1);
         if (event.kind !== COUNTED_ONLY) this.addEvent(event, receipt, height, position);
-        for (const query of dependantsOf(event, state)) this.dependants.set(query.join(), query);
         position++;
       }
+    }
+  }
+
+  /** Marks the records that a receipt has changed. It adds no history, and gives no record an age. */
+  addRecordsOf(receipt: Receipt, state: StateView): void {
+    this.mentionUnnamed(receipt, state);
+
+    for (const event of receipt.events) {
+      if (event.kind === COUNTED_ONLY) continue;
+      for (const it of idsIn(registry.eventSchema.shape, event)) this.mention(it);
+    }
+  }
+
+  /** Marks the changed records that no event of the receipt names. */
+  private mentionUnnamed(receipt: Receipt, state: StateView): void {
+    // L-54: a postponed timer changes its record without an event.
+    if (receipt.kind === "timer" && receipt.events.length === 0) {
+      for (const it of idsIn(registry.timerSchema.shape, receipt.timer)) this.mention(it);
+    }
+
+    for (const event of receipt.events) {
+      for (const query of dependantsOf(event, state)) this.dependants.set(query.join(), query);
     }
   }
 

@@ -10,6 +10,7 @@ import {
   type Indexer,
   type IndexerOptions,
   type IndexSettings,
+  type NeededRows,
   type Readiness,
 } from "./indexer.ts";
 
@@ -73,8 +74,8 @@ export class IndexThread implements Index {
     ).unref();
   }
 
-  reach(height: number, ms: number): Promise<Readiness> {
-    return this.thread.rpc.call("reach", [height, ms]).catch(() => "failed");
+  reach(height: number, ms: number, needed: NeededRows = "all"): Promise<Readiness> {
+    return this.thread.rpc.call("reach", [height, ms, needed]).catch(() => "failed");
   }
 
   query(statement: string, parameters?: readonly SqlValue[]): Promise<readonly Row[]> {

@@ -16,7 +16,7 @@ const chain = await ChainReader.open(nodeLedger, chainPath);
 lowerThreadPriority();
 const handlers: IndexMethods = {
   final: (height) => indexer.final(height),
-  reach: (height, ms) => indexer.reach(height, ms),
+  reach: (height, ms, needed) => indexer.reach(height, ms, needed),
   query: (statement, parameters) => indexer.query(statement, parameters),
   rebuild: () => indexer.rebuild(),
   async close() {

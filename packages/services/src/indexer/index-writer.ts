@@ -42,6 +42,14 @@ export async function readIndexState(sql: Sql): Promise<Row | undefined> {
   return (await hasTable(sql, "index_state")) ? (await sql.query("SELECT * FROM index_state"))[0] : undefined;
 }
 
+/** Whether the database holds an index of this chain that a release with another schema wrote. */
+export async function hasOtherSchema(sql: Sql, chainId: string): Promise<boolean> {
+  const stored = await readIndexState(sql);
+  if (stored === undefined || textIn(stored, "chain_id") !== chainId) return false;
+
+  return numberIn(stored, "schema_version") !== SCHEMA_VERSION;
+}
+
 export class ForeignIndexError extends Error {}
 
 export class IndexWriter {
@@ -51,7 +59,10 @@ export class IndexWriter {
   private readonly sql: Sql;
   private readonly chain: IndexedChain;
   private readonly chainId: string;
-  /** The state's height when the scan began. Blocks up to it only add history, so they may be missing. */
+  /**
+   * The rows of records include the blocks up to this height, once the scan is complete. Those blocks only add
+   * history, so they may be missing. It starts as the state's height, and `updateRecords` raises it.
+   */
   private scanHeight = 0;
   /** The store key after which the scan continues. Undefined once every record has been scanned. */
   private scan: Uint8Array | undefined;
@@ -76,6 +87,14 @@ export class IndexWriter {
     return this.committed !== undefined && this.committed >= height;
   }
 
+  /**
+   * Whether a rebuild has indexed every record, and still replays old blocks. It stays false if one group of blocks
+   * is enough, because a query can wait for that group.
+   */
+  get isReplaying(): boolean {
+    return this.committed !== undefined && this.committed > 0 && this.committed < this.scanHeight;
+  }
+
   get progress(): string {
     const { scan } = this;
     if (scan === undefined) return `indexed height ${this.height} of ${this.chain.height}`;
@@ -94,6 +113,19 @@ export class IndexWriter {
       if (pruned > Math.max(this.height, this.scanHeight)) return await this.restart();
       return await this.applyBlocks(Math.max(this.height, pruned), finalHeight);
     });
+  }
+
+  /**
+   * During a replay, writes the records that the blocks up to `finalHeight` have changed. The inbox needs them now,
+   * and the replay can take hours to reach those blocks.
+   */
+  async updateRecords(finalHeight: number): Promise<void> {
+    // If the next block has been pruned, the next step starts a new scan.
+    const hasNextBlock = () => this.chain.first <= this.scanHeight + 1 && this.scanHeight < finalHeight;
+
+    while (this.isReplaying && hasNextBlock()) {
+      await this.transaction(() => this.writeChangedRecords(finalHeight));
+    }
   }
 
   /** Applies every stored block. The chain must not grow meanwhile. */
@@ -196,6 +228,45 @@ export class IndexWriter {
     this.scan = key;
   }
 
+  private async writeChangedRecords(finalHeight: number): Promise<void> {
+    const { chain } = this;
+    const state = cachedView(chain.view);
+    const last = Math.min(finalHeight, this.scanHeight + GROUP_BLOCKS_MAX);
+
+    let changes = new Changes();
+    let hasWritten = false;
+    let height = this.scanHeight;
+    let receipts = 0;
+    while (height < last && !hasWritten && receipts < GROUP_RECEIPTS_MAX) {
+      const next = Height.of(height + 1);
+      if (!this.hasBlock(next)) break;
+      height = next;
+
+      for (const receipt of chain.receipts(next)) {
+        receipts++;
+        changes.addRecordsOf(receipt, state);
+        if (changes.size < GROUP_ROWS_MAX) continue;
+
+        await changes.write(this.strings, state);
+        changes = new Changes();
+        hasWritten = true;
+      }
+    }
+    await changes.write(this.strings, state);
+
+    await this.sql.query("UPDATE index_state SET scan_height = ?", [height]);
+    await this.moveCursor(this.height);
+    this.scanHeight = height;
+  }
+
+  /** False if this final block was pruned a moment ago. The next step finds the gap. */
+  private hasBlock(height: Height): boolean {
+    if (this.chain.outcome(height) !== undefined) return true;
+    if (height < this.chain.first) return false;
+
+    throw new Error(`the chain database lacks the final block ${height}`);
+  }
+
   private async applyBlocks(from: number, finalHeight: number): Promise<void> {
     const { chain, sql } = this;
     // Every final block has been executed, so no cached entry is older than a block of this group.
@@ -213,14 +284,11 @@ export class IndexWriter {
     let receipts = 0;
     while (height < last && !hasWritten && receipts < GROUP_RECEIPTS_MAX) {
       const next = Height.of(height + 1);
-      const outcome = chain.outcome(next);
-      // The block was pruned a moment ago. The next step finds the gap.
-      if (outcome === undefined && next < chain.first) break;
-      if (outcome === undefined) throw new Error(`the chain database lacks the final block ${next}`);
+      if (!this.hasBlock(next)) break;
       height = next;
-      receipts += outcome.receipts;
       let position = 0;
       for (const receipt of chain.receipts(height)) {
+        receipts++;
         changes.addBlock(height, [receipt], state, position);
         statements.addBlock(height, [receipt], state);
         position += receipt.events.length;

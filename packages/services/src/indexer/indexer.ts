@@ -13,7 +13,7 @@ import type { LogFields } from "@touchmark/node/telemetry/log";
 import { type Attempt, type ReadFile, readDueMetadata } from "./catalogue/metadata-reader.ts";
 import { Conditions } from "./conditions.ts";
 import type { Database, Dialect, Row, Sql, SqlValue } from "./database.ts";
-import { type IndexedChain, IndexWriter, readIndexState } from "./index-writer.ts";
+import { hasOtherSchema, type IndexedChain, IndexWriter, readIndexState } from "./index-writer.ts";
 
 export interface IndexSettings {
   /** The SQLite file, which is used if `url` is empty. */
@@ -35,12 +35,16 @@ export interface IndexerOptions extends IndexSettings {
   log(level: "info" | "warn", message: string, fields: LogFields): void;
 }
 
-export type Readiness = "ready" | "behind" | "failed";
+/** While the index is `replaying`, it has the rows of records, at most one group of blocks late, but not the history. */
+export type Readiness = "ready" | "replaying" | "behind" | "failed";
+
+/** The rows that a query needs. */
+export type NeededRows = "records" | "all";
 
 /** What the API needs from the index, on the same thread or another. */
 export interface Index extends Sql {
   /** Waits until the index includes this final height, for at most `ms` milliseconds. */
-  reach(height: number, ms: number): Promise<Readiness>;
+  reach(height: number, ms: number, needed?: NeededRows): Promise<Readiness>;
 }
 
 /** Every change wakes the indexer, so this timeout only has to be finite. */
@@ -49,6 +53,8 @@ const IDLE_WAIT_MS = 60_000;
 const METADATA_WAIT_MS = 2_000;
 const METADATA_POLL_MS = 500;
 const RECONNECT_DELAY_MS = 2_000;
+/** How long the writer runs statements before it lets waiting queries run. */
+const WRITER_TURN_MS = 10;
 /** SQLITE_CORRUPT and SQLITE_NOTADB. */
 const SQLITE_CORRUPTION_CODES = [11, 26];
 
@@ -70,6 +76,25 @@ export function isSqliteCorruption(error: unknown): boolean {
 
 export function removeSqliteFiles(path: string): void {
   for (const suffix of ["-wal", "-shm", ""]) rmSync(`${path}${suffix}`, { force: true });
+}
+
+/**
+ * SQLite is synchronous, so queries run only if the writer yields. One read of the inbox is many queries in a row,
+ * and each would otherwise wait for a whole transaction of a rebuild.
+ */
+function yieldingToQueries(sql: Sql): Sql {
+  let turnStartMs = performance.now();
+
+  return {
+    dialect: sql.dialect,
+    async query(statement, parameters) {
+      if (performance.now() - turnStartMs > WRITER_TURN_MS) {
+        await setImmediate();
+        turnStartMs = performance.now();
+      }
+      return await sql.query(statement, parameters);
+    },
+  };
 }
 
 /** One connection to the database, from opening it until the first failure. */
@@ -103,11 +128,19 @@ export class Indexer implements Index {
     this.conditions.changed();
   }
 
-  async reach(height: number, ms: number): Promise<Readiness> {
+  async reach(height: number, ms: number, needed: NeededRows = "all"): Promise<Readiness> {
     this.final(height);
+
     const hasReached = () => this.session?.isOver === false && this.session.writer.hasReached(height);
-    await this.conditions.until(() => hasReached() || this.failure !== undefined, ms);
-    if (!hasReached()) return this.failure === undefined ? "behind" : "failed";
+    const isReplaying = () => this.session?.isOver === false && this.session.writer.isReplaying;
+    const canAnswerEarly = () => needed === "records" && isReplaying();
+    await this.conditions.until(() => hasReached() || canAnswerEarly() || this.failure !== undefined, ms);
+
+    if (!hasReached()) {
+      if (canAnswerEarly()) return "replaying";
+      return this.failure === undefined ? "behind" : "failed";
+    }
+
     await this.conditions.until(() => (this.session?.metadataHeight ?? height) >= height, METADATA_WAIT_MS);
     return "ready";
   }
@@ -184,9 +217,16 @@ export class Indexer implements Index {
     this.requireSpace();
     const database = await openDatabase(this.options);
     try {
+      // SQLite visits every page of a table that it drops, so the next session deletes the file instead.
+      if (this.dialect === "sqlite" && (await hasOtherSchema(database.writer, chainId))) {
+        this.wantsRebuild = true;
+        return;
+      }
+
       await this.waitForReplay(database.writer);
       if (this.isClosed) return;
-      const writer = await IndexWriter.open(database.writer, chain, chainId);
+
+      const writer = await IndexWriter.open(yieldingToQueries(database.writer), chain, chainId);
       if (isRebuild) {
         await writer.rebuild();
         this.wantsRebuild = false;
@@ -224,11 +264,12 @@ export class Indexer implements Index {
       const report = throttled((step) => this.options.log("info", "building the index", { step }));
       while (!session.isOver && !writer.hasReached(target)) {
         this.requireSpace();
+        await writer.updateRecords(this.finalHeight);
         await writer.step(target);
         report(writer.progress);
         this.options.onIndexed(writer.committed ?? 0);
         this.conditions.changed();
-        // SQLite is synchronous, so queries run only if the loop yields.
+        // The queries that waited for this step run before the next one starts.
         await setImmediate();
       }
       if (this.failure !== undefined && !session.isOver) {

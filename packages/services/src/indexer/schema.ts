@@ -161,8 +161,11 @@ export async function clearTables(sql: Sql): Promise<void> {
 }
 
 export async function dropTables(sql: Sql): Promise<void> {
+  // PostgreSQL would otherwise refuse to drop a table that an analyst's view uses, and the node would have no inbox.
+  const cascade = sql.dialect === "postgres" ? "CASCADE" : "";
+
   for (const name of [...Object.keys(viewsIn(sql.dialect)), ...TABLE_NAMES, "design_terms"])
-    await sql.query(`DROP ${(await hasTable(sql, name)) ? "TABLE" : "VIEW IF EXISTS"} ${name}`);
+    await sql.query(`DROP ${(await hasTable(sql, name)) ? "TABLE" : "VIEW IF EXISTS"} ${name} ${cascade}`);
 }
 
 export async function createTables(sql: Sql): Promise<void> {

@@ -62,7 +62,8 @@ export class FakeChainReader implements IndexedChain {
   }
 
   outcome(height: Height): OutcomeRecord | undefined {
-    const receipts = height < this.first ? undefined : this.blocks[height - 1];
+    const isStored = this.first <= height && height <= this.height;
+    const receipts = isStored ? this.receipts(height) : undefined;
     return (
       receipts &&
       ({

@@ -19,7 +19,7 @@ export function lazyIndex(chain: IndexedChain, chainId: string, onFinished: OnFi
   onFinished(() => indexer?.close());
   return {
     dialect: "sqlite",
-    reach: (height, ms) => started().reach(height, ms),
+    reach: (height, ms, needed) => started().reach(height, ms, needed),
     query: (statement, parameters) => started().query(statement, parameters),
   };
 }
