@@ -85,7 +85,7 @@ export type InboxItem = ValueOf<typeof inboxItem>;
 
 export const inboxResponse = tuple({
   items: list(inboxItem, 0, INBOX_ITEMS_MAX),
-  /** False if a group has another page, or if a limit left out items. */
+  /** False if a group has another page, if a limit left out items, or while the node rebuilds its index. */
   isComplete: boolean,
   next: nextPages,
 });
@@ -115,7 +115,7 @@ export const getInboxNotices = get("/v1/inbox/notices", {
   query: { participant: idParameter("acct"), registrar: idParameter("acct"), ...INBOX_PAGE_QUERY },
   response: jsonResponse(
     "The items.",
-    tuple({ items: list(inboxNotice, 0, INBOX_ITEMS_MAX), next: nextPages }),
+    tuple({ items: list(inboxNotice, 0, INBOX_ITEMS_MAX), next: nextPages, isComplete: trailing(boolean) }),
   ),
   problems: INDEX_PROBLEMS,
 });

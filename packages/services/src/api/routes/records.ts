@@ -19,7 +19,7 @@ import { collectInbox } from "../../indexer/inbox.ts";
 import { findNames } from "../../indexer/names.ts";
 import type { Present } from "../../indexer/records.ts";
 import { entityPage, lotUnitsPage } from "../entity-lists.ts";
-import { currentIndex, presentOf } from "../index-access.ts";
+import { currentIndex, inboxIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 import { recordAt } from "../state-queries.ts";
 
@@ -75,8 +75,14 @@ export const RECORD_ROUTES: readonly Route[] = [
   }),
   route(getInbox, async (service, { query: { participant, ...page }, viewer }) => {
     viewer.requireSelf(participant, () => true);
-    const found = await collectInbox(await currentIndex(service), presentOf(service), participant, page);
-    const inbox = { ...found, items: withDeals(presentOf(service), viewer, participant, found.items) };
+    const index = await inboxIndex(service);
+    const found = await collectInbox(index, presentOf(service), participant, page);
+    const isComplete = found.isComplete && index.isComplete;
+    const inbox = {
+      ...found,
+      isComplete,
+      items: withDeals(presentOf(service), viewer, participant, found.items),
+    };
     // N-167: approval requests are for staff.
     if (viewer.isSuspended())
       return { ...inbox, items: inbox.items.filter((it) => !it.record.startsWith("aprq1")) };
@@ -90,12 +96,8 @@ export const RECORD_ROUTES: readonly Route[] = [
   }),
   route(getInboxNotices, async (service, { query: { participant, registrar, ...page }, viewer }) => {
     viewer.requireNotifier(participant, registrar);
-    const { items, next } = await collectInbox(
-      await currentIndex(service),
-      presentOf(service),
-      participant,
-      page,
-    );
+    const index = await inboxIndex(service);
+    const { items, next, isComplete } = await collectInbox(index, presentOf(service), participant, page);
     return {
       items: items.map(({ action, deadline, notice, group }) => ({
         action,
@@ -104,6 +106,7 @@ export const RECORD_ROUTES: readonly Route[] = [
         notice: notice && { outcome: notice.outcome, isEnding: notice.isEnding },
       })),
       next,
+      isComplete: isComplete && index.isComplete,
     };
   }),
 ];
