@@ -19,7 +19,7 @@ const KIND_WIDTH = "cancelled".length;
 
 const DETAILS = `The agent bids on RFQs, accepts orders, buys material, parts and inspections, books machines, assembles and ships. It never asks for confirmation. It waits for the steps that need a person, which your inbox shows. Stop it at any time: with the same --home it continues without repeating an action.
 
-It never disputes an order, and never approves a proposal or a ruling. If one of your orders needs such a decision, it prints an alert with the outcome and the deadline, and repeats it every hour. With --until-idle, it then exits with an error.
+It never disputes an order, and never approves a proposal or a ruling. If an item in your inbox needs a decision, it prints an alert with the outcome and the deadline, and repeats it every hour. With --until-idle, it then exits with an error. It also prints an alert for work that is due within two days.
 
 It also releases the keys of your files that have no custodians, and renews key shares. Without a policy it does only that and prints alerts, and needs no maker role.
 
@@ -92,7 +92,7 @@ async function runUntilIdle(agent: Agent): Promise<void> {
     throw new CliError(
       "AGENT_ALERT",
       EXIT.network,
-      "an order needs your decision",
+      "an item in your inbox needs your decision",
       "See the lines marked as alerts.",
     );
   if (agent.hasFailures)

@@ -1,19 +1,22 @@
 /** I-24: emails about the inbox and the notices of orders, and I-7: the warning about a recovery. */
-import { getInboxNotices, type InboxAction, type InboxNotice } from "@touchmark/api";
-import { ApiError, ignoreDenial } from "@touchmark/client";
-import { bytesToHex, type Id, toId } from "@touchmark/core";
+import { getInboxNotices, INBOX_GROUPS, type InboxAction, type InboxNotice } from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
+import { bytesToHex, type Id, type Nanos, toId } from "@touchmark/core";
 import { participants, type Recovery } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
 import { formatDeadline } from "@touchmark/tasks/internal";
+import { INBOX_GROUP_TITLES, type InboxPoll, InboxPoller } from "@touchmark/tasks/internal/overview";
 import { reasonOf } from "../server/background.ts";
 import type { Database } from "../server/database.ts";
 import type { ServerContext } from "../server/integration.ts";
 import type { Mail, Mailer } from "./mailer.ts";
+import { SeenItems } from "./seen-items.ts";
 
 /** A person gets at most one email about the inbox in this time. Notices and warnings are never held back. */
 export const INBOX_MAIL_INTERVAL_MS = 15 * 60_000;
 const ROUND_PAUSE_MS = 15_000;
-const BUSY_PAUSE_MS = 1_000;
-const TOO_MANY_REQUESTS = 429;
+/** An email describes this many notices, and counts the others. */
+const LISTED_NOTICES_MAX = 20;
 
 /** Anyone can cause these for many participants at once. */
 const IGNORED: readonly InboxAction[] = ["rfq.bid", "proposal.memberVote", "participant.verify"];
@@ -22,8 +25,13 @@ const CHECKOUT: InboxAction = "shop.checkout";
 
 const TABLE = `CREATE TABLE IF NOT EXISTS notifications (
   account BLOB PRIMARY KEY REFERENCES people (account) ON DELETE CASCADE,
-  items TEXT NOT NULL DEFAULT '', mailed_at INTEGER NOT NULL DEFAULT 0, recovery TEXT NOT NULL DEFAULT '',
-  notices TEXT NOT NULL DEFAULT '')`;
+  mailed_at INTEGER NOT NULL DEFAULT 0, recovery TEXT NOT NULL DEFAULT '')`;
+
+interface RunningNotice {
+  readonly outcome: string;
+  readonly isEnding: boolean;
+  readonly deadline: Nanos;
+}
 
 /** Equal items are numbered, so that a second one counts as new. */
 function numbered(names: readonly string[]): readonly string[] {
@@ -38,19 +46,33 @@ function numbered(names: readonly string[]): readonly string[] {
 /** An order's notice has its own email. */
 function namesOf(items: readonly InboxNotice[]): readonly string[] {
   const others = items.filter((it) => it.notice === undefined && !IGNORED.includes(it.action));
-  return numbered(others.map((it) => `${it.action}:${it.deadline}`));
+  return numbered(others.map((it) => `${it.action}:${it.group}:${it.deadline}`));
+}
+
+/** For example "Warnings: 2". */
+function countsByGroup(names: readonly string[]): readonly string[] {
+  const byGroup = Map.groupBy(names, (it) => it.split(":")[1]);
+
+  return INBOX_GROUPS.flatMap((group) => {
+    const count = byGroup.get(group)?.length;
+    return count === undefined ? [] : [`${INBOX_GROUP_TITLES[group]}: ${count}`];
+  });
 }
 
 export class Notifications {
   private readonly db: Database;
   private readonly mailer: Mailer;
   private readonly origin: string;
+  private readonly notices: SeenItems;
+  private readonly items: SeenItems;
 
   /** `db` has the table `people`. `origin` is the web app that emails link to. */
   constructor(db: Database, mailer: Mailer, origin: string) {
     this.db = db;
     this.mailer = mailer;
     this.origin = origin;
+    this.notices = new SeenItems(db, "notice");
+    this.items = new SeenItems(db, "summary");
     db.define(TABLE);
   }
 
@@ -66,7 +88,7 @@ export class Notifications {
       [account],
     );
     const query =
-      "SELECT email, items, mailed_at, recovery, notices FROM notifications JOIN people USING (account) WHERE account = ?";
+      "SELECT email, mailed_at, recovery FROM notifications JOIN people USING (account) WHERE account = ?";
     return this.db.get(query, [account]);
   }
 
@@ -91,38 +113,59 @@ export class Notifications {
   }
 
   /**
-   * A-6: sends an email when a notice starts, gets another deadline or is ending. It lists all running notices, because
+   * A-6: sends an email when a notice starts, gets another deadline or is ending. It also lists the known ones, because
    * the registrar cannot tell two orders with one deadline apart. Like a warning, it is recorded after sending.
    */
-  async announce(account: Id<"acct">, items: readonly InboxNotice[]): Promise<void> {
+  async announce(account: Id<"acct">, items: readonly InboxNotice[], nowMs: number): Promise<void> {
+    const row = this.row(account);
+    if (row === undefined) return;
+
     const running = items.flatMap(({ deadline, notice }) =>
       notice && deadline ? [{ ...notice, deadline }] : [],
     );
-    const [row, names] = [this.row(account), numbered(running.map((it) => `${it.deadline}:${it.isEnding}`))];
-    const known = new Set(String(row?.["notices"]).split(" "));
-    if (row === undefined || names.every((it) => known.has(it))) return;
+    const names = numbered(running.map((it) => `${it.deadline}:${it.isEnding}`));
+    this.notices.add(account, names, nowMs);
+
+    const unmailed = new Set(this.notices.unmailed(account));
+    const isNew = names.map((it) => unmailed.has(it));
+    const added = running.filter((_, at) => isNew[at]);
+    if (added.length === 0) return;
+
+    const known = running.filter((_, at) => !isNew[at]);
+    await this.mailer.send({ to: String(row["email"]), ...this.announcement([...added, ...known]) });
+    this.notices.setMailed(account, names, true);
+  }
+
+  private announcement(running: readonly RunningNotice[]): Omit<Mail, "to"> {
+    const listed = running.slice(0, LISTED_NOTICES_MAX);
+    const unlisted = running.length - listed.length;
+
     const paragraphs = [
-      ...running.map(
+      ...listed.map(
         (it) =>
           `One of your orders settles at ${formatDeadline(it.deadline)}, unless it is disputed. ${it.outcome}`,
       ),
+      unlisted > 0 && `Your inbox shows the notices of further orders: at least ${unlisted}.`,
       `To dispute an outcome, sign in before that time, open the order from your inbox, and report the problem. The inbox also shows any warnings about the units: ${this.origin}/inbox`,
       `You can turn these emails off at ${this.origin}/account`,
     ];
     const subject = running.some((it) => it.isEnding)
       ? "Your order settles soon, unless you dispute it"
       : "Check how your order will settle";
-    await this.mailer.send({ to: String(row["email"]), subject, text: paragraphs.join("\n\n") });
-    this.db.run("UPDATE notifications SET notices = ? WHERE account = ?", [names.join(" "), account]);
+
+    return { subject, text: paragraphs.filter(Boolean).join("\n\n") };
   }
 
   /** Every recipient gets the same links, so a reader of the email can do nothing with them. */
   private reminder(added: readonly string[]): Omit<Mail, "to"> {
-    const checkouts = added.filter((it) => it.startsWith(`${CHECKOUT}:`)).length;
+    const others = added.filter((it) => !it.startsWith(`${CHECKOUT}:`));
+    const checkouts = added.length - others.length;
+
     const paragraphs = [
       checkouts > 0 &&
         `Your money has arrived. Sign in on any device to check and place your order: ${this.origin}/checkout/saved`,
-      checkouts < added.length && `Something waits for you: ${this.origin}/inbox`,
+      others.length > 0 && `New items wait for you: ${this.origin}/inbox`,
+      countsByGroup(others).join("\n"),
       `You can turn these emails off at ${this.origin}/account`,
     ];
     return {
@@ -132,78 +175,98 @@ export class Notifications {
     };
   }
 
-  /** Recorded before sending, so that a restart never repeats an email. */
-  async remind(account: Id<"acct">, notices: readonly InboxNotice[], nowMs: number): Promise<void> {
-    const [row, names] = [this.row(account), namesOf(notices)];
+  /** Sends one summary of the new items. It is recorded before sending, so that a restart never repeats it. */
+  async remind(
+    account: Id<"acct">,
+    { items, isWholeInbox }: Pick<InboxPoll<InboxNotice>, "items" | "isWholeInbox">,
+    nowMs: number,
+  ): Promise<void> {
+    const row = this.row(account);
     if (row === undefined) return;
-    const [known, mailedAt] = [new Set(String(row["items"]).split(" ")), Number(row["mailed_at"])];
-    const save = (items: readonly string[], at: number) =>
-      this.db.run("UPDATE notifications SET items = ?, mailed_at = ? WHERE account = ?", [
-        items.join(" "),
-        at,
-        account,
-      ]);
-    const old = names.filter((it) => known.has(it));
-    if (old.length === names.length || nowMs - mailedAt < INBOX_MAIL_INTERVAL_MS) {
-      if (old.join(" ") !== row["items"]) save(old, mailedAt);
-      return;
-    }
-    save(names, nowMs);
-    await this.mailer
-      .send({ to: String(row["email"]), ...this.reminder(names.filter((it) => !known.has(it))) })
-      .catch((error: unknown) => {
-        // The next attempt follows after the usual interval.
-        save(old, nowMs);
-        throw error;
-      });
-  }
-}
 
-/** Empty without a grant. */
-async function readNotices(
-  { client, organisation }: ServerContext,
-  participant: Id<"acct">,
-): Promise<readonly InboxNotice[]> {
-  for (;;) {
+    const names = namesOf(items);
+    this.items.add(account, names, nowMs);
+    if (isWholeInbox) this.items.keepOnly(account, names);
+
+    if (nowMs - Number(row["mailed_at"]) < INBOX_MAIL_INTERVAL_MS) return;
+    const added = this.items.unmailed(account);
+    if (added.length === 0) return;
+
+    this.db.transaction(() => {
+      this.items.setMailed(account, added, true);
+      this.db.run("UPDATE notifications SET mailed_at = ? WHERE account = ?", [nowMs, account]);
+    });
+
     try {
-      const query = { participant, registrar: organisation, signal: client.signal };
-      const granted = await client.api.call(getInboxNotices, query).catch(ignoreDenial);
-      return granted?.items ?? [];
+      await this.mailer.send({ to: String(row["email"]), ...this.reminder(added) });
     } catch (error) {
-      if (!(error instanceof ApiError && error.status === TOO_MANY_REQUESTS)) throw error;
-      await client.sleep(error.retryAfterMs ?? BUSY_PAUSE_MS);
+      // The next attempt follows after the usual interval.
+      this.items.setMailed(account, added, false);
+      throw error;
     }
   }
 }
 
-/** The warning comes first, because it needs neither the grant nor the node's index. */
-async function notify(
-  server: ServerContext,
+/** Without a grant, the registrar sees an empty inbox. */
+export function noticePollerOf(client: TaskClient, registrar: Id<"acct">, participant: Id<"acct">) {
+  return new InboxPoller<InboxNotice>({
+    async read(page) {
+      const query = { participant, registrar, ...page, signal: client.signal };
+      const granted = await client.api.call(getInboxNotices, query).catch(ignoreDenial);
+
+      return granted ?? { items: [], isComplete: true };
+    },
+    sleep: (ms) => client.sleep(ms),
+  });
+}
+
+/** Sends the emails for one poll of a person's inbox. */
+export async function notify(
+  client: TaskClient,
   notifications: Notifications,
   account: Id<"acct">,
+  poller: InboxPoller<InboxNotice>,
 ): Promise<void> {
-  const { recovery } = await server.client.require(participants, account);
+  // The warning comes first, because it needs neither the grant nor the node's index.
+  const { recovery } = await client.require(participants, account);
   if (recovery !== undefined) await notifications.warn(account, recovery);
-  const notices = await readNotices(server, account);
-  await notifications.announce(account, notices);
-  const others = notices.filter((it) => recovery === undefined || it.action !== "participant.object");
-  await notifications.remind(account, others, Date.now());
+
+  const { items, isWholeInbox, failure } = await poller.poll();
+  await notifications.announce(account, items, Date.now());
+
+  const others = items.filter((it) => recovery === undefined || it.action !== "participant.object");
+  await notifications.remind(account, { items: others, isWholeInbox }, Date.now());
+
+  if (failure !== undefined) throw failure;
 }
 
-/** One person's failure does not hold up the others. */
+/** One person's failure or large inbox does not hold up the others. */
 export async function sendNotifications(
   server: ServerContext,
   notifications: Notifications,
   signal: AbortSignal,
 ) {
-  const stoppable = { ...server, client: server.clientWith({ signal }) };
+  const client = server.clientWith({ signal });
+  /** The pollers that have not reached the end of a large inbox, by account. */
+  const unfinished = new Map<string, InboxPoller<InboxNotice>>();
+
   for (;;) {
     const reasons = new Set<string>();
+
     for (const account of notifications.accounts()) {
-      await notify(stoppable, notifications, account).catch((error: unknown) => reasons.add(reasonOf(error)));
+      const key = bytesToHex(account);
+      const poller = unfinished.get(key) ?? noticePollerOf(client, server.organisation, account);
+
+      await notify(client, notifications, account, poller).catch((error: unknown) =>
+        reasons.add(reasonOf(error)),
+      );
       if (signal.aborted) return;
+
+      if (poller.hasReadEveryPage) unfinished.delete(key);
+      else unfinished.set(key, poller);
     }
+
     for (const reason of reasons) server.log.warn(`registrar: a notification has to wait: ${reason}`);
-    await stoppable.client.sleep(ROUND_PAUSE_MS);
+    await client.sleep(ROUND_PAUSE_MS);
   }
 }

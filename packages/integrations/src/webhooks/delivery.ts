@@ -6,9 +6,9 @@ import type { RetryTimer } from "@touchmark/client";
 import type { ApiKeys } from "../server/api-keys.ts";
 import type { EventLog } from "../server/event-log.ts";
 import type { Logger } from "../server/integration.ts";
-import { matches, matchesNotice } from "./filter.ts";
+import { matches } from "./filter.ts";
 import { hiddenIn, type JobLookup } from "./implicit-jobs.ts";
-import { headersOf, type Message, messageOf, type Notice } from "./message.ts";
+import { headersOf, type Message, messageOf } from "./message.ts";
 import type { Failure, Sender } from "./send.ts";
 import type { Webhook, WebhookStore } from "./store.ts";
 
@@ -17,8 +17,6 @@ export interface DeliveryOptions {
   readonly store: WebhookStore;
   readonly keys: ApiKeys;
   readonly events: EventLog;
-  /** The notices that are running now. */
-  notices(): readonly Notice[];
   readonly jobs: JobLookup;
   readonly sender: Sender;
   readonly log: Logger;
@@ -30,6 +28,8 @@ export interface DeliveryOptions {
 /** Commands change webhooks from another process, so the server polls. */
 const POLL_MS = 250;
 const EVENTS_PER_READ = 200;
+/** Others can cause many notices, so one page of events follows after this many. */
+const NOTICES_PER_TURN = 200;
 const RETRY_FIRST_MS = 1_000;
 const RETRY_MAX_MS = 3_600_000;
 const LOOKUP_RETRY_MS = 5_000;
@@ -91,29 +91,28 @@ async function attempt(options: DeliveryOptions, webhook: Webhook, event: FeedEv
   return true;
 }
 
-/** Returns whether the webhook has received every running notice that it selects. */
+/** Returns false if an attempt has failed, or if the webhook has been removed. */
 async function deliverNotices(
   options: DeliveryOptions,
   start: Webhook,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { store, keys } = options;
-  const running = options.notices().filter((it) => matchesNotice(start, it.order));
-  const known = new Set(running.length === 0 ? [] : store.deliveredNotices(start));
-  for (const notice of running.filter((it) => !known.has(it.id))) {
+
+  for (let sent = 0; sent < NOTICES_PER_TURN; sent++) {
+    const notice = store.nextNotice(start);
+    if (notice === undefined) break;
+
     await store.removeRevoked(keys, [start]);
     const webhook = store.get(start.id);
-    if (
-      webhook === undefined ||
-      !(await send(options, webhook, notice, `the notice of ${notice.order}`, signal))
-    )
-      return false;
-    known.add(notice.id);
-    store.recordNotice(
-      webhook,
-      running.map((it) => it.id).filter((it) => known.has(it)),
-    );
+    if (webhook === undefined) return false;
+
+    const isAccepted = await send(options, webhook, notice, `the notice of ${notice.record}`, signal);
+    if (!isAccepted) return false;
+
+    store.recordNotice(webhook, notice);
   }
+
   return true;
 }
 
@@ -137,7 +136,7 @@ async function drain(options: DeliveryOptions, start: Webhook, signal: AbortSign
     cursor = page.at(-1)?.cursor ?? cursor;
     // A notice can end while it is being retried. Nothing is then left of that failure.
     if (cursor !== webhook.cursor || webhook.attempts > 0) store.advance(webhook, cursor, 0);
-    if (page.length === 0) return;
+    if (page.length === 0 && store.nextNotice(webhook) === undefined) return;
     // A long history without selected events must not block the server.
     await setImmediate();
   }

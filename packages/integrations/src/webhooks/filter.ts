@@ -14,8 +14,9 @@ export interface Filter {
 
 export const ITEMS_MAX = 100;
 
-/** The only type of message that is not a ledger event. */
-export const NOTICE_TYPE = "order.notice";
+/** The types of message that are not ledger events. */
+export const NOTICE_TYPES = ["order.notice", "inbox.notice"] as const;
+export type NoticeType = (typeof NOTICE_TYPES)[number];
 
 function matchesName(pattern: string, name: string): boolean {
   return pattern.endsWith(".*") ? name.startsWith(pattern.slice(0, -1)) : pattern === name;
@@ -30,7 +31,7 @@ function contains(json: unknown, ids: readonly string[]): boolean {
 export function checkFilter({ events, about }: Filter): void {
   if (events.length > ITEMS_MAX || about.length > ITEMS_MAX)
     throw new InputError(`a filter has more than ${ITEMS_MAX} items`, "Use prefixes such as order.*.");
-  const names = [...registry.events.map((it) => it.name), NOTICE_TYPE];
+  const names = [...registry.events.map((it) => it.name), ...NOTICE_TYPES];
   for (const pattern of events.filter((it) => !names.some((name) => matchesName(it, name)))) {
     const match = closestMatch(pattern, [...names, ...names.map((it) => it.replace(/\..*/, ".*"))]);
     throw new InputError(
@@ -55,6 +56,6 @@ export function matches(filter: Filter, { event }: FeedEvent): boolean {
   );
 }
 
-export function matchesNotice(filter: Filter, order: string): boolean {
-  return selects(filter, NOTICE_TYPE) && (filter.about.length === 0 || filter.about.includes(order));
+export function matchesNotice(filter: Filter, type: NoticeType, record: string): boolean {
+  return selects(filter, type) && (filter.about.length === 0 || filter.about.includes(record));
 }

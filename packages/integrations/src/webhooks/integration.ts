@@ -1,14 +1,15 @@
 /** The routes with which a subscriber manages its own webhooks. */
+import type { InboxItem } from "@touchmark/api";
 import { ignoreDenial, systemTimer } from "@touchmark/client";
 import { toJson } from "@touchmark/core";
 import { isImplicitJob, jobs } from "@touchmark/state";
+import { type InboxPoller, inboxPollerOf } from "@touchmark/tasks/internal/overview";
 import type { ApiKey } from "../server/api-keys.ts";
 import type { Call, Integration, Route } from "../server/integration.ts";
 import { parseBody } from "../server/json-body.ts";
 import { API, type WebhookRoute } from "./api.ts";
 import { startCursor } from "./cursor.ts";
 import { type DeliveryOptions, deliverWebhooks } from "./delivery.ts";
-import type { Notice } from "./message.ts";
 import { followNotices } from "./notices.ts";
 import { retainUndeliveredEvents } from "./retention.ts";
 import { Sender } from "./send.ts";
@@ -71,13 +72,11 @@ export const webhooks: Integration = {
       retainUndeliveredEvents(store, events, log);
       for (const it of routesOf(store, policy)) route(it);
       const timer = { ...systemTimer, nowMs: () => Date.now() };
-      let notices: readonly Notice[] = [];
       const options: DeliveryOptions = {
         chainId: client.chainId,
         store,
         keys,
         events,
-        notices: () => notices,
         log,
         retryForMs,
         jobs: {
@@ -90,11 +89,14 @@ export const webhooks: Integration = {
         sender: new Sender(policy),
       };
       background("webhooks", (signal) => deliverWebhooks(options, signal));
-      background("notices", (signal) =>
-        followNotices(clientWith({ signal }), store, (running) => {
-          notices = running;
-        }),
-      );
+
+      // The poller outlives a failure of the task, so that it keeps its place in a large inbox.
+      let poller: InboxPoller<InboxItem> | undefined;
+      background("notices", (signal) => {
+        const stoppable = clientWith({ signal });
+        poller ??= inboxPollerOf(stoppable);
+        return followNotices(stoppable, poller, store);
+      });
     };
   },
 };

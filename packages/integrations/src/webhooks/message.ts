@@ -1,10 +1,12 @@
 /** The body and the signature of a message, as the Standard Webhooks specification defines them. */
 import { createHash, createHmac, randomBytes } from "node:crypto";
-import type { FeedEvent, InboxItem } from "@touchmark/api";
+import type { FeedEvent, InboxItem, OrderNotice } from "@touchmark/api";
 import { shownJson } from "@touchmark/client/text";
-import { idToText, MILLISECOND, type Nanos, toJson } from "@touchmark/core";
+import { idToText, MILLISECOND, Nanos, toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
-import { NOTICE_TYPE } from "./filter.ts";
+import { endsSoon, riskOf } from "@touchmark/tasks/internal/overview";
+import { inboxSummary } from "@touchmark/tasks/internal/views";
+import type { NoticeType } from "./filter.ts";
 
 export interface Message {
   /** The same for every attempt, and on every server of the chain. */
@@ -45,23 +47,61 @@ export function messageOf(
 }
 
 export interface Notice extends Message {
-  readonly order: string;
+  readonly type: NoticeType;
+  readonly record: string;
+  readonly deadlineMs: number | undefined;
 }
 
-/** The id changes with the deadline, and when the notice is ending. Each change causes a new delivery. */
+interface NoticeContent {
+  readonly type: NoticeType;
+  /** It changes with the deadline, and when the notice is ending. Each change causes a new delivery. */
+  readonly key: string;
+  readonly data: object;
+}
+
+function orderNotice(
+  { record: order, deadline, otherwise: text }: InboxItem,
+  notice: OrderNotice,
+): NoticeContent {
+  const { isEnding, outcome } = notice;
+  const unitsWithWarnings = notice.unitsWithWarnings.map((it) => idToText("unit", it));
+
+  return {
+    type: "order.notice",
+    key: `${order} ${deadline} ${isEnding}`,
+    data: { order, deadline: deadline && isoTime(deadline), isEnding, outcome, unitsWithWarnings, text },
+  };
+}
+
+function inboxNotice(item: InboxItem, nowMs: number): NoticeContent {
+  const { action, group, record, deadline, otherwise } = item;
+  const isEnding = endsSoon(item, Nanos.of(BigInt(nowMs) * MILLISECOND));
+  const text = `${inboxSummary(action)}. Otherwise: ${otherwise}`;
+
+  return {
+    type: "inbox.notice",
+    key: `${action} ${record} ${deadline} ${isEnding}`,
+    data: { action, group, record, deadline: deadline && isoTime(deadline), isEnding, text },
+  };
+}
+
+/** One message for each item that can cost the organisation something. The notices of orders come first. */
 export function noticesIn(chainId: string, items: readonly InboxItem[], nowMs: number): readonly Notice[] {
-  return items.flatMap(({ record: order, deadline, otherwise: text, notice }) => {
-    if (notice === undefined || deadline === undefined) return [];
-    const { isEnding, outcome } = notice;
-    const unitsWithWarnings = notice.unitsWithWarnings.map((it) => idToText("unit", it));
-    const body = {
-      type: NOTICE_TYPE,
-      timestamp: new Date(nowMs).toISOString(),
-      data: { order, deadline: isoTime(deadline), isEnding, outcome, unitsWithWarnings, text },
-      ledger: { chainId },
+  const timestamp = new Date(nowMs).toISOString();
+  const ofOrders = items.filter((it) => it.notice !== undefined);
+  const others = items.filter((it) => it.notice === undefined && riskOf(it.action) !== "none");
+
+  return [...ofOrders, ...others].map((item) => {
+    const { record, deadline, notice } = item;
+    const { type, key, data } = notice === undefined ? inboxNotice(item, nowMs) : orderNotice(item, notice);
+
+    return {
+      id: messageId(chainId, key),
+      body: JSON.stringify({ type, timestamp, data, ledger: { chainId } }),
+      type,
+      record,
+      deadlineMs: deadline === undefined ? undefined : Number(deadline / MILLISECOND),
     };
-    const id = messageId(chainId, `${order} ${deadline} ${isEnding}`);
-    return [{ order, id, body: JSON.stringify(body) }];
   });
 }
 

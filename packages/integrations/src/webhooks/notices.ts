@@ -1,23 +1,29 @@
-/** the notices of the organisation's orders. They are not ledger events, so they come from its inbox. */
-import { getInbox } from "@touchmark/api";
+/** the organisation's notices. They are not ledger events, so they come from its inbox. */
+import type { InboxItem } from "@touchmark/api";
 import type { TaskClient } from "@touchmark/tasks";
-import { NOTICE_TYPE, selects } from "./filter.ts";
-import { type Notice, noticesIn } from "./message.ts";
+import type { InboxPoller } from "@touchmark/tasks/internal/overview";
+import { NOTICE_TYPES, selects } from "./filter.ts";
+import { noticesIn } from "./message.ts";
 import type { WebhookStore } from "./store.ts";
 
 const POLL_MS = 15_000;
 
-/** Reports the running notices until the client's signal aborts. It reads the inbox only if a webhook selects them. */
-export async function followNotices(
-  client: TaskClient,
-  store: WebhookStore,
-  report: (notices: readonly Notice[]) => void,
-): Promise<void> {
-  const query = { participant: await client.me(), signal: client.signal };
+/** Queues the notices of one poll. It reads the inbox only if a webhook selects notices. */
+export async function queueNotices(chainId: string, poller: InboxPoller<InboxItem>, store: WebhookStore) {
+  const isWanted = store.list().some((webhook) => NOTICE_TYPES.some((it) => selects(webhook, it)));
+  if (!isWanted) return;
+
+  const { items, isWholeInbox, failure } = await poller.poll();
+  const nowMs = Date.now();
+  store.queueNotices(noticesIn(chainId, items, nowMs), { isWholeInbox, nowMs });
+
+  if (failure !== undefined) throw failure;
+}
+
+/** Runs until the client's signal aborts, or until a read fails. */
+export async function followNotices(client: TaskClient, poller: InboxPoller<InboxItem>, store: WebhookStore) {
   for (;;) {
-    const isWanted = store.list().some((it) => selects(it, NOTICE_TYPE));
-    const items = isWanted ? (await client.api.call(getInbox, query)).items : [];
-    report(noticesIn(client.chainId, items, Date.now()));
+    await queueNotices(client.chainId, poller, store);
     await client.sleep(POLL_MS);
   }
 }

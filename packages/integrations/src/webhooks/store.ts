@@ -5,8 +5,9 @@ import type { ApiKeys } from "../server/api-keys.ts";
 import type { Database, Row } from "../server/database.ts";
 import { EventLog } from "../server/event-log.ts";
 import { checkCursor } from "./cursor.ts";
-import { checkFilter, type Filter } from "./filter.ts";
-import { newSecret } from "./message.ts";
+import { checkFilter, type Filter, matchesNotice } from "./filter.ts";
+import { type Message, type Notice, newSecret } from "./message.ts";
+import { NoticeQueue, type PollFacts } from "./notice-queue.ts";
 
 export interface Webhook extends Filter {
   readonly id: string;
@@ -56,6 +57,7 @@ function webhookOf(row: Row): Webhook {
 export class WebhookStore {
   private readonly db: Database;
   private readonly log: EventLog;
+  private readonly notices: NoticeQueue;
 
   constructor(db: Database) {
     this.db = db;
@@ -64,8 +66,8 @@ export class WebhookStore {
       id TEXT PRIMARY KEY, url TEXT NOT NULL, owner TEXT, events TEXT NOT NULL, about TEXT NOT NULL,
       secret TEXT NOT NULL, previous_secret TEXT, previous_until INTEGER NOT NULL DEFAULT 0,
       cursor TEXT NOT NULL, delivered INTEGER NOT NULL DEFAULT 0, attempts INTEGER NOT NULL DEFAULT 0,
-      error TEXT, failing_since TEXT, next_attempt TEXT, is_expired INTEGER NOT NULL DEFAULT 0,
-      notices TEXT NOT NULL DEFAULT '')`);
+      error TEXT, failing_since TEXT, next_attempt TEXT, is_expired INTEGER NOT NULL DEFAULT 0)`);
+    this.notices = new NoticeQueue(db);
   }
 
   add({ url, owner, events, about, cursor }: NewWebhook): Webhook & { readonly secret: string } {
@@ -158,17 +160,26 @@ export class WebhookStore {
     );
   }
 
-  /** The message ids of the running notices that the webhook has received. */
-  deliveredNotices({ id }: Webhook): readonly string[] {
-    return String(this.db.get("SELECT notices FROM webhooks WHERE id = ?", [id])?.["notices"]).split(" ");
+  /** Gives each webhook the notices of one poll that it selects, unless it has already received them. */
+  queueNotices(notices: readonly Notice[], poll: PollFacts): void {
+    this.db.transaction(() => {
+      for (const webhook of this.list()) {
+        const selected = notices.filter((it) => matchesNotice(webhook, it.type, it.record));
+        this.notices.update(webhook.id, selected, poll);
+      }
+    });
   }
 
-  /** Counts one more delivery. `messageIds` replaces the list, so that it does not grow with ended notices. */
-  recordNotice({ id }: Webhook, messageIds: readonly string[]): void {
-    this.db.run(`UPDATE webhooks SET ${HEALTHY}, notices = ?, delivered = delivered + 1 WHERE id = ?`, [
-      messageIds.join(" "),
-      id,
-    ]);
+  nextNotice({ id }: Webhook) {
+    return this.notices.next(id);
+  }
+
+  /** Counts one more delivery. */
+  recordNotice({ id }: Webhook, notice: Message): void {
+    this.db.transaction(() => {
+      this.notices.markDelivered(id, notice);
+      this.db.run(`UPDATE webhooks SET ${HEALTHY}, delivered = delivered + 1 WHERE id = ?`, [id]);
+    });
   }
 
   /** Without `nextAttemptMs`, the webhook has failed. */

@@ -3,18 +3,20 @@
  * proven state and on the agent's own store, so a restart continues where the ledger is.
  */
 
-import { getInbox, type InboxItem } from "@touchmark/api";
+import type { InboxItem } from "@touchmark/api";
 import { InputError, type RunStore, TransactionError } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { fileRequests } from "@touchmark/state";
 import { describeRekey, needsRekey, shareKeyAgain } from "../files/rekey.ts";
 import { releaseFileKey } from "../files/release-key.ts";
+import { inboxPollerOf } from "../overview/inbox.ts";
+import type { InboxPoller } from "../overview/inbox-poller.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient, TaskClientOptions } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { acceptAnyTerms } from "../runtime/terms.ts";
 import { awardedOrder } from "../trade/rfqs.ts";
-import { ALERT_INTERVAL_MS, alertFor } from "./alerts.ts";
+import { ALERT_INTERVAL_MS, alertText, asksForDecision, isUrgentWork, settlesAsAgreed } from "./alerts.ts";
 import { considerRfq, followBid } from "./bidding.ts";
 import { Commitments } from "./commitments.ts";
 import { type AgentContext, type AgentEvent, withCheck } from "./context.ts";
@@ -47,6 +49,11 @@ interface Setback {
   readonly retryAt: number;
 }
 
+interface Alert {
+  readonly reportedAtMs: number;
+  readonly asksForDecision: boolean;
+}
+
 function describe(error: unknown): string {
   if (error instanceof InputError || error instanceof TransactionError)
     return `${error.message}. ${error.advice}`.trim();
@@ -77,10 +84,16 @@ export class Agent {
   private readonly maker: Maker | undefined;
   private readonly onEvent: AgentOptions["onEvent"];
   private readonly setbacks = new Map<string, Setback>();
-  /** When each current alert was last reported, in milliseconds, by task. */
-  private readonly alerts = new Map<string, number>();
+  /** The current alerts, by task. */
+  private readonly alerts = new Map<string, Alert>();
+  /** One for each node. */
+  private pollers: readonly InboxPoller<InboxItem>[] = [];
   private readonly visited = new Set<string>();
+  /** The records that the agent has acted on in this pass. */
+  private readonly changed = new Set<string>();
   private hasProgressed = false;
+  /** Whether a node that answers has pages that the agent has never read. */
+  private hasUnreadPages = false;
 
   private constructor(client: TaskClient, maker: Maker | undefined, onEvent: AgentOptions["onEvent"]) {
     this.client = client;
@@ -117,17 +130,22 @@ export class Agent {
     return [...this.setbacks.values()].some((it) => it.kind === "error");
   }
 
-  /** Whether an order waits for a person's decision, and can cost money without it. */
+  /** Whether something waits for a person's decision, and can cost the company without it. */
   get hasAlerts(): boolean {
-    return this.alerts.size > 0;
+    return this.alerts.values().some((it) => it.asksForDecision);
   }
 
   /** Works until the signal aborts. It looks for new work every `intervalMs`. */
   async run(intervalMs: number): Promise<void> {
     const { client } = this;
+    this.restartInboxes();
+
     try {
       for (;;) {
-        await this.runUntilIdle();
+        do {
+          await this.pass();
+        } while (this.hasProgressed);
+
         // N-157: an agent without work reads no proofs, so its trust would expire.
         await this.attempt("trust", undefined, async () => void (await client.light.readTime()));
         await client.sleep(intervalMs);
@@ -139,14 +157,23 @@ export class Agent {
 
   /** Works until every further step depends on another party, a machine or a deadline. */
   async runUntilIdle(): Promise<void> {
-    do await this.pass();
-    while (this.hasProgressed);
+    this.restartInboxes();
+
+    do {
+      await this.pass();
+    } while (this.hasProgressed || this.hasUnreadPages);
+  }
+
+  private restartInboxes(): void {
+    this.pollers = this.client.options.apis.map((api) => inboxPollerOf(this.client, api));
   }
 
   private async pass(): Promise<void> {
     const { client, maker } = this;
     this.hasProgressed = false;
     this.visited.clear();
+    this.changed.clear();
+
     // Commitments come first, because a missed reveal or delivery costs money.
     for (const it of (await maker?.commitments.open()) ?? []) {
       const { rfq, order } = it;
@@ -157,7 +184,11 @@ export class Agent {
           if (won !== undefined) await this.visitOrder(won);
         });
     }
-    const items = await this.suggestions();
+
+    // Alerts about decisions come before the work on new items, because anyone can cause that work.
+    const { items, isWholeInbox } = await this.suggestions();
+    for (const item of items.filter(asksForDecision)) await this.alert(item);
+
     for (const { action, record } of items) {
       const [rfq, order] = [idFromText("rfq", record), idFromText("ordr", record)];
       if (!isRejection(order)) await this.visitOrder(order);
@@ -168,25 +199,41 @@ export class Agent {
       else if (action === "file.release")
         await this.attempt(record, record, (log) => answerRequest(client, log, record));
     }
-    for (const item of items) await this.alert(item);
-    for (const tasks of [this.setbacks, this.alerts])
-      for (const task of tasks.keys()) if (!this.visited.has(task)) tasks.delete(task);
+
+    // The item of a changed record is out of date. The next pass reads it again.
+    const waiting = items.filter((it) => isUrgentWork(it, client.now()) && !this.changed.has(it.record));
+    for (const item of waiting) await this.alert(item);
+
+    this.forgetEndedTasks(isWholeInbox);
   }
 
-  /** An alert does not depend on the policy, or on the progress of other work on its order. */
+  /** After a part of the inbox, a task that the pass has not visited may be on another page. It stays for an hour. */
+  private forgetEndedTasks(isWholeInbox: boolean): void {
+    const hasEnded = (task: string, lastMs: number) =>
+      !this.visited.has(task) && (isWholeInbox || Date.now() - lastMs >= ALERT_INTERVAL_MS);
+
+    for (const [task, { retryAt }] of this.setbacks) {
+      if (hasEnded(task, retryAt)) this.setbacks.delete(task);
+    }
+    for (const [task, { reportedAtMs }] of this.alerts) {
+      if (hasEnded(task, reportedAtMs)) this.alerts.delete(task);
+    }
+  }
+
+  /** An alert does not depend on the policy. */
   private async alert(item: InboxItem): Promise<void> {
     const { action, record } = item;
-    const order = idFromText("ordr", record);
     // A changed outcome is a new alert, and one node's version of an item cannot replace another's.
     const task = `${action} ${record} ${item.deadline} ${item.otherwise}`;
-    if (isRejection(order)) return;
+
     await this.attempt(task, record, async () => {
-      const message = await alertFor(this.client, order, item);
-      if (message === undefined) return void this.alerts.delete(task);
+      if (await settlesAsAgreed(this.client, item)) return void this.alerts.delete(task);
+
       const last = this.alerts.get(task);
-      if (last !== undefined && Date.now() - last < ALERT_INTERVAL_MS) return;
-      this.alerts.set(task, Date.now());
-      this.onEvent({ kind: "alert", subject: record, message });
+      if (last !== undefined && Date.now() - last.reportedAtMs < ALERT_INTERVAL_MS) return;
+
+      this.alerts.set(task, { reportedAtMs: Date.now(), asksForDecision: asksForDecision(item) });
+      this.onEvent({ kind: "alert", subject: record, message: alertText(item) });
     });
   }
 
@@ -202,18 +249,22 @@ export class Agent {
   }
 
   /** Asks every node, so that one node cannot hide an order until the maker has lost its bond. */
-  private async suggestions(): Promise<readonly InboxItem[]> {
-    const { client } = this;
-    const me = await client.me();
+  private async suggestions() {
     const items: InboxItem[] = [];
-    await Promise.all(
-      client.options.apis.map((api, at) =>
-        this.attempt(`node ${at}`, undefined, async () => {
-          items.push(...(await api.call(getInbox, { participant: me, signal: client.signal })).items);
-        }),
-      ),
-    );
-    return items;
+    let wholeInboxes = 0;
+    this.hasUnreadPages = false;
+
+    const ask = async (poller: InboxPoller<InboxItem>) => {
+      const poll = await poller.poll();
+      items.push(...poll.items);
+      if (poll.failure !== undefined) throw poll.failure;
+
+      if (poll.isWholeInbox) wholeInboxes++;
+      if (!poller.hasReadEveryPage) this.hasUnreadPages = true;
+    };
+    await Promise.all(this.pollers.map((it, at) => this.attempt(`node ${at}`, undefined, () => ask(it))));
+
+    return { items, isWholeInbox: wholeInboxes === this.pollers.length };
   }
 
   /** Runs a task at most once per pass. Its failure is logged when it first occurs, and stops no other task. */
@@ -225,6 +276,7 @@ export class Agent {
     let hasActed = false;
     const log: Log = (kind, message) => {
       hasActed = true;
+      if (subject !== undefined) this.changed.add(subject);
       this.hasProgressed = true;
       // Other orders may wait for the machine.
       if (kind === "finish")

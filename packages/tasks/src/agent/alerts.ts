@@ -1,36 +1,42 @@
-/** A-6: the inbox items that can cost the company money. The agent never decides them, so it tells a person. */
-import type { InboxAction, InboxItem } from "@touchmark/api";
-import type { Id } from "@touchmark/core";
+/** A-6: the inbox items that can cost the company money, goods or its account. The agent reports them to a person. */
+import type { InboxItem } from "@touchmark/api";
+import { idFromText, isRejection, type Nanos } from "@touchmark/core";
 import { orders } from "@touchmark/state";
 import { inboxText } from "../domains.ts";
+import { endsSoon, riskOf } from "../overview/inbox-risks.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { formatDeadline } from "../runtime/summary.ts";
 
 /** An alert repeats at this interval for as long as its cause lasts. */
 export const ALERT_INTERVAL_MS = 3_600_000;
 
-const DECISIONS: readonly InboxAction[] = [
-  "order.reviewOutcome",
-  "order.approveProposal",
-  "order.giveEvidence",
-  "order.approveRuling",
-];
-
-/** A buyer that has received every unit, and none with a warning, only pays what it agreed to pay. */
-async function needsPerson(client: TaskClient, id: Id<"ordr">, { action, notice }: InboxItem) {
-  if (DECISIONS.includes(action)) return true;
-  if (notice === undefined) return false;
-  const { terms, received } = await client.require(orders, id);
-  return notice.unitsWithWarnings.length > 0 || received.length < terms.quantity;
+/** The agent never makes such a decision. */
+export function asksForDecision({ action, notice }: InboxItem): boolean {
+  return notice !== undefined || riskOf(action) === "decision";
 }
 
-/** The alert for an inbox item about this order, if it needs one. */
-export async function alertFor(
-  client: TaskClient,
-  id: Id<"ordr">,
-  item: InboxItem,
-): Promise<string | undefined> {
+/** Work without a deadline is already overdue, such as an invoice in default. */
+export function isUrgentWork(item: InboxItem, now: Nanos): boolean {
+  if (asksForDecision(item) || riskOf(item.action) !== "work") return false;
+  return item.deadline === undefined || endsSoon(item, now);
+}
+
+/** A buyer that has received every unit, and none with a warning, only pays what it agreed to pay. */
+export async function settlesAsAgreed(client: TaskClient, item: InboxItem): Promise<boolean> {
+  const { action, record, notice } = item;
+  if (notice === undefined || riskOf(action) === "decision") return false;
+
+  const order = idFromText("ordr", record);
+  if (isRejection(order) || notice.unitsWithWarnings.length > 0) return false;
+
+  const { terms, received } = await client.require(orders, order);
+  return received.length >= terms.quantity;
+}
+
+export function alertText(item: InboxItem): string {
   const { action, deadline, otherwise } = item;
-  if (deadline === undefined || !(await needsPerson(client, id, item))) return undefined;
-  return `A person must act by ${formatDeadline(deadline)}. ${inboxText(action).summary}. Otherwise: ${otherwise}`;
+  const request = asksForDecision(item) ? "A person must act" : "This work must be done";
+  const time = deadline === undefined ? "now" : `by ${formatDeadline(deadline)}`;
+
+  return `${request} ${time}. ${inboxText(action).summary}. Otherwise: ${otherwise}`;
 }

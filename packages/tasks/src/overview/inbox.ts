@@ -1,4 +1,11 @@
-import { getInbox, INBOX_ACTIONS, type Inbox, type InboxAction, type InboxItem } from "@touchmark/api";
+import {
+  getInbox,
+  INBOX_ACTIONS,
+  type Inbox,
+  type InboxAction,
+  type InboxGroup,
+  type InboxItem,
+} from "@touchmark/api";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { idFromText, isRejection } from "@touchmark/core";
 import { approvalRequests, hasRole, participants, type StaffRole } from "@touchmark/state";
@@ -6,6 +13,24 @@ import { inboxText } from "../domains.ts";
 import { serverOf } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
+import { InboxPoller } from "./inbox-poller.ts";
+
+export const INBOX_GROUP_TITLES: Readonly<Record<InboxGroup, string>> = {
+  warnings: "Warnings",
+  recovery: "Account recovery",
+  own: "Your money and goods",
+  disputes: "Disputes to decide",
+  other: "Everything else",
+};
+
+/** Polls the client's own inbox on one node. */
+export function inboxPollerOf(client: TaskClient, api = client.api): InboxPoller<InboxItem> {
+  return new InboxPoller({
+    read: async (page) =>
+      api.call(getInbox, { participant: await client.me(), ...page, signal: client.signal }),
+    sleep: (ms) => client.sleep(ms),
+  });
+}
 
 /** Only the registrar's own keys can read its server's queue, so its staff get no items. */
 export async function applicationItems(
@@ -28,6 +53,7 @@ export async function applicationItems(
     name: it.name,
     deadline: undefined,
     otherwise: "The applicant cannot trade.",
+    group: "other",
   }));
 }
 
@@ -47,6 +73,10 @@ async function withRequestName(client: TaskClient, item: InboxItem): Promise<Inb
 }
 
 interface InboxOptions {
+  /** The default is the first page of every group. */
+  readonly group?: InboxGroup | undefined;
+  /** The group's cursor in `next` of the previous page. */
+  readonly cursor?: string | undefined;
   /** Keeps only the work of these roles. */
   readonly staffRoles?: readonly (StaffRole | "auditor")[] | undefined;
   readonly readApplications?: (client: TaskClient) => Promise<readonly InboxItem[]>;
@@ -55,14 +85,20 @@ interface InboxOptions {
 /** The node's inbox, and the applications on a registrar's server. It is incomplete if that server does not answer. */
 export async function readInbox(
   client: TaskClient,
-  { staffRoles, readApplications = applicationItems }: InboxOptions = {},
+  { group, cursor, staffRoles, readApplications = applicationItems }: InboxOptions = {},
 ): Promise<Inbox> {
-  const { items, isComplete } = await client.api.call(getInbox, {
-    participant: await client.me(),
-    signal: client.signal,
-  });
+  const query = { participant: await client.me(), group, cursor, signal: client.signal };
+  const { items, isComplete, next = [] } = await client.api.call(getInbox, query);
+
   const own = items.filter((it) => staffRoles?.some((role) => concernsStaff(it.action, role)) ?? true);
-  const applications = await readApplications(client).catch(() => undefined);
   const named = await Promise.all(own.map((it) => withRequestName(client, it)));
-  return { items: [...named, ...(applications ?? [])], isComplete: isComplete && applications !== undefined };
+
+  const hasApplications = cursor === undefined && (group === undefined || group === "other");
+  const applications = hasApplications ? await readApplications(client).catch(() => undefined) : [];
+
+  return {
+    items: [...named, ...(applications ?? [])],
+    isComplete: isComplete && applications !== undefined,
+    next,
+  };
 }

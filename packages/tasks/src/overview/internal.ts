@@ -3,4 +3,6 @@ export { isVoter } from "../governance/proposals.ts";
 export { listConversations } from "../messages/conversations.ts";
 export { findKeyring, messageSecretOf } from "../messages/keys.ts";
 export { findTown, townsOf } from "../pricing/towns.ts";
-export { applicationItems, readInbox } from "./inbox.ts";
+export { applicationItems, INBOX_GROUP_TITLES, inboxPollerOf, readInbox } from "./inbox.ts";
+export { type InboxPoll, InboxPoller } from "./inbox-poller.ts";
+export { endsSoon, riskOf } from "./inbox-risks.ts";

@@ -1,9 +1,10 @@
-import { DESIGN_SORTS, searchDesigns } from "@touchmark/api";
+import { DESIGN_SORTS, INBOX_GROUPS, type Inbox, searchDesigns } from "@touchmark/api";
+import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { field } from "../fields/field.ts";
 import { priceField } from "../fields/transfer.ts";
-import { readInbox } from "../overview/inbox.ts";
+import { INBOX_GROUP_TITLES, readInbox } from "../overview/inbox.ts";
 import { read } from "../reads/read.ts";
 import { pageFields } from "../reads/read-fields.ts";
 import { resolveParticipant } from "../records/names.ts";
@@ -14,26 +15,46 @@ import { inboxSuggestions, inboxSummary, withDealTexts } from "./inbox-text.ts";
 
 const ROWS = { default: 20, max: 100_000 };
 
+function inboxWarnings({ isComplete, next = [] }: Inbox): readonly string[] {
+  if (isComplete) return [];
+  if (next.length === 0) {
+    return [
+      "Some items may be missing. The node may be rebuilding its index, or your server did not answer.",
+    ];
+  }
+
+  return next.map(
+    ({ group, cursor }) =>
+      `"${INBOX_GROUP_TITLES[group]}" has another page. Continue with the group ${group}, after ${cursor}.`,
+  );
+}
+
 export const showInbox = read({
   name: "inbox",
   summary: "Show what waits for you, by urgency, with the steps for each item",
   examples: ["--as mia"],
-  // A registrar's applications are personal data, so an HTTP caller must not be able to ask for them.
-  input: { hasApplications: field.provided<boolean>("Applications", (it) => it).optional() },
-  async load(client, { hasApplications }) {
-    const { items, isComplete } = await readInbox(
-      client,
-      hasApplications ? {} : { readApplications: () => Promise.resolve([]) },
-    );
-    const rows = (await withDealTexts(client, items)).map(async (it) => ({
+  input: {
+    group: field.choice("Group", "Show only this group", INBOX_GROUPS).optional(),
+    cursor: field.text("Cursor", "Start at the group's next page").optional().flag("after"),
+    // A registrar's applications are personal data, so an HTTP caller must not be able to ask for them.
+    hasApplications: field.provided<boolean>("Applications", (it) => it).optional(),
+  },
+  async load(client, { group, cursor, hasApplications }) {
+    if (cursor !== undefined && group === undefined) {
+      throw new InputError("a cursor belongs to one group", "Name the group too.");
+    }
+
+    const withoutApplications = { readApplications: () => Promise.resolve([]) };
+    const inbox = await readInbox(client, { group, cursor, ...(hasApplications ? {} : withoutApplications) });
+
+    const rows = (await withDealTexts(client, inbox.items)).map(async (it) => ({
       ...it,
       summary: inboxSummary(it.action),
       steps: await inboxSuggestions(it),
     }));
-    const warnings = isComplete
-      ? []
-      : ["The inbox is too large, or your server did not answer. Some items may be missing."];
-    return { items: await Promise.all(rows), isComplete, warnings };
+
+    const { isComplete, next = [] } = inbox;
+    return { items: await Promise.all(rows), isComplete, next, warnings: inboxWarnings(inbox) };
   },
   isProven: false,
   output: (out) => ({
@@ -55,8 +76,19 @@ export const showInbox = read({
         party: row.participant("Other party", (it) => it.party?.id),
         amount: row.moneyIn((it) => it.price?.currency ?? "")("Amount", (it) => it.price?.amount),
         currency: row.currency((it) => it.price?.currency),
+        group: row.text("Group", (it) => it.group),
       }),
     ),
+    nextPages: out
+      .table(
+        "Next pages",
+        (it) => it.next,
+        (row) => ({
+          group: row.text("Group", (it) => it.group),
+          cursor: row.text("Cursor", (it) => it.cursor),
+        }),
+      )
+      .only("json"),
     isComplete: out.flag("Complete", (it) => it.isComplete).only("json"),
     warnings: out.warnings((it) => it.warnings),
   }),

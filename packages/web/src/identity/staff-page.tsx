@@ -1,4 +1,3 @@
-import { getInbox } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import {
   bytesToHex,
@@ -32,6 +31,7 @@ import {
   type StaffMember,
   staffMember,
 } from "@touchmark/tasks/internal/identity";
+import { inboxPollerOf } from "@touchmark/tasks/internal/overview";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
@@ -67,10 +67,10 @@ function withLimits(client: TaskClient, members: readonly StaffMember[]): Promis
   );
 }
 
-/** Only the inbox lists invitations. Each one is then read with a proof. */
+/** Only the inbox lists invitations, and this reads its first pages. Each one is then read with a proof. */
 async function readEmployers(client: TaskClient): Promise<readonly Shown[]> {
   const me = await client.me();
-  const { items } = await client.api.call(getInbox, { participant: me });
+  const { items } = await inboxPollerOf(client).poll();
   const invitations = await Promise.all(
     items.map(({ action, record }) => {
       const company = idFromText("acct", record);

@@ -1,12 +1,15 @@
-import { type Inbox, type InboxItem, isUrgentAction } from "@touchmark/api";
+import { INBOX_GROUPS, type Inbox, type InboxCursor, type InboxGroup, type InboxItem } from "@touchmark/api";
 import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks/internal";
 import { findTask } from "@touchmark/tasks/internal/domains";
+import { INBOX_GROUP_TITLES } from "@touchmark/tasks/internal/overview";
 import { inboxSuggestions, inboxSummary, withDealTexts } from "@touchmark/tasks/internal/views";
 import { Bell, CircleCheck } from "lucide-preact";
+import { useState } from "preact/hooks";
 import { signedInPage } from "../account/signed-in.tsx";
 import { allDeclared, findDeclared } from "../declarations/registry.ts";
 import { recordHref } from "../records/ids.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -25,6 +28,7 @@ type LinkedItem = DescribedItem & {
 };
 
 const SUMMARY_ITEMS = 4;
+const URGENT_GROUPS: readonly (InboxGroup | undefined)[] = ["warnings", "recovery"];
 
 async function withLinks(client: TaskClient, item: DescribedItem): Promise<LinkedItem> {
   const isDecidedOnPage = allDeclared((it) => it.decidedOnPage).includes(item.action);
@@ -38,10 +42,11 @@ async function withLinks(client: TaskClient, item: DescribedItem): Promise<Linke
   return { ...item, href, tasks: (await Promise.all(tasks)).flat() };
 }
 
-async function readLinkedInbox({ items, isComplete }: Inbox, client: TaskClient) {
+async function readLinkedInbox({ items, isComplete, next = [] }: Inbox, client: TaskClient) {
   return {
     items: await Promise.all((await withDealTexts(client, items)).map((it) => withLinks(client, it))),
     isComplete,
+    next,
   };
 }
 
@@ -99,42 +104,80 @@ const CSV_COLUMNS: readonly Column<DescribedItem>[] = [
   { header: "Details", cell: (it) => it.deal },
 ];
 
-function InboxList() {
+interface GroupProps {
+  readonly group: InboxGroup;
+  readonly items: readonly LinkedItem[];
+  readonly nextPage: InboxCursor | undefined;
+  readonly onPage: (page: InboxCursor) => void;
+}
+
+function Group({ group, items, nextPage, onPage }: GroupProps) {
+  if (items.length === 0 && nextPage === undefined) return null;
+
   return (
-    <Loaded load={useInbox(readLinkedInbox)}>
-      {({ items, isComplete }) => (
-        <>
-          {!isComplete && (
-            <Notice tone="warning">
-              The inbox is too large, or your server did not answer. Some items may be missing.
-            </Notice>
-          )}
-          <Card>
-            {items.length === 0 ? (
-              <Empty icon={CircleCheck} title="Nothing waits for you">
-                Orders and other items that need your attention appear here.
-              </Empty>
-            ) : (
-              <>
-                <ul class="items">
-                  {items.map((it) => (
-                    <Item key={`${it.action} ${it.record}`} item={it} />
-                  ))}
-                </ul>
-                <DownloadCsv label="Inbox" columns={CSV_COLUMNS} rows={items} />
-              </>
-            )}
-          </Card>
-        </>
+    <Card
+      title={INBOX_GROUP_TITLES[group]}
+      description={nextPage && "This group has another page."}
+      actions={nextPage && <Button onClick={() => onPage(nextPage)}>Next page</Button>}
+    >
+      {items.length > 0 && (
+        <ul class="items">
+          {items.map((it) => (
+            <Item key={`${it.action} ${it.record}`} item={it} />
+          ))}
+        </ul>
       )}
-    </Loaded>
+    </Card>
+  );
+}
+
+function InboxList() {
+  const [page, setPage] = useState<InboxCursor>();
+
+  return (
+    <>
+      {page !== undefined && (
+        <div class="row">
+          <Button onClick={() => setPage(undefined)}>Back to all groups</Button>
+        </div>
+      )}
+      <Loaded load={useInbox(readLinkedInbox, page)}>
+        {({ items, isComplete, next }) => (
+          <>
+            {!isComplete && next.length === 0 && (
+              <Notice tone="warning">
+                Some items may be missing. The node may be rebuilding its index, or your server did not
+                answer.
+              </Notice>
+            )}
+            {INBOX_GROUPS.map((group) => (
+              <Group
+                key={group}
+                group={group}
+                items={items.filter((it) => (it.group ?? "other") === group)}
+                nextPage={next.find((it) => it.group === group)}
+                onPage={setPage}
+              />
+            ))}
+            {items.length > 0 && <DownloadCsv label="Inbox" columns={CSV_COLUMNS} rows={items} />}
+            {items.length === 0 && isComplete && page === undefined && (
+              <Card>
+                <Empty icon={CircleCheck} title="Nothing waits for you">
+                  Orders and other items that need your attention appear here.
+                </Empty>
+              </Card>
+            )}
+          </>
+        )}
+      </Loaded>
+    </>
   );
 }
 
 /** Every urgent item and the first of the others, for the home page. */
 export function InboxSummary({ empty = "Nothing waits for you." }: { readonly empty?: string | undefined }) {
   const load = useInbox(async (inbox, client) => {
-    const shown = inbox.items.filter((it) => isUrgentAction(it.action)).length + SUMMARY_ITEMS;
+    const shown = inbox.items.filter((it) => URGENT_GROUPS.includes(it.group)).length + SUMMARY_ITEMS;
     const first = await readLinkedInbox({ ...inbox, items: inbox.items.slice(0, shown) }, client);
     return { ...first, more: inbox.items.length - first.items.length };
   });
@@ -146,7 +189,7 @@ export function InboxSummary({ empty = "Nothing waits for you." }: { readonly em
           description={isComplete ? items.length === 0 && empty : "Some items may be missing."}
           actions={
             <a class="small" href="/inbox">
-              {more > 0 ? `${more} more in the inbox` : "Open the inbox"}
+              {more > 0 ? `${more}${isComplete ? "" : "+"} more in the inbox` : "Open the inbox"}
             </a>
           }
         >
@@ -165,5 +208,5 @@ export function InboxSummary({ empty = "Nothing waits for you." }: { readonly em
 
 export const InboxPage = signedInPage("see your inbox", InboxList, {
   title: "Inbox",
-  description: "What waits for you: recalls first, and then by deadline.",
+  description: "What waits for you: the most important things first.",
 });

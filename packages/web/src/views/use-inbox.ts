@@ -1,4 +1,4 @@
-import type { Inbox } from "@touchmark/api";
+import type { Inbox, InboxCursor } from "@touchmark/api";
 import type { TaskClient } from "@touchmark/tasks";
 import { useConnection, useMe, useWorkplace } from "../account/account.ts";
 import { readingSigner } from "../account/connection.ts";
@@ -10,7 +10,10 @@ import { usePolling } from "../ui/use-polling.ts";
 const APPLICATIONS_CACHE_MS = 5_000;
 
 /** An application reaches a registrar's server without a new block, so a registrar also polls. */
-export function useInbox<T>(prepare: (inbox: Inbox, client: TaskClient) => T | Promise<T>) {
+export function useInbox<T>(
+  prepare: (inbox: Inbox, client: TaskClient) => T | Promise<T>,
+  page?: InboxCursor,
+) {
   const [connection, me] = [useConnection(), useMe()];
   const signer = connection && me?.roles.includes("registrar") ? readingSigner(connection) : undefined;
   const staffRoles = useWorkplace()?.roles;
@@ -19,9 +22,9 @@ export function useInbox<T>(prepare: (inbox: Inbox, client: TaskClient) => T | P
     const key = `applications ${Math.floor(Date.now() / APPLICATIONS_CACHE_MS)}`;
     const readApplications = async () =>
       signer ? await cached(client, key, () => applicationItems(client, signer)) : [];
-    return await prepare(await readInbox(client, { staffRoles, readApplications }), client);
+    return await prepare(await readInbox(client, { ...page, staffRoles, readApplications }), client);
   };
-  const load = useLiveRead(read, [signer === undefined]);
+  const load = useLiveRead(read, [signer === undefined, page]);
   usePolling(load.reload, signer !== undefined);
   return load;
 }
