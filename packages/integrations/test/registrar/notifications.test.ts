@@ -45,7 +45,7 @@ class Server {
 
   /** The number of emails so far. The time is in intervals. */
   async remind(time: number, ...notices: readonly InboxNotice[]): Promise<number> {
-    await this.notifications.remind(account, notices, time * INBOX_MAIL_INTERVAL_MS);
+    await this.notifications.remind(account, { items: notices, isWholeInbox: true }, time * INBOX_MAIL_INTERVAL_MS);
     return this.sent.length;
   }
 }
@@ -59,6 +59,14 @@ test("I-24 a new item causes one email without its kind, also after a restart", 
   server.restart();
   expect(await server.remind(9, ORDER)).toBe(1);
   expect(await server.remind(9, ORDER, ORDER)).toBe(2);
+});
+
+test("I-24 one email counts the new items of each group", async () => {
+  const server = new Server();
+  const offers = new Array<InboxNotice>(500).fill({ action: "order.accept", deadline: due, group: "other" });
+
+  expect(await server.remind(1, ...offers, { ...INVOICE, group: "own" })).toBe(1);
+  expect(server.sent[0]?.text).toContain("Your money and goods: 1\nEverything else: 500");
 });
 
 test("I-24 an item within the interval is reported after it, unless it is gone by then", async () => {
@@ -89,11 +97,11 @@ test("I-24 A-6 a notice causes an email at its start, at a new deadline and befo
   const later = Nanos.of(due + DAY);
   await server.remind(1, INVOICE);
   server.isMailDown = true;
-  await expect(server.notifications.announce(account, [notice(due, false)])).rejects.toThrow("down");
+  await expect(server.notifications.announce(account, [notice(due, false)], 0)).rejects.toThrow("down");
   server.isMailDown = false;
   for (const it of [notice(due, false), notice(later, false), notice(later, true)])
     for (const items of [[it], [], [it, INVOICE]]) {
-      await server.notifications.announce(account, items);
+      await server.notifications.announce(account, items, 0);
       server.restart();
     }
   expect(await server.remind(9, INVOICE, notice(later, true))).toBe(4);
@@ -129,6 +137,7 @@ test("I-24 an erased person gets no email, and leaves no row", async () => {
   server.people.remove({ account });
   expect(await server.remind(5, INVOICE)).toBe(1);
   expect(server.people.db.all("SELECT * FROM notifications")).toEqual([]);
+  expect(server.people.db.all("SELECT * FROM seen_items")).toEqual([]);
 });
 
 test("I-24 the email about a funded checkout has only fixed links, and still mentions other new items", async () => {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import type { FeedEvent, InboxItem } from "@touchmark/api";
-import { Amount, Height, idToText, Nanos, Quantity, toId } from "@touchmark/core";
+import { Amount, Height, idToText, MILLISECOND, Nanos, Quantity, toId } from "@touchmark/core";
 import { Webhook as Verifier } from "standardwebhooks";
 import { afterEach, expect, test, vi } from "vitest";
 import { ApiKeys } from "../../src/server/api-keys.ts";
@@ -53,7 +53,8 @@ async function setUp(resolve?: Resolver) {
   const [store, events] = [new WebhookStore(db), new EventLog(db)];
   const received: { path: string; headers: IncomingHttpHeaders; body: string }[] = [];
   const state = { nowMs: Date.now(), polls: 0, connections: 0, statuses: [0].slice(1) };
-  const inbox: InboxItem[] = [];
+  const setInbox = (items: readonly InboxItem[], isWholeInbox = true) =>
+    store.queueNotices(noticesIn("test", items, state.nowMs), { isWholeInbox, nowMs: state.nowMs });
   const receiver = createServer(async (request, response) => {
     received.push({
       path: `${request.url}`,
@@ -77,7 +78,6 @@ async function setUp(resolve?: Resolver) {
   const jobs = { isImplicit: vi.fn((id: Uint8Array) => Promise.resolve(id[0] === 0)) };
   const options = {
     chainId: "test",
-    notices: () => noticesIn("test", inbox, state.nowMs),
     jobs,
     store,
     keys,
@@ -97,7 +97,7 @@ async function setUp(resolve?: Resolver) {
     rmSync(directory, { recursive: true });
   });
   return {
-    ...{ db, inbox, jobs, keys, store, events, sender, timer, received, state, port },
+    ...{ db, setInbox, jobs, keys, store, events, sender, timer, received, state, port },
     add: (more: Partial<NewWebhook> = {}) =>
       store.add({ url: `${origin}/`, owner: undefined, events: [], about: [], cursor: "0.0", ...more }),
     cursors: () => received.map((it) => JSON.parse(it.body).ledger.cursor),
@@ -201,14 +201,14 @@ function notice(deadline: bigint, isEnding = false): InboxItem {
 }
 
 test("A-6 a notice is delivered once when it starts, gets another deadline and is ending", async () => {
-  const { add, db, inbox, received, state, store, idle } = await setUp();
+  const { add, db, setInbox, received, state, store, idle } = await setUp();
   const webhook = add({ events: ["order.*"], about: [ORDER] });
   add({ events: ["pay.*"] });
   add({ events: ["order.notice"], about: [idToText("acct", account(1))] });
   const [first, second] = [1_800_000_000_000_000_000n, 1_800_086_400_000_000_000n];
   state.statuses = [500];
   for (const [at, it] of [notice(first), notice(second), notice(second, true)].entries()) {
-    inbox[0] = it;
+    setInbox([it]);
     await until(() => {
       state.nowMs += 100;
       return store.getOrThrow(webhook.id).delivered === at + 1;
@@ -227,19 +227,36 @@ test("A-6 a notice is delivered once when it starts, gets another deadline and i
   const ids = received.map((it) => it.headers["webhook-id"]);
   expect(new Set(ids).size).toBe(3);
   // A restarted server has only the database.
-  expect(new WebhookStore(db).deliveredNotices(webhook)).toEqual(ids.slice(-1));
+  const restarted = new WebhookStore(db);
+  const { nowMs } = state;
+  restarted.queueNotices(noticesIn("test", [notice(second, true)], nowMs), { isWholeInbox: true, nowMs });
+  expect(restarted.nextNotice(webhook)).toBeUndefined();
 });
 
 test("a webhook is active again if the notice that it was retrying has ended", async () => {
-  const { add, inbox, state, store } = await setUp();
+  const { add, setInbox, state, store } = await setUp();
   const { id } = add();
   state.statuses = [500];
-  inbox.push(notice(1n));
+  setInbox([notice(1n)]);
   await until(() => store.getOrThrow(id).status === "retrying");
-  inbox.pop();
+  setInbox([]);
   state.nowMs += 1_000;
   await until(() => store.getOrThrow(id).status === "active");
   expect(store.getOrThrow(id).delivered).toBe(0);
+});
+
+test("a notice that a receiver has refused is still delivered after a poll that read other pages", async () => {
+  const { add, setInbox, state, store } = await setUp();
+  const { id } = add();
+  state.statuses = [500];
+  setInbox([notice(BigInt(state.nowMs + RETRY_FOR_MS) * MILLISECOND)], false);
+  await until(() => store.getOrThrow(id).status === "retrying");
+
+  setInbox([], false);
+  state.nowMs += 1_000;
+
+  await until(() => store.getOrThrow(id).status === "active");
+  expect(store.getOrThrow(id).delivered).toBe(1);
 });
 
 test("a name that later resolves to an internal address gets no connection", async () => {

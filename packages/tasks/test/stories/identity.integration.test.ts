@@ -267,7 +267,9 @@ taskStories("identity", {
     expect(await notices("registrar")).toBeUndefined();
     await story.example(identity.enableNotifications);
     expect(await notices("registrar")).toEqual({
-      items: [{ action: "hold.post", deadline: expect.any(BigInt) }],
+      items: [{ action: "hold.post", deadline: expect.any(BigInt), group: expect.any(String) }],
+      next: [],
+      isComplete: true,
     });
     expect(await notices("mia")).toBeUndefined();
     expect(await readableBy(story, "registrar")).toEqual([]);
