@@ -64,7 +64,7 @@ async function agentFor(
   const text = policyText({ ...changes, designs: `[${designs.map((it) => idToText("vers", it))}]` });
   const options = { policy: await readPolicy(limited, "p.yaml", text), store: memoryStore() };
   const [signed, executed] = [[] as Op[], new Set<string>()];
-  /** Returns the log. */
+  /** Returns the log. It omits alerts, because each run repeats those of the earlier tests. */
   const run = async (): Promise<string> => {
     const [crash, events] = [new AbortController(), [] as AgentEvent[]];
     const agent = await Agent.open(
@@ -83,7 +83,7 @@ async function agentFor(
     );
     await agent.runUntilIdle().catch((error: unknown) => crash.signal.aborted || Promise.reject(error));
     const log = events
-      .filter((it) => !it.message.includes("not in the policy"))
+      .filter((it) => it.kind !== "alert" && !it.message.includes("not in the policy"))
       .map((it) => `${it.kind}: ${it.message}\n`);
     return log.join("") + (crash.signal.aborted ? await run() : "");
   };
