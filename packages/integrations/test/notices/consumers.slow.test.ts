@@ -1,5 +1,12 @@
 /** Webhooks, emails and the agent on inboxes whose pages the test chooses. */
-import { INBOX_ACTIONS, INBOX_GROUPS, INBOX_PAGE_MAX, type InboxAction, type InboxItem, inboxResponse } from "@touchmark/api";
+import {
+  INBOX_ACTIONS,
+  INBOX_GROUPS,
+  INBOX_PAGE_MAX,
+  type InboxAction,
+  type InboxItem,
+  inboxResponse,
+} from "@touchmark/api";
 import { addNanos, DAY, Duration, ID_BYTES, idToText, Nanos, toId, toJson } from "@touchmark/core";
 import { expect, test, vi } from "vitest";
 import { startConsumers, type TestNode } from "./consumers.ts";
@@ -13,28 +20,74 @@ const HOSTILE_ITEMS = 30 * INBOX_PAGE_MAX;
 /** What a participant can lose if it ignores an item. */
 const LOSSES: Readonly<Record<string, readonly InboxAction[]>> = {
   "its account": ["participant.object"],
-  "goods, or the safety of its customers": ["recall.quarantine", "recall.read", "recall.readBlock", "recall.readWarning"],
+  "goods, or the safety of its customers": [
+    "recall.quarantine",
+    "recall.read",
+    "recall.readBlock",
+    "recall.readWarning",
+  ],
   "the material of a job": ["job.start", "job.finish"],
   "a file, or the fee for it": ["file.check", "file.rekey", "file.release"],
   "the price of an order": ["order.receive", "order.confirm", "order.reviewOutcome", "shop.receive"],
   "its bond and its earnings, because the order is late": [
-    "order.make", "order.sourceParts", "order.assemble", "order.inspect", "order.getInspection", "order.attachSeals",
-    "order.activateSeals", "order.unblock", "order.reviewWarning", "order.ship", "order.deliver", "shop.make",
-    "shop.ship", "unit.replace", "unit.getBack", "unit.performStep",
+    "order.make",
+    "order.sourceParts",
+    "order.assemble",
+    "order.inspect",
+    "order.getInspection",
+    "order.attachSeals",
+    "order.activateSeals",
+    "order.unblock",
+    "order.reviewWarning",
+    "order.ship",
+    "order.deliver",
+    "shop.make",
+    "shop.ship",
+    "unit.replace",
+    "unit.getBack",
+    "unit.performStep",
   ],
-  "a deposit": ["rfq.reveal", "rfq.choose", "core.return", "core.review", "contract.return", "contract.close"],
+  "a deposit": [
+    "rfq.reveal",
+    "rfq.choose",
+    "core.return",
+    "core.review",
+    "contract.return",
+    "contract.close",
+  ],
   "money that it is owed": [
-    "hold.post", "hold.honour", "receivable.claim", "recall.acceptRemedy", "contract.report", "contract.restore",
+    "hold.post",
+    "hold.honour",
+    "receivable.claim",
+    "recall.acceptRemedy",
+    "contract.report",
+    "contract.restore",
   ],
   "its share of a channel": ["channel.anchor", "channel.refund", "channel.settle", "channel.claim"],
   "interest, or the use of a machine": ["invoice.pay", "contract.fund"],
   "a dispute, or the chance to settle it": [
-    "order.approveProposal", "order.giveEvidence", "order.approveRuling", "advance.consent", "arbiter.reject",
-    "contest.answer", "contest.appeal", "contract.reviewDispute", "file.answer", "warranty.answer", "warranty.review",
+    "order.approveProposal",
+    "order.giveEvidence",
+    "order.approveRuling",
+    "advance.consent",
+    "arbiter.reject",
+    "contest.answer",
+    "contest.appeal",
+    "contract.reviewDispute",
+    "file.answer",
+    "warranty.answer",
+    "warranty.review",
     "recall.answerRequests",
   ],
   "an arbiter's fee, and the parties their ruling": [
-    "order.rule", "channel.rule", "contest.resolve", "contract.rule", "core.rule", "file.rule", "seal.rule", "warranty.rule",
+    "order.rule",
+    "channel.rule",
+    "contest.resolve",
+    "contract.rule",
+    "core.rule",
+    "file.rule",
+    "seal.rule",
+    "warranty.rule",
   ],
   "a certificate": ["programme.audit", "programme.certify"],
   "any of these, through an action that its staff have requested": ["approval.decide"],
@@ -42,14 +95,47 @@ const LOSSES: Readonly<Record<string, readonly InboxAction[]>> = {
 
 /** An offer lapses, or things stay as they are. */
 const WITHOUT_LOSS: readonly InboxAction[] = [
-  "order.accept", "shop.accept", "shop.checkout", "rfq.bid", "contract.accept", "contract.terminate", "design.accept",
-  "machine.accept", "unit.accept", "receivable.accept", "advance.fund", "reward.decide", "channel.close",
-  "delegation.accept", "staff.accept", "auditor.accept", "participant.verify", "application.decide",
-  "proposal.vote", "proposal.memberVote", "proposal.limitRequest",
-  "purchase.confirm", "purchase.agree", "purchase.despatch", "purchase.overdue",
-  "shipment.receive", "shipment.acceptAdjustment", "shipment.takeBack", "shipment.reversed", "shipment.short",
-  "lot.decide", "lot.inspect", "lot.resolve", "recall.readWithdrawal", "recall.release",
-  "unit.service", "unit.lifeLimit", "unit.inspectDamage", "unit.certifyUsage", "unit.inspect", "unit.handBack",
+  "order.accept",
+  "shop.accept",
+  "shop.checkout",
+  "rfq.bid",
+  "contract.accept",
+  "contract.terminate",
+  "design.accept",
+  "machine.accept",
+  "unit.accept",
+  "receivable.accept",
+  "advance.fund",
+  "reward.decide",
+  "channel.close",
+  "delegation.accept",
+  "staff.accept",
+  "auditor.accept",
+  "participant.verify",
+  "application.decide",
+  "proposal.vote",
+  "proposal.memberVote",
+  "proposal.limitRequest",
+  "purchase.confirm",
+  "purchase.agree",
+  "purchase.despatch",
+  "purchase.overdue",
+  "shipment.receive",
+  "shipment.acceptAdjustment",
+  "shipment.takeBack",
+  "shipment.reversed",
+  "shipment.short",
+  "lot.decide",
+  "lot.inspect",
+  "lot.resolve",
+  "recall.readWithdrawal",
+  "recall.release",
+  "unit.service",
+  "unit.lifeLimit",
+  "unit.inspectDamage",
+  "unit.certifyUsage",
+  "unit.inspect",
+  "unit.handBack",
 ];
 
 function itemOf(action: InboxAction, number: number, changes: Partial<InboxItem> = {}): InboxItem {
@@ -57,7 +143,15 @@ function itemOf(action: InboxAction, number: number, changes: Partial<InboxItem>
   id.writeUInt32BE(number);
 
   const record = idToText("hold", toId("hold", id));
-  return { action, record, name: undefined, deadline: TOMORROW, otherwise: "You pay.", group: "own", ...changes };
+  return {
+    action,
+    record,
+    name: undefined,
+    deadline: TOMORROW,
+    otherwise: "You pay.",
+    group: "own",
+    ...changes,
+  };
 }
 
 function realNotice(): InboxItem {
@@ -92,7 +186,9 @@ class ListedInbox implements TestNode {
     const itemsOf = (name: string) => this.items.filter((it) => it.group === name);
 
     const items = groups.flatMap((it) => itemsOf(it).slice(end - INBOX_PAGE_MAX, end));
-    const next = groups.filter((it) => itemsOf(it).length > end).map((it) => ({ group: it, cursor: `${page + 1}` }));
+    const next = groups
+      .filter((it) => itemsOf(it).length > end)
+      .map((it) => ({ group: it, cursor: `${page + 1}` }));
     const isComplete = this.isComplete && next.length === 0;
 
     // A client ignores the fields that the registrar's endpoint lacks.

@@ -68,7 +68,13 @@ async function startWebhook(client: TaskClient) {
   const db = new Database(directory);
   const shared = await openSharedDatabase({ dataDirectory: directory });
   const store = new WebhookStore(db);
-  const webhook = store.add({ url: "https://erp.example/", owner: undefined, events: [], about: [], cursor: "0.0" });
+  const webhook = store.add({
+    url: "https://erp.example/",
+    owner: undefined,
+    events: [],
+    about: [],
+    cursor: "0.0",
+  });
 
   const messages: WebhookMessage[] = [];
   const sender = new Sender(new TargetPolicy([]));

@@ -45,7 +45,11 @@ class Server {
 
   /** The number of emails so far. The time is in intervals. */
   async remind(time: number, ...notices: readonly InboxNotice[]): Promise<number> {
-    await this.notifications.remind(account, { items: notices, isWholeInbox: true }, time * INBOX_MAIL_INTERVAL_MS);
+    await this.notifications.remind(
+      account,
+      { items: notices, isWholeInbox: true },
+      time * INBOX_MAIL_INTERVAL_MS,
+    );
     return this.sent.length;
   }
 }
