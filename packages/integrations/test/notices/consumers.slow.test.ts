@@ -93,7 +93,7 @@ const LOSSES: Readonly<Record<string, readonly InboxAction[]>> = {
   "any of these, through an action that its staff have requested": ["approval.decide"],
 };
 
-/** An offer lapses, or things stay as they are. */
+/** An offer lapses, or nothing changes. */
 const WITHOUT_LOSS: readonly InboxAction[] = [
   "order.accept",
   "shop.accept",
@@ -176,10 +176,10 @@ class ListedInbox implements TestNode {
     this.items = items;
   }
 
-  async get(_path: string, { group, cursor = "0" }: Readonly<Record<string, string>>) {
+  get(_path: string, { group, cursor = "0" }: Readonly<Record<string, string>>) {
     this.requests++;
     const page = Number(cursor);
-    if (page >= this.failsFromPage) return { code: "INDEX_BEHIND" };
+    if (page >= this.failsFromPage) return Promise.resolve({ code: "INDEX_BEHIND" });
 
     const end = (page + 1) * INBOX_PAGE_MAX;
     const groups = INBOX_GROUPS.filter((it) => group === undefined || it === group);
@@ -192,7 +192,7 @@ class ListedInbox implements TestNode {
     const isComplete = this.isComplete && next.length === 0;
 
     // A client ignores the fields that the registrar's endpoint lacks.
-    return Object(toJson(inboxResponse, { items, next, isComplete }));
+    return Promise.resolve(Object(toJson(inboxResponse, { items, next, isComplete })));
   }
 }
 

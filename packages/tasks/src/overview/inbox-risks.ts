@@ -3,7 +3,7 @@ import { type InboxAction, type InboxItem, NOTICE_ENDING_TERM } from "@touchmark
 import type { Nanos } from "@touchmark/core";
 
 /**
- * - `none`: an offer lapses, or things stay as they are.
+ * - `none`: an offer lapses, or nothing changes.
  * - `work`: ordinary work, which costs something only if it is late.
  * - `decision`: a warning, or an outcome that takes effect unless a person acts.
  */
