@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { partLine } from "../../src/records/bills.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
+import { OrderFixture } from "../modules/orders/order-fixture.ts";
 import { PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
 import type { Ledger } from "../support/ledger.ts";
 
@@ -76,4 +77,18 @@ test("I-33 an approved use approves another owner's bill only under an outright 
   expect(approved(it.declareBatchOp())).toBe(REFUSED);
   allow("consumption");
   expect([approved(it.declareBatchOp()), alone(it.declareBatchOp())]).toEqual(["ok", "ok"]);
+});
+
+test("I-22 an approver without a grant cannot publish a firm offer, which any buyer could make binding", () => {
+  const it = new OrderFixture();
+  const mia = new Company(it.ledger, "Mia").hire("Moe", "production").hire("Ben", "approver", 100_000);
+  const approved = (firm: boolean) => {
+    const publish = it.offerOp({ firm });
+    return mia.code("Ben", mia.request("Moe", 100_000, publish), publish);
+  };
+
+  expect([approved(false), approved(true)]).toEqual(["ok", REFUSED]);
+
+  mia.allow("Ben", "approver", ["transfer"], 100_000);
+  expect(approved(true)).toBe("ok");
 });
