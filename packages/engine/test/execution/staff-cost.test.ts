@@ -6,7 +6,7 @@ import {
   operation,
   type StaffCost,
 } from "@touchmark/engine";
-import { expect, test } from "vitest";
+import { expect, expectTypeOf, test } from "vitest";
 import { Company } from "../modules/identity/staff-world.ts";
 import { TestChain } from "../support/chain.ts";
 import { fund } from "../support/money.ts";
@@ -38,15 +38,18 @@ function losing(cents: number) {
 }
 
 test("I-21 an operation compiles without a cost only if no staff can sign it", () => {
-  const forCompanyKey = operation({ ...TOY, rights: { staff: [], ...ACCESS } });
-  // @ts-expect-error: staff can sign it alone.
-  operation({ ...TOY, rights: { staff: ["finance"], ...ACCESS } });
-  // @ts-expect-error: staff can sign it with an approval.
-  operation({ ...TOY, rights: { staff: [], withApproval: ["finance"], ...ACCESS } });
-  // @ts-expect-error: a declaration of no cost needs a reason.
-  operation({ ...TOY, rights: { staff: ["finance"], ...ACCESS }, staffCost: { none: true } });
+  type Definition = Parameters<typeof operation>[0];
+  const forCompanyKey = { ...TOY, rights: { staff: [], ...ACCESS } } as const;
+  const alone = { ...TOY, rights: { staff: ["finance"], ...ACCESS } } as const;
+  const approved = { ...TOY, rights: { staff: [], withApproval: ["finance"], ...ACCESS } } as const;
 
-  expect(forCompanyKey.staffCost).toBeUndefined();
+  expectTypeOf(alone).not.toExtend<Definition>();
+  expectTypeOf(approved).not.toExtend<Definition>();
+  expectTypeOf({ ...alone, staffCost: { none: true } }).not.toExtend<Definition>();
+
+  expectTypeOf({ ...alone, staffCost: { none: "A reason" } }).toExtend<Definition>();
+  expectTypeOf({ ...approved, staffCost: { counted: "An amount" } }).toExtend<Definition>();
+  expect(operation(forCompanyKey).staffCost).toBeUndefined();
 });
 
 test("I-21 a counted cost binds the clerk and the approver", () => {

@@ -123,7 +123,7 @@ const reply = operation({
   fields: { order: orderId, text: fileId },
   who: "The maker of a reviewed order",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
-  staffCost: { none: "It publishes a text, and changes no payment" },
+  staffCost: { none: "It publishes a reply, and changes no payment" },
   description:
     "Reply to the order's review, or replace your reply. `text` is an unencrypted file that becomes public.",
   codes: ["REVIEW_FILE_INVALID"],
