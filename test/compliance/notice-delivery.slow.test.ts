@@ -1,6 +1,6 @@
 /** Anyone can put records into a company's inbox. They must not keep a real deadline from its webhook, email or agent. */
-import { DAY, HOUR, type Id, idToText, MILLISECOND, must, SECOND } from "@touchmark/core";
-import type { Named } from "@touchmark/state";
+import { DAY, HOUR, idToText, MILLISECOND, must, SECOND } from "@touchmark/core";
+import { catalog, type Named } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
 import { startConsumers, type TestNode } from "../../packages/integrations/test/notices/consumers.ts";
 import { FakeChainReader } from "../../packages/services/test/indexer/fake-chain-reader.ts";
@@ -46,14 +46,14 @@ function floodedBuyer() {
   }
 
   const receipt = it.mustSend("Mia", holdForCy(it, 500, DAY + HOUR));
-  const hold: Id<"hold"> = idIn(receipt, "hold.created", "hold", "hold");
+  const hold = idIn(receipt, "pay.held", "hold", "hold");
 
   return { ledger, order: idToText("ordr", order), hold: idToText("hold", hold) };
 }
 
 test("a notice and the last item of a flooded inbox reach the webhook, the email and the agent in time", async () => {
   const { ledger, order, hold } = floodedBuyer();
-  const snapshot = ledger.registry.keyspaces.flatMap((it) => [...ledger.store.entries(it.number)]);
+  const snapshot = catalog.keyspaces.flatMap((it) => [...ledger.store.entries(it.number)]);
   const indexed = await caughtUp(new FakeChainReader(snapshot), await newSqlite());
   indexed.now = ledger.now;
 

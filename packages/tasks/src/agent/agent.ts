@@ -132,7 +132,7 @@ export class Agent {
 
   /** Whether something waits for a person's decision, and can cost the company without it. */
   get hasAlerts(): boolean {
-    return this.alerts.values().some((it) => it.asksForDecision);
+    return [...this.alerts.values()].some((it) => it.asksForDecision);
   }
 
   /** Works until the signal aborts. It looks for new work every `intervalMs`. */
