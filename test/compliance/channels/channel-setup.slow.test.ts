@@ -1,10 +1,13 @@
-import { Api, GenesisDraft } from "@touchmark/client";
+import { Api, GenesisDraft, genesisParameter } from "@touchmark/client";
 import { encryptionKeyPairOf } from "@touchmark/client/files";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import {
+  addNanos,
   bytesToHex,
+  DAY,
   Duration,
   Epoch,
+  equalBytes,
   fromJson,
   idToText,
   isRejection,
@@ -14,7 +17,17 @@ import {
   toJson,
   utf8ToBytes,
 } from "@touchmark/core";
-import { channels, type GenesisChannel, genesisSchema, participants } from "@touchmark/state";
+import {
+  channelJoinDigest,
+  channels,
+  type GenesisChannel,
+  type GenesisParticipant,
+  genesisSchema,
+  isEvent,
+  participants,
+  proposals,
+  type Role,
+} from "@touchmark/state";
 import { type Summary, TaskClient } from "@touchmark/tasks";
 import {
   type ChannelGenesis,
@@ -33,7 +46,9 @@ import {
   verifyChannelRequest,
   voteToAddMember,
 } from "@touchmark/tasks/internal/channels";
+import { tallyProposal } from "@touchmark/tasks/internal/governance";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { SAFE_ROLES } from "../../../packages/tasks/src/channels/safe-settings.ts";
 import { startMainChain, TestChannel } from "../../support/channels/linked-chains.ts";
 import { type MemoryChain, NATIVE_CRYPTO, signerNamed } from "../../support/memory-chain.ts";
 
@@ -42,10 +57,12 @@ const SENT = new Error("the transaction was executed by the test");
 
 let main: MemoryChain;
 let summaries: Summary[];
+let warnings: string[];
 
 beforeEach(() => {
   main = startMainChain();
   summaries = [];
+  warnings = [];
   vi.useFakeTimers({ toFake: ["Date"], now: main.clock.nowMs });
 });
 
@@ -56,7 +73,7 @@ function clientOf(name: string, chain = main): TaskClient {
   const api = new Api({ url: "http://127.0.0.1:1" });
   vi.spyOn(api, "proof").mockImplementation((key) => chain.proof(key));
   vi.spyOn(api, "setChanges").mockImplementation((from) => chain.setChanges(from));
-  return new TaskClient({
+  const client = new TaskClient({
     apis: [api],
     trusted: chain.trusted,
     crypto: NATIVE_CRYPTO,
@@ -67,6 +84,8 @@ function clientOf(name: string, chain = main): TaskClient {
       return Promise.reject(SENT);
     },
   });
+  vi.spyOn(client, "warn").mockImplementation((text) => void warnings.push(text));
+  return client;
 }
 
 const nodeKey = (name: string) => signerNamed(`${name}/${NAME}`);
@@ -273,6 +292,147 @@ test("N-464 a founder is warned of a former main-chain validator set, and can st
   vi.setSystemTime(main.clock.nowMs);
   await expect(join("bolt", genesis)).rejects.toBe(SENT);
   expect(summaries.at(-1)?.notes?.join()).toMatch(/WARNING: .*epoch 0, and 1 of those/);
+});
+
+interface Terms {
+  readonly parameters?: Readonly<Record<string, string>>;
+  readonly creatorRoles?: readonly Role[];
+  readonly fund?: Partial<GenesisParticipant>;
+}
+
+function claimNodeKey(name: string, { id: channel }: ChannelGenesis): void {
+  const signer = nodeKey(name);
+  const proof = signer.sign(channelJoinDigest(main.chain, channel, main.id(name)));
+  main.run(name, { kind: "channel.join", channel, validator: signer.publicKey, proof });
+}
+
+/** What a creator with a modified client can register. The other founder, bolt, has signed only its own entry. */
+async function registerTerms({
+  parameters = {},
+  creatorRoles = [],
+  fund = {},
+}: Terms): Promise<ChannelGenesis> {
+  const honest = fromJson(genesisSchema, (await plan()).genesis.json);
+  if (isRejection(honest)) throw new Error(`${honest}`);
+
+  const { body } = honest;
+  const fundSigner = signerNamed("fund of the channel");
+  const changed = {
+    ...body,
+    fund: fundSigner.publicKey,
+    parameters: Object.entries(parameters).map(([name, value]) => genesisParameter(name, value, true)),
+    participants: body.participants.map((entry) => {
+      if (equalBytes(entry.key, body.fund)) return { ...entry, key: fundSigner.publicKey, ...fund };
+      return entry.name === "acme" ? { ...entry, roles: [...entry.roles, ...creatorRoles] } : entry;
+    }),
+  };
+
+  const draft = GenesisDraft.parse(toJson(genesisSchema, { ...honest, body: changed }));
+  for (const signer of [fundSigner, signerNamed("acme")]) draft.sign(signer);
+  const genesis = must(channelGenesisOf(draft.json), "a channel genesis");
+
+  main.run("acme", { kind: "channel.register", registration: genesis.registration });
+  claimNodeKey("acme", genesis);
+  return genesis;
+}
+
+const TAKEOVER: Terms = {
+  creatorRoles: ["registrar"],
+  parameters: { fastPeriods: "1", recoveryDelay: "1s" },
+};
+
+test.each<readonly [string, Terms]>([
+  ["acme has the role registrar", TAKEOVER],
+  ["acme has the role issuer", { creatorRoles: ["issuer"] }],
+  ["fastPeriods is 1", { parameters: { fastPeriods: "1" } }],
+  ["recoveryDelay is 1d, but must be at least 7d", { parameters: { recoveryDelay: "1d" } }],
+  ["transferTermMax is 1h, but must be 7d", { parameters: { transferTermMax: "1h" } }],
+  ["trustPeriod is 1h", { parameters: { trustPeriod: "1h" } }],
+  ["quotaOps is 100", { parameters: { quotaOps: "100" } }],
+  ["selfRegistration is 1", { parameters: { selfRegistration: "1" } }],
+  ["fundBps is 2000, but must be at most 150", { parameters: { fundBps: "2000" } }],
+  ["the community fund", { fund: { name: "bolt" } }],
+])("H-18 a founder signs nothing if the genesis is unsafe: %s", async (problem, terms) => {
+  const genesis = await registerTerms(terms);
+
+  await expect(join("bolt", genesis)).rejects.toThrow(problem);
+  expect(main.require(channels, genesis.id).status).toBe("PROPOSED");
+});
+
+test("H-18 a founder accepts trading roles, other terms of trade, higher limits and longer protection", async () => {
+  const parameters = { windowMin: "1h", fundBps: "0", quotaOps: "50000", recoveryDelay: "14d" };
+  const genesis = await registerTerms({ creatorRoles: ["carrier", "sealIssuer"], parameters });
+
+  await expect(join("bolt", genesis)).rejects.toBe(SENT);
+});
+
+test("H-18 the channel of a test chain can have short waiting periods, but no registrar", async () => {
+  const parameters = [genesisParameter("fastPeriods", "1")];
+  main = startMainChain({ plan: (it) => ({ ...it, parameters }) });
+
+  await expect(join("bolt", await registerTerms({ ...TAKEOVER, creatorRoles: [] }))).rejects.toBe(SENT);
+  await expect(join("bolt", await registerTerms(TAKEOVER))).rejects.toThrow("registrar");
+});
+
+test("H-18 an honest client neither requests an unsafe role nor creates an unsafe channel", async () => {
+  const request = requestChannelMembership(clientOf("bolt"), { channel: NAME, roles: ["registrar"] });
+  await expect(request).rejects.toThrow("bolt has the role registrar");
+
+  const { genesis } = await plan({ parameters: { recoveryDelay: "1d" } });
+  await expect(join("acme", genesis, true)).rejects.toThrow("recoveryDelay is 1d");
+  expect(main.get(channels, genesis.id)).toBeUndefined();
+});
+
+test("H-18 a member does not accept a request in which a modified client asks for an unsafe role", async () => {
+  const modified = vi.spyOn(SAFE_ROLES, "includes").mockReturnValue(true);
+  const request = requestChannelMembership(clientOf("bolt"), { channel: NAME, roles: ["registrar"] });
+  const { json } = await request.finally(() => modified.mockRestore());
+
+  await expect(verifyChannelRequest(clientOf("acme"), NAME, json)).rejects.toThrow("has the role registrar");
+});
+
+test("H-18 a later member is warned of settings that a vote can have changed since the genesis", async () => {
+  const genesis = await registerTerms({ creatorRoles: ["registrar"] });
+  claimNodeKey("bolt", genesis);
+
+  await expect(join("cast", genesis)).rejects.toBe(SENT);
+  expect(warnings).toEqual([expect.stringContaining("acme has the role registrar")]);
+});
+
+test("H-18 an open channel with the waiting periods of a test chain admits only a member's new node", async () => {
+  const genesis = await registerTerms(TAKEOVER);
+  claimNodeKey("bolt", genesis);
+
+  await expect(join("cast", genesis)).rejects.toThrow("fastPeriods is 1");
+  const replacement = joinChannel(clientOf("bolt"), { genesis, validator: signerNamed("a new node") });
+  await expect(replacement).rejects.toBe(SENT);
+});
+
+test("G-5 H-18 in a channel of five, three members can appoint a certifier, but a registrar needs four", async () => {
+  const { chain } = TestChannel.open(main, { members: ["acme", "bolt", "cast", "dyna", "echo"] });
+  const participant = chain.id("acme");
+  const proposeWithThreeVotes = (role: Role) => {
+    const action = { kind: "role.grant", participant, role, until: undefined } as const;
+    const { events } = chain.run("acme", {
+      kind: "proposal.open",
+      action,
+      closesAt: addNanos(chain.now, DAY),
+    });
+    const opened = events.find((it) => isEvent(it, "proposal.opened"));
+    const { proposal } = must(opened, "the new proposal");
+    for (const name of ["bolt", "cast"]) chain.run(name, { kind: "proposal.vote", proposal, approves: true });
+    return proposal;
+  };
+
+  expect(chain.require(proposals, proposeWithThreeVotes("certifier")).status).toBe("PASSED");
+
+  const proposal = proposeWithThreeVotes("registrar");
+  const record = chain.require(proposals, proposal);
+  expect(record.status).toBe("OPEN");
+  expect(await tallyProposal(clientOf("acme", chain), record)).toMatchObject({ needed: 4 });
+
+  chain.run("dyna", { kind: "proposal.vote", proposal, approves: true });
+  expect(chain.require(proposals, proposal).status).toBe("PASSED");
 });
 
 test("a member votes only for its own request, and a current member's new node needs no vote", async () => {

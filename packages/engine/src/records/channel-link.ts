@@ -65,6 +65,8 @@ const anchor = tuple({
   confirmations: trailing(
     list(tuple({ member: acct, height: Height.schema, manifest: digestSchema }), 1, VALIDATORS_MAX),
   ),
+  /** H-17: on the main chain, the set that the latest change replaced, with its first epoch and its last height. */
+  previousSet: trailing(tuple({ epoch: Epoch.schema, validators: validatorKeys, lastHeight: Height.schema })),
 });
 export type ChannelAnchor = ValueOf<typeof anchor>;
 export const channelAnchors = keyspace("channelAnchors", 410, channelId, anchor, "public");

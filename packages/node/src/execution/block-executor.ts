@@ -24,7 +24,9 @@ import { SharedVerifier } from "../verify/shared-checks.ts";
 import { consensusFieldsOf } from "./block-records.ts";
 import { type ChainGenesis, readChainGenesis } from "./chain-genesis.ts";
 import { type ChainStorage, ChainStore, type ChainStoreOptions } from "./chain-store.ts";
+import type { EntryProof } from "./prover.ts";
 import { Pruner, type PruningOptions } from "./pruner.ts";
+import { RecentStates } from "./recent-states.ts";
 import { requireSaltSource } from "./secret-at-height.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
 import { scrubState } from "./state-scrubber.ts";
@@ -77,6 +79,7 @@ export class BlockExecutor {
   /** L-50: called after a block in which handlers faulted, once for each handler. */
   onFault: (report: FaultReport) => void = () => undefined;
   private readonly engine: Engine;
+  private readonly recentStates: RecentStates;
   private scrubbing: Iterator<undefined> | undefined;
 
   private constructor(start: ChainGenesis, store: ChainStore, options: ExecutorOptions) {
@@ -85,6 +88,7 @@ export class BlockExecutor {
     const spareBytes = () => freeSpaceOf(statfsSync(store.path)).bytes - (options.freeBytesMin ?? 0);
     this.snapshots = new SnapshotServer(start.chain, store, spareBytes);
     this.pruner = new Pruner(store, options);
+    this.recentStates = new RecentStates(store, start);
     const { reader, commitment, recentList } = store.state;
     this.engine = new Engine({
       ledger: start.ledger,
@@ -156,6 +160,7 @@ export class BlockExecutor {
     const executedAt = performance.now();
     this.store.append({ block, encodedBlock, bodies, applied, outcome });
     const writeMs = performance.now() - executedAt;
+    this.recentStates.clear();
     if (isCheckpoint) this.snapshots.pin(height);
     for (const report of faultReports(applied)) this.onFault(report);
     return { outcome, admissionChanges: changes, writeMs };
@@ -194,6 +199,13 @@ export class BlockExecutor {
     this.engine.hideSpeculation();
     const { commitment, head, reader } = this.store.state;
     return { height: head.height, stateRoot: head.root, ...proveEntry(commitment, reader, key) };
+  }
+
+  /** N-452, N-453: proves entries at this height if the node can return to it, and otherwise in the latest state. */
+  proveAll(keys: readonly Uint8Array[], height?: Height): readonly EntryProof[] {
+    this.engine.hideSpeculation();
+    const earlier = height === undefined ? undefined : this.recentStates.prove(keys, height);
+    return earlier ?? keys.map((key) => this.prove(key));
   }
 
   /** T-18: does one step towards the next ledger secret, if there is one. Returns the share that is done. */

@@ -256,7 +256,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   }
 
   serveProofs(proofPort: MessagePort): void {
-    serveProofs(proofPort, (key) => this.read(() => this.executor.prove(key)));
+    serveProofs(proofPort, (keys, height) => this.read(() => this.executor.proveAll(keys, height)));
   }
 
   serveSnapshot(request: Uint8Array, peer?: PeerKey) {

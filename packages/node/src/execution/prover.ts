@@ -14,26 +14,33 @@ export interface EntryProof {
 }
 
 interface Proofs<Proof = EntryProof> {
-  /** One proof for each key, all in the latest executed state. */
+  /** One proof for each key, all in one state. */
   readonly proofs: readonly Proof[];
   /** The time that the executor spent on them. */
   readonly workMs: number;
 }
 
-export type Prover = (keys: readonly Uint8Array[]) => Promise<Proofs>;
+/** Proves the latest executed state, unless the executor can return to `height` (N-453). */
+export type Prover = (keys: readonly Uint8Array[], height?: Height) => Promise<Proofs>;
 
 interface ProverMethods {
-  prove(packedKeys: Uint8Array): Proofs<Omit<EntryProof, "proof"> & { readonly proof: Uint8Array }>;
+  prove(
+    packedKeys: Uint8Array,
+    height: Height | undefined,
+  ): Proofs<Omit<EntryProof, "proof"> & { readonly proof: Uint8Array }>;
 }
 
 const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
 
-export function serveProofs(port: MessagePort, prove: (key: Uint8Array) => EntryProof): void {
+export function serveProofs(
+  port: MessagePort,
+  prove: (...request: Parameters<Prover>) => readonly EntryProof[],
+): void {
   const handlers: ProverMethods = {
-    prove(packedKeys) {
+    prove(packedKeys, requestedHeight) {
       const startedAt = performance.now();
-      const proofs = must(unpackList(packedKeys), "the packed list of keys").map((key) => {
-        const { height, stateRoot, value, proof } = prove(key);
+      const keys = must(unpackList(packedKeys), "the packed list of keys");
+      const proofs = prove(keys, requestedHeight).map(({ height, stateRoot, value, proof }) => {
         // Copied because each can be a view of a larger buffer, all of which would be cloned.
         const copies = {
           stateRoot: toDigest(new Uint8Array(stateRoot)),
@@ -52,8 +59,8 @@ export function serveProofs(port: MessagePort, prove: (key: Uint8Array) => Entry
 export function connectToProver(port: MessagePort): Prover {
   const rpc = new WorkerRpc<ProverMethods>(port, { handlers: {}, origin: ORIGIN });
   port.once("close", () => rpc.abort(new NodeError(ORIGIN.code, { at: ORIGIN.at })));
-  return async (keys) => {
-    const { proofs, workMs } = await rpc.call("prove", [packList(keys)]);
+  return async (keys, height) => {
+    const { proofs, workMs } = await rpc.call("prove", [packList(keys), height]);
     return { proofs: proofs.map((it) => ({ ...it, proof: decodeTrusted(stateProof, it.proof) })), workMs };
   };
 }

@@ -102,6 +102,8 @@ export type LogName = (typeof LOG_NAMES)[number];
 const logIndexEntry = binary(0, 16 * 1024 * 1024);
 /** The number of consecutive batches of a lane that share one index entry. */
 export const BATCH_GROUP_SIZE = 32;
+/** N-453: this many entries of the largest size still fit in one encoding (W-1). */
+export const UNDO_CHUNK_ENTRIES = 1_024;
 export const HEIGHT_BYTES = 8;
 /** The number of the table in `transaction-index.ts`. */
 export const LOCATIONS_TABLE = 0x8036;
@@ -184,6 +186,17 @@ export const tables = {
   },
   /** N-115: the lowest height whose state can be read. */
   earliestState: { name: "earliest state", number: 0x800f, key: chainSpace.key, value: Height.schema },
+  /** N-453: in a channel, the values that each recent block replaced. Undefined if the entry did not exist. */
+  undo: {
+    name: "undo record",
+    number: 0x8080,
+    key: tuple({ height: Height.schema, chunk: integer(0, COUNT_MAX) }),
+    value: list(
+      tuple({ key: binary(1, ENTRY_KEY_BYTES_MAX), value: optional(binary(0, ENTRY_VALUE_BYTES_MAX)) }),
+      1,
+      UNDO_CHUNK_ENTRIES,
+    ),
+  },
 } as const;
 
 export function tableKey<K>(table: Pick<Table<K, never>, "number" | "key">, key: K): Uint8Array {

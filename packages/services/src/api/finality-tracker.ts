@@ -97,6 +97,8 @@ export class FinalityTracker {
   private cachedHorizon: { readonly height: Height; readonly horizon: Nanos | undefined } | undefined;
   private firstHorizon: FinalityTracker["cachedHorizon"];
   halted: string | undefined;
+  /** N-453: set when a proof has waited in vain for a certificate, until the next height is final. */
+  isStalled = false;
 
   constructor(chain: ChainReader, finalHeight: Height) {
     this.chain = chain;
@@ -181,6 +183,7 @@ export class FinalityTracker {
     this.certificates.delete(height - CACHED_CERTIFICATES);
     const before = this.finalHeight;
     this.finalHeight = height;
+    this.isStalled = false;
     const isSmallStep = height - before <= UNAWAITED_BLOCKS_MAX;
     for (let at = before + 1; at <= height && (isSmallStep || !this.waiters.isEmpty); at++) {
       const block = unlessDamaged(() => this.chain.block(Height.of(at)));

@@ -134,8 +134,8 @@ export function connectToNode(
       return view;
     },
     metrics: sharedScrapes(() => call("metrics", [])),
-    prove: (keys) =>
-      prove(keys).catch((error: unknown) => {
+    prove: (keys, height) =>
+      prove(keys, height).catch((error: unknown) => {
         // The executor stops before the API does, for example at an activation. The node logs the reason.
         const hasStopped = error instanceof NodeError && error.code === "EXECUTOR_FAILED";
         throw hasStopped ? new Problem("NODE_UNRESPONSIVE", "the executor has stopped", RETRY_AFTER) : error;

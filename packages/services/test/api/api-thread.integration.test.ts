@@ -29,7 +29,7 @@ function hostOf(loop: TestLoop, errors: string[] = []): ApiHost {
     metrics: () => loop.metrics(),
     openProofPort() {
       const { port1, port2 } = new MessageChannel();
-      serveProofs(port1, (key) => loop.executor.prove(key));
+      serveProofs(port1, (keys) => loop.executor.proveAll(keys));
       return port2;
     },
     internalError: (stack) => errors.push(stack),

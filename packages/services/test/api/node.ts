@@ -156,7 +156,7 @@ export class TestLoop implements NodeLink {
     return Promise.resolve("# HELP touchmark_heights heights\n");
   }
 
-  prove: Prover = async (keys) => ({ proofs: keys.map((key) => this.executor.prove(key)), workMs: 0 });
+  prove: Prover = async (keys, height) => ({ proofs: this.executor.proveAll(keys, height), workMs: 0 });
   requestPeer: NodeLink["requestPeer"] = () => Promise.resolve(undefined);
   reportMissingFiles: NodeLink["reportMissingFiles"] = () => undefined;
   log: NodeLink["log"] = () => undefined;

@@ -27,6 +27,7 @@ import type { PeerList } from "../records/node-access.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { requireChannelHost, requireMainChainIdentity } from "./request.ts";
+import { checkChannelSettings } from "./safe-settings.ts";
 
 /** C-2: with fewer validators, every block needs the lanes of all of them. */
 export const FAULT_TOLERANT_MEMBERS_MIN = 4;
@@ -119,6 +120,11 @@ async function join(main: TaskClient, input: JoinInput, run: Run): Promise<Chann
   const founders = await verifyFounders(main, genesis, isOpen);
   requireArbiterList(genesis, founders, isOpen);
   await requireOwnEntry(main, founders, validator?.publicKey, isOpen);
+
+  const me = await main.me();
+  const hasJoinedBefore = record?.accounts.some((it) => equalBytes(it, me)) === true;
+  await checkChannelSettings(main, genesis, { isOpen, hasJoinedBefore });
+
   const confirm = async () => {
     if (!isOpen) warnOfSmallSet(main, genesis);
     await main.confirmNow(await summaryOf(main, input, founders, record));

@@ -43,6 +43,7 @@ import {
 } from "@touchmark/state";
 import { peerAddress } from "../records/node-access.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { requireSafeRoles, SAFE_ROLES } from "./safe-settings.ts";
 
 const KEY_BYTES = 32;
 const HASHING = { hasher: portableHasher };
@@ -52,8 +53,6 @@ const HASHING = { hasher: portableHasher };
  * The ledger's independence rules still stop a member from doing either for itself.
  */
 const MEMBER_ROLES: readonly Role[] = ["standards", "certifier", "auditor", "arbiter"];
-/** A registrar could suspend another member by itself. Issuers and attestors have no currency in a new channel. */
-const MAIN_CHAIN_ROLES: readonly Role[] = ["registrar", "issuer", "attestor"];
 
 const signature = binary(SIGNATURE_BYTES);
 
@@ -148,7 +147,7 @@ export async function requestChannelMembership(
   const account = await main.me();
   const record = await main.require(participants, account);
   const asked = [...extra, ...(node === undefined ? [] : MEMBER_ROLES)];
-  const isKept = (role: Role) => hasRole(record, role, main.now()) && !MAIN_CHAIN_ROLES.includes(role);
+  const isKept = (role: Role) => hasRole(record, role, main.now()) && SAFE_ROLES.includes(role);
   const roles = ROLES.filter((it) => asked.includes(it) || isKept(it));
   const { legalDigest, name, country } = record;
   const participant = {
@@ -159,6 +158,7 @@ export async function requestChannelMembership(
     country,
     roles,
   };
+  requireSafeRoles(participant);
   await requireMainChainIdentity(main, account, participant);
   const signer = await main.signer();
   const base = { channel, mainChain: main.chainId, account, participant };
@@ -225,6 +225,7 @@ export async function verifyChannelRequest(
       advice,
       "WRONG_CHAIN",
     );
+  requireSafeRoles(request.participant);
   await requireMainChainIdentity(main, request.account, request.participant);
   return request;
 }

@@ -170,13 +170,26 @@ export const claimChannelPool = task({
     });
     await relayClosure(main, channel);
     const chain = new NodeChain(await channelClientOf(main, channel));
+    const { certificate } = await proveHead(chain);
+
     const set = new AnchoredSet(must(await main.get(channelAnchors, channel), "an anchor"), PORTABLE_CRYPTO);
-    for (const changes of await set.follow(chain, (await proveHead(chain)).certificate.epoch))
+    for (const changes of await set.follow(chain, certificate.epoch)) {
       await run.submit(`validators ${changes[0]?.certificate.epoch}`, () =>
         op("channel.anchor", { channel, update: { kind: "changes", changes } }),
       );
-    for (const { currency, amount } of await readChannelPools(main, channel, record))
-      if (amount > 0) await run.submit(currency.code, () => proveBalances(main, channel, currency.code));
+    }
+
+    for (const { currency, amount, claim } of await readChannelPools(main, channel, record)) {
+      if (amount === 0) continue;
+
+      if (claim !== undefined && claim.height > certificate.height) {
+        main.warn(
+          `The ${currency.code} balances are proven already at height ${claim.height}, and your node's last final height is ${certificate.height}. That claim stays in force.`,
+        );
+        continue;
+      }
+      await run.submit(currency.code, () => proveBalances(main, channel, currency.code));
+    }
   },
   report: "Proved the balances. They divide the pool, unless the members agree or the arbiter rules.",
 });

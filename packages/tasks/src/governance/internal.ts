@@ -23,6 +23,7 @@ export {
   listProposals,
   openProposal,
   requestValidator,
+  tallyProposal,
   waitForProposal,
 } from "./proposals.ts";
 export { PROPOSAL_STATUSES } from "./reads.ts";

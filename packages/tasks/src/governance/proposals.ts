@@ -7,6 +7,7 @@ import { Duration, equalBytes, type Id, idToText, portableHasher } from "@touchm
 import {
   type Action,
   actionRuleOf,
+  channelLink,
   isLimitRequest,
   isSameAction,
   isUpgradeAction,
@@ -78,7 +79,8 @@ export async function tallyProposal(client: TaskClient, { action, votes }: Propo
   const { veto } = actionRuleOf(action);
   const withVote = (approves: boolean | undefined) =>
     voters.filter((voter) => votes.find((it) => equalBytes(it.participant, voter))?.approves === approves);
-  const needed = votesNeeded(action, size, voters.length);
+  const isChannel = (await client.get(channelLink, SINGLETON_KEY)) !== undefined;
+  const needed = votesNeeded(action, { size, voters: voters.length, isChannel });
   return {
     needed,
     inFavour: withVote(true),

@@ -28,6 +28,7 @@ import { recordPause } from "../../execution/timers/outages.ts";
 import { type Member, quorumOf, readMembers, readValidatorSet } from "../../execution/validators.ts";
 import { blockWaivers, isWithdrawn, withdrawn } from "../../execution/versions.ts";
 import { findParameterConflict, type ParameterName, type RefusalCode } from "../../records/catalog.ts";
+import { channelLink } from "../../records/channel-link.ts";
 import { enabledDomains } from "../../records/enabled-domains.ts";
 import { currencyCode } from "../../records/fields.ts";
 import {
@@ -632,10 +633,22 @@ export function majorityOf(n: number): number {
   return Math.floor(n / 2) + 1;
 }
 
-/** `voters` counts those of the `n` validators that are not suspended. L-1001: a waiver needs them all. */
-export function votesNeeded(action: Action, n: number, voters: number): number {
-  if (needsAllVotes(action)) return Math.max(voters, quorumOf(n));
-  return actionRuleOf(action).threshold === "quorum" ? quorumOf(n) : majorityOf(n);
+interface Electorate {
+  /** The number of validators. */
+  readonly size: number;
+  /** The number of validators that are not suspended. */
+  readonly voters: number;
+  readonly isChannel: boolean;
+}
+
+export function votesNeeded(action: Action, { size, voters, isChannel }: Electorate): number {
+  // L-1001: a waiver needs every validator that can vote.
+  if (needsAllVotes(action)) return Math.max(voters, quorumOf(size));
+
+  // H-18: two registrars can recover any account, and only a quorum is trusted with a channel's pool.
+  const appointsChannelRegistrar = isChannel && action.kind === "role.grant" && action.role === "registrar";
+  const needsQuorum = appointsChannelRegistrar || actionRuleOf(action).threshold === "quorum";
+  return needsQuorum ? quorumOf(size) : majorityOf(size);
 }
 
 function needsAllVotes(action: Action): boolean {
@@ -667,7 +680,10 @@ interface Tally {
 export function tallyOf(state: StateView, { action, votes }: Pick<Proposal, "action" | "votes">): Tally {
   const current = currentValidators(state);
   const n = current.length;
-  const needed = votesNeeded(action, n, current.filter((it) => it.suspendedAt === undefined).length);
+  const voters = current.filter((it) => it.suspendedAt === undefined).length;
+  const isChannel = state.get(channelLink, SINGLETON_KEY) !== undefined;
+  const needed = votesNeeded(action, { size: n, voters, isChannel });
+
   const counted = countedVotes(state, votes);
   const against = counted.filter((it) => !it.approves).length;
   return {

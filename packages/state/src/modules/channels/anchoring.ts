@@ -126,7 +126,9 @@ function followChange(
   if (certificate.recovery !== undefined && !confirmRecovery(ctx, channel, side, certificate)) return;
   const epoch = Epoch.of(certificate.epoch + 1);
   const { confirmations: _, ...proven } = withProven(before, certificate);
-  ctx.put(channelAnchors, channel, { ...proven, epoch, validators });
+  const previousSet = { epoch: before.epoch, validators: before.validators, lastHeight: certificate.height };
+  const forClaims = side.kind === "main" ? { previousSet } : {};
+  ctx.put(channelAnchors, channel, { ...proven, epoch, validators, ...forClaims });
   ctx.emit(validatorsChanged, { channel, epoch, validators });
 }
 

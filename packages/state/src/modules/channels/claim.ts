@@ -3,7 +3,10 @@ import { equalBytes, Height, type Id, list, optional, type TupleOf, tuple } from
 import {
   balances,
   CHANNEL_ACCOUNTS_MAX,
+  type ChainCertificate,
+  type ChannelAnchor,
   chainCertificate,
+  channelAnchors,
   channelId,
   channelLink,
   check,
@@ -47,6 +50,21 @@ export function moneyOwed(
   });
 }
 
+/**
+ * P-2: a validator signs up to this many blocks above its last final one. Other members can complete the
+ * certificates of those blocks, anchor one, and never send it to that validator.
+ */
+const CLAIM_LAG_MAX = 4;
+
+/** A member may have no certificate of the anchored set, if the channel halted when that set took over. */
+function signersOf({ previousSet, ...current }: ChannelAnchor, certificate: ChainCertificate) {
+  const isBeforeChange =
+    previousSet !== undefined &&
+    certificate.epoch < current.epoch &&
+    certificate.height <= previousSet.lastHeight;
+  return isBeforeChange ? previousSet : current;
+}
+
 export const claim = operation({
   name: "channel.claim",
   number: 2042,
@@ -54,7 +72,7 @@ export const claim = operation({
   who: "A current or former member of the closed channel, on the main chain",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Prove every member's balance in one currency, at the anchored block or a later one. Without an agreement or a ruling, the pool is divided by the latest balances proven. A channel that has forked has no claims.",
+    "Prove every member's balance in one currency, at most four blocks before the anchored one, or at any later block. Without an agreement or a ruling, the pool is divided by the latest balances proven. A channel that has forked has no claims.",
   codes: ["MAIN_CHAIN_ONLY", "NOT_A_MEMBER", "ANCHOR_NOT_NEW", ...PROOF_CODES],
   events: [claimed],
   alwaysAllowed: true,
@@ -66,15 +84,22 @@ export const claim = operation({
     check(acceptsClaims(channel), "WRONG_STATUS", { reason: "the channel has forked" });
     const key = { channel: id, currency };
     const pool = ctx.require(channelPools, key);
-    const state = new CertifiedState(ctx, id, certificate);
-    const [{ height }, anchoredHeight] = [certificate, pool.claim?.height ?? state.anchor.height];
-    check(height >= anchoredHeight, "ANCHOR_NOT_NEW", { height, anchoredHeight });
+
+    const anchor = ctx.require(channelAnchors, id);
+    const state = new CertifiedState(ctx, id, certificate, signersOf(anchor, certificate));
+
+    const { height } = certificate;
+    const heightMin = pool.claim?.height ?? anchor.height - CLAIM_LAG_MAX;
+    const anchoredHeight = pool.claim?.height ?? anchor.height;
+    check(height >= heightMin, "ANCHOR_NOT_NEW", { height, anchoredHeight });
+
     state.requireEntry(channelLink, SINGLETON_KEY, proven.link.value, proven.link.proof);
     state.requireEntry(channelInflows, key, proven.inflows.value, proven.inflows.proof);
     for (const [index, { participant }] of proven.link.value.members.entries()) {
       const { value, proof } = proven.balances[index] ?? refuse("STATE_PROOF_INVALID");
       state.requireEntry(balances, { account: participant, currency }, value, proof);
     }
+
     const owed = moneyOwed(channel.accounts, pool.deposits, proven);
     const by = [...withoutId(pool.claim?.by ?? [], ctx.acting), ctx.acting];
     ctx.put(channelPools, key, { ...pool, claim: { height, owed, by } });

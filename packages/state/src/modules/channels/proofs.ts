@@ -1,4 +1,4 @@
-/** H-6: proofs about the other chain. Nodes prove only their newest state, so each proof has its own certificate. */
+/** H-6: proofs about the other chain. Nodes prove only their newest states, so each proof has its own certificate. */
 import { encode, type Id, isRejection, type Nanos, tuple, type ValueOf } from "@touchmark/core";
 import {
   type ChainCertificate,
@@ -41,14 +41,19 @@ export class CertifiedState {
   private readonly ctx: Context;
   private readonly certificate: ChainCertificate;
 
-  /** Refuses with CERTIFICATE_INVALID. */
-  constructor(ctx: Context, channel: Id<"chan">, certificate: ChainCertificate) {
+  /** Refuses with CERTIFICATE_INVALID. `signers` replaces the anchored validator set. */
+  constructor(
+    ctx: Context,
+    channel: Id<"chan">,
+    certificate: ChainCertificate,
+    signers?: Pick<ChannelAnchor, "epoch" | "validators">,
+  ) {
     this.ctx = ctx;
     this.certificate = certificate;
     this.anchor = ctx.require(channelAnchors, channel);
     // K-7: a manifest proves nothing until the members have confirmed it.
     check(certificate.recovery === undefined, "CERTIFICATE_INVALID");
-    requireSignedBy(ctx, this.anchor, certificate);
+    requireSignedBy(ctx, { ...this.anchor, ...signers }, certificate);
     if (certificate.height > this.anchor.provenHeight)
       ctx.put(channelAnchors, channel, withProven(this.anchor, certificate));
   }

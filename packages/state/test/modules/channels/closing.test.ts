@@ -230,6 +230,19 @@ describe("payout", () => {
     it.expectInvariants();
   });
 
+  test("H-17 a replaced validator set can certify a claim only up to its last height, and only until the next change", () => {
+    const it = new MainFixture().closeFunded();
+    const last = it.claimOp(10, 80, { height: 7 });
+    const forged = it.claimOp(10, 80, { height: 8 });
+
+    it.mustSend("Mia", it.ops.follow(it.ops.change(["v3"], { height: 7 })));
+    expect(it.code("Mia", forged)).toBe("CERTIFICATE_INVALID");
+    expect(it.code("Max", last)).toBe("ok");
+
+    it.mustSend("Mia", it.ops.follow(it.ops.change(["v4"], { height: 12 })));
+    expect(it.code("Max", last)).toBe("CERTIFICATE_INVALID");
+  });
+
   test("H-17 after a fork, claims and validator set changes are refused", () => {
     const it = new MainFixture();
     it.mustSend("Mia", it.sendOp(60), it.ops.reportFork());

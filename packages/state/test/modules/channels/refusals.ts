@@ -145,7 +145,7 @@ const ON_MAIN = casesOf((options) => new MainFixture(options), {
     WRONG_STATUS: (it) => it.code("Mia", it.claimOp(10, 80)),
     NOT_A_MEMBER: (it) => it.closeFunded().code("Cy", it.claimOp(10, 80)),
     ANCHOR_NOT_NEW: (it) => [
-      it.relay(it.ops.anchor({ height: 5 })),
+      it.relay(it.ops.anchor({ height: 9 })),
       it.closeFunded().code("Mia", it.claimOp(10, 80, { height: 4 })),
     ],
     CERTIFICATE_INVALID: (it) => it.closeFunded().code("Mia", it.claimOp(10, 80, { signers: ["v1"] })),
