@@ -19,7 +19,7 @@ import { collectInbox } from "../../indexer/inbox.ts";
 import { findNames } from "../../indexer/names.ts";
 import type { Present } from "../../indexer/records.ts";
 import { entityPage, lotUnitsPage } from "../entity-lists.ts";
-import { currentIndex, presentOf } from "../index-access.ts";
+import { currentIndex, inboxIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 import { recordAt } from "../state-queries.ts";
 
@@ -73,10 +73,16 @@ export const RECORD_ROUTES: readonly Route[] = [
     const query = { entity, text: q, party: viewer.seesEverything || isInRole ? party : undefined };
     return await findNames(await currentIndex(service), service.chain.view, viewer, query);
   }),
-  route(getInbox, async (service, { query: { participant }, viewer }) => {
+  route(getInbox, async (service, { query: { participant, ...page }, viewer }) => {
     viewer.requireSelf(participant, () => true);
-    const found = await collectInbox(await currentIndex(service), presentOf(service), participant);
-    const inbox = { ...found, items: withDeals(presentOf(service), viewer, participant, found.items) };
+    const index = await inboxIndex(service);
+    const found = await collectInbox(index, presentOf(service), participant, page);
+    const isComplete = found.isComplete && index.isComplete;
+    const inbox = {
+      ...found,
+      isComplete,
+      items: withDeals(presentOf(service), viewer, participant, found.items),
+    };
     // N-167: approval requests are for staff.
     if (viewer.isSuspended())
       return { ...inbox, items: inbox.items.filter((it) => !it.record.startsWith("aprq1")) };
@@ -88,15 +94,19 @@ export const RECORD_ROUTES: readonly Route[] = [
       rights.reads.includes(indexedEntities().get(kindOf(record))?.name ?? "");
     return { ...inbox, items: inbox.items.filter(isInRole) };
   }),
-  route(getInboxNotices, async (service, { query: { participant, registrar }, viewer }) => {
+  route(getInboxNotices, async (service, { query: { participant, registrar, ...page }, viewer }) => {
     viewer.requireNotifier(participant, registrar);
-    const { items } = await collectInbox(await currentIndex(service), presentOf(service), participant);
+    const index = await inboxIndex(service);
+    const { items, next, isComplete } = await collectInbox(index, presentOf(service), participant, page);
     return {
-      items: items.map(({ action, deadline, notice }) => ({
+      items: items.map(({ action, deadline, notice, group }) => ({
         action,
+        group,
         deadline,
         notice: notice && { outcome: notice.outcome, isEnding: notice.isEnding },
       })),
+      next,
+      isComplete: isComplete && index.isComplete,
     };
   }),
 ];
