@@ -23,6 +23,7 @@ import { inboxSuite } from "./inbox-suite.ts";
 import { listSuite } from "./list-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
 import { productionSuite } from "./production-suite.ts";
+import { rebuildSuite } from "./rebuild-suite.ts";
 import { recallSuite } from "./recall-suite.ts";
 import { newSqlite } from "./sqlite-database.ts";
 import { statementSuite } from "./statement-suite.ts";
@@ -72,6 +73,7 @@ test.each([
 
 describe("PostgreSQL", () => {
   indexingSuite(newPostgres);
+  rebuildSuite(newPostgres);
   catalogueSuite(newPostgres);
   comparisonSuite(newPostgres);
   productionSuite(newPostgres);

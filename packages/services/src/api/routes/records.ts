@@ -20,7 +20,7 @@ import { collectInbox, type InboxQuery } from "../../indexer/inbox.ts";
 import { findNames } from "../../indexer/names.ts";
 import type { Present } from "../../indexer/records.ts";
 import { entityPage, lotUnitsPage } from "../entity-lists.ts";
-import { currentIndex, presentOf } from "../index-access.ts";
+import { currentIndex, inboxIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 import type { Service } from "../service.ts";
 import { cursorCipher, recordAt } from "../state-queries.ts";
@@ -68,10 +68,14 @@ async function readInbox(service: Service, participant: Id<"acct">, query: Inbox
   const encrypt = (text: string) => cipher.encrypt(Buffer.from(text).toString("hex"));
 
   const cursor = query.cursor && decrypt(query.cursor);
-  const sql = await currentIndex(service);
-  const inbox = await collectInbox(sql, presentOf(service), participant, { ...query, cursor });
+  const index = await inboxIndex(service);
+  const inbox = await collectInbox(index, presentOf(service), participant, { ...query, cursor });
 
-  return { ...inbox, next: inbox.next.map((it) => ({ group: it.group, cursor: encrypt(it.cursor) })) };
+  return {
+    items: inbox.items,
+    isComplete: inbox.isComplete && index.isComplete,
+    next: inbox.next.map((it) => ({ group: it.group, cursor: encrypt(it.cursor) })),
+  };
 }
 
 /** N-48: the list route and the single-record route of one entity kind. */
@@ -116,7 +120,7 @@ export const RECORD_ROUTES: readonly Route[] = [
   route(getInboxNotices, async (service, { query: { participant, registrar, ...page }, viewer }) => {
     viewer.requireNotifier(participant, registrar);
 
-    const { items, next } = await readInbox(service, participant, page);
+    const { items, next, isComplete } = await readInbox(service, participant, page);
     return {
       items: items.map(({ action, deadline, notice, group }) => ({
         action,
@@ -125,6 +129,7 @@ export const RECORD_ROUTES: readonly Route[] = [
         notice: notice && { outcome: notice.outcome, isEnding: notice.isEnding },
       })),
       next,
+      isComplete,
     };
   }),
 ];
