@@ -25,7 +25,9 @@ function flood(it: OrderFixture): void {
   for (let placed = 0; placed < HOSTILE_ORDERS; placed += ORDERS_PER_TRANSACTION) {
     const place = it.placeOp({ ...parties, quantity: 1, bond: amount(600), dueAt: it.after(9n * DAY) });
     const { events } = it.mustSend("Mia", ...new Array<Named>(ORDERS_PER_TRANSACTION).fill(place));
-    const orders = events.filter(({ kind }) => kind === "order.placed").map(({ order }) => order as Id<"ordr">);
+    const orders = events
+      .filter(({ kind }) => kind === "order.placed")
+      .map(({ order }) => order as Id<"ordr">);
 
     it.mustSend("Max", ...orders.map((order) => ({ kind: "order.accept", order, licence: undefined })));
     it.mustSend("Max", ...orders.map((order) => requestOp(it, order, 1)));
@@ -44,7 +46,12 @@ test("N-1070 a thousand orders that only name a buyer and a financier do not hid
   }
 
   const order = it.accepted();
-  const advance = idIn(it.mustSend("Mia", requestOp(it, order, 5_000)), "advance.requested", "advn", "advance");
+  const advance = idIn(
+    it.mustSend("Mia", requestOp(it, order, 5_000)),
+    "advance.requested",
+    "advn",
+    "advance",
+  );
   it.mustSend("Ben", { kind: "advance.fund", advance });
 
   flood(it);

@@ -43,7 +43,10 @@ test.each(CASES)("N-1070 $who gets $action in $story despite the hostile records
   if (it.wait !== undefined) scene.setup.ledger.wait(it.wait);
 
   const undisturbed = must((await scene.inboxes()).get(it.who), "an inbox").items;
-  const { action, record, deadline } = must(undisturbed.find((item) => item.action === it.action), it.action);
+  const { action, record, deadline } = must(
+    undisturbed.find((item) => item.action === it.action),
+    it.action,
+  );
   const isOwnAccount = record === idToText("acct", scene.id("acct", it.who));
   const expected = isOwnAccount ? idToText("acct", VICTIM) : record;
 

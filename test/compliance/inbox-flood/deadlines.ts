@@ -10,12 +10,18 @@ export interface DeadlineCase {
   readonly wait?: bigint;
   readonly who: string;
   readonly group: InboxGroup;
-  /** Strangers cannot file a record like this one, so it must be in the first response. */
+  /** Other members cannot file a record like this one, so it must be in the first response. */
   readonly isOnFirstPage: boolean;
 }
 
 function caseIn(group: InboxGroup, isOnFirstPage: boolean) {
-  return (who: string, story: string, stopAt?: string): DeadlineCase => ({ who, story, stopAt, group, isOnFirstPage });
+  return (who: string, story: string, stopAt?: string): DeadlineCase => ({
+    who,
+    story,
+    stopAt,
+    group,
+    isOnFirstPage,
+  });
 }
 
 const signed = caseIn("own", true);
@@ -29,7 +35,11 @@ const NO_DEADLINE = "It has no deadline.";
 const OPPORTUNITY = "Ignoring it costs only an opportunity.";
 const DUE_DATE = "Its deadline is the due date of an order in production, as for order.make.";
 
-type Classification = readonly [DeadlineCase, ...DeadlineCase[]] | typeof NO_DEADLINE | typeof OPPORTUNITY | typeof DUE_DATE;
+type Classification =
+  | readonly [DeadlineCase, ...DeadlineCase[]]
+  | typeof NO_DEADLINE
+  | typeof OPPORTUNITY
+  | typeof DUE_DATE;
 
 export const DEADLINES: Readonly<Record<InboxAction, Classification>> = {
   "delegation.accept": OPPORTUNITY,
@@ -37,7 +47,10 @@ export const DEADLINES: Readonly<Record<InboxAction, Classification>> = {
   "participant.object": [recovery("Mia", "recovery", "key=key(third)")],
   "staff.accept": OPPORTUNITY,
   "auditor.accept": OPPORTUNITY,
-  "approval.decide": [unsigned("Cy", "staff", "approval=second"), unsigned("Otto", "staff", "approval=second")],
+  "approval.decide": [
+    unsigned("Cy", "staff", "approval=second"),
+    unsigned("Otto", "staff", "approval=second"),
+  ],
   "application.decide": NO_DEADLINE,
 
   "proposal.vote": [vote("Cert", "veto", "proposal.passed")],
@@ -74,7 +87,10 @@ export const DEADLINES: Readonly<Record<InboxAction, Classification>> = {
   "order.reviewOutcome": [signed("Cy", "order-overdue", "@53 d"), signed("Mia", "order-overdue", "@53 d")],
   "order.approveProposal": [signed("Cy", "order-agreed", "order.approve")],
   "order.giveEvidence": [signed("Cy", "order-overdue", "order.rule")],
-  "order.rule": [dispute("Arb", "licence-withheld", "order.rule"), dispute("Backup", "order-overdue", "order.rule")],
+  "order.rule": [
+    dispute("Arb", "licence-withheld", "order.rule"),
+    dispute("Backup", "order-overdue", "order.rule"),
+  ],
   "order.approveRuling": [signed("Ben", "licence-withheld", "order.settled")],
   "order.getInspection": DUE_DATE,
   "order.reviewWarning": DUE_DATE,

@@ -1,11 +1,36 @@
-/** An index with many records that strangers have filed against one victim, to which a story can be added. */
+/** An index with many records that other members have filed against one victim, to which a story can be added. */
 import { join } from "node:path";
 import type { InboxGroup, InboxItem } from "@touchmark/api";
-import { addNanos, bytesToKey, equalBytes, ID_BYTES, type Id, type IdKind, must, Nanos, SECOND, toId } from "@touchmark/core";
-import { advances, holds, type Keyspace, orders, type StateView, units, warrantyClaims } from "@touchmark/state";
+import {
+  addNanos,
+  bytesToKey,
+  equalBytes,
+  ID_BYTES,
+  type Id,
+  type IdKind,
+  must,
+  Nanos,
+  SECOND,
+  toId,
+} from "@touchmark/core";
+import {
+  advances,
+  holds,
+  type Keyspace,
+  orders,
+  type StateView,
+  units,
+  warrantyClaims,
+} from "@touchmark/state";
 import { contracts } from "@touchmark/state/contracts";
 import { collectInbox, type InboxQuery } from "../../../packages/services/test/indexer/inboxes.ts";
-import { Changes, createTables, openSqlite, type Sql, Strings } from "../../../packages/services/test/indexer/indexed-node.ts";
+import {
+  Changes,
+  createTables,
+  openSqlite,
+  type Sql,
+  Strings,
+} from "../../../packages/services/test/indexer/indexed-node.ts";
 import { digestOf } from "../../../packages/state/test/support/parties.ts";
 import { Scene } from "../inbox-scene.ts";
 
@@ -39,7 +64,7 @@ const TEMPLATES: readonly Template[] = [
     terms: { ...terms, maker: VICTIM },
     until,
   })),
-  // A sham dispute between two strangers.
+  // A sham dispute between two other members.
   template("ordr", orders, ["order-overdue", "order.rule", "three"], ({ terms, dispute }, until) => ({
     terms: { ...terms, arbiter: VICTIM },
     dispute: dispute && { ...dispute, backup: undefined },
@@ -120,7 +145,9 @@ export class FloodedIndex {
     const { writer } = this.database;
     const { view, blocks, now } = scene.setup.ledger;
     const account = scene.id("acct", who);
-    const story: StateView = { get: (space, key) => swapped(view.get(space, swapped(key, account)), account) };
+    const story: StateView = {
+      get: (space, key) => swapped(view.get(space, swapped(key, account)), account),
+    };
     const state = this.withHostileRecords(story, now);
 
     await writer.query("BEGIN");

@@ -9,6 +9,7 @@ import { PostgresServer } from "../../support/postgres.ts";
 import { catalogueSuite } from "./catalogue-suite.ts";
 import { comparisonSuite } from "./comparison-suite.ts";
 import { dashboardSuite } from "./dashboard-suite.ts";
+import { inboxSuite } from "./inbox-suite.ts";
 import {
   caughtUp,
   EVENTUALLY,
@@ -19,7 +20,6 @@ import {
   startNode,
   story,
 } from "./indexing-suite.ts";
-import { inboxSuite } from "./inbox-suite.ts";
 import { listSuite } from "./list-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
 import { productionSuite } from "./production-suite.ts";

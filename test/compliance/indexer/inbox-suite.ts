@@ -1,10 +1,25 @@
 /** Tests of the inbox's pages, through its routes. They run on both databases. */
 import { INBOX_PAGE_MAX, type InboxCursor, type InboxGroup } from "@touchmark/api";
-import { addNanos, DAY, Duration, ID_BYTES, type IdKind, idToText, must, SECOND, toId } from "@touchmark/core";
+import {
+  addNanos,
+  DAY,
+  Duration,
+  ID_BYTES,
+  type IdKind,
+  idToText,
+  must,
+  SECOND,
+  toId,
+} from "@touchmark/core";
 import { holds, orders, recallCounts, recallMarks, recalls, units } from "@touchmark/state";
 import { expect, test } from "vitest";
 import type { Caller } from "../../../packages/services/test/api/handlers.ts";
-import { digestOf, entry, FakeChainReader, plantedBlock } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
+import {
+  digestOf,
+  entry,
+  FakeChainReader,
+  plantedBlock,
+} from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import type { IndexedNode } from "../../../packages/services/test/indexer/indexed-node.ts";
 import { Scene } from "../inbox-scene.ts";
 import { caughtUp, type NewDatabase } from "./indexing-suite.ts";
@@ -21,7 +36,9 @@ interface Page {
 }
 
 function newIds<Kind extends IdKind>(kind: Kind) {
-  return Array.from({ length: MORE_THAN_A_PAGE }, (_, at) => toId(kind, digestOf(`${kind} ${at}`).slice(0, ID_BYTES)));
+  return Array.from({ length: MORE_THAN_A_PAGE }, (_, at) =>
+    toId(kind, digestOf(`${kind} ${at}`).slice(0, ID_BYTES)),
+  );
 }
 
 /** One participant's inbox, on a node whose state is that of a story with further entries. */
@@ -83,11 +100,21 @@ function pagingTests(database: NewDatabase): void {
   test("N-1071 the second page misses nothing after the items of the first have closed", async () => {
     const scene = new Scene("staff");
     const planted = plantedHolds(scene, "Cy");
-    const inbox = await PlantedInbox.open(database, scene, "Cy", planted.map((it) => it.write));
+    const inbox = await PlantedInbox.open(
+      database,
+      scene,
+      "Cy",
+      planted.map((it) => it.write),
+    );
 
     const records = await inbox.twoPages("own", "hold.post", ({ items }) => {
       const closed = planted.filter(({ record }) => items.some((it) => it.record === record));
-      inbox.node.chain.append(plantedBlock(closed.map(({ write }) => ({ key: write.key, value: undefined })), []));
+      inbox.node.chain.append(
+        plantedBlock(
+          closed.map(({ write }) => ({ key: write.key, value: undefined })),
+          [],
+        ),
+      );
     });
 
     expect(records).toEqual(planted.map((it) => it.record).sort());
@@ -103,10 +130,12 @@ function pagingTests(database: NewDatabase): void {
 
     const inbox = await PlantedInbox.open(database, scene, "Mia", [
       ...failed.map((it) => entry(units, it, { ...unit, quality: "FAIL" })),
-      entry(orders, id, { ...order, units: failed }),
+      entry(orders, id, { ...order, terms: { ...order.terms, quantity: failed.length }, units: failed }),
     ]);
 
-    expect(await inbox.twoPages("own", "unit.replace")).toEqual(failed.map((it) => idToText("unit", it)).sort());
+    expect(await inbox.twoPages("own", "unit.replace")).toEqual(
+      failed.map((it) => idToText("unit", it)).sort(),
+    );
   });
 
   test("RC-32 the pages of warnings have every recall once", async () => {
@@ -125,18 +154,29 @@ function pagingTests(database: NewDatabase): void {
       entry(recallCounts, subject, { ...counts, open: all.length, added: all.length }),
     ]);
 
-    expect(await inbox.twoPages("warnings", "recall.read")).toEqual(all.map((it) => idToText("rcll", it)).sort());
+    expect(await inbox.twoPages("warnings", "recall.read")).toEqual(
+      all.map((it) => idToText("rcll", it)).sort(),
+    );
   });
 }
 
 function accessTests(database: NewDatabase): void {
   test("N-1071 a cursor shows no id, and is refused if it is forged or lacks its own group", async () => {
     const scene = new Scene("staff");
-    const inbox = await PlantedInbox.open(database, scene, "Cy", plantedHolds(scene, "Cy").map((it) => it.write));
+    const inbox = await PlantedInbox.open(
+      database,
+      scene,
+      "Cy",
+      plantedHolds(scene, "Cy").map((it) => it.write),
+    );
     const cursor = cursorOf(await inbox.page({}));
 
     expect(`${cursor} ${Buffer.from(cursor, "hex")}`).not.toContain("hold1");
-    for (const query of [{ cursor }, { cursor, group: "other" }, { cursor: `00${cursor.slice(2, -2)}00`, group: "own" }]) {
+    for (const query of [
+      { cursor },
+      { cursor, group: "other" },
+      { cursor: `00${cursor.slice(2, -2)}00`, group: "own" },
+    ]) {
       expect(await inbox.page(query)).toMatchObject({ code: "PARAMETER_INVALID" });
     }
   });
@@ -144,11 +184,27 @@ function accessTests(database: NewDatabase): void {
   test("N-1070 holds do not fill the page of a staff member whose role does not read them", async () => {
     const scene = new Scene("bracket-delivered", "unit.accept");
     const { ledger } = scene.setup;
-    const invitation = { to: ledger.id("Max"), roles: ["warehouse"], until: addNanos(ledger.now, Duration.of(DAY)) };
-    const { events } = ledger.sendAny({ by: "Cy", ops: [{ kind: "delegation.invite", ...invitation, ...NO_SPENDING }] });
-    const acceptance = { kind: "delegation.accept", from: ledger.id("Cy"), delegation: events[0]?.["delegation"] };
+    const invitation = {
+      to: ledger.id("Max"),
+      roles: ["warehouse"],
+      until: addNanos(ledger.now, Duration.of(DAY)),
+    };
+    const { events } = ledger.sendAny({
+      by: "Cy",
+      ops: [{ kind: "delegation.invite", ...invitation, ...NO_SPENDING }],
+    });
+    const acceptance = {
+      kind: "delegation.accept",
+      from: ledger.id("Cy"),
+      delegation: events[0]?.["delegation"],
+    };
     ledger.sendAny({ by: "Max", ops: [acceptance] });
-    const inbox = await PlantedInbox.open(database, scene, "Cy", plantedHolds(scene, "Cy").map((it) => it.write));
+    const inbox = await PlantedInbox.open(
+      database,
+      scene,
+      "Cy",
+      plantedHolds(scene, "Cy").map((it) => it.write),
+    );
 
     const page = await inbox.page({}, { kind: "member", participant: ledger.id("Max") });
 

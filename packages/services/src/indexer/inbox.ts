@@ -1,12 +1,6 @@
 /** Collects pages of a participant's inbox from the sources of every domain. */
 
-import {
-  INBOX_GROUPS,
-  type Inbox,
-  type InboxCursor,
-  type InboxGroup,
-  type InboxItem,
-} from "@touchmark/api";
+import { INBOX_GROUPS, type Inbox, type InboxCursor, type InboxGroup, type InboxItem } from "@touchmark/api";
 import { type Id, Nanos } from "@touchmark/core";
 import { bidderOf, participants } from "@touchmark/state";
 import { numberIn, queryEach, type Sql, textIn } from "./database.ts";

@@ -63,7 +63,11 @@ async function readInbox(service: Service, participant: Id<"acct">, query: Inbox
     throw new Problem("PARAMETER_INVALID", "`cursor` needs the `group` that it belongs to.");
   }
 
-  const cipher = cursorCipher(service.chain, service.salts, "`cursor` must come from the `next` list of the previous page.");
+  const cipher = cursorCipher(
+    service.chain,
+    service.salts,
+    "`cursor` must come from the `next` list of the previous page.",
+  );
   const decrypt = (hex: string) => Buffer.from(cipher.decrypt(hex), "hex").toString();
   const encrypt = (text: string) => cipher.encrypt(Buffer.from(text).toString("hex"));
 
@@ -114,7 +118,10 @@ export const RECORD_ROUTES: readonly Route[] = [
   route(getInbox, async (service, { query: { participant, ...page }, viewer }) => {
     viewer.requireSelf(participant, () => true);
 
-    const inbox = await readInbox(service, participant, { ...page, readsKind: kindFilter(viewer, participant) });
+    const inbox = await readInbox(service, participant, {
+      ...page,
+      readsKind: kindFilter(viewer, participant),
+    });
     return { ...inbox, items: withDeals(presentOf(service), viewer, participant, inbox.items) };
   }),
   route(getInboxNotices, async (service, { query: { participant, registrar, ...page }, viewer }) => {

@@ -12,10 +12,10 @@ import {
   programmes,
   standards,
 } from "@touchmark/state";
-import { EVERYONE, type InboxRead, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { textIn } from "../../indexer/database.ts";
 import { idText, storedId } from "../../indexer/ids.ts";
 import { entry, type InboxContext, type InboxEntry, isVerifiedAs } from "../../indexer/inbox-rule.ts";
+import { EVERYONE, type InboxRead, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 /** `own` are the audits of this programme. */
 function* programmeEntries(
@@ -56,7 +56,10 @@ async function loadAudits({ sql, ctx }: InboxRead, records: readonly string[]) {
     if (producer === undefined || !isAppointed(ctx, producer, ctx.acting)) continue;
 
     const rows = await sql.query(NEWEST_AUDITS, [text]);
-    byProgramme.set(text, rows.map((it) => textIn(it, "id")));
+    byProgramme.set(
+      text,
+      rows.map((it) => textIn(it, "id")),
+    );
   }
 
   return byProgramme;

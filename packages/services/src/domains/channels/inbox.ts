@@ -14,8 +14,8 @@ import {
   SINGLETON_KEY,
   sentTransfers,
 } from "@touchmark/state";
-import { accountSource, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { accountSource, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 /** For a channel's record on the main chain, from the request for its closure on. */
 function* closureEntries(ctx: InboxContext, channel: Channel, id: Id<"chan">): Iterable<InboxEntry> {

@@ -9,8 +9,8 @@ import {
   periodEnd,
   rightsOfUse,
 } from "@touchmark/state/contracts";
-import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 function* disputeEntries(ctx: InboxContext, contract: Contract): Iterable<InboxEntry> {
   const { terms, dispute } = contract;

@@ -1,8 +1,16 @@
 /** Inbox rules for designs and contests. */
 import type { Id } from "@touchmark/core";
-import { arbiterDraws, contests, type Design, designOffers, designs, designVersions, subjectOwner } from "@touchmark/state";
-import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
+import {
+  arbiterDraws,
+  contests,
+  type Design,
+  designOffers,
+  designs,
+  designVersions,
+  subjectOwner,
+} from "@touchmark/state";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { drawEntries } from "../governance/arbiter-draws.ts";
 
 function* designEntries(ctx: InboxContext, { head }: Design, id: Id<"dsgn">): Iterable<InboxEntry> {

@@ -16,8 +16,8 @@ import {
   type StateView,
   safeShareCount,
 } from "@touchmark/state";
-import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { drawEntries } from "../governance/arbiter-draws.ts";
 
 function* requestEntries(ctx: InboxContext, request: FileRequest, id: Id<"freq">): Iterable<InboxEntry> {
@@ -91,7 +91,8 @@ export const FILE_INBOX: readonly InboxSource[] = [
   recordSource("freq", fileRequests, {
     name: "fileRequest",
     parties: {
-      ownSigned: ({ status, fee, requester }) => (status === "PENDING" && fee !== undefined ? [requester] : []),
+      ownSigned: ({ status, fee, requester }) =>
+        status === "PENDING" && fee !== undefined ? [requester] : [],
       ownUnsigned: (request, { state, id }) => respondentsOf(state, id, request),
       disputes: ({ status, challenge }) => (status === "CHALLENGED" ? [challenge?.arbiter] : []),
     },

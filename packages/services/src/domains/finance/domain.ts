@@ -10,7 +10,9 @@ export const financeDomain: Domain = {
     rowRule("advn", advances, ({ version }) => ({ version })),
     // A financier's inbox lists an advance by the deadline of its order, and a receivable by that of its invoice.
     rowRule("ordr", orders, ({ advance }) => ({ related: advance ? [{ kind: "advn", id: advance }] : [] })),
-    rowRule("inv", invoices, ({ receivables }) => ({ related: receivables.map((id) => ({ kind: "rcv", id })) })),
+    rowRule("inv", invoices, ({ receivables }) => ({
+      related: receivables.map((id) => ({ kind: "rcv", id })),
+    })),
   ],
   inbox: FINANCE_INBOX,
   payments: FINANCE_PAYMENTS,

@@ -13,8 +13,8 @@ import {
   receivables,
   type StateView,
 } from "@touchmark/state";
-import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { OrderSteps } from "../trade/order-steps.ts";
 
 function* offerEntries(ctx: InboxContext, receivable: Receivable): Iterable<InboxEntry> {
@@ -80,7 +80,8 @@ export const FINANCE_INBOX: readonly InboxSource[] = [
       ownSigned: ({ status, financier }) => (status === "FUNDED" ? [financier] : []),
       addressed: ({ status, financier }) => (status === "REQUESTED" ? [financier] : []),
     },
-    deadline: ({ status, order }, { state }) => (status === "FUNDED" ? state.get(orders, order)?.until : undefined),
+    deadline: ({ status, order }, { state }) =>
+      status === "FUNDED" ? state.get(orders, order)?.until : undefined,
     about: ["ordr"],
     entries: advanceEntries,
   }),

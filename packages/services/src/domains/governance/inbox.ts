@@ -9,8 +9,8 @@ import {
   proposals,
   votersOf,
 } from "@touchmark/state";
-import { EVERYONE, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { EVERYONE, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">): Iterable<InboxEntry> {
   const { status, votes, closesAt, executesAt, action, openedAt } = proposal;

@@ -13,8 +13,15 @@ import {
   staffOf,
 } from "@touchmark/state";
 import { accountText } from "../../indexer/ids.ts";
-import { accountSource, EVERYONE, type InboxRead, type InboxSource, recordSource, tableSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isVerifiedAs } from "../../indexer/inbox-rule.ts";
+import {
+  accountSource,
+  EVERYONE,
+  type InboxRead,
+  type InboxSource,
+  recordSource,
+  tableSource,
+} from "../../indexer/inbox-source.ts";
 
 /** For the participant's own record. */
 function* accountEntries({ recovery, pendingRecoveryKey }: Participant): Iterable<InboxEntry> {

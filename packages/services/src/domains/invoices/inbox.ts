@@ -1,6 +1,6 @@
 import { type Invoice, invoices } from "@touchmark/state";
-import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 function* invoiceEntries(ctx: InboxContext, { debtor, status, dueAt }: Invoice): Iterable<InboxEntry> {
   if (!isMe(ctx, debtor)) return;
@@ -17,7 +17,9 @@ function* invoiceEntries(ctx: InboxContext, { debtor, status, dueAt }: Invoice):
 export const INVOICE_INBOX: readonly InboxSource[] = [
   recordSource("inv", invoices, {
     name: "invoice",
-    parties: { ownSigned: ({ status, debtor }) => (status === "OPEN" || status === "DEFAULTED" ? [debtor] : []) },
+    parties: {
+      ownSigned: ({ status, debtor }) => (status === "OPEN" || status === "DEFAULTED" ? [debtor] : []),
+    },
     deadline: (it) => it.dueAt,
     entries: invoiceEntries,
   }),

@@ -1,8 +1,8 @@
 /** Inbox rules for holds. */
 import { equalBytes } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
-import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 function* holdEntries(ctx: InboxContext, { owner, until }: Hold): Iterable<InboxEntry> {
   if (owner.kind === "parties" && isMe(ctx, owner.releaser))
@@ -15,7 +15,8 @@ export const PAYMENT_INBOX: readonly InboxSource[] = [
   recordSource("hold", holds, {
     name: "hold",
     parties: {
-      ownSigned: ({ owner, payer }) => (owner.kind === "parties" && equalBytes(owner.releaser, payer) ? [payer] : []),
+      ownSigned: ({ owner, payer }) =>
+        owner.kind === "parties" && equalBytes(owner.releaser, payer) ? [payer] : [],
       ownUnsigned({ owner }) {
         if (owner.kind === "parties") return [owner.releaser];
         return owner.kind === "redemption" ? [owner.issuer] : [];

@@ -14,8 +14,8 @@ import {
   recallCounts,
   recalls,
 } from "@touchmark/state";
-import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { RESOLUTION_SOURCE } from "./resolutions.ts";
 
 function* jobEntries(ctx: InboxContext, { maker, status, dueBy }: Job): Iterable<InboxEntry> {

@@ -8,8 +8,8 @@ import {
   shipments,
   takeBackTime,
 } from "@touchmark/state";
-import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 function* purchaseEntries(
   ctx: InboxContext,

@@ -88,6 +88,11 @@ export const RECALL_INBOX: readonly InboxSource[] = [
     action: "recall.answerRequests",
     otherwise: "The oldest request expires.",
   }),
-  remedySource("unit", { step: "offer", column: "unit", action: "recall.acceptRemedy", otherwise: OFFER_EXPIRES }),
+  remedySource("unit", {
+    step: "offer",
+    column: "unit",
+    action: "recall.acceptRemedy",
+    otherwise: OFFER_EXPIRES,
+  }),
   WITHDRAWAL_SOURCE,
 ];

@@ -1,7 +1,7 @@
 import type { Id } from "@touchmark/core";
 import { type CoreDeposit, coreDeposits } from "@touchmark/state";
-import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { drawEntries } from "../governance/arbiter-draws.ts";
 
 const REFUNDED = "The buyer gets the deposit back.";

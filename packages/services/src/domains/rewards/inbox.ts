@@ -1,7 +1,7 @@
 /** The inbox rule for reward claims. */
 import { type RewardClaim, rewardClaims } from "@touchmark/state/rewards";
-import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 function* rewardClaimEntries(
   ctx: InboxContext,

@@ -2,8 +2,8 @@
 
 import type { Id } from "@touchmark/core";
 import { type Unit, units, type WarrantyClaim, warrantyClaims } from "@touchmark/state";
-import { type InboxRead, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxRead, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { drawEntries } from "../governance/arbiter-draws.ts";
 import { maintainerOf } from "../units/rows.ts";
 import { type ExaminedUnit, examine, hasUnknownLife, limitsOfUnit } from "./maintenance.ts";

@@ -1,8 +1,8 @@
 import { ticketPrice } from "@touchmark/api/shop";
 import { addNanos, DAY, Duration, type Nanos } from "@touchmark/core";
 import { balances, type FileRecord, files } from "@touchmark/state";
-import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 
 const CHECKOUT_REMINDER_TERM = Duration.of(30n * DAY);
 

@@ -65,12 +65,18 @@ export const TRADE_INBOX: readonly InboxSource[] = [
     name: "rfq",
     parties: {
       addressed: ({ status, eligibility }) => (status === "OPEN" ? eligibility.invited : []),
-      public: ({ status, eligibility }) => (status === "OPEN" && eligibility.invited.length === 0 ? [EVERYONE] : []),
+      public: ({ status, eligibility }) =>
+        status === "OPEN" && eligibility.invited.length === 0 ? [EVERYONE] : [],
     },
     deadline: (it) => it.until,
     readsFor: ({ ctx, me }) => (isVerifiedAs(ctx, me, "maker") ? [ctx.acting, EVERYONE] : []),
     async loadEntries({ sql, ctx }) {
-      const query = { maker: [["k.id = ?", accountText(ctx.acting)] as const], machine: [], after: 0, limit: 1 };
+      const query = {
+        maker: [["k.id = ?", accountText(ctx.acting)] as const],
+        machine: [],
+        after: 0,
+        limit: 1,
+      };
       const [me] = (await examineMakers(sql, { state: ctx, now: ctx.now }, query, (it) => it)).items;
 
       return (_, rfq) => (me !== undefined && matchOf(rfq, me).isEligible ? makerEntries(ctx, rfq) : []);

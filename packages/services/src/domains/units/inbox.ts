@@ -22,7 +22,6 @@ import {
   unitEvents,
   units,
 } from "@touchmark/state";
-import { EVERYONE, type InboxRead, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import {
   entry,
   type InboxContext,
@@ -31,6 +30,7 @@ import {
   isVerifiedAs,
   OFFER_EXPIRES,
 } from "../../indexer/inbox-rule.ts";
+import { EVERYONE, type InboxRead, type InboxSource, recordSource } from "../../indexer/inbox-source.ts";
 import { findRecords } from "../../indexer/records.ts";
 
 /** The newest accreditations among which the inbox looks for that of a laboratory. */

@@ -1,5 +1,5 @@
 import { bytesToHex, type Id } from "@touchmark/core";
-import { sealCases, seals, units, unitUsage, type StateView, type Unit } from "@touchmark/state";
+import { type StateView, sealCases, seals, type Unit, units, unitUsage } from "@touchmark/state";
 import { accountText, idText, versionText } from "../../indexer/ids.ts";
 import { orderParties, type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
