@@ -1,6 +1,6 @@
 /** For every inbox action, either the stories in which its deadline can cost a party, or why it needs none. */
 import type { InboxAction, InboxGroup } from "@touchmark/api";
-import { SECOND } from "@touchmark/core";
+import { DAY, SECOND } from "@touchmark/core";
 
 export interface DeadlineCase {
   readonly story: string;
@@ -159,7 +159,7 @@ export const DEADLINES: Readonly<Record<InboxAction, Classification>> = {
 
   "contract.accept": OPPORTUNITY,
   "contract.fund": [signed("Cy", "rental", "contract.fund")],
-  "contract.report": [signed("Cy", "rental-metered")],
+  "contract.report": [{ ...signed("Cy", "rental-metered"), wait: DAY + SECOND }],
   "contract.restore": [signed("Mia", "rental", "contract.restore ")],
   "contract.terminate": [signed("Mia", "rental", "endsAt=@3 d")],
   "contract.return": [signed("Cy", "rental", "contract.return")],
