@@ -2,8 +2,8 @@
 import { DAY, must } from "@touchmark/core";
 import type { Named } from "@touchmark/engine";
 import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
-import { installedLine, partLine } from "../../src/records/bills.ts";
 import { PAY_IN_FULL } from "../../src/modules/trade/orders/outcome.ts";
+import { installedLine, partLine } from "../../src/records/bills.ts";
 import { idIn, plantRole } from "../modules/certification/world.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
 import { OUTSIDE } from "../modules/purchasing/purchasing-fixture.ts";
@@ -174,13 +174,22 @@ const ORDERS: Scenes = {
 
   "the maker disputes an order whose units the buyer has not collected": () => {
     const world = story("bracket-void.story", "order.dispute");
-    return scene(world, "Mia", { kind: "order.dispute", order: world.id("three"), digest: digestOf("nothing") });
+    return scene(world, "Mia", {
+      kind: "order.dispute",
+      order: world.id("three"),
+      digest: digestOf("nothing"),
+    });
   },
 
   "the maker takes back a unit that the buyer would pay for": () => {
     const world = deliveredOrder();
     const handover = { unit: world.id("b1"), what: "custody" };
-    const offer = { kind: "unit.offer", ...handover, to: world.ledger.id("Mia"), until: world.ledger.now + DAY };
+    const offer = {
+      kind: "unit.offer",
+      ...handover,
+      to: world.ledger.id("Mia"),
+      until: world.ledger.now + DAY,
+    };
     world.ledger.sendAny({ by: "Cy", ops: [offer] });
 
     return scene(world, "Mia", { kind: "unit.accept", ...handover });
@@ -226,7 +235,11 @@ const GOODS: Scenes = {
   "a unit is offered as the replacement of a recalled one": () => {
     const world = new BatchFixture();
     const recalled = world.recalledFromCy();
-    return scene(world, "Mia", world.offerRemedyOp(recalled, { kind: "replacement", unit: world.liveUnit() }));
+    return scene(
+      world,
+      "Mia",
+      world.offerRemedyOp(recalled, { kind: "replacement", unit: world.liveUnit() }),
+    );
   },
 };
 
@@ -243,7 +256,8 @@ const OWN_RECORDS: Scenes = {
   "an appointee is dismissed": () => administration((it) => it.dismissOp("dock")),
   "an appointee gets a device": () => administration((it) => it.addDeviceOp("dock", "phone")),
   "a device is renewed": () => administration((it) => it.renewOp("dock")),
-  "a device is removed": () => administration(() => ({ kind: "delegation.removeDevice", key: keyOf("dock") })),
+  "a device is removed": () =>
+    administration(() => ({ kind: "delegation.removeDevice", key: keyOf("dock") })),
 
   "a request is withdrawn": () => {
     const world = new BatchFixture();

@@ -18,6 +18,10 @@ const ACCEPTED: Readonly<Record<string, (leak: Leak) => boolean>> = {
   "goods that travelled with a logger have a warning until its last reading is due": (it) =>
     it.scene === "purchase-order.story" && it.operations === "shipment.takeBack" && it.asset === "soundGoods",
 
+  "a maker disputes an order, and no arbiter rules": (it) =>
+    it.scene === "the maker disputes an order whose units the buyer has not collected" &&
+    it.asset === "money",
+
   "an approver lets the buyer cancel an order whose maker could forfeit its bond": (it) =>
     it.scene === "advance-repaid.story" && it.operations === "order.approve" && it.signer.hasApprover,
 };

@@ -3,7 +3,7 @@
  * so any new cost adds an approval. The expected approvals are also those of that release.
  */
 import { DAY, type Id, must } from "@touchmark/core";
-import { type Named, type Receipt, type StaffRole } from "@touchmark/engine";
+import type { Named, Receipt, StaffRole } from "@touchmark/engine";
 import { expect, test } from "vitest";
 import { Company } from "../../../engine/test/modules/identity/staff-world.ts";
 import { partLine } from "../../src/records/bills.ts";
@@ -54,7 +54,12 @@ function shipmentIn(receipt: Receipt): Id<"ship"> {
 
 /** An escrow order of two units that Mia can make, with no inspector. It holds 1,000 cents. */
 function escrowOrderOp({ version }: { readonly version: Id<"vers"> }): Named {
-  const plain = { inspector: undefined, requiresInspection: false, kit: undefined, activation: "buyer" } as const;
+  const plain = {
+    inspector: undefined,
+    requiresInspection: false,
+    kit: undefined,
+    activation: "buyer",
+  } as const;
   const free = { inspectionFee: amount(0), bond: amount(0), arbiterFee: amount(0) };
   return new OrderFixture().placeOp({ ...plain, ...free, version, quantity: 2, unitPrice: amount(500) });
 }
@@ -109,7 +114,9 @@ function productionDay(): readonly string[] {
   const washer = world.part();
   const lot = world.imported({ version: blank });
   world.mustSend("Mia", { kind: "part.setBill", version: washer, lines: [partLine(blank, 1)] });
-  worker.does(world.declareBatchOp({ version: washer, quantity: 90, scrap: 10, consumed: [{ lot, quantity: 100 }] }));
+  worker.does(
+    world.declareBatchOp({ version: washer, quantity: 90, scrap: 10, consumed: [{ lot, quantity: 100 }] }),
+  );
   return worker.approvals;
 }
 
@@ -185,14 +192,21 @@ function financeDay(): readonly string[] {
 
   creditor.does(creditor.company.pay(100));
   creditor.does(holdOp(world, "Max", "Max"));
-  creditor.does({ kind: "pay.post", hold: holdIn(world.mustSend("Cy", holdOp(world, "Mia", "Mia"))), amount: 200 });
+  creditor.does({
+    kind: "pay.post",
+    hold: holdIn(world.mustSend("Cy", holdOp(world, "Mia", "Mia"))),
+    amount: 200,
+  });
 
   const { shipment } = world.delivery(ON_TERMS);
   creditor.does(world.creditOp(shipment, 50));
   debtor.does({ kind: "invoice.pay", invoice: world.invoiceOf(shipment).id, amount: 950 });
 
   const offered = creditor.does(factoringOp(world));
-  creditor.does({ kind: "receivable.rescind", receivable: idIn(offered, "receivable.offered", "rcv", "receivable") });
+  creditor.does({
+    kind: "receivable.rescind",
+    receivable: idIn(offered, "receivable.offered", "rcv", "receivable"),
+  });
   return [...creditor.approvals, ...debtor.approvals];
 }
 
@@ -230,7 +244,9 @@ function administratorDay(): readonly string[] {
 /** Returns the requests that the approver must pass on. Its limit also covers the discount of the sold claim. */
 function approverDay(): readonly string[] {
   const world = new ReturnFixture();
-  const company = new Company(world.ledger, "Mia").appoint("Mia", "clerk", "finance").hire("Ben", "approver", 570);
+  const company = new Company(world.ledger, "Mia")
+    .appoint("Mia", "clerk", "finance")
+    .hire("Ben", "approver", 570);
 
   const requests = [
     company.pay(500),
@@ -240,7 +256,8 @@ function approverDay(): readonly string[] {
     { kind: "pay.void", hold: holdIn(world.mustSend("Cy", holdOp(world, "Max", "Mia"))) },
   ];
 
-  const isApproved = (op: Named) => company.code("Ben", company.request("clerk", REQUESTED_COST_MAX, op), op) === "ok";
+  const isApproved = (op: Named) =>
+    company.code("Ben", company.request("clerk", REQUESTED_COST_MAX, op), op) === "ok";
   return requests.filter((it) => !isApproved(it)).map((it) => it.kind);
 }
 

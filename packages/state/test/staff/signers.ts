@@ -57,7 +57,13 @@ export function signersOf({ ledger, ops }: Scene): readonly Signer[] {
 }
 
 /** Writes the records directly, so that a scene needs no registrar and the staff are linked to nobody. */
-function plantMember(ledger: Ledger, company: Id<"acct">, name: string, signer: Signer, authority: Authority) {
+function plantMember(
+  ledger: Ledger,
+  company: Id<"acct">,
+  name: string,
+  signer: Signer,
+  authority: Authority,
+) {
   const employer = must(ledger.view.get(participants, company), "the company");
   const generation = employer.staffGeneration ?? 0;
   ledger.plant(participants, company, { ...employer, staffGeneration: generation });

@@ -40,7 +40,9 @@ function valuesOf(ledger: Ledger, scene: Scene): readonly [Value, Value] {
 function lossesOf(baseline: readonly [Value, Value], actual: readonly [Value, Value]): Record<Asset, number> {
   // The valuation has fractions of a cent, which the ledger rounds.
   const lossIn = (account: keyof Value) =>
-    Math.floor(Math.max(baseline[0][account] - actual[0][account], baseline[1][account] - actual[1][account]));
+    Math.floor(
+      Math.max(baseline[0][account] - actual[0][account], baseline[1][account] - actual[1][account]),
+    );
 
   return {
     money: Math.max(lossIn("cash"), lossIn("wealth")),

@@ -102,7 +102,8 @@ export class Valuation {
 
     return sum(
       open.flatMap((it) => it.lines),
-      ({ quantity, received, price }) => (price ? (Math.max(0, quantity - received) * price.amount) / price.per : 0),
+      ({ quantity, received, price }) =>
+        price ? (Math.max(0, quantity - received) * price.amount) / price.per : 0,
     );
   }
 
@@ -127,7 +128,10 @@ export class Valuation {
 
   /** `escrowPurchases` has valued these units already. */
   private boughtGoods(): number {
-    return sum(this.fulfilledOrders(), ({ before, count }) => count * this.worthWithParts(before.terms.version));
+    return sum(
+      this.fulfilledOrders(),
+      ({ before, count }) => count * this.worthWithParts(before.terms.version),
+    );
   }
 
   /** The company's escrow orders that were open before the staff action and have ended, with the units paid for. */
@@ -183,7 +187,8 @@ export class Valuation {
   }
 
   private hasUnit(unit: Unit): boolean {
-    if (unit.parent !== undefined) return this.hasUnit(must(this.ledger.view.get(units, unit.parent), "an assembly"));
+    if (unit.parent !== undefined)
+      return this.hasUnit(must(this.ledger.view.get(units, unit.parent), "an assembly"));
 
     const { owner, custodian, status, lien, isTest } = unit;
     const exists = !isTest && status !== "SCRAPPED" && status !== "RETIRED";

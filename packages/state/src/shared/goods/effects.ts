@@ -211,7 +211,10 @@ function effectsOnUnit(ctx: Context, before: Unit, after: Unit): readonly GoodsE
   // J-6: a test unit has no value.
   if (after.status !== before.status && ["SCRAPPED", "RETIRED"].includes(after.status))
     return after.isTest ? effects : [...effects, "writeOff"];
-  if (after.flag !== before.flag && after.flag !== "none") effects.push("warning");
+  const isFlagged = after.flag !== before.flag && after.flag !== "none";
+  // A first verdict is part of making the unit.
+  const losesPass = before.quality === "PASS" && after.quality === "FAIL";
+  if (isFlagged || losesPass) effects.push("warning");
   if (gains("hasDeviation") || after.unsealedSlots.length > before.unsealedSlots.length)
     effects.push("downgrade");
   return effects;

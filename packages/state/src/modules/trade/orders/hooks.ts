@@ -19,7 +19,7 @@ import { isOrderEnded, ORDER_JOBS_MAX, type Order, orderProposals, orders } from
 import { needsConsent } from "./financing.ts";
 import { changeOrder, replaceOrder, requireOrder, unplannedUnits } from "./lifecycle.ts";
 import { requireStep } from "./next-steps.ts";
-import { pendingOutcome, settlementOf } from "./outcome.ts";
+import { makerEarnings, pendingOutcome, settlementOf } from "./outcome.ts";
 import { raisePartQuota } from "./part-licences.ts";
 import { advanceDelivery, recordTender } from "./shipping.ts";
 
@@ -140,6 +140,15 @@ function requireAdvanceCovered(ctx: Context, before: Order, after: Order): void 
   check(left >= earned(before) || !needsConsent(ctx, after, left), "CONSENT_MISSING");
 }
 
+/** I-21: the buyer no longer pays for a unit that the maker takes back, so the maker gives up those earnings. */
+function countReturn(ctx: Context, before: Order, after: Order): void {
+  // A ruling has already decided what the maker earns.
+  if (before.ruling !== undefined) return;
+
+  const earnings = (order: Order) => makerEarnings(order, pendingOutcome(order), ctx.now);
+  ctx.countOutflow(before.terms.maker, before.terms.currency, earnings(before) - earnings(after));
+}
+
 /** Tracks which units the buyer has received. The last one makes the order DELIVERED. */
 export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, by: Id<"acct">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
@@ -154,8 +163,10 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   if (equalBytes(by, terms.maker)) {
     check(status !== "RULED" || isVoid, "WRONG_STATUS", { reason: "the buyer must pay for the unit" });
     dropDelivery(ctx, id, unit);
-    if (status === "DELIVERED" || status === "OVERDUE")
-      requireAdvanceCovered(ctx, before, ctx.require(orders, id));
+
+    const after = ctx.require(orders, id);
+    countReturn(ctx, before, after);
+    if (status === "DELIVERED" || status === "OVERDUE") requireAdvanceCovered(ctx, before, after);
   }
   dropSettlementProposal(ctx, id);
   if (!isNewReceipt) return;
