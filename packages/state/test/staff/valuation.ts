@@ -187,8 +187,9 @@ export class Valuation {
   }
 
   private hasUnit(unit: Unit): boolean {
-    if (unit.parent !== undefined)
+    if (unit.parent !== undefined) {
       return this.hasUnit(must(this.ledger.view.get(units, unit.parent), "an assembly"));
+    }
 
     const { owner, custodian, status, lien, isTest } = unit;
     const exists = !isTest && status !== "SCRAPPED" && status !== "RETIRED";
