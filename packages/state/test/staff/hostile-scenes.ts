@@ -224,6 +224,26 @@ const GOODS: Scenes = {
     return scene(world, "Mia", world.sampleOp(world.imported(), 20));
   },
 
+  "the company's own stock is recalled": () => {
+    const world = new BatchFixture();
+    return scene(world, "Mia", world.recallOp({ kind: "lot", id: world.imported() }));
+  },
+
+  "a unit in stock is reported stolen": () => {
+    const world = new BatchFixture();
+    return scene(world, "Mia", { kind: "unit.flag", unit: world.liveUnit(), flag: "stolen" });
+  },
+
+  "a count finds almost nothing": () => {
+    const world = new BatchFixture();
+    return scene(world, "Mia", world.countOp(world.imported(), 1));
+  },
+
+  "a whole batch is reversed": () => {
+    const world = new BatchFixture();
+    return scene(world, "Mia", world.reverseOp(world.imported(), 1_000));
+  },
+
   "good stock is merged with a recalled lot": () => {
     const world = new BatchFixture();
     const recalled = world.giveLot("Mia", 1);
