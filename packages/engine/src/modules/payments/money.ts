@@ -25,7 +25,6 @@ import {
   type Hold,
   type HoldOwner,
   holds,
-  isEmptyBalance,
   supplies,
 } from "../../records/payments.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
@@ -154,8 +153,9 @@ export function credit(ctx: Context, account: Id<"acct">, currency: string, amou
   if (amount === 0) return;
   const key = { account, currency };
   const balance = balanceAt(ctx, key);
-  // I-12: a closed account has only empty balances, so any other balance proves that the account is open.
-  if (isEmptyBalance(balance)) requireNotClosed(ctx, account);
+  // I-12: a closed account has no free money, so free money saves reading the participant. Held money proves
+  // nothing, because ledger version 1 could withhold royalties in a closed account's name.
+  if (balance.free === 0) requireNotClosed(ctx, account);
   putBalance(ctx, key, balance, { ...balance, free: addAmounts(balance.free, amount) });
 }
 

@@ -18,6 +18,7 @@ import {
   isAmong,
   moveHold,
   multiplyAmount,
+  payeeOrFund,
   postHold,
   refuse,
   type StateView,
@@ -177,16 +178,19 @@ export function payAuthors(ctx: Context, from: Id<"hold">, royalties: Royalties)
 
 /**
  * Keeps a contested version's royalties on hold until the contest ends. The hold is in the name of the design's
- * owner, because its payer can read it, and so learns the size of every sale.
+ * owner, because its payer can read it, and so learns the size of every sale. A closed account must have no
+ * balance (I-12), so the fund holds the royalties in its place. They still belong to the authors.
  */
 function withhold(
   ctx: Context,
   from: Id<"hold">,
   id: Id<"vers">,
-  payer: Id<"acct">,
+  designOwner: Id<"acct">,
   amount: Amount,
 ): Id<"hold"> {
-  const into = ctx.get(withheldRoyalties, id) ?? ({ payer, owner: { kind: "object", id } } as const);
+  const existing = ctx.get(withheldRoyalties, id);
+  const into = existing ?? ({ payer: payeeOrFund(ctx, designOwner), owner: { kind: "object", id } } as const);
+
   const hold = moveHold(ctx, from, amount, into);
   ctx.put(withheldRoyalties, id, hold);
   return hold;

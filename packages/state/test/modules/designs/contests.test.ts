@@ -2,7 +2,7 @@ import { addNanos, DAY, Duration, must } from "@touchmark/core";
 import { arbiterRoster, balances, canRead, holds, SINGLETON_KEY } from "@touchmark/engine";
 import { describe, expect, test } from "vitest";
 import { contests, withheldRoyalties } from "../../../src/records/designs.ts";
-import { amount, free, held } from "../../support/money.ts";
+import { amount, expectMoneyConserved, free, held } from "../../support/money.ts";
 import { participantOf, plantSameLegalEntity } from "../certification/world.ts";
 import { DesignFixture } from "./design-fixture.ts";
 import { RoyaltyFixture } from "./royalty-fixture.ts";
@@ -104,6 +104,53 @@ describe("D-8 contests", () => {
     fixture.ledger.wait(70n * DAY);
     expect(["Ben", "Cy", "Fund"].map((it) => free(fixture.ledger, it))).toEqual([200, 100_000, 0]);
     fixture.expectInvariants();
+  });
+
+  describe("if the design's owner has closed its account", () => {
+    /** Ben owns the design, and Otto is its only author. */
+    function contestedVersion() {
+      const fixture = new RoyaltyFixture();
+      const version = fixture.register("Ben", { price: 100, authors: { Otto: 10_000 } });
+      expect(fixture.code("Ben", { kind: "design.retire", version })).toBe("ok");
+      expect(fixture.code("Ben", { kind: "participant.close" })).toBe("ok");
+      fixture.contest(version);
+
+      const sell = () => fixture.sendStub("Mia", { kind: "stub.pay", version, units: 2 });
+      const to = fixture.ledger.id("Ben");
+      const payOwner = () =>
+        fixture.code("Mia", { kind: "pay.transfer", to, currency: "EUR", amount: amount(7) });
+      return { fixture, ledger: fixture.ledger, version, sell, payOwner };
+    }
+
+    test("D-8 the fund holds the withheld royalties, and the authors get them when the contest ends", () => {
+      const { fixture, ledger, sell, payOwner } = contestedVersion();
+
+      expect(sell()).toBe("ok");
+      expect([held(ledger, "Ben"), held(ledger, "Fund")]).toEqual([0, 200]);
+      expect(payOwner()).toBe("CLOSED");
+
+      ledger.wait(70n * DAY);
+      expect([free(ledger, "Otto"), free(ledger, "Ben"), held(ledger, "Fund")]).toEqual([200, 0, 0]);
+      fixture.expectInvariants();
+    });
+
+    test("I-12 a hold that ledger version 1 left in its name lets no payment in, and still reaches the authors", () => {
+      const { ledger, version, sell, payOwner } = contestedVersion();
+      expect(sell()).toBe("ok");
+
+      const hold = must(ledger.view.get(withheldRoyalties, version), "a hold");
+      const empty = { free: amount(0), held: amount(0), frozen: undefined, revision: 1 };
+      ledger.plant(holds, hold, { ...must(ledger.view.get(holds, hold), "a hold"), payer: ledger.id("Ben") });
+      ledger.plant(balances, { account: ledger.id("Fund"), currency: "EUR" }, empty);
+      ledger.plant(balances, { account: ledger.id("Ben"), currency: "EUR" }, { ...empty, held: amount(200) });
+
+      expect(payOwner()).toBe("CLOSED");
+      expect(sell()).toBe("ok");
+
+      ledger.wait(70n * DAY);
+      expect([free(ledger, "Otto"), free(ledger, "Ben"), held(ledger, "Ben")]).toEqual([400, 0, 0]);
+      expectMoneyConserved(ledger);
+    });
   });
 
   test("D-8 contesting a retired version does not make it available again", () => {
