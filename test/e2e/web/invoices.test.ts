@@ -52,6 +52,13 @@ test("an order on credit becomes an invoice, a part of which is sold to a financ
   await checkLayout(page, "pay an invoice");
   await press(page, "Continue");
   expect((await balanceOf(financier)).free).toBe(free + 100);
+
+  await goTo(page, "/lists/invoices?role=debtor");
+  await page.getByLabel("Issued since").fill("2999-01-01");
+  await page.getByText("Nothing matches these filters").waitFor();
+  await page.getByLabel("Issued since").fill("2020-01-01");
+  await page.locator(`a[href="${invoice}"]`).first().waitFor();
+  await checkLayout(page, "invoices since a date");
 });
 
 test("a settled order is exported as an e-invoice with a parties file", async () => {

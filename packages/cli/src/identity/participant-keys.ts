@@ -3,7 +3,7 @@
 import { bytesToHex } from "@touchmark/core";
 import { isAdmitted, participants } from "@touchmark/state";
 import { performTask } from "@touchmark/tasks";
-import { requestRecovery, rotateKey, setRecoveryKey } from "@touchmark/tasks/internal/identity";
+import { DEBTS_REMAIN, requestRecovery, rotateKey, setRecoveryKey } from "@touchmark/tasks/internal/identity";
 import { recoveryTransferText } from "@touchmark/tasks/internal/payments";
 import { withChannelFlag } from "../session/channel-hints.ts";
 import { command, commands } from "../session/command.ts";
@@ -33,6 +33,11 @@ function warnOfOtherChains(cli: Invocation, oldName: string, newName: string): v
   }
 }
 
+/** The user replaces DATE, because only the user can know when the key was stolen. */
+function listDebtsLine({ session }: Invocation, keyName: string): string {
+  return session.commandLine(`finance invoice list --role debtor --since DATE --as ${keyName}`);
+}
+
 const rotateKeyCommand = taskCommand(rotateKey, {
   note: "The new key takes over the name of the old one, which is kept as NAME.old-…. Keep the old key until `file rekey --all` has succeeded. It can decrypt your files until you run `file reencrypt --all`.",
   flags: [
@@ -47,7 +52,8 @@ const rotateKeyCommand = taskCommand(rotateKey, {
     const name = session.keyName(flags.as);
     const oldKey = await session.keys.publicKey(name);
     const { recoveryKey } = await client.require(participants, await client.me());
-    if (flags.key === undefined && recoveryKey !== undefined && bytesToHex(recoveryKey) === oldKey)
+    const isRecovery = recoveryKey !== undefined && bytesToHex(recoveryKey) === oldKey;
+    if (flags.key === undefined && isRecovery)
       throw usageError(
         `${name} is your recovery key, which is not replaced`,
         "Name the new key with --key NAME.",
@@ -59,6 +65,7 @@ const rotateKeyCommand = taskCommand(rotateKey, {
     client.stopDryRunBefore("finish the replacement of the key");
     const kept = flags.key === undefined ? `${name}.old-${oldKey.slice(0, KEY_SUFFIX_DIGITS)}` : undefined;
     if (kept !== undefined) session.keys.replace(name, { by: pending, keepAs: kept });
+    if (isRecovery) cli.warn(`To see those debts, run: ${listDebtsLine(cli, flags.key ?? name)}`);
     warnOfOtherChains(cli, kept ?? name, flags.key ?? name);
     cli.done({
       message: report.message,
@@ -99,6 +106,8 @@ const requestRecoveryCommand = command("participant request-recovery <participan
     await requestRecovery(cli.client, { participant, signer, recoveryCode }),
     `Send the request to two independent registrars, who each run: ${cli.session.commandLine("participant recover FILE")}`,
     `Each registrar will ask you to confirm the new key: ${bytesToHex(signer.publicKey)}`,
+    DEBTS_REMAIN,
+    `To see those debts after the recovery, run: ${listDebtsLine(cli, flags.key)}`,
   );
 });
 

@@ -24,6 +24,9 @@ const OLD_KEY_OPENS_FILES =
 const PENDING_KEY_DISCARDED =
   "A recovery key that is not active yet is discarded. If it is yours, create a new one afterwards.";
 
+export const DEBTS_REMAIN =
+  'The ledger still collects debts that a thief accepted with the old key. If it was stolen, list your invoices to pay since the theft. To keep your income from such debts, see "Move to a new account" in docs/guide/how-to/registrar.md.';
+
 const MACHINES_KEEP_KEYS =
   "Your machines keep their keys. If your key was stolen, list your machines, and suspend each one that the thief may have registered or given a new key.";
 const MACHINES_SHOWN_MAX = 20;
@@ -104,6 +107,7 @@ export const rotateKey = task({
     // Only a verified participant can register machines.
     if (rotated.memberSince !== undefined) client.warn(MACHINES_KEEP_KEYS);
     client.warn(OLD_KEY_OPENS_FILES);
+    if (isRecovery || endDelegations) client.warn(DEBTS_REMAIN);
   },
   report: "Replaced your key.",
 });

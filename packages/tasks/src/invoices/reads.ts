@@ -162,6 +162,7 @@ export const invoiceList = entityList(invoices, {
     status: out.status(INVOICE_STATUSES, (it) => it.record.status),
     debtor: out.participant("Debtor", (it) => it.record.debtor).wide(),
     creditor: out.participant("Creditor", (it) => it.record.creditor).wide(),
+    issued: out.time("Issued", (it) => it.record.issuedAt).wide(),
     due: out.time("Due", (it) => it.record.dueAt).wide(),
     amount: out.moneyIn((it) => it.record.currency)("Amount", (it) => it.record.amount),
   }),

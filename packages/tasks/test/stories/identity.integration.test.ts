@@ -10,6 +10,7 @@ import { expect } from "vitest";
 import { SIGN_UP_STORIES } from "../../../../test/support/stories/sign-up-stories.ts";
 import { type Story, taskStories } from "../../../../test/support/stories/story.ts";
 import { STAFF_STORIES } from "./staff-stories.ts";
+import { THEFT_STORIES } from "./theft-stories.ts";
 
 async function admitDana(story: Story): Promise<void> {
   const { out, err } = await story.attempt("participant request --name Dana --country DE");
@@ -62,6 +63,7 @@ async function succeeding(
 taskStories("identity", {
   ...SIGN_UP_STORIES,
   ...STAFF_STORIES,
+  ...THEFT_STORIES,
   async "a registrar admits a participant, and manages roles, affiliations and suspensions"(story) {
     await admitDana(story);
     expect(await show(story, "dana")).toMatchObject({ status: "VERIFIED", roles: [{ role: "designer" }] });

@@ -29,6 +29,7 @@ import { RotateKeyButton } from "./rotate-key.tsx";
 import { SessionForm } from "./session-form.tsx";
 import { SessionList } from "./session-list.tsx";
 import { TestMoneyButton } from "./test-money.tsx";
+import { TheftAdvice } from "./theft-advice.tsx";
 
 function KeyCards({ stored, connection }: { readonly stored: StoredKey; readonly connection: Connection }) {
   return (
@@ -112,6 +113,9 @@ function Account({ me }: { readonly me: Me }) {
           </NewKeyButton>
           {record.status === "ADMITTED" && <TaskButton task={setRecoveryCode} />}
         </div>
+        <Disclosure summary="If your key was stolen">
+          <TheftAdvice />
+        </Disclosure>
       </Card>
       {record.status === "ADMITTED" ? (
         <Disclosure summary="Storage details">

@@ -42,6 +42,7 @@ import {
   NewPassphraseFields,
   SecureContext,
 } from "./key-parts.tsx";
+import { TheftAdvice } from "./theft-advice.tsx";
 
 type Request = KeyRequestOf<"recovery">;
 
@@ -183,6 +184,7 @@ function Steps({ choices }: { readonly choices: Choices }) {
           Download the request
         </Button>
       </div>
+      <TheftAdvice />
     </Card>
   );
 }

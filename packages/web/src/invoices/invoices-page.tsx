@@ -13,6 +13,7 @@ export const INVOICE_LISTS = {
 export const InvoicesPage = listPage({
   ...INVOICE_LISTS,
   ...declaredList(invoiceList),
+  sinceLabel: "Issued since (UTC)",
   empty: {
     icon: ReceiptText,
     title: "You have no invoices yet",

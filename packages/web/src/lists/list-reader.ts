@@ -38,9 +38,17 @@ export function listReader<Kind extends IdKind, V>(
   { entity, source, where, group, card, isProven, isCsvProven, proveNames }: List<Kind, V>,
   search: Search,
 ) {
-  const { q, role, status, sort } = search;
+  const { q, role, status, since, sort } = search;
   const scope = role.value === EVERYONE ? "all" : undefined;
-  const query = { party: me?.id, scope, roles: role.values, statuses: status.values, q, sort } as const;
+  const query = {
+    party: me?.id,
+    scope,
+    roles: role.values,
+    statuses: status.values,
+    q,
+    since,
+    sort,
+  } as const;
   const read = async (after: string | undefined, limit: number) => {
     if (source !== undefined) {
       const [rows, start] = [await searchSource(client, source, search), Number(after ?? 0)];

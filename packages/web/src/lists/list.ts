@@ -1,4 +1,5 @@
 /** The declaration of a list, and the search that its URL asks for. */
+import { PERIOD_QUERY } from "@touchmark/api";
 import type { Id, IdKind } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import type { AnyTask, Found, TaskClient } from "@touchmark/tasks";
@@ -62,6 +63,8 @@ export interface List<Kind extends IdKind, V> {
   /** Supplies the labels of the default `statuses`. */
   readonly badges?: Badges;
   readonly sort?: Sort;
+  /** Adds a filter with this label, for the records that were created on or after a date. */
+  readonly sinceLabel?: string;
   /** A condition that the index cannot apply. */
   readonly where?: (record: V, me: Me | undefined) => boolean;
   /** Keeps one row for each group of records, such as the lots of a batch, and sets its `members`. */
@@ -92,12 +95,11 @@ const NAME_SORTS = [
   { value: "name", label: "Name, A to Z" },
   { value: "name-desc", label: "Name, Z to A" },
 ] as const;
-const SORTS = [
+const TIME_SORTS = [
   { value: "newest", label: "Newest first" },
   { value: "oldest", label: "Oldest first" },
-  ...NAME_SORTS,
-  { value: "status", label: "Status" },
 ] as const;
+const SORTS = [...TIME_SORTS, ...NAME_SORTS, { value: "status", label: "Status" }] as const;
 
 type Sort = (typeof SORTS)[number]["value"];
 
@@ -118,10 +120,17 @@ function filterOf(choices: Choices, value = Object.keys(choices)[0] ?? ANY) {
 }
 
 export function searchOf<Kind extends IdKind, V>(list: List<Kind, V>, query: Query) {
-  const [q, statuses] = [query["q"]?.trim() || undefined, list.statuses ?? statusChoices(list)];
-  const sorts = SORTS.filter((it) => it.value !== "status" || Object.keys(statuses).length > 1);
+  const since = list.sinceLabel === undefined ? undefined : PERIOD_QUERY.since.read(query["since"] ?? "");
+  const statuses = list.statuses ?? statusChoices(list);
+
+  // The node can combine a date only with an order by time, and not with search words.
+  const q = since === undefined ? query["q"]?.trim() || undefined : undefined;
+  const allSorts = SORTS.filter((it) => it.value !== "status" || Object.keys(statuses).length > 1);
+  const sorts = since === undefined ? allSorts : TIME_SORTS;
+
   return {
     q,
+    since,
     role: filterOf(list.roles ?? { [ANY]: "Yours" }, query["role"] || undefined),
     // A search by name must also find a record that has ended, such as a used-up lot.
     status: filterOf(statuses, query["status"] || (q !== undefined && ANY in statuses ? ANY : undefined)),

@@ -14,6 +14,7 @@ import { ListingNote } from "../records/own-records.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Select, TextField } from "../ui/forms/fields.tsx";
+import { DateField } from "../ui/forms/unit-fields.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, type Query, useSearchQuery } from "../ui/search-query.tsx";
 import { EmptyCard, Loaded } from "../ui/states.tsx";
@@ -26,7 +27,7 @@ import { SelectableTable } from "./selection.tsx";
 import "./lists.css";
 
 const TYPING_PAUSE_MS = 200;
-const NO_FILTERS = { q: undefined, role: undefined, status: undefined };
+const NO_FILTERS = { q: undefined, role: undefined, status: undefined, since: undefined };
 
 interface ListProps<Kind extends IdKind, V> {
   readonly list: List<Kind, V>;
@@ -35,9 +36,11 @@ interface ListProps<Kind extends IdKind, V> {
 function Filters({
   search: { role, status, sort, sorts },
   hint,
+  sinceLabel,
 }: {
   readonly search: Search;
   readonly hint: string;
+  readonly sinceLabel: string | undefined;
 }) {
   const [{ query, url, linkTo }, { route }, me] = [useSearchQuery(), useLocation(), useMe()];
   // Undefined once the text is in the URL.
@@ -47,7 +50,7 @@ function Filters({
   useEffect(() => {
     if (typed === undefined) return undefined;
     if (typed === (query["q"] ?? "")) return setTyped((it) => (it === typed ? undefined : it));
-    const timer = setTimeout(apply, TYPING_PAUSE_MS);
+    const timer = setTimeout(() => apply({ since: undefined }), TYPING_PAUSE_MS);
     return () => clearTimeout(timer);
   }, [typed, url]);
   return (
@@ -58,6 +61,14 @@ function Filters({
       )}
       {status.options.length > 1 && (
         <Select label="Status" {...status} onChange={(it) => apply({ status: it })} />
+      )}
+      {sinceLabel !== undefined && (
+        <DateField
+          label={sinceLabel}
+          hasTime={false}
+          value={query["since"] ?? ""}
+          onChange={(since) => apply({ since, q: undefined })}
+        />
       )}
       <Select label="Sort by" options={sorts} value={sort} onChange={(it) => apply({ sort: it })} />
     </div>
@@ -103,7 +114,7 @@ export function RecordList<Kind extends IdKind, V>({ list }: ListProps<Kind, V>)
     );
   return (
     <div class="stack">
-      <Filters search={search} hint={list.searchHint ?? "Name"} />
+      <Filters search={search} hint={list.searchHint ?? "Name"} sinceLabel={list.sinceLabel} />
       <Loaded load={shown.current}>
         {({ items, next }) => (
           <div class="stack list-rows" aria-busy={load.status === "loading"}>
