@@ -1,5 +1,6 @@
 # A test network of four validators, with Prometheus and Grafana. Run it in the unpacked release archive:
 #
+#   echo DOMAINS=factory > deploy/.env
 #   docker compose --file deploy/compose.yaml up --build --wait
 #
 # The keys are unencrypted, and all ports are published on loopback only. See docs/guide/containers.md.
@@ -42,7 +43,7 @@ services:
         node-2,
         node-3,
         --domains,
-        "${DOMAINS:-all}",
+        "${DOMAINS:?choose factory, marketplace, all or none, as in DOMAINS=factory. A vote can add a domain later, but nothing can remove one}",
       ]
     healthcheck: { disable: true }
 

@@ -102,4 +102,4 @@ jobs:
         run: |
           npx -y pnpm touchmark key create ada
           npx -y pnpm touchmark key show ada
-          npx -y pnpm touchmark node genesis create "$RUNNER_TEMP/genesis.json" --name mint
+          npx -y pnpm touchmark node genesis create "$RUNNER_TEMP/genesis.json" --name mint --domains none

@@ -66,6 +66,7 @@ jobs:
         run: |
           tar --extract --file out/release/touchmark-*.tar.gz --directory "$RUNNER_TEMP"
           cd "$RUNNER_TEMP/touchmark-${GITHUB_REF_NAME#v}/deploy"
+          export DOMAINS=all
           trap 'docker compose logs --tail 50; docker compose down --volumes' EXIT
           docker compose up --build --wait
           curl --fail --retry 30 --retry-delay 2 --retry-all-errors http://localhost:3000/api/dashboards/uid/touchmark-nodes > /dev/null

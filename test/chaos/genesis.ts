@@ -7,6 +7,7 @@ import {
   type ChannelGenesis,
   channelGenesisOf,
   type GenesisPlan,
+  genesisDomains,
   genesisParameter,
 } from "@touchmark/client";
 import { newLedgerSecret } from "@touchmark/client/keys";
@@ -55,12 +56,13 @@ export function operatorOf(validator: string): string {
 }
 
 function writeChain(
-  plan: Omit<GenesisPlan, "time" | "secret" | "parameters" | "fund">,
+  plan: Omit<GenesisPlan, "time" | "secret" | "parameters" | "fund" | "domains">,
   accounts: readonly string[],
 ): ChainGenesis & Pick<BuiltGenesis, "json"> {
   const secret = newLedgerSecret();
   const { json, idOf } = buildGenesis({
     ...plan,
+    domains: genesisDomains("all"),
     secret,
     time: Nanos.of(BigInt(Date.now() - IDLE_INTERVAL_MS) * MILLISECOND),
     participants: [...plan.participants, participant("fund")],

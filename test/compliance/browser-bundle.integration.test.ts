@@ -19,7 +19,7 @@ test("N-87 the client bundle runs without Node APIs and can sign", async () => {
   const script = `${code}
     const signer = touchmark.signerOf(touchmark.keyFromSeed(new Uint8Array(32).fill(1)));
     const currencies = [{ code: "EUR", decimals: 2 }];
-    const draft = touchmark.GenesisDraft.create({ name: "mint", time: touchmark.core.Nanos.of(5n), currencies, parameters: [] });
+    const draft = touchmark.GenesisDraft.create({ name: "mint", time: touchmark.core.Nanos.of(5n), currencies, parameters: [], domains: [] });
     const entry = { key: signer.publicKey, legalDigest: touchmark.core.toDigest(new Uint8Array(32)), name: "A", country: "DE", roles: [] };
     draft.putParticipant(entry);
     draft.sign(signer);

@@ -10,6 +10,7 @@ import {
   Api,
   type BuiltGenesis,
   buildGenesis,
+  genesisDomains,
   genesisParameter,
   op,
   type PlannedParticipant,
@@ -187,6 +188,7 @@ export class TestNetwork {
     this.attestor = attestor;
     this.genesis = buildGenesis({
       name: "four-nodes",
+      domains: genesisDomains("all"),
       secret: this.secret,
       time: Nanos.of(BigInt(Date.now()) * 1_000_000n - SECOND),
       participants: [

@@ -35,6 +35,8 @@ async function ceremony(file: string): Promise<void> {
     "EUR:2",
     "--parameter",
     "quotaOps=5000",
+    "--domains",
+    "all",
   );
   for (const [i, roles] of ROLES.entries()) {
     const home = ["--home", join(user.directory, `org-${i}`)];
@@ -80,7 +82,7 @@ test("N-145 genesis new creates a private secret file unless the chain is public
     user.run("node", "genesis", "create", at(name), "--name", "mint", ...flags);
   const isPublic = async (name: string) =>
     JSON.parse((await user.run("node", "genesis", "show", at(name), "--json")).out).public;
-  const created = await create("one.json");
+  const created = await create("one.json", "--domains", "none");
   const secret = readFileSync(at("one.secret"), "utf8");
   expect(secret).toMatch(/^[0-9a-f]{64}\n$/);
   expect(statSync(at("one.secret")).mode & 0o777).toBe(0o600);
@@ -94,8 +96,34 @@ test("N-145 genesis new creates a private secret file unless the chain is public
   expect(await isPublic("two.json")).toBe(true);
   expect(existsSync(at("two.secret"))).toBe(false);
   rmSync(at("one.json"));
-  expect(await create("one.json")).toMatchObject({ code: EXIT.usage });
+  expect((await create("one.json", "--domains", "none")).err).toContain("one.secret already exists");
   expect(readFileSync(at("one.secret"), "utf8")).toBe(secret);
+});
+
+test.each([
+  ["genesis create", "--name mint"],
+  ["testnet", "127.0.0.1"],
+])("L-60 node %s without a choice of domains lists the presets, and creates nothing", async (name, rest) => {
+  const path = join(user.directory, "new");
+
+  const { code, err } = await user.run("node", ...name.split(" "), path, ...rest.split(" "));
+
+  expect(code).toBe(EXIT.usage);
+  expect(err).toMatch(/--domains factory +channels.*--domains marketplace.*nothing can remove one/s);
+  expect([path, `${path}.secret`].filter(existsSync)).toEqual([]);
+});
+
+test.each([
+  ["1", ["channels"]],
+  ["none", []],
+  ["factory,finance", ["channels", "finance"]],
+])("L-60 on a terminal, the answer %j founds a network with the domains %j", async (answer, domains) => {
+  const file = join(user.directory, `answer-${answer}.json`);
+
+  await user.runIn({ answers: [answer] }, "node", "genesis", "create", file, "--name", "mint");
+
+  expect(user.questions.at(-1)).toContain("nothing can remove one");
+  expect(JSON.parse(readFileSync(file, "utf8")).body.domains.toSorted()).toEqual(domains);
 });
 
 test("N-120 four organisations build a genesis that a client can trust", async () => {

@@ -19,7 +19,9 @@ async function setup(line: string, ...typed: readonly string[]) {
 }
 
 async function combine(file: string): Promise<string> {
-  const { out } = await setup(`combine acme.request.json --allow-incomplete --out ${file} --json`);
+  const { out } = await setup(
+    `combine acme.request.json --domains none --allow-incomplete --out ${file} --json`,
+  );
   const { chainId, genesisDigest, fingerprint } = JSON.parse(out);
   expect(genesisDigest).toMatch(new RegExp(`^${chainId.slice(-16)}[0-9a-f]{48}$`));
   return `join ${file} --fingerprint ${fingerprint}`;
@@ -36,11 +38,14 @@ test("N-513 joining needs the fingerprint, resumes after a crash, and never copi
   const request = "request mint --name Acme --country DE --legal-id 1 --host 127.0.0.1 --insecure-plain-keys";
   expect((await setup(request)).err).toBe("");
   const key = readFileSync(at("operator/validator_key.json"), "utf8");
-  const { err } = await setup("combine acme.request.json");
+  expect((await setup("combine acme.request.json")).err).toContain("needs a choice of optional domains");
+  const { err } = await setup("combine acme.request.json --domains none");
   expect(err).toMatch(
     /^NETWORK_INCOMPLETE.*--issues EUR.*--role arbiter.*--role registrar.*--role sealIssuer/s,
   );
-  expect((await setup("combine acme.request.json --currency EUR:2")).err).toContain("no founder issues EUR");
+  expect((await setup("combine acme.request.json --domains none --currency EUR:2")).err).toContain(
+    "no founder issues EUR",
+  );
   expect(existsSync("mint.network.json")).toBe(false);
   const [first, second] = [await combine("first.json"), await combine("second.json")];
 

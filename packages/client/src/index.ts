@@ -21,7 +21,7 @@ export {
   type Suggestion,
 } from "./errors.ts";
 export * from "./genesis/channel-genesis.ts";
-export { buildGenesis, genesisDomains } from "./genesis/genesis-domains.ts";
+export { buildGenesis, DOMAIN_CHOICES, genesisDomains } from "./genesis/genesis-domains.ts";
 export {
   type CurrencyDuties,
   type DraftPlan,

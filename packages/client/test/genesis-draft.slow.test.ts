@@ -13,6 +13,7 @@ function signerAt(i: number): Signer {
 function newDraft(): GenesisDraft {
   return GenesisDraft.create({
     ...{ name: "mint", time: Nanos.of(5n), currencies: [{ code: "EUR", decimals: 2 }] },
+    domains: [],
     parameters: [genesisParameter("quotaOps", "5000"), genesisParameter("rotationObjection", "48h")],
   });
 }

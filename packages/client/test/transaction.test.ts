@@ -94,6 +94,7 @@ test("N-85 buildGenesis produces a valid genesis with the reported chain id", ()
     throw new Error("expected four participants");
   const built = buildGenesis({
     name: "built",
+    domains: [],
     time: Nanos.of(1_800_000_000_000_000_000n),
     participants: [
       { ...reg, roles: ["registrar"] },

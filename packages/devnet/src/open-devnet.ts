@@ -1,7 +1,7 @@
 /** Creates a devnet with the parameters of all domains. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { genesisParameter, InputError } from "@touchmark/client";
+import { genesisDomains, genesisParameter, InputError } from "@touchmark/client";
 import { newKey } from "@touchmark/client/keys";
 import { listenHostOf, type NodeHost, peerAddressOf } from "@touchmark/client/native";
 import { must } from "@touchmark/core";
@@ -99,7 +99,7 @@ export async function createDevnet(
     { directory, portBase, access, people, operators },
     {
       name: "devnet",
-      domains: plan.domains,
+      domains: plan.domains ?? genesisDomains("all"),
       currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
       parameters: [
         ...devnetParameters(),

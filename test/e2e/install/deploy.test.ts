@@ -62,7 +62,11 @@ test("npx selects the version of pnpm that package.json names", async () => {
 
 test("the Compose file is valid, and its Prometheus loads the alerts and scrapes every validator", async () => {
   const args = ["--file", join(ROOT, "deploy/compose.yaml"), "config", "--format", "json"];
-  const { services } = JSON.parse((await run("docker-compose", args)).stdout);
+  const configure = (DOMAINS: string) => run("docker-compose", args, { env: { ...process.env, DOMAINS } });
+  await expect(configure("")).rejects.toThrow("nothing can remove one");
+
+  const { services } = JSON.parse((await configure("factory")).stdout);
+  expect(services.init.command.slice(-2)).toEqual(["--domains", "factory"]);
   const directory = scratchDirectory();
   for (const { type, source, target } of [...services.prometheus.volumes, ...services.grafana.volumes])
     if (type === "bind") cpSync(source, join(directory, target));

@@ -316,7 +316,7 @@ describe("the archive", () => {
     const healthCheck = shellLine(image.healthCheck);
     const page = "fetch('http://127.0.0.1:7702').then((it) => it.text()).then(console.log)";
     const script = `set -e
-      touchmark node testnet network 127.0.0.1
+      touchmark node testnet network 127.0.0.1 --domains none
       mv network/node-0 "$TOUCHMARK_HOME"
       export TOUCHMARK_CONSENSUS_PROTOCOL="$HOME/fork.ts"
       ${healthCheck} 2> /dev/null || echo "unhealthy before the start"

@@ -6,7 +6,7 @@
  *     supply.deliverDeposit(supply.deposit("acme", 500));
  *     supply.chain.balance("acme"); // 500
  */
-import { buildGenesis, type GenesisPlan, type OpOf, op } from "@touchmark/client";
+import { buildGenesis, type GenesisPlan, genesisDomains, type OpOf, op } from "@touchmark/client";
 import {
   Amount,
   addNanos,
@@ -66,7 +66,8 @@ interface ChainOptions extends Pick<MemoryChainOptions, "registry" | "certificat
 }
 
 function genesisOf(plan: GenesisPlan) {
-  return buildGenesis({ ...plan, parameters: testParameters(plan.parameters) }).json;
+  const domains = plan.domains ?? genesisDomains("all");
+  return buildGenesis({ ...plan, domains, parameters: testParameters(plan.parameters) }).json;
 }
 
 /** Also has the issuer "bank", the attestor "auditor" and the arbiter "arbiter". It has one validator by default. */

@@ -36,7 +36,7 @@ import {
   withOperatorApis,
 } from "@touchmark/devnet";
 import { type Command, Option } from "commander";
-import { DOMAINS_FLAG, parseDomains } from "../node/domains-flag.ts";
+import { DEVNET_DOMAINS_FLAG, parseDomains } from "../node/domains-flag.ts";
 import { runNodeBinary } from "../node/node.ts";
 import { ignoreHangUp } from "../session/hang-up.ts";
 import { withInvocation } from "../session/invocation.ts";
@@ -82,7 +82,7 @@ export function addDevnetCommand(
         ACCESS_MODES,
       ),
     )
-    .option(...DOMAINS_FLAG)
+    .option(...DEVNET_DOMAINS_FLAG)
     .option("--demo [names...]", `Run the manufacturing demo, or those named: ${DEMO_NAMES}`)
     .option("--protocol <file>", "Run a consensus fork: a file that exports rules or createReplica")
     .option("--no-servers", "Do not start the servers of the registrar, the issuer and the demo's maker")

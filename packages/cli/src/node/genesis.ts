@@ -26,7 +26,7 @@ import type { Session } from "../session/session.ts";
 import { notFoundError, usageError } from "../terminal/errors.ts";
 import { readJson, writeJson } from "../terminal/files.ts";
 import { collect, type Flag, requiredOption } from "../terminal/flags.ts";
-import { DOMAINS_FLAG, parseDomains } from "./domains-flag.ts";
+import { chooseDomains, DOMAINS_FLAG } from "./domains-flag.ts";
 import { foundingGaps, printGaps } from "./trade-gaps.ts";
 
 /** N-120: commands that build a genesis entry by entry, for scripts. Organisations use `node setup` (N-510). */
@@ -88,7 +88,7 @@ export const GENESIS_FLAGS: readonly Flag[] = [
   ["--public", "Create no ledger secret. Nodes then cannot restrict who reads the ledger"],
 ];
 
-export function draftPlanOf(name: string, options: GenesisFlags): DraftPlan {
+export async function draftPlanOf(session: Session, name: string, options: GenesisFlags): Promise<DraftPlan> {
   if (isRejection(fromJson(chainName, name)))
     throw usageError(
       `invalid chain name ${JSON.stringify(name)}`,
@@ -102,29 +102,32 @@ export function draftPlanOf(name: string, options: GenesisFlags): DraftPlan {
     name,
     time,
     secret: options.public === true ? undefined : newLedgerSecret(),
-    domains: parseDomains(options.domains),
     currencies: (options.currency ?? []).map(parseCurrency),
     parameters: [...(isFast ? ["fastPeriods=1"] : []), ...(options.parameter ?? [])].map((pair) => {
       const at = pair.indexOf("=");
       return genesisParameter(pair.slice(0, Math.max(at, 0)), pair.slice(at + 1), isFast);
     }),
+    // The question comes last, so that an invalid flag does not waste the answer.
+    domains: await chooseDomains(session, options.domains),
   };
 }
 
 const createCommand = command("node genesis create <file>", {
   summary: "Create a draft genesis file and the chain's ledger secret",
-  examples: ["node genesis create genesis.json --name mint --currency EUR:2"],
+  examples: ["node genesis create genesis.json --name mint --currency EUR:2 --domains factory"],
   flags: [
     requiredOption("--name <name>", "Chain name: lowercase letters, digits and hyphens"),
     ...GENESIS_FLAGS,
   ],
-}).onSession((session, file: string, options: GenesisFlags & { readonly name: string }) => {
-  const plan = draftPlanOf(options.name, options);
-  const { secret } = plan;
+}).onSession(async (session, file: string, options: GenesisFlags & { readonly name: string }) => {
   const secretFile = `${file.replace(/\.json$/, "")}.secret`;
-  const existing = (secret === undefined ? [file] : [file, secretFile]).find((it) => existsSync(it));
+  const existing = (options.public === true ? [file] : [file, secretFile]).find((it) => existsSync(it));
   if (existing !== undefined) throw usageError(`${existing} already exists`, "Choose another file name.");
+
+  const plan = await draftPlanOf(session, options.name, options);
+  const { secret } = plan;
   const draft = GenesisDraft.create(plan);
+
   // The secret is written first: a genesis whose secret is lost can never start.
   if (secret !== undefined) writeDurably(secretFile, ledgerSecretToText(secret));
   writeJson(file, draft.json);

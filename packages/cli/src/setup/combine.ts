@@ -42,7 +42,7 @@ function requireCurrencyOffices(requests: readonly FounderRequest[], { currencie
 export const addCombineCommand = command("node setup combine <requests...>", {
   summary: "Check that the founders' network can trade, and combine their requests into one public file",
   details: "The command generates the ledger secret, so a founder with a validator should run it.",
-  examples: ["node setup combine acme.request.json bolt.request.json --currency EUR:2"],
+  examples: ["node setup combine acme.request.json bolt.request.json --currency EUR:2 --domains factory"],
   flags: [
     ...GENESIS_FLAGS,
     ["--allow-incomplete", "Create the file even if the network could not take a sealed order"],
@@ -52,7 +52,7 @@ export const addCombineCommand = command("node setup combine <requests...>", {
   const requests = await Promise.all(
     files.map(async (it) => parseFounderRequest(await readJson(session.io, it), it)),
   );
-  const plan = draftPlanOf(must(requests[0], "a required argument").network, flags);
+  const plan = await draftPlanOf(session, must(requests[0], "a required argument").network, flags);
   requireCurrencyOffices(requests, plan);
   const draft = draftFromRequests(requests, plan);
   const { chainId } = draft;

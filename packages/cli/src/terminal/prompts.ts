@@ -15,7 +15,8 @@ function describe({ text, flag, prefix, choices, allowsOtherValues }: Prompt, ha
   return [text, ...lines].map(printable).join("\n");
 }
 
-async function ask(io: Pick<Io, "prompt">, prompt: Prompt): Promise<string | undefined> {
+/** Resolves to undefined if there is no terminal, or if the answer is empty. */
+export async function ask(io: Pick<Io, "prompt">, prompt: Prompt): Promise<string | undefined> {
   const answer = await io.prompt?.(`${describe(prompt, true)}\nAnswer: `);
   if (!answer) return undefined;
   const choice =

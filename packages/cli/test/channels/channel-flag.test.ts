@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { buildGenesis, ClientError, InputError } from "@touchmark/client";
+import { buildGenesis, ClientError, genesisDomains, InputError } from "@touchmark/client";
 import { keyFromSeed, newLedgerSecret, signerOf } from "@touchmark/client/keys";
 import { trustGenesis } from "@touchmark/client/light";
 import { DAY, Duration, Nanos, toDigest } from "@touchmark/core";
@@ -18,6 +18,7 @@ const CHANNEL_URL = "http://127.0.0.1:1";
 const signer = (seed: number) => signerOf(keyFromSeed(new Uint8Array(32).fill(seed)));
 const [acme, fund, node] = [signer(1), signer(2), signer(3)];
 const plan = {
+  domains: genesisDomains("all"),
   time: Nanos.of(1n),
   participants: [acme, fund].map((it, at) => ({ signer: it, name: `participant-${at}`, roles: [] })),
   validators: [{ signer: node, participant: acme }],

@@ -38,6 +38,8 @@ export interface RunOptions {
   readonly input?: string;
   /** Responses to passphrase prompts, in order. */
   readonly typed?: readonly string[];
+  /** Responses to questions with choices, in order. Without one, the command has no terminal. */
+  readonly answers?: readonly string[];
   /** Runs while a confirmation waits for its answer. */
   readonly whileAsked?: () => Promise<unknown>;
   readonly interrupted?: AbortSignal;
@@ -87,6 +89,7 @@ export class TestUser {
       env = {},
       input = "",
       typed = [],
+      answers = [],
       whileAsked,
       interrupted,
       outputError,
@@ -98,6 +101,7 @@ export class TestUser {
   ): Promise<RunResult> {
     let [out, err] = ["", ""];
     const replies = [...typed];
+    const choices = [...answers];
     const io: Io = {
       out: (text) => {
         out += text;
@@ -115,6 +119,10 @@ export class TestUser {
       promptHidden: (question) => {
         this.questions.push(question);
         return Promise.resolve(replies.shift());
+      },
+      prompt: (question) => {
+        if (choices.length > 0) this.questions.push(question);
+        return Promise.resolve(choices.shift());
       },
       confirm: async (question) => {
         await whileAsked?.();

@@ -2,9 +2,26 @@ import { type BuiltGenesis, buildGenesis as buildChainGenesis, type GenesisPlan 
 import { DOMAIN_PRESETS, findDomainDefect, OPTIONAL_DOMAIN_NAMES, OPTIONAL_DOMAINS } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 
-/** N-85: the chain has all optional domains, unless the plan lists some from `genesisDomains`. */
-export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
-  return buildChainGenesis({ ...plan, domains: plan.domains ?? OPTIONAL_DOMAIN_NAMES });
+/** L-60: what founders need to know to choose their optional domains. */
+export const DOMAIN_CHOICES = {
+  warning: "A vote can add a domain later, but nothing can remove one.",
+  presets: [...DOMAIN_PRESETS, "all", "none"].map((name) => ({ name, domains: expand(name) })),
+} as const;
+
+/** L-60: there is no default, because the choice is permanent. The check is for callers without types. */
+export function requireChosenDomains(domains: readonly string[] | undefined): readonly string[] {
+  if (domains !== undefined) return domains;
+
+  const presets = DOMAIN_CHOICES.presets.map((it) => it.name).join(", ");
+  throw new InputError(
+    "the genesis plan does not choose its optional domains",
+    `Set \`domains\` to \`genesisDomains(PRESET)\`, with one of these presets: ${presets}. ${DOMAIN_CHOICES.warning}`,
+  );
+}
+
+/** N-85: `domains` is a result of `genesisDomains`. */
+export function buildGenesis(plan: GenesisPlan & { readonly domains: readonly string[] }): BuiltGenesis {
+  return buildChainGenesis({ ...plan, domains: requireChosenDomains(plan.domains) });
 }
 
 function expand(word: string): readonly string[] {

@@ -58,7 +58,6 @@ import {
   ledgerSecretDigest,
   MemoryStore,
   manufacturingLedger,
-  OPTIONAL_DOMAIN_NAMES,
   type Participant,
   parameterOf,
   parameterValueSchema,
@@ -69,6 +68,7 @@ import {
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 import { parseParameter } from "../text/parameter-text.ts";
+import { requireChosenDomains } from "./genesis-domains.ts";
 
 /** A loose bound for drafts. The real limits are checked when the genesis is complete. */
 const ENTRIES_MAX = 1_024;
@@ -139,8 +139,8 @@ export interface DraftPlan extends Pick<DraftBody, "name" | "time" | "parameters
   readonly currencies: readonly { readonly code: string; readonly decimals: number }[];
   /** L-30: the ledger secret, from `newLedgerSecret`. The draft holds only its digest. Omit it for a public chain. */
   readonly secret?: LedgerSecret | undefined;
-  /** L-60: the optional domains, from `genesisDomains`. The default is all of them. */
-  readonly domains?: readonly string[] | undefined;
+  /** L-60: the optional domains, from `genesisDomains`. A vote can add more, but cannot remove one. */
+  readonly domains: readonly string[];
   /** H-1: makes the chain a channel. */
   readonly channel?: GenesisChannel | undefined;
 }
@@ -180,7 +180,7 @@ export class GenesisDraft {
     parameters,
     currencies: currencyList,
     secret,
-    domains = OPTIONAL_DOMAIN_NAMES,
+    domains,
     channel,
   }: DraftPlan): GenesisDraft {
     const fund = signerOf(newKey());
@@ -189,7 +189,7 @@ export class GenesisDraft {
       currencies: currencyList.map((it) => ({ ...it, issuer: undefined, attestor: undefined })),
       secretDigest: secret && ledgerSecretDigest(portableHasher, name, secret),
       ledgerVersion: LEDGER_VERSION,
-      domains,
+      domains: requireChosenDomains(domains),
       channel,
     };
     const draft = GenesisDraft.parse(toJson(draftSchema, { format: CHAIN_FORMAT, body, proofs: [] }));

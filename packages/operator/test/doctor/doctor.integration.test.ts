@@ -10,7 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Overview, OverviewValidator } from "@touchmark/api";
-import { buildGenesis } from "@touchmark/client";
+import { buildGenesis, genesisDomains } from "@touchmark/client";
 import { findNodeHome } from "@touchmark/client/native";
 import {
   Duration,
@@ -49,6 +49,7 @@ beforeEach(async () => {
   const [registrar, fund] = [signerOf(1), signerOf(3)];
   const { json } = buildGenesis({
     name: "one-node",
+    domains: genesisDomains("all"),
     time: Nanos.of(1_790_000_000_000_000_000n),
     participants: [
       { signer: registrar, name: "Registrar", roles: ["registrar"] },

@@ -18,7 +18,14 @@ import {
   transactionResponse,
   validatorsResponse,
 } from "@touchmark/api";
-import { ClientError, GenesisDraft, parseCursor, SseError, SseParser } from "@touchmark/client";
+import {
+  ClientError,
+  GenesisDraft,
+  genesisDomains,
+  parseCursor,
+  SseError,
+  SseParser,
+} from "@touchmark/client";
 import { verifyProofFile } from "@touchmark/client/light";
 import { setChange } from "@touchmark/consensus";
 import {
@@ -146,6 +153,7 @@ const proofs: Target = {
 
 const draft = GenesisDraft.create({
   name: "fuzz",
+  domains: genesisDomains("all"),
   time: Nanos.of(1n),
   parameters: [],
   currencies: [{ code: "EUR", decimals: 2 }],

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { buildGenesis } from "@touchmark/client";
+import { buildGenesis, genesisDomains } from "@touchmark/client";
 import { addEncryptionKey, readEncryptionKeys, writeKeyFile } from "@touchmark/client/native";
 import { isValidatorKey, type WalRecord } from "@touchmark/consensus";
 import {
@@ -46,6 +46,7 @@ beforeEach(() => {
   const [registrar, validator, fund] = [signerOf(1), signerOf(2), signerOf(3)];
   const genesis = buildGenesis({
     name: "one-node",
+    domains: genesisDomains("all"),
     time: Nanos.of(1_790_000_000_000_000_000n),
     participants: [
       { signer: registrar, name: "Registrar", roles: ["registrar"] },

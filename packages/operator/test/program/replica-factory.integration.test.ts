@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildGenesis } from "@touchmark/client";
+import { buildGenesis, genesisDomains } from "@touchmark/client";
 import { writeKeyFile } from "@touchmark/client/native";
 import type { Input, ReplicaConfig } from "@touchmark/consensus";
 import { Nanos, secretKeyFromSeed } from "@touchmark/core";
@@ -25,6 +25,7 @@ async function createHome(): Promise<string> {
   ];
   const genesis = buildGenesis({
     name: "fork",
+    domains: genesisDomains("all"),
     time: Nanos.of(1_790_000_000_000_000_000n),
     participants: [
       { signer: registrar, name: "Registrar", roles: ["registrar"] },

@@ -1,6 +1,6 @@
 import { chmodSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildGenesis, genesisParameter } from "@touchmark/client";
+import { buildGenesis, genesisDomains, genesisParameter } from "@touchmark/client";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { bytesToHex, Nanos, secretKeyFromSeed, toJson } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
@@ -22,6 +22,7 @@ function prepare(chain: { readonly secret?: LedgerSecret }) {
   const [registrar, fund] = [signerOf(1), signerOf(3)];
   const { json } = buildGenesis({
     name: "one-node",
+    domains: genesisDomains("all"),
     time: Nanos.of(1_790_000_000_000_000_000n),
     participants: [
       { signer: registrar, name: "Registrar", roles: ["registrar"] },

@@ -1,4 +1,4 @@
-import { GenesisDraft } from "@touchmark/client";
+import { GenesisDraft, genesisDomains } from "@touchmark/client";
 import { newEncryptionKeyPair } from "@touchmark/client/files";
 import { newKey, newLedgerSecret, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, type Json, Nanos } from "@touchmark/core";
@@ -49,6 +49,7 @@ const mallory = organisation("mallory");
 const FOUNDERS = [acme.request, bolt.request, cast.request];
 const secret = newLedgerSecret();
 const PLAN = {
+  domains: genesisDomains("all"),
   ...{ name: "mint", time: Nanos.of(1n), parameters: [], secret },
   currencies: [{ code: "EUR", decimals: 2 }],
 };
