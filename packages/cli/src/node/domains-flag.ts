@@ -14,7 +14,7 @@ const PROMPT: Prompt = {
   text: `Which optional domains does the network need? ${DOMAIN_CHOICES.warning}`,
   flag: "domains",
   prefix: "",
-  choices: PRESETS.map(({ name, contents }) => ({ value: name, label: contents })),
+  choices: PRESETS.map(({ name, contents }) => ({ value: name, label: `${name}: ${contents}` })),
   allowsOtherValues: true,
 };
 

@@ -16,7 +16,7 @@ import { Disclosure } from "../ui/disclosure.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { BackupButton } from "./backup-button.tsx";
-import { Fingerprint } from "./key-parts.tsx";
+import { Fingerprint, TheftAdvice } from "./key-parts.tsx";
 import { LimitsCard } from "./limits-card.tsx";
 import { NewKeyButton } from "./new-key-button.tsx";
 import { NotificationCard } from "./notification-card.tsx";
@@ -29,7 +29,6 @@ import { RotateKeyButton } from "./rotate-key.tsx";
 import { SessionForm } from "./session-form.tsx";
 import { SessionList } from "./session-list.tsx";
 import { TestMoneyButton } from "./test-money.tsx";
-import { TheftAdvice } from "./theft-advice.tsx";
 
 function KeyCards({ stored, connection }: { readonly stored: StoredKey; readonly connection: Connection }) {
   return (

@@ -41,8 +41,8 @@ import {
   Fingerprint,
   NewPassphraseFields,
   SecureContext,
+  TheftAdvice,
 } from "./key-parts.tsx";
-import { TheftAdvice } from "./theft-advice.tsx";
 
 type Request = KeyRequestOf<"recovery">;
 

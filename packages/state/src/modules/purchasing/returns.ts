@@ -198,6 +198,7 @@ export const adjust = operation({
     session: "scoped",
     essential: false,
   },
+  staffCost: { counted: "The goods, as a transfer, and the price of a reopened line" },
   description:
     "Return received goods, or propose to lower or raise a wrong receipt. This creates a shipment, which can carry quarantined lots, and which the other party accepts with `shipment.receive`. Each item that goes back states its `credit`, unless the receipt charged no visible amount. With `reopens`, the supplier is to deliver the goods again.",
   codes: [...DESPATCH_CODES, "RECEIPT_MISMATCH", "IN_DEFAULT", "CREDIT_MISMATCH", "CREDIT_EXCEEDED"],
@@ -329,7 +330,14 @@ export function acceptAdjustment(
   check((seenCredits ?? charge.credited) === charge.credited, "TERMS_CHANGED", {
     reason: "the delivery has had another credit",
   });
-  for (const { unit } of requireCreditableUnits(ctx, shipment, items)) {
+
+  const returnedUnits = requireCreditableUnits(ctx, shipment, items);
+
+  // RT-8: staff can ship the reopened line alone, so the buyer could collect the parts of one unit after another.
+  const replacesChangedUnit = adjusts.reopens && returnedUnits.some((it) => it.hasChanged);
+  if (replacesChangedUnit) ctx.reportGoods({ kind: "effect", effect: "transfer" });
+
+  for (const { unit } of returnedUnits) {
     // RT-2: the supplier has seen only earlier refunds. Parts cannot change in transit.
     check(!hasRefundSince(ctx, unit, despatchedAt), "TERMS_CHANGED", {
       unit,
