@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { idFromText, idToText, isRejection } from "@touchmark/core";
 import { acceptOrder, confirmOrder } from "@touchmark/tasks/trade";
 import { expect, test } from "vitest";
@@ -57,7 +57,7 @@ test("an order on credit becomes an invoice, a part of which is sold to a financ
   await page.getByLabel("Issued since").fill("2999-01-01");
   await page.getByText("Nothing matches these filters").waitFor();
   await page.getByLabel("Issued since").fill("2020-01-01");
-  await page.locator(`a[href="${invoice}"]`).first().waitFor();
+  await page.locator(`.list-rows a[href$="${basename(invoice)}"]`).waitFor();
   await checkLayout(page, "invoices since a date");
 });
 
