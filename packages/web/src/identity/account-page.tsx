@@ -16,7 +16,7 @@ import { Disclosure } from "../ui/disclosure.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { BackupButton } from "./backup-button.tsx";
-import { Fingerprint } from "./key-parts.tsx";
+import { Fingerprint, TheftAdvice } from "./key-parts.tsx";
 import { LimitsCard } from "./limits-card.tsx";
 import { NewKeyButton } from "./new-key-button.tsx";
 import { NotificationCard } from "./notification-card.tsx";
@@ -112,6 +112,9 @@ function Account({ me }: { readonly me: Me }) {
           </NewKeyButton>
           {record.status === "ADMITTED" && <TaskButton task={setRecoveryCode} />}
         </div>
+        <Disclosure summary="If your key was stolen">
+          <TheftAdvice />
+        </Disclosure>
       </Card>
       {record.status === "ADMITTED" ? (
         <Disclosure summary="Storage details">

@@ -41,6 +41,7 @@ import {
   Fingerprint,
   NewPassphraseFields,
   SecureContext,
+  TheftAdvice,
 } from "./key-parts.tsx";
 
 type Request = KeyRequestOf<"recovery">;
@@ -183,6 +184,7 @@ function Steps({ choices }: { readonly choices: Choices }) {
           Download the request
         </Button>
       </div>
+      <TheftAdvice />
     </Card>
   );
 }
