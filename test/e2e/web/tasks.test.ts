@@ -5,9 +5,10 @@ import { Amount, idToText } from "@touchmark/core";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { cancelHold, createHold } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
+import { fillInboxPage } from "../../support/small-holds.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { alterResponses, openTab, settled, visit } from "./support/browser.ts";
-import { button, fill, press, upload } from "./support/controls.ts";
+import { button, card, fill, press, upload } from "./support/controls.ts";
 import { clientOf, newDesign } from "./support/devnet.ts";
 
 const tasks = await loadAllTasks();
@@ -93,11 +94,16 @@ test("the form of the QIF import loads the parser, and lists the results that ma
   );
 });
 
-test("a button in the inbox runs its task", async () => {
-  const [cy, ben] = [await clientOf("cy"), await clientOf("ben")];
-  const payee = await ben.me();
+test("a button on the second page of a group in the inbox runs its task", async () => {
+  const cy = await clientOf("cy");
+  const payee = await (await clientOf("carl")).me();
+  await fillInboxPage(cy, payee);
   const { hold } = await createHold(cy, { payee, releaser: payee, amount: Amount.of(100), currency: "EUR" });
-  const page = await visit("/inbox", "ben");
+
+  const page = await visit("/inbox", "carl");
+  await button(card(page, "Your money and goods"), "Next page").click();
+  await button(page, "Back to all groups").waitFor();
+
   const item = page.locator(".inbox-item", { has: page.locator(`a[href*="${idToText("hold", hold)}"]`) });
   await press(item, cancelHold.title);
   await expect.poll(() => item.count()).toBe(0);

@@ -12,6 +12,7 @@ import {
 import * as payments from "@touchmark/tasks/payments";
 import { expect, vi } from "vitest";
 import { ISSUER_IBAN, PAYER_IBAN } from "../../../../test/support/bank-files.ts";
+import { fillInboxPage } from "../../../../test/support/small-holds.ts";
 import { taskStories } from "../../../../test/support/stories/story.ts";
 import { lockWithdrawal, startBankServer } from "../../../../test/support/stories/withdrawals.ts";
 
@@ -44,6 +45,20 @@ taskStories("payments", {
     const second = await story.json("pay hold create mia 5 --as cy");
     await story.interrupted(`pay hold release ${second["hold"]} 5 --as cy`);
     expect(await changes()).toEqual({ cy: -500, ben: 0, mia: 500 });
+  },
+
+  async "the inbox says that a group has another page, and shows the hold on that page"(story) {
+    await fillInboxPage(await story.as("cy"), await (await story.as("ben")).me());
+    await story.run("pay hold create ben 5 --releaser ben --expires 2d --as cy");
+
+    const firstPage = await story.run("inbox --as ben");
+    const [, cursor] = /Continue with the group own, after (\w+)/.exec(firstPage) ?? [];
+    const secondPage = await story.run(`inbox --group own --after ${cursor} --as ben`);
+
+    expect(firstPage).toContain("YOUR MONEY AND GOODS");
+    expect(secondPage.match(/pay hold release/g)).toHaveLength(1);
+    expect(secondPage).not.toContain("another page");
+    expect(await story.failure(`inbox --after ${cursor} --as ben`)).toContain("Name the group too");
   },
 
   async "an input error names the flag of its field"(story) {
