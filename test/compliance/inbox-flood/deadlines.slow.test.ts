@@ -8,12 +8,16 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { INBOX_CANDIDATES_MAX } from "../../../packages/services/test/indexer/inboxes.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 import { Scene } from "../inbox-scene.ts";
-import { DEADLINES } from "./deadlines.ts";
-import { allItems, FloodedIndex, VICTIM } from "./flooded-index.ts";
+import { VICTIM } from "./cases.ts";
+import { DEADLINES, TEMPLATES } from "./domains.ts";
+import { allItems, FloodedIndex } from "./flooded-index.ts";
 
 const ROWS_EXAMINED_MAX = INBOX_CANDIDATES_MAX + 50;
-/** There are eight sorts of hostile record. Each alone exceeds every limit. */
-const RECORDS_PER_SORT = sampleSize({ quick: ROWS_EXAMINED_MAX + 50, full: 12_500 });
+/** Each sort of hostile record alone exceeds every limit. */
+const RECORDS_PER_SORT = sampleSize({
+  quick: ROWS_EXAMINED_MAX + 50,
+  full: Math.ceil(100_000 / TEMPLATES.length),
+});
 const FLOOD_TIMEOUT_MS = 600_000;
 
 const CASES = Object.entries(DEADLINES).flatMap(([action, cases]) =>

@@ -1,28 +1,8 @@
 /** An index with many records that other members have filed against one victim, to which a story can be added. */
 import { join } from "node:path";
 import type { InboxGroup, InboxItem } from "@touchmark/api";
-import {
-  addNanos,
-  bytesToKey,
-  equalBytes,
-  ID_BYTES,
-  type Id,
-  type IdKind,
-  must,
-  Nanos,
-  SECOND,
-  toId,
-} from "@touchmark/core";
-import {
-  advances,
-  holds,
-  type Keyspace,
-  orders,
-  type StateView,
-  units,
-  warrantyClaims,
-} from "@touchmark/state";
-import { contracts } from "@touchmark/state/contracts";
+import { addNanos, bytesToKey, equalBytes, ID_BYTES, type Id, Nanos, SECOND } from "@touchmark/core";
+import type { Keyspace, StateView } from "@touchmark/state";
 import { collectInbox, type InboxQuery } from "../../../packages/services/test/indexer/inboxes.ts";
 import {
   Changes,
@@ -32,62 +12,11 @@ import {
   Strings,
 } from "../../../packages/services/test/indexer/indexed-node.ts";
 import { digestOf } from "../../../packages/state/test/support/parties.ts";
-import { Scene } from "../inbox-scene.ts";
+import type { Scene } from "../inbox-scene.ts";
+import { type Template, VICTIM } from "./cases.ts";
+import { TEMPLATES } from "./domains.ts";
 
-export const VICTIM = toId("acct", digestOf("victim").slice(0, ID_BYTES));
 const RECORDS_PER_WRITE = 5_000;
-
-interface Template {
-  readonly kind: IdKind;
-  readonly space: unknown;
-  recordUntil(until: Nanos): unknown;
-}
-
-/** A record of a story, changed so that it names the victim. */
-function template<Kind extends IdKind, V>(
-  kind: Kind,
-  space: Keyspace<Id<Kind>, V>,
-  [story, stopAt, label]: readonly [string, string, string],
-  change: (record: V, until: Nanos) => Partial<V>,
-): Template {
-  const scene = new Scene(story, stopAt);
-  const record = must(scene.setup.ledger.view.get(space, scene.id(kind, label)), label);
-  return { kind, space, recordUntil: (until) => ({ ...record, ...change(record, until) }) };
-}
-
-const TEMPLATES: readonly Template[] = [
-  template("ordr", orders, ["order-overdue", "@53 d", "three"], ({ terms }, until) => ({
-    terms: { ...terms, inspector: VICTIM },
-    until,
-  })),
-  template("ordr", orders, ["bracket-ordered", "order.accept", "three"], ({ terms }, until) => ({
-    terms: { ...terms, maker: VICTIM },
-    until,
-  })),
-  // A sham dispute between two other members.
-  template("ordr", orders, ["order-overdue", "order.rule", "three"], ({ terms, dispute }, until) => ({
-    terms: { ...terms, arbiter: VICTIM },
-    dispute: dispute && { ...dispute, backup: undefined },
-    until,
-  })),
-  template("advn", advances, ["advance-repaid", "advance.fund", "loan"], () => ({ financier: VICTIM })),
-  template("hold", holds, ["hold-deadline", "pay.post", "deposit"], (_, until) => ({
-    owner: { kind: "parties", releaser: VICTIM, payee: VICTIM } as const,
-    until,
-  })),
-  template("wclm", warrantyClaims, ["warranty-claimed", "remedy=refund", "crack"], (_, until) => ({
-    warrantor: VICTIM,
-    until,
-  })),
-  template("ctrt", contracts, ["rental", "contract.accept", "lease"], ({ terms }, until) => ({
-    terms: { ...terms, customer: VICTIM },
-    until,
-  })),
-  template("unit", units, ["unit-sold", "amount=200", "b1"], ({ offer }, until) => ({
-    offer: offer && { ...offer, to: VICTIM, until },
-    order: undefined,
-  })),
-];
 
 /** Exchanges an account and the victim throughout a value. */
 function swapped<T>(value: T, account: Id<"acct">): T {
@@ -118,7 +47,7 @@ export class FloodedIndex {
     this.database = openSqlite(join(directory, "index.sqlite"), rowsExaminedMax);
   }
 
-  /** Adds `count` records of each of eight sorts. Their deadlines precede every honest one. */
+  /** Adds `count` records of each template. Their deadlines precede every honest one. */
   async flood(count: number): Promise<void> {
     const sql = this.database.writer;
     const state = this.withHostileRecords({ get: () => undefined }, Nanos.min);

@@ -1,47 +1,23 @@
-/** For every inbox action, either the stories in which its deadline can cost a party, or why it needs none. */
-import type { InboxAction, InboxGroup } from "@touchmark/api";
-import { DAY, SECOND } from "@touchmark/core";
+/** The deadlines and hostile records of the domains that every network has. */
+import type { InboxAction } from "@touchmark/api";
+import { holds, orders, units, warrantyClaims } from "@touchmark/state";
+import {
+  type Deadlines,
+  DUE_DATE,
+  dispute,
+  NO_DEADLINE,
+  OPPORTUNITY,
+  recovery,
+  signed,
+  type Template,
+  template,
+  unsigned,
+  VICTIM,
+  vote,
+  warning,
+} from "./cases.ts";
 
-export interface DeadlineCase {
-  readonly story: string;
-  /** The text of the row before which the story stops. */
-  readonly stopAt: string | undefined;
-  /** The time that passes after that. */
-  readonly wait?: bigint;
-  readonly who: string;
-  readonly group: InboxGroup;
-  /** Other members cannot file a record like this one, so it must be in the first response. */
-  readonly isOnFirstPage: boolean;
-}
-
-function caseIn(group: InboxGroup, isOnFirstPage: boolean) {
-  return (who: string, story: string, stopAt?: string): DeadlineCase => ({
-    who,
-    story,
-    stopAt,
-    group,
-    isOnFirstPage,
-  });
-}
-
-const signed = caseIn("own", true);
-const unsigned = caseIn("own", false);
-const dispute = caseIn("disputes", false);
-const warning = caseIn("warnings", true);
-const recovery = caseIn("recovery", true);
-const vote = caseIn("other", true);
-
-const NO_DEADLINE = "It has no deadline.";
-const OPPORTUNITY = "Ignoring it costs only an opportunity.";
-const DUE_DATE = "Its deadline is the due date of an order in production, as for order.make.";
-
-type Classification =
-  | readonly [DeadlineCase, ...DeadlineCase[]]
-  | typeof NO_DEADLINE
-  | typeof OPPORTUNITY
-  | typeof DUE_DATE;
-
-export const DEADLINES: Readonly<Record<InboxAction, Classification>> = {
+export const REQUIRED_DEADLINES = {
   "delegation.accept": OPPORTUNITY,
   "participant.verify": NO_DEADLINE,
   "participant.object": [recovery("Mia", "recovery", "key=key(third)")],
@@ -109,7 +85,7 @@ export const DEADLINES: Readonly<Record<InboxAction, Classification>> = {
   "lot.resolve": NO_DEADLINE,
 
   // The unit is on its way back to its owner.
-  "unit.accept": [signed("Mia", "core-disputed", "core.rule")],
+  "unit.accept": [signed("Cy", "seal-reported", "Cy      | unit.accept unit=b1 what=custody")],
   "unit.inspect": NO_DEADLINE,
   "unit.handBack": NO_DEADLINE,
   "seal.rule": [dispute("Arb", "seal-reported", "seal.caseEnds")],
@@ -144,39 +120,34 @@ export const DEADLINES: Readonly<Record<InboxAction, Classification>> = {
   "warranty.review": [signed("Cy", "warranty-claimed", "warranty.dispute ")],
   "warranty.rule": [dispute("Arb", "warranty-claimed", "warranty.rule")],
 
-  "invoice.pay": [signed("Cy", "invoice-paid", "receivable.redeem")],
+  "invoice.pay": [signed("Cy", "credit-paid", "invoice.pay")],
+} satisfies Partial<Deadlines<InboxAction>>;
 
-  "shop.checkout": OPPORTUNITY,
-  "shop.accept": OPPORTUNITY,
-  "shop.make": [signed("Mia", "shop-order", "job.declare")],
-  "shop.ship": [signed("Mia", "shop-order", "order.ship")],
-  "shop.receive": [signed("Cy", "shop-order", "nothing")],
-
-  "receivable.accept": OPPORTUNITY,
-  "receivable.claim": [signed("Max", "invoice-defaulted", "claimRecourse")],
-  "advance.fund": NO_DEADLINE,
-  "advance.consent": [signed("Max", "advance-repaid", "advance.consent")],
-
-  "contract.accept": OPPORTUNITY,
-  "contract.fund": [signed("Cy", "rental", "contract.fund")],
-  "contract.report": [{ ...signed("Cy", "rental-metered"), wait: DAY + SECOND }],
-  "contract.restore": [signed("Mia", "rental", "contract.restore ")],
-  "contract.terminate": [signed("Mia", "rental", "endsAt=@3 d")],
-  "contract.return": [signed("Cy", "rental", "contract.return")],
-  "contract.close": [signed("Mia", "rental", "contract.acceptReturn")],
-  "contract.reviewDispute": [signed("Cy", "rental-damaged", "AWARD_TOO_HIGH")],
-  "contract.rule": [dispute("Arb", "rental-damaged", "AWARD_TOO_HIGH")],
-
-  "core.return": [signed("Cy", "core-disputed", "core.return")],
-  "core.review": [signed("Mia", "core-disputed", "core.dispute ")],
-  "core.rule": [dispute("Backup", "core-disputed", "core.rule")],
-
-  "reward.decide": OPPORTUNITY,
-
-  "channel.anchor": [signed("Mia", "channel-halted", "channel.graceEnds")],
-  "channel.refund": NO_DEADLINE,
-  "channel.close": NO_DEADLINE,
-  "channel.settle": [signed("Mia", "channel-halted", "channel.claim ")],
-  "channel.rule": [{ ...dispute("Arb", "channel-forked", "channel.paidOut"), wait: SECOND }],
-  "channel.claim": [signed("Mia", "channel-halted", "channel.claim ")],
-};
+export const REQUIRED_TEMPLATES: readonly Template[] = [
+  template("ordr", orders, ["order-overdue", "@53 d", "three"], ({ terms }, until) => ({
+    terms: { ...terms, inspector: VICTIM },
+    until,
+  })),
+  template("ordr", orders, ["bracket-ordered", "order.accept", "three"], ({ terms }, until) => ({
+    terms: { ...terms, maker: VICTIM },
+    until,
+  })),
+  // A sham dispute between two other members.
+  template("ordr", orders, ["order-overdue", "order.rule", "three"], ({ terms, dispute: filed }, until) => ({
+    terms: { ...terms, arbiter: VICTIM },
+    dispute: filed && { ...filed, backup: undefined },
+    until,
+  })),
+  template("hold", holds, ["hold-deadline", "pay.post", "deposit"], (_, until) => ({
+    owner: { kind: "parties", releaser: VICTIM, payee: VICTIM } as const,
+    until,
+  })),
+  template("wclm", warrantyClaims, ["warranty-claimed", "remedy=refund", "crack"], (_, until) => ({
+    warrantor: VICTIM,
+    until,
+  })),
+  template("unit", units, ["unit-sold", "amount=200", "b1"], ({ offer }, until) => ({
+    offer: offer && { ...offer, to: VICTIM, until },
+    order: undefined,
+  })),
+];
