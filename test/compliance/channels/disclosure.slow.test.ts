@@ -158,7 +158,7 @@ describe("what a disclosure reveals", () => {
       .filter((it) => numbers.includes(it.number))
       .map((it) => it.name);
     expect(names.sort().join(" ")).toBe(
-      "accreditations certificates channelLink ledgerHead participants publicSeals publicUnits sealSlots standards unitDetails",
+      "accreditations certificates channelLink ledgerHead participants publicSeals publicUnits sealSlots standards unitDetails versions",
     );
   });
 

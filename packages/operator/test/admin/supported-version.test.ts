@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { compareBytes, concatBytes, encode, Height, must, Nanos } from "@touchmark/core";
+import { compareBytes, concatBytes, encode, equalBytes, Height, must, Nanos } from "@touchmark/core";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainStore } from "@touchmark/node/execution/chain-store";
 import { StateImport } from "@touchmark/node/execution/state-import";
@@ -49,6 +49,12 @@ function laterVersion(stage: "active" | "due"): Entry {
   return { key: storeKey(versions, SINGLETON_KEY), value };
 }
 
+/** The genesis state with more entries. An entry replaces one that has the same key. */
+function genesisStateWith(...extra: readonly Entry[]): readonly Entry[] {
+  const kept = start.writes.filter(({ key }) => !extra.some((it) => equalBytes(it.key, key)));
+  return [...kept, ...extra].map(({ key, value }) => ({ key, value: must(value, "a value") }));
+}
+
 test("N-368 a database that a later program created without the genesis state is refused", async () => {
   const options = { path: join(temporaryDirectory(), "chain"), sync: false };
   await (await ChainStore.open(options, { ...start, writes: [], isEarlierVersion: true })).close();
@@ -57,7 +63,7 @@ test("N-368 a database that a later program created without the genesis state is
 
 /** A certified snapshot of the genesis state with one more entry. It fits in one chunk. */
 async function importWith(extra: Entry) {
-  const entries = [...start.writes, extra].map(({ key, value }) => ({ key, value: must(value, "a value") }));
+  const entries = genesisStateWith(extra);
   const hashOf = ({ key }: Entry) => positionOf(start.chain, key);
   const sorted = entries.toSorted((a, b) => compareBytes(hashOf(a), hashOf(b)));
   const { root } = StateStore.create(catalog, start.chain, new MemoryStore(), entries).head;
@@ -99,7 +105,7 @@ test("N-372 a snapshot of a later version does not replace the node's state", as
 test("N-372 a database of a later version does not open, and a replay stops at its first block", async () => {
   const directory = temporaryDirectory();
   const startWith = (stage: "active" | "due") => {
-    const writes = [...start.writes, laterVersion(stage), UNKNOWN_RECORD];
+    const writes = genesisStateWith(laterVersion(stage), UNKNOWN_RECORD);
     const stateRoot = StateStore.create(catalog, start.chain, new MemoryStore(), writes).head.root;
     return { ...start, writes, genesis: { ...start.genesis, stateRoot } };
   };

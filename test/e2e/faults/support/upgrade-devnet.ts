@@ -11,9 +11,14 @@ import { buildArchive, CLI_SOURCE, NODE_SOURCE, type ReleaseName } from "./next-
 
 export const WAIT = { timeout: 240_000, interval: 250 };
 
-/** The programs of a release, for the homes of a devnet. Its nodes stop at the end of the test. */
+/** Builds a release that exists only in tests, and returns its programs. */
 export async function archiveOf(release: ReleaseName, sources = [NODE_SOURCE, CLI_SOURCE]) {
   const { directory } = await buildArchive(release, sources, scratchDirectory());
+  return programsIn(directory);
+}
+
+/** The programs of an unpacked archive, for the homes of a devnet. Its nodes stop at the end of the test. */
+export function programsIn(directory: string) {
   const start = (program: string, args: readonly string[], env: NodeJS.ProcessEnv = process.env) => {
     const child = spawn(join(directory, "bin", program), args, { env });
     const chunks: Buffer[] = [];
